@@ -60,7 +60,7 @@ bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coo
 
 bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
                                 NodeId& coordinator) const {
-  if (config_.leader.reads == LeaderReads::leader) return choose(attempt, route, coordinator);
+  if (config_.leader.reads != LeaderReads::follower) return choose(attempt, route, coordinator);
   const ReplicaSet members = located(route).replicas;
   ReplicaSet up;
   bool only_failed = false;
@@ -82,9 +82,9 @@ bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
 }
 
 Task<Reply> LeaderBased::get(CoordinatedRequest coordinated, Route route, Bytes size) {
-  if (messages_.collecting()) [[unlikely]]
+  if (messages_.collecting() && config_.leader.reads != LeaderReads::read_index) [[unlikely]]
     return with_others(coordinated, route, size, false);
-  if (config_.leader.reads == LeaderReads::leader) {
+  if (config_.leader.reads != LeaderReads::follower) {
     return at_leader(coordinated, route, size, false, 0);
   }
   return at_follower(coordinated, route, size);
@@ -128,6 +128,14 @@ Task<Reply> LeaderBased::at_leader(CoordinatedRequest coordinated, Route route, 
       reply.parts.network += simulation_.now() - since;
       here = leader;
       continue;
+    }
+    if (!write && config_.leader.reads == LeaderReads::read_index) {
+      const Time confirmed = leadership_.confirm(leadership_.find_or_add(where));
+      if (confirmed == kNever) break;
+      const std::uint32_t life = cluster_[here].life();
+      co_await simulation_.until(confirmed);
+      if (cluster_[here].life() != life) co_return failed(Joined::abandoned);
+      reply.parts.straggler += simulation_.now() - since;
     }
     cluster_[here].count_request();
     const Duration by_size = write ? costs_.writing(size) : costs_.reading(size);

@@ -107,6 +107,28 @@ std::size_t Leadership::within_lease(const ReplicaSet& members) const {
   return n;
 }
 
+Time Leadership::confirm(std::uint32_t group) {
+  ReplicaGroup& g = *groups_[group];
+  const Time now = cluster_.simulation().now();
+  if (now < g.round_begins) return g.round_ends;
+  const NodeId self = g.members[g.leader];
+  std::array<Duration, kMostReplicas> ways{};
+  ways.fill(Duration::max());
+  for (std::size_t m = 0; m < g.members.size(); ++m) {
+    const NodeId node = g.members[m];
+    if (!in_touch(self, node)) continue;
+    ways[m] = node == self ? Duration{0}
+                           : cluster_.topology().latency(cluster_[self].setup().rack,
+                                                         cluster_[node].setup().rack);
+  }
+  std::ranges::sort(ways);
+  const Duration way = ways[majority(g.members.size()) - 1];
+  if (way == Duration::max()) return kNever;
+  g.round_begins = std::max(now, g.round_ends);
+  g.round_ends = g.round_begins + 2 * way;
+  return g.round_ends;
+}
+
 // Functions that hold elections.
 
 bool Leadership::begin_election(std::uint32_t group) {

@@ -41,6 +41,9 @@ struct ReplicaGroup {
                          ///< of the run
   std::array<Time, kMostReplicas>
       heard{};  ///< by member: when the leader sent the last write that arrived there
+  /// The last round of heartbeats that reads wait for; see Leadership::confirm().
+  Time round_begins{};
+  Time round_ends{};
   ReplicaLog log{};
   std::vector<std::coroutine_handle<>>
       waiting{};  ///< requests that wait for the end of the election
@@ -97,6 +100,11 @@ class Leadership {
   /// The number of members that are up, or were up so recently that a leader's lease still counts
   /// them.
   std::size_t within_lease(const ReplicaSet& members) const;
+
+  /// When a majority will have answered a round of heartbeats that the leader begins from now on;
+  /// kNever where it reaches no majority. As in etcd, one round is on its way at a time, and all
+  /// reads that come meanwhile share the next one (Ongaro's thesis, section 6.4).
+  Time confirm(std::uint32_t group);
 
   /// Waits for the end of the group's election, and begins it where needed: `const bool someone =
   /// co_await leadership.elected(group);`. Gives false at once where no member could win.

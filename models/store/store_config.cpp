@@ -13,9 +13,11 @@
 namespace shardsim {
 
 void describe_leaders(LeaderConfig& c, std::uint32_t copies, Fields& f) {
-  static constexpr std::array<Option, 2> kReads{
+  static constexpr std::array<Option, 3> kReads{
       {{"leader", "the leader alone, under its lease: never stale, one node's load"},
-       {"follower", "any replica that is fresh enough; others forward to the leader"}}};
+       {"follower", "any replica that is fresh enough; others forward to the leader"},
+       {"read_index",
+        "the leader, when a majority has confirmed that it still leads, as in etcd"}}};
   f.field("election_timeout_min", c.election_timeout_min,
           "A follower that hears nothing from its leader for a random time between this …",
           {Duration{1'000'000}, Duration{3'600'000'000'000}});
@@ -49,7 +51,7 @@ void describe_leaders(LeaderConfig& c, std::uint32_t copies, Fields& f) {
     f.without_effect("reads", "there is one copy of each record (./replicas)");
     f.without_effect("return_leaders_every", "there is one copy of each record (./replicas)");
   }
-  if (c.reads == LeaderReads::leader || copies == 1) {
+  if (c.reads != LeaderReads::follower || copies == 1) {
     f.without_effect("max_staleness", "only followers' reads are stale (./reads)");
   } else if (c.max_staleness <= c.heartbeat) {
     f.objection("max_staleness",
@@ -64,6 +66,9 @@ void describe_primary(LeaderConfig& c, std::uint32_t copies, Fields& f) {
       {{"all", "when all backups that are not taken for dead have it: synchronous"},
        {"none", "when the primary has it: asynchronous; a failover can lose it"}}};
   f.choice("commit", c.commit, kCommits, "When a write is acknowledged.");
+  if (c.reads == LeaderReads::read_index) {
+    f.objection("reads", "no majority confirms a primary; \"leader\", or the scheme \"raft\"");
+  }
   if (copies == 1) f.without_effect("commit", "there is no backup (./replicas)");
 }
 

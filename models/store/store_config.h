@@ -24,7 +24,7 @@ namespace shardsim {
 enum class PrimaryCommit : std::uint8_t { all, none };
 
 /// Who answers reads under a leader.
-enum class LeaderReads : std::uint8_t { leader, follower };
+enum class LeaderReads : std::uint8_t { leader, follower, read_index };
 
 /// Settings of the schemes with a leader. The defaults are those of Raft (Ongaro and Ousterhout,
 /// USENIX ATC 2014): the time-outs are from section 9.3, and the heartbeat is well below them, as

@@ -232,8 +232,13 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
       {size.partitions > partitions ? "/store/rebalance/split" : "/store/placement",
        readable_count(size.partitions) + " partitions",
        memory + size.partitions * (planned ? kBytesOfPlannedPartition : kBytesOfPartition)});
-  constexpr std::uint32_t kManyNodes = 100;  // between fewer, moves take next to no memory
-  if (cluster.nodes > kManyNodes && !planned) size.flows = flows_of_join(store, cluster, workload);
+  // Between few nodes, and beside very many partitions, moves take next to no memory. With so many
+  // partitions even a small cluster might not fit into it.
+  constexpr std::uint32_t kManyNodes = 100;
+  constexpr double kManyForNode = 1024;
+  if (cluster.nodes > kManyNodes && partitions <= kManyForNode * cluster.nodes && !planned) {
+    size.flows = flows_of_join(store, cluster, workload);
+  }
   const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
   size.memory.push_back({"/store/mitigations",
                          fmt::format("what is kept for each of {} client zones", zones),

@@ -190,7 +190,7 @@ void Table::report(SystemReport& report) const {
   const ReplicationConfig& replication = shards_.config().replication;
   if (!replication.leaderless()) {
     // Clients send requests to leaders, except for reads that followers may answer.
-    const bool leaders_read = replication.leader.reads == LeaderReads::leader;
+    const bool leaders_read = replication.leader.reads != LeaderReads::follower;
     report.leaders_work +=
         work.led + work.routed[0] + (leaders_read ? work.routed[1] : Duration{0});
     report.leaders_requests += work.led_reads;

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "sim/cluster/node_storage.h"
+#include "sim/cluster/random_pauses.h"
 #include "sim/cluster/span_log.h"
 
 namespace shardsim {
@@ -34,9 +35,10 @@ Time Detector::last_beat(NodeId node, Time before) const {
   return kStart + Duration{(at - offset) / interval * interval + offset - interval};
 }
 
-Cluster::Cluster(Simulation& simulation, const ClusterConfig& config)
+Cluster::Cluster(Simulation& simulation, const ClusterConfig& config, std::uint64_t seed)
     : simulation_(simulation),
       config_(config),
+      pause_chance_(seed, Purpose::pause),
       topology_(config.topology, config.network),
       detector_(config),
       network_(simulation, topology_, config.network, nodes_) {
@@ -68,7 +70,8 @@ Node::Setup Cluster::setup_of(NodeId id, std::size_t i) const {
                 .rack = rack,
                 .zone = topology_.zone_of(rack),
                 .weight = config_.node.weight,
-                .speed = 1};
+                .speed = 1,
+                .wake = config_.node.wake};
   if (i >= config_.nodes) return s;  // nodes that join later belong to no class
   std::size_t in_classes = 0;
   for (const NodeClassConfig& c : config_.classes) in_classes += c.count;
@@ -89,6 +92,9 @@ NodeId Cluster::add_node() {
   const NodeId id{static_cast<std::uint32_t>(nodes_.size())};
   nodes_.push_back(std::make_unique<Node>(simulation_, id, setup_of(id, nodes_.size())));
   if (!config_.node.discipline.plain()) nodes_.back()->discipline(config_.node.discipline);
+  if (const PausesConfig& pauses = config_.node.pauses; pauses.on) {
+    nodes_.back()->use(RandomPauses{pause_chance_, id, pauses.every, pauses.length});
+  }
   if (ties_) nodes_.back()->use(*ties_);
   if (storage_) give_storage(*nodes_.back());
   if (spans_ != nullptr) nodes_.back()->tell(*spans_);

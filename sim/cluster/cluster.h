@@ -58,8 +58,9 @@ struct DetectionTally {
 /// The nodes, their places in the topology, and the network between them.
 class Cluster {
  public:
-  /// Throws UsageError if the topology names a place that does not exist.
-  Cluster(Simulation& simulation, const ClusterConfig& config);
+  /// Throws UsageError if the topology names a place that does not exist. The seed decides when
+  /// nodes pause.
+  Cluster(Simulation& simulation, const ClusterConfig& config, std::uint64_t seed = 0);
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
   ~Cluster();
@@ -148,6 +149,7 @@ class Cluster {
   bool hears(const NetworkEnd& by, NodeId id) const;
   Simulation& simulation_;
   const ClusterConfig& config_;
+  RandomStream pause_chance_;
   RunCounters counters_;
   Topology topology_;
   Nodes nodes_;

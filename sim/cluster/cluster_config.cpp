@@ -94,6 +94,9 @@ void NodeConfig::describe(Fields& f) {
            "What the nodes run: it decides what work costs where ./service has no cost.");
   if (database != before) run(database);
   f.field("service", service, "How long one server is busy with one job.");
+  f.field("wake", wake, "What a job takes longer if its server was idle, and has to be woken.",
+          {Duration{0}, Durations::kLongest});
+  f.add(pauses);
   f.add(storage);
 }
 

@@ -62,6 +62,8 @@ struct NodeConfig {
   std::size_t database{};  ///< its place in databases()
   ServiceConfig service{};
   StorageConfig storage{};
+  Duration wake{};
+  PausesConfig pauses{};
   void describe(Fields& f);
   /// Takes a database from databases(), with the defaults that it sets.
   void run(std::size_t database_number);

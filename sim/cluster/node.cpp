@@ -5,6 +5,7 @@
 
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/queue_discipline.h"
+#include "sim/cluster/random_pauses.h"
 #include "sim/cluster/span_log.h"
 #include "sim/cluster/ties.h"
 
@@ -19,6 +20,15 @@ void Node::discipline(const QueueConfig& config) {
 }
 
 void Node::use(std::unique_ptr<NodeStorage> storage) { storage_ = std::move(storage); }
+
+void Node::use(const RandomPauses& pauses) {
+  random_pauses_ = std::make_unique<RandomPauses>(pauses);
+  pauses_at_random_ = true;
+}
+
+void Node::add_pauses(Duration& service) {
+  service = random_pauses_->end_of(simulation_->now(), service) - simulation_->now();
+}
 
 void Node::store(Job& job) {
   free_server();

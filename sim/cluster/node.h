@@ -40,6 +40,7 @@ struct Served {
 };
 
 class NodeStorage;
+class RandomPauses;
 class SpanLog;
 class Ties;
 
@@ -62,6 +63,7 @@ class alignas(64) Node {
     ZoneId zone{};
     double weight{1};
     double speed{1};
+    Duration wake{};  ///< what a job takes longer if its server was idle
   };
   Node(Simulation& simulation, NodeId id, const Setup& setup);
   Node(const Node&) = delete;
@@ -74,6 +76,8 @@ class alignas(64) Node {
   void use(std::unique_ptr<NodeStorage> storage);
   /// Null where the node needs no more than servers.
   NodeStorage* storage() const { return storage_.get(); }
+  /// Lets all servers stand still now and then. A job that meets a pause keeps its server.
+  void use(const RandomPauses& pauses);
   /// Lets jobs of tied attempts cancel each other.
   void use(Ties& ties);
   /// Reports the jobs of traced requests to `spans`.
@@ -261,7 +265,7 @@ class alignas(64) Node {
     return wait(job);
   }
   // Takes the server that the job's request has just used, or else a free one.
-  bool takes_server(const Job& job) {
+  bool takes_server(Job& job) {
     if (left_ && job.context_ != nullptr) {
       left_ = false;
       return true;
@@ -269,6 +273,7 @@ class alignas(64) Node {
     if (busy_ == setup_.servers) return false;
     account();
     ++busy_;
+    job.service_ += setup_.wake;
     return true;
   }
   // How many jobs may wait before the node refuses this one. Replication has places of its own.
@@ -301,6 +306,8 @@ class alignas(64) Node {
       service = Duration{
           static_cast<std::int64_t>(static_cast<double>(service.count()) * slowness_ + 0.5)};
     }
+    if (pauses_at_random_) [[unlikely]]
+      add_pauses(service);
     ++counters_.jobs;
     job.queued_ = simulation_->now() - job.arrived_;
     job.interruptions_ = interruptions_;
@@ -312,6 +319,7 @@ class alignas(64) Node {
     if (job.context_->claims) [[unlikely]]
       claim(*job.context_);
   }
+  void add_pauses(Duration& service);
   void start_next() {
     if (discipline_ != nullptr) [[unlikely]]
       return start_disciplined();
@@ -373,6 +381,7 @@ class alignas(64) Node {
   bool paused_{};
   /// Whether a job has just ended, and its request runs now and may take the server again.
   bool left_{};
+  bool pauses_at_random_{};  ///< whether there are random_pauses_, which lie in another cache line
   NodeId id_;
   Time busy_since_{};
   Time sending_until_{};
@@ -400,6 +409,7 @@ class alignas(64) Node {
   std::unique_ptr<Discipline> discipline_;
   Ties* ties_{};
   std::unique_ptr<NodeStorage> storage_;
+  std::unique_ptr<RandomPauses> random_pauses_;
 };
 
 }  // namespace shardsim

@@ -38,6 +38,20 @@ Durations always(Duration d) {
 constexpr Range<Duration> kSomeTime{Duration{1'000}, Duration::max()};
 }  // namespace
 
+void PausesConfig::describe(Fields& f) {
+  f.optional_object(
+      "pauses", on, "All servers stand still now and then, and all that is queued waits.",
+      [this](Fields& pauses) {
+        pauses.field("every", every, "Mean time from the beginning of one pause to the next.",
+                     kSomeTime);
+        pauses.field("length", length, "Of one pause.");
+        if (length.mean() >= every) {
+          pauses.objection("length",
+                           "the node would stand still for ever; on average shorter than ./every");
+        }
+      });
+}
+
 StorageConfig::StorageConfig() : flush(always(120us)), read(always(100us)) {}
 
 void StorageConfig::describe(Fields& f) {

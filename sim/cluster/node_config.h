@@ -20,6 +20,16 @@ struct QueueConfig {
   void describe(Fields& f);
 };
 
+/// How often all servers of a node stand still, and for how long: a garbage collector runs, or
+/// another program has the cores.
+struct PausesConfig {
+  bool on{};
+  Duration every{100'000'000};
+  Durations length{Distribution::lognormal(1e6, 2)};
+  /// Describes the settings as fields of /cluster/node.
+  void describe(Fields& f);
+};
+
 /// How a node keeps its records: the log of its writes, the part of the records that fits into
 /// memory, the disk for the rest, and the work that all this makes in the background. All of it is
 /// off by default and then costs nothing.

@@ -51,10 +51,13 @@ NodeStorage::NodeStorage(Simulation& simulation, Node& node, StorageShared& shar
       shared_(shared),
       config_(shared.config),
       flush_chance_(shared.seed, Purpose::flush),
-      stall_chance_(shared.seed, Purpose::stall),
       disk_chance_(shared.seed, Purpose::disk),
       life_(node.life()),
       places_(simulation, config_.places) {
+  if (config_.has_log && config_.stall > Duration{0}) {
+    stalls_.emplace(RandomStream{shared.seed, Purpose::stall}, node.id(), config_.stall_every,
+                    Durations{Distribution::constant(static_cast<double>(config_.stall.count()))});
+  }
   if (!config_.takes_snapshots) return;
   // Each node begins at its own time, not all at once.
   const auto every = static_cast<std::uint64_t>(config_.snapshot_every.count());
@@ -186,24 +189,9 @@ Process NodeStorage::flush() {
 
 Time NodeStorage::end_of_flush() {
   const Time now = simulation_.now();
-  const std::uint32_t node = node_.id().value;
-  const RandomBits chance = flush_chance_.bits({.request = flush_++, .entity = node});
-  Time end = now + slowed(config_.flush.draw(chance.a));
-  if (config_.stall == Duration{0}) return end;
-  // Stalls come at times that nothing else decides. A flush that meets one ends that much later.
-  const auto next = [&] {
-    const auto mean = static_cast<double>((config_.stall_every - config_.stall).count());
-    const double gap =
-        mean * exponential(stall_chance_.bits({.request = stall_, .entity = node}).a);
-    stalls_at_ += Duration{rounded_at_most(gap, Durations::kLongest.count())};
-  };
-  if (stalls_at_ == kStart) next();
-  for (; stalls_at_ < end; ++stall_, next()) {
-    const Time over = stalls_at_ + config_.stall;
-    if (over > now) end += over - std::max(now, stalls_at_);
-    stalls_at_ = over;
-  }
-  return end;
+  const RandomBits chance = flush_chance_.bits({.request = flush_++, .entity = node_.id().value});
+  const Duration takes = slowed(config_.flush.draw(chance.a));
+  return stalls_ ? stalls_->end_of(now, takes) : now + takes;
 }
 
 // Functions that work in the background.

@@ -11,6 +11,7 @@
 #include "sim/cluster/node.h"
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/node_memory.h"
+#include "sim/cluster/random_pauses.h"
 #include "sim/engine/permits.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -129,15 +130,13 @@ class NodeStorage {
   const StorageConfig& config_;
 
   RandomStream flush_chance_;
-  RandomStream stall_chance_;
   RandomStream disk_chance_;
 
   std::vector<std::coroutine_handle<>> unflushed_;  ///< who waits for the next flush
   std::vector<std::coroutine_handle<>> flushing_;   ///< who waits for the one that runs
   bool flushes_{};
   std::uint64_t flush_{};  ///< number of the flush
-  std::uint64_t stall_{};  ///< number of the next stall, or of the one that lasts
-  Time stalls_at_{};       ///< when it begins
+  std::optional<RandomPauses> stalls_;
 
   std::optional<NodeMemory> memory_;
   std::uint32_t counted_{};  ///< the count of the data that memory_ knows

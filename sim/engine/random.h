@@ -38,6 +38,7 @@ enum class Purpose : std::uint32_t {
   flush = 60,     ///< how long a flush of a node's log takes
   stall = 61,     ///< when a node's log stands still
   disk = 62,      ///< how long a node reads from its disk
+  pause = 63,     ///< when a node's servers stand still, and for how long
   test = 1000,
 };
 

@@ -44,6 +44,9 @@ ClusterConfig with_room(ClusterConfig c) {
     if (of.servers) *of.servers *= kPlenty;
   }
   c.network.bandwidth = Bandwidth{};
+  // With so many servers each job would wake one, and each would be busy during a pause.
+  c.node.wake = Duration{0};
+  c.node.pauses.on = false;
   return c;
 }
 

@@ -56,7 +56,7 @@ class Run {
         options_(options),
         plan_(plan),
         end_(kStart + scenario.duration),
-        cluster_(simulation_, scenario.cluster),
+        cluster_(simulation_, scenario.cluster, scenario.seed),
         workload_(std::move(workload)),
         recorder_(recorder_setup()),
         system_(scenario.store().build({simulation_, cluster_, *workload_, scenario.seed,

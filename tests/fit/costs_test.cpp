@@ -10,6 +10,7 @@
 #include <cmath>
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
@@ -415,6 +416,32 @@ TEST(CompareMeasured, SaysHowToSimulateTheOtherLoads) {
   const Spoken second = say({"compare", "get", "table.csv"});
   ASSERT_EQ(second.status, 0) << second.err;
   EXPECT_FALSE(says(second.out, "2.50k/s (")) << second.out;
+}
+
+TEST(CompareMeasured, DrawsLinesForPredictionsAndPointsForMeasurements) {
+  const InFreshFolder folder{"compare_figure"};
+  write_table("table.csv");
+  ASSERT_EQ(say({"fit", "table.csv"}).status, 0);
+  ASSERT_EQ(say({"run", "table.json", "-q", "--out", "get", "--set", "replications=1", "--set",
+                 "duration=5s", "--set",
+                 R"(sweep={"grid": {"/workload/arrivals/rate": ["2500/s", "5500/s"]}})"})
+                .status,
+            0);
+  const Spoken s = say({"compare", "get", "table.csv", "--out", "both.json"});
+  ASSERT_EQ(s.status, 0) << s.err;
+  const std::size_t from = s.out.find(" |");
+  ASSERT_NE(from, std::string::npos) << s.out;
+  const std::string chart = s.out.substr(from, s.out.find("/s\n", from) - from);
+  EXPECT_EQ(std::ranges::count(chart, 'o'), 4) << chart;
+  EXPECT_EQ(std::ranges::count(chart, 'x'), 4) << chart;
+  EXPECT_TRUE(says(chart, "---") && says(chart, "...")) << chart;
+  const auto get =
+      nlohmann::json::parse(read_whole("both.json")).at("/sections/0/load/designs/0"_json_pointer);
+  EXPECT_EQ(get.at("curve").size(), 2u);
+  ASSERT_EQ(get.at("measured").size(), 4u);
+  const double p99_us = Queue{.cost_us = 100, .way_us = 40}.quantile(2500, 0.99);
+  EXPECT_NEAR(get.at("/measured/0/latency_us/request/p99"_json_pointer).get<double>(), p99_us,
+              0.01);
 }
 
 TEST(CompareMeasured, HoldsALogOfSeveralLoadsAgainstARunOfOne) {

@@ -47,11 +47,13 @@ class Log {
 struct Server {
   double way_us{40};
   double flush_us{};
+  double wake_us{};   ///< for a request that finds the core idle
+  double pause_us{};  ///< the core stands still this long on average, for 2% of the time
 
   /// Measures an operation at some rate, with the records that each request has.
   MeasuredSpan measure(const std::string& operation, double cost_us, double rate,
                        double records = 1) const {
-    constexpr int kRequests = 100'000;
+    const int requests = pause_us > 0 ? 2'000'000 : 100'000;
     std::mt19937_64 random{static_cast<std::uint64_t>(rate)};
     std::exponential_distribution<double> gap{rate * 1e-6};
     std::exponential_distribution<double> cost{1 / cost_us};
@@ -61,23 +63,31 @@ struct Server {
     double now = 0;
     double idle = 0;  // when the core has done all requests so far
     double busy = 0;
-    for (int i = 0; i < kRequests; ++i) {
+    std::exponential_distribution<double> pause_gap{pause_us > 0 ? 1 / (49 * pause_us) : 1};
+    std::lognormal_distribution<double> pause{-std::log(5) / 2, std::sqrt(std::log(5))};
+    double pauses_at = pause_us > 0 ? 0 : INFINITY;
+    for (int i = 0; i < requests; ++i) {
       now += gap(random);
-      const double takes = cost(random);
+      const double takes = cost(random) + (idle <= now ? wake_us : 0);
+      const double begins = std::max(idle, now);
       busy += takes;
-      idle = std::max(idle, now) + takes;
+      idle = begins + takes;
+      while (pauses_at < idle) {
+        const double over = pauses_at + pause_us * pause(random);
+        idle += std::max(0.0, over - std::max(begins, pauses_at));
+        pauses_at = over + pause_gap(random);
+      }
       const double done = writes && flush_us > 0 ? log.written(idle) : idle;
       latencies.push_back(done - now + way_us);
     }
     std::ranges::sort(latencies);
-    const auto at = [&](double q) {
-      return latencies[static_cast<std::size_t>(q * static_cast<double>(kRequests))];
-    };
+    const auto at = [&](double q) { return latencies[static_cast<std::size_t>(q * requests)]; };
     MeasuredSpan span{.operation = operation,
                       .seconds = now * 1e-6,
                       .processor_s = busy * 1e-6,
                       .latency = {.p50 = at(0.5), .p99 = at(0.99)}};
-    (writes ? span.writes : span.reads) = {.requests = kRequests, .records = kRequests * records};
+    (writes ? span.writes : span.reads) = {.requests = 1.0 * requests,
+                                           .records = requests * records};
     return span;
   }
 };
@@ -119,6 +129,39 @@ TEST(LearnLog, LeavesTheWayAloneWhereWritesAreAsFastAsReads) {
   const LearntCosts alone = learn_costs(writes, 1, "measured", built_in());
   EXPECT_FALSE(alone.log.flush.known);
   EXPECT_GT(alone.writes.way_us, 400);
+}
+
+std::vector<MeasuredSpan> reads_of(const Server& server) {
+  std::vector<MeasuredSpan> spans;
+  for (const double rate : kRates) spans.push_back(server.measure("get", 100, rate));
+  return spans;
+}
+
+// The p99 grows from 3 to 9 ms with the load. Few long pauses decide it, so the run that predicts
+// it is sure to about a tenth, and the pauses that fit tries are a third apart. Seeds are fixed,
+// and there is no false alarm.
+TEST(LearnPauses, PredictTheSlowestRequestsOfAHigherLoad) {
+  const std::vector<MeasuredSpan> spans = reads_of({.pause_us = 2000});
+  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  EXPECT_NEAR(std::log(costs.pauses.share / 0.02), 0, std::log(2));
+  EXPECT_NEAR(std::log(costs.pauses.length_us / 2000), 0, std::log(2));
+  ASSERT_EQ(costs.held_out.size(), 1u);
+  EXPECT_NEAR(costs.held_out[0].p99_predicted_us / costs.held_out[0].p99_us, 1, 0.25);
+}
+
+TEST(LearnPauses, FindsNoneWhereQueuesExplainTheLatencies) {
+  const LearntCosts costs = learn_costs(reads_of({}), 1, "measured", built_in());
+  EXPECT_EQ(costs.pauses.share, 0);
+  EXPECT_FALSE(costs.wake.known);
+}
+
+// The mean of 100,000 costs is sure to 0.3 us, and a line through four of them to some 2 us.
+TEST(LearnCosts, TellsWakingACoreFromTheWorkOfARequest) {
+  const LearntCosts costs = learn_costs(reads_of({.wake_us = 40}), 1, "measured", built_in());
+  EXPECT_NEAR(costs.reads.request.us, 100, 3);
+  EXPECT_NEAR(costs.wake.us, 40, 8);
+  ASSERT_EQ(costs.held_out.size(), 1u);
+  EXPECT_NEAR(costs.held_out[0].busy_predicted / costs.held_out[0].busy, 1, 0.02);
 }
 
 void write_measured(const std::string& name, const std::vector<MeasuredSpan>& spans) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/random_pauses.h"
 #include "sim/engine/join.h"
 #include "tests/oracles/station.h"
 
@@ -39,6 +40,46 @@ TEST(Queue, MeanWaitOfMG1IsPollaczeksAndKhinchins) {
     station.simulation.run();
     const double wait = load / (1 - load) * 1e-3 * (1 + service.squared_cv()) / 2;
     expect_mean(station.waits, wait, "M/G/1");
+  }
+}
+
+// Avi-Itzhak and Naor, "Some Queuing Problems with the Service Station Subject to Breakdown",
+// Operations Research 11, 1963, model A: the server breaks down whether it works or not.
+TEST(Queue, MeanSojournWithPausesIsThatOfMG1WithBreakdowns) {
+  const Distribution service = Distribution::gamma(1e6, 0.5);
+  for (const Distribution& length :
+       {Distribution::constant(0.2e6), Distribution::lognormal(10e6, 1)}) {
+    const double paused = 0.1;
+    const double rate = 500;
+    Station station{1};
+    station.node.use(RandomPauses{RandomStream{11, Purpose::pause}, NodeId{0},
+                                  Duration{static_cast<std::int64_t>(length.mean() / paused)},
+                                  Durations{length}});
+    source(station.simulation, station, 2ms, service, 1'500'000);
+    station.simulation.run();
+    const double r = length.mean() * 1e-9;
+    const double r2 = r * r * (1 + length.squared_cv());
+    const double breakdowns = paused / (1 - paused) / r;  // in a second without any
+    // A service together with the pauses within it.
+    const double c = 1e-3 / (1 - paused);
+    const double c2 = c * c * (1 + service.squared_cv()) + breakdowns * 1e-3 * r2;
+    const double sojourn = c + rate * c2 / (2 * (1 - rate * c)) + paused * r2 / (2 * r);
+    expect_mean(station.sojourns, sojourn, "M/G/1 with breakdowns");
+  }
+}
+
+// Welch, "On a Generalized M/G/1 Queuing Process in Which the First Customer of Each Busy Period
+// Receives Exceptional Service", Operations Research 12, 1964.
+TEST(Queue, MeanSojournWithWakingIsThatOfMG1WithSetupTimes) {
+  for (const double load : {0.2, 0.7}) {
+    const double wake = 0.5e-3;
+    const double rate = load / 1e-3;
+    Station station{1, 1'000'000, 500us};
+    source(station.simulation, station, Duration{static_cast<std::int64_t>(1e6 / load)},
+           Distribution::exponential(1e6), 1'500'000);
+    station.simulation.run();
+    const double setup = (2 * wake + rate * wake * wake) / (2 * (1 + rate * wake));
+    expect_mean(station.sojourns, 1e-3 / (1 - load) + setup, "M/M/1 with setup times");
   }
 }
 

@@ -29,8 +29,8 @@ struct Station {
   std::vector<double> waits;     ///< seconds
   std::vector<double> sojourns;  ///< seconds
   std::vector<double> refused;   ///< by customer: 1 if the queue was full, otherwise 0
-  explicit Station(std::uint32_t servers, std::uint32_t queue = 1'000'000)
-      : node(simulation, NodeId{0}, {.servers = servers, .queue = queue}) {}
+  explicit Station(std::uint32_t servers, std::uint32_t queue = 1'000'000, Duration wake = {})
+      : node(simulation, NodeId{0}, {.servers = servers, .queue = queue, .wake = wake}) {}
 };
 
 inline Process customer(Simulation& s, Station& at, Duration demand) {

@@ -285,6 +285,40 @@ TEST(Leader, AFollowerThatWasDownTakesWhatItMissedThoughNothingIsWrittenAnyMore)
       << "what it missed went over the network";
 }
 
+// Reads that a majority confirms.
+
+TEST(ReadIndex, ReadsWaitForARoundThatBeginsAfterThemAndShareIt) {
+  LeaderStand stand{{.reads = LeaderReads::read_index, .latency = 5ms}};
+  const Key key = stand.key(0);
+  std::uint64_t id = 0;
+  for (const Duration at : {1ms, 3ms, 7ms, 30ms}) {
+    stand.run_until(kStart + at);
+    stand.send(false, key, ++id, stand.leader(key));
+  }
+  stand.run_until(kStart + 1s);
+  std::vector<Duration> waits;
+  for (const LeaderAnswer& get : stand.gets) waits.push_back(get.reply.parts.straggler);
+  std::ranges::sort(waits);
+  // Rounds take 10 ms, and begin at 1, 11 and 30 ms.
+  EXPECT_EQ(waits, (std::vector<Duration>{10ms, 10ms, 14ms, 18ms}));
+}
+
+TEST(ReadIndex, ALeaderWithoutAMajorityAnswersNoReadWhileALeaseWould) {
+  for (const LeaderReads reads : {LeaderReads::read_index, LeaderReads::leader}) {
+    LeaderStand stand{{.reads = reads}};
+    const Key key = stand.key(0);
+    const NodeId leader = stand.leader(key);
+    for (const NodeId node : stand.where(key).replicas) {
+      if (node != leader) stand.cluster().crash(node);
+    }
+    stand.send(false, key, 1, leader);
+    stand.run_until(kStart + 1s);
+    ASSERT_EQ(stand.gets.size(), 1u);
+    EXPECT_EQ(stand.gets[0].reply.failure,
+              reads == LeaderReads::leader ? Failure::none : Failure::unavailable);
+  }
+}
+
 // Reads at followers.
 
 struct FollowerReads {

@@ -150,7 +150,11 @@ bool raft(Plan& p, Draws& d) {
   p.unset("/store/replication/read_quorum");
   p.unset("/store/replication/write_quorum");
   p.set("/store/replication/scheme", "\"raft\"");
-  if (d.chance(30)) p.set("/store/replication/reads", "\"follower\"");
+  if (d.chance(30)) {
+    p.set("/store/replication/reads", "\"follower\"");
+  } else if (d.chance(30)) {
+    p.set("/store/replication/reads", "\"read_index\"");
+  }
   return true;
 }
 
@@ -301,6 +305,16 @@ constexpr std::array kVocabulary{
             [](Plan& p, Draws& d) {
               p.set("/cluster/network/jitter",
                     fmt::format("{{ \"exponential\": \"{}us\" }}", d.spread(20, 2000)));
+              return true;
+            }},
+
+    Feature{"cluster", "pauses and waking", 15,
+            [](Plan& p, Draws& d) {
+              const std::uint64_t every = d.spread(1'000, 100'000);
+              p.set("/cluster/node/pauses",
+                    fmt::format("{{ \"every\": \"{}us\", \"length\": \"{}us\" }}", every,
+                                every / d.spread(10, 100)));
+              p.set("/cluster/node/wake", fmt::format("\"{}us\"", d.spread(1, 50)));
               return true;
             }},
 

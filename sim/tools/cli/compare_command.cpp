@@ -312,6 +312,7 @@ struct CompareArguments {
   std::string baseline;  ///< the result with which all others are compared; empty for the first one
   std::vector<std::string> fail_if;  ///< changes that make the command fail: "ops.get.p99 > +5%"
   bool force{false};                 ///< also compare results of different workloads
+  std::string out;                   ///< a file for `report`, of a comparison with measurements
   bool json{false};
   bool quiet{false};
 
@@ -328,6 +329,10 @@ struct CompareArguments {
         ->type_name("TEXT")
         ->allow_extra_args(false);
     c.add_flag("--force", force, "Compare them though their workloads differ, or one was edited");
+    c.add_option("-o,--out", out,
+                 "With measurements: write a file of which `report` draws them beside the "
+                 "predictions")
+        ->type_name("FILE");
     add_format_option(c);
     c.add_flag("--json", json, "Print JSON instead of a table");
     c.add_flag("-q,--quiet", quiet, "Print the answer only");
@@ -372,8 +377,12 @@ int compare_results(const Session& session, const CompareArguments& a) {
     if (!a.fail_if.empty()) {
       throw UsageError("--fail-if: it has limits for results, and not for measurements");
     }
-    compare_with_measured(session, result_meant(session, all[0], 1), all[1], a.json);
+    compare_with_measured(session, result_meant(session, all[0], 1), all[1], a.json, a.out);
     return kGood;
+  }
+  if (!a.out.empty()) {
+    throw UsageError(
+        "--out: it is for a comparison with measurements; `report` draws results side by side");
   }
   std::vector<ChangeLimit> limits;
   for (const std::string& text : a.fail_if) limits.push_back(change_limit(text));

@@ -15,8 +15,10 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
+#include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/tools/cli/measured_figure.h"
 #include "sim/tools/cli/table.h"
 #include "sim/tools/measured/measurements.h"
 #include "sim/tools/measured/requests_log.h"
@@ -170,6 +172,18 @@ class Runs {
     return point;
   }
 
+  /// The latencies of an operation in all runs that have it, in the order of their loads.
+  std::vector<MeasuredFigure::Load> curve(const std::string& name) const {
+    std::vector<MeasuredFigure::Load> loads;
+    for (const Json& run : runs_) {
+      const auto of = [&](const char* metric) { return number_in(run, "/" + name + metric); };
+      if (!(of("/offered_per_s") > 0)) continue;
+      loads.push_back({of("/offered_per_s"), of("/latency_us/p50"), of("/latency_us/p99")});
+    }
+    std::ranges::sort(loads, {}, &MeasuredFigure::Load::rate_per_s);
+    return loads;
+  }
+
   bool one() const { return runs_.size() == 1; }
   /// Whether the load of the first run changed over time. The last interval may be a short one.
   bool load_changed() const {
@@ -235,6 +249,22 @@ std::vector<MeasuredPoint> measured_points(const Runs& runs, std::vector<Measure
         runs.at_load(repeated, rates ? repeated[repeated.size() / 2]->rate() : kNotMeasured));
   }
   return points;
+}
+
+/// A figure for each operation that was both measured at known loads and simulated.
+std::vector<MeasuredFigure> measured_figures(const Runs& runs,
+                                             const std::vector<MeasuredSpan>& spans) {
+  std::vector<MeasuredFigure> figures;
+  for (const MeasuredSpan& s : spans) {
+    const auto name = runs.operation(s);
+    if (!name || !s.steady || !(s.rate() > 0)) continue;
+    const std::string operation = s.operation.empty() ? "all" : s.operation;
+    auto its = std::ranges::find(figures, operation, &MeasuredFigure::operation);
+    if (its == figures.end()) its = figures.insert(its, {operation, runs.curve(*name)});
+    its->measured.push_back({s.rate(), s.latency.p50, s.latency.p99});
+  }
+  std::erase_if(figures, [](const MeasuredFigure& f) { return f.predicted.empty(); });
+  return figures;
 }
 
 std::string figure_text(const char* name, double value) {
@@ -363,7 +393,7 @@ bool may_be_measured(const std::string& path) {
 }
 
 void compare_with_measured(const Session& session, const std::string& result,
-                           const std::string& measured, bool json) {
+                           const std::string& measured, bool json, const std::string& out) {
   const std::vector<MeasuredSpan> spans = read_measurements({.files = {measured}, .apart = true});
   const Runs runs{result};
   const std::vector<MeasuredPoint> points = measured_points(runs, spans);
@@ -373,16 +403,29 @@ void compare_with_measured(const Session& session, const std::string& result,
         "p99_us, or the throughput",
         measured));
   }
+  const std::vector<MeasuredFigure> figures = measured_figures(runs, spans);
+  if (!out.empty()) {
+    if (figures.empty()) {
+      throw UsageError(fmt::format(
+          "--out: the figure shows latency over load, and {} has no load of an operation that {} "
+          "has too; add a column of requests a second, or leave out --out",
+          measured, result));
+    }
+    write_whole(out,
+                measured_report_file(figures, std::filesystem::path{measured}.stem().string()));
+  }
   const Terminal& t = session.terminal;
   if (json) {
     t.out << json_text(points_json(points), 1) << "\n";
     return;
   }
   t.out << table_text(points, t);
-  const std::string missing = without_counterpart(runs, points);
-  if (t.tables == TableFormat::text && !missing.empty()) {
+  if (t.tables != TableFormat::text) return;
+  for (const MeasuredFigure& figure : figures) t.out << measured_chart(figure, t);
+  if (const std::string missing = without_counterpart(runs, points); !missing.empty()) {
     t.out << "\n" << wrapped(missing, t.width) << "\n" << commands_for_loads(runs, points, result);
   }
+  if (!out.empty()) t.out << "\nTo draw it: shardsim report " << out << "\n";
 }
 
 }  // namespace shardsim

@@ -34,7 +34,12 @@ std::string costs_table(const LearntCosts& costs, const Terminal& terminal) {
   add("a request that writes", costs.writes.request, "put");
   add("each further record", costs.writes.record, "multi_put");
   add("each KiB that is written", costs.writes.kib, "write_kib");
+  add("waking an idle core", costs.wake, "wake");
   add("a flush of the log", costs.log.flush, "log");
+  if (costs.pauses.share > 0) {
+    table.row({"a pause, about every " + cost_text(costs.pauses.every_us()),
+               cost_text(costs.pauses.length_us), "", "pauses"});
+  }
   const LearntWork& usual = costs.reads.has_cv ? costs.reads : costs.writes;
   if (usual.has_cv) {
     table.row({"the way there and back", cost_text(usual.way_us), within_text(usual.way_within_us),

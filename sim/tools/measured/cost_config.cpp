@@ -85,24 +85,34 @@ std::string log_text(const LearntLog& log) {
       cost_text(log.flush.us), stalls, note_of(log.flush));
 }
 
+std::string cores_text(const LearntCosts& costs) {
+  std::string text;
+  if (costs.wake.known) {
+    text += fmt::format("      \"wake\": \"{}\",  // {}; for a request that finds a core idle\n",
+                        cost_text(costs.wake.us), note_of(costs.wake));
+  }
+  if (costs.pauses.share > 0) {
+    text += fmt::format(
+        R"(      // The cores stand still for {} of the time, which explains the slowest requests.
+      "pauses": {{ "every": "{}", "length": {{ "lognormal": {{ "mean": "{}", "cv": {} }} }} }},
+)",
+        readable_percent(costs.pauses.share), cost_text(costs.pauses.every_us()),
+        cost_text(costs.pauses.length_us), LearntPauses::kCv);
+  }
+  return text;
+}
+
 std::string network_text(const LearntWork& usual) {
-  // A request is two messages, of which each has half of the delays.
-  const std::string jitter =
-      usual.delay_us > 0
-          ? fmt::format(
-                R"({{ "mixture": [{{ "share": 0.99, "of": "0s" }}, {{ "share": 0.01, "of": {{ "exponential": "{}" }} }}] }})",
-                cost_text(usual.delay_us))
-          : "\"0s\"";
   // Latencies must not fall with distance, so a long way makes that between regions as long.
   const std::string way = cost_text(usual.way_us / 2);
   const std::string further = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region)
                                   ? fmt::format(R"( "cross_region": "{}",)", way)
                                   : "";
   return fmt::format(
-      R"(    // The way there and back, ± {} for both, and what delays requests but keeps no core.
+      R"(    // The way there and back, ± {} for both, and what else takes time but no core.
     "network": {{ "same_rack": "0s", "same_zone": "{}", "cross_zone": "{}",{}
-      "jitter": {} }})",
-      within_text(usual.way_within_us), way, way, further, jitter);
+      "jitter": "0s" }})",
+      within_text(usual.way_within_us), way, way, further);
 }
 
 constexpr double kMostKeys = 1000;  ///< that a config can ask for at once
@@ -151,11 +161,16 @@ std::string cost_config(const LearntCosts& learnt, std::uint32_t cores, double r
   double records = 1;
   const std::string workload = workload_text(costs, rate, records);
   // Each record is an event, so requests for many are fewer.
-  const double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
+  double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
+  // The few long pauses decide the p99, so a run should meet some thousand pauses.
+  if (costs.pauses.share > 0) {
+    const double for_pauses = 2000 * costs.pauses.every_us() * 1e-6 * rate;
+    requests = std::max(requests, std::min(for_pauses, 1e6 / records));
+  }
   const double run_s = std::clamp(std::round(requests / rate), 2.0, 600.0);
   // Queues are as long as they will be after some hundred requests. The warm-up is short, so that
   // the config also runs for a shorter time.
-  const double warmup_ms = 10 * run_s;
+  const double warmup_ms = std::min(10 * run_s, std::ceil(2e6 / rate));
   return fmt::format(
       R"({{
   "name": {},
@@ -177,24 +192,24 @@ std::string cost_config(const LearntCosts& learnt, std::uint32_t cores, double r
   }}
 }}
 )",
-      compact(JsonValue::of_string(name)), run_s, warmup_ms, cores, log_text(costs.log), files,
-      service_text(costs), network_text(reads ? costs.reads : costs.writes), workload);
+      compact(JsonValue::of_string(name)), run_s, warmup_ms, cores,
+      cores_text(costs) + log_text(costs.log), files, service_text(costs),
+      network_text(reads ? costs.reads : costs.writes), workload);
 }
 
 SimulatedCosts simulate_costs(const LearntCosts& costs, std::uint32_t cores, double rate,
                               const Registries& registries, const std::string& operation) {
   // Each record is an event.
-  const double all = costs.mix.multi_get + costs.mix.multi_put > 0
-                         ? std::clamp(1e6 / costs.mix.keys, 4'000.0, 40'000.0)
-                         : 40'000;
+  const double keys = costs.mix.multi_get + costs.mix.multi_put > 0 ? costs.mix.keys : 1;
+  const double all = std::clamp(1e6 / keys, 4'000.0, 40'000.0);
   const auto seconds = [&](double requests) { return fmt::format("{:.6f}s", requests / rate); };
-  const ConfigFile config =
-      config_from_text(cost_config(costs, cores, rate, "fit", ""), "fit",
-                       {.set = {"duration=" + seconds(1.1 * all), "warmup=" + seconds(0.1 * all),
-                                "clients.timeout=1h", "clients.retries=0",
-                                "cluster.node.queue=1000000", "workload.keys.count=1000"},
-                        .seed = {}},
-                       registries);
+  const ConfigFile config = config_from_text(
+      cost_config(costs, cores, rate, "fit", ""), "fit",
+      {.set = {"duration=" + seconds(1.1 * all), "warmup=" + seconds(0.1 * all),
+               "clients.timeout=1h", "clients.retries=0", "cluster.node.queue=1000000",
+               "workload.keys.count=1000", "workload.keys.distribution=uniform"},
+       .seed = {}},
+      registries);
   const Numbers n = RunMetrics{run_scenario(*config.first, {.chance = false}).metrics}.numbers();
   const auto latency = [&](const char* name) {
     return n.at("/metrics/" + operation + "/latency_us/" + name);

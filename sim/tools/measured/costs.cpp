@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <utility>
 
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
@@ -62,25 +63,26 @@ double mean_cost_us(const LearntCosts& costs, const MeasuredSpan& s) {
          s.requests();
 }
 
-/// The p99 of repeated measurements: the median, and of two in the middle the lower one. What
-/// interrupts a measurement only ever adds to its p99, and may make it a hundred times as long.
-double undisturbed_p99_us(const Spans& spans) {
-  std::vector<double> all;
-  for (const MeasuredSpan& s : spans) {
-    if (!std::isnan(s.latency.p99)) all.push_back(s.latency.p99);
-  }
-  if (all.empty()) return kNotMeasured;
-  const auto middle = all.begin() + static_cast<std::ptrdiff_t>((all.size() - 1) / 2);
-  std::ranges::nth_element(all, middle);
-  return *middle;
-}
-
-LatencyTarget target_of(const Spans& spans, const LearntCosts& costs) {
-  return {
+/// The measurements of one load.
+MeasuredLoad load_of(const Spans& spans, const LearntCosts& costs) {
+  MeasuredLoad load{
       .rate = median_of(spans, [](const MeasuredSpan& s) { return s.rate(); }),
       .mean_us = median_of(spans, [&](const MeasuredSpan& s) { return mean_cost_us(costs, s); }),
-      .p50_us = median_of(spans, [](const MeasuredSpan& s) { return s.latency.p50; }),
-      .p99_us = undisturbed_p99_us(spans)};
+      .p50_us = median_of(spans, [](const MeasuredSpan& s) { return s.latency.p50; })};
+  for (const MeasuredSpan& s : spans) load.latencies.push_back(s.latency);
+  return load;
+}
+
+/// The three highest loads, from the highest one down. Each load takes simulations of its own.
+std::vector<MeasuredLoad> loads_of(Spans spans, const LearntCosts& costs) {
+  std::vector<MeasuredLoad> loads;
+  while (!spans.empty() && loads.size() < 3) {
+    const Spans top = busiest(spans);
+    loads.push_back(load_of(top, costs));
+    const double least = std::ranges::min(top, {}, &MeasuredSpan::rate).rate();
+    std::erase_if(spans, [&](const MeasuredSpan& s) { return s.rate() >= least; });
+  }
+  return loads;
 }
 
 /// Spans with reads alone, or with writes alone, of the fewest records in a request.
@@ -109,7 +111,7 @@ double other_us(const Spans& spans, const LearntCosts& costs) {
 /// than a quarter of their time can be chance.
 bool wait_for_a_log(const Spans& reads, const Spans& writes, const LearntCosts& costs) {
   if (reads.empty() || writes.empty()) return false;
-  const double least_us = target_of(busiest(writes), costs).p50_us / 4;
+  const double least_us = load_of(busiest(writes), costs).p50_us / 4;
   return costs.writes.way_us - costs.reads.way_us > least_us &&
          other_us(writes, costs) - other_us(reads, costs) > least_us;
 }
@@ -137,21 +139,22 @@ LearntLog take_log_out(Spans& spans, const LearntCosts& costs) {
 
 void learn_spreads(const Spans& spans, std::uint32_t cores, const Registries& registries,
                    LearntCosts& costs) {
+  // Reads and writes meet the same pauses. Reads tell them better, since they wait for no disk.
   const auto learn = [&](const Spans& from, LearntWork& work) {
-    if (!from.empty()) learn_spread(target_of(busiest(from), costs), cores, registries, work);
+    if (from.empty()) return;
+    learn_spread(loads_of(from, costs), cores, registries, !costs.reads.has_cv, costs, work);
   };
   // This is the spread of whole requests. What does not vary in them leaves more for the rest.
   const auto leave_to_request = [&](const Spans& from, LearntWork& work) {
     if (from.empty() || !(work.request.us > 0)) return;
-    work.cv *= target_of(busiest(from), costs).mean_us / work.request.us;
+    work.cv *= load_of(busiest(from), costs).mean_us / work.request.us;
   };
   const Spans reads = plain_spans(spans, &MeasuredSpan::reads);
   const Spans writes = plain_spans(spans, &MeasuredSpan::writes);
   learn(reads, costs.reads);
   learn(writes, costs.writes);
   if (wait_for_a_log(reads, writes, costs)) {
-    costs.log =
-        learn_log(target_of(busiest(writes), costs), cores, registries, costs.reads, costs.writes);
+    learn_log(loads_of(writes, costs), cores, registries, costs);
   }
   leave_to_request(reads, costs.reads);
   leave_to_request(writes, costs.writes);
@@ -164,7 +167,6 @@ void learn_spreads(const Spans& spans, std::uint32_t cores, const Registries& re
   learn(mixed, costs.reads);
   costs.writes.cv = costs.reads.cv;
   costs.writes.way_us = costs.reads.way_us;
-  costs.writes.delay_us = costs.reads.delay_us;
   costs.writes.has_cv = costs.reads.has_cv;
 }
 
@@ -173,10 +175,7 @@ void learn_spreads(const Spans& spans, std::uint32_t cores, const Registries& re
 double mean_wait_us(double rate, std::uint32_t cores, double mean_us, double cv) {
   const double load = rate * mean_us * 1e-6;
   if (load >= cores) return INFINITY;
-  double blocked = 1;
-  for (std::uint32_t c = 1; c <= cores; ++c) blocked = load * blocked / (c + load * blocked);
-  const double waits = blocked / (1 - load / cores * (1 - blocked));
-  return waits * mean_us / (cores - load) * (1 + cv * cv) / 2;
+  return share_that_waits(load, cores) * mean_us / (cores - load) * (1 + cv * cv) / 2;
 }
 
 /// The mean cost that explains best how the mean latency rises with the load.
@@ -350,6 +349,16 @@ void describe_spans(const Spans& spans, LearntCosts& costs) {
   costs.record_kib = kib / records;
 }
 
+/// How busy the cores are with these costs. The busier they are, the fewer requests wake them.
+double busy_with(const LearntCosts& costs, const MeasuredLoad& at, std::uint32_t cores) {
+  double load = 0;
+  for (int i = 0; i < 20; ++i) {
+    const double us = at.mean_us + costs.wake.us * (1 - share_that_waits(load, cores));
+    load = at.rate * us * 1e-6 + costs.background;
+  }
+  return load / cores;
+}
+
 /// Compares measurements with a run of the costs at their load.
 HeldOut predicted(Spans spans, LearntCosts costs, std::uint32_t cores,
                   const Registries& registries) {
@@ -359,17 +368,19 @@ HeldOut predicted(Spans spans, LearntCosts costs, std::uint32_t cores,
   }
   costs.mix = {};
   describe_spans(spans, costs);
-  const LatencyTarget target = target_of(spans, costs);
+  const MeasuredLoad target = load_of(spans, costs);
   const bool known = !std::isnan(target.p50_us) && (costs.reads.has_cv || costs.writes.has_cv);
-  const SimulatedCosts run =
+  const LearntPauses pauses = std::exchange(costs.pauses, {});
+  SimulatedCosts run =
       simulate_costs(costs, cores, target.rate, registries, reads ? "ops/get" : "requests");
+  run.latency = with_pauses(run.latency, target.rate * target.mean_us * 1e-6 / cores, pauses);
   const auto latency = [&](double us) {
-    return !known ? kNotMeasured : run.busy >= kFull ? INFINITY : us;
+    return !known ? kNotMeasured : run.busy + pauses.share >= kFull ? INFINITY : us;
   };
   return {.operation = reads ? "reads" : spans[0].operation,
           .rate = target.rate,
           .busy = median_of(spans, [&](const MeasuredSpan& s) { return busy_of(s, cores); }),
-          .busy_predicted = (target.rate * target.mean_us * 1e-6 + costs.background) / cores,
+          .busy_predicted = busy_with(costs, target, cores),
           .p50_us = target.p50_us,
           .p50_predicted_us = latency(run.latency.p50),
           .p99_us = median_of(spans, [](const MeasuredSpan& s) { return s.latency.p99; }),
@@ -394,9 +405,10 @@ LearntCosts learn_by_latency(Spans spans, std::uint32_t cores, const Registries&
     work.request = {
         .us = cost_by_latency(spans, cores, work.cv), .within_us = kNotMeasured, .known = true};
     costs.writes.request = work.request;
-    const Spans top = busiest(calm_spans(spans, costs, cores));
-    if (!has_quantiles(top[0])) break;
-    learn_spread(target_of(top, costs), cores, registries, work);
+    Spans calm = calm_spans(spans, costs, cores);
+    std::erase_if(calm, [](const MeasuredSpan& s) { return !has_quantiles(s); });
+    if (calm.empty()) break;
+    learn_spread(loads_of(calm, costs), cores, registries, true, costs, work);
   }
   const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
   std::vector<double> others;
@@ -419,7 +431,7 @@ LearntCosts learn_by_latency(Spans spans, std::uint32_t cores, const Registries&
 LearntCosts learn_by_processor(const Spans& spans, std::uint32_t cores,
                                const Registries& registries) {
   LearntCosts costs{.least_busy = 1};
-  learn_means(spans, costs);
+  learn_means(spans, cores, costs);
   learn_spreads(calm_spans(spans, costs, cores), cores, registries, costs);
   describe_spans(spans, costs);
   for (const MeasuredSpan& s : spans) {

@@ -26,9 +26,6 @@ struct LearntWork {
   bool has_cv{};
   double way_us{};            ///< both ways, and whatever else keeps a request but no core
   double way_within_us{NAN};  ///< what the ± of a request's cost makes of it
-  /// Some requests are delayed by more than queues explain, such as by a flush of the disk or
-  /// another program: one in fifty, for this long on average.
-  double delay_us{};
 
   double mean_us(const MeasuredWork& work) const;  ///< of a request
 };
@@ -40,6 +37,16 @@ struct LearntLog {
 
   LearntCost flush{};
   double stall_us{};  ///< how long it takes nothing
+};
+
+/// The pauses in which all cores stand still. Real ones last from microseconds to many
+/// milliseconds, so their lengths are lognormal and vary much.
+struct LearntPauses {
+  static constexpr double kCv = 2;
+
+  double share{};      ///< of all time; 0 if the latencies show no pauses
+  double length_us{};  ///< on average
+  double every_us() const { return length_us / share; }
 };
 
 /// How many requests of each kind there were.
@@ -79,14 +86,16 @@ struct LearntCosts {
   double rate{};        ///< requests of this mix that keep the cores as busy as the highest load
   double record_kib{};  ///< the mean size of a record; 0 if unknown
   std::vector<HeldOut> held_out{};
+  LearntCost wake{};  ///< what a request costs more if it finds a core idle
+  LearntPauses pauses{};
 };
 
 /// Learns what requests cost. The means are those that explain the processor time best, at 20% to
-/// 70% load: at rest a request costs up to twice as much, and close to the limit latencies are
-/// chance. The spread is found by simulation: its p99 must agree with the one that was measured at
-/// the highest of these loads, in the measurement that nothing interrupted. The costs are also
-/// learnt without the highest load of each operation, which they must predict. Without processor
-/// time the latencies tell the means, by how they rise with the load.
+/// 90% load: at rest a request costs up to twice as much, and close to the limit requests are
+/// served together. The spread of the costs and the pauses are those that explain the latencies
+/// best, at up to 70% load. The costs are also learnt without the highest load of each operation,
+/// which they must predict. Without processor time the latencies tell the means, by how they rise
+/// with the load.
 ///
 /// Throws UsageError, which says what to measure, if the loads don't allow this. `file` names the
 /// measurements in messages.

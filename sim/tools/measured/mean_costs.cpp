@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <optional>
+#include <utility>
 
 #include "sim/tools/measured/least_squares.h"
 
@@ -19,34 +20,34 @@ enum Unknown : std::size_t {
   write_request,
   read_record,
   write_record,
-  background,
+  at_rest,  ///< waking a core, or what keeps it busy at any load
   read_kib,
   write_kib,
   unknowns
 };
 
-std::vector<double> row_of(const MeasuredSpan& s) {
+std::vector<double> row_of(const MeasuredSpan& s, double at_rest_per_s) {
   std::vector<double> row(unknowns);
   row[read_request] = s.reads.requests / s.seconds;
   row[write_request] = s.writes.requests / s.seconds;
   row[read_record] = (s.reads.records - s.reads.requests) / s.seconds;
   row[write_record] = (s.writes.records - s.writes.requests) / s.seconds;
-  row[background] = 1;
+  row[at_rest] = at_rest_per_s;
   row[read_kib] = s.reads.kib / s.seconds;
   row[write_kib] = s.writes.kib / s.seconds;
   return row;
 }
 
 std::optional<std::vector<double>> solve(const Spans& spans,
+                                         const std::vector<std::vector<double>>& rows,
                                          const std::vector<std::size_t>& columns,
                                          std::size_t without, std::size_t groups) {
   std::vector<std::vector<double>> x;
   std::vector<double> y;
   for (std::size_t i = 0; i < spans.size(); ++i) {
     if (i % groups == without) continue;
-    const std::vector<double> row = row_of(spans[i]);
     std::vector<double>& chosen = x.emplace_back();
-    for (const std::size_t c : columns) chosen.push_back(row[c]);
+    for (const std::size_t c : columns) chosen.push_back(rows[i][c]);
     y.push_back(spans[i].processor_s / spans[i].seconds);
   }
   return non_negative_least_squares(x, y);
@@ -65,36 +66,79 @@ Spans alike(Spans spans) {
   return spans;
 }
 
-/// The mean costs that explain the processor time best.
-void solve_means(const Spans& spans, LearntCosts& costs) {
+/// Finds the mean costs that explain the processor time best, and returns the squares of what they
+/// leave unexplained. `wakes` has, for each span, how often in a second `costs.wake` is spent.
+double solve_means(const Spans& spans, const std::vector<double>& wakes, LearntCosts& costs) {
   std::vector<std::vector<double>> rows;
-  for (const MeasuredSpan& s : spans) rows.push_back(row_of(s));
+  for (std::size_t i = 0; i < spans.size(); ++i) rows.push_back(row_of(spans[i], wakes[i]));
   const std::vector<std::size_t> columns = independent_columns(rows);
-  const auto best = solve(spans, columns, spans.size(), spans.size() + 1);
-  if (!best) return;
+  const auto best = solve(spans, rows, columns, spans.size(), spans.size() + 1);
+  if (!best) return 0;
   const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
   std::vector<std::vector<double>> others;
   for (std::size_t g = 0; g < groups; ++g) {
-    if (auto solved = solve(spans, columns, g, groups)) others.push_back(std::move(*solved));
+    if (auto solved = solve(spans, rows, columns, g, groups)) others.push_back(std::move(*solved));
   }
-  const std::array<LearntCost*, unknowns> places{&costs.reads.request,
-                                                 &costs.writes.request,
-                                                 &costs.reads.record,
-                                                 &costs.writes.record,
-                                                 nullptr,
-                                                 &costs.reads.kib,
-                                                 &costs.writes.kib};
+  const std::array<LearntCost*, unknowns> places{
+      &costs.reads.request, &costs.writes.request, &costs.reads.record, &costs.writes.record,
+      &costs.wake,          &costs.reads.kib,      &costs.writes.kib};
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    if (columns[i] == background) costs.background = (*best)[i];
-    LearntCost* const cost = places[columns[i]];
-    if (cost == nullptr) continue;
     std::vector<double> its;
     for (const auto& b : others) its.push_back(b[i] * 1e6);
     const bool enough = spans.size() > columns.size() + 1 && its.size() > 2;
-    *cost = {.us = (*best)[i] * 1e6,
-             .within_us = enough ? jackknife_within(its) : kNotMeasured,
-             .known = true};
+    *places[columns[i]] = {.us = (*best)[i] * 1e6,
+                           .within_us = enough ? jackknife_within(its) : kNotMeasured,
+                           .known = true};
   }
+  double squares = 0;
+  for (std::size_t r = 0; r < rows.size(); ++r) {
+    double rest = spans[r].processor_s / spans[r].seconds;
+    for (std::size_t i = 0; i < columns.size(); ++i) rest -= rows[r][columns[i]] * (*best)[i];
+    squares += rest * rest;
+  }
+  return squares;
+}
+
+/// The same for reads and writes, which cost the same unless something tells them apart.
+double learn_with(const Spans& spans, const std::vector<double>& wakes, LearntCosts& costs) {
+  MeasuredWork reads;
+  MeasuredWork writes;
+  bool timed = true;
+  for (const MeasuredSpan& s : spans) {
+    for (const auto& [all, work] : {std::pair{&reads, &s.reads}, {&writes, &s.writes}}) {
+      timed = timed && (work->busy_s > 0 || work->requests == 0);
+      *all = sum(*all, *work);
+    }
+  }
+  double squares = 0;
+  if (timed) {
+    // What the server does beside the requests' own work is the same for each of them.
+    Spans rest = alike(spans);
+    for (MeasuredSpan& s : rest) {
+      s.processor_s -= s.reads.busy_s;
+      s.reads = {.requests = s.reads.requests, .records = s.reads.requests};
+    }
+    squares = solve_means(rest, wakes, costs);
+    costs.writes = costs.reads;
+    costs.reads.request.us += 1e6 * reads.busy_s / std::max(reads.requests, 1.0);
+    costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
+  } else {
+    squares = solve_means(spans, wakes, costs);
+    const LearntCost& read = costs.reads.request;
+    const LearntCost& write = costs.writes.request;
+    const bool apart =
+        read.known && write.known &&
+        !(std::abs(read.us - write.us) < std::hypot(read.within_us, write.within_us));
+    if (reads.requests > 0 && writes.requests > 0 && !apart) {
+      costs.reads = costs.writes = {};
+      costs.wake = {};
+      squares = solve_means(alike(spans), wakes, costs);
+      costs.writes = costs.reads;
+    }
+  }
+  if (reads.requests == 0) costs.reads = {};
+  if (writes.requests == 0) costs.writes = {};
+  return squares;
 }
 
 }  // namespace
@@ -108,42 +152,30 @@ double jackknife_within(const std::vector<double>& others) {
   return 2 * std::sqrt(squares * (n - 1) / n);
 }
 
-void learn_means(const Spans& spans, LearntCosts& costs) {
-  MeasuredWork reads;
-  MeasuredWork writes;
-  bool timed = true;
+double share_that_waits(double load, std::uint32_t cores) {
+  if (load >= cores) return 1;
+  double blocked = 1;
+  for (std::uint32_t c = 1; c <= cores; ++c) blocked = load * blocked / (c + load * blocked);
+  return blocked / (1 - load / cores * (1 - blocked));
+}
+
+void learn_means(const Spans& spans, std::uint32_t cores, LearntCosts& costs) {
+  std::vector<double> wakes;
   for (const MeasuredSpan& s : spans) {
-    for (const auto& [all, work] : {std::pair{&reads, &s.reads}, {&writes, &s.writes}}) {
-      timed = timed && (work->busy_s > 0 || work->requests == 0);
-      *all = sum(*all, *work);
-    }
+    wakes.push_back(s.rate() * (1 - share_that_waits(s.processor_s / s.seconds, cores)));
   }
-  if (timed) {
-    // What the server does beside the requests' own work is the same for each of them.
-    Spans rest = alike(spans);
-    for (MeasuredSpan& s : rest) {
-      s.processor_s -= s.reads.busy_s;
-      s.reads = {.requests = s.reads.requests, .records = s.reads.requests};
-    }
-    solve_means(rest, costs);
-    costs.writes = costs.reads;
-    costs.reads.request.us += 1e6 * reads.busy_s / std::max(reads.requests, 1.0);
-    costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
-  } else {
-    solve_means(spans, costs);
-    const LearntCost& read = costs.reads.request;
-    const LearntCost& write = costs.writes.request;
-    const bool apart =
-        read.known && write.known &&
-        !(std::abs(read.us - write.us) < std::hypot(read.within_us, write.within_us));
-    if (reads.requests > 0 && writes.requests > 0 && !apart) {
-      costs.reads = costs.writes = {};
-      solve_means(alike(spans), costs);
-      costs.writes = costs.reads;
-    }
+  LearntCosts woken = costs;
+  const double left_by_waking = learn_with(spans, wakes, woken);
+  const double left = learn_with(spans, std::vector<double>(spans.size(), 1), costs);
+  costs.background = std::exchange(costs.wake, {}).us * 1e-6;
+  double cheapest_us = INFINITY;
+  for (const LearntCost& request : {woken.reads.request, woken.writes.request}) {
+    if (request.known) cheapest_us = std::min(cheapest_us, request.us);
   }
-  if (reads.requests == 0) costs.reads = {};
-  if (writes.requests == 0) costs.writes = {};
+  if (woken.wake.us > cheapest_us / 20 && woken.wake.us <= cheapest_us &&
+      left_by_waking < 4 * left + 1e-12) {
+    costs = woken;
+  }
 }
 
 }  // namespace shardsim

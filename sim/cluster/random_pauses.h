@@ -1,0 +1,58 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "sim/cluster/types.h"
+#include "sim/engine/distribution.h"
+#include "sim/engine/random.h"
+#include "sim/engine/time.h"
+
+namespace shardsim {
+
+/// The times at which something of one node stands still: its servers, or its log. Exponential
+/// times of work lie between the pauses. The seed alone decides them, so all strategies meet the
+/// same ones, and they cost no event.
+class RandomPauses {
+ public:
+  /// `every` is the mean time from the beginning of one pause to that of the next.
+  RandomPauses(RandomStream chance, NodeId node, Duration every, Durations length)
+      : chance_(chance),
+        node_(node),
+        mean_gap_ns_(static_cast<double>((every - length.mean()).count())),
+        length_(std::move(length)),
+        next_(drawn(0, kStart)) {}
+
+  /// When work ends that begins `now` and rests during pauses. `now` never goes back.
+  Time end_of(Time now, Duration work) {
+    while (next_.to <= now) next_ = after(next_);
+    Time end = now + work;
+    for (Pause p = next_; p.from < end && end - now < Durations::kLongest; p = after(p)) {
+      end += p.to - std::max(now, p.from);
+    }
+    return end;
+  }
+
+ private:
+  struct Pause {
+    std::uint64_t number{};
+    Time from{};
+    Time to{};
+  };
+  Pause drawn(std::uint64_t number, Time since) const {
+    const RandomBits bits = chance_.bits({.request = number, .entity = node_.value});
+    const double gap_ns = mean_gap_ns_ * exponential(bits.a);
+    const Time from = since + Duration{rounded_at_most(gap_ns, Durations::kLongest.count())};
+    return {number, from, from + length_.draw(bits.b)};
+  }
+  Pause after(const Pause& p) const { return drawn(p.number + 1, p.to); }
+
+  RandomStream chance_;
+  NodeId node_;
+  double mean_gap_ns_;
+  Durations length_;
+  Pause next_;  ///< the first one that is not over
+};
+
+}  // namespace shardsim
