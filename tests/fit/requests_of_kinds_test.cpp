@@ -137,9 +137,8 @@ std::vector<MeasuredSpan> reads_of(const Server& server) {
   return spans;
 }
 
-// The p99 grows from 3 to 9 ms with the load. Few long pauses decide it, so the run that predicts
-// it is sure to about a tenth, and the pauses that fit tries are a third apart. Seeds are fixed,
-// and there is no false alarm.
+// Few long pauses decide the p99, so a measurement is sure to about a tenth, and the pauses that
+// fit tries are a third apart. Seeds are fixed, and there is no false alarm.
 TEST(LearnPauses, PredictTheSlowestRequestsOfAHigherLoad) {
   const std::vector<MeasuredSpan> spans = reads_of({.pause_us = 2000});
   const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());

@@ -42,6 +42,29 @@ double now() {
   return duration<double>(steady_clock::now().time_since_epoch()).count();
 }
 
+// The types of frames of HTTP/2, which carries etcd's gRPC, and the flags that end a stream and its
+// headers.
+enum Frame : char { kData = 0, kHeaders = 1, kSettings = 4, kWindowUpdate = 8 };
+constexpr char kEndStream = 1;
+constexpr char kEndHeaders = 4;
+
+/// Whether the frames have the end of an answer. One without data is an error.
+bool ends_stream(const std::string& frames) {
+  bool data = false;
+  const auto byte = [&](std::size_t at) {
+    return std::size_t{static_cast<std::uint8_t>(frames[at])};
+  };
+  for (std::size_t at = 0; at + 9 <= frames.size();) {
+    const char type = frames[at + 3];
+    const bool last = type == kHeaders && (frames[at + 4] & kEndStream) != 0;
+    at += 9 + (byte(at + 1) << 8 | byte(at + 2));
+    data = data || type == kData;
+    if (last && !data) fail("etcd answers with an error");
+    if (last) return at <= frames.size();
+  }
+  return false;
+}
+
 /// What is sent for a request, and how its answer begins and ends.
 struct Operation {
   std::string protocol{};
@@ -53,10 +76,12 @@ struct Operation {
   int lines{};         ///< of the answer, where neither its size nor its end tells
 
   bool whole(const std::string& answer) const {
+    if (protocol == "etcd") return ends_stream(answer);
     if (lines > 0) return std::count(answer.begin(), answer.end(), '\n') == lines;
     return size > 0 ? answer.size() >= size : answer.ends_with(ends);
   }
-  std::string request(std::uint32_t group) const;
+  /// `sent`: how many requests the connection has had.
+  std::string request(std::uint32_t group, std::uint32_t sent) const;
 };
 
 std::string redis_command(const std::vector<std::string>& words) {
@@ -76,13 +101,44 @@ std::string postgres_message(char type, const std::string& body) {
 }
 const std::string kZero(1, '\0');
 
-std::string Operation::request(std::uint32_t group) const {
+std::string frame(Frame type, char flags, std::uint32_t stream, const std::string& body) {
+  return big_endian(static_cast<std::uint32_t>(body.size()), 3) + static_cast<char>(type) + flags +
+         big_endian(stream) + body;
+}
+
+/// A put of etcd, or a linearizable get where the value is empty.
+std::string etcd_call(std::uint32_t stream, const std::string& key, const std::string& value) {
+  std::string headers;
+  const auto add = [&](const std::string& name, const std::string& text) {
+    headers +=
+        kZero + static_cast<char>(name.size()) + name + static_cast<char>(text.size()) + text;
+  };
+  add(":method", "POST");
+  add(":scheme", "http");
+  add(":path", value.empty() ? "/etcdserverpb.KV/Range" : "/etcdserverpb.KV/Put");
+  add("content-type", "application/grpc");
+  static_assert(kValue == 0x08 << 7, "the length of the value stands below");
+  const std::string message = "\x0a" + (static_cast<char>(key.size()) + key) +
+                              (value.empty() ? "" : "\x12\x80\x08" + value);
+  return frame(kHeaders, kEndHeaders, stream, headers) +
+         frame(kData, kEndStream, stream,
+               kZero + big_endian(static_cast<std::uint32_t>(message.size())) + message);
+}
+
+/// What begins a connection: the server may send as much as it likes.
+std::string http2_greeting() {
+  return "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(kSettings, 0, 0, "") +
+         frame(kWindowUpdate, 0, 0, big_endian(1u << 30));
+}
+
+std::string Operation::request(std::uint32_t group, std::uint32_t sent) const {
   static const std::string value(kValue, 'v');
   // Records of one group are on one shard, since braces name what decides the slot.
   const auto key = [group](int i) {
     return "{" + std::to_string(group) + "}:" + std::to_string(i);
   };
   const bool writes = name == "set";
+  if (protocol == "etcd") return etcd_call(2 * sent + 1, key(0), writes ? value : "");
   if (name == "append") {
     const std::string log =
         redis_command({"XADD", std::to_string(group), "MAXLEN", "~", "100", "*", "event", value});
@@ -128,7 +184,7 @@ Operation operation(const std::string& protocol, const std::string& name, int re
   } else if (protocol == "memcached") {
     o.begins = name == "set" ? 'S' : 'V';
     o.ends = name == "set" ? "STORED\r\n" : "END\r\n";
-  } else {
+  } else if (protocol == "postgresql") {
     o.begins = '2';
     o.ends = "Z" + big_endian(5) + "I";
   }
@@ -151,6 +207,7 @@ struct Connection {
   std::size_t shard{};
   double meant{};
   bool busy{};
+  std::uint32_t sent{};
   std::string answer{};
 };
 
@@ -246,6 +303,7 @@ int main(int argc, char** argv) {
     const std::size_t shard = i % ports.size();
     connections.push_back(connected(ports[shard], shard));
     if (o.protocol == "postgresql") prepare(connections.back(), o);
+    if (o.protocol == "etcd") send_all(connections.back(), http2_greeting());
     epoll_event event{.events = EPOLLIN, .data = {.u64 = i}};
     epoll_ctl(events, EPOLL_CTL_ADD, connections.back().socket, &event);
     idle[shard].push_back(i);
@@ -273,7 +331,7 @@ int main(int argc, char** argv) {
     c.busy = true;
     c.meant = w.meant;
     c.answer.clear();
-    send_all(c, o.request(w.group));
+    send_all(c, o.request(w.group, c.sent++));
   };
   const auto any_group = [&] { return static_cast<std::uint32_t>(random() % kGroups); };
   const auto group_of_shard = [&](std::size_t shard) {
