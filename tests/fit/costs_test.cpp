@@ -387,6 +387,25 @@ TEST(FitCosts, ExplainsWhatWasMeasuredAtRedis) {
   }
 }
 
+// Of two measurements of a p99, nine in ten are within a factor of 3 (docs/reality.md), and so must
+// predictions be. Nothing here is random, so there is no false alarm.
+TEST(FitCostsSlow, PredictsTheSlowestRequestsOfTheRecordedDatabases) {
+  std::vector<double> factors;
+  for (const std::string name : {"redis", "postgresql", "memcached", "redis_log", "etcd"}) {
+    const std::string file = SHARDSIM_SOURCE_DIR "/tests/reality/measured/" + name + ".csv";
+    std::vector<MeasuredSpan> spans = read_measurements({.files = {file}});
+    std::erase_if(spans, [](const MeasuredSpan& s) { return s.processor_s > 0.8 * s.seconds; });
+    const LearntCosts costs = learn_costs(spans, 1, name, built_in());
+    EXPECT_GT(costs.pauses.share, 0) << name;
+    for (const HeldOut& h : costs.held_out) {
+      factors.push_back(std::exp(std::abs(std::log(h.p99_predicted_us / h.p99_us))));
+    }
+  }
+  ASSERT_GE(factors.size(), 10u);
+  std::ranges::sort(factors);
+  EXPECT_LT(factors[factors.size() * 9 / 10 - 1], 3) << testing::PrintToString(factors);
+}
+
 TEST(FitCosts, ReplacesNoConfigUnasked) {
   const InFreshFolder folder{"fit_costs_twice"};
   write_table("table.csv");
