@@ -15,7 +15,8 @@ constexpr std::uint64_t kBlock = 65'536;
 constexpr std::size_t kMostDrawn = 32;  ///< nodes up to which moves are counted pair by pair
 
 void count_moves(const ReplicaSet& before, const ReplicaSet& after, double share,
-                 const std::vector<bool>& was, const std::vector<bool>& is, MovedCopies& moved) {
+                 std::uint64_t place, const std::vector<bool>& was, const std::vector<bool>& is,
+                 MovedCopies& moved) {
   moved.copies += after.size();
   if (before == after) return;
   for (const SlotMove& m : pair_replicas(before, after)) {
@@ -26,7 +27,12 @@ void count_moves(const ReplicaSet& before, const ReplicaSet& after, double share
     if (!moved.between.empty()) ++moved.between[from * moved.inherited.size() + to];
     const bool left = from >= is.size() || !is[from];
     if (left) ++moved.inherited[to];
-    if (!left && to < was.size() && was[to]) ++moved.between_survivors;
+    auto& [here, here_between_survivors] = moved.by_place[place >> 56];
+    ++here;
+    if (!left && to < was.size() && was[to]) {
+      ++moved.between_survivors;
+      ++here_between_survivors;
+    }
   }
 }
 
@@ -96,6 +102,7 @@ class KeyBlock {
     for (std::size_t i = 0; i < size; ++i) {
       const Key& key = keys_[i];
       const ReplicaSet now = epochs.now->locate(key).replicas;
+      const std::uint64_t place = place_of(key, *epochs.now);
       const double share = shares_[i] / static_cast<double>(now.size());
       std::vector<double>& part = first_ + i < task_->hot ? t.hot_load : t.cold_load;
       for (const NodeId node : now) {
@@ -107,7 +114,7 @@ class KeyBlock {
                              const std::vector<bool>& is, MovedCopies& moved) {
         if (after == nullptr) return;
         const ReplicaSet then = after->locate(key).replicas;
-        count_moves(now, then, shares_[i], was, is, moved);
+        count_moves(now, then, shares_[i], place, was, is, moved);
         for (const NodeId node : then) {
           moved.loads[node.index()] += shares_[i] / static_cast<double>(then.size());
         }
@@ -117,7 +124,7 @@ class KeyBlock {
       count(epochs.reweighted, there.same_weight, there.same_weight, t.reweighted);
       if (of_first_.empty()) continue;
       if (strategy == 0) of_first_[i] = now;
-      count_moves(of_first_[i], now, shares_[i], there.now, there.now, t.from_first);
+      count_moves(of_first_[i], now, shares_[i], place, there.now, there.now, t.from_first);
     }
   }
 
@@ -218,6 +225,10 @@ void MovedCopies::add(const MovedCopies& other) {
   add_each(other.loads, loads);
   add_each(other.inherited, inherited);
   add_each(other.between, between);
+  for (std::size_t i = 0; i < by_place.size(); ++i) {
+    by_place[i][0] += other.by_place[i][0];
+    by_place[i][1] += other.by_place[i][1];
+  }
 }
 
 std::vector<StrategyTally> tally_keys(const LabKeys& keys,

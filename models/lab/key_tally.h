@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -10,6 +11,12 @@
 #include "sim/cluster/placement.h"
 
 namespace shardsim {
+
+/// Where a key lies among all possible ones: its position if the placement keeps the order of keys,
+/// and else its hash.
+inline std::uint64_t place_of(const Key& key, const Placement& placement) {
+  return placement.keeps_order() ? key.position : key.hash;
+}
 
 /// Counts of the copies that move when one placement replaces another.
 struct MovedCopies {
@@ -23,6 +30,9 @@ struct MovedCopies {
   /// Copies that moved from one node to another, at `from * inherited.size() + to`. Only clusters
   /// that are small enough to be drawn have it.
   std::vector<std::uint64_t> between{};
+  /// By the first byte of the keys' place_of(): the copies that moved, and how many of them between
+  /// survivors.
+  std::array<std::array<std::uint64_t, 2>, 256> by_place{};
   void add(const MovedCopies& other);
 };
 

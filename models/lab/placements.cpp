@@ -249,6 +249,31 @@ OfStrategy strategy_answer(const Epochs& epochs, const StrategyTally& tally,
   return a;
 }
 
+/// Looks each key up, if there are so few that one can follow them one by one.
+std::vector<PlacedKey> each_key_of(const LabKeys& keys, const Epochs& epochs, NameHash hash) {
+  constexpr std::uint64_t kMostKeys = 32;
+  if (keys.count() > kMostKeys) return {};
+  std::vector<Key> all(keys.count());
+  std::vector<double> unused(all.size());
+  keys.fill(0, all, unused);
+  keys.rehash(0, all, hash);
+  std::vector<PlacedKey> placed;
+  for (const Key& key : all) {
+    const auto nodes = [&](const std::unique_ptr<Placement>& epoch) {
+      const ReplicaSet replicas = (epoch ? epoch : epochs.now)->locate(key).replicas;
+      std::vector<std::uint64_t> numbers;
+      for (const NodeId node : replicas) numbers.push_back(node.value);
+      return numbers;
+    };
+    placed.push_back({.name = keys.name(placed.size()),
+                      .place = static_cast<double>(place_of(key, *epochs.now)) * 0x1p-64,
+                      .nodes = nodes(epochs.now),
+                      .add = nodes(epochs.grown),
+                      .remove = nodes(epochs.shrunk)});
+  }
+  return placed;
+}
+
 /// Measures how long each strategy takes to look a key up.
 void measure_lookups(const LabKeys& keys, std::span<const Epochs> epochs, const StudyInput& input) {
   // With so many keys the processor's caches matter, as they do in use.
@@ -479,8 +504,9 @@ PlacementsAnswer Placements::answer(const StudyInput& input) const {
     OfStrategy& strategy =
         a.strategies.emplace_back(strategy_answer(epochs[i], tallies[i], setting));
     strategy.name = options_[factories_[i].member].name;
-    strategy.settings =
-        changed_settings(*factories_[i].factory, *strategies_[factories_[i].member]);
+    const PlacementStrategy& kind = *strategies_[factories_[i].member];
+    strategy.settings = changed_settings(*factories_[i].factory, kind);
+    strategy.each_key = each_key_of(*keys, epochs[i], kind.hash_of_name);
   }
   if (input.measure) measure_lookups(*keys, epochs, input);
   return a;

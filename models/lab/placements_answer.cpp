@@ -118,6 +118,27 @@ std::vector<std::vector<double>> moves_of(const MovedCopies& counted) {
   return moves;
 }
 
+/// MovedCopies::by_place as parts of all copies; none if nothing moves.
+std::vector<std::vector<double>> moved_by_place(const MovedCopies& counted) {
+  std::vector<std::vector<double>> rows;
+  if (counted.moved == 0) return rows;
+  for (const auto& [moved, between_survivors] : counted.by_place) {
+    rows.push_back({ratio_of(moved, counted.copies), ratio_of(between_survivors, counted.copies)});
+  }
+  return rows;
+}
+
+void describe(const PlacedKey& key, MetricSink& sink) {
+  sink.text("name", key.name, "The key.");
+  sink.number(
+      "place", key.place,
+      "Its hash as a part of the ring; its place in the order of keys if the strategy keeps that.",
+      kFraction);
+  sink.integers("nodes", key.nodes, "The nodes that have its copies.");
+  sink.integers("add", key.add, "The same after nodes have joined.");
+  sink.integers("remove", key.remove, "The same after nodes have left.");
+}
+
 void describe(const PlacementChange& c, const ChangePhrases& phrases, MetricSink& sink) {
   const double moved = ratio_of(c.counted.moved, c.counted.copies);
   sink.integer("nodes", c.nodes, "Nodes afterwards.");
@@ -152,6 +173,9 @@ void describe(const PlacementChange& c, const ChangePhrases& phrases, MetricSink
   sink.rows("moves", moves_of(c.counted),
             "What moves, pair by pair: [from this node, to this one, of all copies]; none above 32 "
             "nodes.");
+  sink.rows("moved_by_place", moved_by_place(c.counted),
+            "What moves in each of 256 equal parts of the ring: [of all copies, the part of that "
+            "between survivors]; none where nothing moves.");
 }
 
 void describe_heirs(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
@@ -225,6 +249,8 @@ void describe_answer(const PlacementsAnswer& a, MetricSink& sink) {
       sink.more_is_better();
     });
     describe(s.arcs, sink);
+    sink.list("each_key", s.each_key, "Which key is on which node; none above 32 keys.",
+              [&](const PlacedKey& key) { describe(key, sink); });
     sink.number("memory_bytes", s.memory_bytes, "Of the look-up structure.");
     sink.called("the memory for where keys are");
     sink.object("add", "What nodes that join make move.", [&] {

@@ -51,6 +51,16 @@ struct PlacementChange {
   Movement exact{};  ///< computed from intervals of hashes, if the strategy has them
 };
 
+/// A key and the nodes that have it: at the start, after nodes have joined, and after nodes have
+/// left.
+struct PlacedKey {
+  std::string name{};
+  double place{};  ///< as a fraction of the ring
+  std::vector<std::uint64_t> nodes{};
+  std::vector<std::uint64_t> add{};
+  std::vector<std::uint64_t> remove{};
+};
+
 /// The answer about one strategy.
 struct OfStrategy {
   std::string name{};
@@ -65,6 +75,7 @@ struct OfStrategy {
   PlacementChange remove{};
   PlacementChange reweight{};
   MovedCopies from_first{};
+  std::vector<PlacedKey> each_key{};  ///< empty if there are too many keys to be listed
 };
 
 struct HotKey {

@@ -1,6 +1,6 @@
 // Shows where placement strategies put keys: what each node has of them and of the load, which part of
 // that hot keys cause, what salting changes, and what moves when nodes join or leave.
-import { keyRing, mostInRing } from './key_ring.js';
+import { fateOf, keyRing, mostInRing } from './key_ring.js';
 import { movingKeys } from './moving_keys.js';
 import { axisEnd, nodeBars } from './node_bars.js';
 import { howMany, someOf } from './designs.js';
@@ -164,11 +164,14 @@ function changed(p, change) {
   if (change === 'add') {
     return { joined: Array.from({ length: nodes - were }, (_, i) => were + i), left: [] };
   }
+  // Of few keys, a node that stays may lose all too. But one that leaves gets none.
   const gone = p.keys.map((share, node) => ({
     node,
-    stays: share - sum(moves.filter(([from]) => from === node).map(([, , part]) => part)),
+    has: Math.round(
+      1e4 * (share + sum(moves.map(([from, to, part]) => (to === node ? part : from === node ? -part : 0)))),
+    ),
   }));
-  gone.sort((a, b) => a.stays - b.stays);
+  gone.sort((a, b) => a.has - b.has || b.node - a.node);
   return { joined: [], left: gone.slice(0, were - nodes).map((n) => n.node) };
 }
 
@@ -241,55 +244,63 @@ function movesOf(points, all, change) {
   ];
 }
 
+/** What keyRing() draws of a point: its arcs if there are colours for their nodes, and its keys. */
+function ringOf({ ring, placed: p }) {
+  const nodesOf = (arcs) => new Set(arcs.map(([, node]) => node));
+  const joined = changed(p, 'add').joined;
+  const drawn = nodesOf(ring.before).size <= mostInRing && ring.before.length > 0 && (joined.length === 0 || ring.after.length > 0);
+  const keys = (ring.keys ?? []).map(({ name, place, nodes, add }) => ({ name, place, was: nodes, is: add }));
+  return { before: drawn ? ring.before : [], after: drawn ? ring.after : [], keys, joined };
+}
+
 function rings(points) {
-  const few = ({ ring }) => new Set(ring.before.map(([, node]) => node)).size <= mostInRing;
-  const shown = points.filter((p) => p.ring?.before.length && few(p));
+  const shown = points
+    .map((p) => ({ ...p, ring: ringOf(p) }))
+    .filter(({ ring }) => ring.before.length + ring.keys.length > 0);
   if (shown.length === 0) return [];
-  const joined = ({ ring }) => {
-    const were = new Set(ring.before.map(([, node]) => node));
-    return [...new Set(ring.after.map(([, node]) => node))].filter((node) => !were.has(node));
-  };
-  const grows = shown.some((p) => joined(p).length > 0);
+  const [{ ring: first }] = shown;
+  const listed = first.keys.length > 0;
+  const grows = first.joined.length > 0;
+  const arcs = shown.some(({ ring }) => ring.before.length > 0);
+  const fates = (ring) => ring.keys.map((key) => fateOf(key, ring));
+  const wordsOf = (ring) =>
+    listed && grows
+      ? `${fates(ring).filter((fate) => fate !== 'stays').length} of ${ring.keys.length} keys move`
+      : ring.before.length > 0
+        ? `${ring.before.length} arcs`
+        : '';
   const draw = ({ width, theme }) => {
-    const columns = Math.max(1, Math.min(3, Math.floor(width / 140)));
+    const columns = Math.max(1, Math.min(3, Math.floor(width / (listed ? 400 : 140))));
     const panel = columnWidth(width, columns);
-    const parts = shown.map((p) => {
-      const words = `${p.ring.before.length} arcs`;
-      const data = {
-        before: p.ring.before,
-        after: p.ring.after.length && p.ring.after,
-        joined: joined(p),
-      };
-      return titled(
-        nameOf(p),
-        words,
-        panel,
-        theme,
-        keyRing(data, { width: Math.min(280, panel), theme }),
-      );
-    });
-    return inRows(parts, columns, width);
+    const parts = shown.map((p) =>
+      titled(nameOf(p), wordsOf(p.ring), panel, theme, keyRing(p.ring, { width: panel, theme })),
+    );
+    const key = [
+      { fate: 'moves', colour: theme.moves, text: 'moves to a node that joins' },
+      { fate: 'needless', colour: theme.needless, text: 'moves between others, for nothing' },
+    ].filter(({ fate }) => shown.some((p) => fates(p.ring).includes(fate)));
+    const drawn = inRows(parts, columns, width);
+    return key.length > 0 ? stacked(width, [colourKey(key, width, theme), drawn], 6) : drawn;
   };
+  const rowsOf = ({ label: strategy, ring }) =>
+    listed
+      ? ring.keys.map(({ name, place, was, is }) => ({ strategy, key: name, place, before: was.join(' '), after: is.join(' ') }))
+      : ['before', 'after'].flatMap((when) =>
+          ring[when].map(([to, node], i, all) => ({ strategy, when, node, from: i === 0 ? 0 : all[i - 1][0], to })),
+        );
   return [
     {
-      id: 'ring',
-      title: grows ? 'The ring before and after' : 'The ring',
-      note:
-        'The circle is all hashes. Each arc belongs to the node whose number it has.' +
-        (grows
-          ? ' Inside are the nodes before, outside those after a node joined; only what it took has its full colour.'
-          : ''),
-      rows: shown.flatMap(({ label, ring }) =>
-        ['before', 'after'].flatMap((when) =>
-          ring[when].map(([to, node], i, all) => ({
-            strategy: label,
-            when,
-            node,
-            from: i === 0 ? 0 : all[i - 1][0],
-            to,
-          })),
-        ),
-      ),
+      id: listed ? 'each_key' : 'ring',
+      title: listed ? 'Which key is on which node' : grows ? 'The ring before and after' : 'The ring',
+      note: [
+        'The circle is all possible keys.',
+        listed && `Behind each key stands its node${grows ? ', and behind an arrow its new one after the join' : ''}.`,
+        arcs && 'Each arc belongs to the node whose number it has.',
+        arcs && grows && 'Inside are the nodes before, outside those after a node joined; only what it took has its full colour.',
+      ]
+        .filter(Boolean)
+        .join(' '),
+      rows: shown.flatMap(rowsOf),
       draw,
     },
   ];
@@ -299,11 +310,10 @@ function rings(points) {
 export function placements(section) {
   const all = section.points.filter((p) => p.placed?.keys.length > 0);
   const points = someOf(all, mostStrategies);
-  if (points.length === 0) return rings(section.points);
-  return [
-    bars(points, all),
-    ...movesOf(points, all, 'add'),
-    ...rings(points),
-    ...movesOf(points, all, 'remove'),
-  ];
+  if (points.length === 0) return [];
+  const ring = rings(points);
+  const spread = [bars(points, all), ...movesOf(points, all, 'add')];
+  // Of a few keys, each one says more than their sums.
+  const first = points[0].ring.keys ? [...ring, ...spread] : [...spread, ...ring];
+  return [...first, ...movesOf(points, all, 'remove')];
 }

@@ -96,6 +96,28 @@ test('the same drawings are files, and a small ring is drawn itself', () => {
   }
 });
 
+test('twelve keys stand around the ring, each with its nodes before and after', async () => {
+  const options = '--keys 12 --nodes 4 --strategies modulo,ring:virtual_nodes=3 -o few.json';
+  shardsim('partition', ...options.split(' '));
+  shardsim('report', 'few.json', '-o', 'few.html');
+  const { strategies } = JSON.parse(readFileSync(join(folder, 'few.json'), 'utf8')).metrics;
+  const expected = strategies
+    .flatMap((s) => s.each_key)
+    .map(({ name, nodes: [was], add: [is] }) => `${name}: ${was}${is === was ? '' : ` → ${is}`}`);
+  assert.equal(expected.length, 24);
+  for (const width of [1280, 390]) {
+    const page = await open('few.html', width);
+    const texts = (id, selector) =>
+      page.$$eval(`#partition_${id} ${selector}`, (all) => all.map((t) => t.textContent));
+    assert.equal(await page.$eval('figure', (f) => f.id), 'partition_each_key');
+    const shown = (await texts('each_key', 'text')).filter((text) => text.startsWith('key '));
+    assert.deepEqual(shown.sort(), expected.sort());
+    assert.deepEqual(await page.evaluate(badLabels), [], `${width} px`);
+    // Node 3 leaves, though others lose all their keys too.
+    assert.deepEqual(await texts('leaves', 'text[font-weight="700"]'), ['3']);
+  }
+});
+
 test('a result without what the drawings need shows the rest, and says what is missing', async () => {
   const old = result();
   delete old.metrics.hot_key_count;

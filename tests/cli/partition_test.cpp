@@ -92,6 +92,25 @@ TEST(Partition, ShowsBalanceMovesCostBarsAndHotKeys) {
   for (std::string line; std::getline(lines, line);) EXPECT_LE(display_width(line), 80U) << line;
 }
 
+TEST(Partition, ListsAFewKeysWithTheirNodesBeforeAndAfter) {
+  std::vector<std::string> command{"partition",    "--keys", "12",       "--nodes", "4",
+                                   "--strategies", "modulo", "--remove", "0"};
+  std::istringstream lines{say(command).out};
+  command.emplace_back("--json");
+  const auto keys = nlohmann::json::parse(say(command).out)["strategies"][0]["each_key"];
+  ASSERT_EQ(keys.size(), 12U);
+  std::string line;
+  std::getline(lines, line);
+  EXPECT_EQ(line, "  each key, 4 to 5 nodes  modulo");
+  for (const auto& key : keys) {
+    std::getline(lines, line);
+    EXPECT_TRUE(line.starts_with("  " + key["name"].get<std::string>() + " ")) << line;
+    EXPECT_NE(line.find("  " + key["nodes"][0].dump()), std::string::npos) << line;
+    EXPECT_TRUE(line.ends_with(key["add"][0].dump())) << line;
+  }
+  EXPECT_EQ(small({}).out.find("each key"), std::string::npos);
+}
+
 TEST(Partition, TellsStrategiesWithSettingsApart) {
   const std::vector<std::string> two{"--strategies",
                                      "ring:virtual_nodes=4,jump,ring:virtual_nodes=256"};

@@ -2,6 +2,7 @@
 // to the figures that placements_test.cpp holds against theory; no chance is involved.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <string>
 
@@ -30,7 +31,37 @@ TEST(DrawnPlacements, HaveEachWayThatKeysTake) {
       }
       EXPECT_NEAR(moved, s[change]["keys_moved_fraction"], 1e-5);
       EXPECT_NEAR(between_survivors, s[change]["moved_between_survivors_fraction"], 1e-5);
+      for (const auto& part : s[change]["moved_by_place"]) {
+        moved -= part[0].get<double>();
+        between_survivors -= part[1].get<double>();
+      }
+      EXPECT_NEAR(moved, 0, 1e-5);
+      EXPECT_NEAR(between_survivors, 0, 1e-5);
     }
+    EXPECT_TRUE(s["each_key"].empty());
+  }
+}
+
+TEST(DrawnPlacements, ListAFewKeysWithTheNodesWhoseArcsTheyLieIn) {
+  const auto m = lab_metrics(R"({"study": "placements", "keys": 12, "nodes": 4,
+                                 "strategies": [{"strategy": "ring", "virtual_nodes": 3}]})");
+  const auto& s = m["strategies"][0];
+  const auto owner = [](const nlohmann::json& arcs, const nlohmann::json& place) {
+    return (
+        *std::find_if(arcs.begin(), arcs.end(), [&](const auto& a) { return place <= a[0]; }))[1];
+  };
+  ASSERT_EQ(s["each_key"].size(), 12U);
+  for (const char* change : {"add", "remove"}) {
+    double moved = 0;
+    for (const auto& key : s["each_key"]) {
+      EXPECT_EQ(key["nodes"][0], owner(s["arcs"], key["place"]));
+      EXPECT_EQ(key[change][0], owner(s[change]["arcs"], key["place"]));
+      if (key[change] == key["nodes"]) continue;
+      moved += 1.0 / 12;
+      const auto part = static_cast<std::size_t>(256 * key["place"].get<double>());
+      EXPECT_GT(s[change]["moved_by_place"][part][0], 0);
+    }
+    EXPECT_NEAR(moved, s[change]["keys_moved_fraction"], 1e-5);
   }
 }
 

@@ -263,6 +263,7 @@ constinit const Command commands::partition{
     .summary = "Compare where strategies put keys, and what they move",
     .examples = R"(Examples:
   shardsim partition --strategies modulo,ring,jump --add 1 --remove 3
+  shardsim partition --keys 12 --nodes 4 --strategies modulo,ring:virtual_nodes=3
   shardsim partition --keys 10M --nodes 100 --zipf 1.2 --salt 8 --json
   shardsim partition --strategies ring:virtual_nodes=16,ring:virtual_nodes=256 --nodes 30
   shardsim partition --strategies ring,rendezvous --weights 1,1,4 --nodes 12 --reweight 0=2

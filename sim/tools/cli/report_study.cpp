@@ -91,8 +91,9 @@ Json placed_by(const Json& strategy, const Json& metrics, const Json& config) {
 
 /// What the report draws of a strategy: where keys are, what moves, and the ring.
 Json drawn_of(const Json& strategy, const Json& metrics, const Json& config) {
-  return {{"placed", placed_by(strategy, metrics, config)},
-          {"ring", {{"before", strategy.at("arcs")}, {"after", strategy.at("add").at("arcs")}}}};
+  Json ring{{"before", strategy.at("arcs")}, {"after", strategy.at("add").at("arcs")}};
+  if (const Json keys = strategy.value("each_key", Json{}); !keys.empty()) ring["keys"] = keys;
+  return {{"placed", placed_by(strategy, metrics, config)}, {"ring", std::move(ring)}};
 }
 
 }  // namespace

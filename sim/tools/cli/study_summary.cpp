@@ -1,6 +1,6 @@
 #include "sim/tools/cli/study_summary.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
@@ -105,6 +105,33 @@ std::string moves_table(const Json& metrics, const std::string& change, const Te
                readable_percent(number_at(c, "/moved_between_survivors_fraction"))});
   }
   return "\n" + table.text(t, 2);
+}
+
+/// Which key is on which node, and where it goes in a change; empty if the result lists no keys. If
+/// no node joins, the table of "add" has the nodes at the start alone.
+std::string each_key_table(const Json& metrics, const std::string& change, const Terminal& t) {
+  const Json& strategies = metrics.at("strategies");
+  const std::size_t keys = strategies[0].value("each_key", Json::array()).size();
+  const double nodes = number_at(metrics, "/nodes");
+  const double after = number_at(strategies[0].at(change), "/nodes");
+  if (keys == 0 || (after == nodes && change != "add")) return {};
+  std::vector<TextTable::Column> columns{
+      {after == nodes ? "node of each key"
+                      : fmt::format("each key, {:.0f} to {:.0f} nodes", nodes, after)}};
+  for (const Json& s : strategies) columns.push_back({name_of(s)});
+  TextTable table{columns};
+  for (std::size_t k = 0; k < keys; ++k) {
+    std::vector<std::string> row{strategies[0].at("each_key")[k].at("name").get<std::string>()};
+    for (const Json& s : strategies) {
+      const auto was = s.at("each_key")[k].at("nodes").get<std::vector<int>>();
+      const auto is = s.at("each_key")[k].at(change).get<std::vector<int>>();
+      row.push_back(fmt::format("{}", fmt::join(was, ",")));
+      if (std::ranges::is_permutation(was, is)) continue;
+      row.back() += fmt::format(" {} {}", t.utf8 ? "→" : "->", fmt::join(is, ","));
+    }
+    table.row(std::move(row));
+  }
+  return "\n" + table.folded(t, 2);
 }
 
 std::string cost_table(const Result& result, const Json& metrics, const Terminal& t) {
@@ -250,6 +277,8 @@ std::string study_text(const Result& result, const Terminal& terminal) {
   const Json metrics = labelled(result);
   if (!compares_placements(metrics)) return text_of_lists(result, terminal);
   std::string text = settings_lines(metrics, terminal);
+  text += each_key_table(metrics, "add", terminal);
+  text += each_key_table(metrics, "remove", terminal);
   text += balance_table(metrics, "keys", "keys", terminal);
   text += balance_table(metrics, "load", "load", terminal);
   if (number_at(metrics, "/salted_keys") > 0) {
