@@ -6,31 +6,15 @@ import { readable, unitOf } from './units.js';
 const high = 22;
 const mostSteps = 24;
 
-/** What a request waits for, with the place of its colour among those of figures of waiting. */
-const waits = {
-  client: { colour: 0, words: () => 'waits at the client' },
-  network: { colour: 1, words: (node) => `message to ${node}` },
-  queue: { colour: 2, words: (node) => `in the queue of ${node}` },
-  service: { colour: 3, words: (node) => `${node} works on it` },
-  retries: { colour: 4, words: () => 'attempts that failed' },
-  other: { colour: 5, words: () => 'waits for something else' },
-};
+/** What a request waits for, in the order of the colours in figures of waiting. */
+const waits = ['client', 'network', 'queue', 'service', 'retries', 'other'];
 
 const timeOf = (us) => {
   const { unit, factor } = unitOf('_us', us);
   return readable(us * factor, unit);
 };
 
-const stepsOf = ({ steps }) =>
-  steps.map(({ on, node, begin_us, end_us }) => ({
-    begin_us,
-    end_us,
-    colour: waits[on].colour,
-    words: waits[on].words(node === null ? 'the client' : `node ${node}`),
-  }));
-
-function draw(request, { width, theme }) {
-  const all = stepsOf(request);
+function draw({ steps: all }, { width, theme }) {
   const end = all.at(-1).end_us;
   // The longest ones tell why it was slow.
   const longest = [...all]
@@ -58,7 +42,7 @@ function draw(request, { width, theme }) {
             y: y + (above ? 19 : 4),
             width: Math.max(1.5, x(s.end_us) - x(s.begin_us)),
             height: 13,
-            fill: theme.waits[s.colour],
+            fill: theme.waits[waits.indexOf(s.on)],
           }),
         ),
         `${names[i]}, from ${timeOf(s.begin_us)} after it was asked for`,
@@ -84,7 +68,7 @@ export const waterfalls = ({ slowest_requests: requests = [] }) =>
     id: `waterfall_${i}`,
     title: `The slowest request${request.point ? ` with ${request.point}` : ''}: ${request.operation} ${request.key}`,
     note: `From above to below, what it waited for, one after the other. It was asked for at ${readable(request.at_s, 's')} and took ${timeOf(request.steps.at(-1).end_us)}.`,
-    rows: stepsOf(request).map(({ words, begin_us, end_us }) => ({
+    rows: request.steps.map(({ words, begin_us, end_us }) => ({
       waited_for: words,
       begin_us,
       end_us,

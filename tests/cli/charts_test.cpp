@@ -114,6 +114,28 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   EXPECT_NE(drawn(&heat_strip, metrics, true).find("█"), std::string::npos);
 }
 
+TEST(Waterfall, HasEachStepWhereItsTimeIs) {
+  const Metrics steps = Metrics::parse(R"([{"words": "first", "begin_us": 0, "end_us": 200},
+    {"words": "short", "begin_us": 200, "end_us": 201}, {"words": "last", "begin_us": 201, "end_us": 1000}])");
+  const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, false));
+  ASSERT_EQ(lines.size(), 3U);
+  const std::string before(10, ' ');
+  EXPECT_EQ(lines[0], "  first    200us  " + std::string(10, '#'));
+  EXPECT_EQ(lines[1], "  short   1.00us  " + before + "|");
+  EXPECT_EQ(lines[2], "  last     799us  " + before + std::string(40, '#'));
+}
+
+TEST(Waterfall, KeepsTheLongestOfManySteps) {
+  Metrics steps = Metrics::array();
+  for (int i = 0; i < 20; ++i) {
+    steps.push_back(
+        {{"words", std::to_string(i)}, {"begin_us", i * i}, {"end_us", (i + 1) * (i + 1)}});
+  }
+  const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, true));
+  EXPECT_TRUE(lines.front().starts_with("  8 ")) << lines.front();
+  EXPECT_EQ(lines.back(), "  These are the longest of 20 steps.");
+}
+
 // Node 1 is down in the second half; node 3 is slow all the time.
 TEST(Live, ShowsTheNodesWhileTheRunGoesOn) {
   const InFreshFolder folder{"live"};

@@ -222,6 +222,27 @@ TEST(Why, NamesTheFaultDuringWhichManyRequestsFailed) {
   EXPECT_NE(text.find("% of the requests failed"), std::string::npos) << text;
   EXPECT_NE(text.find("100% while nodes 0 and 1 were down (1.0s to 2.0s)"), std::string::npos)
       << text;
+  const std::string answer = say({"run", "c.json", "--quiet"}).out;
+  EXPECT_NE(answer.find("failed. Most of them failed while nodes 0 and 1"), std::string::npos)
+      << answer;
+}
+
+TEST(Why, DrawsWhomTheSlowestRequestWaitedFor) {
+  const InFreshFolder folder{"why_steps"};
+  std::ofstream{"c.json"} << R"({ "duration": "1s", "cluster": { "nodes": 6 },
+    "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
+    "workload": { "arrivals": { "rate": "200/s" }, "keys": { "distribution": "uniform" } },
+    "events": [{ "at": "0s", "slow": [5], "factor": 100, "for": "1h" }] })";
+  const std::string said = say({"why", "c.json"}).out;
+  const std::size_t steps = said.find("the slowest, step by step\n  message to node ");
+  ASSERT_NE(steps, std::string::npos) << said;
+  EXPECT_LT(said.find("node 5 works on it", steps), said.find("message to the client", steps))
+      << said;
+  for (const char* without : {"--quiet", "--format=csv", "--requests=0"}) {
+    const Spoken other = say({"why", "c.json", without});
+    EXPECT_EQ(other.status, 0) << other.err;
+    EXPECT_EQ(other.out.find("step by step"), std::string::npos) << without;
+  }
 }
 
 TEST(Why, SaysHowManyStillWaitedWhenTheRunEnded) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <string_view>
@@ -232,7 +233,44 @@ std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t)
   const std::string end = end_s < 3600 ? readable_us(end_s * 1e6) : readable_seconds(end_s);
   const std::string axis = fmt::format("{:{}}0s{:>{}}", "", kMargin, end, ends.size() * wide - 2);
   return heading(t, "Requests by place in the key space, over time") + lines +
-         inked(t, Ink::dim, fmt::format("{}\n  {}", axis, legend(t))) + "\n";
+         inked(t, Ink::dim, fmt::format("{}\n{}", axis, wrapped(legend(t), t.width, 2))) + "\n";
+}
+
+std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
+  struct Step {
+    std::string words;
+    double begin_us{};
+    double took_us{};
+  };
+  std::vector<Step> shown;
+  double whole_us = 0;
+  std::size_t label = 0;
+  for (const auto& step : steps) {
+    const double begin_us = step.at("begin_us").get<double>();
+    whole_us = step.at("end_us").get<double>();
+    shown.push_back({step.at("words").get<std::string>(), begin_us, whole_us - begin_us});
+    label = std::max(label, shown.back().words.size());
+  }
+  constexpr std::size_t kMostSteps = 12;
+  std::ranges::stable_sort(shown, std::greater{}, &Step::took_us);
+  shown.resize(std::min(shown.size(), kMostSteps));
+  std::ranges::stable_sort(shown, {}, &Step::begin_us);
+
+  const std::size_t margin = label + 13;  // the words, and the time with its spaces
+  const std::size_t width = std::clamp(t.width, margin + 4, margin + 50) - margin;
+  std::string lines;
+  for (const Step& s : shown) {
+    const auto column = [&](double us) {
+      return static_cast<std::size_t>(us / whole_us * static_cast<double>(width) + 0.5);
+    };
+    const std::size_t from = std::min(column(s.begin_us), width - 1);
+    const std::size_t columns = std::min(column(s.took_us), width - from);
+    const std::string drawn = columns > 0 ? bar(1, columns, t.utf8) : t.utf8 ? "▏" : "|";
+    lines += fmt::format("  {:<{}}  {:>7}  {:{}}{}\n", s.words, label, readable_us(s.took_us), "",
+                         from, inked(t, Ink::yellow, drawn));
+  }
+  if (shown.size() == steps.size()) return lines;
+  return lines + fmt::format("  These are the longest of {} steps.\n", steps.size());
 }
 
 }  // namespace shardsim

@@ -19,4 +19,9 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
 /// place ever had twice the mean load.
 std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& terminal);
 
+/// Draws what a request waited for as bars over its time, a line for each step. Each step has
+/// "words", "begin_us" and "end_us", and begins where the one before it ends. Of many steps, only
+/// the longest are drawn.
+std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& terminal);
+
 }  // namespace shardsim

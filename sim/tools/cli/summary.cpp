@@ -218,9 +218,10 @@ std::string load_chart(const Json& metrics, const Terminal& t) {
   for (const double share : {0.5, 0.2, 0.1, 0.05, 0.02, 0.01}) {
     if (most <= share) whole = share;
   }
-  std::string lines =
-      heading(t, fmt::format("Load of the nodes (busy time over capacity; a whole bar is {:g}%)",
-                             100 * whole));
+  std::string lines = heading(
+      t, wrapped(fmt::format("Load of the nodes (busy time over capacity; a whole bar is {:g}%)",
+                             100 * whole),
+                 t.width));
   for (const LoadBar& b : bars) {
     const std::string drawn = bar(b.load / whole, width, t.utf8);
     const Ink ink = b.load > 0.95 ? Ink::red : (b.load > 0.8 ? Ink::yellow : Ink::green);

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <nlohmann/json.hpp>
 #include <ostream>
 
@@ -14,6 +15,7 @@
 #include "sim/scenario/notable_requests.h"
 #include "sim/scenario/request_trace.h"
 #include "sim/scenario/run.h"
+#include "sim/tools/cli/charts.h"
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/options.h"
@@ -78,13 +80,34 @@ struct Explained {
   Diagnosis diagnosis;
   std::optional<Culprit> culprit;
   std::vector<EndedRequest> slowest;
-  Json steps{};  ///< of the slowest one, for a report; null if none is wanted
+  Json steps{};  ///< of the slowest one; null if they are neither printed nor written
 };
+
+/// What a request waited for: its kind, by which a report colours it, and the words for it.
+std::pair<const char*, std::string> wait_of(const Stretch& s) {
+  const std::string node = s.node == kNoNode ? "the client" : fmt::format("node {}", s.node.value);
+  switch (s.on) {
+    case Stretch::On::client:
+      return {"client", "waits at the client"};
+    case Stretch::On::retries:
+      return {"retries", "attempts that failed"};
+    case Stretch::On::network:
+      return {"network", "message to " + node};
+    case Stretch::On::queue:
+      return {"queue", "in the queue of " + node};
+    case Stretch::On::service:
+      return {"service", node + " works on it"};
+    case Stretch::On::other:
+      break;
+  }
+  return {"other", "waits for something else"};
+}
 
 /// What the slowest request waited for, one after the other. The scenario runs again.
 Json steps_of_slowest(const Scenario& scenario, const NotableRequests& requests,
-                      const Selection& values) {
-  const RequestTrace trace = trace_requests(scenario, requests);
+                      const Selection& values,
+                      const std::function<void(const RunProgress&)>& progress) {
+  const RequestTrace trace = trace_requests(scenario, requests, progress);
   const auto request = std::ranges::max_element(trace.requests, {}, [](const TracedRequest& r) {
     return r.slowest ? r.of.took() : Duration{-1};
   });
@@ -92,12 +115,13 @@ Json steps_of_slowest(const Scenario& scenario, const NotableRequests& requests,
   Json steps = Json::array();
   const Time start = request->of.request.intended_start;
   for (const Stretch& s : stretches_of(*request)) {
-    constexpr std::array kWaits{"client", "retries", "network", "queue", "service", "other"};
-    steps.push_back({{"on", kWaits[static_cast<std::size_t>(s.on)]},
-                     {"node", s.node == kNoNode ? Json{} : Json(s.node.value)},
+    const auto [on, words] = wait_of(s);
+    steps.push_back({{"on", on},
+                     {"words", words},
                      {"begin_us", us(s.begin - start)},
                      {"end_us", us(s.end - start)}});
   }
+  if (steps.empty()) return {};
   return {{"point", selection_text(values)},
           {"operation", scenario.operations()[request->of.request.operation.index()].name},
           {"key", request->of.key},
@@ -201,6 +225,9 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
   ProgressBar progress{t, a.quiet};
   std::vector<Explained> all;
   std::string traced;
+  // Following the slowest request takes a second run.
+  const bool draws = !a.quiet && !a.json && t.tables == TableFormat::text;
+  const bool follows = draws || !a.out.empty();
   // The points of a sweep share the short runs that look for the setting.
   constexpr std::size_t kTries = 16;
   const std::size_t tries =
@@ -211,13 +238,14 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
     NotableRequests notable = requests_to_trace(scenario, a.requests);
     const double before = static_cast<double>(i) / static_cast<double>(config.points.size());
     const double part = config.replications / static_cast<double>(config.points.size());
-    const RunResult run = run_scenario(
-        scenario, {.progress =
-                       [&](const RunProgress& p) {
-                         progress.show(before + part * seconds(p.simulated) / seconds(p.duration),
-                                       0);
-                       },
-                   .observer = &notable});
+    const auto progress_of = [&](double runs_done) {
+      return [&, runs_done](const RunProgress& p) {
+        const double done = runs_done + seconds(p.simulated) / seconds(p.duration);
+        progress.show(before + part * done / (follows ? 2 : 1), 0);
+      };
+    };
+    const RunResult run =
+        run_scenario(scenario, {.progress = progress_of(0), .observer = &notable});
     const RunMetrics metrics{run.metrics};
     const Diagnosis why = bottleneck_of(metrics, scenario);
     all.push_back({config.points[i].values,
@@ -225,8 +253,9 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
                    why,
                    culprit_of(config, i, why, metrics, tries),
                    {notable.slowest().begin(), notable.slowest().end()}});
-    if (!a.out.empty()) {
-      all.back().steps = steps_of_slowest(scenario, notable, config.points[i].values);
+    if (follows && !notable.slowest().empty()) {
+      all.back().steps =
+          steps_of_slowest(scenario, notable, config.points[i].values, progress_of(1));
     }
     if (!a.trace_out.empty()) {
       progress.clear();
@@ -237,11 +266,11 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
   if (!a.out.empty()) {
     std::string answer;
     Json slowest = Json::array();
-    for (Explained& e : all) {
+    for (const Explained& e : all) {
       answer += (answer.empty() ? "" : " ") +
                 (e.values.empty() ? "" : "With " + selection_text(e.values) + ": ") +
                 e.diagnosis.text;
-      if (!e.steps.is_null()) slowest.push_back(std::move(e.steps));
+      if (!e.steps.is_null()) slowest.push_back(e.steps);
     }
     write_whole(a.out, report_file_of({{"name", config.name},
                                        {"question", "What did the slowest request wait for?"},
@@ -259,6 +288,10 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
     if (!e.values.empty())
       t.out << "\n" << wrapped("With " + selection_text(e.values) + ":", t.width) << "\n";
     if (!a.quiet && !e.slowest.empty()) t.out << "\n" << table_of(e, t) << "\n";
+    if (draws && !e.steps.is_null()) {
+      t.out << inked(t, Ink::dim, "  the slowest, step by step") << "\n"
+            << waterfall(e.steps.at("steps"), t) << "\n";
+    }
     if (!a.quiet && !traced.empty()) t.out << traced << "\n";
     t.out << wrapped(e.diagnosis.text, t.width) << "\n";
     if (e.culprit) t.out << wrapped(culprit_text(*e.culprit), t.width) << "\n";

@@ -141,7 +141,12 @@ class Findings {
                              why.text);
     }
     if (!many_failed) return why;
-    if (!fault.empty() && why.what != Bottleneck::slow_node) why.what = Bottleneck::fault;
+    if (!fault.empty() && why.what != Bottleneck::slow_node) {
+      why.what = Bottleneck::fault;
+      // What the completed requests waited for explains the failures only if queues were full.
+      why.cause = fmt::format("Most of them failed {}.{}", fault.substr(fault.find("while")),
+                              queues ? " " + why.cause : "");
+    }
     why.text = fmt::format("{} of the requests failed, {}{}. {}", readable_percent(failed),
                            how_failed(), fault, why.text);
     return why;
