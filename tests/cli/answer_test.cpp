@@ -223,8 +223,7 @@ TEST(Recommendation, IsForEachOfWhatNobodyCanChoose) {
       }
     }
   }
-  EXPECT_EQ(recommend(runs, {}).text,
-            "The best in 4 cases: a in 2 (zipf 0, nodes 10, …); b in 2 (zipf 1, nodes 10, …).");
+  EXPECT_EQ(recommend(runs, {}).text, "With zipf 0: a is the best. With zipf 1: b is the best.");
 }
 
 TEST(Recommendation, NamesTheDesignThatIsAmongTheBestInEachCase) {
@@ -237,7 +236,30 @@ TEST(Recommendation, NamesTheDesignThatIsAmongTheBestInEachCase) {
       runs.push_back(run);
     }
   }
-  EXPECT_EQ(recommend(runs, {}).text, "In all 2 cases, a is the best or as good as the best.");
+  EXPECT_EQ(recommend(runs, {}).text,
+            "In all 2 cases, a is the best or as good as the best. With zipf 0: no difference "
+            "matters. With zipf 1: a is the best.");
+}
+
+TEST(Recommendation, TellsCasesApartOnlyWhereAnotherDesignIsTheBest) {
+  std::vector<JudgedRun> runs;
+  for (const std::string zipf : {"0", "0.6", "1.2"}) {
+    for (const std::string nodes : {"5", "10", "20"}) {
+      const double b = zipf == "1.2" && nodes != "5" ? 400 : 100;
+      for (JudgedRun& run : runs_of({{{200, 201, 202}}, {{b, b + 1, b + 2}}})) {
+        run.values.emplace_back("/workload/keys/distribution/zipf", zipf);
+        run.values.emplace_back("/cluster/nodes", nodes);
+        runs.push_back(run);
+      }
+    }
+  }
+  EXPECT_EQ(recommend(runs, {}).text,
+            "With zipf 0 or 0.6: a is the best. With zipf 1.2, nodes 5: a is the best. With zipf "
+            "1.2, nodes 10 or 20: b is the best.");
+  Demands impossible;
+  impossible.objective.emplace_back().metric = kOverallLatency;
+  impossible.objective.back().at_most = 1;
+  EXPECT_EQ(recommend(runs, impossible).text, "In all 9 cases, nothing keeps to the objective.");
 }
 
 TEST(Recommendation, KeepsToTheObjectiveFirst) {

@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <optional>
 
@@ -102,8 +103,17 @@ class Choice {
     return {std::move(text_), certain_};
   }
   bool ran_once() const { return ran_once_; }
-  /// The names of the designs that recommend() has found to be the best; empty if all are.
-  std::string best() const { return left_.size() == points_.size() ? "" : names(left_); }
+  /// What recommend() has found, in short: the best designs in the order of the config, or why
+  /// there is none.
+  std::string best() const {
+    if (none_keeps_) return "nothing keeps to the objective";
+    if (left_.size() == points_.size()) {
+      return uncertain_ ? "no difference is certain" : "no difference matters";
+    }
+    Designs best = left_;
+    std::ranges::sort(best);
+    return fmt::format("{} {} the best", names(best), best.size() == 1 ? "is" : "are");
+  }
   std::vector<std::string> each_of_the_best() const { return each_of(left_); }
 
  private:
@@ -299,6 +309,7 @@ class Choice {
     if (good.empty()) {
       say(fmt::format("Nothing keeps to the objective; the nearest to it: {}.", how));
       left_ = {nearest};
+      none_keeps_ = true;
       return;
     }
     if (broken.empty()) {
@@ -406,8 +417,9 @@ class Choice {
   std::vector<std::string> alike_{};  ///< metrics by which these are equally good
   std::string text_{};
   bool certain_{true};
-  bool uncertain_{};  ///< only more runs can tell which design is the best by some metric
-  bool ran_once_{};   ///< a difference decided that a single run of each design has shown
+  bool uncertain_{};   ///< only more runs can tell which design is the best by some metric
+  bool none_keeps_{};  ///< no design keeps to the objective
+  bool ran_once_{};    ///< a difference decided that a single run of each design has shown
 };
 
 /// The settings whose values nobody can choose in a sweep that also has some to choose from. More
@@ -430,46 +442,86 @@ std::vector<std::string> given_settings(const std::vector<JudgedPoint>& points) 
   return free > 0 || !hardware.empty() ? given : std::vector<std::string>{};
 }
 
-/// Recommends a design for each combination of the values that nobody can choose.
-Recommendation recommend_for_each(const std::map<Selection, std::vector<JudgedPoint>>& cases,
-                                  const Demands& demands, double false_alarm) {
-  Recommendation all{.text = {}, .certain = true};
-  bool ran_once = false;
-  std::vector<std::pair<std::string, std::vector<std::string>>> best;  // designs, and where
-  std::map<std::string, std::size_t> times;  // in how many cases a design is one of the best
-  for (const auto& [values, points] : cases) {
-    Choice choice{points, demands, false_alarm};
-    all.certain = choice.recommend().certain && all.certain;
-    ran_once = ran_once || choice.ran_once();
-    const std::string designs = choice.best();
-    for (const std::string& design : choice.each_of_the_best()) ++times[design];
-    auto known = std::ranges::find(best, designs, &decltype(best)::value_type::first);
-    if (known == best.end()) known = best.insert(best.end(), {designs, {}});
-    known->second.push_back(selection_text(values));
+/// The designs that have met the same values of what nobody can choose.
+struct GivenCase {
+  Selection given{};
+  std::vector<JudgedPoint> points{};
+  std::string best{};  ///< as Choice::best() says it
+};
+
+/// Conditions, such as ", zipf 0 or 0.6, nodes 10", each with what is the best under them.
+using BestWhere = std::vector<std::pair<std::string, std::string>>;
+
+/// Tells cases apart by their given settings from number `setting` on, as far as another design is
+/// the best. Values under which the same holds are named together.
+BestWhere best_where(std::vector<const GivenCase*> cases, std::size_t setting = 0) {
+  const std::string& first = cases.front()->best;
+  if (std::ranges::all_of(cases, [&](const GivenCase* c) { return c->best == first; })) {
+    return {{"", first}};
   }
+  const auto value_of = [&](const GivenCase* c) {
+    return setting < c->given.size() ? Selection{c->given[setting]} : Selection{};
+  };
+  std::vector<std::pair<std::string, BestWhere>> alike;  // some values, and what holds for each
+  while (!cases.empty()) {
+    const Selection value = value_of(cases.front());
+    const auto has_it = [&](const GivenCase* c) { return value_of(c) == value; };
+    std::vector<const GivenCase*> some;
+    std::ranges::copy_if(cases, std::back_inserter(some), has_it);
+    std::erase_if(cases, has_it);
+    BestWhere below = best_where(std::move(some), setting + 1);
+    const std::string text = value.empty() ? "the usual values" : full_selection_text(value);
+    const auto same = std::ranges::find(alike, below, &decltype(alike)::value_type::second);
+    if (same == alike.end()) {
+      alike.emplace_back(text, std::move(below));
+    } else {
+      const std::size_t name = text.find(' ') + 1;  // which need not be said again
+      same->first += " or " + text.substr(same->first.starts_with(text.substr(0, name)) ? name : 0);
+    }
+  }
+  BestWhere all;
+  for (const auto& [values, below] : alike) {
+    for (const auto& [where, best] : below)
+      all.emplace_back(fmt::format(", {}{}", values, where), best);
+  }
+  return all;
+}
+
+/// Recommends a design for each combination of the values that nobody can choose.
+Recommendation recommend_for_each(std::vector<GivenCase> cases, const Demands& demands,
+                                  double false_alarm) {
+  bool certain = true;
+  bool ran_once = false;
+  std::map<std::string, std::size_t> times;  // in how many cases a design is one of the best
+  std::vector<const GivenCase*> all;
+  for (GivenCase& c : cases) {
+    Choice choice{std::move(c.points), demands, false_alarm};
+    certain = choice.recommend().certain && certain;
+    ran_once = ran_once || choice.ran_once();
+    c.best = choice.best();
+    for (const std::string& design : choice.each_of_the_best()) ++times[design];
+    all.push_back(&c);
+  }
+  const BestWhere best = best_where(all);
   std::vector<std::string> everywhere;
   for (const auto& [design, n] : times) {
     if (n == cases.size()) everywhere.push_back(design);
   }
+  std::vector<std::string> sentences;
   if (best.size() > 1 && !everywhere.empty()) {
-    const bool one = everywhere.size() == 1;
-    all.text = fmt::format("In all {} cases, {} {} the best or as good as the best.", cases.size(),
-                           joined(std::move(everywhere)), one ? "is" : "are");
-    if (ran_once) all.text += std::string{" "} + kRanOnce;
-    return all;
+    sentences.push_back(fmt::format("In all {} cases, {} {} the best or as good as the best.",
+                                    cases.size(), joined(everywhere),
+                                    everywhere.size() == 1 ? "is" : "are"));
   }
-  std::ranges::stable_sort(best, std::greater{}, [](const auto& b) { return b.second.size(); });
-  std::vector<std::string> texts;
-  for (const auto& [designs, where] : best) {
-    const std::string what = designs.empty() ? "no difference matters" : designs;
-    texts.push_back(where.size() == cases.size()
-                        ? fmt::format("{} in all {}", what, where.size())
-                        : fmt::format("{} in {} ({}{})", what, where.size(), where.front(),
-                                      where.size() > 1 ? ", …" : ""));
+  constexpr std::size_t kMostSaid = 12;
+  for (std::size_t i = 0; i < std::min(best.size(), kMostSaid); ++i) {
+    const auto& [where, what] = best[i];
+    sentences.push_back(where.empty() ? fmt::format("In all {} cases, {}.", cases.size(), what)
+                                      : fmt::format("With {}: {}.", where.substr(2), what));
   }
-  all.text = fmt::format("The best in {} cases: {}.", cases.size(), fmt::join(texts, "; "));
-  if (ran_once) all.text += std::string{" "} + kRanOnce;
-  return all;
+  if (best.size() > kMostSaid) sentences.emplace_back("The other cases are in the table.");
+  if (ran_once) sentences.emplace_back(kRanOnce);
+  return {fmt::format("{}", fmt::join(sentences, " ")), certain};
 }
 
 }  // namespace
@@ -479,7 +531,7 @@ Recommendation recommend(std::span<const JudgedRun> runs, const Demands& demands
   std::vector<JudgedPoint> points = judged_points(runs);
   if (points.empty()) return {};
   const std::vector<std::string> given = given_settings(points);
-  std::map<Selection, std::vector<JudgedPoint>> cases;
+  std::vector<GivenCase> cases;  // in the order of the config
   for (const JudgedPoint& point : points) {
     Selection same;
     JudgedPoint design{.values = {}, .runs = point.runs};
@@ -487,11 +539,15 @@ Recommendation recommend(std::span<const JudgedRun> runs, const Demands& demands
       const bool is_same = std::ranges::find(given, value.first) != given.end();
       (is_same ? same : design.values).push_back(value);
     }
-    cases[same].push_back(std::move(design));
+    auto known = std::ranges::find(cases, same, &GivenCase::given);
+    if (known == cases.end()) known = cases.insert(cases.end(), {.given = std::move(same)});
+    known->points.push_back(std::move(design));
   }
   const bool compares =
-      std::ranges::all_of(cases, [](const auto& c) { return c.second.size() > 1; });
-  if (cases.size() > 1 && compares) return recommend_for_each(cases, demands, false_alarm);
+      std::ranges::all_of(cases, [](const GivenCase& c) { return c.points.size() > 1; });
+  if (cases.size() > 1 && compares) {
+    return recommend_for_each(std::move(cases), demands, false_alarm);
+  }
   return Choice{std::move(points), demands, false_alarm}.recommend();
 }
 
