@@ -114,7 +114,7 @@ function chapter(page, section, published) {
         contents(others, page.file),
       ),
     ),
-    draw: drawn ? [drawn.draw] : [],
+    figures: drawn ? [drawn] : [],
   };
 }
 
@@ -162,15 +162,13 @@ function firstPage({ site, file, sections, published = {} }) {
       results,
       rest,
     ],
-    draw: [...shown, ...chapters.flatMap((c) => c.draw.map((draw) => ({ draw })))].map(
-      (f) => f.draw,
-    ),
+    figures: [...shown, ...chapters.flatMap((c) => c.figures)],
   };
 }
 
 export function atlasPage(data) {
   const { site, file, sections } = data;
-  if (file === 'laboratory.html') return { title: '', parts: [navigation(site, file)], draw: [] };
+  if (file === 'laboratory.html') return { title: '', parts: [navigation(site, file)], figures: [] };
   const page = site.find((p) => p.file === file);
   if (!page) return firstPage(data);
   const overview = publishedFigures(sections).map((f) => figureElement(f, { name: nameOf(file) }, f.note));
@@ -185,6 +183,6 @@ export function atlasPage(data) {
       contents(page.questions),
       ...made.map((s) => s.made),
     ],
-    draw: [...overview, ...made].flatMap((part) => part.draw),
+    figures: [...overview, ...made.flatMap((s) => s.figures)],
   };
 }

@@ -21,7 +21,7 @@ const sliders = [
   { name: 'zipf', title: 'Skew (Zipf)', least: 0, most: 2, step: 0.01, limit: 10, own: false },
   { name: 'salt', title: 'Salts of hot keys', steps: powers(6), least: 1, limit: 10000 },
   { name: 'replicas', title: 'Copies', least: 1, most: 5, limit: 8 },
-  { name: 'keys', title: 'Keys', steps: [1e2, 1e3, 1e4, 1e5, 1e6], least: 1, limit: 1e7, own: false },
+  { name: 'keys', title: 'Keys', steps: [12, 1e2, 1e3, 1e4, 1e5, 1e6], least: 1, limit: 1e7, own: false },
 ];
 
 const virtualNodes = (side) => ({
@@ -164,25 +164,36 @@ function rowsOf(choice, axis) {
   const before = nodesBefore(choice);
   const joined = before < choice.nodes ? [before] : [];
   const left = before > choice.nodes ? [choice.nodes] : [];
-  const undrawn = Math.max(before, choice.nodes) > 32 ? '. Their ways are drawn for up to 32 nodes.' : '';
+  const hasArcs = (changed) => changed.arcs.length > 0 && changed[change].arcs.length > 0;
   const moving = {
     title: `From ${before} to ${choice.nodes} nodes`,
     about: (_, changed) => [
       percent(changed[change].keys_moved_fraction),
-      `of the keys move; the least possible: ${percent(changed[change].least_fraction)}${undrawn}`,
+      `of the keys move; the least possible: ${percent(changed[change].least_fraction)}`,
     ],
+    // Of many nodes, the result has no ways, and the ring alone shows what moves.
     draw: (_, changed) =>
       changed[change].moves.length > 0 &&
-      ((size) => movingKeys({ shares: changed.keys.shares, moves: changed[change].moves, joined, left }, size)),
+      ((size) => movingKeys({ shares: changed.keys.shares, moves: changed[change].moves, joined, left }, { ...size, height: 150 })),
   };
   const ring = {
-      title: 'The ring',
-      about: (_, changed) => ['', changed.arcs.length > 0 ? `${changed.arcs.length} arcs. Inside are the nodes before, outside those after; what moved has its full colour.` : 'This placement has no ring, or one of more than 200 arcs.'],
-      draw: (_, changed) =>
-        changed.arcs.length > 0 &&
-        changed[change].arcs.length > 0 &&
-        ((size) =>
-          keyRing({ before: changed.arcs, after: changed[change].arcs, joined }, { ...size, width: Math.min(260, size.width) })),
+    about: (_, changed) => [
+      '',
+      hasArcs(changed)
+        ? `A ring of ${changed.arcs.length} arcs. Inside are the nodes before, outside those after; what moved has its full colour.`
+        : 'All keys in a ring. Those that move are coloured.',
+    ],
+    draw: (_, changed) => (size) =>
+      keyRing(
+        {
+          ...(hasArcs(changed) && { before: changed.arcs, after: changed[change].arcs }),
+          moved: changed[change].moved_by_place,
+          keys: changed.each_key.map((key) => ({ ...key, was: key.nodes, is: key[change] })),
+          joined,
+          left,
+        },
+        size,
+      ),
   };
   return [
     moving,
@@ -250,10 +261,9 @@ function laboratory(heading, start, note) {
     const size = { width: panel, height: width < 560 ? 96 : 112, theme };
     const cells = rowsOf(shown, axis).flatMap((row) => {
       const drawn = now.strategies.map((s, i) => row.draw(s, changed.strategies[i]));
-      if (row.title === 'The ring' && !drawn.some(Boolean)) return [];
       const cellsOfRow = now.strategies.map((s, i) => {
         const [number, words] = row.about(s, changed.strategies[i]);
-        const made = drawn[i] && elementOf(sheet(theme, drawn[i]({ ...size, height: /^From/.test(row.title) ? 150 : size.height })));
+        const made = drawn[i] && elementOf(sheet(theme, drawn[i](size)));
         made?.setAttribute?.('aria-hidden', 'true');
         return element(
           'div',
@@ -262,7 +272,7 @@ function laboratory(heading, start, note) {
           made,
         );
       });
-      return [element('h3', {}, row.title), ...cellsOfRow];
+      return row.title ? [element('h3', {}, row.title), ...cellsOfRow] : cellsOfRow;
     });
     const key = [
       { colour: theme.keys, text: 'keys' },
@@ -400,5 +410,5 @@ export function addLaboratory(page, sections) {
   }
   page.title ||= 'Laboratory';
   page.parts.push(made.made);
-  page.draw.push(made.draw);
+  page.figures.push(made);
 }

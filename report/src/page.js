@@ -18,15 +18,17 @@ function sectionOrError(section, heading) {
   } catch (error) {
     console.error(error);
     const text = `${section.name} can’t be shown: ${error.message}`;
-    return { made: element('section', { id: section.name }, element('p', {}, text)), draw: [] };
+    return { made: element('section', { id: section.name }, element('p', {}, text)), figures: [] };
   }
 }
 
 function reportOf({ sections, left_out = [] }) {
   const made = sections.map((s, i) => sectionOrError(s, i === 0 ? 'h1' : 'h2'));
-  const questions = sections.map((s) =>
-    element('a', { href: `#${encodeURIComponent(s.name)}` }, s.question || s.name),
-  );
+  // Several questions may be about one config, and each link needs a target of its own.
+  const questions = sections.map((s, i) => {
+    if (sections.findIndex(({ name }) => name === s.name) < i) made[i].made.id += `_${i + 1}`;
+    return element('a', { href: `#${encodeURIComponent(made[i].made.id)}` }, s.question || s.name);
+  });
   return {
     title: sections.map((s) => s.name).join(', '),
     parts: [
@@ -34,7 +36,7 @@ function reportOf({ sections, left_out = [] }) {
       ...made.map((s) => s.made),
       left_out.length > 0 && leftOut(left_out),
     ],
-    draw: made.flatMap((s) => s.draw),
+    figures: made.flatMap((s) => s.figures),
   };
 }
 
@@ -45,26 +47,33 @@ addLaboratory(page, data.sections);
 document.title = `${page.title} · shardsim`;
 document.getElementById('report').replaceChildren(...page.parts.filter(Boolean));
 
-/** Draws one figure after the other, and lets the browser show each at once. */
+function isOnScreen({ made }) {
+  const { top, bottom } = made.getBoundingClientRect();
+  return bottom > 0 && top < innerHeight;
+}
+
+/** Draws one figure after the other, first those on the screen, and lets the browser show each at once. */
 async function drawAll() {
   const turn = (drawAll.turn = (drawAll.turn ?? 0) + 1);
   document.body.dataset.drawn = 'no';
-  for (const draw of page.draw) {
+  const waiting = [...page.figures];
+  while (waiting.length > 0) {
     await new Promise((painted) => setTimeout(painted));
     if (turn !== drawAll.turn) return; // the page has changed since, and is drawn anew
-    await draw();
+    const [next] = waiting.splice(Math.max(0, waiting.findIndex(isOnScreen)), 1);
+    await next.draw();
   }
   document.body.dataset.drawn = 'yes';
 }
 
 let width = innerWidth;
-let waiting;
+let resizing;
 addEventListener('resize', () => {
   // Only the height has changed, as when a phone hides its address bar.
   if (innerWidth === width) return;
   width = innerWidth;
-  clearTimeout(waiting);
-  waiting = setTimeout(drawAll, 200);
+  clearTimeout(resizing);
+  resizing = setTimeout(drawAll, 200);
 });
 darkness.addEventListener('change', drawAll);
 drawAll();

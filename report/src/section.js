@@ -129,7 +129,7 @@ function folded(figures, table) {
 function figuresAndTable(section, brief) {
   if (hasSliders(section)) {
     const sliders = slidersOf(section);
-    return { made: sliders.made, draw: [sliders.draw] };
+    return { made: sliders.made, figures: [sliders] };
   }
   const read = new Set(); // explanations that were given already, since each is given only once
   const all = figuresOf(section);
@@ -148,7 +148,7 @@ function figuresAndTable(section, brief) {
       grid(figures.slice(0, shown)),
       ...(section.published ? [folded(more, below)] : [folded(more), below]),
     ],
-    draw: figures.map((f) => f.draw),
+    figures,
   };
 }
 
@@ -171,7 +171,7 @@ const questionOf = ({ question, points }) =>
 export function sectionElement(section, { heading, brief = false }) {
   const failed = section.expect.some((v) => !v.passed);
   const question = questionOf(section);
-  const { made, draw } = figuresAndTable(section, brief);
+  const { made, figures } = figuresAndTable(section, brief);
   return {
     made: element(
       'section',
@@ -188,6 +188,6 @@ export function sectionElement(section, { heading, brief = false }) {
       missing(section),
       section.command && element('pre', { tabIndex: 0 }, element('code', {}, section.command)),
     ),
-    draw,
+    figures,
   };
 }

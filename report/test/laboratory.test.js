@@ -109,6 +109,25 @@ test('the page shows what moves when a node is added, and keeps working after no
   assert.deepEqual(page.errors, []);
 });
 
+test('of hundreds of nodes, rings right below the buttons show what moves', async () => {
+  const page = await open({ width: 390 });
+  await type(page, 'Nodes', '300');
+  await page.waitForFunction(() => document.querySelector('.compared').textContent.includes('From 299 to 300 nodes'));
+  const rings = await page.$$eval('.compared > div:not(.key) > svg', (all) =>
+    all.slice(0, 2).map((svg) => ({
+      below: svg.getBoundingClientRect().bottom - document.querySelector('.steps').getBoundingClientRect().top,
+      marks: [...svg.querySelectorAll('path')].map((path) => path.getAttribute('d').split('M').length - 1),
+    })),
+  );
+  // The whole ring, what moves for nothing, and what moves to the new node.
+  const [modulo, ring] = rings.map((r) => r.marks);
+  assert.equal(modulo[1], 256);
+  assert.equal(ring[1], 0);
+  assert.ok(ring[2] > 0 && ring[2] < 128, `${ring}`);
+  assert.ok(rings.every((r) => r.below < 700));
+  assert.deepEqual(page.errors, []);
+});
+
 test('a million pasted keys are counted', async () => {
   const page = await open();
   await page.evaluate(() => {

@@ -112,6 +112,26 @@ test('axe-core finds no serious fault, and nothing is wider than a phone', async
   }
 });
 
+test('the figure on the screen is drawn before those above it', async () => {
+  const last = await page.wide.$$eval('figure', (all) => all.at(-1).id);
+  const opened = await browser.newPage();
+  await opened.setViewport({ width: 1280, height: 60 });
+  await opened.goto(`file://${folder}/report.html`);
+  await opened.waitForSelector('body[data-drawn=yes]');
+  const first = opened.evaluate((id) => {
+    document.getElementById(id).scrollIntoView();
+    return new Promise((seen) =>
+      new MutationObserver(([change]) => seen(change.target.closest('figure').id)).observe(
+        document.getElementById('report'),
+        { childList: true, subtree: true },
+      ),
+    );
+  }, last);
+  await opened.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: 'dark' }]);
+  assert.equal(await first, last);
+  await opened.close();
+});
+
 test('a figure is saved as SVG, PNG and CSV', async () => {
   await page.wide.bringToFront();
   const session = await browser.target().createCDPSession();
