@@ -52,7 +52,8 @@ export function curves(section) {
   return section.metrics.flatMap((metric) => {
     const figures = points.map((p) => p.metrics[metric.pointer]).filter(Boolean);
     const values = figures.map((f) => numberOf(f.value));
-    if (!tells(values, metric.pointer) || !values.some(Number.isFinite)) return [];
+    // A search for where the best one changes has this figure alone, even if nothing changes.
+    if (!(section.turns || tells(values, metric.pointer)) || !values.some(Number.isFinite)) return [];
     const { unit, factor } = unitOf(
       metric.pointer,
       Math.max(...values.filter(Number.isFinite)),

@@ -125,9 +125,11 @@ export function closely(section) {
     const points = someOf(section.points, 4).map((p) => called(p, met(p) || p.label));
     return { ...section, points, shown: howMany(points, section.points).trim() };
   }
+  // What a design carries is the same at every rate.
+  const telling = section.metrics.filter(({ pointer }) => !(along && isRate(along) && /carried/.test(pointer)));
   const groups = distinct(section.points.map(met)).map((name) => {
     const points = section.points.filter((p) => met(p) === name);
-    const ratios = section.metrics.map(({ pointer }) => {
+    const ratios = telling.map(({ pointer }) => {
       const values = points.map((p) => Number(p.metrics[pointer]?.value ?? NaN));
       return Math.min(...values) > 0 ? Math.max(...values) / Math.min(...values) : 1;
     });

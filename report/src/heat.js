@@ -157,7 +157,9 @@ export function heatMap(section) {
   if (!point?.heat) return [];
   const { heat } = point;
   // Designs meet the same requests, so a part that is always hot tells nobody which one to take.
-  if (!tells(heat) || (section.points.length > 1 && steady(heat.requests))) return [];
+  // Nor does one that changes by chance, since cells have few requests.
+  const few = heat.requests.every((row) => Math.max(...row) < 20);
+  if (!tells(heat) || (section.points.length > 1 && (few || steady(heat.requests)))) return [];
   return [
     {
       id: 'keys',

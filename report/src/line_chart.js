@@ -143,11 +143,11 @@ export function lineChart(chart, looks, { width, theme }) {
     Math.max(...values, 0),
   ];
   const log = y.log !== false && positive.length === values.length && most > 15 * least;
-  const top = (never ? 24 : 8) + (posts.length > 0 ? line : 0);
+  const top = (never ? 36 : 8) + (posts.length > 0 ? line : 0);
   const up = log
     ? scaleOf(least * 0.85, most * 1.1, top + high, top, true)
     : scaleOf(0, Math.min(y.whole ?? Infinity, most * 1.06) || 1, top + high, top, false);
-  const yOf = (value) => (value === Infinity ? top - 12 : Math.min(top + high, up.at(value)));
+  const yOf = (value) => (value === Infinity ? top - 24 : Math.min(top + high, up.at(value)));
   const yTicks = (log ? logTicks(up.least, up.most) : roundTicks(0, up.most, 4)).filter(
     (v) => v >= up.least * 0.999 && v <= up.most * 1.001,
   );
@@ -245,6 +245,12 @@ export function lineChart(chart, looks, { width, theme }) {
           was: yOf(sorted.at(-1).y),
           x: along.at(sorted.at(-1).x),
         });
+      // Nobody knows how a line gets to "never", so a straight one would make its way look calm.
+      const ways = { known: '', unknown: '' };
+      sorted.slice(1).forEach((p, i) => {
+        const way = (p.y === Infinity) === (sorted[i].y === Infinity) ? 'known' : 'unknown';
+        ways[way] += `${ways[way].endsWith(`L${at(sorted[i])}`) ? '' : `M${at(sorted[i])}`}L${at(p)}`;
+      });
       return mark(
         'g',
         { opacity: faint ? 0.55 : 1 },
@@ -257,8 +263,16 @@ export function lineChart(chart, looks, { width, theme }) {
             fill: colour,
             'fill-opacity': 0.16,
           }),
+        ways.unknown &&
+          mark('path', {
+            d: ways.unknown,
+            fill: 'none',
+            stroke: colour,
+            'stroke-width': faint ? 1.2 : 2,
+            'stroke-dasharray': '2 4',
+          }),
         mark('path', {
-          d: `M${sorted.map((p) => at(p)).join('L')}`,
+          d: ways.known,
           fill: 'none',
           stroke: colour,
           'stroke-width': faint ? 1.2 : 2.2,
@@ -274,14 +288,16 @@ export function lineChart(chart, looks, { width, theme }) {
           ),
       );
     });
-    const texts = apart(labels, top - (never ? 12 : 0), top + high).map(
+    // The way to a name is grey, so that nobody takes it for more of the line.
+    const last = Math.max(...labels.map((label) => label.x)) + 12;
+    const texts = apart(labels, top - (never ? 24 : 0), top + high).map(
       ({ name, y: to, was, x: from }) => [
         mark('path', {
-          d: `M${from + 6} ${was}L${column - right + 8} ${to}`,
-          stroke: looks.get(name).colour,
-          'stroke-width': 0.8,
+          d: `M${from + 6} ${was}L${last} ${to}`,
+          stroke: theme.faint,
+          'stroke-width': 0.5,
         }),
-        mark('text', { x: column - right + 11, y: to + 4, 'font-weight': 600 }, name),
+        mark('text', { x: last + 3, y: to + 4, 'font-weight': 600 }, name),
       ],
     );
     const body = drawing(column, top + high + below, grid, across, curves, texts);

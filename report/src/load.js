@@ -27,7 +27,11 @@ function sweptLoad(section) {
       })),
     };
   });
-  return { bounds: [], designs };
+  const bounds = (section.objective ?? []).flatMap(({ metric, at_most }) => {
+    const [, operation, percentile] = /^\/metrics\/ops\/(.+)\/latency_us\/(\w+)$/.exec(metric) ?? [];
+    return operation && at_most ? [{ operation, percentile, at_most }] : [];
+  });
+  return { bounds, designs };
 }
 
 export function loadCurves(section) {
@@ -88,7 +92,7 @@ export function loadCurves(section) {
         limits.length > 0 &&
           `Below is the load that each design carries${limits.some((l) => l.high > l.low) ? ', with its 95% interval' : ''}.`,
         latencies.includes(Infinity) &&
-          'Where a line reaches “never”, too many requests fail for that percentile.',
+          'At “never”, too many requests fail for that percentile; nothing is known along the dots that lead there.',
         ...without,
       ]
         .filter(Boolean)

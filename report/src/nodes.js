@@ -173,7 +173,8 @@ function noteOf(points) {
   const where = points.length > 1 ? ` ${withPoint(hottest.label)}` : '';
   const [id, place] = [hottest.nodes.ids?.[0], hottest.nodes.places?.[0]];
   const which = id === undefined ? '' : ` (${id}${place ? ` in ${place}` : ''})`;
-  return `The hottest node${which}${where} has ${readable(hottestLoad(hottest))} times the mean load${possible.length ? `; ${possible.join(', and ')}` : ''}.`;
+  const down = hottest.nodes.down?.length > 0 ? ' Some nodes were down for a while, and the others had their load.' : '';
+  return `The hottest node${which}${where} has ${readable(hottestLoad(hottest))} times the mean load${possible.length ? `; ${possible.join(', and ')}` : ''}.${down}`;
 }
 
 /**

@@ -38,12 +38,16 @@ function heldBetweenSamples(rows) {
 
 /**
  * The events that the config caused, and the data that moved because of them. An event that several
- * points share is listed once.
+ * points share is listed once. If not all have it, `only` names those that do.
  */
 export function eventsOf(points) {
   const all = new Map();
   for (const p of points) {
-    for (const e of p.events) all.set(`${e.text} ${e.at_s}`, e);
+    for (const e of p.events) {
+      const same = ({ text, at_s }) => text === e.text && at_s === e.at_s;
+      const of = points.filter((other) => other.events.some(same)).map((other) => other.label);
+      all.set(`${e.text} ${e.at_s}`, { ...e, only: of.length < points.length && of.join(', ') });
+    }
     // Each point moves data at its own times, so these would not fit all.
     if (points.length > 1) continue;
     for (const m of p.moves) all.set(`moves ${m.at_s}`, { ...m, text: `data moves: ${m.text}` });
@@ -66,15 +70,18 @@ const time = (end) => ({ type: 'quantitative', scale: { domain: [0, end], nice: 
 
 /** Events with their times in the unit that has this size in seconds. */
 export const atClock = (events, size) =>
-  events.map(({ text, at_s, for_s }) => ({ text, at: at_s / size, lasts: for_s / size }));
+  events.map(({ text, only, at_s, for_s }) => ({ text, only, at: at_s / size, lasts: for_s / size }));
 
 /** Puts events into several rows, so that no text covers another. */
 function inLanes(events, end, width) {
   const perPixel = end / width;
   const taken = []; // for each row: the time until which it is taken
-  return events.map((e) => {
+  const room = (text) => (widthOfText(text) + 14) * perPixel;
+  return events.map(({ only, ...e }) => {
+    const whose = `${e.text} (${only})`;
+    if (only && room(whose) <= Math.max(e.at, end - e.at)) e.text = whose;
     const until = Math.min(end, e.at + e.lasts);
-    const text = (widthOfText(e.text) + 14) * perPixel;
+    const text = room(e.text);
     const late = e.at + text > end; // there is no room for the text on the right
     const [from, to] = late ? [e.at - text, until] : [e.at, Math.max(until, e.at + text)];
     const free = taken.findIndex((t) => t <= from);
@@ -198,7 +205,9 @@ function seriesOf(section, points, { width, theme }) {
 function latencyAxis(latencies, never) {
   const [least, most] = [Math.min(...latencies), Math.max(...latencies)];
   const log = least > 0 && most > 15 * least;
-  const top = log ? most * 2 : most * 1.25;
+  const top = log ? most * (most / least) ** 0.2 : most * 1.25;
+  // The panel is low, so of many ticks only the powers of ten have room.
+  const ticks = log ? logTicks(least, most).filter((t) => most < 100 * least || Number.isInteger(Math.log10(t))) : [];
   return {
     top,
     scale: {
@@ -207,7 +216,7 @@ function latencyAxis(latencies, never) {
       nice: false,
     },
     axis: {
-      ...(log && { values: [...logTicks(least, most), ...(never ? [top] : [])] }),
+      ...(log && { values: [...ticks, ...(never ? [top] : [])] }),
       ...(!log && never && { values: [...roundTicks(0, most, 3), top] }),
       labelExpr: `datum.value > ${most * 1.2} ? 'never' : format(datum.value, '~r')`,
     },

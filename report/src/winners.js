@@ -104,17 +104,8 @@ function bestOf(points, metric) {
   return { best: best.name, text: best.figure.text, surely };
 }
 
-/** Whether a point keeps to what the config expects of its metrics, and hardly any request fails. */
-function holds(section, point) {
-  return (
-    !(point.never > 0.01) &&
-    section.expect.every(({ metric, bound }) => {
-      const value = numberOf(point.metrics[metric]?.value);
-      const more = section.metrics.find((m) => m.pointer === metric)?.more_is_better;
-      return Number.isNaN(value) || (more ? value >= bound : value <= bound);
-    })
-  );
-}
+/** Whether a point keeps to the config's objective; if there is none, whether hardly any request fails. */
+const holds = (point) => point.holds ?? !(point.never > 0.01);
 
 export function winners(section) {
   const axes = axesOf(section);
@@ -122,7 +113,8 @@ export function winners(section) {
   if (places.length < 4) return [];
   const alone = places.every((place) => place.points.length === 1);
   const metric = alone
-    ? section.metrics.find(({ pointer }) => /latency_us\/p99$/.test(pointer))
+    ? (section.metrics.find(({ pointer }) => pointer === section.objective?.[0].metric) ??
+      section.metrics.find(({ pointer }) => /latency_us\/p99$/.test(pointer)))
     : section.metrics[0];
   if (!metric || (alone && !axes.some(isRate))) return [];
   const names = axes.map(
@@ -136,12 +128,15 @@ export function winners(section) {
   );
   const words = titleOf(metric);
   const what = /^p\d/.test(words) ? words : `${words[0].toLowerCase()}${words.slice(1)}`;
+  const objective =
+    section.objective?.map(({ text }) => text).join(', and ') ??
+    'fewer than 1% of the requests fail; a config can have its own (`objective`)';
   const cells = places.flatMap(({ at, points }) => {
     const cell = alone
       ? {
           best: '',
           text: points[0].metrics[metric.pointer]?.text ?? '-',
-          surely: holds(section, points[0]),
+          surely: holds(points[0]),
         }
       : bestOf(points, metric);
     return cell ? [{ at, ...cell }] : [];
@@ -151,7 +146,7 @@ export function winners(section) {
       id: alone ? 'objective' : 'winners',
       title: alone ? 'Where the objective holds' : 'Who is the best where',
       note: alone
-        ? `The ${what}. It holds where the config’s expectations do, and where fewer than 1% of the requests fail.`
+        ? `The ${what}. The objective is that ${objective}.`
         : `The ${metric.more_is_better ? 'highest' : 'lowest'} ${what}. Pale: another one can’t be told apart from it.`,
       rows: cells.map(({ at, best, text, surely }) => ({
         [axes[0].title]: at[0],
@@ -167,15 +162,14 @@ export function winners(section) {
               { colour: theme.series[0], text: 'holds' },
               { colour: theme.series[1], text: 'does not' },
             ]
-          : distinct(cells.map((c) => c.best)).map((text) => ({
-              colour: looks.get(text).colour,
-              text,
-            }));
+          : [...looks]
+              .filter(([name]) => cells.some((c) => c.best === name))
+              .map(([text, { colour }]) => ({ colour, text }));
         const drawn = cells.map(({ at, best, text, surely }) => ({
           at,
           colour: alone ? colours[surely ? 0 : 1].colour : looks.get(best).colour,
           pale: !alone && !surely,
-          texts: [...(alone ? [] : [`${best}: ${text}`]), text, text.split(' ')[0]],
+          texts: [...(alone ? [] : [`${best}: ${text}`, best]), text, text.split(' ')[0]],
           words: `${best} ${text}`.trim(),
         }));
         return draw(drawn, axes, names, colours, view);

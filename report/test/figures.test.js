@@ -6,6 +6,7 @@ import { comparisons } from '../src/comparison.js';
 import { curves } from '../src/curves.js';
 import { arranged, closely, looksOf } from '../src/designs.js';
 import { figuresOf } from '../src/figures.js';
+import { keyRing } from '../src/key_ring.js';
 import { loadCurves } from '../src/load.js';
 import { moves } from '../src/moves.js';
 import { nodeBars } from '../src/node_bars.js';
@@ -150,11 +151,14 @@ test('where too many requests fail for a percentile, the line is at the top, and
   };
   const [figure] = loadCurves({ load, points: [] });
   const drawn = svgText(figure.draw(view));
-  const ends = [
-    ...drawn.matchAll(/d="M[\d.]+ [\d.]+L[\d.]+ ([\d.]+)" fill="none"[^>]*stroke-width="2.2"/g),
-  ].map((m) => Number(m[1]));
-  assert.equal(ends.length, 2);
-  assert.ok(ends[0] < ends[1], `${ends}`);
+  const ends = (style) =>
+    [...drawn.matchAll(/d="M[\d.]+ [\d.]+L[\d.]+ ([\d.]+)" fill="none"([^>]*)/g)]
+      .filter((m) => m[2].includes(style))
+      .map((m) => Number(m[1]));
+  // The way to "never" is dotted, since nobody knows it.
+  const [fails, slow] = [ends('stroke-dasharray="2 4"'), ends('stroke-width="2.2"')];
+  assert.deepEqual([fails.length, slow.length], [1, 1]);
+  assert.ok(fails[0] < slow[0], `${fails} ${slow}`);
   for (const text of [
     'never',
     'objective: p99 up to 20 ms',
@@ -163,6 +167,44 @@ test('where too many requests fail for a percentile, the line is at the top, and
   ]) {
     assert.ok(drawn.includes(`>${text}<`), text);
   }
+});
+
+test('a sweep over rate and nodes shows the objective of its config, and where that holds', () => {
+  const [rate, nodes] = ['/workload/arrivals/rate', '/cluster/nodes'];
+  const p99 = '/metrics/ops/get/latency_us/p99';
+  const points = [3, 6].flatMap((n) =>
+    [1, 2, 4].map((k) => ({
+      label: `nodes ${n}, rate ${k}k/s`,
+      names: [String(n), `${k}k/s`],
+      values: { [nodes]: n, [rate]: `${k}k/s` },
+      metrics: { [p99]: { value: (9000 * k) / n, text: `${(9 * k) / n}ms` } },
+      latency_us: { get: { p50: 1000, p99: (9000 * k) / n } },
+      holds: (9 * k) / n <= 4,
+    })),
+  );
+  const [load, map] = figuresOf({
+    settings: [nodes, rate].map((setting) => ({ pointer: setting, title: setting })),
+    metrics: [{ pointer: p99, title: 'get p99', phrase: 'the p99 latency of get' }],
+    objective: [{ metric: p99, at_most: 4000, text: 'it is at most 4ms' }],
+    points,
+  });
+  assert.ok(svgText(load.draw(view)).includes('>objective: p99 up to 4 ms<'));
+  assert.match(map.note, /The objective is that it is at most 4ms\./);
+  assert.deepEqual(
+    map.rows.map((row) => row.holds),
+    [true, false, false, true, true, false],
+  );
+});
+
+test('of an arc that grows when a node leaves, only the new part has its full colour', () => {
+  const before = [[0.1, 1], [0.8, 0], [1, 2]];
+  const after = [[0.1, 1], [1, 0]];
+  const drawn = svgText(keyRing({ before, after, left: [2] }, view));
+  const pale = [...drawn.matchAll(/fill-opacity="0.3"[^>]*><title>([^<]*) of the ring/g)];
+  assert.deepEqual(
+    pale.map((m) => m[1]),
+    ['node 1: 10%', 'node 0: 70%'],
+  );
 });
 
 test('a metric that is unknown for all points stops no page', () => {

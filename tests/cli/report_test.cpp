@@ -115,6 +115,20 @@ TEST_F(Report, OfWhyHasTheStepsOfTheSlowestRequestWithoutGaps) {
   EXPECT_GT(at, 0);
 }
 
+TEST_F(Report, OfASweepSaysWhereItsObjectiveHolds) {
+  std::ofstream{"c.json"} << R"({ "duration": "300ms", "replications": 1,
+      "cluster": { "nodes": 3, "node": { "servers": 1 } }, "workload": { "keys": { "count": 1000 } },
+      "objective": ["ops.get.p99 < 5ms"],
+      "sweep": { "grid": { "/workload/arrivals/rate": ["1k/s", "5k/s"] } } })";
+  ASSERT_EQ(say({"run", "c.json", "-q", "--out", "sweep"}).status, 0);
+  EXPECT_EQ(error({"sweep"}, 0), "");
+  const auto section = shown()["sections"][0];
+  EXPECT_EQ(section["objective"][0]["at_most"], 5000);
+  EXPECT_EQ(section["objective"][0]["text"], "the p99 latency of get is at most 5.00ms");
+  EXPECT_EQ(section["points"][0]["holds"], true);
+  EXPECT_EQ(section["points"][1]["holds"], false);
+}
+
 TEST_F(Report, OfABreakevenHasAPointForEachStrategyAndValue) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "200ms", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 1000 } },

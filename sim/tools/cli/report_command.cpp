@@ -261,7 +261,7 @@ int write_report(const Session& session, const ReportArguments& a) {
     throw UsageError(fmt::format("report: --{} is of figures: --figures DIR says where to",
                                  a.pdf ? "pdf" : "narrow"));
   }
-  const ReportData data = report_data(a.results);
+  const ReportData data = report_data(a.results, &session.registries);
   const Terminal& t = session.terminal;
   for (const std::string& what : data.left_out) {
     tell(t, "warning: left out: " + what);

@@ -19,6 +19,7 @@
 #include "sim/tools/cli/summary.h"
 #include "sim/tools/config/result.h"
 #include "sim/tools/evidence/wording.h"
+#include "sim/tools/search/objective.h"
 #include "sim/tools/sweep/read_results.h"
 #include "sim/tools/sweep/sweep_summary.h"
 
@@ -38,10 +39,11 @@ struct Section {
   std::vector<JudgedRun> runs;  ///< the runs, each with all its metrics
   std::vector<Json>
       shown;  ///< the data for figures of each run; null for all runs of a point but the first
-  std::vector<Json> configs;         ///< the configs of single results; empty for a sweep
-  std::vector<std::string> files;    ///< the files of single results
-  std::vector<std::string> answers;  ///< their answers
-  Json written;                      ///< the section itself, if a file has it: see report_file()
+  std::vector<Json> configs;           ///< the configs of single results; empty for a sweep
+  std::vector<std::string> files;      ///< the files of single results
+  std::vector<std::string> answers;    ///< their answers
+  Json written;                        ///< the section itself, if a file has it: see report_file()
+  std::vector<Expectation> objective;  ///< of the config of a sweep
 };
 
 /// The name, question, answer, verdicts and doubts of a result or a summary. Earlier versions wrote
@@ -79,6 +81,8 @@ std::string answer_of_result(const Json& json, const RunMetrics& metrics) {
 /// Finds results, reads them, and lists those that can't be read.
 class Gathering {
  public:
+  explicit Gathering(const Registries* registries) : registries_(registries) {}
+
   void add(const std::string& path) {
     std::error_code unknown;
     if (!std::filesystem::is_directory(path, unknown)) {
@@ -141,6 +145,11 @@ class Gathering {
     const ReadResults read = read_results(folder);
     Section section;
     section.headline = headline_of(*read.json);
+    const Json::json_pointer objective{"/config/objective"};
+    if (registries_ != nullptr && read.json->contains(objective)) {
+      const auto texts = read.json->at(objective).get<std::vector<std::string>>();
+      attempt(folder, [&] { section.objective = read_objective(texts, folder, *registries_); });
+    }
     for (std::size_t i = 0; i < read.files.size(); ++i) {
       const std::string file = read.files[i].string();
       attempt(file, [&] {
@@ -196,6 +205,7 @@ class Gathering {
     section.shown.push_back(std::move(shown));
   }
 
+  const Registries* registries_;
   std::vector<Section> sections_;
   std::vector<std::string> left_out_;
   std::size_t files_{};
@@ -280,6 +290,15 @@ Json latencies_of(const JudgedPoint& point) {
   return operations;
 }
 
+/// Whether the runs of a point keep to each part of an objective, on average.
+bool point_holds(const JudgedPoint& point, const std::vector<Expectation>& objective) {
+  return std::ranges::all_of(objective, [&](const Expectation& part) {
+    double used = 0;
+    for (const JudgedRun* run : point.runs) used += limit_used(part, run->numbers);
+    return used <= static_cast<double>(point.runs.size());
+  });
+}
+
 Selection selection_of(const Json& values) {
   Selection selection;
   for (const auto& [setting, value] : values.items()) {
@@ -330,6 +349,7 @@ Json points_of(const Section& section, const std::vector<std::string>& settings)
     const auto found = std::ranges::find(read, values, &JudgedPoint::values);
     if (found != read.end()) {
       point["latency_us"] = latencies_of(*found);
+      if (!section.objective.empty()) point["holds"] = point_holds(*found, section.objective);
       const auto run = static_cast<std::size_t>(found->runs[0] - section.runs.data());
       point.update(section.shown[run]);
       // How requests are spread over the keys is nearly the same for all points, and the data is
@@ -353,6 +373,11 @@ Json section_json(const Section& section) {
   Json all = headline_of(section.headline);
   const std::vector<std::string> settings = settings_of(section.headline.at("compared"));
   all["points"] = points_of(section, settings);
+  for (const Expectation& part : section.objective) {
+    all["objective"].push_back({{"text", objective_text(part)},
+                                {"metric", part.metric},
+                                {"at_most", json_of_number(part.at_most.value_or(NAN))}});
+  }
   std::vector<std::string> metrics;
   std::size_t runs = 0;
   if (!all["points"].empty()) {
@@ -400,8 +425,8 @@ void append(std::string& text, const Json& json, int lines) {
 
 }  // namespace
 
-ReportData report_data(const std::vector<std::string>& paths) {
-  Gathering gathering;
+ReportData report_data(const std::vector<std::string>& paths, const Registries* registries) {
+  Gathering gathering{registries};
   for (const std::string& path : paths) gathering.add(path);
   std::vector<std::string>& left_out = gathering.left_out();
   if (gathering.sections().empty()) throw UsageError(left_out);

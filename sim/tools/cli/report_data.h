@@ -6,6 +6,8 @@
 
 namespace shardsim {
 
+struct Registries;
+
 /// Results in the form that the page of a report reads.
 struct ReportData {
   /// JSON text with a section for each question: its answer, and for each point what figures and
@@ -15,8 +17,10 @@ struct ReportData {
 };
 
 /// Reads result files, folders of sweeps, files by report_file(), and folders that have these.
-/// Results that can't be read are left out. Throws UsageError where none can be read.
-ReportData report_data(const std::vector<std::string>& paths);
+/// Results that can't be read are left out. Throws UsageError where none can be read. With
+/// `registries`, which know the metrics, the figures of a sweep show its config's objective.
+ReportData report_data(const std::vector<std::string>& paths,
+                       const Registries* registries = nullptr);
 
 /// The data as text for a file under version control: it has many short lines, and numbers have no
 /// more digits than they need.
