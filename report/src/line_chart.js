@@ -1,7 +1,8 @@
 // Draws lines over an axis: one for each design, in one or more panels.
 //
 //   lineChart({ panels: [{ title: 'nodes 10',
-//                          lines: [{ name: 'ring', points: [{ x, y, low, high, told }], faint }] }],
+//                          lines: [{ name: 'ring', points: [{ x, y, low, high, told }], faint,
+//                                    marks: [{ x, y, told }] }] }],  // instead of those on the line
 //               x: { title, ticks: [{ at, text }] },   // ticks may be left out
 //               y: { title, unit, scale },             // `scale`: one of `unit` in what `y` is in
 //               posts: [{ x, text }],                  // lines across, from below to above
@@ -134,7 +135,7 @@ export function lineChart(chart, looks, { width, theme }) {
   const right = named ? ends : Math.max(12, widthOfText(lastTick) / 2);
   const high = chart.height ?? (panels.length > 3 ? 150 : 200);
 
-  const points = lines.flatMap((l) => l.points);
+  const points = lines.flatMap((l) => [...l.points, ...(l.marks ?? [])]);
   const never = points.some((p) => p.y === Infinity);
   const values = finite([...points.flatMap((p) => [p.y, p.high]), ...rails.map((r) => r.y)]);
   const positive = values.filter((v) => v > 0);
@@ -229,7 +230,7 @@ export function lineChart(chart, looks, { width, theme }) {
       ]),
     ];
     const labels = [];
-    const curves = drawn.map(({ name, points: all, faint }) => {
+    const curves = drawn.map(({ name, points: all, faint, marks }) => {
       const { colour, dash, shape } = looks.get(name);
       const sorted = all.filter((p) => !Number.isNaN(p.y)).sort((a, b) => a.x - b.x);
       if (sorted.length === 0) return null;
@@ -279,13 +280,15 @@ export function lineChart(chart, looks, { width, theme }) {
           'stroke-dasharray': dash,
           'stroke-linejoin': 'round',
         }),
-        !faint &&
-          sorted.map((p) =>
-            told(
-              mark('path', { d: shapeOf(shape, along.at(p.x), yOf(p.y)), fill: colour }),
-              p.told ?? '',
-            ),
+        (marks ?? (faint ? [] : sorted)).map((p) =>
+          told(
+            mark('path', {
+              d: shapeOf(shape, along.at(p.x), yOf(p.y)),
+              ...(faint ? { fill: 'none', stroke: colour, 'stroke-width': 1.5 } : { fill: colour }),
+            }),
+            p.told ?? '',
           ),
+        ),
       );
     });
     // The way to a name is grey, so that nobody takes it for more of the line.

@@ -1,5 +1,5 @@
 // Shows how long requests take under how much load, with each design, and the load that each carries.
-// The data is that of `capacity --out`, or a sweep over the rate of the requests.
+// The data is that of `capacity --out` or `compare --out`, or a sweep over the rate of the requests.
 import { distinct, isRate, looksOf, swept } from './designs.js';
 import { lineChart } from './line_chart.js';
 import { numberOf, readable, unitOf } from './units.js';
@@ -52,19 +52,30 @@ export function loadCurves(section) {
   const finite = latencies.filter(Number.isFinite);
   if (finite.length === 0) return [];
   const { unit, factor } = unitOf('_us', Math.min(...finite.filter((us) => us > 0)) * 20);
+  const pointsOf = (name, loads, percentile) =>
+    loads.map((at) => {
+      const us = numberOf(at.latency_us[operation]?.[percentile]);
+      const shown = unitOf('_us', us);
+      return {
+        x: at.rate_per_s,
+        y: us * factor,
+        told: `${name}, ${readable(at.rate_per_s)}/s: ${percentile} ${readable(us * shown.factor, shown.unit)}`,
+      };
+    });
   const lines = (percentile, faint) =>
-    load.designs.map(({ name, curve }) => ({
+    load.designs.map(({ name, curve, measured }) => ({
       name,
       faint,
-      points: curve.map((at) => {
-        const us = numberOf(at.latency_us[operation]?.[percentile]);
-        const shown = unitOf('_us', us);
-        return {
-          x: at.rate_per_s,
-          y: us * factor,
-          told: `${name}, ${readable(at.rate_per_s)}/s: ${percentile} ${readable(us * shown.factor, shown.unit)}`,
-        };
-      }),
+      points: pointsOf(name, curve, percentile),
+      marks: measured && pointsOf(`${name}, measured`, measured, percentile).filter((p) => p.y > 0),
+    }));
+  const rowsOf = (design, loads, limit) =>
+    loads.map((at) => ({
+      design,
+      rate_per_s: at.rate_per_s,
+      p50_us: numberOf(at.latency_us[operation]?.p50),
+      p99_us: numberOf(at.latency_us[operation]?.p99),
+      carried_per_s: numberOf(limit?.value),
     }));
   const perSecond = (value) =>
     `${readable(value >= 1e4 ? value / 1e3 : value)}${value >= 1e4 ? 'k' : ''}/s`;
@@ -89,6 +100,8 @@ export function loadCurves(section) {
       title: `How long a ${operation.replaceAll('_', ' ')} takes under how much load`,
       note: [
         'Thick lines are the p99 latency, thin ones the p50.',
+        load.designs.some((d) => d.measured) &&
+          'Lines are predicted. Points were measured: full ones are the p99, hollow ones the p50.',
         limits.length > 0 &&
           `Below is the load that each design carries${limits.some((l) => l.high > l.low) ? ', with its 95% interval' : ''}.`,
         latencies.includes(Infinity) &&
@@ -97,15 +110,10 @@ export function loadCurves(section) {
       ]
         .filter(Boolean)
         .join(' '),
-      rows: load.designs.flatMap(({ name, limit, curve }) =>
-        curve.map((at) => ({
-          design: name,
-          rate_per_s: at.rate_per_s,
-          p50_us: numberOf(at.latency_us[operation]?.p50),
-          p99_us: numberOf(at.latency_us[operation]?.p99),
-          carried_per_s: numberOf(limit?.value),
-        })),
-      ),
+      rows: load.designs.flatMap(({ name, limit, curve, measured = [] }) => [
+        ...rowsOf(name, curve, limit),
+        ...rowsOf(`${name}, measured`, measured),
+      ]),
       draw: (view) =>
         lineChart(
           {

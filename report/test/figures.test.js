@@ -131,6 +131,19 @@ test('figures that look closely show each design at the same size and skew', () 
   assert.match(shown, /zipf 1.2, nodes 20/);
 });
 
+test('measurements are points beside the predicted lines, also beyond their ends', () => {
+  const at = (rate_per_s, p50, p99) => ({ rate_per_s, latency_us: { request: { p50, p99 } } });
+  const curve = [at(100, 50, 200), at(200, 60, 400)];
+  const measured = [at(100, 55, 210), at(400, 70, null)];
+  const load = { bounds: [], designs: [{ name: 'get', curve, measured }] };
+  const [figure] = loadCurves({ load, points: [] });
+  const drawn = svgText(figure.draw(view));
+  const across = [...drawn.matchAll(/d="M([\d.]+) [\d.]+a/g)].map((m) => Number(m[1]));
+  assert.equal(across.length, 3);
+  assert.ok(Math.max(...across) < view.width);
+  assert.equal(figure.rows.filter((row) => row.design === 'get, measured').length, 2);
+});
+
 test('where too many requests fail for a percentile, the line is at the top, and not lower than others', () => {
   const at = (rate_per_s, p99) => ({ rate_per_s, latency_us: { get: { p50: 1000, p99 } } });
   const load = {
