@@ -191,11 +191,11 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
     return std::make_unique<Replay>(replay, path(), input);
   }
   if (profile_ != 0) {
-    std::vector<std::string> lacking;
+    std::vector<Problem> lacking;
     for (MissingFigure& m : missing_figures(*profile(), config_)) {
-      lacking.push_back(fmt::format("/workload/{}: {}", m.key, m.text));
+      lacking.push_back({.setting = fmt::format("/workload/{}", m.key), .what = std::move(m.text)});
     }
-    if (!lacking.empty()) throw UsageError(std::move(lacking));
+    if (!lacking.empty()) throw UsageError(lacking);
   }
   GeneratedConfig config = config_;
   if (!begun_) config.mix = default_mix(input.operations);  // no config was read
@@ -203,7 +203,7 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
     try {
       config.arrivals.steps.steps = read_rate_steps(path_from(base_folder_, file), file);
     } catch (const std::runtime_error& e) {  // the file's rows are wrong, or it can't be read
-      throw UsageError(fmt::format("/workload/arrivals/rate: {}", e.what()));
+      throw UsageError("/workload/arrivals/rate", e.what());
     }
   }
   if (config.arrivals.process == ArrivalProcess::on_off) {
@@ -213,9 +213,10 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
         config.arrivals.on.nanoseconds().mean() + config.arrivals.off.nanoseconds().mean();
     if (static_cast<double>(input.duration.count()) > kMost * each_ns) {
       throw UsageError(
-          fmt::format("/workload/arrivals/on: the run would have {:.2g} bursts; longer ones, at "
-                      "least {} with /off",
-                      static_cast<double>(input.duration.count()) / each_ns,
+          "/workload/arrivals/on",
+          fmt::format("the run would have {:.2g} bursts",
+                      static_cast<double>(input.duration.count()) / each_ns),
+          fmt::format("longer ones, at least {} with /off",
                       readable_us(static_cast<double>(input.duration.count()) / kMost * 1e-3)));
     }
   }

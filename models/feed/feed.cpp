@@ -397,10 +397,11 @@ class FeedFactory final : public StoreFactory {
     auto graph = graph_of(*drawn, input);
     if (config_.fan_out == FanOut::rates &&
         (drawn->popularity().groups.empty() || (config_.graph.on && !drawn->key(0)))) {
-      throw UsageError(
-          "/feed/fan_out: \"rates\" has to know how often each user reads and posts, and this "
-          "workload doesn't say it beforehand; \"hybrid\", or users that are drawn from one "
-          "distribution (/workload/keys)");
+      throw UsageError("/feed/fan_out",
+                       "\"rates\" has to know how often each user reads and posts, and this "
+                       "workload doesn't say it beforehand",
+                       "\"hybrid\", or users that are drawn from one "
+                       "distribution (/workload/keys)");
     }
     return std::make_unique<FeedStream>(std::move(drawn), input, config_, std::move(graph));
   }
@@ -426,7 +427,7 @@ class FeedFactory final : public StoreFactory {
     try {
       return read_edge_list(path(), config_.graph.file, hash_of_name, config_.graph.order);
     } catch (const UsageError& e) {
-      throw UsageError(fmt::format("/feed/graph/file: {}", e.what()));
+      throw UsageError("/feed/graph/file", e.what());
     }
   }
   std::shared_ptr<const SocialGraph> graph_of(const Workload& drawn,
@@ -436,10 +437,11 @@ class FeedFactory final : public StoreFactory {
       auto drawn_graph = make_power_law(config_.followers, static_cast<std::uint64_t>(users));
       const double mean = static_cast<double>(drawn_graph->followers_of_first(UINT64_MAX)) / users;
       if (mean < 0.99 * config_.followers.mean) {
-        throw UsageError(fmt::format(
-            "/feed/followers/mean: {:.0f} users (/workload/keys/count) have {:.3g} followers on "
-            "average at most, with this exponent (/feed/followers/exponent)",
-            users, mean));
+        throw UsageError(
+            "/feed/followers/mean",
+            fmt::format("{:.0f} users (/workload/keys/count) have {:.3g} followers on "
+                        "average at most, with this exponent (/feed/followers/exponent)",
+                        users, mean));
       }
       return drawn_graph;
     }
@@ -447,8 +449,9 @@ class FeedFactory final : public StoreFactory {
     // This checks drawn users only, since a trace names its users.
     if (drawn.key(0) && users > static_cast<double>(graph->users())) {
       throw UsageError(
-          fmt::format("/workload/keys/count: {:.0f} users, but {} has {}; at most as many", users,
-                      config_.graph.file, graph->users()));
+          "/workload/keys/count",
+          fmt::format("{:.0f} users, but {} has {}", users, config_.graph.file, graph->users()),
+          "at most as many");
     }
     return graph;
   }

@@ -171,9 +171,9 @@ class KvStoreFactory final : public StoreFactory {
     std::shared_ptr<const ShardList> list = store_.listed();
     if (list == nullptr) return drawn;
     if (!drawn->key(0)) {
-      throw UsageError(
-          "/store/shards: a trace has keys of its own, which are not those of the listed shards; "
-          "requests that are drawn (/workload/arrivals)");
+      throw UsageError("/store/shards",
+                       "a trace has keys of its own, which are not those of the listed shards",
+                       "requests that are drawn (/workload/arrivals)");
     }
     FileRead read{"/store/shards/file", line_of(store_.shards.file, list->summary())};
     return std::make_unique<ListedKeys>(std::move(drawn), input, std::move(list), std::move(read));

@@ -710,10 +710,11 @@ class OrdersFactory final : public StoreFactory {
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
     if (config_.split.on && config_.split.customers > workload.key_count()) {
-      throw UsageError(
-          fmt::format("/orders/split/customers: {} customers to split, but there are {:.0f} "
-                      "(/workload/keys/count); at most as many",
-                      config_.split.customers, workload.key_count()));
+      throw UsageError("/orders/split/customers",
+                       fmt::format("{} customers to split, but there are {:.0f} "
+                                   "(/workload/keys/count)",
+                                   config_.split.customers, workload.key_count()),
+                       "at most as many");
     }
     SystemSize all = StoreFactory::size(cluster, workload, duration);
     const double tables = config_.tables();

@@ -181,17 +181,18 @@ void check_memory(const StoreConfig& store, const ClusterConfig& cluster,
   const double copies = std::min<double>(store.replication.replicas, cluster.nodes);
   const double data = workload.key_count() * record * copies / cluster.nodes;
   if (memory < record) {
-    throw UsageError(fmt::format(
-        "/cluster/node/memory: {} are less than one record of {} (/workload/value_size); a node "
-        "has {} of them",
-        readable_bytes(memory), readable_bytes(record), readable_bytes(data)));
+    throw UsageError(
+        "/cluster/node/memory",
+        fmt::format("{} are less than one record of {} (/workload/value_size); a node "
+                    "has {} of them",
+                    readable_bytes(memory), readable_bytes(record), readable_bytes(data)));
   }
   if (!storage.has_disk && memory < data) {
     throw UsageError(
-        fmt::format("/cluster/node/memory: it has room for {}, and a node has {}; say "
-                    "how long reading the rest takes (/cluster/node/disk), or take "
-                    "more /cluster/nodes",
-                    readable_bytes(memory), readable_bytes(data)));
+        "/cluster/node/memory",
+        fmt::format("it has room for {}, and a node has {}", readable_bytes(memory),
+                    readable_bytes(data)),
+        "say how long reading the rest takes (/cluster/node/disk), or take more /cluster/nodes");
   }
 }
 
@@ -219,13 +220,16 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
   const double bytes = keys * static_cast<double>(workload.mean_value_size().count);
   size.partitions = after_splits(partitions, bytes, store.rebalance, duration);
   if (size.partitions > std::max(partitions, kMostPartitions)) {
-    throw UsageError(fmt::format(
-        "/store/rebalance/split/above_bytes: {} of data in partitions of at most {} would be {} "
-        "partitions by the end of the run; at least {}, for at most {}",
-        readable_bytes(bytes),
-        readable_bytes(static_cast<double>(store.rebalance.split.above_bytes.count)),
-        readable_count(size.partitions), readable_bytes(std::ceil(2 * bytes / kMostPartitions)),
-        readable_count(kMostPartitions)));
+    throw UsageError(
+        "/store/rebalance/split/above_bytes",
+        fmt::format(
+            "{} of data in partitions of at most {} would be {} partitions by the end of the run",
+            readable_bytes(bytes),
+            readable_bytes(static_cast<double>(store.rebalance.split.above_bytes.count)),
+            readable_count(size.partitions)),
+        fmt::format("at least {}, for at most {}",
+                    readable_bytes(std::ceil(2 * bytes / kMostPartitions)),
+                    readable_count(kMostPartitions)));
   }
   const bool planned = store.rebalance.planner_kind().plan != nullptr;
   size.memory.push_back(

@@ -356,9 +356,9 @@ class TimeSeriesFactory final : public StoreFactory {
     }
     return rules;
   }
-  std::vector<DoubtfulSetting> doubts(const Workload& workload, Duration duration,
-                                      bool data_moves) const override {
-    return config_.doubts(workload, duration, data_moves);
+  std::vector<Problem> warnings(const Workload& workload, Duration duration,
+                                bool data_moves) const override {
+    return config_.warnings(workload, duration, data_moves);
   }
 
  private:

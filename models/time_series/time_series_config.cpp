@@ -259,15 +259,16 @@ void TimeSeriesConfig::check(Objections& wrong) const {
   if (shared) places("across", within_retention(across), salts);
 }
 
-std::vector<DoubtfulSetting> TimeSeriesConfig::doubts(const Workload& workload, Duration duration,
-                                                      bool data_moves) const {
-  std::vector<DoubtfulSetting> all;
+std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Duration duration,
+                                                bool data_moves) const {
+  std::vector<Problem> all;
   const bool merges = late_share > 0 && sealed() && !refuse_late;
   if (merges && merge_after >= duration) {
-    all.push_back({"/time_series/merge_after",
+    all.push_back({Problem::Kind::warning, "/time_series/merge_after",
                    fmt::format("late points are merged after {}, but the run ends after {}, so "
-                               "merging costs nothing here; less than /duration",
-                               text_of(merge_after), text_of(duration))});
+                               "merging costs nothing here",
+                               text_of(merge_after), text_of(duration)),
+                   "less than /duration"});
   }
   // How much nodes have stored matters only if they write it again or move it.
   const double sent = workload.mean_rate().per_second * workload.operation_shares().front();
@@ -275,12 +276,13 @@ std::vector<DoubtfulSetting> TimeSeriesConfig::doubts(const Workload& workload, 
   const double stored = workload.key_count() / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
     all.push_back(
-        {"/time_series/interval",
+        {Problem::Kind::warning, "/time_series/interval",
          fmt::format(
              "nodes store as much as if {} devices wrote every {}: {} writes a second, but clients "
-             "send {} a second; {:.3g}s goes with that rate",
+             "send {} a second",
              readable_count(workload.key_count()), text_of(interval), readable_count(stored),
-             readable_count(sent), workload.key_count() / sent)});
+             readable_count(sent)),
+         fmt::format("{:.3g}s goes with that rate", workload.key_count() / sent)});
   }
   return all;
 }

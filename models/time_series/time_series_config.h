@@ -86,9 +86,8 @@ struct TimeSeriesConfig {
   /// Says which settings contradict each other or have no effect.
   void check(Objections& wrong) const;
   /// Says which settings make the cost of stored points wrong in a run; see
-  /// SystemFactory::doubts().
-  std::vector<DoubtfulSetting> doubts(const Workload& workload, Duration duration,
-                                      bool data_moves) const;
+  /// SystemFactory::warnings().
+  std::vector<Problem> warnings(const Workload& workload, Duration duration, bool data_moves) const;
   /// Settings that may help against busy devices and the newest window.
   static std::vector<Remedy> remedies();
 

@@ -644,7 +644,6 @@ class VideoFactory final : public StoreFactory {
 };
 
 VideoList VideoFactory::read_list(const Workload& drawn, NameHash hash_of_name) const {
-  constexpr std::string_view kFile = "/video/catalogue/file";
   try {
     VideoList list{path(), config_.catalogue, hash_of_name};
     const bool listed = share_of(drawn, video_store.operations, "tag") > 0;
@@ -659,7 +658,7 @@ VideoList VideoFactory::read_list(const Workload& drawn, NameHash hash_of_name) 
     }
     return list;
   } catch (const std::runtime_error& e) {  // the file can't be read, or its content is wrong
-    throw UsageError(fmt::format("{}: {}", kFile, e.what()));
+    throw UsageError("/video/catalogue/file", e.what());
   }
 }
 

@@ -188,7 +188,7 @@ class FaultCheck {
                     c.of == FaultScope::node ? "node" : "place", seconds(duration_) / each_s,
                     readable_us(seconds(duration_) / kMost * 1e6)));
   }
-  std::vector<std::string> take() { return std::move(wrong_); }
+  std::vector<Problem> take() { return std::move(wrong_); }
 
  private:
   // Links change latencies only, and errors in them are reported elsewhere.
@@ -197,7 +197,7 @@ class FaultCheck {
     return topology;
   }
   void say(std::string_view where, const std::string& text) {
-    wrong_.push_back(fmt::format("{}/{}: {}", at_, where, text));
+    wrong_.push_back({.setting = fmt::format("{}/{}", at_, where), .what = text});
   }
   void node(std::string_view what, std::uint32_t n) {
     if (n >= gone_.size()) {
@@ -312,14 +312,14 @@ class FaultCheck {
   std::uint32_t servers_of_new_;
   std::vector<std::uint32_t> servers_;  ///< by node
   std::string at_;
-  std::vector<std::string> wrong_;
+  std::vector<Problem> wrong_;
 };
 
 }  // namespace
 
-std::vector<std::string> check_faults(const ClusterConfig& cluster,
-                                      const std::vector<EventConfig>& events,
-                                      const std::vector<FaultConfig>& faults, Duration duration) {
+std::vector<Problem> check_faults(const ClusterConfig& cluster,
+                                  const std::vector<EventConfig>& events,
+                                  const std::vector<FaultConfig>& faults, Duration duration) {
   if (events.empty() && faults.empty()) return {};
   std::vector<std::size_t> order(events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;

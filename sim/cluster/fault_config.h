@@ -7,6 +7,7 @@
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/config/fields.h"
+#include "sim/engine/error.h"
 
 namespace shardsim {
 
@@ -71,9 +72,9 @@ struct FaultConfig {
 
 /// Finds events that can't happen in this cluster: with nodes that don't exist at that time,
 /// unknown places, sides of a partition that overlap, removal of the last node, or a time after the
-/// end. Each result reads "/events/3/crash: what; what would be right".
-std::vector<std::string> check_faults(const ClusterConfig& cluster,
-                                      const std::vector<EventConfig>& events,
-                                      const std::vector<FaultConfig>& faults, Duration duration);
+/// end.
+std::vector<Problem> check_faults(const ClusterConfig& cluster,
+                                  const std::vector<EventConfig>& events,
+                                  const std::vector<FaultConfig>& faults, Duration duration);
 
 }  // namespace shardsim

@@ -16,6 +16,7 @@
 #include "sim/cluster/remedy.h"
 #include "sim/cluster/workload.h"
 #include "sim/config/fields.h"
+#include "sim/engine/error.h"
 
 namespace shardsim {
 
@@ -50,7 +51,7 @@ struct SystemSize {
   std::vector<MemoryUse> memory{};
 };
 
-/// A setting that is possible but makes the answer of a run mean little.
+/// A warning as earlier systems give it; see SystemFactory::warnings().
 struct DoubtfulSetting {
   std::string pointer;  ///< such as "/time_series/interval"
   std::string text;     ///< what is doubtful, and which value would be right
@@ -114,12 +115,16 @@ class SystemFactory {
   virtual std::vector<std::string> objections(const ClusterConfig& cluster) const = 0;
   /// Settings of the system that are doubtful in a run of `duration` with this workload.
   /// `data_moves` says whether nodes join or leave in the run.
-  virtual std::vector<DoubtfulSetting> doubts(const Workload&, Duration duration,
-                                              bool data_moves) const {
-    static_cast<void>(duration);
-    static_cast<void>(data_moves);
-    return {};
+  virtual std::vector<Problem> warnings(const Workload& workload, Duration duration,
+                                        bool data_moves) const {
+    std::vector<Problem> all;
+    for (const DoubtfulSetting& s : doubts(workload, duration, data_moves)) {
+      all.push_back({Problem::Kind::warning, s.pointer, s.text});
+    }
+    return all;
   }
+  /// Earlier systems define this in place of warnings().
+  virtual std::vector<DoubtfulSetting> doubts(const Workload&, Duration, bool) const { return {}; }
   /// The mean cost of each operation.
   virtual std::vector<OperationCost> costs(const ClusterConfig& cluster,
                                            const Workload& workload) const = 0;

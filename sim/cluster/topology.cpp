@@ -20,7 +20,7 @@ using Graph =
 Place end_of(const std::string& name, const TopologyConfig& t, std::size_t link, const char* end) {
   std::string why;
   const std::optional<Place> place = place_named(name, t, why);
-  if (!place) throw UsageError(fmt::format("/cluster/topology/links/{}/{}: {}", link, end, why));
+  if (!place) throw UsageError(fmt::format("/cluster/topology/links/{}/{}", link, end), why);
   return *place;
 }
 

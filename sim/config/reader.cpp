@@ -76,7 +76,8 @@ class Reader final : public Fields {
             {.what = "there is no such setting" + hint(name, others)});
       } else if (chosen) {
         add(report_.without_effect, pointer_step(name), value,
-            {.what = fmt::format("it is a setting of \"{}\", which is not chosen here",
+            {.kind = Problem::Kind::warning,
+             .what = fmt::format("it is a setting of \"{}\", which is not chosen here",
                                  other->member)});
       }
     }
@@ -398,7 +399,8 @@ class Reader final : public Fields {
     const JsonValue* j = below(name);
     if (j == nullptr) return;
     add(report_.without_effect, name, *j,
-        {.what = "it changes nothing here: " + with_whole_pointers(why)});
+        {.kind = Problem::Kind::warning,
+         .what = "it changes nothing here: " + with_whole_pointers(why)});
   }
 
  private:

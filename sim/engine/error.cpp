@@ -4,12 +4,37 @@
 
 namespace shardsim {
 
+namespace {
+
+std::string one_a_line(const std::vector<Problem>& problems) {
+  std::string all;
+  for (const Problem& p : problems) all += (all.empty() ? "" : "\n") + p.text();
+  return all;
+}
+
+std::vector<Problem> about_no_setting(const std::vector<std::string>& messages) {
+  std::vector<Problem> problems;
+  for (const std::string& m : messages) problems.push_back({.what = m});
+  return problems;
+}
+
+}  // namespace
+
+std::string Problem::sentence() const { return instead.empty() ? what : what + "; " + instead; }
+
 std::string Problem::text() const {
   std::string all;
-  for (const std::string* part : {&place, &setting, &what}) {
-    if (!part->empty()) all += (all.empty() ? "" : ": ") + *part;
+  for (const std::string& part : {place, setting, sentence()}) {
+    if (!part.empty()) all += (all.empty() ? "" : ": ") + part;
   }
-  return instead.empty() ? all : all + "; " + instead;
+  return all;
+}
+
+Problem problem_of_objection(std::string_view objection) {
+  const std::size_t end = objection.find(": ");
+  if (!objection.starts_with('/') || end == objection.npos) return {.what = std::string{objection}};
+  return {.setting = std::string{objection.substr(0, end)},
+          .what = std::string{objection.substr(end + 2)}};
 }
 
 std::vector<std::string> texts_of(const std::vector<Problem>& problems) {
@@ -23,5 +48,17 @@ std::vector<Problem> each_once(std::vector<Problem> problems) {
   std::erase_if(problems, [&](const Problem& p) { return !seen.insert(p).second; });
   return problems;
 }
+
+UsageError::UsageError(const std::vector<Problem>& problems)
+    : std::runtime_error(one_a_line(each_once(problems))),
+      problems_(each_once(problems)),
+      messages_(texts_of(problems_)) {}
+
+UsageError::UsageError(std::string setting, std::string what, std::string instead)
+    : UsageError(Problem{
+          .setting = std::move(setting), .what = std::move(what), .instead = std::move(instead)}) {}
+
+UsageError::UsageError(const std::vector<std::string>& messages)
+    : UsageError(about_no_setting(messages)) {}
 
 }  // namespace shardsim

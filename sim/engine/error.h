@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -25,6 +26,8 @@ struct Problem {
   std::string instead{};  ///< what would be right, such as "1 to 64"; may be empty
   std::string place{};    ///< where the value stands: "file:line", or the option that gave it
 
+  /// "what is wrong; what would be right"
+  std::string sentence() const;
   /// "file:line: /setting: what is wrong; what would be right", without the parts that are empty.
   std::string text() const;
   // NOLINTNEXTLINE(google-explicit-constructor): where programs expect the words alone
@@ -32,29 +35,31 @@ struct Problem {
   auto operator<=>(const Problem&) const = default;
 };
 
+/// The error that a system or a study means by an objection. Their interface has it as a text that
+/// begins with the setting, "/store/…: what is wrong", and only this function takes that apart.
+Problem problem_of_objection(std::string_view objection);
+
 std::vector<std::string> texts_of(const std::vector<Problem>& problems);
 
 /// Leaves out problems that are there already. Points of a sweep share most of theirs.
 std::vector<Problem> each_once(std::vector<Problem> problems);
 
-/// A user's mistakes, all of them at once, one message each. `main` catches it and exits with
-/// status 2.
+/// A user's mistakes, all of them at once. `main` catches it and exits with status 2.
 class UsageError : public std::runtime_error {
  public:
-  explicit UsageError(std::string message) : UsageError(std::vector{std::move(message)}) {}
-  explicit UsageError(std::vector<std::string> messages)
-      : std::runtime_error(joined(messages)), messages_(std::move(messages)) {}
-  explicit UsageError(const Problem& problem) : UsageError(problem.text()) {}
-  explicit UsageError(const std::vector<Problem>& problems)
-      : UsageError(texts_of(each_once(problems))) {}
+  explicit UsageError(const std::vector<Problem>& problems);
+  explicit UsageError(Problem problem) : UsageError(std::vector{std::move(problem)}) {}
+  /// A mistake in the setting with this JSON pointer.
+  UsageError(std::string setting, std::string what, std::string instead = {});
+  // Mistakes that are about no setting.
+  explicit UsageError(std::string message) : UsageError(Problem{.what = std::move(message)}) {}
+  explicit UsageError(const std::vector<std::string>& messages);
+
+  const std::vector<Problem>& problems() const { return problems_; }
   const std::vector<std::string>& messages() const { return messages_; }
 
  private:
-  static std::string joined(const std::vector<std::string>& messages) {
-    std::string all;
-    for (const std::string& m : messages) all += (all.empty() ? "" : "\n") + m;
-    return all;
-  }
+  std::vector<Problem> problems_;
   std::vector<std::string> messages_;
 };
 
@@ -62,7 +67,13 @@ class UsageError : public std::runtime_error {
 /// memory. The exit status is 1.
 class RunError : public std::runtime_error {
  public:
-  using std::runtime_error::runtime_error;
+  explicit RunError(Problem problem)
+      : std::runtime_error(problem.text()), problem_(std::move(problem)) {}
+  explicit RunError(std::string message) : RunError(Problem{.what = std::move(message)}) {}
+  const Problem& problem() const { return problem_; }
+
+ private:
+  Problem problem_;
 };
 
 }  // namespace shardsim

@@ -55,20 +55,22 @@ std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
   return found;
 }
 
-std::string overload_text(const Overload& o, const OverloadedCluster& c) {
+Problem overload_problem(const Overload& o, const OverloadedCluster& c) {
   const double carried = kComfortable * c.carried_per_s;
   const std::string peak =
       o.peak > o.from
           ? fmt::format(", and {}/s come after {}", readable_count(o.peak_per_s), clock_of(o.peak))
           : fmt::format(", and {}/s come", readable_count(o.peak_per_s));
-  return fmt::format(
-      "/workload/arrivals/rate: the cluster is overloaded from {} of the run on: its busiest node "
-      "has no time left at {}/s{}. Queues grow until that is over, so no time of it can be left "
-      "out, and it takes {} events, of which /detail leaves {}. Enough would be a rate of at most "
-      "{}/s, or \"detail\": \"all\"; `capacity --rate` says how many /cluster/nodes carry the load",
-      clock_of(o.from), readable_count(c.carried_per_s), peak,
-      readable_count(o.requests * c.events_of_request),
-      readable_count(std::max(0.0, c.most_events)), readable_count(carried));
+  return {
+      .setting = "/workload/arrivals/rate",
+      .what = fmt::format(
+          "the cluster is overloaded from {} of the run on: its busiest node has no time left at "
+          "{}/s{}. Queues grow until that is over, so no time of it can be left out, and it takes "
+          "{} events, of which /detail leaves {}. Enough would be a rate of at most {}/s, or "
+          "\"detail\": \"all\"; `capacity --rate` says how many /cluster/nodes carry the load",
+          clock_of(o.from), readable_count(c.carried_per_s), peak,
+          readable_count(o.requests * c.events_of_request),
+          readable_count(std::max(0.0, c.most_events)), readable_count(carried))};
 }
 
 }  // namespace shardsim

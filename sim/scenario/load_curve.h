@@ -2,9 +2,9 @@
 
 #include <cstddef>
 #include <optional>
-#include <string>
 #include <vector>
 
+#include "sim/engine/error.h"
 #include "sim/engine/time.h"
 
 namespace shardsim {
@@ -47,6 +47,6 @@ struct OverloadedCluster {
 };
 
 /// Says when an overload begins, why no time of it can be left out, and what would carry it.
-std::string overload_text(const Overload& overload, const OverloadedCluster& cluster);
+Problem overload_problem(const Overload& overload, const OverloadedCluster& cluster);
 
 }  // namespace shardsim

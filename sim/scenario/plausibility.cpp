@@ -35,47 +35,50 @@ struct Plan {
   }
 };
 
-Finding note(std::string pointer, std::string text) {
-  return {Finding::Kind::note, std::move(pointer), std::move(text)};
+Problem note(std::string setting, std::string what, std::string instead = {}) {
+  return {Problem::Kind::note, std::move(setting), std::move(what), std::move(instead)};
 }
-Finding warning(std::string pointer, std::string text) {
-  return {Finding::Kind::warning, std::move(pointer), std::move(text)};
+Problem warning(std::string setting, std::string what, std::string instead = {}) {
+  return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
 }
 
 // Each function below checks one thing and appends what it finds. The checks of the load do nothing
 // for clients that wait for each answer (a closed loop), since their rate is unknown.
 
-void check_copies(const Plan& p, std::vector<Finding>& found) {
+void check_copies(const Plan& p, std::vector<Problem>& found) {
   const Scenario& e = p.e;
   if (e.store().replicas() <= e.cluster.nodes) return;
   found.push_back(warning(
       "/store/replication/replicas",
       fmt::format("{} copies on distinct nodes need as many nodes (/cluster/nodes): each record "
-                  "has only {}; at most {}",
-                  e.store().replicas(), e.cluster.nodes, e.cluster.nodes)));
+                  "has only {}",
+                  e.store().replicas(), e.cluster.nodes),
+      fmt::format("at most {}", e.cluster.nodes)));
 }
 
-void check_length_of_trace(const Plan& p, std::vector<Finding>& found) {
+void check_length_of_trace(const Plan& p, std::vector<Problem>& found) {
   const auto length = p.workload.length();
   if (!length) return;
   const double part = seconds(p.e.duration) / seconds(*length);
   if (part < 0.99) {
     found.push_back(warning(
-        "/duration", fmt::format("the run takes only the first {} of its trace; {:.0f}s takes all, "
-                                 "and /workload/trace/from \"busiest\" its busiest time",
-                                 readable_percent(part), std::ceil(seconds(*length)))));
+        "/duration",
+        fmt::format("the run takes only the first {} of its trace", readable_percent(part)),
+        fmt::format("{:.0f}s takes all, and /workload/trace/from \"busiest\" its busiest time",
+                    std::ceil(seconds(*length)))));
   } else if (part > 1.1) {
     found.push_back(
         warning("/duration",
                 fmt::format("the trace ends after {}, and nodes are idle from then on, which "
-                            "counts in how busy they are; without a /duration the run ends, too",
-                            readable_us(seconds(*length) * 1e6))));
+                            "counts in how busy they are",
+                            readable_us(seconds(*length) * 1e6)),
+                "without a /duration the run ends, too"));
   }
 }
 
 /// Warns if the busiest node has more to do than it can, by what is short there: its servers, its
 /// disk, or its network interface.
-void check_utilisation(const Plan& p, std::vector<Finding>& found) {
+void check_utilisation(const Plan& p, std::vector<Problem>& found) {
   const Pilot& t = p.pilot;
   if (p.workload.closed_loop_clients() > 0 || !std::isfinite(t.carried_per_s())) return;
   // The trace may be shorter than the run. Nodes are only busy while it has requests.
@@ -87,23 +90,25 @@ void check_utilisation(const Plan& p, std::vector<Finding>& found) {
   if (busy(t.disks) >= 1) {
     found.push_back(warning(
         "/cluster/node/memory",
-        fmt::format("memory lacks so many records that the busiest disk would have to be {} busy; "
-                    "more of it, or more /cluster/nodes",
-                    percent(busy(t.disks)))));
+        fmt::format("memory lacks so many records that the busiest disk would have to be {} busy",
+                    percent(busy(t.disks))),
+        "more of it, or more /cluster/nodes"));
   }
   if (busy(t.interfaces) >= 1) {
-    found.push_back(warning(
-        "/cluster/network/bandwidth",
-        fmt::format("the busiest node's interface would have to be {} busy; a larger bandwidth",
-                    percent(busy(t.interfaces)))));
+    found.push_back(warning("/cluster/network/bandwidth",
+                            fmt::format("the busiest node's interface would have to be {} busy",
+                                        percent(busy(t.interfaces))),
+                            "a larger bandwidth"));
   }
   const double mean = rate * t.servers.mean_ns() * 1e-9;
   const double most = busy(t.servers);
   if (mean >= 1) {
     found.push_back(
-        warning(pace, fmt::format("the nodes would have to be {} busy on average: queues grow "
-                                  "until they are full; fewer requests, or more /cluster/nodes",
-                                  percent(mean))));
+        warning(pace,
+                fmt::format("the nodes would have to be {} busy on average: queues grow "
+                            "until they are full",
+                            percent(mean)),
+                "fewer requests, or more /cluster/nodes"));
   } else if (most >= 1) {
     const bool of_key = p.hottest_key() * p.e.cluster.nodes > kUneven * p.copies_of_hottest_key();
     const std::string why = of_key ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
@@ -112,26 +117,28 @@ void check_utilisation(const Plan& p, std::vector<Finding>& found) {
     found.push_back(
         warning(of_key ? "/workload/keys" : pace,
                 fmt::format("the busiest node would have to be {} busy, and all together {}{}: its "
-                            "queue grows until it is full; fewer requests, or an even load",
-                            percent(most), percent(mean), why)));
+                            "queue grows until it is full",
+                            percent(most), percent(mean), why),
+                "fewer requests, or an even load"));
   } else if (most < 0.01) {
     found.push_back(
-        warning(pace, fmt::format("the nodes are at most {:.2g}% busy: nothing waits for anything, "
-                                  "so the answer says little; more requests",
-                                  100 * most)));
+        warning(pace,
+                fmt::format("the nodes are at most {:.2g}% busy: nothing waits for anything, "
+                            "so the answer says little",
+                            100 * most),
+                "more requests"));
   }
 }
 
 /// Warns of work that takes longer than clients wait, even where nothing else has to be done.
-void check_time_out(const Plan& p, std::vector<Finding>& found) {
+void check_time_out(const Plan& p, std::vector<Problem>& found) {
   for (const std::string& slow : too_slow_for_clients(p.e, p.pilot)) {
-    found.push_back(
-        warning("/clients/timeout",
-                fmt::format("{}, and ask again; a longer one, or less work for a request", slow)));
+    found.push_back(warning("/clients/timeout", slow + ", and ask again",
+                            "a longer one, or less work for a request"));
   }
 }
 
-void check_samples(const Plan& p, std::vector<Finding>& found) {
+void check_samples(const Plan& p, std::vector<Problem>& found) {
   const double rate = p.workload.mean_rate().per_second;
   if (!(rate > 0)) return;
   const std::vector<double> shares = p.workload.operation_shares();
@@ -147,9 +154,9 @@ void check_samples(const Plan& p, std::vector<Finding>& found) {
         std::ceil(seconds(p.e.warmup) + (few ? 1000 : 10'000) / (rate * shares[op]));
     found.push_back((few ? warning : note)(
         "/duration",
-        fmt::format("about {:.0f} measured {} requests: fewer than 10 lie "
-                    "above {}; at least {:.0f}s gives 10",
-                    samples, p.e.system().operations[op].name, few ? "p99" : "p99.9", needed)));
+        fmt::format("about {:.0f} measured {} requests: fewer than 10 lie above {}", samples,
+                    p.e.system().operations[op].name, few ? "p99" : "p99.9"),
+        fmt::format("at least {:.0f}s gives 10", needed)));
   }
 }
 
@@ -165,7 +172,7 @@ bool overload_takes_long(const Plan& p) {
 }
 
 /// Says what a run takes whose overload lasts, why, and what would take less.
-Finding lasting_overload_found(const Plan& p) {
+Problem lasting_overload_found(const Plan& p) {
   const ForeseenOverload& o = p.run.overload;
   const std::string text = fmt::format(
       "the run takes about {}: from {} of the run on, up to {}/s come, and the busiest node has no "
@@ -176,16 +183,17 @@ Finding lasting_overload_found(const Plan& p) {
       readable_count(o.worst.peak_per_s), readable_count(o.carried_per_s),
       readable_seconds(o.seconds),
       readable_count(o.requests / p.run.whole.requests * p.run.whole.events));
-  return {Finding::Kind::long_run, "/workload/arrivals/rate", text};
+  return {Problem::Kind::long_run, "/workload/arrivals/rate", text};
 }
 
-void check_detail(const Plan& p, std::vector<Finding>& found) {
+void check_detail(const Plan& p, std::vector<Problem>& found) {
   const WholeRun& whole = p.run.whole;
   if (!p.run.why_whole.empty()) {
-    found.push_back({Finding::Kind::long_run, "/detail",
+    found.push_back({Problem::Kind::long_run, "/detail",
                      fmt::format("the run takes about {}: all its {} events are simulated, since "
-                                 "{}; a shorter /duration or fewer requests take less",
-                                 takes(p), readable_count(whole.events), p.run.why_whole)});
+                                 "{}",
+                                 takes(p), readable_count(whole.events), p.run.why_whole),
+                     "a shorter /duration or fewer requests take less"});
     return;
   }
   if (overload_takes_long(p)) found.push_back(lasting_overload_found(p));
@@ -205,7 +213,7 @@ void check_detail(const Plan& p, std::vector<Finding>& found) {
 
 /// Notes that placement alone can't balance the load: with more than copies / share nodes, each
 /// copy of the hottest key alone is more than the mean load of a node.
-void check_skew(const Plan& p, std::vector<Finding>& found) {
+void check_skew(const Plan& p, std::vector<Problem>& found) {
   const double share = p.hottest_key();
   const double copies = p.copies_of_hottest_key();
   const double most = p.pilot.servers.max_over_mean();
@@ -218,18 +226,16 @@ void check_skew(const Plan& p, std::vector<Finding>& found) {
                100 * share, copies, most)));
 }
 
-void check_cost(const Plan& p, std::vector<Finding>& found) {
+void check_cost(const Plan& p, std::vector<Problem>& found) {
   const bool explained = !p.run.why_whole.empty() || overload_takes_long(p);
   if (p.run.takes_s > kLongSeconds && !explained) {
     const bool can_be_less = p.e.detail == Fields::kAll &&
                              p.run.whole.events > Scenario::kUsualDetail &&
                              sample_rules(p.e, p.workload).needs_all.empty();
-    found.push_back(
-        note("/duration",
-             fmt::format("the run takes about {} ({:.2g} requests){}", takes(p), p.run.requests,
-                         can_be_less ? "; without \"detail\": \"all\", samples of its "
-                                       "time stand for the whole"
-                                     : "")));
+    found.push_back(note(
+        "/duration",
+        fmt::format("the run takes about {} ({:.2g} requests)", takes(p), p.run.requests),
+        can_be_less ? "without \"detail\": \"all\", samples of its time stand for the whole" : ""));
   }
   if (p.run.memory_bytes > 16e9) {
     const MemoryUse& most = *std::ranges::max_element(p.run.memory, {}, &MemoryUse::bytes);
@@ -238,17 +244,17 @@ void check_cost(const Plan& p, std::vector<Finding>& found) {
   }
 }
 
-void check_new_keys(const Plan& p, std::vector<Finding>& found) {
+void check_new_keys(const Plan& p, std::vector<Problem>& found) {
   if (!p.workload.new_keys_last()) return;
-  found.push_back(
-      note(std::string{kNewKeysSetting},
-           "new records lie at the end of the key order, as those do whose keys are "
-           "numbers or times that count up: a placement by ranges has all of them on "
-           "one node; if yours are hashed or random, \"anywhere\" (which needs the locality "
-           "\"scattered\")"));
+  found.push_back(note(std::string{kNewKeysSetting},
+                       "new records lie at the end of the key order, as those do whose keys are "
+                       "numbers or times that count up: a placement by ranges has all of them on "
+                       "one node",
+                       "if yours are hashed or random, \"anywhere\" (which needs the locality "
+                       "\"scattered\")"));
 }
 
-void check_warmup(const Plan& p, std::vector<Finding>& found) {
+void check_warmup(const Plan& p, std::vector<Problem>& found) {
   for (std::size_t i = 0; i < p.e.events.size(); ++i) {
     if (p.e.events[i].at >= p.e.warmup) continue;
     found.push_back(note(fmt::format("/events/{}/at", i),
@@ -257,22 +263,22 @@ void check_warmup(const Plan& p, std::vector<Finding>& found) {
 }
 
 /// Asks the system what is doubtful about its own settings.
-void check_system(const Plan& p, std::vector<Finding>& found) {
+void check_system(const Plan& p, std::vector<Problem>& found) {
   const bool data_moves =
       p.e.cluster.autoscaling.on || std::ranges::any_of(p.e.events, [](const EventConfig& c) {
         return c.add_nodes || !c.remove.empty();
       });
-  for (DoubtfulSetting& s : p.e.store().doubts(p.workload, p.e.duration, data_moves)) {
-    found.push_back(warning(std::move(s.pointer), std::move(s.text)));
+  for (Problem& w : p.e.store().warnings(p.workload, p.e.duration, data_moves)) {
+    found.push_back(std::move(w));
   }
 }
 
-void add_files(std::vector<FileRead> files, std::vector<Finding>& found) {
+void add_files(std::vector<FileRead> files, std::vector<Problem>& found) {
   for (FileRead& f : files) {
-    found.push_back({Finding::Kind::file, std::move(f.setting), std::move(f.text)});
+    found.push_back({Problem::Kind::file, std::move(f.setting), std::move(f.text)});
   }
 }
-void check_files(const Plan& p, std::vector<Finding>& found) {
+void check_files(const Plan& p, std::vector<Problem>& found) {
   add_files(p.workload.files_read(), found);
 }
 
@@ -300,13 +306,13 @@ std::vector<std::string> too_slow_for_clients(const Scenario& e, const Pilot& pi
   return all;
 }
 
-std::vector<Finding> plausibility(const Scenario& e) {
+std::vector<Problem> doubts_about(const Scenario& e) {
   RunEstimate run;
-  return plausibility(e, run);
+  return doubts_about(e, run);
 }
 
-std::vector<Finding> plausibility(const Scenario& e, RunEstimate& run) {
-  std::vector<Finding> findings;
+std::vector<Problem> doubts_about(const Scenario& e, RunEstimate& run) {
+  std::vector<Problem> findings;
   if (e.study() != nullptr) {
     add_files(e.study()->files_read(), findings);
     return findings;

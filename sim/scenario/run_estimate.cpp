@@ -56,8 +56,9 @@ void refuse_without_memory(const std::vector<MemoryUse>& uses) {
   const std::optional<double> left = memory_left();
   if (!left || bytes_of(uses) < 2 * *left) return;
   const MemoryUse& most = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
-  throw UsageError(fmt::format("{}: {} need about {} of memory, and {} are left", most.pointer,
-                               most.what, readable_bytes(most.bytes), readable_bytes(*left)));
+  throw UsageError(most.pointer,
+                   fmt::format("{} need about {} of memory, and {} are left", most.what,
+                               readable_bytes(most.bytes), readable_bytes(*left)));
 }
 
 double share_of_writes(const Scenario& e, const Workload& workload) {

@@ -188,21 +188,20 @@ void add_samples(TimeSpan in, std::size_t samples, const Density& density, Sampl
   }
 }
 
-/// Says when an overload begins that takes more events than /detail allows, and what would carry
-/// it; empty if there is none.
-std::string lasting_overload(const Scenario& e, const Workload& workload, const WholeRun& whole) {
+/// Throws UsageError for an overload that takes more events than /detail allows.
+void refuse_lasting_overload(const Scenario& e, const Workload& workload, const WholeRun& whole) {
   const bool nodes_differ = e.cluster.autoscaling.on || !e.cluster.classes.empty() ||
                             std::ranges::any_of(e.events, [](const EventConfig& c) {
                               return c.add_nodes || !c.resize.empty();
                             });
-  if (nodes_differ) return {};
+  if (nodes_differ) return;
   const OverloadedCluster cluster{.carried_per_s = whole.carried_per_s,
                                   .events_of_request = whole.events / whole.requests,
                                   .most_events = e.most_events()};
   const LoadCurve curve{workload, e.duration};
   const std::optional<Overload> first = curve.next_above(cluster.carried_per_s, kStart);
   const bool lasts = first && first->requests * cluster.events_of_request > cluster.most_events;
-  return lasts ? overload_text(*first, cluster) : std::string{};
+  if (lasts) throw UsageError(overload_problem(*first, cluster));
 }
 
 }  // namespace
@@ -249,10 +248,10 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const Whole
   if (whole.events <= e.most_events()) return plan;
   const auto refuse = [&](const std::string& why) {
     if (e.detail != Fields::kAuto) {
-      throw UsageError(fmt::format(
-          "/detail: a run of {} events can leave out none, since {}; \"all\", or a shorter "
-          "/duration",
-          readable_count(whole.events), why));
+      throw UsageError("/detail",
+                       fmt::format("a run of {} events can leave out none, since {}",
+                                   readable_count(whole.events), why),
+                       "\"all\", or a shorter /duration");
     }
     plan.why_whole = why;
   };
@@ -277,11 +276,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const Whole
   }
   // Only the run itself knows how full caches get, for example. So what was foreseen decides only
   // where the user relies on a number of events.
-  if (e.detail != Fields::kAuto) {
-    if (const std::string why = lasting_overload(e, workload, whole); !why.empty()) {
-      throw UsageError(why);
-    }
-  }
+  if (e.detail != Fields::kAuto) refuse_lasting_overload(e, workload, whole);
   const double rate = workload.expected_until(kStart + e.duration) / seconds(e.duration);
   const double of_sample = rate * seconds(plan.lead + plan.length) * each;
   const double most = (0.9 * plan.most_events - of_events) / of_sample;
@@ -292,11 +287,11 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const Whole
   }
   if (most < kFewestSamples) {
     const double least = (of_events + kFewestSamples * of_sample) / 0.9;
-    throw UsageError(fmt::format(
-        "/detail: {} events leave {:.0f} samples of {}, with which nothing is sure; at least {}, "
-        "or \"all\"",
-        readable_count(plan.most_events), std::max(0.0, std::floor(most)),
-        readable_us(seconds(plan.length) * 1e6), readable_count(least * 1.1)));
+    throw UsageError("/detail",
+                     fmt::format("{} events leave {:.0f} samples of {}, with which nothing is sure",
+                                 readable_count(plan.most_events), std::max(0.0, std::floor(most)),
+                                 readable_us(seconds(plan.length) * 1e6)),
+                     fmt::format("at least {}, or \"all\"", readable_count(least * 1.1)));
   }
   samples = std::min(samples, static_cast<std::size_t>(most));
   if (static_cast<double>(samples) * of_sample + of_events > kMostInSamples * whole.events) {

@@ -322,19 +322,20 @@ void Sampler::check_overload() const {
   const double to_come =
       known.requests * each - busy_times_.requests_in(known.from, sample_.span.to) * each;
   if (to_come < events_left()) return;
-  throw RunError(overload_text(known, {.carried_per_s = busy_times_.work().carried_per_s(),
-                                       .events_of_request = each,
-                                       .most_events = events_left()}));
+  throw RunError(overload_problem(known, {.carried_per_s = busy_times_.work().carried_per_s(),
+                                          .events_of_request = each,
+                                          .most_events = events_left()}));
 }
 
 void Sampler::out_of_events() const {
-  throw RunError(fmt::format(
-      "/detail: its {} events are used up after {} of the run: from {} on, requests wait or fail "
-      "all the time, which can't be left out; a larger one or \"all\", a shorter /duration, or "
-      "less load",
-      readable_count(plan_.most_events),
-      readable_seconds(seconds(parts_.simulation.now() - kStart)),
-      readable_seconds(seconds(sample_.span.from - kStart))));
+  throw RunError(
+      Problem{.setting = "/detail",
+              .what = fmt::format("its {} events are used up after {} of the run: from {} on, "
+                                  "requests wait or fail all the time, which can't be left out",
+                                  readable_count(plan_.most_events),
+                                  readable_seconds(seconds(parts_.simulation.now() - kStart)),
+                                  readable_seconds(seconds(sample_.span.from - kStart))),
+              .instead = "a larger one or \"all\", a shorter /duration, or less load"});
 }
 
 // Functions for what samples stand for.

@@ -133,48 +133,67 @@ void Scenario::describe_system(Fields& f) {
 
 namespace {
 
-/// Error messages about faults in the config that the simulated system can't have.
-std::vector<std::string> unmodelled(const UnmodelledFaults& no,
-                                    const std::vector<EventConfig>& events,
-                                    const std::vector<FaultConfig>& faults) {
-  std::vector<std::string> wrong;
-  const auto refuse = [&](bool present, std::string_view list, std::size_t i, std::string_view key,
-                          std::string_view why) {
-    if (present && !why.empty()) wrong.push_back(fmt::format("/{}/{}/{}: {}", list, i, key, why));
-  };
-  for (std::size_t i = 0; i < events.size(); ++i) {
-    refuse(!events[i].cut_off.empty(), "events", i, "cut_off", no.cuts);
-    refuse(events[i].has_partition, "events", i, "partition", no.cuts);
-  }
-  for (std::size_t i = 0; i < faults.size(); ++i) {
-    refuse(faults[i].what == RandomFault::cut_off, "faults", i, "what", no.cuts);
-  }
-  return wrong;
+void add_objections(const std::vector<std::string>& objections, std::vector<Problem>& wrong) {
+  for (const std::string& text : objections) wrong.push_back(problem_of_objection(text));
 }
 
-}  // namespace
+/// Adds the faults in the config that the simulated system can't have.
+void add_unmodelled(const Scenario& s, std::vector<Problem>& wrong) {
+  const std::string why{s.store().unmodelled().cuts};
+  if (why.empty()) return;
+  const auto refuse = [&](bool present, std::string_view list, std::size_t i,
+                          std::string_view key) {
+    if (present) wrong.push_back({.setting = fmt::format("/{}/{}/{}", list, i, key), .what = why});
+  };
+  for (std::size_t i = 0; i < s.events.size(); ++i) {
+    refuse(!s.events[i].cut_off.empty(), "events", i, "cut_off");
+    refuse(s.events[i].has_partition, "events", i, "partition");
+  }
+  for (std::size_t i = 0; i < s.faults.size(); ++i) {
+    refuse(s.faults[i].what == RandomFault::cut_off, "faults", i, "what");
+  }
+}
 
-namespace {
-
-/// Error messages about events that remove nodes until fewer are left than a record has copies.
-std::vector<std::string> removals_below(std::size_t copies, std::uint32_t nodes,
-                                        const std::vector<EventConfig>& events) {
-  std::vector<std::size_t> order(events.size());
+/// Adds the events that remove nodes until fewer are left than a record has copies.
+void add_removals_below_copies(const Scenario& s, std::vector<Problem>& wrong) {
+  std::vector<std::size_t> order(s.events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
-  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return events[i].at; });
-  std::vector<std::string> wrong;
-  std::size_t members = nodes;
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return s.events[i].at; });
+  const std::size_t copies = s.store().replicas();
+  std::size_t members = s.cluster.nodes;
   for (const std::size_t i : order) {
     const std::size_t before = members;
-    members += events[i].add_nodes.value_or(0);
-    members -= std::min(members, events[i].remove.size());
+    members += s.events[i].add_nodes.value_or(0);
+    members -= std::min(members, s.events[i].remove.size());
     if (members == 0 || members >= copies || before < copies) continue;
     wrong.push_back(
-        fmt::format("/events/{}/remove: {} {} would be left for {} copies of each record "
-                    "(/store/replication/replicas); at least {}",
-                    i, members, members == 1 ? "node" : "nodes", copies, copies));
+        {.setting = fmt::format("/events/{}/remove", i),
+         .what = fmt::format(
+             "{} {} would be left for {} copies of each record (/store/replication/replicas)",
+             members, members == 1 ? "node" : "nodes", copies),
+         .instead = fmt::format("at least {}", copies)});
   }
-  return wrong;
+}
+
+/// Adds what contradicts a cluster that grows and shrinks by itself.
+void add_against_autoscaling(const Scenario& s, std::vector<Problem>& wrong) {
+  const AutoscalingConfig& a = s.cluster.autoscaling;
+  if (!a.on) return;
+  if (s.cluster.nodes < a.min_nodes || s.cluster.nodes > a.max_nodes) {
+    wrong.push_back(
+        {.setting = "/cluster/nodes",
+         .what = fmt::format("{} at the start, but {} to {} later (/cluster/autoscaling)",
+                             s.cluster.nodes, a.min_nodes, a.max_nodes),
+         .instead = "a number between them"});
+  }
+  for (std::size_t i = 0; i < s.events.size(); ++i) {
+    const EventConfig& e = s.events[i];
+    if (!e.add_nodes && e.remove.empty()) continue;
+    wrong.push_back(
+        {.setting = fmt::format("/events/{}/{}", i, e.add_nodes ? "add_nodes" : "remove"),
+         .what = "the cluster grows and shrinks by itself (/cluster/autoscaling)",
+         .instead = "one of the two"});
+  }
 }
 
 }  // namespace
@@ -184,43 +203,22 @@ double Scenario::most_events() const {
   return detail == Fields::kAuto ? kUsualDetail : static_cast<double>(detail);
 }
 
-std::vector<std::string> Scenario::contradictions() const {
-  if (in_lab()) return study_->objections();
-  std::vector<std::string> wrong = store_->objections(cluster);
+std::vector<Problem> Scenario::problems() const {
+  std::vector<Problem> wrong;
+  add_objections(in_lab() ? study_->objections() : store_->objections(cluster), wrong);
+  if (in_lab()) return wrong;
   if (wrong.empty()) {
     // Check again with the nodes that join later. They belong to no class of nodes, so only the
     // number of nodes without a class grows.
     ClusterConfig grown = cluster;
     for (const EventConfig& e : events) grown.nodes += e.add_nodes.value_or(0);
-    for (const std::string& text : store_->objections(grown)) {
-      wrong.push_back(text + " (once the nodes that /events adds have joined)");
-    }
+    add_objections(store_->objections(grown), wrong);
+    for (Problem& p : wrong) p.what += " (once the nodes that /events adds have joined)";
   }
-  if (cluster.autoscaling.on) {
-    const AutoscalingConfig& a = cluster.autoscaling;
-    if (cluster.nodes < a.min_nodes || cluster.nodes > a.max_nodes) {
-      wrong.push_back(
-          fmt::format("/cluster/nodes: {} at the start, but {} to {} later "
-                      "(/cluster/autoscaling); a number between them",
-                      cluster.nodes, a.min_nodes, a.max_nodes));
-    }
-    for (std::size_t i = 0; i < events.size(); ++i) {
-      if (!events[i].add_nodes && events[i].remove.empty()) continue;
-      wrong.push_back(fmt::format(
-          "/events/{}/{}: the cluster grows and shrinks by itself (/cluster/autoscaling); one of "
-          "the two",
-          i, events[i].add_nodes ? "add_nodes" : "remove"));
-    }
-  }
-  for (std::string& e : check_faults(cluster, events, faults, duration)) {
-    wrong.push_back(std::move(e));
-  }
-  for (std::string& e : removals_below(store_->replicas(), cluster.nodes, events)) {
-    wrong.push_back(std::move(e));
-  }
-  for (std::string& e : unmodelled(store_->unmodelled(), events, faults)) {
-    wrong.push_back(std::move(e));
-  }
+  add_against_autoscaling(*this, wrong);
+  for (Problem& p : check_faults(cluster, events, faults, duration)) wrong.push_back(std::move(p));
+  add_removals_below_copies(*this, wrong);
+  add_unmodelled(*this, wrong);
   return wrong;
 }
 

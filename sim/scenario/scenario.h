@@ -34,9 +34,10 @@ class Scenario {
   /// Describes the settings of all systems at once, for the JSON Schema and for lists of settings.
   static Fields::Describe all_settings(const Registries& registries);
 
-  /// Errors about values that are each allowed but don't fit together: "/pointer: what is wrong;
-  /// what would be right".
-  std::vector<std::string> contradictions() const;
+  /// Errors about values that are each allowed but don't fit together.
+  std::vector<Problem> problems() const;
+  /// The same as texts.
+  std::vector<std::string> contradictions() const { return texts_of(problems()); }
 
   std::string name;
   std::string question{};

@@ -47,9 +47,19 @@ inline JsonValue value_of_option(const std::string& text, const std::string& opt
 inline void name_after(const std::string& file, JsonValue& config) {
   give_default_name(file, config);
 }
+inline std::string located_message(const JsonValue& config, const std::string& file,
+                                   const std::string& message) {
+  return located(problem_of_objection(message), config, file).text();
+}
 inline std::string with_place(const JsonValue& config, const std::string& file,
                               const std::string& message) {
   return located_message(config, file, message);
+}
+inline std::vector<Finding> plausibility(const Experiment& experiment) {
+  std::vector<Finding> all;
+  for (const Problem& p : doubts_about(experiment))
+    all.push_back({p.kind, p.setting, p.sentence()});
+  return all;
 }
 inline std::string named(const Selection& selection) { return selection_text(selection); }
 inline std::string words_of(const Selection& point) { return full_selection_text(point); }

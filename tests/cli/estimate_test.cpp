@@ -157,8 +157,8 @@ TEST(EstimatedOverload, IsSimulatedCompletelyInALongRun) {
   EXPECT_GT(estimate(e).requests, 240e6);
   EXPECT_LT(estimate(e).requests, 300e6);
   std::string why;
-  for (const Finding& f : plausibility(e)) {
-    if (f.kind == Finding::Kind::long_run) why += f.pointer + ": " + f.text;
+  for (const Problem& f : doubts_about(e)) {
+    if (f.kind == Problem::Kind::long_run) why += f.text();
   }
   EXPECT_TRUE(why.starts_with("/workload/arrivals/rate: the run takes about ")) << why;
   EXPECT_NE(why.find("from 30m 00s of the run on, up to 200k/s come"), std::string::npos) << why;

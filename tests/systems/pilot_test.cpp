@@ -77,8 +77,8 @@ Scenario read(const std::string& text) {
 }
 
 bool warns_of_overload(const Scenario& e) {
-  return std::ranges::any_of(plausibility(e), [](const Finding& f) {
-    return f.kind == Finding::Kind::warning && f.text.find("would have to be") != std::string::npos;
+  return std::ranges::any_of(doubts_about(e), [](const Problem& f) {
+    return f.kind == Problem::Kind::warning && f.what.find("would have to be") != std::string::npos;
   });
 }
 

@@ -45,14 +45,21 @@ struct CheckArguments {
   }
 };
 
-struct Message {
-  std::string kind;  ///< error, warning, note
-  std::string text;
-};
+std::string_view name_of_kind(const Problem& p) {
+  return p.kind == Problem::Kind::error     ? "error"
+         : p.kind == Problem::Kind::warning ? "warning"
+                                            : "note";
+}
+
+/// The text of a problem, with the point of the sweep at which it was found.
+std::string text_at_point(const Doubt& d) {
+  const std::string point = full_selection_text(d.point);
+  return point.empty() ? d.text() : fmt::format("{} ({})", d.text(), point);
+}
 
 struct Findings {
   std::string file;
-  std::vector<Message> messages;
+  std::vector<Doubt> problems;
   bool estimated{true};  ///< false for a study, whose cost is not estimated
   /// The time that one run of all points takes if `cores` of them run at a time, as `run` does it.
   double seconds{};
@@ -65,7 +72,7 @@ struct Findings {
   std::size_t runs{};
 
   std::size_t count(std::string_view kind) const {
-    return static_cast<std::size_t>(std::ranges::count(messages, kind, &Message::kind));
+    return static_cast<std::size_t>(std::ranges::count(problems, kind, name_of_kind));
   }
 };
 
@@ -106,31 +113,28 @@ Findings findings_of(const Session& session, const CheckArguments& a, const std:
     const ConfigFile config = load_config(config_meant(file, &session.terminal),
                                           {.set = a.set, .seed = a.seed}, session.registries);
     findings.runs = config.runs();
-    const std::string warning = a.strict ? "error" : "warning";
     for (const Problem& p : config.without_effect) {
-      findings.messages.push_back({warning, p.text()});
+      findings.problems.push_back({p});
     }
     std::vector<RunEstimate> points;
-    for (const Doubt& d : doubts_of(config, points)) {
-      const bool note = d.finding.kind != Finding::Kind::warning;
-      const std::string point = full_selection_text(d.point);
-      findings.messages.push_back(
-          {note ? "note" : warning, d.said + (point.empty() ? "" : " (" + point + ")")});
-    }
+    for (Doubt& d : doubts_of(config, points)) findings.problems.push_back(std::move(d));
     add_estimate(findings, config, points);
     if (a.resolved && !a.json) session.terminal.out << resolved_table(config, session.terminal);
   } catch (const UsageError& e) {
-    for (const std::string& m : e.messages()) findings.messages.push_back({"error", m});
+    for (const Problem& p : e.problems()) findings.problems.push_back({p});
   } catch (const RunError& e) {
-    findings.messages.push_back({"error", e.what()});
+    findings.problems.push_back({e.problem()});
+  }
+  for (Doubt& d : findings.problems) {
+    if (a.strict && d.kind == Problem::Kind::warning) d.kind = Problem::Kind::error;
   }
   return findings;
 }
 
 void print(const Session& session, const CheckArguments& a, const Findings& f) {
-  for (const Message& m : f.messages) {
-    if (m.kind == "note" && a.quiet) continue;
-    tell(session.terminal, fmt::format("{}: {}", m.kind, m.text));
+  for (const Doubt& d : f.problems) {
+    if (name_of_kind(d) == "note" && a.quiet) continue;
+    tell(session.terminal, fmt::format("{}: {}", name_of_kind(d), text_at_point(d)));
   }
   if (a.quiet || f.count("error") > 0) return;
   const std::size_t warnings = f.count("warning");
@@ -165,7 +169,8 @@ int check_configs(const Session& session, const CheckArguments& a) {
       continue;
     }
     nlohmann::ordered_json messages = nlohmann::ordered_json::array();
-    for (const Message& m : f.messages) messages.push_back({{"kind", m.kind}, {"text", m.text}});
+    for (const Doubt& d : f.problems)
+      messages.push_back({{"kind", name_of_kind(d)}, {"text", text_at_point(d)}});
     nlohmann::ordered_json estimate;  // stays null where there is no estimate
     if (f.estimated) {
       estimate = {{"wall_s", f.seconds * f.fewest_runs},

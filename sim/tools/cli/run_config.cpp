@@ -446,8 +446,8 @@ int run_config(const Session& session, const RunArguments& given) {
   if (!a.shard.empty()) return run_shard(session, a, config);
   std::vector<Doubt> doubts = doubts_of(config);
   for (const Doubt& d : doubts) {
-    if (d.finding.kind != Finding::Kind::long_run || a.quiet) continue;
-    tell(session.terminal, fmt::format("note: {}: {}", d.finding.pointer, d.finding.text));
+    if (d.kind != Problem::Kind::long_run || a.quiet) continue;
+    tell(session.terminal, fmt::format("note: {}: {}", d.setting, d.sentence()));
   }
   if (!config.swept && this_rank() > 0) return kGood;
   if (!config.swept) return run_single(session, a, config, std::move(doubts));

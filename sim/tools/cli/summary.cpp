@@ -352,14 +352,14 @@ std::string doubt_lines(const std::vector<Doubt>& doubts, const Terminal& t) {
   std::vector<const Doubt*> first;
   std::map<std::string_view, std::size_t> count;
   for (const Doubt& d : doubts) {
-    if (d.finding.kind != Finding::Kind::warning) continue;
-    if (count[d.finding.pointer]++ == 0) first.push_back(&d);
+    if (d.kind != Problem::Kind::warning) continue;
+    if (count[d.setting]++ == 0) first.push_back(&d);
   }
   std::string lines;
   for (const Doubt* d : first) {
-    std::string text = fmt::format("{}: {}", d->finding.pointer, d->finding.text);
+    std::string text = fmt::format("{}: {}", d->setting, d->sentence());
     if (!d->point.empty()) text += fmt::format(" ({})", full_selection_text(d->point));
-    const std::size_t more = count[d->finding.pointer] - 1;
+    const std::size_t more = count[d->setting] - 1;
     if (more > 0) text += fmt::format("; and {} more (shardsim check)", more);
     const std::string wrapped_text = wrapped(text, t.width, 4).substr(4);
     lines += fmt::format("  {} {}\n", inked(t, Ink::yellow, "!"), wrapped_text);
@@ -376,8 +376,8 @@ std::string closing(const std::vector<Doubt>& doubts, const std::string& where,
                     const std::string& answer, const Terminal& t) {
   std::string files;
   for (const Doubt& d : doubts) {
-    if (d.finding.kind != Finding::Kind::file) continue;
-    files += wrapped("Read " + d.finding.text, t.width) + "\n";
+    if (d.kind != Problem::Kind::file) continue;
+    files += wrapped("Read " + d.sentence(), t.width) + "\n";
   }
   return doubt_lines(doubts, t) + "\n" + files + where + "\n" +
          (answer.empty() ? "" : wrapped(with_assumption(answer, doubts), t.width) + "\n");
@@ -431,8 +431,8 @@ std::string table_of_sweep(const FinishedSweep& sweep, const Terminal& terminal)
 }
 
 std::string with_assumption(const std::string& answer, std::span<const Doubt> doubts) {
-  const bool assumed = std::ranges::any_of(
-      doubts, [](const Doubt& d) { return d.finding.pointer == kNewKeysSetting; });
+  const bool assumed =
+      std::ranges::any_of(doubts, [](const Doubt& d) { return d.setting == kNewKeysSetting; });
   if (!assumed) return answer;
   return fmt::format("{} This assumes that new records lie at the end of the key order ({}).",
                      answer, kNewKeysSetting);

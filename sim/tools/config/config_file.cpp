@@ -87,11 +87,11 @@ void give_default_name(const std::string& file, JsonValue& config) {
   config.members.emplace_back("name", std::move(name));
 }
 
-std::string located_message(const JsonValue& config, const std::string& file,
-                            const std::string& message) {
-  std::string pointer = message.starts_with('/') ? message.substr(0, message.find(':')) : "";
+Problem located(Problem problem, const JsonValue& config, const std::string& file) {
+  std::string pointer = problem.setting.starts_with('/') ? problem.setting : "";
   while (value_at(config, pointer) == nullptr) pointer.resize(pointer.rfind('/'));
-  return fmt::format("{}: {}", source_of(*value_at(config, pointer), file), message);
+  problem.place = source_of(*value_at(config, pointer), file);
+  return problem;
 }
 
 ConfigFile ConfigFile::repeated(std::uint32_t times) const {

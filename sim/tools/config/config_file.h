@@ -129,9 +129,8 @@ std::string file_name(const std::string& name);
 /// Names a config that has no `name` after its file.
 void give_default_name(const std::string& file, JsonValue& config);
 
-/// Puts the place where a setting got its value, "file:line: " or an option, before a message that
-/// begins with the setting's pointer.
-std::string located_message(const JsonValue& config, const std::string& file,
-                            const std::string& message);
+/// The problem with the place where its setting got its value: "file:line", or an option. For a
+/// setting that the config leaves out, that is the place of the nearest section around it.
+Problem located(Problem problem, const JsonValue& config, const std::string& file);
 
 }  // namespace shardsim

@@ -130,7 +130,7 @@ class ConfigReader {
     try {
       read_objective(config_.objective, place(value), *config_.registries);
     } catch (const UsageError& e) {
-      for (const std::string& m : e.messages()) errors_.push_back({.what = m});
+      errors_.insert(errors_.end(), e.problems().begin(), e.problems().end());
     }
   }
 
@@ -227,8 +227,8 @@ class ConfigReader {
     ++combinations_;
     note_without_effect(report);
     if (report.errors.empty()) {
-      for (const std::string& text : scenario.contradictions()) {
-        errors_.push_back({.what = located_message(config, config_.file, text)});
+      for (Problem& p : scenario.problems()) {
+        errors_.push_back(located(std::move(p), config, config_.file));
       }
       take_keys_of_files(config, scenario);
       end_with_trace(config, scenario);
@@ -314,7 +314,7 @@ class ConfigReader {
     set_value(changed, setting, std::move(value));
     auto [other, report] =
         read_scenario(changed, config_.file, config_.folder, *config_.registries);
-    if (!report.errors.empty() || !other.contradictions().empty()) return;
+    if (!report.errors.empty() || !other.problems().empty()) return;
     config = std::move(changed);
     scenario = std::move(other);
   }
@@ -372,7 +372,8 @@ class ConfigReader {
       const std::vector<std::string> lacking = unmatched_selections({&e, 1}, points);
       if (lacking.empty() || !unmatched_selections({&e, 1}, written).empty()) return false;
       config_.without_effect.push_back(
-          {.what = lacking.front(),
+          {.kind = Problem::Kind::warning,
+           .what = lacking.front(),
            .instead = fmt::format("it is not judged, since {} took these points away",
                                   pins_.front().second.origin)});
       return true;
@@ -386,7 +387,8 @@ class ConfigReader {
     }
     if (config_.swept) return;
     config_.without_effect.push_back(
-        {.setting = "/show",
+        {.kind = Problem::Kind::warning,
+         .setting = "/show",
          .what = "it changes nothing here: a single run has no table of points",
          .place = place(show)});
   }

@@ -3,11 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <set>
-#include <string_view>
 
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
@@ -16,19 +13,7 @@ namespace shardsim {
 
 namespace {
 
-/// Puts the name of a setting before a message that lacks one. Such a message is about a file, so
-/// the setting is the one that names the file.
-std::string about_setting(const std::string& message, const Scenario& scenario) {
-  if (scenario.study() != nullptr) return "/lab/key_file: " + message;
-  const auto is_of = [&](std::string_view section) { return message.starts_with(section); };
-  const bool has_setting =
-      is_of(fmt::format("/{}/", scenario.system().name)) ||
-      std::ranges::any_of(std::array{"/cluster/", "/store/", "/workload/", "/clients/", "/detail:"},
-                          is_of);
-  return has_setting ? message : "/workload/trace/file: " + message;
-}
-
-/// What a finding is about: its text without the figures, which differ from point to point.
+/// What a doubt is about: its text without the figures, which differ from point to point.
 std::string without_figures(std::string text) {
   std::erase_if(text, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
   return text;
@@ -45,10 +30,13 @@ class Review {
     if (!errors_.empty()) throw UsageError(errors_);
     for (const auto& [about, where] : reported_) {
       if (where.further == 0) continue;
-      const std::string more = fmt::format("; it is much the same at {} more point{}",
-                                           where.further, where.further > 1 ? "s" : "");
-      doubts_[where.doubt].finding.text += more;
-      doubts_[where.doubt].said += more;
+      Doubt& d = doubts_[where.doubt];
+      (d.instead.empty() ? d.what : d.instead) += fmt::format(
+          "; it is much the same at {} more point{}", where.further, where.further > 1 ? "s" : "");
+    }
+    for (Doubt& d : doubts_) {
+      d.finding = {d.kind, d.setting, d.sentence()};
+      d.said = d.text();
     }
     return std::move(doubts_);
   }
@@ -56,36 +44,37 @@ class Review {
  private:
   void look_at(const Point& point, const Scenario& scenario) {
     try {
-      for (Finding& f : plausibility(scenario, runs_.emplace_back())) {
-        const auto is_it = [&](const std::string& a) { return as_pointer(a) == f.pointer; };
+      for (Problem& p : doubts_about(scenario, runs_.emplace_back())) {
+        const auto is_it = [&](const std::string& a) { return as_pointer(a) == p.setting; };
         if (std::ranges::any_of(scenario.accept, is_it)) continue;
-        const std::string text = fmt::format("{}: {}", f.pointer, f.text);
+        const std::string text = p.text();
         const auto [first, is_new] =
             reported_.try_emplace(without_figures(text), Reported{doubts_.size(), text});
         if (!is_new) {
           first->second.further += text == first->second.text ? 0 : 1;
           continue;
         }
-        doubts_.push_back(
-            {std::move(f), point.values, located_message(point.config, config_.file, text)});
+        doubts_.push_back({located(std::move(p), point.config, config_.file), point.values});
       }
     } catch (const UsageError& e) {
-      for (const std::string& m : e.messages()) refuse(point, about_setting(m, scenario));
+      for (const Problem& p : e.problems()) refuse(point, p);
     } catch (const RunError& e) {
-      refuse(point, about_setting(e.what(), scenario));
+      refuse(point, e.problem());
     }
   }
 
-  void refuse(const Point& point, const std::string& message) {
-    std::string text = located_message(point.config, config_.file, message);
-    if (refused_.insert(text).second) errors_.push_back(std::move(text));
+  void refuse(const Point& point, Problem p) {
+    // Readers of files know no settings. So an error without one is about the file of the config.
+    for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
+      if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
+    }
+    errors_.push_back(located(std::move(p), point.config, config_.file));
   }
 
   const ConfigFile& config_;
   std::vector<RunEstimate>& runs_;
   std::vector<Doubt> doubts_;
-  std::vector<std::string> errors_;
-  std::set<std::string> refused_;  ///< errors that were reported already
+  std::vector<Problem> errors_;
   struct Reported {
     std::size_t doubt{};
     std::string text{};
@@ -108,12 +97,12 @@ std::vector<Doubt> doubts_of(const ConfigFile& config, std::vector<RunEstimate>&
 std::string doubts_json(std::span<const Doubt> doubts) {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const Doubt& d : doubts) {
-    if (d.finding.kind != Finding::Kind::warning) continue;
+    if (d.kind != Problem::Kind::warning) continue;
     nlohmann::ordered_json point = nlohmann::ordered_json::object();
     for (const auto& [pointer, value] : d.point) {
       point[pointer] = nlohmann::ordered_json::parse(value, nullptr, false);
     }
-    all.push_back({{"setting", d.finding.pointer}, {"text", d.finding.text}, {"point", point}});
+    all.push_back({{"setting", d.setting}, {"text", d.sentence()}, {"point", point}});
   }
   return all.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }

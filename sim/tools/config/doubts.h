@@ -11,12 +11,21 @@ namespace shardsim {
 
 struct ConfigFile;
 
+/// A Problem in the form that earlier programs read.
+struct Finding {
+  using Kind = Problem::Kind;
+  Kind kind{Kind::note};
+  std::string pointer{};
+  std::string text{};
+};
+
 /// Something doubtful in a config that is no error, such as overloaded nodes. If several
 /// points have it, it is reported for the first one, which says how many differ in figures.
-struct Doubt {
-  Finding finding;
-  Selection point;   ///< the values of the swept settings at that point
-  std::string said;  ///< the whole message: "file:line: /pointer: text"
+struct Doubt : Problem {
+  Selection point{};  ///< the values of the swept settings at that point
+  // For earlier programs: the problem once more, and its text().
+  Finding finding{};
+  std::string said{};
 };
 
 /// Looks for doubtful settings in a config, in the order of its points. Those that its `accept`

@@ -88,7 +88,7 @@ Scenario LoadDial::scenario(double rate, std::uint32_t nodes, std::uint32_t repl
   set(kNodes, nodes);
   set("/seed", replication_seed(seed_, replication));
   Scenario scenario = read_whole_scenario(changed, file_, folder_, *registries_);
-  const std::vector<std::string> wrong = scenario.contradictions();
+  const std::vector<Problem> wrong = scenario.problems();
   if (!wrong.empty()) throw UsageError(wrong);
   return scenario;
 }
