@@ -54,11 +54,12 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS sim/*.cpp models/*.cpp workloads/*.c
 list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/sim/main.cpp)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 
-# What no simulated request passes through has half of the code. Optimised less, it compiles in two
-# thirds of the time. Not so a source there that simulates: of an inline function that several have,
-# the linker takes any.
+# What no simulated request passes through has half of the code, and all that uses the JSON library.
+# Optimised less, it compiles in two thirds of the time. Not so a source there that simulates: of an
+# inline function that several have, the linker takes any.
 foreach(source IN LISTS sources)
-  if(source MATCHES "/sim/(config|scenario|tools)/")
+  file(STRINGS ${source} json REGEX "nlohmann/json\\.hpp")
+  if(source MATCHES "/sim/(config|scenario|tools)/" OR (json AND source MATCHES "/sim/metrics/"))
     file(STRINGS ${source} simulates REGEX "sim/(engine/(simulation|random|process)|cluster/cluster)\\.h")
     if(NOT simulates)
       list(APPEND beside_runs ${source})

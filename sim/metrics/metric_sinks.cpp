@@ -5,15 +5,17 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
-#include <nlohmann/json.hpp>
+#include <utility>
 
-#include "sim/config/json_text.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
 namespace {
 
-std::string quoted(std::string_view text) { return json_text(nlohmann::json(text)); }
+std::string quoted(std::string_view text) {
+  return compact(JsonValue::of_string(std::string{text}));
+}
 
 template <class Values, class Text>
 std::string inline_list(const Values& values, const Text& text_of) {

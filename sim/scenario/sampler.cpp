@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <cmath>
-#include <nlohmann/json.hpp>
 
 #include "sim/cluster/clients.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/workload.h"
-#include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
@@ -403,10 +401,12 @@ void Sampler::take_sample() {
   if (state_ != State::draining) return;
   enter(State::resting);
   if (StorageShared* storage = parts_.cluster.storage()) storage->rest_merges();
+  SHARDSIM_CHECK(!last_.has_value(), "the sample before stands for its time, so that none is lost");
   last_ = Taken{parts_.recorder.take_sample(simulation().now()), std::exchange(sample_, {})};
 }
 
 void Sampler::last_stands_until(Time planned) {
+  SHARDSIM_CHECK(last_.has_value(), "a sample was taken that stands for no time yet");
   Taken last = std::move(*last_);
   last_.reset();
   const TimeSpan span = last.sample.span;
@@ -461,35 +461,6 @@ double Sampler::worst_error() const {
           worst, samples_.percentile_error(of, q, Samples::Chance::of_time_left_out).value_or(0));
   }
   return worst;
-}
-
-std::string Sampler::json() const {
-  using Json = nlohmann::ordered_json;
-  Duration simulated{};
-  for (const TimeSpan& s : sent_) simulated += s.to - s.from;
-  Json errors = Json::object();
-  const auto add = [&](const std::string& metric, std::optional<double> error) {
-    const bool known = error && std::isfinite(*error);
-    errors["/metrics/" + metric] = known ? Json(std::round(*error * 1e4) / 1e4) : Json{};
-  };
-  const auto add_all = [&](const std::string& whose, Samples::Operations of) {
-    for (const auto& [name, q] :
-         {std::pair{"p50", 0.5}, std::pair{"p90", 0.9}, std::pair{"p95", 0.95},
-          std::pair{"p99", 0.99}, std::pair{"p999", 0.999}}) {
-      add(fmt::format("{}/latency_us/{}", whose, name), samples_.percentile_error(of, q));
-    }
-    add(whose + "/failed/total", samples_.failures_error(of));
-  };
-  add_all("requests", samples_.every());
-  for (std::size_t i = 0; i < samples_.all().operations.size(); ++i) {
-    if (samples_.all().operations[i].offered == 0) continue;
-    add_all("ops/" + parts_.recorder.setup().operations[i], {i, i + 1});
-  }
-  add("hotspot/node/mean", samples_.busy_error());
-  return json_text(Json{{"samples", samples_.count()},
-                        {"simulated_s", seconds(simulated)},
-                        {"requests", samples_.requests()},
-                        {"error", errors}});
 }
 
 }  // namespace shardsim

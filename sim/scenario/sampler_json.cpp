@@ -1,0 +1,42 @@
+// This is apart from sampler.cpp, which is optimised fully: there, the JSON library would take
+// longer to compile than the sampler.
+#include <fmt/core.h>
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "sim/config/json_text.h"
+#include "sim/scenario/sampler.h"
+
+namespace shardsim {
+
+std::string Sampler::json() const {
+  using Json = nlohmann::ordered_json;
+  Duration simulated{};
+  for (const TimeSpan& s : sent_) simulated += s.to - s.from;
+  Json errors = Json::object();
+  const auto add = [&](const std::string& metric, std::optional<double> error) {
+    const bool known = error && std::isfinite(*error);
+    errors["/metrics/" + metric] = known ? Json(std::round(*error * 1e4) / 1e4) : Json{};
+  };
+  const auto add_all = [&](const std::string& whose, Samples::Operations of) {
+    for (const auto& [name, q] :
+         {std::pair{"p50", 0.5}, std::pair{"p90", 0.9}, std::pair{"p95", 0.95},
+          std::pair{"p99", 0.99}, std::pair{"p999", 0.999}}) {
+      add(fmt::format("{}/latency_us/{}", whose, name), samples_.percentile_error(of, q));
+    }
+    add(whose + "/failed/total", samples_.failures_error(of));
+  };
+  add_all("requests", samples_.every());
+  for (std::size_t i = 0; i < samples_.all().operations.size(); ++i) {
+    if (samples_.all().operations[i].offered == 0) continue;
+    add_all("ops/" + parts_.recorder.setup().operations[i], {i, i + 1});
+  }
+  add("hotspot/node/mean", samples_.busy_error());
+  return json_text(Json{{"samples", samples_.count()},
+                        {"simulated_s", seconds(simulated)},
+                        {"requests", samples_.requests()},
+                        {"error", errors}});
+}
+
+}  // namespace shardsim
