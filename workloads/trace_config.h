@@ -38,7 +38,7 @@ struct TraceConfig {
   TimeUnit time_unit{TimeUnit::s};
   EqualTimes equal_times{EqualTimes::spread};
   double speed{1};
-  Rate peak_rate{0};  ///< if above 0, it decides the speed
+  Rate peak_rate{0};  ///< requests a second in the trace's busiest time; 0: `speed` counts
   TraceFrom from{TraceFrom::start};
   bool loop{false};
   BadRows bad_rows{BadRows::error};

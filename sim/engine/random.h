@@ -68,7 +68,7 @@ enum class HashStream : std::uint64_t {
   salt = 6'000'000'000,         ///< further names of a salted key, from draw 1 on
   further_key = 7'000'000'000,  ///< the other keys of a request for several, from draw 1 on
   last_use = 8'000'000'000,     ///< how long before the run a record was used last
-  place = 9'000'000'000,        ///< a further place that the same scan reads, from draw 1 on
+  place = 9'000'000'000,        ///< where the n-th look-up of a scan begins, from draw 1 on
 };
 constexpr std::uint64_t mix64(std::uint64_t value, HashStream stream, std::uint64_t draw = 0) {
   return mix64(value, static_cast<std::uint64_t>(stream) + draw);

@@ -22,8 +22,8 @@ class NumberColumn {
 
   /// Learns from a field of the column what its marks mean.
   void learn(std::string_view text);
-  /// Settles what no row has told: if small numbers have no decimals, and no large one goes without
-  /// marks, then the marks of the others group thousands.
+  /// Decides whether "1.000" is one or a thousand, when no row of the column shows it. It is a
+  /// thousand if the small numbers have no decimals and every large one has such marks.
   void end_learning() { groups_ = small_ && !large_; }
   /// Both readings of a text that is undecided: "1 or 1000".
   std::string both_readings(std::string_view text) const;

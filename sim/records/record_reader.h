@@ -31,7 +31,8 @@ class RecordReader {
   std::string_view text() const { return line_.text(); }
   /// Says how many fields a row has. A quote that is closed lines later, but in a row of another
   /// number, was no opening one.
-  void expect(std::size_t fields) { expected_ = fields; }
+  void set_fields_in_a_row(std::size_t fields) { expected_ = fields; }
+  void expect(std::size_t fields) { set_fields_in_a_row(fields); }  ///< the earlier name
   /// What is wrong with a bad row.
   const char* problem() const { return problem_; }
 

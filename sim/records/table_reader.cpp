@@ -127,10 +127,10 @@ void TableReader::find_header() {
 void TableReader::rewind() {
   lines_->rewind();
   if (!records_) records_ = std::make_unique<RecordReader>(*lines_, separator_);
-  records_->expect(0);
+  records_->set_fields_in_a_row(0);
   while (records_->next() != Found::end && records_->line() < header_line_) {
   }
-  records_->expect(columns_.size());
+  records_->set_fields_in_a_row(columns_.size());
 }
 
 TableReader::Found TableReader::next() {

@@ -71,8 +71,8 @@ std::optional<std::int64_t> parse_power(std::string_view text, std::int64_t unit
   return static_cast<std::int64_t>(ns + 0.5);
 }
 
-/// A spreadsheet's day and its part, such as 45352.4166666667. Its last digits are rounded, so the
-/// time is, too: to milliseconds.
+/// Parses a spreadsheet's date, the days since 30 December 1899, such as 45352.4166666667. Its last
+/// digits are rounded, so this rounds to milliseconds.
 std::optional<std::int64_t> parse_serial(std::string_view text) {
   double days = 0;
   std::array<char, 32> point{};

@@ -70,9 +70,8 @@ struct RunResult {
   /// The times that a study has measured, each with a name.
   std::vector<std::pair<std::string, double>> measured{};
   std::vector<CsvTable> tables{};
-  /// What a run that left out time is based on, as JSON: its samples, and the error of each metric
-  /// as a part of its value, for 95% intervals; null where samples can't tell. Empty for a run that
-  /// simulated everything.
+  /// For a run in samples, as JSON: their number, and for each metric half of its 95% interval over
+  /// its value, or null where samples can't tell. Empty for other runs.
   std::string sampling{};
 };
 

@@ -42,7 +42,7 @@ struct Result {
   std::string config_folder{};
   /// What limits the performance, in sentences; not in the file, since `why` can find it again.
   std::string held_back{};
-  /// What the metrics are based on where the run left out time; see RunResult.
+  /// For a run in samples: their number and the errors of metrics; see RunResult.
   std::string sampling{};
   /// How much the run's own time varied. Not known of a run that left out time, whose errors are in
   /// `sampling`.
