@@ -6,7 +6,6 @@
 #include <numeric>
 
 #include "models/placement/choices.h"
-#include "models/placement/head_choices.h"
 #include "models/store/collections.h"
 
 namespace shardsim {

@@ -7,7 +7,7 @@
 
 #include "models/lab/studies.h"
 #include "models/lab/study_of.h"
-#include "models/placement/maglev_table.h"
+#include "models/placement/maglev.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::study {

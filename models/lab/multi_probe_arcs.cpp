@@ -6,7 +6,7 @@
 #include "models/lab/studies.h"
 #include "models/lab/study_of.h"
 #include "models/placement/multi_probe_ring.h"
-#include "models/placement/ring_tokens.h"
+#include "models/placement/ring_placement.h"
 #include "sim/config/fields.h"
 #include "sim/metrics/load.h"
 

@@ -12,7 +12,6 @@
 #include "models/lab/studies.h"
 #include "models/lab/study_of.h"
 #include "models/placement/choices.h"
-#include "models/placement/head_choices.h"
 #include "sim/config/fields.h"
 #include "sim/metrics/load.h"
 #include "workloads/zipf.h"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "models/placement/equal_partitions.h"
-#include "models/placement/ring_tokens.h"
+#include "models/placement/ring_placement.h"
 #include "models/placement/spread.h"
 #include "models/placement/strategies.h"
 #include "sim/config/fields.h"

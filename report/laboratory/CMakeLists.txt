@@ -16,7 +16,7 @@ foreach(source
         models/lab/key_tally models/lab/lab_keys models/lab/placements models/lab/placements_answer
         models/lab/placements_parameters
         sim/cluster/name_hash
-        sim/config/decimal sim/config/explain
+        sim/config/explain
         sim/config/json_file sim/config/json_value sim/config/nearest sim/config/outline
         sim/config/quantities sim/config/rate_steps_text sim/config/reader sim/config/renamed
         sim/config/signposts

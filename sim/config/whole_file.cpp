@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -16,12 +17,20 @@
 #include <set>
 #include <utility>
 
-#include "sim/config/locked_file.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
 
 namespace {
+
+/// Whether the path still leads to the open file. Another process may have removed or replaced it
+/// since it was opened.
+bool still_at(const std::filesystem::path& path, int file) {
+  struct stat opened {};
+  struct stat there {};
+  return ::fstat(file, &opened) == 0 && ::lstat(path.c_str(), &there) == 0 &&
+         opened.st_dev == there.st_dev && opened.st_ino == there.st_ino;
+}
 
 [[noreturn]] void fail(const std::filesystem::path& path, int error) {
   throw cannot_write(path, error);
@@ -139,6 +148,29 @@ void remove_dead_drafts(const std::filesystem::path& folder) {
 }
 
 }  // namespace
+
+LockedFile::LockedFile(std::filesystem::path path, int flags) : path_(std::move(path)) {
+  for (;;) {
+    file_ = ::open(path_.c_str(), flags | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0666);
+    if (file_ < 0) {
+      error_ = errno;
+      return;
+    }
+    locked_ = ::flock(file_, LOCK_EX | LOCK_NB) == 0;
+    if (!locked_ && errno == EWOULDBLOCK) {
+      error_ = EWOULDBLOCK;
+    } else if (!still_at(path_, file_)) {
+      // The process that had the lock has removed the file meanwhile, so open the path again.
+      ::close(file_);
+      continue;
+    }
+    return;
+  }
+}
+
+LockedFile::~LockedFile() {
+  if (file_ >= 0) ::close(file_);
+}
 
 RunError cannot_write(const std::filesystem::path& path, int error) {
   return RunError{fmt::format("{}: can't be written: {}", path.string(), std::strerror(error))};

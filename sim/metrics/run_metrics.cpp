@@ -1,13 +1,86 @@
 #include "sim/metrics/run_metrics.h"
 
+#include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <utility>
+
+#include "sim/metrics/metric_path.h"
 
 namespace shardsim {
 
 namespace {
+
 using Json = nlohmann::ordered_json;
+
+constexpr std::size_t kMostBatches = 10;
+constexpr std::size_t kFewestBatches = 5;
+
+/// The intervals of a timeline from number `first` to `last` - 1.
+struct Rows {
+  std::size_t first{};
+  std::size_t last{};
+};
+
+/// The intervals that lie wholly after the warm-up and before clients stopped sending.
+Rows measured_rows(const Json& metrics) {
+  const Json& window = metrics.at("window");
+  const Json& timeline = metrics.at("timeline");
+  const double interval = timeline.at("interval_s").get<double>();
+  const double from = window.at("start_s").get<double>();
+  const double to = from + window.at("sending_s").get<double>();
+  constexpr double kRounding = 1e-6;
+  const auto whole = static_cast<std::size_t>(std::max(0.0, to / interval + kRounding));
+  return {.first = static_cast<std::size_t>(std::ceil(from / interval - kRounding)),
+          .last = std::min(timeline.at("start_s").size(), whole)};
+}
+
+/// Whether the means of the parts differ no more than by chance. After a crash, for example, one
+/// part may be a hundred times the others. Such a difference says nothing about how much other runs
+/// would vary.
+bool alike(const std::vector<double>& parts) {
+  const auto n = static_cast<double>(parts.size());
+  const double mean = std::accumulate(parts.begin(), parts.end(), 0.0) / n;
+  double squares = 0;
+  for (const double p : parts) squares += (p - mean) * (p - mean);
+  return std::sqrt(squares / (n - 1)) < mean;
+}
+
+/// Cuts the rows into parts of equal length, the last of which ends with the last row, and returns
+/// the mean of each. Empty where there are too few rows, or where an interval has no number.
+std::vector<double> means(const Json& column, Rows rows) {
+  if (rows.last < rows.first + kFewestBatches) return {};
+  const std::size_t batches = std::min(kMostBatches, rows.last - rows.first);
+  const std::size_t length = (rows.last - rows.first) / batches;
+  std::vector<double> all(batches);
+  for (std::size_t i = 0; i < batches * length; ++i) {
+    const double value = number_of_json(column[rows.last - batches * length + i]).value_or(NAN);
+    if (!std::isfinite(value)) return {};
+    all[i / length] += value / static_cast<double>(length);
+  }
+  return alike(all) ? all : std::vector<double>{};
+}
+
 }  // namespace
+
+Batches latency_batches(const Json& metrics) {
+  Batches all;
+  if (!metrics.contains("timeline") || !metrics.contains("window"))
+    return all;  // a study has no timeline
+  const Rows rows = measured_rows(metrics);
+  const auto add = [&](const std::string& whose, const Json& columns) {
+    for (const char* percentile : {"p50", "p99"}) {
+      std::vector<double> found = means(columns.at(std::string{percentile} + "_us"), rows);
+      if (!found.empty()) all[whose + "/latency_us/" + percentile] = std::move(found);
+    }
+  };
+  add("/metrics/requests", metrics.at("timeline"));
+  for (const auto& [name, columns] : metrics.at("timeline").at("ops").items()) {
+    add("/metrics/ops/" + name, columns);
+  }
+  return all;
+}
 
 RunMetrics::RunMetrics() : json_(std::make_shared<Json>(Json::object())) {}
 

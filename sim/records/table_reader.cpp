@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "sim/engine/error.h"
-#include "sim/records/client_lines.h"
+#include "sim/records/record_reader.h"
 #include "sim/records/table_look.h"
 
 namespace shardsim {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/cluster/system_kind.h"
-#include "sim/scenario/foreseen_overload.h"
+#include "sim/scenario/load_curve.h"
 #include "sim/scenario/pilot.h"
 #include "sim/scenario/sample_plan.h"
 #include "sim/scenario/scenario.h"

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "models/placement/maglev_table.h"
+#include "models/placement/maglev.h"
 #include "models/placement/registry.h"
 #include "sim/engine/random.h"
 #include "tests/bench/textbook_placements.h"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "models/placement/ketama.h"
-#include "models/placement/maglev_table.h"
+#include "models/placement/maglev.h"
 #include "sim/cluster/types.h"
 #include "sim/engine/random.h"
 

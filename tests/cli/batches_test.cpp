@@ -1,7 +1,6 @@
 // Goal: the interval of a single run has the true value as often as it claims. Method: one server
 // with exponential service, M/M/1, whose time in the system is exponential with the mean 1 / (mu -
 // lambda). Bound: of 200 events of probability 0.95, at least 173 happen, except once in a million.
-#include "sim/metrics/batches.h"
 
 #include <gtest/gtest.h>
 

@@ -16,7 +16,6 @@
 #include <optional>
 #include <sstream>
 
-#include "sim/config/locked_file.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/version.h"

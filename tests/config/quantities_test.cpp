@@ -13,8 +13,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/decimal.h"
-
 namespace shardsim {
 namespace {
 

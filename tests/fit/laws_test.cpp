@@ -9,7 +9,6 @@
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
 #include "workloads/fit/key_census.h"
-#include "workloads/fit/key_curve.h"
 #include "workloads/fit/size_profile.h"
 #include "workloads/rate_profile.h"
 #include "workloads/zipf.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/placement/head_choices.h"
+#include "models/placement/choices.h"
 #include "tests/lab/run_study.h"
 #include "workloads/zipf.h"
 

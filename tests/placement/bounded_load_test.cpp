@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "models/placement/ring_tokens.h"
+#include "models/placement/ring_placement.h"
 #include "tests/placement/placement_world.h"
 
 namespace shardsim {

@@ -1,4 +1,6 @@
 // Maglev's table against the paper's and go-maglev's examples, its shares, and what it refuses.
+#include "models/placement/maglev.h"
+
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -7,7 +9,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/placement/maglev_table.h"
 #include "models/placement/movement.h"
 #include "tests/placement/placement_world.h"
 

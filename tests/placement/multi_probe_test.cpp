@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "models/placement/multi_probe_ring.h"
-#include "models/placement/ring_tokens.h"
+#include "models/placement/ring_placement.h"
 #include "tests/placement/placement_world.h"
 
 namespace shardsim {

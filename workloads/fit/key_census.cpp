@@ -3,12 +3,216 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <boost/math/special_functions/gamma.hpp>
 #include <cmath>
 #include <cstring>
 #include <map>
 #include <utility>
 
+#include "workloads/keys_config.h"
+#include "workloads/zipf.h"
+
 namespace shardsim::workloads {
+
+namespace {
+
+constexpr double kMostKeys = KeysConfig::kMostKeys;
+constexpr int kFew = 64;  ///< counts up to this are looked at one by one
+
+/// The logarithm of n!, also for a number that is not whole.
+double log_factorial(double n) { return std::lgamma(n + 1); }
+
+/// The probability that a Poisson number of mean `mean` is at least `least`, by Wilson and
+/// Hilferty's formula, which is precise to 0.1% for a `least` above 10.
+double at_least(double least, double mean) {
+  const double z = 3 * std::sqrt(least) * (std::cbrt(mean / least) - 1 + 1 / (9 * least));
+  return 0.5 * std::erfc(-z * 0.7071067811865476);
+}
+
+/// Keys whose counts are Poisson numbers, with means that follow Zipf's law.
+class Model {
+ public:
+  Model(double rows, double before, double exponent, double keys)
+      : before_(before), exponent_(exponent), keys_(keys) {
+    const double scale = rows / harmonic(before, before + keys, exponent);
+    // The ranks are grouped as in a workload, but more coarsely.
+    for (double from = before; from < before + keys;) {
+      const double width = from < before + 256
+                               ? 1
+                               : std::min(std::floor((from - before) / 16), before + keys - from);
+      groups_.push_back({scale * harmonic(from, from + width, exponent) / width, width});
+      from += width;
+    }
+  }
+  /// How many keys occur at all.
+  double occurring() const {
+    double sum = 0;
+    for (const Group& g : groups_) sum -= g.keys * std::expm1(-g.mean);
+    return sum;
+  }
+  /// The sum of count times log rank, where keys are ranked by their counts.
+  double weighted_ranks() const {
+    double plain = 0;
+    double sum = 0;
+    for (; plain < std::min(keys_, 100.0); ++plain) {
+      const double rank = before_ + plain + 1;
+      const double mean = groups_[static_cast<std::size_t>(plain)].mean;
+      // As long as keys differ by far more than chance does, it does not change their order.
+      if (std::sqrt(mean) * exponent_ < 4 * rank) break;
+      sum += mean * std::log(rank);
+    }
+    if (plain == keys_) return sum;
+    // The sum over all keys of count times log rank is the sum over all c of the log ranks of the
+    // keys that occur at least c times.
+    const double first = log_factorial(before_ + plain);
+    const auto ranks = [&](double keys) {
+      return log_factorial(before_ + std::max(keys, plain)) - first;
+    };
+    const std::vector<double> few = keys_with_few();
+    for (const double keys : few) sum += ranks(keys);
+    double c = kFew + 0.5;
+    double last = ranks(keys_with(c));
+    while (last > 0) {
+      const double next_c = c * 1.03;
+      const double next = ranks(keys_with(next_c));
+      sum += (next_c - c) * (last + next) / 2;
+      c = next_c;
+      last = next;
+    }
+    return sum;
+  }
+  /// The keys that occur at least c times, for a whole c, and all their rows.
+  KeyCount occurring_at_least(double c) const {
+    KeyCount sum;
+    for (const Group& g : groups_) {
+      if (g.mean < c - 8 * std::sqrt(c) - 8) break;
+      const bool sure = g.mean > c + 8 * std::sqrt(c) + 8;
+      sum.keys += g.keys * (sure ? 1 : boost::math::gamma_p(c, g.mean));
+      sum.count += g.keys * g.mean * (sure || c < 2 ? 1 : boost::math::gamma_p(c - 1, g.mean));
+    }
+    return sum;
+  }
+
+ private:
+  struct Group {
+    double mean{};
+    double keys{};
+  };
+  /// How many keys occur at least c times, for each c from 1 to kFew.
+  std::vector<double> keys_with_few() const {
+    std::vector<double> all(kFew);
+    for (const Group& g : groups_) {
+      double exactly = std::exp(-g.mean);
+      double more = 1 - exactly;
+      for (int c = 1; c <= kFew; ++c) {
+        all[static_cast<std::size_t>(c - 1)] += g.keys * more;
+        if (g.mean > 4 * kFew) continue;
+        exactly *= g.mean / c;
+        more = std::max(0.0, more - exactly);
+      }
+    }
+    return all;
+  }
+  double keys_with(double c) const {
+    double keys = 0;
+    for (const Group& g : groups_) {
+      if (g.mean > c + 8 * std::sqrt(c) + 8) {
+        keys += g.keys;
+      } else if (g.mean < c - 8 * std::sqrt(c)) {
+        break;
+      } else {
+        keys += g.keys * at_least(c, g.mean);
+      }
+    }
+    return keys;
+  }
+
+  double before_;
+  double exponent_;
+  double keys_;
+  std::vector<Group> groups_;
+};
+
+/// The number of all keys that lets as many occur as did.
+double all_keys(double rows, double before, double exponent, double occurred) {
+  double low = occurred;
+  double high = kMostKeys;
+  if (Model{rows, before, exponent, high}.occurring() <= occurred) return high;
+  while (high / low > 1.0005) {
+    const double middle = std::floor(std::sqrt(low * high));
+    if (middle <= low) break;
+    (Model{rows, before, exponent, middle}.occurring() < occurred ? low : high) = middle;
+  }
+  return low;
+}
+
+}  // namespace
+
+double rows_of(const KeyCurve& curve) {
+  double sum = 0;
+  for (const KeyCount& k : curve) sum += k.count * k.keys;
+  return sum;
+}
+
+double keys_of(const KeyCurve& curve) {
+  double sum = 0;
+  for (const KeyCount& k : curve) sum += k.keys;
+  return sum;
+}
+
+double top_rows(const KeyCurve& curve, double n) {
+  double sum = 0;
+  for (const KeyCount& k : curve) {
+    const double taken = std::min(k.keys, n);
+    sum += k.count * taken;
+    n -= taken;
+    if (n <= 0) break;
+  }
+  return sum;
+}
+
+KeyCurve without_top(const KeyCurve& curve, double n) {
+  KeyCurve rest;
+  for (const KeyCount& k : curve) {
+    const double taken = std::min(k.keys, n);
+    n -= taken;
+    if (k.keys > taken) rest.push_back({k.count, k.keys - taken});
+  }
+  return rest;
+}
+
+ZipfFit fit_zipf(const KeyCurve& curve, double before) {
+  const double rows = rows_of(curve);
+  const double occurred = std::round(keys_of(curve));
+  if (occurred < 2) return {.exponent = 0, .keys = occurred};
+  double measured = 0;
+  double rank = before;
+  for (const KeyCount& k : curve) {
+    measured += k.count * (log_factorial(rank + k.keys) - log_factorial(rank));
+    rank += k.keys;
+  }
+  double low = 0;
+  double high = Zipf::kMostExponent;
+  while (high - low > 1e-4) {
+    const double middle = (low + high) / 2;
+    const double keys = all_keys(rows, before, middle, occurred);
+    const bool too_even = Model{rows, before, middle, keys}.weighted_ranks() > measured;
+    (too_even ? low : high) = middle;
+  }
+  const double exponent = low < 1e-3 ? 0 : (low + high) / 2;
+  return {.exponent = exponent, .keys = all_keys(rows, before, exponent, occurred)};
+}
+
+double largest_gap(const KeyCurve& curve, const ZipfFit& fit) {
+  const double rows = rows_of(curve);
+  const Model model{rows, 0, fit.exponent, fit.keys};
+  double largest = 0;
+  for (double c = 1; c <= curve.front().count; c = std::floor(c * 1.1) + 1) {
+    const KeyCount top = model.occurring_at_least(c);
+    largest = std::max(largest, std::abs(top.count - top_rows(curve, top.keys)) / rows);
+  }
+  return largest;
+}
 
 KeyCensus::KeyCensus() : entries_(1024), names_(kHottest) {}
 

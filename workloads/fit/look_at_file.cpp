@@ -1,20 +1,220 @@
 #include "workloads/fit/look_at_file.h"
 
 #include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
+#include <string_view>
 
 #include "sim/engine/error.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
+#include "sim/records/table_look.h"
 #include "sim/records/table_reader.h"
-#include "workloads/fit/file_layout.h"
 #include "workloads/fit/key_census.h"
 #include "workloads/fit/size_profile.h"
 #include "workloads/rate_profile.h"
 #include "workloads/trace_reader.h"
+#include "workloads/web_log.h"
+
+namespace shardsim::workloads {
+
+namespace {
+
+constexpr std::string_view kTimeWords =
+    "time timestamp datetime date at ts t when created placed moment start day second epoch";
+constexpr std::string_view kSizeWords = "size byte length";
+constexpr std::string_view kOperationWords =
+    "operation op method action command verb event type kind";
+// How a parcel is sent or paid is no operation: "Shipping Method".
+constexpr std::string_view kShopWords = "shipping payment delivery";
+constexpr std::string_view kIdWords = "id key code name no number nr";
+constexpr std::string_view kItemWords = "item lineitem product sku article";
+
+/// Finds the columns that the question does not name.
+class Guess {
+ public:
+  Guess(const FileQuestion& question, const TableLook& look) : question_(question), look_(look) {}
+
+  std::string time() const {
+    if (!question_.time.empty()) return question_.time;
+    const auto named = [](const ColumnLook& c) { return c.has_word(kTimeWords); };
+    for (const bool by_name : {true, false}) {
+      const ColumnLook* best = nullptr;  // the one that most rows have
+      for (const ColumnLook& c : look_.columns) {
+        const bool more = best == nullptr || c.filled > best->filled;
+        if (c.filled > 0 && c.dates && named(c) == by_name && more) best = &c;
+      }
+      if (best != nullptr) return best->name;
+    }
+    for (const ColumnLook& c : look_.columns) {
+      if (c.filled > 0 && c.numbers && named(c)) return c.name;
+    }
+    return "";
+  }
+  std::string key(const std::string& time) const {
+    if (!question_.key.empty()) return question_.key;
+    for (const std::string& word : question_.key_words) {
+      const ColumnLook* best = nullptr;
+      for (const ColumnLook& c : look_.columns) {
+        if (c.name == time || c.filled == 0 || !c.has_word(word)) continue;
+        const bool better = best != nullptr && c.has_word("id") && !best->has_word("id");
+        if (best == nullptr || better) best = &c;
+      }
+      if (best != nullptr) return best->name;
+    }
+    for (const ColumnLook& c : look_.columns) {
+      const bool name = !c.numbers || (c.whole && c.has_word(kIdWords));
+      if (c.name != time && name && !c.dates && c.comes_again()) return c.name;
+    }
+    // Of very many keys, few come twice in the first rows.
+    for (const ColumnLook& c : look_.columns) {
+      if (c.name != time && !c.numbers && !c.dates) return c.name;
+    }
+    return "";
+  }
+  std::string size() const {
+    if (!question_.size.empty()) return question_.size;
+    for (const ColumnLook& c : look_.columns) {
+      if (c.filled > 0 && c.whole && c.has_word(kSizeWords)) return c.name;
+    }
+    return "";
+  }
+  std::string operation(const std::string& key) const {
+    if (!question_.operation.empty()) return question_.operation;
+    for (const ColumnLook& c : look_.columns) {
+      const bool few = c.filled > 0 && c.values.size() <= 20 && !c.numbers && !c.dates;
+      const bool operation = c.has_word(kOperationWords) && !c.has_word(kShopWords);
+      if (c.name != key && few && operation) return c.name;
+    }
+    return "";
+  }
+  /// The number of the order, where a shop writes a line for each of its items.
+  std::string order(const std::string& key) const {
+    if (look_.named(kItemWords) == look_.columns.size()) return "";
+    for (const ColumnLook& c : look_.columns) {
+      const bool lines = c.runs == c.values.size() && c.runs < c.filled;
+      if (c.name != key && lines && (c.has_word("order invoice receipt") || c.name == "Name")) {
+        return c.name;
+      }
+    }
+    return "";
+  }
+  [[noreturn]] void lacks(const char* what, const char* option) const {
+    throw UsageError(
+        fmt::format("{}: no column seems to have {}; it has {}. {} names the one that does",
+                    question_.file, what, look_.names_text(), option));
+  }
+
+ private:
+  const FileQuestion& question_;
+  const TableLook& look_;
+};
+
+void find_columns(const FileQuestion& question, const TableLook& look, TraceColumns& columns) {
+  const Guess guess{question, look};
+  columns.time = guess.time();
+  if (columns.time.empty()) guess.lacks("times", "--time");
+  columns.key = guess.key(columns.time);
+  if (columns.key.empty()) guess.lacks("keys, such as customers", "--key");
+  columns.value_size = guess.size();
+  columns.client = guess.operation(columns.key);
+  columns.page = guess.order(columns.key);
+}
+
+/// What a table with a header is about.
+FileKind kind_of_table(const FileQuestion& question, const TableLook& look) {
+  const auto has = [&](std::string_view name) {
+    return std::ranges::count(look.columns, name, &ColumnLook::name) > 0;
+  };
+  if (!question.time.empty() || !question.key.empty()) return FileKind::table;
+  if (has("video") && has("creator") && has("tags")) return FileKind::videos;
+  const bool timeless = Guess{question, look}.time().empty();
+  if (EdgeReader::has_users(look, !timeless)) return FileKind::followers;
+  const bool keys = timeless && look.header && look.columns.size() == 2;
+  return keys || look.columns.size() == 1 ? FileKind::keys : FileKind::table;
+}
+
+/// What a list without a header is, if that is certain.
+FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
+  const std::vector<ColumnLook>& columns = look.columns;
+  const auto is_name = [](const ColumnLook& c) { return !c.numbers && !c.dates; };
+  if (columns.size() == 1) {
+    const bool words = std::ranges::none_of(
+        columns[0].values, [](const std::string& text) { return text.find(' ') != text.npos; });
+    if (words && !columns[0].dates) return FileKind::keys;
+  }
+  if (columns.size() == 2) {
+    // `sort | uniq -c` writes each key once, behind its number.
+    const std::size_t key = columns[0].numbers ? 1 : 0;
+    const bool counted = columns[1 - key].numbers && is_name(columns[key]);
+    const bool once = columns[key].values.size() == columns[key].filled;
+    if (counted && once && (key == 1 || look.separator != ' ')) return FileKind::keys;
+    const bool users = std::ranges::any_of(columns[0].values, [&](const std::string& name) {
+      return columns[1].values.contains(name);
+    });
+    const bool numbers = columns[0].whole && columns[1].whole && columns[0].comes_again();
+    if ((users && is_name(columns[0]) && is_name(columns[1])) || numbers) {
+      return FileKind::followers;
+    }
+  }
+  throw UsageError(fmt::format(
+      "{}: the first line is no header, and this is no list that fit knows. Write the names of the "
+      "columns there, such as time{}customer, key{}requests or follower{}followed",
+      question.file, look.separator, look.separator, look.separator));
+}
+
+}  // namespace
+
+FileLayout find_layout(const FileQuestion& question) {
+  LineReader lines{question.file, question.file};
+  FileLayout layout;
+  layout.trace.file = question.file;
+  layout.trace.bad_rows = BadRows::skip;
+  TextLine line;
+  std::array<std::string_view, kWebLogColumns.size()> fields{};
+  if (!lines.next(line)) throw UsageError(fmt::format("{}: the file is empty", question.file));
+  if (split_web_log(line.text(), fields)) {
+    layout.kind = FileKind::web_log;
+    layout.columns.assign(kWebLogColumns.begin(), kWebLogColumns.end());
+    layout.trace.format = TraceFormat::common_log;
+    layout.trace.has_columns = true;
+    layout.trace.columns = {.time = "time",
+                            .key = question.key.empty() ? "host" : question.key,
+                            .value_size = "size",
+                            .client = "method"};
+    return layout;
+  }
+  const TableLook look = look_at_table(lines);
+  const std::vector<ColumnLook>& columns = look.columns;
+  if (columns.empty()) throw UsageError(fmt::format("{}: the file has no rows", question.file));
+  if (columns.size() == 7 && look.separator == ',' && columns[0].numbers && !columns[5].numbers &&
+      columns[6].numbers && !look.names) {
+    layout.kind = FileKind::cache_trace;
+    layout.trace.columns.time = "timestamp";
+    return layout;
+  }
+  const bool header =
+      look.names && (look.header || columns.size() > 2 || EdgeReader::has_users(look, false) ||
+                     columns[0].has_word(kTimeWords) || !question.time.empty());
+  layout.kind = header ? kind_of_table(question, look) : kind_of_list(question, look);
+  if (!header) return layout;
+  if (look.rows == 0) {
+    throw UsageError(fmt::format("{}: there is a header, {}, but no row below it", question.file,
+                                 look.names_text()));
+  }
+  for (const ColumnLook& c : columns) layout.columns.push_back(c.name);
+  if (layout.kind == FileKind::table) {
+    layout.trace.has_columns = true;
+    find_columns(question, look, layout.trace.columns);
+  }
+  return layout;
+}
+
+}  // namespace shardsim::workloads
 
 namespace shardsim {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/metrics/batches.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/metrics/run_metrics.h"
 #include "sim/tools/evidence/evidence.h"
 #include "sim/tools/evidence/expect.h"
 #include "sim/tools/evidence/selection.h"

@@ -11,7 +11,6 @@
 #include <thread>
 #include <utility>
 
-#include "sim/config/locked_file.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/config/locked_file.h"
+#include "sim/config/whole_file.h"
 
 namespace shardsim {
 

@@ -1,4 +1,4 @@
-#include "models/placement/head_choices.h"
+#include "models/placement/choices.h"
 
 #include <numeric>
 
