@@ -8,7 +8,7 @@ namespace {
 
 std::string one_a_line(const std::vector<Problem>& problems) {
   std::string all;
-  for (const Problem& p : problems) all += (all.empty() ? "" : "\n") + p.text();
+  for (const Problem& p : problems) all.append(all.empty() ? "" : "\n").append(p.text());
   return all;
 }
 
@@ -25,7 +25,7 @@ std::string Problem::sentence() const { return instead.empty() ? what : what + "
 std::string Problem::text() const {
   std::string all;
   for (const std::string& part : {place, setting, sentence()}) {
-    if (!part.empty()) all += (all.empty() ? "" : ": ") + part;
+    if (!part.empty()) all.append(all.empty() ? "" : ": ").append(part);
   }
   return all;
 }

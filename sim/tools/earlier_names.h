@@ -10,6 +10,7 @@
 
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/run_metrics.h"
+#include "sim/scenario/load_curve.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/overrides.h"
@@ -60,6 +61,9 @@ inline std::vector<Finding> plausibility(const Experiment& experiment) {
   for (const Problem& p : doubts_about(experiment))
     all.push_back({p.kind, p.setting, p.sentence()});
   return all;
+}
+inline std::string overload_text(const Overload& overload, const OverloadedCluster& cluster) {
+  return overload_problem(overload, cluster).text();
 }
 inline std::string named(const Selection& selection) { return selection_text(selection); }
 inline std::string words_of(const Selection& point) { return full_selection_text(point); }

@@ -119,6 +119,35 @@ struct Refused {
   const char* error;
 };
 
+TEST_F(Doubts, HaveTheirSettingAndPlaceApartFromTheirWords) {
+  const ConfigFile config = config_from_text(
+      "{\"cluster\": {\"nodes\": 4},\n\"store\": {\"replication\": {\"replicas\": 5}}}", "c.json",
+      {}, built_in());
+  const Doubt first = doubts_of(config).at(0);
+  EXPECT_EQ(first.kind, Problem::Kind::warning);
+  EXPECT_EQ(first.place, "c.json:2");
+  EXPECT_EQ(first.setting, "/store/replication/replicas");
+  EXPECT_TRUE(first.what.ends_with("each record has only 4")) << first.what;
+  EXPECT_EQ(first.instead, "at most 4");
+}
+
+TEST_F(Doubts, AnErrorOfASystemKeepsItsSettingBesideATrace) {
+  std::ofstream{"t.csv"} << "time,key\n0,a\n1,b\n";
+  const ConfigFile config = config_from_text(
+      R"({"system": "feed", "workload": {"trace": {"file": "t.csv"}},
+          "feed": {"graph": {"file": "/none/such.csv"}}})",
+      "c.json", {}, built_in());
+  try {
+    doubts_of(config);
+    ADD_FAILURE() << "a graph that is not there was taken";
+  } catch (const UsageError& e) {
+    ASSERT_EQ(e.problems().size(), 1U) << e.what();
+    EXPECT_EQ(e.problems()[0].setting, "/feed/graph/file");
+    EXPECT_EQ(e.problems()[0].place, "c.json:2");
+    EXPECT_EQ(e.problems()[0].what, "/none/such.csv: there is no such file");
+  }
+}
+
 TEST_F(Doubts, CheckRefusesWhatRunRefuses) {
   std::ofstream{"empty.txt"};
   std::ofstream{"bad.csv"} << "not,a,trace\n";

@@ -169,8 +169,9 @@ int check_configs(const Session& session, const CheckArguments& a) {
       continue;
     }
     nlohmann::ordered_json messages = nlohmann::ordered_json::array();
-    for (const Doubt& d : f.problems)
+    for (const Doubt& d : f.problems) {
       messages.push_back({{"kind", name_of_kind(d)}, {"text", text_at_point(d)}});
+    }
     nlohmann::ordered_json estimate;  // stays null where there is no estimate
     if (f.estimated) {
       estimate = {{"wall_s", f.seconds * f.fewest_runs},

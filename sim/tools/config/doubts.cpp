@@ -64,6 +64,16 @@ class Review {
   }
 
   void refuse(const Point& point, Problem p) {
+    if (p.setting.empty()) {
+      // Earlier systems throw a text in the form of their objections. The path of a file may look
+      // like its setting, but begins with no section of the config.
+      Problem objection = problem_of_objection(p.what);
+      const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
+      if (value_at(point.config, section) != nullptr) {
+        p.setting = std::move(objection.setting);
+        p.what = std::move(objection.what);
+      }
+    }
     // Readers of files know no settings. So an error without one is about the file of the config.
     for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
       if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
