@@ -2,7 +2,9 @@
 
 #include <malloc.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
+#include <initializer_list>
 #include <limits>
 
 namespace shardsim {
@@ -33,7 +35,13 @@ void reuse_memory() {
   constexpr int kMiB = 1024 * 1024;
   mallopt(M_TRIM_THRESHOLD, std::numeric_limits<int>::max());
   mallopt(M_MMAP_THRESHOLD, 32 * kMiB);  // the largest value that the library accepts
-  mallopt(M_TOP_PAD, 64 * kMiB);  // requests much memory at once, so that it comes in large pages
+  // Much memory is requested at once, so that it comes in large pages. Under a limit, such a
+  // request would fail while there is still room for what is needed.
+  for (const auto resource : {RLIMIT_DATA, RLIMIT_AS}) {
+    rlimit limit{};
+    if (getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY) return;
+  }
+  mallopt(M_TOP_PAD, 64 * kMiB);
 }
 
 }  // namespace shardsim
