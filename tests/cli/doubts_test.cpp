@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/whole_file.h"
+#include "sim/tools/config/config_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -132,10 +133,10 @@ TEST_F(Doubts, HaveTheirSettingAndPlaceApartFromTheirWords) {
 }
 
 TEST_F(Doubts, AnErrorOfASystemKeepsItsSettingBesideATrace) {
-  std::ofstream{"t.csv"} << "time,key\n0,a\n1,b\n";
+  std::ofstream{"t.csv"} << "t,k\n0,a\n1,b\n";
   const ConfigFile config = config_from_text(
-      R"({"system": "feed", "workload": {"trace": {"file": "t.csv"}},
-          "feed": {"graph": {"file": "/none/such.csv"}}})",
+      R"({"workload": {"trace": {"file": "t.csv", "columns": {"time": "t", "key": "k"}}},
+          "system": "feed", "feed": {"graph": {"file": "/none/such.csv"}}})",
       "c.json", {}, built_in());
   try {
     doubts_of(config);
