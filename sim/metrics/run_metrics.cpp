@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 
 namespace shardsim {
@@ -23,17 +24,43 @@ struct Rows {
   std::size_t last{};
 };
 
+/// The value at a JSON pointer into the metrics; null where there is none.
+const Json& metric_at(const Json& metrics, const std::string& pointer) {
+  static const Json none;
+  const Json* at = &metrics;
+  for (const std::string& step : pointer_steps(pointer)) {
+    const auto found = at->find(step);
+    if (found == at->end()) return none;
+    at = &*found;
+  }
+  return *at;
+}
+
+double seconds_at(const Json& metrics, const std::string& pointer) {
+  const Json& value = metric_at(metrics, pointer);
+  if (!value.is_number()) throw UsageError("/metrics" + pointer, "must be a number");
+  return value.get<double>();
+}
+
+const Json& column_at(const Json& metrics, const std::string& pointer, std::size_t rows) {
+  const Json& column = metric_at(metrics, pointer);
+  if (!column.is_array() || column.size() < rows) {
+    throw UsageError("/metrics" + pointer, "must be a list with a value for each interval");
+  }
+  return column;
+}
+
 /// The intervals that lie wholly after the warm-up and before clients stopped sending.
 Rows measured_rows(const Json& metrics) {
-  const Json& window = metrics.at("window");
-  const Json& timeline = metrics.at("timeline");
-  const double interval = timeline.at("interval_s").get<double>();
-  const double from = window.at("start_s").get<double>();
-  const double to = from + window.at("sending_s").get<double>();
+  const double interval = seconds_at(metrics, "/timeline/interval_s");
+  if (!(interval > 0)) throw UsageError("/metrics/timeline/interval_s", "must be above 0");
+  const double from = seconds_at(metrics, "/window/start_s");
+  const double to = from + seconds_at(metrics, "/window/sending_s");
+  const auto rows = static_cast<double>(column_at(metrics, "/timeline/start_s", 0).size());
+  const auto row = [rows](double x) { return static_cast<std::size_t>(std::clamp(x, 0.0, rows)); };
   constexpr double kRounding = 1e-6;
-  const auto whole = static_cast<std::size_t>(std::max(0.0, to / interval + kRounding));
-  return {.first = static_cast<std::size_t>(std::ceil(from / interval - kRounding)),
-          .last = std::min(timeline.at("start_s").size(), whole)};
+  return {.first = row(std::ceil(from / interval - kRounding)),
+          .last = row(to / interval + kRounding)};
 }
 
 /// Whether the means of the parts differ no more than by chance. After a crash, for example, one
@@ -69,15 +96,18 @@ Batches latency_batches(const Json& metrics) {
   if (!metrics.contains("timeline") || !metrics.contains("window"))
     return all;  // a study has no timeline
   const Rows rows = measured_rows(metrics);
-  const auto add = [&](const std::string& whose, const Json& columns) {
+  const auto add = [&](const std::string& whose, const std::string& columns) {
     for (const char* percentile : {"p50", "p99"}) {
-      std::vector<double> found = means(columns.at(std::string{percentile} + "_us"), rows);
+      std::vector<double> found =
+          means(column_at(metrics, columns + "/" + percentile + "_us", rows.last), rows);
       if (!found.empty()) all[whose + "/latency_us/" + percentile] = std::move(found);
     }
   };
-  add("/metrics/requests", metrics.at("timeline"));
-  for (const auto& [name, columns] : metrics.at("timeline").at("ops").items()) {
-    add("/metrics/ops/" + name, columns);
+  add("/metrics/requests", "/timeline");
+  const Json& ops = metric_at(metrics, "/timeline/ops");
+  if (!ops.is_object()) throw UsageError("/metrics/timeline/ops", "must be an object");
+  for (const auto& op : ops.items()) {
+    add("/metrics/ops/" + op.key(), "/timeline/ops/" + op.key());
   }
   return all;
 }

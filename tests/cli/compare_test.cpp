@@ -296,8 +296,11 @@ TEST_F(Compare, RefusesWhatWasEditedAndSaysWhereItCanNotBeRead) {
             "shardsim: error: b.json: was edited since shardsim wrote it: /model must be a whole "
             "number\n");
   EXPECT_EQ(edited("\"interval_s\"", "\"no\""),
-            "shardsim: error: b.json: was edited since shardsim wrote it: key 'interval_s' not "
-            "found\n");
+            "shardsim: error: b.json: was edited since shardsim wrote it: "
+            "/metrics/timeline/interval_s must be a number\n");
+  EXPECT_EQ(edited("\"p99_us\": [", "\"p99_us\": [], \"no\": ["),
+            "shardsim: error: b.json: was edited since shardsim wrote it: /metrics/timeline/p99_us "
+            "must be a list with a value for each interval\n");
 }
 
 }  // namespace

@@ -54,6 +54,16 @@ UsageError was_edited(const std::string& path, const nlohmann::json::exception& 
                                 words.substr(words.find("] ") + 2)));
 }
 
+Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
+  try {
+    return metrics.batches();
+  } catch (const UsageError& e) {
+    const Problem& p = e.problems().front();
+    throw UsageError(
+        fmt::format("{}: was edited since shardsim wrote it: {} {}", path, p.setting, p.what));
+  }
+}
+
 ReadResults read_result(const std::string& path) {
   std::string text = read_whole(path);
   mark_as_read(std::filesystem::path{path});
@@ -72,7 +82,7 @@ ReadResults read_result(const std::string& path) {
           .files = {path},
           .runs = {{.values = {},
                     .numbers = with_present_names(metrics.numbers()),
-                    .batches = metrics.batches(),
+                    .batches = batches_in_file(metrics, path),
                     .seed = seed}},
           .seeds = {seed}};
 }
