@@ -1,5 +1,5 @@
-// This is apart from sampler.cpp, which is optimised fully: there, the JSON library would take
-// longer to compile than the sampler.
+// This is apart from sampler.cpp, which is optimised fully: there, the JSON library would nearly
+// double the time to compile it.
 #include <fmt/core.h>
 
 #include <cmath>
