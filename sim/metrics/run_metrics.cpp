@@ -1,13 +1,116 @@
 #include "sim/metrics/run_metrics.h"
 
+#include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <utility>
+
+#include "sim/engine/error.h"
+#include "sim/metrics/metric_path.h"
 
 namespace shardsim {
 
 namespace {
+
 using Json = nlohmann::ordered_json;
+
+constexpr std::size_t kMostBatches = 10;
+constexpr std::size_t kFewestBatches = 5;
+
+/// The intervals of a timeline from number `first` to `last` - 1.
+struct Rows {
+  std::size_t first{};
+  std::size_t last{};
+};
+
+/// The value at a JSON pointer into the metrics; null where there is none.
+const Json& metric_at(const Json& metrics, const std::string& pointer) {
+  static const Json none;
+  const Json* at = &metrics;
+  for (const std::string& step : pointer_steps(pointer)) {
+    const auto found = at->find(step);
+    if (found == at->end()) return none;
+    at = &*found;
+  }
+  return *at;
+}
+
+double seconds_at(const Json& metrics, const std::string& pointer) {
+  const Json& value = metric_at(metrics, pointer);
+  if (!value.is_number()) throw UsageError("/metrics" + pointer, "must be a number");
+  return value.get<double>();
+}
+
+const Json& column_at(const Json& metrics, const std::string& pointer, std::size_t rows) {
+  const Json& column = metric_at(metrics, pointer);
+  if (!column.is_array() || column.size() < rows) {
+    throw UsageError("/metrics" + pointer, "must be a list with a value for each interval");
+  }
+  return column;
+}
+
+/// The intervals that lie wholly after the warm-up and before clients stopped sending.
+Rows measured_rows(const Json& metrics) {
+  const double interval = seconds_at(metrics, "/timeline/interval_s");
+  if (!(interval > 0)) throw UsageError("/metrics/timeline/interval_s", "must be above 0");
+  const double from = seconds_at(metrics, "/window/start_s");
+  const double to = from + seconds_at(metrics, "/window/sending_s");
+  const auto rows = static_cast<double>(column_at(metrics, "/timeline/start_s", 0).size());
+  const auto row = [rows](double x) { return static_cast<std::size_t>(std::clamp(x, 0.0, rows)); };
+  constexpr double kRounding = 1e-6;
+  return {.first = row(std::ceil(from / interval - kRounding)),
+          .last = row(to / interval + kRounding)};
+}
+
+/// Whether the means of the parts differ no more than by chance. After a crash, for example, one
+/// part may be a hundred times the others. Such a difference says nothing about how much other runs
+/// would vary.
+bool alike(const std::vector<double>& parts) {
+  const auto n = static_cast<double>(parts.size());
+  const double mean = std::accumulate(parts.begin(), parts.end(), 0.0) / n;
+  double squares = 0;
+  for (const double p : parts) squares += (p - mean) * (p - mean);
+  return std::sqrt(squares / (n - 1)) < mean;
+}
+
+/// Cuts the rows into parts of equal length, the last of which ends with the last row, and returns
+/// the mean of each. Empty where there are too few rows, or where an interval has no number.
+std::vector<double> means(const Json& column, Rows rows) {
+  if (rows.last < rows.first + kFewestBatches) return {};
+  const std::size_t batches = std::min(kMostBatches, rows.last - rows.first);
+  const std::size_t length = (rows.last - rows.first) / batches;
+  std::vector<double> all(batches);
+  for (std::size_t i = 0; i < batches * length; ++i) {
+    const double value = number_of_json(column[rows.last - batches * length + i]).value_or(NAN);
+    if (!std::isfinite(value)) return {};
+    all[i / length] += value / static_cast<double>(length);
+  }
+  return alike(all) ? all : std::vector<double>{};
+}
+
 }  // namespace
+
+Batches latency_batches(const Json& metrics) {
+  Batches all;
+  if (!metrics.contains("timeline") || !metrics.contains("window"))
+    return all;  // a study has no timeline
+  const Rows rows = measured_rows(metrics);
+  const auto add = [&](const std::string& whose, const std::string& columns) {
+    for (const char* percentile : {"p50", "p99"}) {
+      std::vector<double> found =
+          means(column_at(metrics, columns + "/" + percentile + "_us", rows.last), rows);
+      if (!found.empty()) all[whose + "/latency_us/" + percentile] = std::move(found);
+    }
+  };
+  add("/metrics/requests", "/timeline");
+  const Json& ops = metric_at(metrics, "/timeline/ops");
+  if (!ops.is_object()) throw UsageError("/metrics/timeline/ops", "must be an object");
+  for (const auto& op : ops.items()) {
+    add("/metrics/ops/" + op.key(), "/timeline/ops/" + op.key());
+  }
+  return all;
+}
 
 RunMetrics::RunMetrics() : json_(std::make_shared<Json>(Json::object())) {}
 

@@ -31,7 +31,8 @@ class RecordReader {
   std::string_view text() const { return line_.text(); }
   /// Says how many fields a row has. A quote that is closed lines later, but in a row of another
   /// number, was no opening one.
-  void expect(std::size_t fields) { expected_ = fields; }
+  void set_fields_in_a_row(std::size_t fields) { expected_ = fields; }
+  void expect(std::size_t fields) { set_fields_in_a_row(fields); }  ///< the earlier name
   /// What is wrong with a bad row.
   const char* problem() const { return problem_; }
 
@@ -54,5 +55,15 @@ class RecordReader {
 std::string_view trimmed_field(std::string_view field);
 /// The beginning of a field for a message: at most 40 bytes, with control characters replaced.
 std::string shown_field(std::string_view field);
+
+/// Whether a line is one of those that clients of databases print around rows: a rule, how many
+/// there were, and how long it took.
+inline bool is_of_client(std::string_view text) {
+  text = trimmed_field(text);
+  const bool counts =
+      text.ends_with(" row)") || text.ends_with(" rows)") || text.find(" in set (") != text.npos;
+  return text.starts_with("---") || text.starts_with("+--") || text.starts_with("Time: ") ||
+         (counts && text.find_first_of("0123456789") <= 1);
+}
 
 }  // namespace shardsim
