@@ -159,7 +159,7 @@ void Node::resize(std::optional<std::uint32_t> servers, std::optional<double> sp
   fill_servers();
 }
 
-void Node::waste(Duration service) {
+void Node::count_wasted(Duration service) {
   const Time now = simulation_->now();
   if (wasted_until_.size() >= 2 * std::size_t{setup_.servers}) {
     std::erase_if(wasted_until_, [now](Time end) { return end <= now; });

@@ -315,7 +315,7 @@ class alignas(64) Node {
     simulation_->schedule(end, job);
     if (job.context_ == nullptr) return;
     if (end >= job.context_->deadline) [[unlikely]]
-      waste(service);
+      count_wasted(service);
     if (job.context_->claims) [[unlikely]]
       claim(*job.context_);
   }
@@ -361,7 +361,7 @@ class alignas(64) Node {
 
   // Work that ends after its client has given up counts as wasted. The counter includes it from its
   // start, and waste_to_come() is what is still to be done of it.
-  void waste(Duration service);
+  void count_wasted(Duration service);
   Duration waste_to_come() const;
 
   class Discipline;

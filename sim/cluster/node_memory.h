@@ -90,7 +90,7 @@ class NodeMemory {
   double bytes_{};   ///< of all records of the node
   double share_{1};  ///< the part of all distinct records that the node has
   bool has_all_{true};
-  double now_{1};                   ///< counts the uses
+  double now_{1};                   ///< the clock: one tick for each use of a record
   double watched_from_{1};          ///< since when last uses are noted
   double horizon_{};                ///< records that were used after this are in memory
   double used_{};                   ///< bytes in memory

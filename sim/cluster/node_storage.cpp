@@ -194,7 +194,7 @@ Time NodeStorage::end_of_flush() {
   return stalls_ ? stalls_->end_of(now, takes) : now + takes;
 }
 
-// Functions that work in the background.
+// Background work: merges and snapshots.
 
 Task<bool> NodeStorage::work(Duration demand, Duration* counter) {
   while (demand > Duration{0}) {
