@@ -434,11 +434,6 @@ class Orders final : public ServiceByTable<Orders> {
     co_return both;
   }
 
-  /// Writes an order to all tables that must have it before the client is answered.
-  Task<Reply> write(CoordinatedRequest coordinated, Order order) {
-    return config_.commit == OrderCommit::two_phase ? commit(coordinated, order)
-                                                    : one_by_one(coordinated, order);
-  }
   /// Call this when all tables that the client waits for have the order. Starts to write the other
   /// tables.
   void written(const CoordinatedRequest& coordinated, const Order& order) {
@@ -452,7 +447,9 @@ class Orders final : public ServiceByTable<Orders> {
     }
   }
 
-  Task<Reply> one_by_one(CoordinatedRequest coordinated, Order order) {
+  /// Writes an order to all tables that must have it before the client is answered, one after the
+  /// other. With two phases, these writes count only once they are committed.
+  Task<Reply> write(CoordinatedRequest coordinated, Order order) {
     const Bytes size = coordinated.request().value_size;
     const std::uint32_t life = cluster_[coordinated.coordinator].life();
     Reply all;
@@ -466,16 +463,21 @@ class Orders final : public ServiceByTable<Orders> {
       done += one.good() ? 1 : 0;
       if (!one.good() || crashed) break;
     }
-    if (done > 0 && done < config_.tables_in_step()) ++counts_.half_written;
+    if (config_.commit == OrderCommit::one_by_one) {
+      if (done > 0 && done < config_.tables_in_step()) ++counts_.half_written;
+      if (all.good()) written(coordinated, order);
+    } else if (all.good() && cluster_[coordinated.coordinator].life() == life) {
+      all = (co_await commit(coordinated, order)).after(all);
+    }
     all.partitions_touched = std::max(done, 1u);
-    if (all.good()) written(coordinated, order);
     co_return all;
   }
 
-  /// Two-phase commit (Gray, Notes on data base operating systems, 1978): in the first round all
-  /// tables write the order and promise to keep it, in the second they hear the decision. The
-  /// first table writes down which tables take part, what was decided, and that all is over. So it
-  /// is in Vitess, whose client waits for all of this.
+  /// Two-phase commit (Gray, Notes on data base operating systems, 1978), in the five steps of
+  /// Vitess (commit2PC in go/vt/vtgate/tx_conn.go), whose client waits for all of them. The first
+  /// table writes down who takes part. The others prepare: they write the order to a log, from
+  /// which they could do it again. The first one commits, which is the decision. The others commit,
+  /// and the first one writes down that all is over.
   Task<Reply> commit(CoordinatedRequest coordinated, Order order) {
     const std::uint32_t life = cluster_[coordinated.coordinator].life();
     const Reply begun = co_await note(coordinated, order);
@@ -504,11 +506,12 @@ class Orders final : public ServiceByTable<Orders> {
   Task<Reply> note(const CoordinatedRequest& coordinated, const Order& order) {
     return tables_[0].table->put(coordinated, key(tables_[0].layout, order), kDecision);
   }
+  /// Writes to all tables of a commit but the first, at once.
   Task<Reply> round(CoordinatedRequest coordinated, Order order, Bytes size,
                     std::uint16_t records) {
     std::array<Write, kEveryWay.size()> writes;
     std::size_t n = 0;
-    for (const OrderTable& t : tables_) {
+    for (const OrderTable& t : std::span{tables_}.subspan(1)) {
       if (!t.later) writes[n++] = {t.table, key(t.layout, order), size, records};
     }
     co_return co_await put_all(coordinated, std::span{writes}.first(n));

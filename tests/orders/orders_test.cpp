@@ -162,11 +162,11 @@ TEST(Orders, InDoubtMakeTheirReadersWaitUntilTheCoordinatorIsBack) {
   EXPECT_LE(doubtful["longest_doubt_s"], 3);  // at most three crashes in a row, each up to a second
 }
 
-// A client waits for five writes, one after the other: the first table notes who takes part, both
-// prepare, it notes the decision, both commit, and it notes the end. The coordinator has the first
-// table, so its notes cost 142 us for a write and 117 us for a flush, and no message. In Vitess
-// each costs a message too: that took 2.2 times as long as one commit after the other, here 1.8.
-TEST(Orders, WaitForFiveWritesInTwoPhases) {
+// After the order is written to both tables, a client waits for five more writes, one after the
+// other: the first table notes who takes part, the other prepares, the first decides, the other
+// commits, and the first notes the end. The coordinator has the first table, so its writes cost
+// 142 us and 117 us for a flush, and no message.
+TEST(Orders, WaitForFiveMoreWritesInTwoPhases) {
   const auto mean = [](const std::string& orders) {
     return metrics_of(orders, R"("duration": "10s", "cluster": { "nodes": 8,
         "node": { "database": "postgresql", "log": { "stall": "0s" } } },
@@ -178,7 +178,7 @@ TEST(Orders, WaitForFiveWritesInTwoPhases) {
   const double one = mean("");
   const double two = mean(R"("by_time": "global")");
   const double phases = mean(R"("by_time": "global", "commit": "two_phase")");
-  EXPECT_NEAR(phases, one + 2 * (142 + 117) + 2 * (two - one), 0.05 * phases);
+  EXPECT_NEAR(phases, two + 3 * (142 + 117) + 2 * (two - one), 0.05 * phases);
 }
 
 // A partition gives 1,000 write units a second, and all entries of the index have one customer.
