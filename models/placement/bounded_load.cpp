@@ -124,6 +124,9 @@ struct BoundedLoadParameters {
 /// the places of partitions are drawn once, and partitions come in the order of their numbers.
 class BoundedLoad final : public EqualPartitions {
  public:
+  static PlacementSize size(const BoundedLoadParameters& p, const PlacementInput& input) {
+    return size_with(p.partitions, input);
+  }
   BoundedLoad(const BoundedLoadParameters& p, const PlacementInput& input)
       : EqualPartitions(p.partitions) {
     const std::vector<Member> members = ordered_members(input);

@@ -34,6 +34,9 @@ struct DirectoryParameters {
 /// Gobioff and Leung (GFS), SOSP 2003, a master's map; Adya et al. (Slicer), OSDI 2016.
 class Directory final : public EqualPartitions {
  public:
+  static PlacementSize size(const DirectoryParameters& p, const PlacementInput& input) {
+    return size_with(p.partitions, input);
+  }
   Directory(const DirectoryParameters& p, const PlacementInput& input)
       : EqualPartitions(p.partitions) {
     const std::vector<Member> members = ordered_members(input);

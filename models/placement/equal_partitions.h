@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -32,6 +33,10 @@ class EqualPartitions : public Placement {
     return Bytes{static_cast<std::int64_t>(nodes_.capacity() * sizeof(NodeId))};
   }
 
+  static PlacementSize size_with(std::size_t partitions, const PlacementInput& input) {
+    const std::size_t copies = std::min(input.replicas, input.membership.members.size());
+    return {partitions, Bytes{static_cast<std::int64_t>(partitions * copies * sizeof(NodeId))}};
+  }
   /// The last hash of a partition: the largest one for which below(hash, partitions) gives
   /// `partition`.
   static std::uint64_t last_hash(std::uint64_t partition, std::uint64_t partitions) {

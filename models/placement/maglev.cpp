@@ -36,6 +36,9 @@ struct MaglevParameters {
 /// Eisenbud et al., NSDI 2016, section 3.4; for weights see maglev_table().
 class Maglev final : public EqualPartitions {
  public:
+  static PlacementSize size(const MaglevParameters& p, const PlacementInput& input) {
+    return size_with(p.table_size, input);
+  }
   Maglev(const MaglevParameters& p, const PlacementInput& input)
       : Maglev(p, input, ordered_members(input)) {}
   static std::optional<std::string> objection(const MaglevParameters& p,

@@ -143,6 +143,10 @@ class RingFactory final : public PlacementFactory {
     if (parameters_.tokens == Tokens::equal_partitions) return {};
     return objection_to_tokens(parameters_.virtual_nodes, input);
   }
+  std::optional<PlacementSize> size(const PlacementInput& input) const override {
+    if (parameters_.tokens == Tokens::random) return {};
+    return EqualPartitions::size_with(parameters_.partitions, input);
+  }
   static std::unique_ptr<PlacementFactory> make() { return std::make_unique<RingFactory>(); }
 
  private:

@@ -132,6 +132,9 @@ struct SlotsParameters {
 /// specification; src/redis-cli.c (cluster create).
 class Slots final : public EqualPartitions {
  public:
+  static PlacementSize size(const SlotsParameters& p, const PlacementInput& input) {
+    return size_with(p.slots, input);
+  }
   Slots(const SlotsParameters& p, const PlacementInput& input)
       : Slots(p, input, ordered_members(input)) {}
   static std::optional<std::string> objection(const SlotsParameters& p,

@@ -289,7 +289,8 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
                                   "Its shards with their nodes, and their sizes and loads if there "
                                   "are any: what _cat/shards?v, SHOW RANGES or CLUSTER SHARDS "
                                   "print, or a CSV file. Nodes get numbers in the order of their "
-                                  "names. The product decides the defaults of /store/replication.");
+                                  "names, and events may have either. The product decides the "
+                                  "defaults of /store/replication.");
                       if (shards.file.empty()) {
                         inner.objection("file", "no file is named; such as \"shards.csv\"");
                       }
@@ -338,6 +339,13 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
 std::unique_ptr<Placement> StoreConfig::place(const PlacementInput& input) const {
   if (!replication.in_copysets()) return placement_->build(input);
   return place_in_copysets(*placement_, input, replication.scatter_width);
+}
+
+PlacementSize StoreConfig::size(const PlacementInput& input) const {
+  const std::optional<PlacementSize> known = placement_->size(input);
+  if (known && !replication.in_copysets()) return *known;
+  const std::unique_ptr<Placement> built = place(input);
+  return {built->partitions(), built->memory()};
 }
 
 namespace {

@@ -113,6 +113,8 @@ class StoreConfig {
   /// Builds the placement for the members in `input`: by the strategy, and in copysets if the
   /// config says so.
   std::unique_ptr<Placement> place(const PlacementInput& input) const;
+  /// The size of that placement. It is built only if the strategy doesn't know that beforehand.
+  PlacementSize size(const PlacementInput& input) const;
   const PlacementStrategy& strategy() const { return *placements_[strategy_]; }
   KeySchemeConfig key_scheme{};
   ReplicationConfig replication{};

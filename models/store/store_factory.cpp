@@ -137,27 +137,28 @@ PlacementInput input_of(std::uint32_t nodes, const StoreConfig& store, const Clu
   }
   return input;
 }
-std::unique_ptr<Placement> placement_on(std::uint32_t nodes, const StoreConfig& store,
-                                        const ClusterConfig& cluster, const Workload& workload) {
-  return store.place(input_of(nodes, store, cluster, workload));
-}
 
 /// Between how many pairs of nodes data moves when one joins: each of them sends some to the new
-/// node, or each to all others. A small cluster tells which.
+/// node, or each to all others. A small cluster tells which. If even its table takes long to fill,
+/// the second is assumed.
 double flows_of_join(const StoreConfig& store, const ClusterConfig& cluster,
                      const Workload& workload) {
   constexpr std::uint32_t kSmall = 16;
+  constexpr std::size_t kLargeTable = 1u << 20;
+  const double nodes = cluster.nodes;
+  const double most =
+      std::min(nodes * nodes, double{Rebalancer::kKeysCounted} * store.replication.replicas);
+  const PlacementInput small = input_of(kSmall, store, cluster, workload);
+  if (store.size(small).partitions > kLargeTable) return most;
   std::vector<Key> keys;
   for (std::uint64_t i = 0; i < 4096; ++i) {
     keys.push_back({.hash = spread_bits(i), .position = UINT64_MAX / 4096 * i});
   }
-  const auto before = placement_on(kSmall, store, cluster, workload);
+  const auto before = store.place(small);
   PlacementInput joined = input_of(kSmall + 1, store, cluster, workload);
   joined.previous = before.get();
   const std::size_t flows = movement(*before, *store.place(joined), keys).flows.size();
-  const double nodes = cluster.nodes;
-  if (flows <= std::size_t{4} * kSmall) return nodes;
-  return std::min(nodes * nodes, double{Rebalancer::kKeysCounted} * store.replication.replicas);
+  return flows <= std::size_t{4} * kSmall ? nodes : most;
 }
 
 /// The number of partitions at the end of a run in which each partition above the limit is cut in
@@ -204,14 +205,14 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
   // itself is as small as that, its own size is measured.
   constexpr std::uint32_t kSmall = 16;
   const std::uint32_t nodes = std::min(cluster.nodes, kSmall);
-  const auto placement = placement_on(nodes, store, cluster, workload);
-  auto partitions = static_cast<double>(placement->partitions());
-  auto memory = static_cast<double>(placement->memory().count);
+  const PlacementSize small = store.size(input_of(nodes, store, cluster, workload));
+  auto partitions = static_cast<double>(small.partitions);
+  auto memory = static_cast<double>(small.memory.count);
   if (cluster.nodes > kSmall) {
-    const auto half = placement_on(kSmall / 2, store, cluster, workload);
+    const PlacementSize half = store.size(input_of(kSmall / 2, store, cluster, workload));
     const double more = (cluster.nodes - nodes) / (kSmall / 2.0);
-    partitions += more * (partitions - static_cast<double>(half->partitions()));
-    memory += more * (memory - static_cast<double>(half->memory().count));
+    partitions += more * (partitions - static_cast<double>(half.partitions));
+    memory += more * (memory - static_cast<double>(half.memory.count));
   }
 
   SystemSize size;

@@ -109,6 +109,12 @@ class Placement {
   virtual Bytes memory() const = 0;
 };
 
+/// What Placement::partitions() and Placement::memory() give.
+struct PlacementSize {
+  std::size_t partitions{};
+  Bytes memory{};
+};
+
 /// A placement strategy with its parameters. It makes a placement for each epoch of a run.
 class PlacementFactory {
  public:
@@ -121,6 +127,8 @@ class PlacementFactory {
   /// Why the strategy can't be built from this input: a sentence that names the setting to change.
   /// nullopt where it can.
   virtual std::optional<std::string> objection(const PlacementInput&) const { return {}; }
+  /// The size of what build() makes, if it is known without that. A large table takes long to fill.
+  virtual std::optional<PlacementSize> size(const PlacementInput&) const { return {}; }
 };
 
 /// A placement strategy as `list`, `explain`, the schema and the config know it.
@@ -137,7 +145,8 @@ struct PlacementStrategy {
 
 /// Makes a factory from a struct of settings (see Fields) and a placement whose constructor takes
 /// (parameters, input). A placement that can't be built from every input has `static
-/// std::optional<std::string> objection(const Parameters&, const PlacementInput&)`.
+/// std::optional<std::string> objection(const Parameters&, const PlacementInput&)`, and one that
+/// knows its size beforehand `static PlacementSize size(…)` with the same arguments.
 template <class Parameters, class Type>
 class PlacementFactoryOf final : public PlacementFactory {
  public:
@@ -148,6 +157,13 @@ class PlacementFactoryOf final : public PlacementFactory {
   std::optional<std::string> objection(const PlacementInput& input) const override {
     if constexpr (requires { Type::objection(parameters_, input); }) {
       return Type::objection(parameters_, input);
+    } else {
+      return {};
+    }
+  }
+  std::optional<PlacementSize> size(const PlacementInput& input) const override {
+    if constexpr (requires { PlacementSize{Type::size(parameters_, input)}; }) {
+      return Type::size(parameters_, input);
     } else {
       return {};
     }

@@ -124,6 +124,17 @@ TEST_P(PlacementContract, SaysTheSameAgainWhenANodeHasComeAndGone) {
   EXPECT_GT(changed, 0u);
 }
 
+TEST_P(PlacementContract, HasTheSizeThatItsFactorySaysBeforehand) {
+  for (const std::uint32_t nodes : {2U, 20U}) {
+    const auto input = cluster_of(nodes, 3, Spread::rack);
+    const std::optional<PlacementSize> size = GetParam()->make()->size(input);
+    if (!size) GTEST_SKIP() << "only building it tells";
+    const auto placement = build(input);
+    EXPECT_EQ(size->partitions, placement->partitions());
+    EXPECT_EQ(size->memory, placement->memory());
+  }
+}
+
 TEST_P(PlacementContract, UsesEveryNode) {
   const auto input = cluster_of(50);
   const auto placement = build(input);
