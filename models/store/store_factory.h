@@ -28,6 +28,10 @@ class StoreFactory : public SystemFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override { store_.describe(f, cluster); }
   void set_base_folder(const std::string& folder) override { store_.shards.folder = folder; }
+  std::vector<std::string> node_names() const override {
+    const std::shared_ptr<const ShardList> list = store_.listed();
+    return list == nullptr ? std::vector<std::string>{} : list->nodes;
+  }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override {
     return store_.objections(cluster);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <string_view>
 
 #include "sim/cluster/places.h"
@@ -31,6 +32,33 @@ constexpr std::array<Option, 5> kRandomFaults{{
     {"cut_off", "the nodes reach nobody, and nobody them"},
 }};
 
+/// Puts the numbers of nodes in the place of their names. A name of digits alone is a number.
+void number_nodes(std::vector<std::string>& given, std::span<const std::string> node_names) {
+  for (std::string& one : given) {
+    const auto named = std::ranges::find(node_names, one);
+    if (named == node_names.end() || is_node_number(one)) continue;
+    one = std::to_string(named - node_names.begin());
+  }
+}
+
+/// Describes a list of nodes, which may have names if there are any.
+void describe_nodes(Fields& f, std::span<const std::string> node_names, std::string_view name,
+                    std::vector<std::uint32_t>& nodes, std::string_view meaning) {
+  if (node_names.empty()) return f.field(name, nodes, meaning);
+  std::vector<std::string> given;
+  f.field(name, given, meaning);
+  number_nodes(given, node_names);
+  nodes.assign(given.size(), 0);
+  for (std::size_t i = 0; i < given.size(); ++i) {
+    const std::string& one = given[i];
+    const auto [end, error] = std::from_chars(one.data(), one.data() + one.size(), nodes[i]);
+    if (error == std::errc{} && end == one.data() + one.size()) continue;
+    f.objection(name, fmt::format("the list of shards (/store/shards/file) has no node \"{}\"; a "
+                                  "number, or a name from \"{}\" to \"{}\"",
+                                  one, node_names.front(), node_names.back()));
+  }
+}
+
 }  // namespace
 
 void PartitionConfig::describe(Fields& f) {
@@ -42,27 +70,32 @@ void PartitionConfig::describe(Fields& f) {
   }
 }
 
-void EventConfig::describe(Fields& f) {
+void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   f.field("at", at, "When, from the start of the run.");
   f.field("add_nodes", add_nodes, "This many nodes join, numbered on from the last one.",
           {1, 100'000});
-  f.field("remove", remove, "These nodes hand over their data, then leave.");
-  f.field("crash", crash, "These nodes stop: their queues are lost, what was stored stays.");
+  describe_nodes(f, node_names, "remove", remove, "These nodes hand over their data, then leave.");
+  describe_nodes(f, node_names, "crash", crash,
+                 "These nodes stop: their queues are lost, what was stored stays.");
   f.field("outage", outage, "All nodes of these places crash, as in [\"region0/zone1\"].");
   f.choice("disk", disk, kDisks, "What a crash or an outage leaves of what was stored.");
-  f.field("pause", pause,
-          "These nodes serve and answer nothing, and go on later where they stopped.");
-  f.field("slow", slow, "These nodes serve slower by `factor`.");
+  describe_nodes(f, node_names, "pause", pause,
+                 "These nodes serve and answer nothing, and go on later where they stopped.");
+  describe_nodes(f, node_names, "slow", slow, "These nodes serve slower by `factor`.");
   f.field("factor", factor, "How much longer service takes on slow nodes.", {0, 1e6, true});
-  f.field("cut_off", cut_off, "These nodes reach nobody, and nobody them.");
+  describe_nodes(f, node_names, "cut_off", cut_off, "These nodes reach nobody, and nobody them.");
   f.optional_object("partition", has_partition, "Two sides that do not reach each other.",
                     [&](Fields& inner) { inner.add(partition); });
+  number_nodes(partition.from, node_names);
+  number_nodes(partition.to, node_names);
   f.field("loss", loss, "Each message is lost with this probability, besides /cluster/network.",
           {0, 1, true});
-  f.field("nodes", nodes, "Only messages to and from these nodes are lost; left out: all.");
-  f.field("restore", restore, "All faults of these nodes end: up again, at full speed.");
-  f.field(
-      "resize", resize,
+  describe_nodes(f, node_names, "nodes", nodes,
+                 "Only messages to and from these nodes are lost; left out: all.");
+  describe_nodes(f, node_names, "restore", restore,
+                 "All faults of these nodes end: up again, at full speed.");
+  describe_nodes(
+      f, node_names, "resize", resize,
       "These nodes become larger, without a stop: they have `servers`, `speed` and `weight` from "
       "then on.");
   f.field("servers", size.servers, "Of resized nodes; as in /cluster/node.", {1, 4096});

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -49,7 +50,8 @@ struct EventConfig {
   std::vector<std::uint32_t> resize;
   NodeSize size{};                  ///< what the nodes in `resize` have from then on
   std::optional<Duration> lasting;  ///< how long it lasts; the config calls this "for"
-  void describe(Fields& f);
+  /// A config may have `node_names` in place of the numbers of the first nodes.
+  void describe(Fields& f, std::span<const std::string> node_names = {});
 };
 
 /// What fails, and how.

@@ -103,6 +103,9 @@ class SystemFactory {
   /// How many keys the user's own files have that requests ask for; nullopt without such files. The
   /// workload has as many, unless the config says how many. Throws UsageError for faults in a file.
   virtual std::optional<std::uint64_t> keys_in_files() const { return {}; }
+  /// What the user's own files call the first nodes; empty without such files. Events may use these
+  /// names. Throws UsageError for faults in a file.
+  virtual std::vector<std::string> node_names() const { return {}; }
   /// Turns the requests of the config's `workload` into those for the system's own records. By
   /// default they stay as they are.
   virtual std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,

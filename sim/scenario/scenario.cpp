@@ -124,7 +124,15 @@ void Scenario::describe_system(Fields& f) {
            [this](Fields& inner) { workload_->describe(inner, store_operations_); });
   f.field("clients", clients, "How clients wait, time out and retry.");
   f.field("metrics", metrics, "What is recorded.");
-  f.field("events", events, "What happens to the cluster, and when.");
+  // Only a config that is being read has names of nodes: they become numbers.
+  const auto node_names = f.sets("events") ? store_->node_names() : std::vector<std::string>{};
+  f.list(
+      "events", events.size(), "What happens to the cluster, and when.",
+      [this](std::size_t n) { events.resize(n); },
+      [&](std::size_t i, Fields& inner) {
+        EventConfig blank;  // for the schema, which describes an event even if there is none
+        (i < events.size() ? events[i] : blank).describe(inner, node_names);
+      });
   f.field("faults", faults, "What fails at random: each unit again and again.");
   if (warmup >= duration) {
     f.objection("warmup", "the warm-up must end before the run does (/duration)");

@@ -342,6 +342,32 @@ TEST_F(ListedShards, GetTheirRequestsHoweverSmallTheyAre) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.1, 0.06);
 }
 
+TEST_F(ListedShards, GiveEventsTheNamesOfTheirNodes) {
+  std::ofstream{folder_ + "shards.csv"}
+      << "shard,node,size\na,10.0.0.2:6379,1\nb,10.0.0.10:6379,2\nc,10.0.0.9:6379,3\n";
+  const auto with = [&](const std::string& events) {
+    return run(R"({ "duration": "1s", "cluster": { "nodes": 4 },
+      "store": { "shards": { "file": "shards.csv" } },
+      "workload": { "arrivals": { "rate": 500 }, "keys": { "count": 600 } }, "events": [)" +
+                   events + "] }",
+               folder_);
+  };
+  EXPECT_EQ(with(R"({ "at": "200ms", "crash": ["10.0.0.10:6379", 3] },
+                    { "at": "600ms", "partition": { "from": ["10.0.0.9:6379"] } })"),
+            with(R"({ "at": "200ms", "crash": [2, 3] },
+                    { "at": "600ms", "partition": { "from": [1] } })"));
+  try {
+    with(R"({ "at": "200ms", "crash": ["10.0.0.9"] })");
+    FAIL() << "it was taken";
+  } catch (const UsageError& e) {
+    EXPECT_NE(std::string{e.what()}.find(
+                  "/events/0/crash: the list of shards (/store/shards/file) has no node "
+                  "\"10.0.0.9\"; a number, or a name from \"10.0.0.2:6379\" to \"10.0.0.10:6379\""),
+              std::string::npos)
+        << e.what();
+  }
+}
+
 TEST_F(ListedShards, OfUnknownNodesOrWithoutThemAreRefused) {
   std::ofstream{folder_ + "shards.csv"} << "shard,node\na,n1\nb,n2\nc,n3\n";
   const std::string config = R"({ "cluster": { "nodes": 2 },
