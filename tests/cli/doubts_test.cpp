@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/whole_file.h"
+#include "sim/scenario/machine.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -112,6 +113,30 @@ TEST_F(Doubts, CheckSaysHowOftenPointsRun) {
   EXPECT_NE(say({"check", "two.json"}).out.find("; 14 to 60 runs, about "), std::string::npos);
   EXPECT_NE(say({"check", "two.json", "--set", "replications=5"}).out.find("; 10 runs, about "),
             std::string::npos);
+}
+
+// Every other point has nodes that are overloaded.
+TEST_F(Doubts, AreSoughtAtAHundredPointsOfALargeSweep) {
+  std::string seeds = "0";
+  for (int seed = 1; seed < 100; ++seed) seeds += fmt::format(", {}", seed);
+  std::ofstream{"many.json"} << fmt::format(R"({{"duration": "10ms", "replications": 1,
+      "workload": {{"keys": {{"count": 100}}}}, "store": {{"placement": "modulo"}},
+      "sweep": {{"grid": {{"/seed": [{}], "/workload/arrivals/rate": [200000, 1000]}}}}}})",
+                                            seeds);
+  const Spoken said = say({"check", "many.json"});
+  EXPECT_NE(said.err.find("note: many.json: /sweep: 100 of the 200 points"), std::string::npos)
+      << said.err;
+  EXPECT_NE(said.err.find("would have to be"), std::string::npos) << said.err;
+  EXPECT_NE(said.out.find("; 200 runs, about "), std::string::npos) << said.out;
+}
+
+// To fill this table takes several seconds, and `check` takes a hundredth of one.
+TEST_F(Doubts, AreFoundWithoutFillingALargeTable) {
+  std::ofstream{"large.json"} << R"({"duration": "100ms", "cluster": {"nodes": 200},
+      "store": {"placement": {"strategy": "maglev", "table_size": 16777213}}})";
+  const double begun = cpu_seconds();
+  EXPECT_EQ(say({"check", "large.json"}).status, 0);
+  EXPECT_LT(cpu_seconds() - begun, 2);
 }
 
 struct Refused {

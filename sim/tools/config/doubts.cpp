@@ -6,6 +6,7 @@
 #include <array>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <set>
 #include <string_view>
 
@@ -34,14 +35,37 @@ std::string without_figures(std::string text) {
   return text;
 }
 
+/// Each point that is looked at takes a pilot run, of up to a fifth of a second.
+constexpr std::size_t kMostLookedAt = 100;
+
+/// Says which of so many points are looked at: the first, the last, and others in steps of the
+/// golden section. Even steps could meet the same value of a grid's last setting each time.
+std::vector<bool> looked_at(std::size_t points) {
+  std::vector<bool> chosen(points);
+  chosen.back() = true;
+  auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(points - 1));
+  while (std::gcd(step, points - 1) != 1) ++step;
+  for (std::size_t i = 0; i + 1 < kMostLookedAt; ++i) chosen[i * step % (points - 1)] = true;
+  return chosen;
+}
+
 class Review {
  public:
   Review(const ConfigFile& config, std::vector<RunEstimate>& runs) : config_(config), runs_(runs) {}
 
   std::vector<Doubt> take() {
-    for (std::size_t i = 0; i < config_.points.size(); i += config_.replications) {
-      look_at(config_.points[i], *config_.known_scenario(i));
+    const std::size_t points = config_.points.size() / config_.replications;
+    const bool all = points <= kMostLookedAt || config_.first->study() != nullptr;
+    const std::vector<bool> chosen = all ? std::vector<bool>(points, true) : looked_at(points);
+    for (std::size_t i = 0; i < points; ++i) {
+      const std::size_t run = i * config_.replications;
+      if (chosen[i]) {
+        look_at(config_.points[run], *config_.known_scenario(run));
+      } else {
+        runs_.push_back(runs_.back());
+      }
     }
+    if (!all) say_how_many(points);
     if (!errors_.empty()) throw UsageError(errors_);
     for (const auto& [about, where] : reported_) {
       if (where.further == 0) continue;
@@ -74,6 +98,16 @@ class Review {
     } catch (const RunError& e) {
       refuse(point, about_setting(e.what(), scenario));
     }
+  }
+
+  void say_how_many(std::size_t points) {
+    const std::string text = fmt::format(
+        "{} of the {} points, from all over the sweep, were tried for a moment: the others may "
+        "have doubts of their own, and are taken to need as much time; --set checks any one",
+        kMostLookedAt, points);
+    doubts_.push_back({{Finding::Kind::note, "/sweep", text},
+                       {},
+                       fmt::format("{}: /sweep: {}", config_.file, text)});
   }
 
   void refuse(const Point& point, const std::string& message) {

@@ -21,7 +21,8 @@ struct Doubt {
 
 /// Looks for doubtful settings in a config, in the order of its points. Those that its `accept`
 /// names are left out. This builds each point's workload as a run would, and throws UsageError with
-/// all that is impossible, so `check` and `run` refuse the same configs.
+/// all that is impossible, so `check` and `run` refuse the same configs. Of more than a hundred
+/// points, a hundred are looked at, and a note says so.
 std::vector<Doubt> doubts_of(const ConfigFile& config);
 /// The same, and appends what a run of each point takes.
 std::vector<Doubt> doubts_of(const ConfigFile& config, std::vector<RunEstimate>& runs);
