@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -35,6 +36,7 @@ class Feed final : public ServiceByTable<Feed> {
       : ServiceByTable(input, store, feed.operations),
         config_(config),
         graph_(dynamic_cast<const FeedStream&>(input.workload).graph()),
+        watched_(dynamic_cast<const FeedStream&>(input.workload).watched()),
         rule_(config, graph_, input.workload),
         users_(graph_.users(), input.seed),
         places_(config_, users_),
@@ -46,6 +48,7 @@ class Feed final : public ServiceByTable<Feed> {
         audience_(graph_, users_, timelines_.shards(), config.most_followed),
         fetched_(config.cache, cluster_) {
     counts_.add_to(cluster_.counters());
+    if (watched_) counts_.watch(graph_.followers(*watched_), graph_.followed(*watched_));
     use_part(timelines_, double{1} * config.page / FeedConfig::kKept);
     // Of the copies of a tweet, only the first is read for timelines.
     use_part(tweets_, 1 / static_cast<double>(store.replication.replicas));
@@ -133,7 +136,7 @@ class Feed final : public ServiceByTable<Feed> {
     const std::uint64_t author = FeedStream::user(attempt.request);
     PostToDeliver post{.attempt = follow_up(attempt),
                        .tweet = {&tweets_, new_tweet(attempt.request)},
-                       .delivery = {.posted = simulation().now()},
+                       .delivery = {.posted = simulation().now(), .watched = author == watched_},
                        .remaining = audience_.of(author, readers, number)};
     std::size_t streams = 0;
     for (const AudiencePart& part : post.remaining) {
@@ -337,6 +340,7 @@ class Feed final : public ServiceByTable<Feed> {
 
   const FeedConfig& config_;
   const SocialGraph& graph_;
+  std::optional<std::uint64_t> watched_;
   FanOutRule rule_;
   UserKeys users_;
   TweetPlaces places_;
@@ -402,7 +406,9 @@ class FeedFactory final : public StoreFactory {
           "workload doesn't say it beforehand; \"hybrid\", or users that are drawn from one "
           "distribution (/workload/keys)");
     }
-    return std::make_unique<FeedStream>(std::move(drawn), input, config_, std::move(graph));
+    const std::optional<std::uint64_t> watched = watched_user(*graph, *drawn, input);
+    return std::make_unique<FeedStream>(std::move(drawn), input, config_, std::move(graph),
+                                        watched);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<Feed>(store_, config_, input);
@@ -413,7 +419,12 @@ class FeedFactory final : public StoreFactory {
     // followers.
     const Duration delivery = config_.fan_out == FanOut::read ? 0ms : 200ms;
     rules.effects_last = std::max(config_.cache, delivery);
+    if (config_.watch.on) rules.needs_all = "a single post is measured (/feed/watch)";
     return rules;
+  }
+  std::vector<DoubtfulSetting> doubts(const Workload&, Duration duration, bool) const override {
+    if (!config_.watch.on || config_.watch.posts_at < duration) return {};
+    return {{"/feed/watch/posts_at", "the run has ended by then; before /duration"}};
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override;
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
@@ -451,6 +462,23 @@ class FeedFactory final : public StoreFactory {
                       config_.graph.file, graph->users()));
     }
     return graph;
+  }
+  std::optional<std::uint64_t> watched_user(const SocialGraph& graph, const Workload& drawn,
+                                            const WorkloadInput& input) const {
+    const FeedConfig::Watch& watch = config_.watch;
+    if (!watch.on) return {};
+    if (share_of(drawn, input.operations, "post") == 0) {
+      throw UsageError("/feed/watch: nobody posts; give \"post\" a share (/workload/mix)");
+    }
+    if (watch.name.empty()) {
+      if (watch.rank <= graph.users()) return watch.rank - 1;
+      throw UsageError(
+          fmt::format("/feed/watch/rank: there are {0} users; at most {0}", graph.users()));
+    }
+    if (const auto user = graph.named(input.hash_of_name(watch.name))) return user;
+    throw UsageError(
+        fmt::format("/feed/watch/name: {} has no user \"{}\"; a name as it stands there",
+                    config_.graph.file, watch.name));
   }
 
   FeedConfig config_;

@@ -76,6 +76,18 @@ void FeedConfig::describe(Fields& f) {
     own.choice("order", graph.order, kOrder, "Who comes first in a line.");
     if (graph.on && graph.file.empty()) own.objection("file", "name the file that has the graph");
   });
+  f.optional_object(
+      "watch", watch.on, "One user, of whom the metrics feed.watched tell.", [this](Fields& own) {
+        own.field("rank", watch.rank, "Who it is, by followers: 1 is the most followed.", {1});
+        own.field("name", watch.name, "Who it is, as the file of /feed/graph calls him.");
+        own.field("posts_at", watch.posts_at,
+                  "The first post from then on is his. It should come after the warm-up.");
+        if (watch.name.empty()) return;
+        own.without_effect("rank", "the name decides (./name)");
+        if (!graph.on) {
+          own.objection("name", "users have names only in a file (/feed/graph); give a \"rank\"");
+        }
+      });
 }
 
 void FeedConfig::check(Objections& wrong) const {

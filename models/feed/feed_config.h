@@ -45,6 +45,13 @@ struct FeedConfig {
     std::string file{};
     EdgeOrder order{EdgeOrder::follower_first};
   } graph{};
+  /// One user, who posts at a given time, and whose posts are measured apart.
+  struct Watch {
+    bool on{};
+    std::uint64_t rank{1};  ///< by followers: 1 is the most followed
+    std::string name{};     ///< in the graph's file; empty: the rank decides
+    Duration posts_at{1'000'000'000};
+  } watch{};
 
   /// The size of an entry in a home timeline: the ids of a tweet and its author, and flags.
   static constexpr std::int64_t kEntry = 20;

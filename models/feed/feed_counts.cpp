@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sim/metrics/metric_sink.h"
-#include "sim/metrics/unknown.h"
 
 namespace shardsim {
 
@@ -11,7 +10,7 @@ void FeedCounts::add_to(RunCounters& all) {
   all.add(posts_, followers_, deliveries_, messages_);
   all.after_warmup([this] {
     most_backlog_ = backlog_;
-    for (Lag* lag : {&half_, &most_, &all_}) lag->begin_measurement();
+    for (Lag* lag : {&half_, &most_, &all_, &watched_}) lag->begin_measurement();
   });
 }
 
@@ -19,6 +18,7 @@ void FeedCounts::begin(const Delivery& d) {
   backlog_ += d.followers;
   most_backlog_ = std::max(most_backlog_, backlog_);
   for (Lag* lag : {&half_, &most_, &all_}) lag->begin(d.posted);
+  if (d.watched) watched_.begin(d.posted);
 }
 
 void FeedCounts::reach(Delivery& d, std::uint64_t more, Time now) {
@@ -31,6 +31,7 @@ void FeedCounts::reach(Delivery& d, std::uint64_t more, Time now) {
   if (passed((d.followers + 1) / 2)) half_.end(d.posted, now);
   if (passed(d.followers - d.followers / 100)) most_.end(d.posted, now);
   if (passed(d.followers)) all_.end(d.posted, now);
+  if (passed(d.followers) && d.watched) watched_.end(d.posted, now);
 }
 
 void FeedCounts::describe(MetricSink& sink, Time now) const {
@@ -84,6 +85,18 @@ void FeedCounts::describe(MetricSink& sink, Time now) const {
                 sink.number("never_fraction", all.never(),
                             "The part of the posts that never reach all of them.", kFraction);
               });
+  sink.object("watched", "Of the user of /feed/watch; unknown without one.", [&] {
+    sink.number("followers", watched_followers_, "How many users follow him.");
+    sink.called("the number of followers of the watched user");
+    sink.number("follows", watched_follows_, "How many users he follows.");
+    sink.called("the number of users whom the watched user follows");
+    sink.number("to_all_us", microseconds(watched_.at(now).longest()),
+                "From the acknowledgement of a post of his until all his followers have it in "
+                "their home timelines; the longest, if he posts several times. Unknown if his "
+                "posts are gathered.",
+                kLatency);
+    sink.called("the time until all followers have the watched user's post");
+  });
 }
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 #include "sim/cluster/load_counters.h"
 #include "sim/engine/time.h"
 #include "sim/metrics/open_times.h"
+#include "sim/metrics/unknown.h"
 
 namespace shardsim {
 
@@ -17,6 +18,7 @@ struct Delivery {
   /// How many followers there are to whose timelines the post is written.
   std::uint64_t followers{};
   std::uint64_t reached{};  ///< how many of these timelines have the post by now
+  bool watched{};           ///< whether the post is one of the watched user
 };
 
 /// What the feed system has counted since its measurement began.
@@ -26,6 +28,11 @@ class FeedCounts {
   void posted(std::uint64_t followers) {
     ++posts_;
     followers_ += followers;
+  }
+  /// Says how many followers the watched user has, and how many users he follows.
+  void watch(std::uint64_t followers, std::uint64_t follows) {
+    watched_followers_ = static_cast<double>(followers);
+    watched_follows_ = static_cast<double>(follows);
   }
   void begin(const Delivery& d);
   /// Notes that a message has brought a post to `more` timelines.
@@ -43,6 +50,9 @@ class FeedCounts {
   Lag half_{};
   Lag most_{};
   Lag all_{};
+  double watched_followers_{kUnknown};
+  double watched_follows_{kUnknown};
+  Lag watched_{};  ///< how long it takes until all his followers have a post of his
 };
 
 }  // namespace shardsim

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -17,15 +18,19 @@ namespace shardsim {
 /// user.
 class FeedStream final : public DerivedWorkload {
  public:
+  /// `watched`: the number of the user of FeedConfig::watch, if there is one.
   FeedStream(std::unique_ptr<Workload> users, const WorkloadInput& input, const FeedConfig& config,
-             std::shared_ptr<const SocialGraph> graph)
+             std::shared_ptr<const SocialGraph> graph, std::optional<std::uint64_t> watched = {})
       : DerivedWorkload(std::move(users), input, "user"),
         operations_(input.operations),
         page_(config.page),
         graph_(std::move(graph)),
-        by_name_(config.graph.on && !DerivedWorkload::key(0)) {}
+        by_name_(config.graph.on && !DerivedWorkload::key(0)),
+        watched_(watched),
+        watched_posts_(watched ? kStart + config.watch.posts_at : kNever) {}
 
   const SocialGraph& graph() const { return *graph_; }
+  std::optional<std::uint64_t> watched() const { return watched_; }
   std::vector<FileRead> files_read() const override {
     std::vector<FileRead> files = DerivedWorkload::files_read();
     if (const std::string how = graph_->how_read(); !how.empty()) {
@@ -42,6 +47,11 @@ class FeedStream final : public DerivedWorkload {
     request.rows = operations_[request.operation.index()].access == Access::scan ? page_ : 1;
     request.detail() = {.hash = spread_bits(request.key.hash ^ spread_bits(request.id.value)),
                         .position = number_of(request.key)};
+    if (watched_ && request.intended_start >= watched_posts_ &&
+        operations_[request.operation.index()].name == "post") {
+      request.detail().position = *watched_;
+      watched_posts_ = kNever;
+    }
   }
 
  private:
@@ -57,6 +67,8 @@ class FeedStream final : public DerivedWorkload {
   std::uint32_t page_;
   std::shared_ptr<const SocialGraph> graph_;
   bool by_name_;  ///< whether a trace and a graph's file name the same users
+  std::optional<std::uint64_t> watched_;
+  Time watched_posts_;  ///< the next post from then on is the watched user's
 };
 
 }  // namespace shardsim

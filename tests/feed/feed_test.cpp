@@ -111,6 +111,38 @@ TEST(Feed, WritesNoMoreToWhoFollowsEverybodyThanToWhoFollowsTheMostAllowed) {
   EXPECT_NEAR(m["deliveries"].get<double>() / m["posts"].get<double>(), 0.1, 0.024);
 }
 
+// Of a million users who post alike, the most followed would not post by himself. His 200,000
+// followers are 50,000 entries of 1 us for each of four nodes with one server.
+TEST(Feed, TellsHowLongThePostOfAWatchedUserTakes) {
+  const auto watched = [](const std::string& feed) {
+    return metrics_of(feed, R"("duration": "2s", "cluster": { "nodes": 4, "node": { "servers": 1,
+        "service": { "put": "1us", "multi_put": "1us", "write_kib": "0s", "coordinate": "0s" } } },
+      "store": { "placement": "modulo",
+                 "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
+      "workload": { "arrivals": { "rate": "100/s" }, "mix": { "post": 1 },
+                    "keys": { "count": "1M", "distribution": "uniform" } })")["feed"]["watched"];
+  };
+  const Json first = watched(R"("watch": {})");
+  EXPECT_EQ(first["followers"], 200'000);
+  EXPECT_NEAR(first["to_all_us"].get<double>(), 52'000, 2'500);
+  EXPECT_LT(watched(R"("watch": { "rank": 1000 })")["to_all_us"].get<double>(), 3'000);
+  EXPECT_TRUE(watched(R"("watch": {}, "fan_out": "hybrid")")["to_all_us"].is_null());
+  EXPECT_NEAR(watched(R"("watch": {}, "followers": { "mean": 30 })")["follows"].get<double>(), 30,
+              1);
+  EXPECT_TRUE(watched("")["followers"].is_null());
+}
+
+TEST(Feed, WatchesAUserByTheNameInItsGraph) {
+  const InFreshFolder folder{"watched"};
+  std::ofstream{"graph.txt"} << "ann bob\nann cid\nann dan\nbob ann\ncid bob\ndan bob\n";
+  const Json ann = metrics_of(R"("graph": { "file": "graph.txt" }, "watch": { "name": "ann" })",
+                              R"("duration": "2s", "workload": { "arrivals": { "rate": "100/s" },
+      "mix": { "post": 1 }, "keys": { "count": 1 } })")["feed"]["watched"];
+  EXPECT_EQ(ann["followers"], 1);
+  EXPECT_EQ(ann["follows"], 3);
+  EXPECT_GT(ann["to_all_us"].get<double>(), 0);
+}
+
 TEST(Feed, ShowsEveryFollowerTheSameWhoeverDoesTheWork) {
   const InFreshFolder folder{"same_feed"};
   const SmallWorld world;
@@ -396,6 +428,13 @@ INSTANTIATE_TEST_SUITE_P(
                 "file\n"},
         Refused{"NoName", R"("feed": { "graph": {} })",
                 "shardsim: error: c.json:1: /feed/graph/file: name the file that has the graph\n"},
+        Refused{"NobodyOfThatName",
+                R"("feed": { "graph": { "file": "g.txt" }, "watch": { "name": "cid" } })",
+                "shardsim: error: c.json:1: /feed/watch/name: g.txt has no user \"cid\"; a name as "
+                "it stands there\n"},
+        Refused{"NobodyOfThatRank",
+                R"("feed": { "graph": { "file": "g.txt" }, "watch": { "rank": 3 } })",
+                "shardsim: error: c.json:1: /feed/watch/rank: there are 2 users; at most 2\n"},
         Refused{"NoMost", R"("feed": { "followers": { "most": 1.5 } })",
                 "shardsim: error: c.json:1: /feed/followers/most: 1.5 is out of range; above 0 and "
                 "at most 1\n"},
