@@ -16,6 +16,7 @@
 #include <random>
 #include <string>
 
+#include "sim/engine/error.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/sweep/carried.h"
 #include "tests/cli/built_in.h"
@@ -298,6 +299,20 @@ TEST(Capacity, IsFoundUnderTheConfigsOwnEvents) {
   };
   EXPECT_NEAR(carried(R"({"at": "0s", "slow": [0], "factor": 2, "for": "1h"})"), 500, 25);
   EXPECT_NEAR(carried(R"({"at": "5s", "crash": [0], "for": "2s"})"), 1000, 100);
+}
+
+// With an event, each run takes the whole day.
+TEST(Capacity, SaysBeforeALongSearchHowLongItTakes) {
+  const ConfigFile config = config_from_text(
+      R"({ "duration": "24h", "events": [{ "at": "1h", "crash": [0], "for": "1s" }] })", "c.json",
+      {}, built_in());
+  const CapacityOptions options{.tell = [](const std::string& line) { throw RunError(line); }};
+  try {
+    capacities(config, options);
+    FAIL() << "it said nothing";
+  } catch (const RunError& said) {
+    EXPECT_TRUE(std::string{said.what()}.starts_with("This takes about ")) << said.what();
+  }
 }
 
 TEST(Capacity, OfClientsThatWaitIsTheRateThatTheClusterCarries) {

@@ -250,7 +250,8 @@ std::string capacity_answer(const Capacities& found, const Sought& sought,
   }
   if (!alike.empty()) {
     text += fmt::format("; {} {} about as much", fmt::join(alike, " and "),
-                        sought.nodes ? "needs" : "carries");
+                        alike.size() > 1 ? (sought.nodes ? "need" : "carry")
+                                         : (sought.nodes ? "needs" : "carries"));
   }
   if (!others.empty()) {
     text += fmt::format(". Clearly {}: {}", sought.nodes ? "more" : "less",

@@ -90,17 +90,23 @@ class CapacityQuestion {
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
     figures_.expect((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
     run_takes_s_ = kSearchTakes / (searches * runs_);
-    warn(searches);
   }
 
   Capacities find() {
     Capacities all;
     all.waiting_clients = waiting_clients_;
     for (const Expectation& e : options_.objective) all.objective.push_back(objective_text(e));
+    // The designs are searched side by side under the first seed, so that all cores have work.
+    std::vector<LimitSearch> firsts;
     for (Design& d : designs_) {
       d.even = d.dial.foreseen();
-      all.points.push_back(limit_of(d));
-      if (long_ && options_.tell) options_.tell(text_of(all.points.back()));
+      firsts.push_back(first_search_of(d));
+    }
+    const bool telling = options_.tell && warn(firsts);
+    search(firsts);
+    for (std::size_t i = 0; i < designs_.size(); ++i) {
+      all.points.push_back(limit_of(designs_[i], std::move(firsts[i])));
+      if (telling) options_.tell(text_of(all.points.back()));
     }
     compare(all);
     if (all.best == designs_.size() || !options_.explain) return all;
@@ -110,7 +116,7 @@ class CapacityQuestion {
     const SustainedLoad& limit = all.points[all.best];
     // What is found out besides must be cheap, or the answer would come late.
     constexpr double kCheap = 1e8;
-    const auto cheap = [this] { return !long_ && figures_.events() < kCheap; };
+    const auto cheap = [this] { return figures_.events() < kCheap; };
     if (cheap() && !options_.spare.any() && best.dial.steady())
       all.one_down = with_one_down(best, limit);
     if (cheap()) all.sizes = other_sizes(best, options_.rate ? limit.nodes : best.dial.nodes());
@@ -127,26 +133,19 @@ class CapacityQuestion {
     std::vector<double> even{};  ///< see LoadDial::foreseen()
   };
 
-  /// Says before a long search how long it takes.
-  void warn(double searches) {
+  /// Says how long the searches take, if that is long. Returns whether it is.
+  bool warn(const std::vector<LimitSearch>& firsts) {
+    const LimitSearches searches{options_.objective, run_takes_s_, figures_};
     double takes_s = 0;
-    for (const Design& d : designs_) {
-      constexpr double kFewest = 3'000;
-      // A config with events runs as a whole.
-      const bool whole = !d.dial.steady() && !(options_.objective.empty() && options_.spare.any());
-      const double rate = options_.rate ? rate_ : d.dial.full() / 2;
-      const double requests = whole ? rate * d.dial.sending_s(rate) : kFewest;
-      takes_s += searches / static_cast<double>(designs_.size()) * runs_ *
-                 std::max(run_takes_s_, requests * d.dial.request_takes_s());
-    }
+    for (const LimitSearch& s : firsts) takes_s += options_.seeds * runs_ * searches.takes_s(s);
     takes_s /= static_cast<double>(useful_threads(options_.jobs));
     constexpr double kLong = 30;
-    long_ = takes_s > kLong;
-    if (!long_ || !options_.tell) return;
+    if (takes_s <= kLong) return false;
     options_.tell(fmt::format(
         "This takes about {}: {} under {} seeds. Fewer seeds take less.", readable_seconds(takes_s),
         designs_.size() == 1 ? "a search" : fmt::format("{} searches", designs_.size()),
         options_.seeds));
+    return true;
   }
   std::string text_of(const SustainedLoad& c) const {
     const std::string found = !c.error.empty() ? c.error
@@ -158,14 +157,12 @@ class CapacityQuestion {
   void search(std::vector<LimitSearch>& all) {
     LimitSearches{options_.objective, run_takes_s_, figures_}.run(all);
   }
-  /// Searches under each seed. The first one begins at `guess`, and the others where it ended, or
-  /// where the predicted imbalance of the nodes says that they differ from it.
-  std::vector<LimitSearch> under_all_seeds(const LimitSearch& like, double guess,
+  /// Repeats a search that has ended under the other seeds, as `like` says. They begin where it
+  /// ended, or where the predicted imbalance of the nodes says that they differ from it.
+  std::vector<LimitSearch> under_all_seeds(LimitSearch ended, const LimitSearch& like,
                                            std::uint32_t seeds, const std::vector<double>& even) {
-    std::vector<LimitSearch> first{like};
-    first[0].next = guess;
-    search(first);
-    const bool found = first[0].holds && (first[0].breaks || like.rate > 0);
+    const bool found = ended.holds && (ended.breaks || like.rate > 0);
+    std::vector<LimitSearch> first{std::move(ended)};
     std::vector<LimitSearch> others(found ? seeds - 1 : 0, like);
     for (std::uint32_t seed = 1; seed <= others.size(); ++seed) {
       LimitSearch& s = others[seed - 1];
@@ -190,19 +187,24 @@ class CapacityQuestion {
     return s;
   }
 
-  SustainedLoad limit_of(const Design& d) {
-    SustainedLoad c;
-    c.values = config_.points[d.point].values;
+  LimitSearch first_search_of(const Design& d) const {
     LimitSearch like = search_of(d, options_.spare, rate_);
     // So many nodes would be busy all the time if all had the same load.
     const double fewest = std::ceil(rate_ / d.dial.full() * d.dial.nodes());
     constexpr double kLeastBusy = 0.03;
     like.most_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kLeastBusy);
     constexpr double kBelow = 0.9;
-    const double guess = options_.rate
-                             ? std::max<double>(fewest, like.nodes)
-                             : kBelow * (d.even.empty() ? 0.7 : d.even[0]) * d.dial.full();
-    std::vector<LimitSearch> seeds = under_all_seeds(like, guess, options_.seeds, d.even);
+    like.next = options_.rate ? std::max<double>(fewest, like.nodes)
+                              : kBelow * (d.even.empty() ? 0.7 : d.even[0]) * d.dial.full();
+    return like;
+  }
+
+  /// `first` is the search under the first seed, which has ended.
+  SustainedLoad limit_of(const Design& d, LimitSearch first) {
+    SustainedLoad c;
+    c.values = config_.points[d.point].values;
+    std::vector<LimitSearch> seeds =
+        under_all_seeds(std::move(first), first_search_of(d), options_.seeds, d.even);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
@@ -312,11 +314,13 @@ class CapacityQuestion {
     for (std::uint32_t nodes = now; nodes <= now + kMore; ++nodes) {
       LimitSearch like = search_of(d, options_.spare, 0);
       like.nodes = nodes;
-      const double guess =
+      like.next =
           all.empty() ? 0.5 * d.dial.full() * nodes / d.dial.nodes() : all.back().rate_per_s;
+      std::vector<LimitSearch> first{like};
+      search(first);
       double sum = 0;
       for (const LimitSearch& s :
-           under_all_seeds(like, guess, std::min(kSeeds, options_.seeds), {})) {
+           under_all_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
         if (!s.holds || !s.breaks) return {};
         sum += s.holds->load;
       }
@@ -379,7 +383,6 @@ class CapacityQuestion {
   Figures figures_;
   std::vector<Design> designs_;
   double run_takes_s_{};
-  bool long_{};
   bool waiting_clients_{};
 };
 

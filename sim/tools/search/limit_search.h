@@ -62,6 +62,9 @@ class LimitSearches {
 
   /// Throws UsageError if a config can't be run.
   void run(std::vector<LimitSearch>& searches);
+  /// About how much processor time the next run of a search takes. What a run takes to begin and
+  /// to end is measured, so no result may depend on this.
+  double takes_s(const LimitSearch& search) const;
 
  private:
   Found run_one(LimitSearch& search, const RunOptions& options) const;
