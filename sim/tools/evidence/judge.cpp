@@ -81,6 +81,7 @@ std::string why_never(std::string_view metric, const std::vector<const JudgedRun
   };
   constexpr Part kParts[] = {{"p50", "more than half", 0.5},
                              {"p90", "more than 10%", 0.1},
+                             {"p95", "more than 5%", 0.05},
                              {"p9999", "more than 0.01%", 0.0001},
                              {"p999", "more than 0.1%", 0.001},
                              {"p99", "more than 1%", 0.01},
