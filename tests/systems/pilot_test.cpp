@@ -1,6 +1,7 @@
 // Goal: what a pilot run says of the load is what a whole run finds. Method: random clusters of
 // every system get a random part of the load that a pilot run says they carry, from a third to
-// twice as much. Then the whole run shows how busy its nodes were.
+// twice as much. Then the whole run shows how busy its nodes were. The same clusters show that no
+// placement is more even than `best` says.
 #include "sim/scenario/pilot.h"
 
 #include <fmt/core.h>
@@ -8,7 +9,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
 
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/plausibility.h"
@@ -109,6 +113,44 @@ void compare(std::uint64_t first, std::uint64_t end) {
 }
 
 TEST(PilotSlow, SaysHowBusyTheBusiestNodeOfARunWillBe) { compare(1, 7); }
+
+// `best` is of the expected popularity. The busiest of 30 nodes has 2,000 of the copies of 20,000
+// requests at least, which chance changes by 2.2% as a standard deviation. Requests that
+// take many events are fewer, but ask many nodes each.
+TEST(BestSlow, IsNeverAboveWhatAStrategyReachesInAnySystem) {
+  int compared = 0;
+  for (std::uint64_t seed = 1; seed < 5; ++seed) {
+    for (const Drawn& of : kSystems) {
+      const DrawnRun drawn{seed, of};
+      const Scenario slow = read(drawn.text(100, 60));
+      const Pilot pilot = run_pilot(slow, *workload_of(slow));
+      const double rate = 0.3 * pilot.carried_per_s();
+      const double requests = std::min(20'000.0, 1e6 / pilot.events_of_request);
+      const std::string text = drawn.text(rate, std::max(0.001, requests / rate));
+      for (const char* strategy : {"modulo", "ring", "bounded_load"}) {
+        SCOPED_TRACE(fmt::format("{}: {}", strategy, text));
+        const ConfigOverrides placed{.set = {fmt::format("store.placement.strategy={}", strategy)},
+                                     .seed = {}};
+        const Scenario e = config_from_text(text, "drawn.json", placed, built_in()).scenario(0);
+        const auto hotspot =
+            nlohmann::json::parse(run_scenario(e, {.chance = false}).metrics).at("hotspot");
+        for (const char* load : {"node", "node_requests", "partition", "storage"}) {
+          const nlohmann::json& found = hotspot.at(load);
+          if (!found.at("best").is_number()) continue;
+          ++compared;
+          // The hottest partition may have few requests: 4.9 standard deviations of their number.
+          const double chance = std::string_view{load} == "partition"
+                                    ? 4.9 / std::sqrt(found.at("max").get<double>())
+                                    : 0.1;
+          EXPECT_LE(found.at("best").get<double>(),
+                    (1 + chance) * found.at("max_over_mean").get<double>())
+              << load;
+        }
+      }
+    }
+  }
+  EXPECT_GT(compared, 72) << "storage alone is known in each of the runs";
+}
 
 TEST(Pilot, FindsWorkThatTakesLongerThanClientsWait) {
   const Scenario e = read(R"({"duration": "60s", "cluster": {"nodes": 3, "node": {"service":
