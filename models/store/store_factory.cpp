@@ -163,7 +163,8 @@ double flows_of_join(const StoreConfig& store, const ClusterConfig& cluster,
 
 /// The number of partitions at the end of a run in which each partition above the limit is cut in
 /// two at every look.
-double after_splits(double partitions, double bytes, const RebalanceConfig& c, Duration duration) {
+double partitions_after_splits(double partitions, double bytes, const RebalanceConfig& c,
+                               Duration duration) {
   const auto above = static_cast<double>(c.split.above_bytes.count);
   if (!c.split.on || above <= 0 || bytes <= above * partitions) return partitions;
   const double needed = std::ceil(std::log2(bytes / partitions / above));
@@ -219,7 +220,7 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
   SystemSize size;
   const double keys = workload.key_count();
   const double bytes = keys * static_cast<double>(workload.mean_value_size().count);
-  size.partitions = after_splits(partitions, bytes, store.rebalance, duration);
+  size.partitions = partitions_after_splits(partitions, bytes, store.rebalance, duration);
   if (size.partitions > std::max(partitions, kMostPartitions)) {
     throw UsageError(
         "/store/rebalance/split/above_bytes",

@@ -25,7 +25,7 @@ struct RemedyTrial {
   /// What the remedies cost that no metric shows; see Remedy::price.
   std::vector<std::string> prices;
   std::vector<Figure> parts;  ///< the measured value for each part of the objective
-  /// How much of its bound the worst part of the objective uses; see limit_used().
+  /// The worst measured value over its bound; above 1 the objective is broken. See limit_used().
   Figure used;
   std::size_t nearest{};   ///< the index of the worst part of the objective
   std::uint32_t kept{};    ///< under how many seeds the whole objective holds

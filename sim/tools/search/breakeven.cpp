@@ -79,7 +79,7 @@ class TurnSearch {
     return all;
   }
   /// Sets how many runs there will be, approximately, for the progress.
-  void expect(double runs) { figures_.expect(runs); }
+  void plan_runs(double runs) { figures_.plan_runs(runs); }
 
   /// Finds the value of the setting at which two points are equally good. `gaps` must have two
   /// values: the lowest, at which one point is better, and the highest, at which the other is.
@@ -197,8 +197,8 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
                     "config a /sweep of strategies",
                     first.file));
   }
-  search.expect(static_cast<double>(options.seeds) *
-                static_cast<double>(everyone.size() * all.values.size() + 2 * kCloser));
+  search.plan_runs(static_cast<double>(options.seeds) *
+                   static_cast<double>(everyone.size() * all.values.size() + 2 * kCloser));
 
   std::vector<std::vector<Series>> series;
   for (const double value : all.values) {

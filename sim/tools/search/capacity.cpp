@@ -88,7 +88,7 @@ class CapacityQuestion {
            .copies = static_cast<std::uint32_t>(e.store().replicas())});
     }
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
-    figures_.expect((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
+    figures_.plan_runs((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
     run_takes_s_ = kSearchTakes / (searches * runs_);
   }
 

@@ -56,7 +56,7 @@ class Figures {
   std::vector<const Found*> of(const std::vector<Wanted>& wanted);
 
   /// Says how many runs there will be, about, for the progress where there is no budget.
-  void expect(double runs) { expected_ = runs; }
+  void plan_runs(double runs) { expected_ = runs; }
   /// How many more runs this part of the budget allows, if they are like those so far.
   std::size_t left(double part = 1) const;
   double requests() const { return requests_; }
