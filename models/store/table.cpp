@@ -195,7 +195,8 @@ void Table::report(SystemReport& report) const {
         work.led + work.routed[0] + (leaders_read ? work.routed[1] : Duration{0});
     report.leaders_requests += work.led_reads;
   }
-  const std::vector<double> stored = shards_.storage_bytes();
+  const std::vector<double> stored =
+      report.wants_storage ? shards_.storage_bytes() : std::vector<double>{};
   report.storage_bytes.resize(stored.size());
   for (std::size_t i = 0; i < stored.size(); ++i) report.storage_bytes[i] += stored[i];
   std::ranges::copy(partition_requests(), std::back_inserter(report.partition_requests));

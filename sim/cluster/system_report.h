@@ -111,6 +111,8 @@ struct SystemReport {
   /// One for each mitigation, in the order of the config.
   std::vector<MitigationCounters> mitigations{};
   CapacityCounters capacity{};
+  /// The run sets this before it asks the system: without it, storage_bytes may stay empty.
+  bool wants_storage{true};
 };
 
 }  // namespace shardsim

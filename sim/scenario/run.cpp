@@ -215,6 +215,7 @@ class Run {
     input.steady = scenario_.steady();
     input.has_rate = workload_->closed_loop_clients() == 0;
     input.clients = clients_.counters().since(clients_before_);
+    input.system.wants_storage = options_.stored;
     system_->report(input.system);
     // A request for several keys asks each node once, whatever it has of them. So their popularity
     // does not say how much work it makes there.

@@ -56,10 +56,17 @@ struct RunOptions {
   /// Whether the metrics say how uneven an ideal hash would be. That takes up to 40 ms, which is as
   /// long as a short run. Without it, each `chance` is null.
   bool chance{true};
+  /// Whether the metrics say how much each node stores. To count that takes up to half a second.
+  bool stored{true};
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
 inline bool needs_chance(std::string_view metric) { return metric.ends_with("/chance"); }
+
+/// The same for RunOptions::stored.
+inline bool needs_stored(std::string_view metric) {
+  return metric.starts_with("/metrics/hotspot/storage");
+}
 
 /// What a run found.
 struct RunResult {

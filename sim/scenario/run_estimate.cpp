@@ -164,6 +164,16 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   return r;
 }
 
+double empty_run_s(Scenario e, const RunOptions& options) {
+  e.events.clear();
+  e.faults.clear();
+  e.warmup = Duration{0};
+  e.duration = std::chrono::milliseconds{1};
+  const double begun = cpu_seconds();
+  run_scenario(e, options);
+  return cpu_seconds() - begun;
+}
+
 std::string out_of_memory(const Scenario& e, const Workload& workload) {
   const std::vector<MemoryUse> uses =
       memory_at_start(e, workload, e.store().size(e.cluster, workload, e.duration));

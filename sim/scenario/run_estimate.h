@@ -34,6 +34,11 @@ RunEstimate estimate(const Scenario& scenario);
 /// The same for a workload that was already built by workload_of(). Its first requests are used up.
 RunEstimate estimate(const Scenario& scenario, Workload& workload);
 
+struct RunOptions;
+/// The processor time that a run takes to begin and to end, whatever its length. It finds that by a
+/// run of a millisecond.
+double empty_run_s(Scenario scenario, const RunOptions& options);
+
 /// The message for a run that ran out of memory. It names the part that was expected to need the
 /// most. If that is little, waiting requests must have filled the memory, and the message says so.
 std::string out_of_memory(const Scenario& scenario, const Workload& workload);

@@ -11,6 +11,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/scenario/machine.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/sweep/sweep.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -45,6 +46,32 @@ TEST_F(Doubts, AreErrorsUnderStrict) {
   EXPECT_NE(strict.err.find("shardsim: error: few.json:2: /duration: about 20 measured get"),
             std::string::npos)
       << strict.err;
+}
+
+// A folder in place of the result's file ends the command before it simulates.
+TEST_F(Doubts, ARunSaysBeforeItBeginsThatItTakesLong) {
+  const auto said = [](const std::string& duration) {
+    return say({"run", "few.json", "--out", ".", "--set", "workload.arrivals.rate=20k/s", "--set",
+                "duration=" + duration})
+        .err;
+  };
+  const std::string slow = said("1000s");
+  EXPECT_TRUE(slow.starts_with("shardsim: note: this takes about ")) << slow;
+  EXPECT_NE(slow.find(" for 20.0M requests in one run"), std::string::npos) << slow;
+  EXPECT_TRUE(said("10s").starts_with("shardsim: error: --out"));
+}
+
+TEST_F(Doubts, ASweepGivesItsRecommendationAfterOneRunOfEachPoint) {
+  ConfigFile config = config_from_text(
+      R"({"duration": "1s", "workload": {"arrivals": {"rate": "5k/s"}, "keys": {"count": 1000}},
+          "sweep": {"grid": {"/cluster/node/servers": [1, 8]}}})",
+      "servers.json", {}, built_in());
+  std::vector<std::string> said;
+  run_until_decided(config, {.folder = "servers",
+                             .so_far = [&](const std::string& text) { said.push_back(text); }});
+  ASSERT_EQ(said.size(), 1u);
+  EXPECT_NE(said[0].find("servers 8"), std::string::npos) << said[0];
+  EXPECT_GT(config.replications, 1u);
 }
 
 TEST_F(Doubts, StandBesideTheAnswerAndInItsFiles) {

@@ -11,6 +11,7 @@
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
+#include "sim/scenario/run.h"
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/options.h"
@@ -93,8 +94,14 @@ void add_estimate(Findings& findings, const ConfigFile& config,
   std::vector<double> seconds;
   std::vector<double> bytes;
   double requests = 0;
+  // In a sweep of short runs, most of the time goes into the counting at the end of each.
+  const RunEstimate& first = points.front();
+  constexpr double kShortS = 1;
+  const bool counts = findings.estimated && config.runs() > 1 && first.reference_s < kShortS &&
+                      first.pilot.build_s < kShortS / 10;
+  const double end_s = counts ? empty_run_s(config.scenario(0), {}) : 0;
   for (const RunEstimate& cost : points) {
-    seconds.insert(seconds.end(), config.replications, cost.takes_s);
+    seconds.insert(seconds.end(), config.replications, cost.takes_s + end_s);
     bytes.insert(bytes.end(), config.replications, cost.memory_bytes);
     findings.events += config.replications * cost.events;
     requests += config.replications * cost.requests;

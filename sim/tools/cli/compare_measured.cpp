@@ -209,6 +209,7 @@ class Runs {
     add("mean", &MeasuredLatency::mean);
     add("p50", &MeasuredLatency::p50);
     add("p90", &MeasuredLatency::p90);
+    add("p95", &MeasuredLatency::p95);
     add("p99", &MeasuredLatency::p99);
     add("p999", &MeasuredLatency::p999);
   }

@@ -92,7 +92,8 @@ std::string load_text(const LearntCosts& costs, std::uint32_t cores) {
 
 /// Runs the config at the highest load that was measured, and says whether it is as busy.
 std::string busy_text(const LearntCosts& costs, const Scenario& scenario) {
-  const Numbers found = RunMetrics{run_scenario(scenario, {.chance = false}).metrics}.numbers();
+  const Numbers found =
+      RunMetrics{run_scenario(scenario, {.chance = false, .stored = false}).metrics}.numbers();
   return fmt::format(
       " At the highest of these loads, {} requests a second, it is {} busy; the "
       "server was {} busy.",

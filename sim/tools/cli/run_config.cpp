@@ -233,7 +233,7 @@ void note_other_model(const Session& session, const std::filesystem::path& folde
 }
 
 int run_all(const Session& session, const RunArguments& a, ConfigFile& config,
-            const std::vector<Doubt>& doubts) {
+            const std::vector<Doubt>& doubts, bool takes_long) {
   const std::filesystem::path folder = sweep_folder(a, config);
   if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
   if (!a.fresh && !a.quiet) note_other_model(session, folder, config);
@@ -253,6 +253,12 @@ int run_all(const Session& session, const RunArguments& a, ConfigFile& config,
       options.csv.clear();
     }
     options.doubts = doubts;
+    if (takes_long) {
+      options.so_far = [&](const std::string& answer) {
+        progress.clear();
+        tell(session.terminal, "note: so far, after one run of each point: " + answer);
+      };
+    }
     if (a.budget) options.budget = *a.budget;
     if (a.live) {
       options.fresh = true;
@@ -286,6 +292,30 @@ int run_all(const Session& session, const RunArguments& a, ConfigFile& config,
   where += traced;
   print_answer(session, a, finished, where, [&] { return sweep_json(config, sweep, doubts); });
   return status == kGood ? status_of(sweep.verdicts) : status;
+}
+
+/// Says before the runs begin that they take long, and why. Returns whether they do. `points` has
+/// the estimates for a usual machine, so that a config gets the same note everywhere.
+bool note_long_runs(const Session& session, const RunArguments& a, const ConfigFile& config,
+                    const std::vector<RunEstimate>& points) {
+  constexpr double kLongS = 20;  // of processor time: ten seconds on two cores
+  double takes_s = 0;
+  double requests = 0;
+  for (const RunEstimate& point : points) {
+    takes_s += point.reference_s;
+    requests += point.requests;
+  }
+  const std::uint32_t runs = config.replications_given || a.once
+                                 ? config.replications
+                                 : looks_until(most_runs(points.size(), requests)).front();
+  if (a.quiet || a.merge || this_rank() > 0 || takes_s * runs <= kLongS) return false;
+  const std::size_t all = points.size() * runs;
+  tell(session.terminal,
+       fmt::format("note: this takes about {} of processor time, for {} requests in {}; a shorter "
+                   "/duration takes less",
+                   readable_seconds(takes_s * runs), readable_count(requests * runs),
+                   all == 1 ? "one run" : fmt::format("{} runs", all)));
+  return true;
 }
 
 /// The config of a finished sweep, from the folder with its results.
@@ -444,14 +474,18 @@ int run_config(const Session& session, const RunArguments& given) {
   if (!a.trace_out.empty()) check_trace(config, a.trace_out);
   if (a.live) check_one_run(config, "--live");
   if (!a.shard.empty()) return run_shard(session, a, config);
-  std::vector<Doubt> doubts = doubts_of(config);
+  std::vector<RunEstimate> points;
+  std::vector<Doubt> doubts = doubts_of(config, points);
+  bool said = false;
   for (const Doubt& d : doubts) {
     if (d.kind != Problem::Kind::long_run || a.quiet) continue;
     tell(session.terminal, fmt::format("note: {}: {}", d.setting, d.sentence()));
+    said = true;
   }
+  const bool takes_long = said || note_long_runs(session, a, config, points);
   if (!config.swept && this_rank() > 0) return kGood;
   if (!config.swept) return run_single(session, a, config, std::move(doubts));
-  const int status = run_all(session, a, config, doubts);
+  const int status = run_all(session, a, config, doubts, takes_long);
   const bool changed = !a.set.empty() || a.seed || !a.over.empty();
   if (!again || changed || a.json) return status;
   const int compared = compare_with_sweep(session, config, file, a.out);

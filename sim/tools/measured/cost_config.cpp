@@ -210,7 +210,8 @@ SimulatedCosts simulate_costs(const LearntCosts& costs, std::uint32_t cores, dou
                "workload.keys.count=1000", "workload.keys.distribution=uniform"},
        .seed = {}},
       registries);
-  const Numbers n = RunMetrics{run_scenario(*config.first, {.chance = false}).metrics}.numbers();
+  const Numbers n =
+      RunMetrics{run_scenario(*config.first, {.chance = false, .stored = false}).metrics}.numbers();
   const auto latency = [&](const char* name) {
     return n.at("/metrics/" + operation + "/latency_us/" + name);
   };

@@ -96,6 +96,7 @@ MeasuredTable::Column MeasuredTable::column_of(const std::string& name) {
             "message percent pct share busy utilisation utilization thread user client "},
       Words{Role::p999, " p999 "},
       Words{Role::p99, " p99 "},
+      Words{Role::p95, " p95 "},
       Words{Role::p90, " p90 "},
       Words{Role::p50, " p50 median "},
       Words{Role::size, " size byte kib kb "},

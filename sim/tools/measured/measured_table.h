@@ -23,6 +23,7 @@ enum class MeasuredRole : std::uint8_t {
   mean,
   p50,
   p90,
+  p95,
   p99,
   p999,
   processor,

@@ -24,6 +24,7 @@ struct MeasuredLatency {
   double p90{kNotMeasured};
   double p99{kNotMeasured};
   double p999{kNotMeasured};
+  double p95{kNotMeasured};
 };
 
 /// What somebody measured at a running database, from one moment to another.

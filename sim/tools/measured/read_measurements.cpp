@@ -278,7 +278,8 @@ MeasuredSpan span_of_row(MeasuredTable& table, bool writes) {
                   .p50 = table.time(Role::p50) * 1e6,
                   .p90 = table.time(Role::p90) * 1e6,
                   .p99 = table.time(Role::p99) * 1e6,
-                  .p999 = table.time(Role::p999) * 1e6};
+                  .p999 = table.time(Role::p999) * 1e6,
+                  .p95 = table.time(Role::p95) * 1e6};
   return span;
 }
 

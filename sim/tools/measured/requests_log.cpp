@@ -28,7 +28,8 @@ MeasuredLatency quantiles(std::vector<float> latencies) {
           .p50 = at(0.5),
           .p90 = at(0.9),
           .p99 = at(0.99),
-          .p999 = at(0.999)};
+          .p999 = at(0.999),
+          .p95 = at(0.95)};
 }
 
 void add_requests(MeasuredSpan& span, std::span<const LoggedRequest> requests,

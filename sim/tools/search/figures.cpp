@@ -82,6 +82,7 @@ Found found_in(const Scenario& scenario, const RunOptions& options,
                const std::vector<std::string>& also) {
   RunOptions wanted = options;
   wanted.chance = std::ranges::any_of(also, needs_chance);
+  wanted.stored = std::ranges::any_of(also, needs_stored);
   const RunResult result = run_scenario(scenario, wanted);
   return {.numbers = numbers_of(result.metrics, also),
           .requests = static_cast<double>(result.requests),

@@ -6,7 +6,7 @@
 #include <cmath>
 
 #include "sim/engine/error.h"
-#include "sim/scenario/machine.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/search/objective.h"
 #include "sim/tools/sweep/carried.h"
 
@@ -101,13 +101,8 @@ double LimitSearches::takes_s(const LimitSearch& s) const {
   const double rate = s.rate > 0 ? s.rate : s.next;
   Scenario e = scenario(s, rate, s.dial->nodes(), {}, 1);
   const double requests = rate * (e.steady() ? seconds(e.duration) : s.dial->sending_s(rate));
-  e.events.clear();
-  e.faults.clear();
-  e.warmup = Duration{0};
-  e.duration = std::chrono::milliseconds{1};
-  const double begun = cpu_seconds();
-  run_scenario(e, {.chance = false});
-  return cpu_seconds() - begun + requests * s.dial->request_takes_s();
+  return empty_run_s(std::move(e), {.chance = false, .stored = false}) +
+         requests * s.dial->request_takes_s();
 }
 
 Found LimitSearches::run_one(LimitSearch& s, const RunOptions& options) const {

@@ -108,7 +108,7 @@ Numbers LoadDial::run(double rate, std::uint32_t replication) const {
     scenario.warmup = duration(warmup);
     scenario.duration = duration(whole);
   }
-  return numbers_of(run_scenario(scenario, {.chance = false}).metrics);
+  return numbers_of(run_scenario(scenario, {.chance = false, .stored = false}).metrics);
 }
 
 }  // namespace shardsim

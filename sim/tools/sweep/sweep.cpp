@@ -249,6 +249,7 @@ SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& given) {
     return sweep;
   }
 
+  if (options.so_far && config.recommends()) options.so_far(sweep_answer(config, sweep));
   const ConfigFile all = config.repeated(most);
   meter.expect(all.points.size());
   const std::vector<bool> found = found_again(all, options, folder);

@@ -46,6 +46,8 @@ struct SweepOptions {
   /// Under how many seeds a recommendation measures how much load each point carries, if the point
   /// runs only once.
   std::uint32_t carried_seeds{1};
+  /// Receives the recommendation after one run of each point, if more runs follow; may be empty.
+  std::function<void(const std::string&)> so_far{};
 };
 
 struct PointOutcome {
