@@ -70,6 +70,8 @@ std::optional<double> memory_left() {
   return least;
 }
 
+double memory_used() { return static_cast<double>(bytes_used(kData).value_or(0)); }
+
 void limit_memory() {
   const auto left = available_bytes();
   const auto data = bytes_used(kData);

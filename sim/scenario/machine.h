@@ -11,6 +11,8 @@ namespace shardsim {
 void limit_memory();
 /// How many bytes the process may still allocate; nullopt if it has no limit.
 std::optional<double> memory_left();
+/// How many bytes the process has taken for its data.
+double memory_used();
 
 /// The processor time that this thread has used.
 double cpu_seconds();

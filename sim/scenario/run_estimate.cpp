@@ -178,7 +178,8 @@ std::string out_of_memory(const Scenario& e, const Workload& workload) {
   const std::vector<MemoryUse> uses =
       memory_at_start(e, workload, e.store().size(e.cluster, workload, e.duration));
   const MemoryUse& most = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
-  const bool known = most.bytes > memory_left().value_or(0) / 2;
+  // What the failed run has given back stays with the process, so next to nothing may be left.
+  const bool known = most.bytes > (memory_left().value_or(0) + memory_used()) / 2;
   return fmt::format("the run needs more memory than there is: {}",
                      known ? fmt::format("{} need about {} ({})", most.what,
                                          readable_bytes(most.bytes), most.pointer)

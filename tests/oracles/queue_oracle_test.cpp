@@ -55,7 +55,7 @@ TEST(Queue, MeanSojournWithPausesIsThatOfMG1WithBreakdowns) {
     station.node.use(RandomPauses{RandomStream{11, Purpose::pause}, NodeId{0},
                                   Duration{static_cast<std::int64_t>(length.mean() / paused)},
                                   Durations{length}});
-    source(station.simulation, station, 2ms, service, 1'500'000);
+    source(station.simulation, station, 2ms, service, 4'000'000);
     station.simulation.run();
     const double r = length.mean() * 1e-9;
     const double r2 = r * r * (1 + length.squared_cv());
