@@ -11,13 +11,13 @@
 namespace shardsim {
 
 std::string Sampler::json() const {
-  using Json = nlohmann::ordered_json;
   Duration simulated{};
   for (const TimeSpan& s : sent_) simulated += s.to - s.from;
-  Json errors = Json::object();
+  nlohmann::ordered_json errors = nlohmann::ordered_json::object();
   const auto add = [&](const std::string& metric, std::optional<double> error) {
     const bool known = error && std::isfinite(*error);
-    errors["/metrics/" + metric] = known ? Json(std::round(*error * 1e4) / 1e4) : Json{};
+    errors["/metrics/" + metric] =
+        known ? nlohmann::ordered_json(std::round(*error * 1e4) / 1e4) : nlohmann::ordered_json{};
   };
   const auto add_all = [&](const std::string& whose, Samples::Operations of) {
     for (const auto& [name, q] :
@@ -33,10 +33,10 @@ std::string Sampler::json() const {
     add_all("ops/" + parts_.recorder.setup().operations[i], {i, i + 1});
   }
   add("hotspot/node/mean", samples_.busy_error());
-  return json_text(Json{{"samples", samples_.count()},
-                        {"simulated_s", seconds(simulated)},
-                        {"requests", samples_.requests()},
-                        {"error", errors}});
+  return json_text(nlohmann::ordered_json{{"samples", samples_.count()},
+                                          {"simulated_s", seconds(simulated)},
+                                          {"requests", samples_.requests()},
+                                          {"error", errors}});
 }
 
 }  // namespace shardsim
