@@ -130,7 +130,7 @@ TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const Wor
           fmt::format("{}: and {} more bad rows", config.file, s.bad_rows - problems.size()));
     }
     problems.back() += " (\"bad_rows\": \"skip\" leaves bad rows out and counts them)";
-    throw UsageError(std::move(problems));
+    throw UsageError(problems);
   }
   if (s.rows == 0) {
     throw UsageError(s.bad_rows > 0 ? fmt::format("{}: none of the trace's {} rows can be read; "
