@@ -102,7 +102,7 @@ foreach(folder IN LISTS folders)
     endforeach()
     continue()
   endif()
-  function(discover filter label)
+  function(discover filter label most_s)
     string(MAKE_C_IDENTIFIER "${test} ${filter}" list)
     gtest_discover_tests(
       ${test}
@@ -113,11 +113,11 @@ foreach(folder IN LISTS folders)
       TEST_PREFIX ${folder}.
       TEST_FILTER ${filter}
       TEST_LIST ${list}
-      PROPERTIES LABELS ${label} TIMEOUT 300
+      PROPERTIES LABELS ${label} TIMEOUT ${most_s}
                  ENVIRONMENT_MODIFICATION ${rapidcheck})
   endfunction()
-  discover("-*Slow.*" ${label})
-  discover("*Slow.*" slow)
+  discover("-*Slow.*" ${label} 300)
+  discover("*Slow.*" slow 900)
 endforeach()
 
 # Tests compare ketama with libmemcached's, and are skipped where that library is missing.

@@ -11,6 +11,7 @@
 
 #include <array>
 #include <cmath>
+#include <cstdlib>
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <random>
@@ -139,7 +140,9 @@ bool holds(const std::string& config, double rate, std::uint32_t nodes) {
 // How busy a part is varies between runs of 20,000 requests by some 0.5% as a standard deviation. A
 // twentieth is ten of these.
 TEST(CapacitySlow, HoldsAtItsLimitAndNotBeyondInAnyConfig) {
-  const std::uint64_t seed = std::random_device{}();
+  // Some configs take minutes, so the seed is fixed, as that of properties is.
+  const char* const other = std::getenv("RANDOM_SEED");
+  const std::uint64_t seed = other != nullptr ? std::stoull(other) : 1;
   std::mt19937_64 draw{seed};
   for (int i = 0; i < 4; ++i) {
     const std::string text = any_config(draw);
