@@ -50,8 +50,9 @@ target_compile_options(
                            $<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=500000>)
 
 # The library: every source but those of the command. Adding a file needs no edit here.
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS sim/*.cpp models/*.cpp workloads/*.cpp)
-list(REMOVE_ITEM sources ${PROJECT_SOURCE_DIR}/sim/main.cpp)
+file(GLOB_RECURSE sources RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS sim/*.cpp models/*.cpp
+     workloads/*.cpp)
+list(REMOVE_ITEM sources sim/main.cpp)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 
 # What no simulated request passes through has half of the code, and all that uses the JSON library.
@@ -59,7 +60,7 @@ file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 # inline function that several have, the linker takes any.
 foreach(source IN LISTS sources)
   file(STRINGS ${source} json REGEX "nlohmann/json\\.hpp")
-  if(source MATCHES "/sim/(config|scenario|tools)/" OR (json AND source MATCHES "/sim/metrics/"))
+  if(source MATCHES "^sim/(config|scenario|tools)/" OR (json AND source MATCHES "^sim/metrics/"))
     file(STRINGS ${source} simulates REGEX "sim/(engine/(simulation|random|process)|cluster/cluster)\\.h")
     if(NOT simulates)
       list(APPEND beside_runs ${source})
@@ -68,7 +69,7 @@ foreach(source IN LISTS sources)
 endforeach()
 list(REMOVE_ITEM sources ${beside_runs})
 add_library(shardsim_beside_runs OBJECT ${beside_runs})
-target_compile_options(shardsim_beside_runs PRIVATE $<IF:$<CONFIG:Debug>,-O0,-O1>)
+target_compile_options(shardsim_beside_runs PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
 
 # A library that stays here need not have copies of its objects.
 if(NOT SHARDSIM_INSTALL)
@@ -79,8 +80,12 @@ include(cmake/embed.cmake)
 add_library(shardsim STATIC ${sources} $<TARGET_OBJECTS:shardsim_beside_runs> ${embedded_tar}.o
                             ${commit_source})
 add_library(shardsim::shardsim ALIAS shardsim)
-compile_together(shardsim ${sources})
-compile_together(shardsim_beside_runs ${beside_runs})
+# Without a target of their own, these files would wait for shardsim_beside_runs, and all others for them.
+add_custom_target(shardsim_generated DEPENDS ${embedded_tar}.o ${commit_source})
+add_dependencies(shardsim shardsim_generated)
+compile_in_parts(shardsim "${sources}" "workloads=workloads|sim/records" sim=sim
+                 "store=models/(store|mitigations|rebalancing)" "placement=models/(placement|lab)" systems=models)
+compile_in_parts(shardsim_beside_runs "${beside_runs}" cli=sim/tools/cli tools=sim/tools config=sim)
 target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # A header compiles alone: its source includes it first (a test sees to that), or it is in the set

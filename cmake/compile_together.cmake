@@ -1,44 +1,30 @@
-# Most of a source's compile time goes into headers, so up to SHARDSIM_TOGETHER sources of a folder are
-# one translation unit: a whole build takes a third of the time. While one works on them, 4 compile a
-# changed source sooner. Folders with few sources share their unit with other small ones beside them.
-# Names in anonymous namespaces are therefore unique there.
-# -DCMAKE_UNITY_BUILD=OFF compiles each source by itself.
-set(SHARDSIM_TOGETHER 19 CACHE STRING "How many sources are compiled together")
-# compile_together(TARGET SOURCE...)
-function(compile_together target)
-  set(folders) # not those of the caller
+# Most of the time to compile a source goes into the headers and templates that its neighbours have
+# too. So the sources of one part of the program are one translation unit, and names in anonymous
+# namespaces are unique there. While one works on them, -DSHARDSIM_TOGETHER=4 compiles a changed source
+# sooner. -DCMAKE_UNITY_BUILD=OFF compiles each source by itself.
+set(SHARDSIM_TOGETHER 100 CACHE STRING "How many sources are compiled together, at most")
+
+# compile_together(TARGET UNIT SOURCE...)
+function(compile_together target unit)
+  set(place 0)
   foreach(source IN LISTS ARGN)
-    cmake_path(GET source PARENT_PATH folder)
-    list(APPEND in_${folder} ${source})
-    # Those that change together: what all systems implement changes often.
-    file(STRINGS ${source} system REGEX "sim/cluster/system\\.h" LIMIT_COUNT 1)
-    if(system)
-      list(REMOVE_ITEM ARGN ${source})
-      list(APPEND ARGN ${source})
-    endif()
-  endforeach()
-  foreach(source IN LISTS ARGN)
-    cmake_path(GET source PARENT_PATH folder)
-    cmake_path(GET folder PARENT_PATH around)
-    list(LENGTH in_${folder} sources)
-    if(around AND sources LESS_EQUAL 5)
-      set(folder ${around})
-    endif()
-    list(APPEND together_${folder} ${source})
-    list(APPEND folders ${folder})
-  endforeach()
-  list(REMOVE_DUPLICATES folders)
-  foreach(folder IN LISTS folders)
-    list(LENGTH together_${folder} sources)
-    math(EXPR units "(${sources} + ${SHARDSIM_TOGETHER} - 1) / ${SHARDSIM_TOGETHER}")
-    math(EXPR together "(${sources} + ${units} - 1) / ${units}")
-    cmake_path(GET folder FILENAME name)
-    set(place 0)
-    foreach(source IN LISTS together_${folder})
-      math(EXPR group "${place} / ${together}")
-      math(EXPR place "${place} + 1")
-      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${name}_${group})
-    endforeach()
+    math(EXPR group "${place} / ${SHARDSIM_TOGETHER}")
+    math(EXPR place "${place} + 1")
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${unit}_${group})
   endforeach()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+endfunction()
+
+# compile_in_parts(TARGET SOURCES UNIT=FOLDERS...): each of the SOURCES goes into the first unit whose
+# FOLDERS, a regular expression, its path begins with.
+function(compile_in_parts target sources)
+  foreach(part IN LISTS ARGN)
+    string(REGEX MATCH "^([^=]+)=(.+)$" part "${part}")
+    set(unit ${CMAKE_MATCH_1})
+    set(folders "^(${CMAKE_MATCH_2})/")
+    set(members ${sources})
+    list(FILTER members INCLUDE REGEX "${folders}")
+    list(FILTER sources EXCLUDE REGEX "${folders}")
+    compile_together(${target} ${unit} ${members})
+  endforeach()
 endfunction()

@@ -30,10 +30,12 @@ target_compile_definitions(
 # Nobody measures the tests themselves, and sanitizers look for faults in the product. With less
 # optimisation and fewer checks the tests compile in half the time.
 target_compile_options(
-  shardsim_test_support INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-O1;-g0>
+  shardsim_test_support INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og;-g0>
                                   $<$<CONFIG:Debug>:-O0;-fno-sanitize=undefined>)
-# GNU's gold links in half the time.
-target_link_options(shardsim_test_support INTERFACE $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>)
+# GNU's gold links in half the time. Of an inline function the linker takes the first copy, so the
+# library, whose copy is the optimised one, stands before the tests.
+target_link_options(shardsim_test_support INTERFACE $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>
+                    LINKER:--whole-archive,$<TARGET_FILE:shardsim>,--no-whole-archive)
 
 # The headers of the test libraries take longer to compile than most tests do, so they are compiled
 # once for all programs.
@@ -72,7 +74,7 @@ foreach(folder IN LISTS folders)
   set_target_properties(${test} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(${test} PRIVATE shardsim_test_support)
   target_precompile_headers(${test} REUSE_FROM shardsim_test_precompiled)
-  compile_together(${test} ${files_${folder}})
+  compile_together(${test} ${folder} ${files_${folder}})
   if(folder IN_LIST folders_that_count_allocations)
     target_sources(${test} PRIVATE $<TARGET_OBJECTS:shardsim_test_allocations>)
   endif()
@@ -133,9 +135,12 @@ list(FILTER swarm_files EXCLUDE REGEX "_(test|main)\\.cpp$")
 add_library(swarm_runs STATIC ${swarm_files})
 set_target_properties(swarm_runs PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(swarm_runs PUBLIC shardsim PRIVATE shardsim_flags)
+target_compile_options(swarm_runs PRIVATE -O1)
+compile_together(swarm_runs swarm ${swarm_files})
 add_executable(swarm swarm_runs/swarm_main.cpp)
 set_target_properties(swarm PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(swarm PRIVATE swarm_runs shardsim_flags CLI11::CLI11)
+target_compile_options(swarm PRIVATE -O1)
 target_link_libraries(swarm_runs_test PRIVATE swarm_runs)
 add_dependencies(tests_unit swarm)
 add_dependencies(tests_slow swarm)
@@ -176,4 +181,4 @@ add_test(NAME determinism.Fingerprint.WithoutFma
 set_tests_properties(
   determinism.Fingerprint.WithoutFma
   PROPERTIES LABELS slow TIMEOUT 120 ENVIRONMENT
-             "GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2;SHARDSIM_EVERY_NTH_CONFIG=4")
+             "GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2")

@@ -6,7 +6,6 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/time.h"
 #include "sim/engine/units.h"
 
 namespace shardsim::workloads {

@@ -8,9 +8,8 @@
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
 #include "workloads/generated.h"
-#include "workloads/presets.h"
 #include "workloads/profiles.h"
-#include "workloads/rate_file.h"
+#include "workloads/rate_profile.h"
 #include "workloads/trace.h"
 
 namespace shardsim {

@@ -3,7 +3,9 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
 #include "sim/cluster/workload.h"
@@ -11,7 +13,6 @@
 #include "workloads/key_draw.h"
 #include "workloads/key_space.h"
 #include "workloads/mix.h"
-#include "workloads/scan_length.h"
 
 namespace shardsim::workloads {
 
@@ -98,5 +99,21 @@ class Generated final : public Workload {
   DrawnKey drawn_{};                                      ///< the key of the last request
   bool inserted_{};  ///< whether the last request was an insert
 };
+
+/// One of YCSB's core workloads, under the name "ycsb_a" … "ycsb_f". All have records of 10 fields
+/// of 100 bytes, of which an update writes one (`writeallfields` is false), and YCSB's own
+/// scrambled generator where its files say `zipfian`. Source: Cooper et al., Benchmarking cloud
+/// serving systems with YCSB, SoCC 2010; and github.com/brianfrankcooper/YCSB at d9faaac8,
+/// workloads/workloada … workloadf and core/src/main/java/site/ycsb/workloads/CoreWorkload.java.
+struct Preset {
+  std::string_view name;
+  std::string_view summary;
+  void (*apply)(GeneratedConfig& config);
+};
+
+std::span<const Preset> presets();
+
+/// The presets as the options of a config field, after a first option "none".
+std::span<const Option> preset_options();
 
 }  // namespace shardsim::workloads

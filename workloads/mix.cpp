@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "sim/engine/check.h"
@@ -17,9 +18,6 @@ std::string names_of(std::span<const Operation> operations) {
   return all;
 }
 
-}  // namespace
-
-namespace {
 template <class Is>
 std::optional<OperationId> find_first(std::span<const Operation> operations, const Is& is) {
   const auto found = std::ranges::find_if(operations, is);
@@ -91,6 +89,32 @@ Mix::Mix(const MixConfig& mix, std::span<const Operation> operations) {
     const double edge = up_to * 0x1p64;
     end_.push_back(edge >= 0x1p64 ? UINT64_MAX : static_cast<std::uint64_t>(edge));
   }
+}
+
+void describe_scan_length(ScanLength& s, std::string_view name, Fields& f) {
+  static constexpr std::array<Option, 2> kKinds{{
+      {"constant", "every scan asks for as many"},
+      {"uniform", "any number from least to most, all alike"},
+  }};
+  constexpr Range<std::uint32_t> kRows{1, 10'000'000};
+  auto index = static_cast<std::size_t>(s.kind);
+  f.keyed_family(
+      name, index, kKinds, "Records that a scan asks for, in key order.",
+      [&s, kRows](std::size_t chosen) -> Fields::Describe {
+        if (static_cast<ScanLengthKind>(chosen) == ScanLengthKind::constant) {
+          return [&s, kRows](Fields& inner) { inner.field("rows", s.rows, "How many.", kRows); };
+        }
+        return [&s, kRows](Fields& inner) {
+          inner.field("least", s.least, "The shortest scan.", kRows);
+          inner.field("most", s.most, "The longest scan.", kRows);
+          if (s.least > s.most) {
+            inner.objection("least", fmt::format("the shortest scan ({}) is longer than the "
+                                                 "longest ({}); at most {}",
+                                                 s.least, s.most, s.most));
+          }
+        };
+      });
+  s.kind = static_cast<ScanLengthKind>(index);
 }
 
 }  // namespace shardsim::workloads

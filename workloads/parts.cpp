@@ -2,8 +2,8 @@
 
 #include "workloads/arrivals.h"
 #include "workloads/factory.h"
+#include "workloads/generated.h"
 #include "workloads/keys_config.h"
-#include "workloads/presets.h"
 #include "workloads/profiles.h"
 
 namespace shardsim {

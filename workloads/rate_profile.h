@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "sim/engine/rate_steps.h"
@@ -94,5 +95,11 @@ struct Bursts {
 /// Fits the process `on_off` with exponential lengths to the dispersions. Returns false if rows
 /// come as independently as one can tell. `rate` is the rate at which the file has them.
 bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Bursts& bursts);
+
+/// Reads the steps of a rate from a table with the columns `time` and `rate`. Its times count from
+/// the first row, which is the start of the run: they are dates, numbers of seconds, or durations
+/// such as 90min. `path` locates the file that messages call `name`. Throws UsageError, or
+/// RunError if the file can't be read.
+std::vector<RateStep> read_rate_steps(const std::string& path, const std::string& name);
 
 }  // namespace shardsim::workloads

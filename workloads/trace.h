@@ -7,7 +7,6 @@
 #include "sim/cluster/workload.h"
 #include "sim/engine/random.h"
 #include "workloads/mix.h"
-#include "workloads/scan_length.h"
 #include "workloads/trace_reader.h"
 #include "workloads/trace_summary.h"
 

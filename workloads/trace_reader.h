@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/operation.h"
 #include "sim/cluster/types.h"
+#include "sim/cluster/workload.h"
 #include "sim/records/number_column.h"
 #include "sim/records/sorted_records.h"
 #include "sim/records/table_reader.h"

@@ -7,7 +7,7 @@
 #include <cstring>
 
 #include "sim/engine/error.h"
-#include "sim/records/name_numbers.h"
+#include "sim/records/names.h"
 #include "workloads/key_sketch.h"
 
 namespace shardsim::workloads {

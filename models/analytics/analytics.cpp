@@ -1,5 +1,3 @@
-#include "models/analytics/analytics.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -19,6 +17,7 @@
 #include "models/store/fetched.h"
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
+#include "models/systems.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
 #include "sim/config/readable.h"

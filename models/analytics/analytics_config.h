@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster_config.h"
-#include "sim/cluster/remedy.h"
+#include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/engine/units.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "models/store/collections.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

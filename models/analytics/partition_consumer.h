@@ -10,7 +10,6 @@
 #include "models/analytics/partition_sums.h"
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/cluster.h"
-#include "sim/cluster/draw_for.h"
 #include "sim/cluster/recent_quantile.h"
 #include "sim/engine/process.h"
 

@@ -11,7 +11,7 @@
 #include "models/store/collections.h"
 #include "sim/cluster/types.h"
 #include "sim/engine/check.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

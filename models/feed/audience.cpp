@@ -5,8 +5,8 @@
 #include <cmath>
 #include <utility>
 
-#include "models/feed/feed.h"
 #include "models/store/service.h"
+#include "models/systems.h"
 
 namespace shardsim {
 

@@ -18,7 +18,7 @@
 #include "sim/engine/threads.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/file_read.h"
-#include "sim/records/name_numbers.h"
+#include "sim/records/names.h"
 
 namespace shardsim {
 

@@ -1,5 +1,3 @@
-#include "models/feed/feed.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -17,6 +15,7 @@
 #include "models/store/fetched.h"
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
+#include "models/systems.h"
 #include "sim/cluster/system_report.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/remedy.h"
+#include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/engine/units.h"
 

@@ -3,10 +3,10 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/cluster/load_counters.h"
-#include "sim/engine/time.h"
+#include "sim/cluster/counters.h"
+#include "sim/engine/units.h"
+#include "sim/metrics/metric_sink.h"
 #include "sim/metrics/open_times.h"
-#include "sim/metrics/unknown.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "models/feed/feed_config.h"
-#include "sim/cluster/name_hash.h"
+#include "sim/cluster/types.h"
 
 namespace shardsim {
 

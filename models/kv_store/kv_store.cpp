@@ -1,5 +1,3 @@
-#include "models/kv_store/kv_store.h"
-
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -12,6 +10,7 @@
 #include "models/store/service.h"
 #include "models/store/shard_list.h"
 #include "models/store/store_factory.h"
+#include "models/systems.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/error.h"
 #include "sim/engine/random.h"

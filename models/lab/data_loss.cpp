@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/lab/study_of.h"
 #include "models/placement/choices.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"

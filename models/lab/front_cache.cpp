@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/lab/study_of.h"
 #include "sim/config/fields.h"
 #include "sim/engine/portable_math.h"
 #include "workloads/zipf.h"

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <string_view>
 
-#include "sim/cluster/name_hash.h"
 #include "sim/cluster/types.h"
 #include "workloads/key_sketch.h"
 

@@ -4,7 +4,7 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "models/placement/transition.h"
+#include "models/placement/movement.h"
 #include "sim/engine/threads.h"
 
 namespace shardsim {

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/lab/study_of.h"
 #include "models/placement/maglev.h"
 #include "sim/config/fields.h"
 

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/lab/study_of.h"
 #include "models/placement/multi_probe_ring.h"
 #include "models/placement/ring_placement.h"
 #include "sim/config/fields.h"

@@ -356,10 +356,10 @@ class Placements final : public Study {
     return {{"/lab/key_file", keys_of_file()->how_read()}};
   }
   void describe_metrics(MetricSink& metrics) const override {
-    describe_answer(PlacementsAnswer{}, metrics);
+    describe_placements(PlacementsAnswer{}, metrics);
   }
   void run(const StudyInput& input, MetricSink& metrics) const override {
-    describe_answer(answer(input), metrics);
+    describe_placements(answer(input), metrics);
   }
 
  private:

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 
@@ -196,7 +196,7 @@ void describe_heirs(const std::vector<std::uint64_t>& inherited, MetricSink& sin
 
 }  // namespace
 
-void describe_answer(const PlacementsAnswer& a, MetricSink& sink) {
+void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
   sink.integer("keys", a.keys, "Distinct keys.");
   sink.integer("nodes", a.nodes, "Nodes at the start.");
   sink.integer("hot_key_count", a.hot_keys,

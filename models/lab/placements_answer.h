@@ -96,7 +96,7 @@ struct PlacementsAnswer {
 };
 
 /// Gives `sink` each metric of the study with its value and meaning.
-void describe_answer(const PlacementsAnswer& answer, MetricSink& sink);
+void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
 
 /// Returns part / whole, or 0 if `whole` is 0.
 double ratio_of(std::uint64_t part, std::uint64_t whole);

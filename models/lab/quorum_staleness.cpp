@@ -9,8 +9,7 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/lab/study_of.h"
-#include "sim/cluster/replication_report.h"
+#include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
 #include "sim/engine/random.h"

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "models/lab/studies.h"
-#include "models/lab/study_of.h"
 #include "sim/cluster/node.h"
 #include "sim/config/fields.h"
 #include "sim/engine/distribution.h"

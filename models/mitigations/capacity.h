@@ -8,7 +8,7 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

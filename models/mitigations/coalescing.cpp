@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "models/mitigations/key_map.h"
-#include "models/mitigations/kinds.h"
+#include "models/mitigations/mitigation.h"
 
 namespace shardsim::mitigation {
 

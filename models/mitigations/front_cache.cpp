@@ -2,8 +2,8 @@
 #include <array>
 #include <vector>
 
-#include "models/mitigations/kinds.h"
 #include "models/mitigations/lru_cache.h"
+#include "models/mitigations/mitigation.h"
 
 namespace shardsim::mitigation {
 

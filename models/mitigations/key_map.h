@@ -6,8 +6,7 @@
 #include <utility>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/large_memory.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

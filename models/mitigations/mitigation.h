@@ -12,9 +12,8 @@
 #include "models/mitigations/hot_keys.h"
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/counters.h"
-#include "sim/cluster/load_counters.h"
-#include "sim/cluster/operation.h"
 #include "sim/cluster/system_report.h"
+#include "sim/cluster/workload.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 
@@ -208,3 +207,10 @@ class MitigationFactoryOf final : public MitigationFactory {
 };
 
 }  // namespace shardsim
+
+/// The mitigations that kinds.inc lists. Each is defined in the source file of its name.
+namespace shardsim::mitigation {
+#define MITIGATION(name) extern const MitigationKind name;
+#include "models/mitigations/kinds.inc"
+#undef MITIGATION
+}  // namespace shardsim::mitigation

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "models/mitigations/kinds.h"
+#include "models/mitigations/mitigation.h"
 #include "sim/cluster/cluster.h"
 
 namespace shardsim {

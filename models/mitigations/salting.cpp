@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "models/mitigations/key_map.h"
-#include "models/mitigations/kinds.h"
+#include "models/mitigations/mitigation.h"
 #include "models/mitigations/salted.h"
 
 namespace shardsim::mitigation {

@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "models/mitigations/capacity.h"
-#include "models/mitigations/kinds.h"
+#include "models/mitigations/mitigation.h"
 
 namespace shardsim::mitigation {
 

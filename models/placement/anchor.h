@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "models/placement/draws.h"
-#include "sim/engine/large_memory.h"
+#include "models/placement/spread.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 

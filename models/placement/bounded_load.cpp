@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "models/placement/equal_partitions.h"
+#include "models/placement/registry.h"
 #include "models/placement/ring_placement.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
 

@@ -7,10 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "models/placement/draws.h"
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@
 
 #include "models/placement/spread.h"
 #include "sim/engine/check.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {

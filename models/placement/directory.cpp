@@ -5,8 +5,8 @@
 #include "models/placement/election.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
+#include "models/placement/registry.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

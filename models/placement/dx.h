@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {

@@ -6,7 +6,7 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {

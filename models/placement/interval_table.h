@@ -7,8 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/engine/large_memory.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

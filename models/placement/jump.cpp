@@ -2,10 +2,10 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/placement/draws.h"
 #include "models/placement/jump_hash.h"
 #include "models/placement/node_placement.h"
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
+#include "models/placement/spread.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

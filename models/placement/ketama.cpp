@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <vector>
 
+#include "models/placement/registry.h"
 #include "models/placement/ring_placement.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 
 namespace shardsim {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "models/placement/equal_partitions.h"
+#include "models/placement/registry.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
 #include "sim/engine/random.h"

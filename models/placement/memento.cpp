@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "models/placement/bucket_placement.h"
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
 

@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/placement/draws.h"
 #include "models/placement/jump_hash.h"
-#include "sim/engine/large_memory.h"
+#include "models/placement/spread.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 

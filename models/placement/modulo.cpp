@@ -1,8 +1,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "models/placement/registry.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "models/placement/transition.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {

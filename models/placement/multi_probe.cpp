@@ -7,8 +7,8 @@
 
 #include "models/placement/multi_probe_ring.h"
 #include "models/placement/node_placement.h"
+#include "models/placement/registry.h"
 #include "models/placement/ring_placement.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

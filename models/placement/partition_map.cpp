@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {

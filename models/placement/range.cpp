@@ -4,8 +4,8 @@
 #include "models/placement/election.h"
 #include "models/placement/interval_table.h"
 #include "models/placement/range_assignment.h"
+#include "models/placement/registry.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

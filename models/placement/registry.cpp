@@ -1,7 +1,5 @@
 #include "models/placement/registry.h"
 
-#include "models/placement/strategies.h"
-
 namespace shardsim {
 
 std::vector<const PlacementStrategy*> built_in_placements() {

@@ -4,6 +4,14 @@
 
 #include "sim/cluster/placement.h"
 
+/// The placement strategies that strategies.inc lists. Each is defined in the source file of its
+/// name.
+namespace shardsim::placement {
+#define STRATEGY(name) extern const PlacementStrategy name;
+#include "models/placement/strategies.inc"
+#undef STRATEGY
+}  // namespace shardsim::placement
+
 namespace shardsim {
 
 /// The placement strategies that come with the simulator, in the order of strategies.inc, which is

@@ -2,7 +2,7 @@
 
 #include "models/placement/election.h"
 #include "models/placement/node_placement.h"
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

@@ -9,9 +9,9 @@
 #include "models/placement/election.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
+#include "models/placement/registry.h"
 #include "models/placement/ring_placement.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 
 namespace shardsim {

@@ -11,8 +11,8 @@
 #include "models/placement/election.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
+#include "models/placement/registry.h"
 #include "models/placement/spread.h"
-#include "models/placement/strategies.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
 

@@ -6,10 +6,10 @@
 #include <map>
 #include <vector>
 
-#include "models/placement/draws.h"
 #include "models/placement/election.h"
 #include "models/placement/node_placement.h"
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
+#include "models/placement/spread.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "models/rebalancing/planner.h"
+#include "models/rebalancing/planners.h"
 
 namespace shardsim {
 

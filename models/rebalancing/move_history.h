@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

@@ -1,15 +1,118 @@
 #include "models/rebalancing/planners.h"
 
 #include <array>
+#include <optional>
+
+#include "models/rebalancing/balance.h"
+
+namespace shardsim::planner {
+
+constinit const PlannerKind minimal{
+    .name = "minimal",
+    .summary = "the placement strategy decides, when nodes join or leave, and at no other time",
+    .theory =
+        "What moves is what the strategy assigns anew: 1/(n+1) of the keys for one more node where "
+        "it hashes consistently. Popularity plays no part.",
+    .source = "the strategy's own",
+    .plan = nullptr,
+    .keeps_threshold = false};
+
+namespace {
+
+/// Moves partitions from the most loaded node to the least loaded one that can take one. Each time
+/// it takes the partition that leaves the higher of the two levels lowest. It ends when no single
+/// move lowers the highest level.
+std::vector<PlannedMove> plan_greedily(const PlannerInput& input) {
+  Balance balance{input};
+  std::vector<PlannedMove> moves;
+  for (bool moved = true; moved && !balance.order().empty();) {
+    if (input.most_moves > 0 && moves.size() == input.most_moves) break;
+    moved = false;
+    const Balance::Place from = *balance.order().rbegin();
+    for (const Balance::Place& to : balance.order()) {
+      if (to.level >= from.level) break;
+      const auto partition = balance.best(from.node, to.node, false);
+      if (!partition) continue;
+      const std::uint32_t target = to.node;
+      std::string refused = balance.refusals(from.node, target, false);
+      moves.push_back(balance.move(*partition, from.node, target));
+      moves.back().refused = std::move(refused);
+      moved = true;
+      break;
+    }
+  }
+  return moves;
+}
+
+}  // namespace
+
+constinit const PlannerKind greedy{
+    .name = "greedy",
+    .summary = "moves from the most to the least loaded node as long as any move helps",
+    .theory =
+        "Ends where no single move lessens the highest load: at most 2 - 2/(n+1) times the best "
+        "for n equal nodes. It follows every wobble of the load, so it may move things to and fro.",
+    .source = "Finn and Horowitz, BIT 19, 1979; Schuurman and Vredeveld, INFORMS JoC 19(1), 2007",
+    .plan = plan_greedily,
+    .keeps_threshold = false};
+
+namespace {
+
+struct Pick {
+  std::uint32_t partition{};
+  std::uint32_t from{};
+  std::uint32_t to{};
+};
+
+/// The next move: from the most loaded node that can give a partition to the least loaded one that
+/// can take it. One of the two must be outside the threshold, and they must be on different sides
+/// of the mean.
+std::optional<Pick> pick_next(const Balance& balance) {
+  const double mean = balance.mean();
+  const double upper = mean * (1 + balance.input().threshold);
+  const double lower = mean * (1 - balance.input().threshold);
+  for (auto from = balance.order().rbegin(); from != balance.order().rend(); ++from) {
+    if (from->level <= mean) break;
+    for (const Balance::Place& to : balance.order()) {
+      if (to.level >= mean || (from->level <= upper && to.level >= lower)) break;
+      const auto partition = balance.best(from->node, to.node, true);
+      if (partition) return Pick{*partition, from->node, to.node};
+    }
+  }
+  return {};
+}
+
+std::vector<PlannedMove> plan_by_threshold(const PlannerInput& input) {
+  Balance balance{input};
+  std::vector<PlannedMove> moves;
+  while (input.most_moves == 0 || moves.size() < input.most_moves) {
+    const auto pick = pick_next(balance);
+    if (!pick) break;
+    std::string refused = balance.refusals(pick->from, pick->to, true);
+    moves.push_back(balance.move(pick->partition, pick->from, pick->to));
+    moves.back().refused = std::move(refused);
+  }
+  return moves;
+}
+
+}  // namespace
+
+constinit const PlannerKind threshold{
+    .name = "threshold",
+    .summary = "moves from a node above the band around the mean to one below it; then lets it be",
+    .theory =
+        "A node within mean * (1 +- threshold) is left alone, and a partition that moved stays for "
+        "the cool-down. A single partition hotter than a node's share can't be helped by moves.",
+    .source = "as store rebalancers of CockroachDB and hot-region schedulers of TiKV decide",
+    .plan = plan_by_threshold,
+    .keeps_threshold = true};
+
+}  // namespace shardsim::planner
 
 namespace shardsim {
 
 std::span<const PlannerKind* const> built_in_planners() {
-  static constexpr std::array kAll = {
-#define PLANNER(name) &planner::name,
-#include "models/rebalancing/planners.inc"
-#undef PLANNER
-  };
+  static constexpr std::array kAll = {&planner::minimal, &planner::greedy, &planner::threshold};
   return kAll;
 }
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "models/rebalancing/planner.h"
+#include "models/rebalancing/planners.h"
 
 namespace shardsim {
 

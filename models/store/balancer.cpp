@@ -6,8 +6,8 @@
 #include <map>
 #include <utility>
 
+#include "models/placement/movement.h"
 #include "models/placement/partition_map.h"
-#include "models/placement/transition.h"
 #include "models/rebalancing/repair.h"
 
 namespace shardsim {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "models/rebalancing/move_history.h"
-#include "models/rebalancing/planner.h"
+#include "models/rebalancing/planners.h"
 #include "models/rebalancing/splits.h"
 #include "models/store/rebalance_config.h"
 #include "models/store/table_view.h"

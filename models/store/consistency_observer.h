@@ -5,7 +5,7 @@
 
 #include "models/store/coordinated_request.h"
 #include "models/store/versions.h"
-#include "sim/cluster/replication_report.h"
+#include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
 
 namespace shardsim {

@@ -5,7 +5,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

@@ -74,7 +74,7 @@ Process HintedHandoff::write(ReplicaRequest request, NodeId target, Version vers
       network_.send(request.from, request.to, kHeader + request.size, chance.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
-  Node::Job job = cluster_[request.to].replicate(
+  Node::Job job = cluster_[request.to].serve_beyond_queue(
       work(costs_.put, request, DrawFor::hint) + costs_.writing(request.size), &request.context);
   writes(job, request);
   co_await job;

@@ -112,14 +112,14 @@ Task<bool> LeaderBased::transfer(NodeId from, NodeId to, Bytes size) {
   const RandomBits at_target = transfer_chance_.bits({.request = transfers_, .replica = 1});
   const auto kib = static_cast<std::uint64_t>((size.count + 1023) / 1024);
   if (kib > 0) {
-    Node::Job read = cluster_[from].replicate(costs_.stream.draw_sum(kib, chance.b));
+    Node::Job read = cluster_[from].serve_beyond_queue(costs_.stream.draw_sum(kib, chance.b));
     streams(read, from, size);
     if (const bool served = co_await read; !served) co_return false;
     shards_.work().unplaced += read.service();
   }
   const bool there = co_await network_.send(from, to, size + kHeader, chance.a);
   if (!there || kib == 0) co_return there;
-  Node::Job taken = cluster_[to].replicate(costs_.stream.draw_sum(kib, at_target.b));
+  Node::Job taken = cluster_[to].serve_beyond_queue(costs_.stream.draw_sum(kib, at_target.b));
   streams(taken, to, size, true);
   if (const bool served = co_await taken; !served) co_return false;
   shards_.work().unplaced += taken.service();

@@ -114,7 +114,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
     co_return;
   }
   cluster_[request.to].count_request();
-  Node::Job job = cluster_[request.to].replicate(
+  Node::Job job = cluster_[request.to].serve_beyond_queue(
       work(costs_.put, request) + costs_.writing(request.size), &request.context);
   writes(job, request);
   co_await job;

@@ -241,7 +241,7 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
   Network::Message hop = send_question(request, kHeader + request.size, back);
   if (const bool arrived = co_await hop; !arrived) co_return missed(request, version, sent);
   cluster_[request.to].count_request();
-  Node::Job job = cluster_[request.to].replicate(
+  Node::Job job = cluster_[request.to].serve_beyond_queue(
       work(costs_.put, request) + costs_.writing(request.size), &request.context);
   writes(job, request);
   co_await job;

@@ -95,8 +95,8 @@ Process ReadRepair::write_back(ReplicaRequest request, Key key, Version version,
   const RandomBits chance = network_chance(request, DrawFor::read_repair);
   Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, chance.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
-  Node::Job job = cluster_[request.to].replicate(work(costs_.put, request, DrawFor::read_repair) +
-                                                 costs_.writing(request.size));
+  Node::Job job = cluster_[request.to].serve_beyond_queue(
+      work(costs_.put, request, DrawFor::read_repair) + costs_.writing(request.size));
   if (stores_) writes_stored(job, request.to, shards_.versions().find(key), request.size);
   co_await job;
   if (!job.served()) co_return;

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "models/rebalancing/planner.h"
+#include "models/rebalancing/planners.h"
 #include "sim/cluster/placement.h"
 #include "sim/config/fields.h"
 

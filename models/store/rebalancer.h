@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "models/placement/transition.h"
+#include "models/placement/movement.h"
 #include "models/store/table_view.h"
 #include "models/store/versions.h"
 #include "sim/cluster/placement.h"

@@ -6,7 +6,6 @@
 #include <span>
 
 #include "sim/cluster/attempt.h"
-#include "sim/cluster/circuit_breakers.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_views.h"
 #include "sim/config/fields.h"

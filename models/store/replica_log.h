@@ -9,7 +9,7 @@
 
 #include "models/store/versions.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

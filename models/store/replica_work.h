@@ -5,7 +5,7 @@
 
 #include "models/store/coordinated_request.h"
 #include "models/store/shards.h"
-#include "sim/cluster/job_context.h"
+#include "sim/cluster/attempt.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"

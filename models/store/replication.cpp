@@ -48,7 +48,7 @@ Task<bool> ReplicaWork::passing_on(ReplicaRequest request, NodeId heir, Version 
     co_return false;
   const Duration demand =
       work(costs_.put, request, DrawFor::pass_on) + costs_.writing(request.size);
-  Node::Job job = cluster_[heir].replicate(demand, &request.context);
+  Node::Job job = cluster_[heir].serve_beyond_queue(demand, &request.context);
   if (stores_) writes_stored(job, heir, request.record, request.size);
   if (const bool served = co_await job; !served) co_return false;
   shards_.versions().apply(request.record, heir, version);

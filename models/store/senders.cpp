@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "models/placement/movement.h"
-#include "models/placement/transition.h"
 
 namespace shardsim {
 

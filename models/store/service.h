@@ -11,9 +11,9 @@
 #include "models/mitigations/mitigations.h"
 #include "models/store/table.h"
 #include "sim/cluster/node_storage.h"
-#include "sim/cluster/operation.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_kind.h"
+#include "sim/cluster/workload.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {

@@ -15,7 +15,7 @@
 #include "sim/engine/error.h"
 #include "sim/records/file_read.h"
 #include "sim/records/line_reader.h"
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 #include "sim/records/number_column.h"
 #include "sim/records/table_look.h"
 #include "sim/records/table_reader.h"

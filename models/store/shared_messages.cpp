@@ -88,7 +88,7 @@ Process SharedMessages::carry(Message** made) {
   node.count_request();
   const Duration demand = work(*message.cost, request) +
                           (writes ? costs_.writing(request.size) : costs_.reading(request.size));
-  Node::Job job = message.replicates ? node.replicate(demand, &request.context)
+  Node::Job job = message.replicates ? node.serve_beyond_queue(demand, &request.context)
                                      : node.serve(demand, &request.context);
   if (stores_) [[unlikely]]
     needs_storage(message, job);

@@ -65,8 +65,8 @@ class SharedMessages final : public ReplicaWork {
 
   /// Takes a place for the record of `key` in the message to request.to. `cost` is that of a record
   /// that comes alone: costs_.get or costs_.put. With `replicates`, the job is one of
-  /// Node::replicate(), and a write is over when it is in the node's log. Otherwise whoever writes
-  /// sees to that, as a leader does.
+  /// Node::serve_beyond_queue(), and a write is over when it is in the node's log. Otherwise
+  /// whoever writes sees to that, as a leader does.
   Place place(const ReplicaRequest& request, const Key& key, const Durations& cost,
               bool replicates = false);
 

@@ -12,10 +12,10 @@
 #include "models/store/keys.h"
 #include "models/store/store_config.h"
 #include "sim/cluster/cluster.h"
-#include "sim/cluster/load_counters.h"
+#include "sim/cluster/counters.h"
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_report.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {

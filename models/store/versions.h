@@ -8,10 +8,9 @@
 #include <span>
 #include <unordered_map>
 
-#include "sim/cluster/job_context.h"
+#include "sim/cluster/attempt.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/large_memory.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

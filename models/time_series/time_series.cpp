@@ -1,5 +1,3 @@
-#include "models/time_series/time_series.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -9,6 +7,7 @@
 
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
+#include "models/systems.h"
 #include "models/time_series/point_places.h"
 #include "models/time_series/time_series_config.h"
 #include "models/time_series/upkeep.h"

@@ -12,9 +12,9 @@ WeightedNumbers::WeightedNumbers(std::vector<std::uint64_t> weights)
       shift_(std::countl_zero(guide_.size()) + 1) {
   std::uint64_t sum = 0;
   for (std::uint64_t& n : up_to_) n = sum += n;
-  __extension__ using Wide = unsigned __int128;
+  __extension__ using Product = unsigned __int128;
   for (std::uint64_t& n : up_to_)
-    n = static_cast<std::uint64_t>((static_cast<Wide>(n) << 64) / sum - 1);
+    n = static_cast<std::uint64_t>((static_cast<Product>(n) << 64) / sum - 1);
   std::uint32_t first = 0;
   for (std::uint64_t i = 0; i < guide_.size(); ++i) {
     while (up_to_[first] < i << shift_) ++first;

@@ -1,9 +1,6 @@
-#include "models/video/video.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -14,8 +11,9 @@
 #include "models/store/outbox.h"
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
-#include "models/video/catalogue.h"
+#include "models/systems.h"
 #include "models/video/video_indexes.h"
+#include "models/video/video_stream.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/error.h"
@@ -25,74 +23,6 @@
 namespace shardsim {
 
 namespace {
-
-/// Turns requests whose keys are videos into requests of the video system. With the user's own
-/// list, videos are drawn in proportion to their views. A request that lists a creator or a tag has
-/// a video of it as its key. From some moment on, a growing share of the requests is for the rising
-/// creator's videos, if there is one.
-class VideoStream final : public DerivedWorkload {
- public:
-  /// `list` has the user's own videos, if there are any.
-  VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& input,
-              const VideoConfig& config, std::optional<VideoList> list);
-
-  const Catalogue& catalogue() const { return catalogue_; }
-
-  std::optional<std::uint64_t> last_rank() const override {
-    if (risen_) return {};
-    return views_ ? std::optional{rank_} : DerivedWorkload::last_rank();
-  }
-  const Popularity& popularity() const override {
-    return views_ ? popularity_ : DerivedWorkload::popularity();
-  }
-  double key_count() const override;
-  std::optional<Key> key(std::uint64_t i) const override {
-    return views_ ? catalogue_.list()->key(i) : DerivedWorkload::key(i);
-  }
-  std::vector<std::uint64_t> sorted_positions() const override {
-    return views_ ? std::vector<std::uint64_t>{} : DerivedWorkload::sorted_positions();
-  }
-  std::string name_of(const Key& key) const override;
-  std::vector<FileRead> files_read() const override {
-    std::vector<FileRead> files = DerivedWorkload::files_read();
-    if (catalogue_.list() != nullptr) {
-      files.push_back({"/video/catalogue/file", catalogue_.list()->how_read()});
-    }
-    return files;
-  }
-  // Functions that say how many records a request reads or writes, and of which size.
-  void video(Request& r) const { r.rows = 1; }
-  void counter(Request& r) const {
-    r.rows = 1;
-    r.value_size = VideoConfig::kCounter;
-  }
-  void counters(Request& r) const {
-    r.rows = config_.counter_shards;
-    r.value_size = VideoConfig::kCounter;
-  }
-  void page(Request& r) const {
-    r.rows = config_.page;
-    r.value_size = VideoConfig::kEntry;
-  }
-
- protected:
-  void shape(Request& request) override;
-
- private:
-  void ask(OperationId operation, Request& request) const;
-  double risen(Duration at) const;
-  void choose_by_views(Request& request, bool uploads);
-
-  std::span<const Operation> operations_;
-  VideoConfig config_;
-  Catalogue catalogue_;
-  /// Draws listed videos by their views; empty if the workload draws videos.
-  std::optional<WeightedNumbers> views_;
-  Popularity popularity_;  ///< the popularity of the listed videos
-  RandomStream stream_;
-  std::uint64_t rank_{};  ///< the popularity rank of the last request's video
-  bool risen_{};          ///< whether the last request was for the rising creator
-};
 
 /// What the video system has counted since its measurement began.
 struct VideoCounts {
@@ -503,92 +433,6 @@ constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOp
 };
 constexpr auto kKnownOfVideos = known_of(Videos::kOperations);
 
-/// Draws videos in proportion to their views. If no video has any, all are drawn equally often.
-WeightedNumbers views_of(const VideoList& list) {
-  std::vector<std::uint64_t> views(list.size());
-  const bool any = list.views(0) > 0;
-  for (std::size_t i = 0; i < views.size(); ++i) views[i] = any ? list.views(i) : 1;
-  return WeightedNumbers{std::move(views)};
-}
-
-/// Videos with the same number of views are one group.
-Popularity popularity_of(const WeightedNumbers& views) {
-  Popularity p{.groups = {}, .key_count = static_cast<double>(views.size())};
-  for (std::uint32_t i = 0; i < views.size(); ++i) {
-    const double share = views.share(i);
-    if (p.groups.empty() || share != p.groups.back().share_each) p.groups.push_back({share, 0});
-    ++p.groups.back().keys;
-  }
-  return p;
-}
-
-VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& input,
-                         const VideoConfig& config, std::optional<VideoList> list)
-    : DerivedWorkload(std::move(videos), input, "video"),
-      operations_(input.operations),
-      config_(config),
-      catalogue_(list ? Catalogue{config_, *std::move(list)}
-                      : Catalogue{config_, DerivedWorkload::key_count()}),
-      stream_(input.seed, Purpose::key) {
-  if (catalogue_.list() == nullptr || !DerivedWorkload::key(0)) return;  // a trace names its videos
-  views_ = views_of(*catalogue_.list());
-  popularity_ = popularity_of(*views_);
-  const double uploads = share_of(*this, input.operations, "upload");
-  const double fresh = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
-  if (uploads == 0 || fresh <= 0) return;
-  for (PopularityGroup& group : popularity_.groups) group.share_each *= 1 - uploads;
-  popularity_.groups.push_back({uploads / fresh, fresh});
-  std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
-  popularity_.key_count += fresh;
-}
-
-double VideoStream::key_count() const {
-  return views_ ? static_cast<double>(views_->size()) : DerivedWorkload::key_count();
-}
-
-std::string VideoStream::name_of(const Key& key) const {
-  if (!views_) return DerivedWorkload::name_of(key);
-  const VideoList& list = *catalogue_.list();
-  const std::size_t number = list.number(key);
-  return list.key(number).hash == key.hash ? std::string{list.name(number)}
-                                           : fmt::format("new video {:016x}", key.hash);
-}
-
-void VideoStream::ask(OperationId operation, Request& request) const {
-  (this->*Videos::kOperations[operation.index()].drawn)(request);
-}
-
-void VideoStream::shape(Request& request) {
-  const bool uploads = operations_[request.operation.index()].new_key;
-  ask(request.operation, request);
-  if (views_) choose_by_views(request, uploads);
-  // The key of the drawn video depends on the seed, so this chance does too.
-  const std::uint64_t chance = spread_bits(request.key.hash ^ spread_bits(request.id.value));
-  risen_ = !uploads && unit(chance) < risen(request.intended_start - kStart);
-  request.detail() = {.hash = risen_ ? 1u : 0u, .position = 0};
-  if (!risen_) return;
-  const std::uint64_t video = spread_bits(spread_bits(chance) % config_.rising.videos);
-  request.key = {.hash = video, .position = spread_bits(video)};
-}
-
-void VideoStream::choose_by_views(Request& request, bool uploads) {
-  const RandomBits bits = stream_.bits({.request = request.id.value});
-  if (uploads) {
-    rank_ = views_->size();
-    request.key = {.hash = bits.a, .position = spread_bits(bits.a)};
-  } else {
-    rank_ = views_->draw(bits.a);
-    request.key = catalogue_.list()->key(rank_);
-  }
-}
-
-/// The rising creator's share of the requests at a time of the run.
-double VideoStream::risen(Duration at) const {
-  const VideoConfig::Rising& r = config_.rising;
-  if (!r.on || at < r.at) return 0;
-  return at - r.at >= r.over ? r.share : r.share * seconds(at - r.at) / seconds(r.over);
-}
-
 class VideoFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
@@ -609,7 +453,10 @@ class VideoFactory final : public StoreFactory {
                                      const WorkloadInput& input) const override {
     std::optional<VideoList> list;
     if (config_.catalogue.on) list = read_list(*drawn, input.hash_of_name);
-    return std::make_unique<VideoStream>(std::move(drawn), input, config_, std::move(list));
+    const auto ask = [](const VideoStream& stream, Request& request) {
+      (stream.*Videos::kOperations[request.operation.index()].drawn)(request);
+    };
+    return std::make_unique<VideoStream>(std::move(drawn), input, config_, std::move(list), ask);
   }
   SampleRules sample_rules(bool faults) const override {
     SampleRules rules = store_rules(faults);

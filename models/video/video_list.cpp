@@ -6,7 +6,7 @@
 
 #include "models/store/collections.h"
 #include "sim/engine/error.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 #include "sim/records/descending.h"
 #include "sim/records/file_read.h"
@@ -18,7 +18,7 @@ namespace shardsim {
 namespace {
 
 /// Names are numbered together, since cache misses take most of the time.
-constexpr std::size_t kAtOnce = 64;
+constexpr std::size_t kNamesAtOnce = 64;
 constexpr std::size_t kFirstRows = 65'536;
 
 /// Numbers names, by their hashes, in the order in which they first come, and counts how often each
@@ -176,7 +176,7 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
       ++all_tags;
     }
     if (all_tags > UINT32_MAX) rows.wrong("there are more than 2^32 tags");
-    if (read.size() == kAtOnce) number_all();
+    if (read.size() == kNamesAtOnce) number_all();
     if (videos_.size() == kFirstRows) {
       // Take the memory for all videos at once.
       const std::uint64_t all = rows.expected(kFirstRows);

@@ -8,11 +8,9 @@
 #include <vector>
 
 #include "models/video/video_config.h"
-#include "sim/cluster/name_hash.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/large_memory.h"
-#include "sim/records/name_numbers.h"
-#include "sim/records/name_texts.h"
+#include "sim/engine/memory.h"
+#include "sim/records/names.h"
 
 namespace shardsim {
 

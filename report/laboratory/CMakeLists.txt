@@ -15,7 +15,7 @@ file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*.cpp ${root}/models/p
 foreach(source
         models/lab/key_tally models/lab/lab_keys models/lab/placements models/lab/placements_answer
         models/lab/placements_parameters
-        sim/cluster/name_hash
+        sim/cluster/types
         sim/config/explain
         sim/config/json_file sim/config/json_value sim/config/nearest sim/config/outline
         sim/config/quantities sim/config/rate_steps_text sim/config/reader sim/config/renamed

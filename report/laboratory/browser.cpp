@@ -11,10 +11,10 @@
 
 #include "sim/config/quantities.h"
 #include "sim/engine/check.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/threads.h"
 #include "sim/metrics/best.h"
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 /// Throws the text as an error of JavaScript. The module is of no use after that.
 [[clang::import_module("page"), clang::import_name("fail"), noreturn]] void fail(const char* text);

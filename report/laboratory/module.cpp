@@ -10,7 +10,7 @@
 #include "models/lab/studies.h"
 #include "models/placement/registry.h"
 #include "report/laboratory/pasted_keys.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_sinks.h"

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <utility>
 
-#include "sim/cluster/name_hash.h"
+#include "sim/cluster/types.h"
 #include "sim/records/text_reader.h"
 
 namespace shardsim {

@@ -9,13 +9,10 @@
 #include <vector>
 
 #include "sim/cluster/attempt.h"
-#include "sim/cluster/circuit_breakers.h"
 #include "sim/cluster/client_config.h"
-#include "sim/cluster/job_context.h"
-#include "sim/cluster/load_counters.h"
+#include "sim/cluster/counters.h"
 #include "sim/cluster/node_views.h"
 #include "sim/cluster/recent_quantile.h"
-#include "sim/cluster/reply.h"
 #include "sim/cluster/ties.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/join.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster_config.h"
-#include "sim/cluster/load_counters.h"
+#include "sim/cluster/counters.h"
 #include "sim/cluster/network.h"
 #include "sim/cluster/node.h"
 #include "sim/cluster/node_faults.h"

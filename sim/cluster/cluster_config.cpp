@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "sim/cluster/database_logs.h"
+#include "sim/cluster/databases.h"
 #include "sim/cluster/places.h"
 
 namespace shardsim {

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/database_logs.h"
 #include "sim/config/quantities.h"
 #include "sim/engine/check.h"
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "sim/config/fields.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 
@@ -52,5 +52,16 @@ struct NamedCost {
   Cost cost;
 };
 std::span<const NamedCost> costs_of(const Database& database);
+
+/// How the log of a database's writes behaves: the defaults of `cluster.node.log`, for configs that
+/// have one.
+struct LogCosts {
+  Cost flush{};
+  Cost stall{};
+  Cost stall_every{};
+};
+
+/// Null where no log of this database was measured.
+const LogCosts* log_costs_of(const Database& database);
 
 }  // namespace shardsim

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "sim/cluster/job_context.h"
+#include "sim/cluster/attempt.h"
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/node.h"
 #include "sim/cluster/topology.h"

@@ -5,7 +5,7 @@
 
 #include "sim/cluster/node.h"
 #include "sim/cluster/places.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

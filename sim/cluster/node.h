@@ -6,9 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "sim/cluster/attempt.h"
 #include "sim/cluster/counters.h"
-#include "sim/cluster/job_context.h"
-#include "sim/cluster/load_counters.h"
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/types.h"
 #include "sim/engine/simulation.h"
@@ -192,10 +191,14 @@ class alignas(64) Node {
   Job serve(Duration demand, const JobContext* context = nullptr) {
     return {*this, demand, context, false};
   }
-  /// A job that keeps a copy in step with the others. A full queue still takes it: a store that is
-  /// overloaded refuses its clients' requests, not the writes that it has already accepted.
-  Job replicate(Duration demand, const JobContext* context = nullptr) {
+  /// A job that even a full queue takes, such as one that keeps a copy in step with the others: a
+  /// store that is overloaded refuses its clients' requests, not the writes that it has accepted.
+  Job serve_beyond_queue(Duration demand, const JobContext* context = nullptr) {
     return {*this, demand, context, true};
+  }
+  /// The earlier name of serve_beyond_queue().
+  Job replicate(Duration demand, const JobContext* context = nullptr) {
+    return serve_beyond_queue(demand, context);
   }
 
   /// Stops the node at once; running and waiting jobs are lost.

@@ -6,7 +6,7 @@
 
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@ namespace shardsim {
 
 namespace {
 
-constexpr double kStep = 1.08;  // from one age of the table to the next
+constexpr double kAgeFactor = 1.08;  // from one age of the table to the next
 constexpr double kCohorts = 256;
 constexpr std::size_t kMostCohorts = 1024;
 
@@ -30,7 +30,7 @@ UseAges::UseAges(const Popularity& popularity, double records) {
   }
   constexpr double kAllUsed = 40;  // e^-40 of the rarest records were not used within so many uses
   points_.push_back({.uses = 0, .younger = 0, .older = 1});
-  for (double uses = 0.01; points_.back().uses * rarest < kAllUsed; uses *= kStep) {
+  for (double uses = 0.01; points_.back().uses * rarest < kAllUsed; uses *= kAgeFactor) {
     Point p{.uses = uses};
     for (const PopularityGroup& g : groups) {
       const double unused = portable::exp(-g.share_each * uses);

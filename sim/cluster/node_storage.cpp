@@ -199,7 +199,7 @@ Time NodeStorage::end_of_flush() {
 Task<bool> NodeStorage::work(Duration demand, Duration* counter) {
   while (demand > Duration{0}) {
     const Duration slice = std::min(demand, kSlice);
-    Node::Job job = node_.replicate(slice);
+    Node::Job job = node_.serve_beyond_queue(slice);
     if (config_.has_disk) job.accesses(1);
     if (const bool served = co_await job; !served) co_return false;
     *counter += job.service();

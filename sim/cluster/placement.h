@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/name_hash.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
 

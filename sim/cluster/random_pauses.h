@@ -7,7 +7,7 @@
 #include "sim/cluster/types.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

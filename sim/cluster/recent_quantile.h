@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

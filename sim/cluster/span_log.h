@@ -5,10 +5,9 @@
 #include <span>
 #include <vector>
 
-#include "sim/cluster/job_context.h"
+#include "sim/cluster/attempt.h"
 #include "sim/cluster/node.h"
 #include "sim/cluster/node_faults.h"
-#include "sim/cluster/reply.h"
 #include "sim/cluster/types.h"
 
 namespace shardsim {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/attempt.h"
-#include "sim/cluster/load_counters.h"
+#include "sim/cluster/counters.h"
 #include "sim/cluster/placement.h"
 #include "sim/engine/join.h"
 

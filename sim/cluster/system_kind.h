@@ -8,17 +8,25 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/cluster_config.h"
-#include "sim/cluster/operation.h"
 #include "sim/cluster/placement.h"
-#include "sim/cluster/remedy.h"
 #include "sim/cluster/workload.h"
 #include "sim/config/fields.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
+
+/// A common remedy against hot spots, as settings of a config. `advise` tries them.
+struct Remedy {
+  std::string name{};  ///< as tables show it: "front cache"
+  /// Settings by JSON pointer, with their values as JSON. A pointer that ends in "/-" appends to a
+  /// list (RFC 6901). Of two remedies that change the same setting, only one can be used.
+  std::vector<std::pair<std::string, std::string>> settings{};
+  std::string price{};  ///< a drawback that no metric shows: "lists may be a second old"
+};
 
 class Cluster;
 class MetricSink;

@@ -1,6 +1,6 @@
 #include "sim/cluster/ties.h"
 
-#include "sim/cluster/draw_for.h"
+#include "sim/cluster/attempt.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/cluster/job_context.h"
+#include "sim/cluster/attempt.h"
 #include "sim/cluster/network.h"
 #include "sim/engine/process.h"
 

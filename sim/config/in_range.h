@@ -9,7 +9,7 @@
 #include <type_traits>
 
 #include "sim/config/fields.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
 
 namespace shardsim {

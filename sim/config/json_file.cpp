@@ -1,5 +1,3 @@
-#include "sim/config/json_file.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -8,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -91,7 +90,7 @@ class FaultFinder {
       case Token::Kind::open_comment:
         return {token_.begin, "a comment is not closed; \"*/\" is missing"};
       case Token::Kind::text:
-        if (!nlohmann::json::accept(word())) return bad_text();
+        if (!nlohmann::ordered_json::accept(word())) return bad_text();
         break;
       default:
         break;
@@ -127,7 +126,7 @@ class FaultFinder {
     if (token_.kind == Token::Kind::end || token_.kind == Token::Kind::open_comment) return false;
     const bool mark = token_.kind == Token::Kind::character;
     return mark ? std::string_view{"{}[],:"}.find(text_[token_.begin]) != std::string_view::npos
-                : nlohmann::json::accept(word());
+                : nlohmann::ordered_json::accept(word());
   }
   std::string_view word() const { return text_.substr(token_.begin, token_.end - token_.begin); }
   auto line_of_open() const { return line_at(text_, open_.back()); }
@@ -229,7 +228,8 @@ class FaultFinder {
 /// Makes a text safe to print in a message: replaces bytes that are not UTF-8, and turns control
 /// characters into spaces.
 std::string printable(std::string_view text) {
-  std::string plain = nlohmann::json::parse(json_text(nlohmann::json(text))).get<std::string>();
+  std::string plain =
+      nlohmann::ordered_json::parse(json_text(nlohmann::ordered_json(text))).get<std::string>();
   for (char& c : plain) c = static_cast<unsigned char>(c) < ' ' || c == '\x7f' ? ' ' : c;
   return plain;
 }
@@ -293,7 +293,7 @@ class Counting {
 /// so a larger object would take long to refuse.
 constexpr std::size_t kMostKeys = 2000;
 
-class Builder : public nlohmann::json_sax<nlohmann::json> {
+class Builder : public nlohmann::json_sax<nlohmann::ordered_json> {
  public:
   Builder(std::string_view text, const std::string& file, const Progress& progress)
       : text_(text), file_(file), progress_(progress) {}
@@ -325,7 +325,7 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
     return true;
   }
   bool parse_error(std::size_t position, const std::string&,
-                   const nlohmann::json::exception&) override {
+                   const nlohmann::ordered_json::exception&) override {
     const std::size_t stopped = std::min(position > 0 ? position - 1 : 0, text_.size());
     const Fault fault = FaultFinder{text_, stopped}.fault();
     const bool empty = std::ranges::all_of(text_, is_space);
@@ -392,9 +392,9 @@ class Builder : public nlohmann::json_sax<nlohmann::json> {
 JsonValue parse_json(std::string_view text, const std::string& file) {
   Progress progress;
   Builder builder{text, file, progress};
-  const bool ok = nlohmann::json::sax_parse(
+  const bool ok = nlohmann::ordered_json::sax_parse(
       Counting{text.data(), &progress}, Counting{text.data() + text.size(), &progress}, &builder,
-      nlohmann::json::input_format_t::json, /*strict=*/true, /*ignore_comments=*/true);
+      nlohmann::ordered_json::input_format_t::json, /*strict=*/true, /*ignore_comments=*/true);
   if (!builder.errors().empty()) throw UsageError(builder.errors());
   if (!ok) throw UsageError(fmt::format("{}: not JSON", file));
   return std::move(builder.root);

@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-std::string quoted(const std::string& s) { return json_text(nlohmann::json(s)); }
+std::string quoted(const std::string& s) { return json_text(nlohmann::ordered_json(s)); }
 
 void write(const JsonValue& v, int indent, int depth, std::string& out) {
   const auto line = [&](int d) {

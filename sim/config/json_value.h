@@ -71,4 +71,9 @@ std::string as_pointer(std::string_view path);
 /// Turns a key into one step of a JSON pointer, which needs "/" and "~" escaped: "a~1b" for "a/b".
 std::string pointer_step(std::string_view key);
 
+/// Parses JSON with comments. Throws UsageError, which says `file:line: …` and shows the line, for
+/// text that is not JSON and for keys that stand twice in one object. A syntax error ends the
+/// parsing, so double keys after it are not reported.
+JsonValue parse_json(std::string_view text, const std::string& file);
+
 }  // namespace shardsim

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/config/fields.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 
 namespace shardsim {
 

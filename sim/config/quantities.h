@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/error.h"
 #include "sim/engine/rate_steps.h"

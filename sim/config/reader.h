@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/config/fields.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/signposts.h"
 #include "sim/engine/error.h"
 

@@ -7,9 +7,8 @@
 #include <span>
 #include <vector>
 
-#include "sim/engine/large_memory.h"
-#include "sim/engine/prefetch.h"
-#include "sim/engine/time.h"
+#include "sim/engine/memory.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

@@ -5,7 +5,7 @@
 #include <new>
 
 #include "sim/engine/check.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

@@ -9,7 +9,7 @@
 
 #include "sim/engine/check.h"
 #include "sim/engine/frame_pool.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 #include "sim/engine/simulation.h"
 
 namespace shardsim {

@@ -1,7 +1,7 @@
 #include "sim/engine/simulation.h"
 
 #include "sim/engine/check.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

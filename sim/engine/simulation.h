@@ -8,7 +8,7 @@
 
 #include "sim/engine/event_queue.h"
 #include "sim/engine/frame_pool.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

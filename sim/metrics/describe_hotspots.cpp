@@ -8,7 +8,7 @@
 #include "sim/metrics/best.h"
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/load.h"
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 namespace {

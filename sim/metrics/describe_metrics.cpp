@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 namespace {

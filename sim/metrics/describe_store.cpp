@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "sim/metrics/describe_metrics.h"
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 

@@ -2,7 +2,7 @@
 #include <string>
 
 #include "sim/metrics/describe_metrics.h"
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 namespace {

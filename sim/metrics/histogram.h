@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/cluster/attempt.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

@@ -9,7 +9,6 @@
 
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/renamed_metrics.h"
-#include "sim/metrics/unknown.h"
 
 namespace shardsim {
 

@@ -1,9 +1,9 @@
 #include <fmt/core.h>
 
 #include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/metrics/metrics_json.h"
-#include "sim/metrics/unknown.h"
 #include "sim/records/csv_text.h"
 
 namespace shardsim {

@@ -7,7 +7,7 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/metrics/unknown.h"
+#include "sim/metrics/metric_sink.h"
 
 namespace shardsim {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 #include "sim/metrics/histogram.h"
 #include "sim/metrics/metric_sink.h"
 

@@ -10,7 +10,7 @@
 #include "sim/cluster/clients.h"
 #include "sim/cluster/counters.h"
 #include "sim/cluster/types.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 #include "sim/metrics/heavy_hitters.h"
 #include "sim/metrics/histogram.h"
 #include "sim/metrics/open_times.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/types.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 #include "sim/metrics/histogram.h"
 
 namespace shardsim {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 

@@ -19,6 +19,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 
@@ -89,10 +90,9 @@ std::shared_ptr<const Descriptor> kept(const Descriptor& pipe, const std::string
     if (!lines && all > kEndlessLine) break;
     if (all > most) {
       throw RunError(
-          fmt::format("{}: more than {:.1f} GiB came through the pipe, and {} has no room for "
-                      "more; write it to "
-                      "a file",
-                      name, static_cast<double>(most) * 0x1p-30, folder.string()));
+          fmt::format("{}: more than {} came through the pipe, and {} has no room for more; write "
+                      "it to a file",
+                      name, readable_bytes(static_cast<double>(most)), folder.string()));
     }
   }
   return copy;

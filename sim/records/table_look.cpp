@@ -7,7 +7,7 @@
 #include <charconv>
 #include <utility>
 
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/time_column.h"
 

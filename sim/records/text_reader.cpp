@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

@@ -10,7 +10,7 @@
 #include <limits>
 
 #include "sim/records/date_text.h"
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 
 namespace shardsim {
 

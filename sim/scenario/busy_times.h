@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/sample_plan.h"
 

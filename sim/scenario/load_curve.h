@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/engine/error.h"
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

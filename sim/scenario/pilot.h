@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 #include "sim/scenario/busy_times.h"
 
 namespace shardsim {

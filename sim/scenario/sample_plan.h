@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/time.h"
+#include "sim/engine/units.h"
 
 namespace shardsim {
 

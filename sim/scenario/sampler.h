@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/counters.h"
 #include "sim/cluster/incidents.h"
-#include "sim/cluster/load_counters.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/samples.h"
 #include "sim/scenario/busy_times.h"

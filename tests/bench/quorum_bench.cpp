@@ -13,7 +13,7 @@
 
 #include "models/placement/registry.h"
 #include "models/systems.h"
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/bench/quorum_floor.h"

@@ -7,8 +7,8 @@
 
 #include <string>
 
-#include "models/kv_store/kv_store.h"
 #include "models/placement/registry.h"
+#include "models/systems.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/bench/bare_heap.h"

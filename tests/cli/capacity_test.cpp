@@ -19,7 +19,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/sweep/carried.h"
+#include "sim/tools/sweep/load_dial.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -205,7 +205,7 @@ TEST(Capacity, WithoutAnObjectiveIsWhereANodeHasNoTimeLeft) {
   EXPECT_NEAR(found["costs"][0]["rate_if_twice"].get<double>(), 0.5, 0.03);
 }
 
-TEST(Capacity, CountsNodesThatAreDownForGood) {
+TEST(CapacitySlow, CountsNodesThatAreDownForGood) {
   const InFreshFolder folder{"spare"};
   std::ofstream{"c.json"} << full_copies(3, 1);
   const auto rate = [](const char* spare) {
@@ -225,7 +225,7 @@ TEST(Capacity, CountsNodesThatAreDownForGood) {
       << none.out;
 }
 
-TEST(Capacity, RecommendsNoFewerNodesThanCopiesAndShowsTheirLoad) {
+TEST(CapacitySlow, RecommendsNoFewerNodesThanCopiesAndShowsTheirLoad) {
   const InFreshFolder folder{"sizes"};
   std::ofstream{"c.json"} << R"({ "cluster": { "nodes": 6 },
     "workload": { "arrivals": { "rate": "4k/s" } } })";

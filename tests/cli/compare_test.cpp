@@ -303,5 +303,24 @@ TEST_F(Compare, RefusesWhatWasEditedAndSaysWhereItCanNotBeRead) {
             "must be a list with a value for each interval\n");
 }
 
+TEST_F(Compare, NamesTheValueOfAnEditedSummaryThatIsWrong) {
+  run("a", "replications=2");
+  std::filesystem::copy("a", "b");
+  const auto edited = [&](const char* op, const char* pointer, const nlohmann::json& value = {}) {
+    const auto change = nlohmann::json::array({{{"op", op}, {"path", pointer}, {"value", value}}});
+    std::ofstream{"b/summary.json"}
+        << nlohmann::json::parse(read_whole("a/summary.json")).patch(change);
+    return say({"compare", "a", "b"}).err;
+  };
+  const std::string error = "shardsim: error: b/summary.json: was edited since shardsim wrote it: ";
+  EXPECT_EQ(edited("remove", "/points"), error + "/points is missing\n");
+  EXPECT_EQ(edited("replace", "/points/1", 7), error + "/points/1 must be an object\n");
+  EXPECT_EQ(edited("remove", "/points/1/file"), error + "/points/1/file is missing\n");
+  EXPECT_EQ(edited("replace", "/points/0/seed", "1"),
+            error + "/points/0/seed must be a whole number\n");
+  EXPECT_EQ(edited("replace", "/compared/0/metrics", "none"),
+            error + "/compared/0/metrics must be an object\n");
+}
+
 }  // namespace
 }  // namespace shardsim

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <limits>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 #include "sim/tools/evidence/judge.h"
 #include "sim/tools/evidence/wording.h"

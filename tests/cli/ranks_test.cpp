@@ -1,8 +1,6 @@
 // Goal: under mpirun a sweep's points are spread over the processes, and its files are those of one
 // process. Method: four processes with the environment variables that mpirun sets; one of them may
 // be killed.
-#include "sim/tools/sweep/ranks.h"
-
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -19,6 +17,7 @@
 #include <vector>
 
 #include "sim/config/whole_file.h"
+#include "sim/tools/sweep/sweep.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -2,8 +2,6 @@
 // has a reference result that asks and expects the same; quick ones, one a system, run again and
 // give the same bytes (those of the gallery do in gallery_test). Where this fails after a change
 // that was meant, results/reference/make writes the references anew.
-#include "sim/tools/cli/reference.h"
-
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -12,6 +10,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/cli/find_configs.h"
+#include "sim/tools/cli/gallery.h"
 #include "sim/tools/cli/report_study.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/evidence/wording.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/tools/config/config_file.h"
@@ -72,10 +72,10 @@ std::vector<std::string> comparing() {
   return files;
 }
 
-class ComparingConfig : public testing::TestWithParam<std::string> {};
-INSTANTIATE_TEST_SUITE_P(Every, ComparingConfig, testing::ValuesIn(comparing()), name_of);
+class ComparingConfigSlow : public testing::TestWithParam<std::string> {};
+INSTANTIATE_TEST_SUITE_P(Every, ComparingConfigSlow, testing::ValuesIn(comparing()), name_of);
 
-TEST_P(ComparingConfig, HoldsItsExpectationsAndFailsThemWithStrategiesSwapped) {
+TEST_P(ComparingConfigSlow, HoldsItsExpectationsAndFailsThemWithStrategiesSwapped) {
   const InFreshFolder folder{"comparing_" + std::filesystem::path{GetParam()}.stem().string()};
   const ConfigFile config = load_config(GetParam(), {}, built_in());
   SweepOptions options;

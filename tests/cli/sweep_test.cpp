@@ -387,5 +387,30 @@ TEST(Sweep, RunsAgainFromItsResults) {
       << other.out;
 }
 
+// Each reading of a config makes a workload's factory.
+TEST(Sweep, ReadsAPointOnceForAllItsRuns) {
+  const InFreshFolder folder{"read_once"};
+  static std::size_t readings;
+  Registries counting = built_in();
+  counting.make_workload = [] {
+    ++readings;
+    return built_in().make_workload();
+  };
+  const ConfigFile config = config_from_text(
+      R"({ "duration": "200ms", "workload": { "arrivals": { "rate": "2k/s" } }, "replications": 5 })",
+      "c.json", {}, counting);
+  readings = 0;
+  const SweepOutcome sweep = run_sweep(config, {.folder = "results", .jobs = 1});
+  EXPECT_EQ(readings, 1U);
+  ASSERT_EQ(sweep.points.size(), 5U);
+  for (std::size_t i = 0; i < sweep.points.size(); ++i) {
+    Scenario alone = config.scenario(i);
+    const Result expected = run_point(alone, {});
+    const std::string result = read_whole("results/" + sweep.points[i].file);
+    EXPECT_EQ(member_text(result, "metrics"), expected.metrics.text()) << i;
+    EXPECT_EQ(sweep.points[i].config_hash, expected.config_hash) << i;
+  }
+}
+
 }  // namespace
 }  // namespace shardsim

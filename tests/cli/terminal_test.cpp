@@ -12,7 +12,6 @@
 #include "sim/config/readable.h"
 #include "sim/tools/cli/progress.h"
 #include "sim/tools/cli/table.h"
-#include "sim/tools/cli/visible.h"
 #include "sim/tools/evidence/wording.h"
 
 namespace shardsim {

@@ -195,7 +195,7 @@ TEST(PostgreSql, CommitsAsManyASecondAsWasMeasured) {
 
 Process commit(Simulation& s, Stand& stand, Time when, std::uint64_t n, double& latency_us) {
   co_await s.until(when + kWay);
-  Node::Job job = stand.node->replicate(update(n));
+  Node::Job job = stand.node->serve_beyond_queue(update(n));
   stand.node->storage()->write(job, n, Bytes{100});
   co_await job;
   latency_us = microseconds(s.now() - when);

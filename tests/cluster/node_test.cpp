@@ -31,7 +31,7 @@ Process job(Simulation& s, Node& node, Time at, Duration demand, Done& done,
 
 Process replication(Simulation& s, Node& node, Time at, Duration demand, Done& done) {
   co_await s.until(at);
-  Node::Job job = node.replicate(demand);
+  Node::Job job = node.serve_beyond_queue(demand);
   co_await job;
   done.served = JobOutcome{job};
 }

@@ -1,14 +1,13 @@
 // Goal: each value has its line, numbers keep all their digits, and a syntax error is reported with
 // its place and the correction.
 
-#include "sim/config/json_file.h"
-
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
 #include <string>
 #include <vector>
 
+#include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

@@ -1,7 +1,7 @@
 // Goal: the same config and seed give the same `metrics`, byte for byte, with every compiler,
 // optimisation level and processor. Method: the test runs every shipped config for a short time,
 // and one config with failures, moves, lost messages and slow nodes. It compares hashes of the
-// results with fingerprints.txt. tests/run --all does this with g++ -O2 and -O3, with clang, and
+// results with fingerprints.txt. tests/run --all does this with g++, with clang, and
 // without FMA. After a change of the model, write the file anew:
 //   SHARDSIM_WRITE_FINGERPRINTS=1 build/release/tests/determinism_test
 //   --gtest_filter='Fingerprint*'
@@ -131,12 +131,10 @@ const std::map<std::string, std::vector<std::string>> kShortened{
     {"ycsb_f", {"duration=6s"}},
     {"zone_outage", {"duration=9s"}}};
 
-TEST(Fingerprint, OfEveryShippedConfigIsThatOfAllOtherBuilds) {
+/// The fingerprints of every `step`-th ready config, and of the two above.
+std::map<std::string, std::string> of_every(std::size_t step) {
   std::vector<std::pair<std::string, ConfigFile>> configs;
   std::vector<std::filesystem::path> files = configs_of_systems();
-  // All configs take minutes under a sanitizer, so that slow builds may run only every nth.
-  const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
-  const std::size_t step = nth == nullptr ? 1 : std::stoul(nth);
   std::ranges::sort(files);
   for (std::size_t i = 0; i < files.size(); i += step) {
     const std::filesystem::path& file = files[i];
@@ -148,17 +146,26 @@ TEST(Fingerprint, OfEveryShippedConfigIsThatOfAllOtherBuilds) {
   }
   configs.emplace_back("troubled", config_from_text(kTroubled, "troubled", {}, built_in()));
   configs.emplace_back("drawn", config_from_text(kDrawn, "drawn", {}, built_in()));
-  const std::map<std::string, std::string> found = fingerprints(configs);
-  if (step == 1) {
-    for (const auto& [name, set] : kShortened) EXPECT_TRUE(found.contains(name)) << name;
-  }
+  return fingerprints(configs);
+}
+
+TEST(FingerprintSlow, OfEveryShippedConfigIsThatOfAllOtherBuilds) {
+  const std::map<std::string, std::string> found = of_every(1);
+  for (const auto& [name, set] : kShortened) EXPECT_TRUE(found.contains(name)) << name;
   if (std::getenv("SHARDSIM_WRITE_FINGERPRINTS") != nullptr) {
     std::ofstream out{kFile};
     for (const auto& [name, hash] : found) out << name << " " << hash << "\n";
     GTEST_SKIP() << "written: " << kFile;
   }
+  EXPECT_EQ(found, stored());
+}
+
+// Builds with a sanitizer are slow, and run still fewer configs.
+TEST(Fingerprint, OfEveryFourthConfigIsThatOfAllOtherBuilds) {
+  const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
+  const std::map<std::string, std::string> found = of_every(nth == nullptr ? 4 : std::stoul(nth));
   std::map<std::string, std::string> expected = stored();
-  if (step > 1) std::erase_if(expected, [&](const auto& e) { return !found.contains(e.first); });
+  std::erase_if(expected, [&](const auto& e) { return !found.contains(e.first); });
   EXPECT_EQ(found, expected);
 }
 

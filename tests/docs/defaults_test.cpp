@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "sim/cluster/database_logs.h"
+#include "sim/cluster/databases.h"
 #include "sim/config/explain.h"
 #include "sim/config/quantities.h"
 #include "sim/tools/cli/settings.h"

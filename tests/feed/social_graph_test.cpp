@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "models/feed/feed.h"
+#include "models/systems.h"
 #include "sim/engine/error.h"
 #include "tests/cli/built_in.h"
 

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
 #include "sim/scenario/run.h"

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/metrics/metric_sinks.h"
 #include "sim/scenario/study.h"

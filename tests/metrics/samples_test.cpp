@@ -10,7 +10,7 @@
 #include <numeric>
 #include <utility>
 
-#include "sim/cluster/load_counters.h"
+#include "sim/cluster/counters.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {

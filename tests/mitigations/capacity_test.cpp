@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "models/mitigations/kinds.h"
+#include "models/mitigations/mitigation.h"
 
 namespace shardsim {
 namespace {

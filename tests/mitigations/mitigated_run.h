@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"

@@ -13,8 +13,8 @@
 #include <memory>
 #include <vector>
 
-#include "models/kv_store/kv_store.h"
 #include "models/placement/registry.h"
+#include "models/systems.h"
 #include "sim/cluster/clients.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system.h"

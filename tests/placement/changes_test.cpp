@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "models/placement/movement.h"
-#include "models/placement/transition.h"
 #include "tests/placement/generators.h"
 #include "tests/placement/placement_world.h"
 

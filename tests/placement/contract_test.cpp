@@ -12,8 +12,6 @@
 #include "models/placement/copysets.h"
 #include "models/placement/movement.h"
 #include "models/placement/registry.h"
-#include "models/placement/strategies.h"
-#include "models/placement/transition.h"
 #include "tests/placement/placement_world.h"
 
 namespace shardsim {

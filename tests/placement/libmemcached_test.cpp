@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
 #include "tests/placement/placement_world.h"
 
 namespace shardsim {

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "models/placement/copysets.h"
-#include "models/placement/transition.h"
 #include "tests/placement/placement_world.h"
 
 namespace shardsim {

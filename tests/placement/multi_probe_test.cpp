@@ -147,7 +147,7 @@ TEST(MultiProbe, GivesEachNodeTheShareThatItsArcPromises) {
 TEST(MultiProbe, HasAFlatPeakAndALongTail) {
   constexpr std::uint32_t kNodes = 1000;
   constexpr std::size_t kSeeds = 40;
-  struct Sample {
+  struct OverSeeds {
     double sum{};
     double squares{};
     void add(double x) {
@@ -162,8 +162,8 @@ TEST(MultiProbe, HasAFlatPeakAndALongTail) {
   };
   const auto members = cluster_of(kNodes).membership.members;
   for (const std::uint32_t probes : {2u, 5u, 21u}) {
-    Sample peak;
-    Sample cv_squared;
+    OverSeeds peak;
+    OverSeeds cv_squared;
     for (std::size_t seed = 1; seed <= kSeeds; ++seed) {
       const auto chance = chances(random_tokens(members, 1, seed), probes);
       double squares = 0;
@@ -188,8 +188,8 @@ TEST(MultiProbe, RefusesWeightsThatItsPointsMiss) {
   EXPECT_EQ(strategy("multi_probe")->objection(input), std::nullopt);
 }
 
-// Shares that are worked out against counts: of probes that are independent, found one by one, and
-// of keys with two probes, which are so too. 5.4 deviations of a binomial count: 7e-8.
+// OverSeeds that are worked out against counts: of probes that are independent, found one by one,
+// and of keys with two probes, which are so too. 5.4 deviations of a binomial count: 7e-8.
 TEST(MultiProbeRing, KnowsTheSharesOfItsMembers) {
   constexpr std::uint32_t kMembers = 10;
   constexpr std::size_t kKeys = 200'000;

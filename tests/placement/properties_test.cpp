@@ -7,7 +7,6 @@
 #include <set>
 
 #include "models/placement/movement.h"
-#include "models/placement/transition.h"
 #include "tests/placement/generators.h"
 #include "tests/placement/placement_world.h"
 

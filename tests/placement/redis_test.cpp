@@ -21,7 +21,7 @@
 #include <thread>
 #include <vector>
 
-#include "models/placement/strategies.h"
+#include "models/placement/registry.h"
 #include "tests/placement/placement_world.h"
 
 namespace shardsim {

@@ -11,7 +11,6 @@
 #include "models/mitigations/salted.h"
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/client_config.h"
-#include "sim/cluster/draw_for.h"
 
 namespace shardsim {
 namespace {

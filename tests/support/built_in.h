@@ -1,6 +1,6 @@
 #pragma once
 
-#include "models/lab/registry.h"
+#include "models/lab/studies.h"
 #include "models/placement/registry.h"
 #include "models/systems.h"
 #include "sim/scenario/registries.h"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "models/kv_store/kv_store.h"
+#include "models/systems.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/scenario/registries.h"

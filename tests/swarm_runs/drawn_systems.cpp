@@ -5,9 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "models/analytics/analytics.h"
-#include "models/feed/feed.h"
-#include "models/video/video.h"
+#include "models/systems.h"
 
 namespace shardsim::swarm {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "models/feed/feed.h"
+#include "models/systems.h"
 
 namespace shardsim::swarm {
 

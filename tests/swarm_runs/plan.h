@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "tests/swarm_runs/draws.h"
 
 namespace shardsim::swarm {

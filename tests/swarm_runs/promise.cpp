@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/engine/check.h"
 

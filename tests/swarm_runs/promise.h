@@ -7,8 +7,8 @@
 #include <span>
 #include <string>
 
-#include "sim/cluster/operation.h"
 #include "sim/cluster/placement.h"
+#include "sim/cluster/workload.h"
 #include "sim/scenario/scenario.h"
 
 namespace shardsim::swarm {

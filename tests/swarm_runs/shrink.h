@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <functional>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 
 namespace shardsim::swarm {
 

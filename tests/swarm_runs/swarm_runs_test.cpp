@@ -9,13 +9,11 @@
 #include <set>
 #include <string>
 
-#include "models/kv_store/kv_store.h"
-#include "models/orders/orders.h"
-#include "models/video/video.h"
+#include "models/systems.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"

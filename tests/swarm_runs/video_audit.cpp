@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "models/video/video.h"
+#include "models/systems.h"
 
 namespace shardsim::swarm {
 

@@ -1,8 +1,6 @@
 // Goal: a comparison says how many requests a second each design carries, whatever the rate of its
 // config. Method: nodes, network interfaces and consumers whose capacity follows from their costs;
 // the search of `capacity` on ready configs.
-#include "sim/tools/sweep/carried.h"
-
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 
@@ -11,6 +9,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/search/capacity.h"
+#include "sim/tools/sweep/load_dial.h"
 #include "tests/cli/built_in.h"
 #include "tests/systems/system_run.h"
 
@@ -106,7 +105,7 @@ TEST(Carried, EndsAtAConsumer) {
   EXPECT_NEAR(run.at(kCarried), 1000, 10);
 }
 
-TEST(Carried, IsWhatCapacityFinds) {
+TEST(CarriedSlow, IsWhatCapacityFinds) {
   for (const char* name : {"/configs/kv_store/hot_keys.json", "/configs/orders/time_range.json"}) {
     ConfigOverrides shorter;
     shorter.set = {"duration=1s", "warmup=0s"};

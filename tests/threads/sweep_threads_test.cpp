@@ -12,8 +12,8 @@
 #include <sstream>
 #include <string>
 
-#include "models/kv_store/kv_store.h"
 #include "models/placement/registry.h"
+#include "models/systems.h"
 #include "sim/tools/cli/main_command.h"
 #include "workloads/factory.h"
 

@@ -31,14 +31,14 @@ const std::vector<Rule> kRules = {
     // Tools know scenarios, results, and what a system says of itself.
     {"sim/tools/",
      {"sim/engine/", "sim/config/", "sim/records/", "sim/metrics/", "sim/scenario/",
-      "sim/cluster/cluster_config.h", "sim/cluster/system_kind.h", "sim/cluster/operation.h",
-      "sim/cluster/remedy.h", "sim/tools/"}},
+      "sim/cluster/cluster_config.h", "sim/cluster/system_kind.h", "sim/tools/"}},
     {"models/placement/", {"sim/"}},
     {"models/mitigations/", {"sim/"}},
     {"models/rebalancing/", {"sim/", "models/placement/"}},
     {"models/store/", {"sim/", "models/placement/", "models/mitigations/", "models/rebalancing/"}},
     {"models/lab/", {"sim/", "models/placement/", "workloads/"}},
-    {"models/", {"sim/", "models/placement/", "models/mitigations/", "models/store/"}},
+    {"models/",
+     {"sim/", "models/placement/", "models/mitigations/", "models/store/", "models/systems.h"}},
     {"workloads/fit/", {"sim/", "workloads/"}},
     {"workloads/", {"sim/"}},
 };

@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "tests/workloads/workload_world.h"
-#include "workloads/presets.h"
+#include "workloads/generated.h"
 #include "workloads/profiles.h"
 
 namespace shardsim {

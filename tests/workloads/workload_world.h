@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "workloads/factory.h"

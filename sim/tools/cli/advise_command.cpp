@@ -121,8 +121,9 @@ void find_files_from(JsonValue& value, const std::filesystem::path& there) {
   }
 }
 
-std::string text_of(const ConfigFile& config, const Advice& found,
-                    const std::filesystem::path& file, const std::vector<std::string>& objective) {
+std::string advice_text(const ConfigFile& config, const Advice& found,
+                        const std::filesystem::path& file,
+                        const std::vector<std::string>& objective) {
   JsonValue best = found.config;
   // The settings in `accept` caused doubts that the remedies have removed, and the check refuses to
   // accept doubts that don't exist.
@@ -244,8 +245,8 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
   const bool changed = found.best != found.as_it_is;
   std::string file;
   if (changed || a.json || !a.write.empty()) {
-    write_whole(path,
-                text_of(config, found, path, a.objective.empty() ? config.objective : a.objective));
+    write_whole(path, advice_text(config, found, path,
+                                  a.objective.empty() ? config.objective : a.objective));
     file = path.string();
   }
   const std::string answer = advice_answer(found, config.points.front().values);

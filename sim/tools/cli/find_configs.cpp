@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/nearest.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"

@@ -9,13 +9,13 @@
 #include "sim/config/quantities.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/fit_config.h"
 #include "sim/tools/cli/fit_costs.h"
 #include "sim/tools/cli/fit_summary.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/overrides.h"
+#include "sim/tools/config/sweep_points.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/tools/config/config_file.h"
 

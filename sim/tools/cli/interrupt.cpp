@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/sweep/ranks.h"
+#include "sim/tools/sweep/sweep.h"
 
 namespace shardsim {
 

@@ -20,9 +20,9 @@
 #include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/cli/visible.h"
+#include "sim/tools/cli/terminal.h"
 #include "sim/tools/evidence/wording.h"
-#include "sim/tools/sweep/ranks.h"
+#include "sim/tools/sweep/sweep.h"
 
 namespace shardsim {
 

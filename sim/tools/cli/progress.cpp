@@ -7,7 +7,6 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/cli/terminal.h"
-#include "sim/tools/cli/visible.h"
 
 namespace shardsim {
 

@@ -16,7 +16,6 @@
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/gallery.h"
-#include "sim/tools/cli/reference.h"
 #include "sim/tools/cli/report_data.h"
 #include "sim/tools/cli/report_page.h"
 

@@ -243,7 +243,7 @@ std::vector<std::string> names_of(const std::vector<std::string>& files) {
 /// Makes single results points of one comparison. Those that differ only in their seeds are runs of
 /// one point. A point is called by the few settings in which the configs differ, or else by its
 /// first file.
-void compare_results(Section& section) {
+void compare_single_results(Section& section) {
   std::vector<Json> flat;
   for (const Json& config : section.configs) {
     flat.push_back(config.flatten());
@@ -436,7 +436,7 @@ ReportData report_data(const std::vector<std::string>& paths, const Registries* 
       all["sections"].push_back(std::move(section.written));
       continue;
     }
-    if (!section.configs.empty()) compare_results(section);
+    if (!section.configs.empty()) compare_single_results(section);
     all["sections"].push_back(section_json(section));
   }
   return {.json = json_text(all), .left_out = std::move(left_out)};

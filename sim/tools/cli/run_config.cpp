@@ -27,7 +27,6 @@
 #include "sim/tools/cli/trace_option.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/result.h"
-#include "sim/tools/sweep/ranks.h"
 #include "sim/tools/sweep/read_results.h"
 #include "sim/tools/sweep/run_points.h"
 #include "sim/tools/sweep/sweep.h"

@@ -2,6 +2,8 @@
 
 #include <cstddef>
 #include <iosfwd>
+#include <ostream>
+#include <streambuf>
 #include <string>
 #include <string_view>
 
@@ -28,8 +30,8 @@ Terminal process_terminal();
 
 enum class Ink { plain, bold, dim, red, green, yellow };
 
-/// Puts a text between marks that the terminal shows as the colour `ink` (sim/tools/cli/visible.h).
-/// If the terminal has no colours, the text stays as it is.
+/// Puts a text between marks that the terminal shows as the colour `ink`
+/// (sim/tools/cli/terminal.h). If the terminal has no colours, the text stays as it is.
 std::string inked(const Terminal& terminal, Ink ink, std::string_view text);
 
 /// A heading: an empty line, then a line with the text.
@@ -54,5 +56,37 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t indent
 /// Prints a message for the user, such as "error: there is no …", to `err`. A terminal gets lines
 /// that break between words; a file or another program gets them as they are.
 void tell(const Terminal& terminal, std::string_view message);
+
+/// If the program wants to change the terminal's colour, for example, it writes this byte and a
+/// letter of kOrders. No UTF-8 text contains this byte. So no config, key or file name can send a
+/// command to the terminal.
+inline constexpr char kMark = '\xff';
+
+/// A stream that makes text safe to show on a terminal. It turns the program's own marks into
+/// escape sequences, and replaces control characters other than line breaks and tabs, and those
+/// that turn the direction of a text, by question marks.
+class VisibleText final : public std::ostream {
+ public:
+  explicit VisibleText(std::ostream& to) : std::ostream(nullptr), buffer_(to) { rdbuf(&buffer_); }
+
+ private:
+  class Buffer final : public std::streambuf {
+   public:
+    explicit Buffer(std::ostream& to) : to_(to) {}
+
+   protected:
+    int_type overflow(int_type c) override;
+    std::streamsize xsputn(const char* text, std::streamsize size) override;
+    int sync() override;
+
+   private:
+    void put(std::string_view text);
+    void put(char c);
+
+    std::ostream& to_;
+    std::string before_{};  ///< the first bytes of a character or an order that isn't whole yet
+  };
+  Buffer buffer_;
+};
 
 }  // namespace shardsim

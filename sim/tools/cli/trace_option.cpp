@@ -8,7 +8,7 @@
 #include <span>
 #include <string>
 
-#include "sim/cluster/operation.h"
+#include "sim/cluster/system_kind.h"
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"

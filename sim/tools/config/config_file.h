@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/scenario/scenario.h"
-#include "sim/tools/config/overrides.h"
+#include "sim/tools/config/sweep_points.h"
 #include "sim/tools/evidence/answer.h"
 #include "sim/tools/evidence/expect.h"
 #include "sim/tools/evidence/recommend.h"

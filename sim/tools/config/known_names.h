@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/config/explain.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/signposts.h"
 #include "sim/scenario/registries.h"
 #include "sim/scenario/scenario.h"

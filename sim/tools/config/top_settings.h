@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/config/fields.h"
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/outline.h"
 #include "sim/config/reader.h"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"

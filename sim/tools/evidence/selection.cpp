@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 
 namespace shardsim {
 

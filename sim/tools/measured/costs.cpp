@@ -17,12 +17,12 @@ namespace shardsim {
 
 namespace {
 
-constexpr double kLeastBusy = 0.2;   ///< below it, a request costs much more than under load
-constexpr double kMostBusy = 0.9;    ///< above it, requests are served together and cost less
-constexpr double kMostLoad = 0.7;    ///< above it, latencies change too much from run to run
-constexpr double kNoLatency = 0.85;  ///< above it, latencies are not predicted
-constexpr double kFull = 0.98;       ///< from it on, queues only grow
-constexpr double kSameLoad = 0.85;   ///< loads from this part of the highest on are one load
+constexpr double kLeastUnderLoad = 0.2;  ///< below it, a request costs much more than under load
+constexpr double kMostUnderLoad = 0.9;   ///< above it, requests are served together and cost less
+constexpr double kMostSteadyLoad = 0.7;  ///< above it, latencies change too much from run to run
+constexpr double kNoLatency = 0.85;      ///< above it, latencies are not predicted
+constexpr double kFull = 0.98;           ///< from it on, queues only grow
+constexpr double kSameLoad = 0.85;       ///< loads from this part of the highest on are one load
 
 using Spans = std::vector<MeasuredSpan>;
 
@@ -238,7 +238,7 @@ void check_loads(const Spans& spans, std::uint32_t cores, const std::string& fil
         "{}), where latencies are a matter of chance; {}",
         file, percent(least), percent(most), kMeasure));
   }
-  if (most < kLeastBusy) {
+  if (most < kLeastUnderLoad) {
     throw UsageError(fmt::format(
         "{}: the server was busy for at most {} of the time, and a request costs up to twice as "
         "much at rest as under load; {}{}",
@@ -262,15 +262,15 @@ Spans of_usual_load(const Spans& spans, std::uint32_t cores, const std::string& 
   Spans found;
   for (const MeasuredSpan& s : spans) {
     const double busy = busy_of(s, cores);
-    const double least = std::min(kLeastBusy, most[s.operation] / 2);
-    if (busy >= least && busy <= kMostBusy) found.push_back(s);
+    const double least = std::min(kLeastUnderLoad, most[s.operation] / 2);
+    if (busy >= least && busy <= kMostUnderLoad) found.push_back(s);
   }
   if (found.empty()) {
     throw UsageError(
         fmt::format("{}: no measurement keeps the server busy for {} to {} of the time, where "
                     "costs are those of "
                     "usual loads; {}",
-                    file, percent(kLeastBusy), percent(kMostBusy), kMeasure));
+                    file, percent(kLeastUnderLoad), percent(kMostUnderLoad), kMeasure));
   }
   return found;
 }
@@ -391,7 +391,7 @@ HeldOut predicted(Spans spans, LearntCosts costs, std::uint32_t cores,
 Spans calm_spans(const Spans& spans, const LearntCosts& costs, std::uint32_t cores) {
   Spans calm = spans;
   std::erase_if(calm, [&](const MeasuredSpan& s) {
-    return s.rate() * mean_cost_us(costs, s) * 1e-6 > kMostLoad * cores;
+    return s.rate() * mean_cost_us(costs, s) * 1e-6 > kMostSteadyLoad * cores;
   });
   return calm.empty() ? spans : calm;
 }
@@ -503,7 +503,7 @@ LearntCosts learn_costs(const Spans& all, std::uint32_t cores, const std::string
   const std::vector<Spans> highest = take_highest(lower);
   LearntCosts costs = learn(spans);
   costs.all = all.size();
-  if (by_latency && costs.most_busy < kLeastBusy) {
+  if (by_latency && costs.most_busy < kLeastUnderLoad) {
     throw UsageError(fmt::format(
         "{}: latencies hardly rise with the load, so they don't tell a server's work from the way "
         "there; measure up to a higher load, or the server's processor time as well",

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "sim/engine/error.h"
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 
 namespace shardsim {
 

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <span>
 
-#include "sim/records/name_words.h"
+#include "sim/records/names.h"
 
 namespace shardsim {
 

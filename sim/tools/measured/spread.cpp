@@ -13,7 +13,7 @@ namespace {
 
 using Loads = std::vector<MeasuredLoad>;
 
-constexpr double kSame = 0.02;  ///< simulated latencies are not surer
+constexpr double kNoise = 0.02;  ///< simulated latencies are not surer
 /// The spreads that are simulated. Latencies rise so evenly with the spread that two more between
 /// each two of them need no run.
 constexpr std::array kSpreads{1.0, 0.55, 0.1};
@@ -165,7 +165,7 @@ Explanation best_explanation(const Loads& loads, std::uint32_t cores, const Regi
     if (!find_pauses) continue;
     // Pauses have to explain more than the chance in a simulation.
     for (const LearntPauses& pauses : possible_pauses(std::max(loads[0].mean_us, 1.0))) {
-      weigh(pauses, kSame);
+      weigh(pauses, kNoise);
     }
   }
   return best;
@@ -240,7 +240,7 @@ void learn_log(const Loads& loads, std::uint32_t cores, const Registries& regist
   for (const MeasuredLatency& l : top.latencies) all_p99_us.push_back(l.p99 - way_us);
   std::ranges::sort(all_p99_us);
   const double p99_us = all_p99_us[(all_p99_us.size() - 1) / 2];
-  if (p99_us > (1 + 5 * kSame) * simulated_top.p99) {
+  if (p99_us > (1 + 5 * kNoise) * simulated_top.p99) {
     const double stalled = (0.01 - run.part_above(p99_us, costs.pauses)) / LearntLog::kStalled;
     log.stall_us = (p99_us - simulated_top.p50) / (1 - stalled);
   }

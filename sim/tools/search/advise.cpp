@@ -16,7 +16,7 @@
 #include "sim/tools/search/likely_remedies.h"
 #include "sim/tools/search/objective.h"
 #include "sim/tools/search/remedies.h"
-#include "sim/tools/sweep/carried.h"
+#include "sim/tools/sweep/load_dial.h"
 
 namespace shardsim {
 
@@ -29,7 +29,7 @@ constexpr double kTrialsTakeTogether = 45;
 constexpr std::size_t kRunsInBudget = 100;
 constexpr double kForComparison = 0.3;
 /// A remedy is only worth its price if it lowers limit_used() by at least this share.
-constexpr double kMatters = 0.02;
+constexpr double kLeastGain = 0.02;
 /// The highest utilisation that a node should have, so that it can also cope with unusual load.
 constexpr double kBusy = 0.7;
 /// Without an objective, loads and latencies that differ by a smaller factor count as equal.
@@ -207,7 +207,7 @@ class Advisor {
       } else if (options_.tried) {
         // The first trial is the config as it is, and others must be better by more than chance.
         const double used = trial->second.front().used;
-        const bool best = used < (1 - kMatters) * least_used_;
+        const bool best = used < (1 - kLeastGain) * least_used_;
         if (best) least_used_ = used;
         options_.tried(advice_, described(chosen, trial->second), best);
       }
@@ -358,7 +358,7 @@ class Advisor {
   /// Rates a trial; the lowest rating is the best. Each remedy makes the rating worse, so it must
   /// improve the result by more than that.
   double rated(const Chosen& chosen) const {
-    return log_of(used(chosen)) + kMatters * static_cast<double>(chosen.size());
+    return log_of(used(chosen)) + kLeastGain * static_cast<double>(chosen.size());
   }
 
   /// The best of these trials. Without an objective, it is the one that carries the most; of those
@@ -487,7 +487,7 @@ bool dominates(const RemedyTrial& a, const RemedyTrial& b) {
   const auto also_b = [&](const std::string& price) {
     return std::ranges::find(b.prices, price) != b.prices.end();
   };
-  return a.used.value < (1 - kMatters) * b.used.value && no_more(&RemedyCost::node_hours) &&
+  return a.used.value < (1 - kLeastGain) * b.used.value && no_more(&RemedyCost::node_hours) &&
          no_more(&RemedyCost::messages) && no_more(&RemedyCost::bytes) &&
          no_more(&RemedyCost::stale_reads) && std::ranges::all_of(a.prices, also_b);
 }

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/engine/time.h"
 #include "sim/engine/units.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/evidence/evidence.h"

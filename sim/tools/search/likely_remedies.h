@@ -3,7 +3,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/remedy.h"
+#include "sim/cluster/system_kind.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/trace/bottleneck.h"

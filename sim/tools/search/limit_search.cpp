@@ -8,7 +8,7 @@
 #include "sim/engine/error.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/search/objective.h"
-#include "sim/tools/sweep/carried.h"
+#include "sim/tools/sweep/load_dial.h"
 
 namespace shardsim {
 
@@ -16,9 +16,9 @@ namespace {
 
 /// Who works for more than this part of the time has no time left: queues grow as long as that
 /// lasts, which a short run may not show.
-constexpr double kFull = 0.99;
+constexpr double kNoTimeLeft = 0.99;
 /// The neighbours at which a search ends differ by no more than this factor, or by one node.
-constexpr double kClose = 1.01;
+constexpr double kNeighbours = 1.01;
 /// Loads that are tried one after the other differ by no more than this factor.
 constexpr double kWidest = 4;
 // The search tries no rates outside of these limits. They are shares of the rate that would keep
@@ -44,7 +44,7 @@ void next_nodes(LimitSearch& s) {
     s.next = s.holds->load <= least ? 0 : std::max(least, s.holds->load - std::exp2(s.between++));
   } else {
     const double gap = s.holds->load - s.breaks->load;
-    const bool neighbours = gap <= std::max(1.0, (kClose - 1) * s.breaks->load);
+    const bool neighbours = gap <= std::max(1.0, (kNeighbours - 1) * s.breaks->load);
     s.next = neighbours ? 0 : s.breaks->load + std::floor(gap / 2);
   }
 }
@@ -135,10 +135,10 @@ Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_
     e.cluster.autoscaling.on = false;
   }
   if (e.steady()) {
-    constexpr double kFewest = 3'000;
+    constexpr double kFewestRequests = 3'000;
     constexpr double kEnough = 300'000;
     const double requests =
-        part * std::clamp(run_takes_s_ / s.dial->request_takes_s(), kFewest, kEnough);
+        part * std::clamp(run_takes_s_ / s.dial->request_takes_s(), kFewestRequests, kEnough);
     // In two seconds, what happens once a second has happened. The first is not measured, because
     // systems still learn then who sends the most, and which nodes are down. At a low rate, a run
     // takes no longer than the point's own one, or ten seconds.
@@ -228,7 +228,7 @@ LoadOutcome LimitSearches::outcome(double load, const Numbers& numbers) const {
                                           : breach_text(e);
   }
   const BusiestPart part = busiest_part(numbers);
-  const double full = std::log(part.busy / kFull);
+  const double full = std::log(part.busy / kNoTimeLeft);
   if (time_counts_ && full > std::min(o.beyond, 0.0)) {
     o.beyond = std::max(o.beyond, full);
     o.breaks = fmt::format("the busiest {} has no time left", part.name);
@@ -274,7 +274,7 @@ void LimitSearches::next_rate(LimitSearch& s) const {
   const double high = s.breaks->load;
   const bool jumps = objective_.empty() && high > low * kNear * kNear && s.between++ % 2 == 0;
   s.next = jumps ? std::clamp(foreseen, low * kNear, high / kNear) : std::sqrt(low * high);
-  if (high <= low * kClose) s.next = 0;
+  if (high <= low * kNeighbours) s.next = 0;
 }
 
 }  // namespace shardsim

@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/engine/threads.h"
 #include "sim/tools/sweep/load_dial.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/remedy.h"
+#include "sim/cluster/system_kind.h"
 #include "sim/tools/config/config_file.h"
 
 namespace shardsim {

@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/config/json_value.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/evidence/recommend.h"
 
 namespace shardsim {
 
@@ -62,5 +64,21 @@ class LoadDial {
   double request_takes_s_{};
   bool steady_{};
 };
+
+/// The part of a system that had the least time left in a run.
+struct BusiestPart {
+  std::string_view name{};  ///< "node", "network interface", "disk" or "consumer"
+  double busy{};            ///< the part of the time for which it worked
+};
+BusiestPart busiest_part(const Numbers& run);
+
+/// Finds out how many requests a second a point carries under its own events, faults and planners.
+/// `run` has the metrics of the point's own run. If that can't tell, because its nodes were nearly
+/// idle or overloaded, one run at another rate is mostly enough. Not a number if requests fail at
+/// any rate.
+double find_carried(const LoadDial& dial, const Numbers& run);
+
+/// The same under another seed, if the point carries `about` so much.
+double carried_under(const LoadDial& dial, std::uint32_t replication, double about);
 
 }  // namespace shardsim

@@ -2,11 +2,13 @@
 
 #include <fmt/core.h>
 
+#include <array>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
 
 #include "sim/config/json_text.h"
+#include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/renamed_metrics.h"
@@ -27,40 +29,99 @@ Json json_of(const std::string& text, const std::string& path) {
   return all;
 }
 
+UsageError was_edited(const std::string& path, std::string_view pointer, std::string_view what) {
+  return UsageError(
+      fmt::format("{}: was edited since shardsim wrote it: {} {}", path, pointer, what));
+}
+
+struct ValueType {
+  bool (Json::*has)() const noexcept;
+  const char* words;
+};
+constexpr ValueType kAnObject{&Json::is_object, "an object"};
+constexpr ValueType kAList{&Json::is_array, "a list"};
+constexpr ValueType kAString{&Json::is_string, "a string"};
+constexpr ValueType kAWholeNumber{&Json::is_number_unsigned, "a whole number"};
+constexpr ValueType kTrueOrFalse{&Json::is_boolean, "true or false"};
+
+/// A value of a result or a summary on which commands rely.
+struct StoredValue {
+  std::string_view pointer;  ///< a * stands for each element or member
+  ValueType type;
+  bool needed{};  ///< what surrounds it has it in all versions
+};
+constexpr auto kStoredValues = std::to_array<StoredValue>({
+    {"/shardsim", kAString},
+    {"/model", kAWholeNumber},
+    {"/seed", kAWholeNumber},
+    {"/name", kAString},
+    {"/question", kAString},
+    {"/answer", kAString},
+    {"/config", kAnObject},
+    {"/metrics", kAnObject},
+    {"/run", kAnObject},
+    {"/run/config_folder", kAString},
+    {"/set", kAList},
+    {"/set/*", kAString},
+    {"/expect", kAList},
+    {"/expect/*", kAnObject},
+    {"/expect/*/text", kAString, true},
+    {"/expect/*/metric", kAString, true},
+    {"/expect/*/passed", kTrueOrFalse, true},
+    {"/points", kAList},
+    {"/points/*", kAnObject},
+    {"/points/*/file", kAString, true},
+    {"/points/*/values", kAnObject, true},
+    {"/points/*/seed", kAWholeNumber, true},
+    {"/points/*/metrics", kAnObject, true},
+    {"/compared", kAList},
+    {"/compared/*", kAnObject},
+    {"/compared/*/values", kAnObject, true},
+    {"/compared/*/runs", kAWholeNumber},
+    {"/compared/*/metrics", kAnObject, true},
+    {"/compared/*/metrics/*", kAnObject},
+});
+
+/// Throws UsageError if a value is wrong that the `rest` of the pointer leads to from `json`, which
+/// stands `at` that place in the file.
+void check_stored(const Json& json, const std::string& at, std::string_view rest,
+                  const StoredValue& value, const std::string& path) {
+  if (rest.empty()) {
+    if ((json.*value.type.has)()) return;
+    throw was_edited(path, at, fmt::format("must be {}", value.type.words));
+  }
+  const std::string step{rest.substr(1, rest.find('/', 1) - 1)};
+  rest.remove_prefix(step.size() + 1);
+  if (step == "*") {
+    for (const auto& [name, inner] : json.items()) {
+      check_stored(inner, at + "/" + pointer_step(name), rest, value, path);
+    }
+  } else if (json.contains(step)) {
+    check_stored(json[step], at + "/" + step, rest, value, path);
+  } else if (rest.empty() && value.needed) {
+    throw was_edited(path, at + "/" + step, "is missing");
+  }
+}
+
+void check_stored(const Json& all, const std::string& path) {
+  for (const StoredValue& value : kStoredValues) check_stored(all, "", value.pointer, value, path);
+}
+
 Json json_of_result(const std::string& text, const std::string& path) {
   Json all = json_of(text, path);
   if (!all.contains("config") || !all.contains("metrics") || !all.contains("shardsim")) {
     throw UsageError(fmt::format(
         "{}: is no result; \"shardsim run\" makes one of a config, a file or a folder", path));
   }
-  const auto check = [&](const char* member, bool good, const char* right) {
-    if (good) return;
-    throw UsageError(
-        fmt::format("{}: was edited since shardsim wrote it: /{} must be {}", path, member, right));
-  };
-  check("config", all["config"].is_object(), "an object");
-  check("metrics", all["metrics"].is_object(), "an object");
-  check("shardsim", all["shardsim"].is_string(), "a string");
-  for (const char* number : {"model", "seed"}) {
-    check(number, !all.contains(number) || all[number].is_number_unsigned(), "a whole number");
-  }
+  check_stored(all, path);
   return all;
-}
-
-/// The error for a file in which a value is missing or of another type.
-UsageError was_edited(const std::string& path, const nlohmann::json::exception& found) {
-  const std::string_view words{found.what()};  // they begin with "[json.exception…] "
-  return UsageError(fmt::format("{}: was edited since shardsim wrote it: {}", path,
-                                words.substr(words.find("] ") + 2)));
 }
 
 Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
   try {
     return metrics.batches();
   } catch (const UsageError& e) {
-    const Problem& p = e.problems().front();
-    throw UsageError(
-        fmt::format("{}: was edited since shardsim wrote it: {} {}", path, p.setting, p.what));
+    throw was_edited(path, e.problems().front().setting, e.problems().front().what);
   }
 }
 
@@ -104,27 +165,22 @@ ReadResults read_sweep(const std::string& folder) {
                    .runs = {},
                    .seeds = {}};
   const Json& all = *read.json;
-  try {
-    for (const Json& point : all.at("points")) {
-      JudgedRun run;
-      for (const auto& [setting, value] : point.at("values").items()) {
-        run.values.emplace_back(setting, json_text(value));
-      }
-      for (const auto& [metric, value] : point.at("metrics").items()) {
-        if (const auto number = number_of_json(value)) {
-          run.numbers.emplace(present_metric(metric), *number);
-        }
-      }
-      run.seed = point.at("seed").get<std::uint64_t>();
-      read.seeds.push_back(run.seed);
-      read.runs.push_back(std::move(run));
-      read.files.push_back(std::filesystem::path{folder} / point.at("file").get<std::string>());
+  check_stored(all, summary);
+  if (!all.contains("points")) throw was_edited(summary, "/points", "is missing");
+  for (const Json& point : all.at("points")) {
+    JudgedRun run;
+    for (const auto& [setting, value] : point.at("values").items()) {
+      run.values.emplace_back(setting, json_text(value));
     }
-    for (const Json& point : all.value("compared", Json::array())) {
-      for (const char* member : {"values", "metrics"}) static_cast<void>(point.at(member));
+    for (const auto& [metric, value] : point.at("metrics").items()) {
+      if (const auto number = number_of_json(value)) {
+        run.numbers.emplace(present_metric(metric), *number);
+      }
     }
-  } catch (const nlohmann::json::exception& e) {
-    throw was_edited(summary, e);
+    run.seed = point.at("seed").get<std::uint64_t>();
+    read.seeds.push_back(run.seed);
+    read.runs.push_back(std::move(run));
+    read.files.push_back(std::filesystem::path{folder} / point.at("file").get<std::string>());
   }
   if (read.runs.empty()) throw UsageError(fmt::format("{}: has no points", summary));
   return read;
@@ -134,12 +190,7 @@ ReadResults read_sweep(const std::string& folder) {
 
 ReadResults read_results(const std::string& path) {
   std::error_code unknown;
-  if (std::filesystem::is_directory(path, unknown)) return read_sweep(path);
-  try {
-    return read_result(path);
-  } catch (const nlohmann::json::exception& e) {
-    throw was_edited(path, e);
-  }
+  return std::filesystem::is_directory(path, unknown) ? read_sweep(path) : read_result(path);
 }
 
 Json result_json(const std::filesystem::path& file) {

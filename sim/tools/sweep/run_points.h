@@ -15,9 +15,9 @@ namespace shardsim {
 /// Adds up the progress of all runs of a sweep, for the user.
 class Meter {
  public:
-  Meter(const SweepOptions& options, std::size_t total) : options_(options) { expect(total); }
+  Meter(const SweepOptions& options, std::size_t total) : options_(options) { plan_runs(total); }
   /// Sets how many runs there will be, as far as that is known.
-  void expect(std::size_t total) {
+  void plan_runs(std::size_t total) {
     const std::lock_guard lock{mutex_};
     sum_.share *= static_cast<double>(parts_.size()) / static_cast<double>(total);
     parts_.resize(total);
@@ -55,9 +55,10 @@ class Meter {
 /// The name of a point's result file in the sweep's folder.
 std::string result_name(const ConfigFile& config, std::size_t point);
 
-/// Whether an earlier sweep has left a result in the folder for the same config, seed and version
-/// of the program.
-bool is_there(const ConfigFile& config, std::size_t point, const SweepOptions& options);
+/// For each point: whether it is among `which`, and an earlier sweep has left a result in the
+/// folder for the same config, seed and version of the model.
+std::vector<bool> results_there(const ConfigFile& config, const std::vector<std::size_t>& which,
+                                const SweepOptions& options);
 
 /// A function that writes a result file with this name into the sweep's folder.
 using WriteResult = std::function<void(const std::string& name, std::string_view text)>;

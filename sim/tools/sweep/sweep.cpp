@@ -5,9 +5,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <chrono>
+#include <cstdlib>
+#include <initializer_list>
 #include <numeric>
 #include <set>
+#include <string_view>
 #include <thread>
 #include <utility>
 
@@ -16,7 +20,6 @@
 #include "sim/engine/threads.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/tools/evidence/shown_figure.h"
-#include "sim/tools/sweep/ranks.h"
 #include "sim/tools/sweep/run_points.h"
 #include "sim/tools/sweep/sweep_folder.h"
 #include "sim/tools/sweep/sweep_summary.h"
@@ -25,13 +28,18 @@ namespace shardsim {
 
 namespace {
 
+std::vector<std::size_t> up_to(std::size_t n) {
+  std::vector<std::size_t> all(n);
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  return all;
+}
+
 /// Finds the points that already have a result in the folder, and marks these results so that they
 /// are not removed.
 std::vector<bool> found_again(const ConfigFile& config, const SweepOptions& options,
                               SweepFolder& folder) {
-  std::vector<bool> found(config.points.size());
+  std::vector<bool> found = results_there(config, up_to(config.points.size()), options);
   for (std::size_t i = 0; i < found.size(); ++i) {
-    found[i] = is_there(config, i, options);
     if (found[i]) folder.keep(result_name(config, i));
   }
   return found;
@@ -73,12 +81,6 @@ void refuse_gaps(const SweepOutcome& sweep, const SweepOptions& options) {
       options.folder.string(), missing.size(), sweep.points.size(),
       fmt::join(missing.begin(), missing.begin() + static_cast<std::ptrdiff_t>(named), ", "),
       missing.size() > named ? ", …" : ""));
-}
-
-std::vector<std::size_t> up_to(std::size_t n) {
-  std::vector<std::size_t> all(n);
-  std::iota(all.begin(), all.end(), std::size_t{0});
-  return all;
 }
 
 constexpr std::uint32_t kFewestRuns = 3;
@@ -170,17 +172,13 @@ std::vector<PointOutcome> run_part(const ConfigFile& config, const SweepPart& pa
                                    const SweepOptions& options) {
   check_writable(options.folder / "index.csv");
   std::vector<PointOutcome> all(config.points.size());
-  std::vector<bool> found(all.size());
   std::vector<std::size_t> which;
-  for (std::size_t i = part.number - 1; i < all.size(); i += part.of) {
-    which.push_back(i);
-    found[i] = is_there(config, i, options);
-  }
+  for (std::size_t i = part.number - 1; i < all.size(); i += part.of) which.push_back(i);
   Meter meter{options, which.size()};
   const auto write = [&](const std::string& name, std::string_view text) {
     write_whole(options.folder / name, text);
   };
-  run_points(config, which, 0, found, options, write, meter, all);
+  run_points(config, which, 0, results_there(config, which, options), options, write, meter, all);
   std::vector<PointOutcome> ran;
   for (const std::size_t i : which) ran.push_back(std::move(all[i]));
   return ran;
@@ -251,9 +249,9 @@ SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& given) {
 
   if (options.so_far && config.recommends()) options.so_far(sweep_answer(config, sweep));
   const ConfigFile all = config.repeated(most);
-  meter.expect(all.points.size());
+  meter.plan_runs(all.points.size());
   const std::vector<bool> found = found_again(all, options, folder);
-  folder.expect(result_names(all));
+  folder.add_results(result_names(all));
   std::vector<PointOutcome> first = std::exchange(sweep.points, {});
   sweep.points.resize(all.points.size());
   for (std::size_t i = 0; i < points; ++i) sweep.points[i * most] = std::move(first[i]);
@@ -267,8 +265,8 @@ SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& given) {
   std::uint32_t runs = 1;
   for (const std::uint32_t look : looks) {
     std::vector<std::size_t> next;
-    for (std::uint32_t r = runs; r < look; ++r) {
-      for (std::size_t i = 0; i < points; ++i) next.push_back(i * most + r);
+    for (std::size_t i = 0; i < points; ++i) {
+      for (std::uint32_t r = runs; r < look; ++r) next.push_back(i * most + r);
     }
     run_points(all, next, points * runs, found, options, into(folder), meter, sweep.points);
     runs = look;
@@ -280,6 +278,31 @@ SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& given) {
   folder.settle(result_names(config));
   judge_and_write(config, sweep, options, folder);
   return sweep;
+}
+
+namespace {
+
+/// The number in the first of these environment variables that is set; `otherwise` if none is.
+std::size_t number_in_environment(std::initializer_list<const char*> names, std::size_t otherwise) {
+  for (const char* name : names) {
+    const char* value = std::getenv(name);
+    if (value == nullptr) continue;
+    const std::string_view text{value};
+    std::from_chars(text.data(), text.data() + text.size(), otherwise);
+    break;
+  }
+  return otherwise;
+}
+
+}  // namespace
+
+// Launchers tell a process its number in environment variables. These are the ones of Open MPI's
+// mpirun, of other launchers that use PMI, and of srun.
+std::size_t ranks_started() {
+  return number_in_environment({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"}, 1);
+}
+std::size_t this_rank() {
+  return number_in_environment({"OMPI_COMM_WORLD_RANK", "PMI_RANK", "SLURM_PROCID"}, 0);
 }
 
 }  // namespace shardsim

@@ -60,7 +60,7 @@ struct PointOutcome {
   bool earlier{};   ///< the result comes from an earlier sweep
   bool replaced{};  ///< the result of an earlier sweep was cut or edited, so the point ran again
   std::string config_hash{};
-  Numbers numbers{};  ///< the metrics that kept_numbers() picks; for the first point, all metrics
+  Numbers numbers{};  ///< the metrics that tables and verdicts need; for the first point, all
   std::vector<double> carried{};  ///< see Result::carried_per_s
   double wall_s{};
   double requests{};
@@ -115,5 +115,11 @@ SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& options);
 
 /// A short file name for a point, from its swept values: "ring_r2".
 std::string point_name(const ConfigFile& config, std::size_t point);
+
+/// How many processes a launcher has started together, all with the same command. This comes from
+/// environment variables that `mpirun` and `srun` set.
+std::size_t ranks_started();
+/// The number of this process among those that were started together, from 0.
+std::size_t this_rank();
 
 }  // namespace shardsim

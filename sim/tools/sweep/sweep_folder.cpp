@@ -9,7 +9,7 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/config/json_file.h"
+#include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/result.h"
@@ -125,7 +125,7 @@ void SweepFolder::begin() {
   begun_ = true;
 }
 
-void SweepFolder::expect(const std::set<std::string>& more) {
+void SweepFolder::add_results(const std::set<std::string>& more) {
   const std::lock_guard lock{mutex_};
   std::string noted;
   for (const std::string& name : more) {

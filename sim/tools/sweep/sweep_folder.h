@@ -43,10 +43,11 @@ class SweepFolder {
 
   /// Adds names of files that write() will write. Throws RunError if the folder can't be written
   /// to.
-  void expect(const std::set<std::string>& more);
+  void add_results(const std::set<std::string>& more);
+  void expect(const std::set<std::string>& more) { add_results(more); }  ///< the earlier name
 
   /// Sets the names of the results that this sweep has in the end. finish() removes all other
-  /// results, even those that expect() has named.
+  /// results, even those that add_results() has named.
   void settle(std::set<std::string> results) { results_ = std::move(results); }
 
   /// Keeps the result file `name` of an earlier sweep, because this sweep would write the same.

@@ -15,7 +15,7 @@
 #include "sim/records/csv_text.h"
 #include "sim/tools/evidence/shown_figure.h"
 #include "sim/tools/evidence/wording.h"
-#include "sim/tools/sweep/carried.h"
+#include "sim/tools/sweep/load_dial.h"
 
 namespace shardsim {
 

@@ -63,7 +63,7 @@ struct Part {
   const char* name;
   const char* words;
 };
-constexpr std::array<Part, 6> kParts{{
+constexpr std::array<Part, 6> kLatencyParts{{
     {"queue", "waiting at nodes"},
     {"service", "being served"},
     {"network", "on the network"},
@@ -88,9 +88,9 @@ class Findings {
 
   Diagnosis all() const {
     double whole = 0;
-    std::array<double, kParts.size()> took{};
-    for (std::size_t i = 0; i < kParts.size(); ++i) {
-      took[i] = of_slowest(kParts[i].name);
+    std::array<double, kLatencyParts.size()> took{};
+    for (std::size_t i = 0; i < kLatencyParts.size(); ++i) {
+      took[i] = of_slowest(kLatencyParts[i].name);
       if (std::isfinite(took[i])) whole += took[i];
     }
     const double offered = number(metrics_, "/requests/offered");
@@ -104,12 +104,12 @@ class Findings {
     if (whole > 0) {
       text = fmt::format("The slowest 1% of the {}requests took {} on average, {} of it {}.",
                          many_failed ? "completed " : "", readable_us(whole),
-                         readable_percent(took[most] / whole), kParts[most].words);
+                         readable_percent(took[most] / whole), kLatencyParts[most].words);
     }
     // Nodes refuse requests when their queues are full, and clients may give up because of long
     // queues. So both are signs of full queues.
     const bool refused = number(metrics_, "/requests/failed/rejected") > 0.01 * offered;
-    const std::string_view part = kParts[most].name;
+    const std::string_view part = kLatencyParts[most].name;
     const double throttled = number(metrics_, "/requests/failed/throttled") / offered;
     if (throttled > 0.01 && throttled > failed / 2) {
       return {Bottleneck::throttled,

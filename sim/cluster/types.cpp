@@ -1,4 +1,4 @@
-#include "sim/cluster/name_hash.h"
+#include "sim/cluster/types.h"
 
 #include <xxhash.h>
 

@@ -1,13 +1,17 @@
 #pragma once
 
 #include <algorithm>
+#include <cctype>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
-#include "sim/engine/large_memory.h"
-#include "sim/engine/prefetch.h"
+#include "sim/engine/memory.h"
 
 namespace shardsim {
 
@@ -101,5 +105,62 @@ class NameNumbers {
   LargeVector<std::uint64_t> hashes_;  ///< indexed by number
   LargeVector<std::uint32_t> slots_ = LargeVector<std::uint32_t>(64, kNone);
 };
+
+/// The texts of many names, by their numbers. Takes 8 bytes for each name, and its text.
+class NameTexts {
+ public:
+  std::size_t size() const { return ends_.size(); }
+  std::string_view operator[](std::size_t number) const {
+    const std::uint64_t begin = number == 0 ? 0 : ends_[number - 1];
+    return {text_.data() + begin, ends_[number] - begin};
+  }
+  /// How long all texts are together.
+  std::size_t bytes() const { return text_.size(); }
+  void add(std::string_view name) {
+    text_.insert(text_.end(), name.begin(), name.end());
+    ends_.push_back(text_.size());
+  }
+  void reserve(std::size_t names, std::size_t bytes) {
+    ends_.reserve(names);
+    text_.reserve(bytes);
+  }
+  /// The name with the number order[n] gets the number n.
+  void reorder(std::span<const std::uint32_t> order) {
+    constexpr std::size_t kAhead = 16;
+    NameTexts now;
+    now.reserve(size(), text_.size());
+    for (std::size_t i = 0; i < order.size(); ++i) {
+      // Cache misses take most of the time.
+      if (i + 2 * kAhead < order.size()) prefetch_line(&ends_[order[i + 2 * kAhead]]);
+      if (i + kAhead < order.size()) prefetch_line((*this)[order[i + kAhead]].data());
+      now.add((*this)[order[i]]);
+    }
+    *this = std::move(now);
+  }
+
+ private:
+  LargeVector<char> text_;
+  LargeVector<std::uint64_t> ends_;  ///< where each name ends in text_
+};
+
+/// The words of a name, or of several, in lower case and in the singular: "customer", "id" for
+/// CustomerIDs and for customer_id.
+inline std::vector<std::string> words_in(std::string_view name) {
+  std::vector<std::string> words{""};
+  bool small = false;
+  for (const char c : name) {
+    const auto letter = static_cast<unsigned char>(c);
+    const bool capital = std::isupper(letter) != 0;
+    const bool of_word = std::isalnum(letter) != 0 || letter >= 0x80;
+    if ((!of_word || (capital && small)) && !words.back().empty()) words.emplace_back();
+    if (of_word) words.back() += static_cast<char>(std::tolower(letter));
+    small = of_word && !capital;
+  }
+  if (words.back().empty()) words.pop_back();
+  for (std::string& word : words) {
+    if (word.size() > 3 && word.ends_with('s') && !word.ends_with("ss")) word.pop_back();
+  }
+  return words;
+}
 
 }  // namespace shardsim

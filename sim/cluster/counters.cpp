@@ -1,4 +1,4 @@
-#include "sim/cluster/load_counters.h"
+#include "sim/cluster/counters.h"
 
 #include <algorithm>
 #include <cmath>

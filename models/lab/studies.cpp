@@ -1,5 +1,3 @@
-#include "models/lab/registry.h"
-
 #include "models/lab/studies.h"
 
 namespace shardsim {

@@ -1,4 +1,4 @@
-#include "sim/engine/large_memory.h"
+#include "sim/engine/memory.h"
 
 #include <malloc.h>
 #include <sys/mman.h>

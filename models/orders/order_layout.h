@@ -1,0 +1,100 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "models/orders/orders_config.h"
+#include "models/store/collections.h"
+#include "sim/cluster/workload.h"
+
+namespace shardsim {
+
+/// An order as a request names it: the request's key is the customer, and its detail has the
+/// order's id and time.
+struct Order {
+  Key customer{};
+  std::uint64_t id{};    ///< a random number
+  std::uint64_t time{};  ///< when the order was placed, in ns; runs begin at kOpening
+
+  /// When runs begin: half of the largest number, so that orders can be older.
+  static constexpr std::uint64_t kOpening = std::uint64_t{1} << 62;
+  /// The age of the oldest orders when a run begins: 30 days, in ns.
+  static constexpr std::uint64_t kPast = std::uint64_t{30} * 24 * 3600 * 1'000'000'000;
+
+  static Order of(const Request& r) {
+    return {.customer = r.key, .id = r.detail().hash, .time = r.detail().position};
+  }
+  static std::uint64_t time_of(Time t) {
+    return kOpening + static_cast<std::uint64_t>((t - kStart).count());
+  }
+  /// The i-th order that a customer had placed before the run.
+  static Order past(const Key& customer, std::uint64_t i) {
+    const std::uint64_t id = spread_bits(customer.hash ^ spread_bits(i));
+    return {.customer = customer, .id = id, .time = kOpening - 1 - spread_bits(id) % kPast};
+  }
+};
+
+/// How a table arranges orders: which of them share a partition key. Each order has an entry in
+/// each table, under its id.
+class OrderLayout {
+ public:
+  OrderLayout(const OrdersConfig& config, OrdersBy by) : config_(&config), by_(by) {}
+
+  OrdersBy by() const { return by_; }
+  KeyScheme scheme() const {
+    return by_ == OrdersBy::order ? KeyScheme::whole_keys() : places().scheme();
+  }
+  /// The key of an order's entry. If the orders of a customer or a time are spread over several
+  /// places, `part` is the number of this order's place.
+  Key key(const Order& o, std::uint32_t part) const {
+    if (by_ == OrdersBy::order) {
+      const bool by_time = config_->order_ids == OrderIds::time_ordered;
+      return {.hash = o.id, .position = by_time ? o.time : spread_bits(o.id)};
+    }
+    if (by_ == OrdersBy::customer) {
+      return places().key(spread_bits(o.customer.hash) + part, o.id);
+    }
+    // The number of the place comes first in the key, then the time.
+    const auto bucket = static_cast<std::uint64_t>(config_->time_bucket.count());
+    const std::uint64_t since = o.time / bucket - (Order::kOpening - Order::kPast) / bucket;
+    return places().in(places().first_of_salt(part, config_->time_shards) + since, o.id);
+  }
+
+ private:
+  Collections places() const { return Collections{config_->place_bits()}; }
+
+  const OrdersConfig* config_;
+  OrdersBy by_;
+};
+
+/// The keys of the orders that customers placed before the run, as one of the tables orders them.
+class PastOrders final : public Keys {
+ public:
+  PastOrders(const Workload& customers, const OrdersConfig& config, OrderLayout layout)
+      : customers_(customers), each_(config.past_orders), config_(config), layout_(layout) {}
+
+  double count() const override { return customers_.key_count() * static_cast<double>(each_); }
+  std::optional<Key> key(std::uint64_t i) const override {
+    const std::optional<Key> customer = customers_.key(i / each_);
+    if (!customer) return {};
+    const Order order = Order::past(*customer, i % each_);
+    const bool in_shards = layout_.by() == OrdersBy::time;
+    return layout_.key(order,
+                       in_shards ? static_cast<std::uint32_t>(order.id % config_.time_shards) : 0);
+  }
+  std::vector<std::uint64_t> sorted_positions() const override;
+  double partition_keys() const override {
+    return layout_.by() == OrdersBy::customer ? customers_.key_count() : 0;
+  }
+
+ private:
+  std::vector<std::uint64_t> positions_by_time() const;
+
+  const Workload& customers_;
+  std::uint64_t each_;  ///< how many orders each customer had placed
+  const OrdersConfig& config_;
+  OrderLayout layout_;
+};
+
+}  // namespace shardsim

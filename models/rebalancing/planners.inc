@@ -1,3 +1,0 @@
-PLANNER(minimal)
-PLANNER(greedy)
-PLANNER(threshold)

@@ -1,0 +1,98 @@
+#include "models/video/video_stream.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+namespace shardsim {
+
+namespace {
+
+/// Draws videos in proportion to their views. If no video has any, all are drawn equally often.
+WeightedNumbers views_of(const VideoList& list) {
+  std::vector<std::uint64_t> views(list.size());
+  const bool any = list.views(0) > 0;
+  for (std::size_t i = 0; i < views.size(); ++i) views[i] = any ? list.views(i) : 1;
+  return WeightedNumbers{std::move(views)};
+}
+
+/// Videos with the same number of views are one group.
+Popularity popularity_of(const WeightedNumbers& views) {
+  Popularity p{.groups = {}, .key_count = static_cast<double>(views.size())};
+  for (std::uint32_t i = 0; i < views.size(); ++i) {
+    const double share = views.share(i);
+    if (p.groups.empty() || share != p.groups.back().share_each) p.groups.push_back({share, 0});
+    ++p.groups.back().keys;
+  }
+  return p;
+}
+
+}  // namespace
+
+VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& input,
+                         const VideoConfig& config, std::optional<VideoList> list, Ask ask)
+    : DerivedWorkload(std::move(videos), input, "video"),
+      operations_(input.operations),
+      ask_(ask),
+      config_(config),
+      catalogue_(list ? Catalogue{config_, *std::move(list)}
+                      : Catalogue{config_, DerivedWorkload::key_count()}),
+      stream_(input.seed, Purpose::key) {
+  if (catalogue_.list() == nullptr || !DerivedWorkload::key(0)) return;  // a trace names its videos
+  views_ = views_of(*catalogue_.list());
+  popularity_ = popularity_of(*views_);
+  const double uploads = share_of(*this, input.operations, "upload");
+  const double fresh = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
+  if (uploads == 0 || fresh <= 0) return;
+  for (PopularityGroup& group : popularity_.groups) group.share_each *= 1 - uploads;
+  popularity_.groups.push_back({uploads / fresh, fresh});
+  std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
+  popularity_.key_count += fresh;
+}
+
+double VideoStream::key_count() const {
+  return views_ ? static_cast<double>(views_->size()) : DerivedWorkload::key_count();
+}
+
+std::string VideoStream::name_of(const Key& key) const {
+  if (!views_) return DerivedWorkload::name_of(key);
+  const VideoList& list = *catalogue_.list();
+  const std::size_t number = list.number(key);
+  return list.key(number).hash == key.hash ? std::string{list.name(number)}
+                                           : fmt::format("new video {:016x}", key.hash);
+}
+
+void VideoStream::shape(Request& request) {
+  const bool uploads = operations_[request.operation.index()].new_key;
+  ask_(*this, request);
+  if (views_) choose_by_views(request, uploads);
+  // The key of the drawn video depends on the seed, so this chance does too.
+  const std::uint64_t chance = spread_bits(request.key.hash ^ spread_bits(request.id.value));
+  risen_ = !uploads && unit(chance) < risen(request.intended_start - kStart);
+  request.detail() = {.hash = risen_ ? 1u : 0u, .position = 0};
+  if (!risen_) return;
+  const std::uint64_t video = spread_bits(spread_bits(chance) % config_.rising.videos);
+  request.key = {.hash = video, .position = spread_bits(video)};
+}
+
+void VideoStream::choose_by_views(Request& request, bool uploads) {
+  const RandomBits bits = stream_.bits({.request = request.id.value});
+  if (uploads) {
+    rank_ = views_->size();
+    request.key = {.hash = bits.a, .position = spread_bits(bits.a)};
+  } else {
+    rank_ = views_->draw(bits.a);
+    request.key = catalogue_.list()->key(rank_);
+  }
+}
+
+/// The rising creator's share of the requests at a time of the run.
+double VideoStream::risen(Duration at) const {
+  const VideoConfig::Rising& r = config_.rising;
+  if (!r.on || at < r.at) return 0;
+  return at - r.at >= r.over ? r.share : r.share * seconds(at - r.at) / seconds(r.over);
+}
+
+}  // namespace shardsim
