@@ -1,5 +1,5 @@
 # Puts the ready configs, and data that they need, into the program: one object with a tar file,
-# which sim/cli/embedded_files.cpp reads. The object takes no compiler, and the program reads it only
+# which sim/tools/cli/find_configs.cpp reads. The object takes no compiler, and the program reads it only
 # when it looks for a ready config.
 set(embedded_most 1000000)  # a larger file is left out, and the command says where to get it
 file(GLOB_RECURSE embedded RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS configs/*.json

@@ -97,6 +97,7 @@ struct PlacementsAnswer {
 
 /// Gives `sink` each metric of the study with its value and meaning.
 void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
+inline constexpr auto describe_answer = describe_placements;  ///< the earlier name
 
 /// Returns part / whole, or 0 if `whole` is 0.
 double ratio_of(std::uint64_t part, std::uint64_t whole);

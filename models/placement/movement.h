@@ -107,7 +107,7 @@ struct Movement {
 };
 
 /// Computes what moves from `before` to `after`, which were built for the same number of replicas.
-/// pair_replicas() (transition.h) decides which node hands which copy to whom.
+/// pair_replicas() decides which node hands which copy to whom.
 ///
 /// If both placements have intervals of hashes (Placement::pieces()), the result is exact, since
 /// hashes are spread evenly. Otherwise it is counted over `keys`, which must then not be empty: it

@@ -6,6 +6,8 @@
 #include <functional>
 #include <utility>
 
+#include "models/store/service.h"
+
 namespace shardsim {
 
 namespace {

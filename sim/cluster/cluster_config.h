@@ -109,7 +109,7 @@ struct NetworkConfig {
   void describe(Fields& f);
 };
 
-/// How the cluster detects silent nodes; see detector.h.
+/// How the cluster detects silent nodes; see Detector.
 enum class DetectorKind : std::uint8_t { timeout, phi_accrual };
 
 /// When the cluster grows and shrinks by itself; see autoscaler.h.

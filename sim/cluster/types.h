@@ -21,7 +21,7 @@ using OperationId = Id<struct OperationTag, std::uint8_t>;  ///< index into a sy
 /// The key of a record, as a placement sees it.
 struct Key {
   std::uint64_t
-      hash{};  ///< identifies the key, and decides its place under hash placements; see name_hash.h
+      hash{};  ///< identifies the key, and decides its place under hash placements; see NameHash
   /// The key's place in key order, from 0 to 2^64 - 1; used by range placements and scans.
   std::uint64_t position{};
   constexpr bool operator==(const Key&) const = default;

@@ -72,7 +72,7 @@ class Distribution {
 
   /// Draws the sum of `n` independent values, in a time that does not grow with `n`. The sum of one
   /// value is draw(bits). It is exact, but for a uniform, lognormal, Pareto or Weibull distribution
-  /// and more than four values; see distribution_sum.cpp for the error.
+  /// and more than four values; see distribution.cpp for the error.
   double draw_sum(std::uint64_t n, std::uint64_t bits) const;
 
  private:

@@ -82,7 +82,7 @@ class FramePool {
     std::size_t block_bytes;
     std::size_t blocks;
   };
-  /// Memory that slabs are cut from: see large_memory.h.
+  /// Memory that slabs are cut from: see allocate_large().
   struct Chunk {
     std::byte* memory;
     std::size_t bytes;

@@ -22,7 +22,7 @@ constexpr std::size_t kSums = 400'000;
 // By the inequality of Dvoretzky, Kiefer, Wolfowitz and Massart, sums of the right law are further
 // than this from their distribution function once in 10^6 times.
 const double kChance = std::sqrt(std::log(2e6) / (2.0 * kSums));
-// The error of draw_sum() where it is an approximation, as distribution_sum.cpp states it.
+// The error of draw_sum() where it is an approximation, as distribution.cpp states it.
 constexpr double kError = 0.005;
 
 std::vector<double> sums(const Distribution& d, std::uint64_t n) {

@@ -19,7 +19,7 @@ namespace shardsim {
 nlohmann::ordered_json reference_of(const std::string& config);
 
 /// The gallery consists of the configs in the folder `gallery/` below configs_folder(), which
-/// repeat published results. The measured figures come from their reference results (reference.h).
+/// repeat published results. The measured figures come from their reference results.
 
 /// A published figure, with the one that shardsim measures.
 struct GalleryRow {

@@ -30,8 +30,8 @@ Terminal process_terminal();
 
 enum class Ink { plain, bold, dim, red, green, yellow };
 
-/// Puts a text between marks that the terminal shows as the colour `ink`
-/// (sim/tools/cli/terminal.h). If the terminal has no colours, the text stays as it is.
+/// Puts a text between marks that the terminal shows as the colour `ink`. If the terminal has no
+/// colours, the text stays as it is.
 std::string inked(const Terminal& terminal, Ink ink, std::string_view text);
 
 /// A heading: an empty line, then a line with the text.

@@ -72,27 +72,6 @@ std::vector<double> carried_elsewhere(const ConfigFile& config, std::size_t i, s
   }
 }
 
-/// Picks the numbers of a run that tables and verdicts need: those of main_metrics() and those that
-/// `also` names. All numbers of a run would take 130 KiB of memory.
-Numbers kept_numbers(const Numbers& all, const std::vector<std::string>& also) {
-  Numbers kept;
-  const auto keep = [&](const std::string& name) {
-    const auto found = all.find(name);
-    if (found != all.end()) kept.insert(*found);
-  };
-  for (const std::string& name : main_metrics(all)) {
-    keep(name);
-    // main_metrics() will look at the numbers again, and needs to know how many requests an
-    // operation had. recommend() says how many partitions it touches.
-    if (!name.starts_with("/metrics/ops/")) continue;
-    const std::string operation = name.substr(0, name.find('/', 13));
-    keep(operation + "/offered");
-    keep(operation + "/partitions_touched");
-  }
-  for (const std::string& name : also) keep(name);
-  return kept;
-}
-
 /// What a sweep keeps of a run. `carried` is what its result says of the load that it carries.
 PointOutcome outcome_of(const ConfigFile& config, std::size_t i, const RunMetrics& metrics,
                         std::vector<double> carried, const SweepOptions& options) {
@@ -165,6 +144,25 @@ PointOutcome run_and_write(const ConfigFile& config, std::size_t i, RunScenario&
 }
 
 }  // namespace
+
+Numbers kept_numbers(const Numbers& all, const std::vector<std::string>& also) {
+  Numbers kept;
+  const auto keep = [&](const std::string& name) {
+    const auto found = all.find(name);
+    if (found != all.end()) kept.insert(*found);
+  };
+  for (const std::string& name : main_metrics(all)) {
+    keep(name);
+    // main_metrics() will look at the numbers again, and needs to know how many requests an
+    // operation had. recommend() says how many partitions it touches.
+    if (!name.starts_with("/metrics/ops/")) continue;
+    const std::string operation = name.substr(0, name.find('/', 13));
+    keep(operation + "/offered");
+    keep(operation + "/partitions_touched");
+  }
+  for (const std::string& name : also) keep(name);
+  return kept;
+}
 
 std::string result_name(const ConfigFile& config, std::size_t point) {
   return point_name(config, point) + ".json";

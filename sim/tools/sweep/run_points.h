@@ -23,6 +23,7 @@ class Meter {
     parts_.resize(total);
     sum_.total = total;
   }
+  void expect(std::size_t total) { plan_runs(total); }  ///< the earlier name
   void update(std::size_t point, double share, double requests) {
     if (!options_.progress) return;
     const std::lock_guard lock{mutex_};
@@ -59,6 +60,10 @@ std::string result_name(const ConfigFile& config, std::size_t point);
 /// folder for the same config, seed and version of the model.
 std::vector<bool> results_there(const ConfigFile& config, const std::vector<std::size_t>& which,
                                 const SweepOptions& options);
+
+/// Picks the numbers of a run that tables and verdicts need: those of main_metrics() and those that
+/// `also` names. All numbers of a run would take 130 KiB of memory.
+Numbers kept_numbers(const Numbers& all, const std::vector<std::string>& also);
 
 /// A function that writes a result file with this name into the sweep's folder.
 using WriteResult = std::function<void(const std::string& name, std::string_view text)>;
