@@ -1,6 +1,6 @@
 #include "workloads/keys_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "workloads/mix.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "workloads/profiles.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

@@ -1,6 +1,6 @@
 #include "workloads/rate_profile.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>

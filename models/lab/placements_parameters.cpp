@@ -1,6 +1,6 @@
 #include "models/lab/placements_parameters.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "models/mitigations/capacity.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "models/placement/ketama.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

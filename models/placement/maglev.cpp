@@ -1,6 +1,6 @@
 #include "models/placement/maglev.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "models/placement/ring_placement.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #include "models/store/rebalance_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <vector>

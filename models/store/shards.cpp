@@ -1,6 +1,6 @@
 #include "models/store/shards.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "models/time_series/time_series_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <cmath>

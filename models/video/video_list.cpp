@@ -1,6 +1,6 @@
 #include "models/video/video_list.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "sim/cluster/cluster_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 

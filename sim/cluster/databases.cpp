@@ -1,6 +1,6 @@
 #include "sim/cluster/databases.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "sim/cluster/fault_config.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "sim/cluster/workload.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "sim/config/json_value.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>

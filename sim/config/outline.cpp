@@ -1,6 +1,6 @@
 #include "sim/config/outline.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/config/quantities.h"
 

@@ -1,6 +1,6 @@
 #include "sim/config/readable.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

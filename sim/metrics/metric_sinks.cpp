@@ -1,6 +1,6 @@
 #include "sim/metrics/metric_sinks.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "sim/metrics/describe_metrics.h"
 #include "sim/metrics/metric_sink.h"

@@ -1,6 +1,6 @@
 #include "sim/records/file_read.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace shardsim {
 

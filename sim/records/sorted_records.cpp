@@ -1,6 +1,6 @@
 #include "sim/records/sorted_records.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/mman.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // This is apart from sampler.cpp, which is optimised fully: there, the JSON library would nearly
 // double the time to compile it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cmath>
 #include <nlohmann/json.hpp>

@@ -3,7 +3,7 @@
 // turn and the best of some rounds each; bytes of the look-up structures; the time that a node's
 // leaving or joining takes to build the next epoch.
 //   placement_bench [--nodes=10,1000] [STRATEGY ...]
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>

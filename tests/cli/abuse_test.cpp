@@ -1,5 +1,7 @@
 // Goal: a strange name or path neither loses a computed answer nor ends the program without a
 // message. Method: the commands get such names at each place that takes one.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>

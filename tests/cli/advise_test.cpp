@@ -4,6 +4,7 @@
 #include "sim/tools/search/advise.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

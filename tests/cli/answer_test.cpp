@@ -2,7 +2,7 @@
 // figures are, and answers in the config's words with these figures.
 #include "sim/tools/evidence/answer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -6,7 +6,7 @@
 // its load.
 #include "sim/tools/search/capacity.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <array>

@@ -1,5 +1,6 @@
 // Goal: `compare` reports all that differs between two results or sweeps, and nothing else, and it
 // can fail a build pipeline.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

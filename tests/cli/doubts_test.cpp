@@ -3,6 +3,7 @@
 
 #include "sim/tools/config/doubts.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <fstream>

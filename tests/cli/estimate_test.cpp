@@ -1,7 +1,7 @@
 // Goal: the estimates of `check` are within a factor of two for events and memory. Method: small
 // configs, each with much of one thing, run; their events are counted, and the kernel reports their
 // peak memory.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <malloc.h>
 #include <sys/resource.h>

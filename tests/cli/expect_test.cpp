@@ -1,6 +1,6 @@
 // Verdicts: bounds, multiples, means over replications, the worst pair, the answer's sentence.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

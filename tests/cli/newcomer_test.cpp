@@ -2,6 +2,7 @@
 // systems, values in the notation of other tools, and JSON with the syntax of other languages. Each
 // complete answer leads to the right config.
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <fstream>

@@ -1,7 +1,7 @@
 // Goal: the recommended design is never the one that fails. Method: random configs of every system,
 // with and without events. All designs run at the load that the recommended one carries, which must
 // then fail no more than the others.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <string>

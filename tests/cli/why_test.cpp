@@ -1,6 +1,6 @@
 // Goal: `why` names the true cause of slow requests. Method: each cause is planted in a cluster
 // that has no other.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

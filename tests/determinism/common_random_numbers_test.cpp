@@ -3,7 +3,7 @@
 // the strategies do. Method: whole runs with the store's entrance watched: what clients send there
 // first, and by how much each node's busy time grows from one request to the next where requests
 // are too far apart to overlap.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

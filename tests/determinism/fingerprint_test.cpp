@@ -6,7 +6,7 @@
 //   SHARDSIM_WRITE_FINGERPRINTS=1 build/release/tests/determinism_test
 //   --gtest_filter='Fingerprint*'
 // and raise the model version as the test ModelVersion says.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <xxhash.h>
 

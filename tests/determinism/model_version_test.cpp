@@ -1,7 +1,7 @@
 // Goal: results of two models are never taken for results of one. Method: model_versions.txt has a
 // line for each model version with the XXH64 of the fingerprints.txt that the version gave. The
 // last line must be that of kModelVersion and of fingerprints.txt as it is.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <fstream>

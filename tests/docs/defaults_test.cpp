@@ -1,7 +1,7 @@
 // Goal: docs/defaults.md has every setting as `explain` knows it. Method: the page is made of the
 // same descriptions and compared. Its last column, where a default comes from, is written by hand:
 // it is taken over from the page.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>

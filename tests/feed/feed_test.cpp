@@ -1,6 +1,6 @@
 // Goal: every follower sees each post under every fan-out, whatever crashes meanwhile. Method:
 // whole runs over a small graph, by their results and by the posts that each reader saw.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

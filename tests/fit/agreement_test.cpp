@@ -1,6 +1,7 @@
 // Goal: a config that `fit` writes stands for the file. Method: the same cluster gets the rows of a
 // trace, and the requests that the fitted config draws. The load of the hottest node, busy time and
 // latencies must agree within 10%.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // Goal: each ball goes to the emptiest of its choices, and the fullest bin has as many balls as
 // theory says. Method: sums that must agree, cases with one possible answer, exact moments within 5
 // standard errors (a false alarm has a probability of 6e-7), and published gaps.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -2,7 +2,7 @@
 // sets. Method: compare with the exact mean of lost chunks, with cases that have one possible
 // answer, and with the closed form for disjoint groups, within 5 standard errors (a false alarm has
 // probability 6e-7).
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

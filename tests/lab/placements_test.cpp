@@ -1,7 +1,7 @@
 // Goal: the study `placements` agrees with theory on what moves, how even placements are, and what
 // salting does. Method: counts over keys are compared with closed forms, within 5.4 standard
 // deviations of a binomial count. A false alarm has a probability of 7e-8 for each comparison.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <array>

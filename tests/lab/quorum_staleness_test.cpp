@@ -1,7 +1,7 @@
 // Goal: the probabilities of stale reads agree with theory, and the delays with the published
 // distributions. Method: writes with exponential delays, which have a closed form, within 5
 // standard errors; quorums that overlap; quantiles of the delays that were computed by hand.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -1,7 +1,7 @@
 // Goal: salts and replicas spread a hot key over the nodes that they reach, and over no others.
 // Method: closed forms within 5 standard errors (a false alarm has a probability of 6e-7), and
 // cases with one possible answer.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

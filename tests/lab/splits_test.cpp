@@ -1,7 +1,7 @@
 // Goal: ranges split into halves by size and by load, and only as often as necessary. Method: small
 // cases that were computed by hand, exact limits, and the closed form of how full ranges are on
 // average.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

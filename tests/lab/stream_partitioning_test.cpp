@@ -1,7 +1,7 @@
 // Goal: messages go to the workers that their scheme chooses, and the busiest worker has the load
 // that the papers say. Method: closed forms within the sampling error of the messages. The papers'
 // rule for the number of choices is compared with results of an independent program.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

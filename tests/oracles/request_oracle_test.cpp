@@ -3,7 +3,7 @@
 // the server needs to coordinate it and to execute its operation, or both operations of a
 // read_modify_write. Waits and total times are compared with closed forms; batch_means.h has the
 // bounds.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

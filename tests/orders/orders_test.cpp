@@ -1,6 +1,6 @@
 // Goal: orders are in the partitions that their key decides, and are found there. Once the outbox
 // is empty, all indexes have them, whatever crashed meanwhile. Method: the results of whole runs.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -1,7 +1,7 @@
 // Compares the slots of keys with those of Redis. The test starts a redis-server for each node on
 // the loopback interface, and stops them.
 #include <arpa/inet.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/prctl.h>

@@ -3,7 +3,7 @@
 // compared with those of the plain sample.
 #include "tests/records/forms.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

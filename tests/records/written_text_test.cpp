@@ -1,7 +1,7 @@
 // Goal: users' own words are text in whatever shardsim writes: no formula in a spreadsheet, no
 // command in LaTeX, no markup in Markdown. Configs are read however an editor has saved them, and
 // what is no config is refused quickly.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <fstream>

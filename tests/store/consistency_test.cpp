@@ -2,7 +2,7 @@
 // single node crashes; with partial quorums as many are as theory says. Method: the observer with
 // single calls; whole runs with crashes; runs with the message delays of PBS and nodes that take no
 // time, beside the Monte Carlo study of the same model and a closed form.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -1,6 +1,6 @@
 // Goal: `best` and `chance` of a run respect what a config demands of copies. Method: closed forms,
 // and pairs of runs whose settings differ but mean the same.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>

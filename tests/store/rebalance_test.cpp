@@ -2,7 +2,7 @@
 // a read finds the newest acknowledged version of every written key. Method: a cluster under load
 // in which a node joins or leaves. The sender or the receiver of a move crashes at one of many
 // random times and comes back. Then the test reads every written key through the store.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

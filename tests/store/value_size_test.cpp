@@ -1,7 +1,7 @@
 // Goal: the bytes of a value take time at network interfaces and at servers, once at each. Method:
 // runs without randomness. The latency of requests that have the cluster for themselves is computed
 // by hand.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <string>

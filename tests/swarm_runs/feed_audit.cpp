@@ -1,6 +1,6 @@
 #include "tests/swarm_runs/feed_audit.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

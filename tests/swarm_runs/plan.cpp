@@ -1,6 +1,6 @@
 #include "tests/swarm_runs/plan.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "tests/swarm_runs/ranges.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 #include <span>

@@ -2,7 +2,7 @@
 // A seed always draws the same config, and the simulator accepts it. Method: the tests run stores
 // that each have one fault, and a store without a fault. They shrink configs for conditions whose
 // smallest config is known.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>

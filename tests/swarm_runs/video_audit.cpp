@@ -1,6 +1,6 @@
 #include "tests/swarm_runs/video_audit.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "models/systems.h"
 

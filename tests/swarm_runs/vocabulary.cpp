@@ -1,6 +1,7 @@
 #include "tests/swarm_runs/vocabulary.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,7 @@
 // Goal: events are in the partitions that their key decides, and each event is counted once on its
 // client's dashboard, whatever happens. Method: the results of whole runs are compared with closed
 // forms.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -1,7 +1,7 @@
 // Goal: a comparison says how many requests a second each design carries, whatever the rate of its
 // config. Method: nodes, network interfaces and consumers whose capacity follows from their costs;
 // the search of `capacity` on ready configs.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <fstream>

@@ -2,7 +2,7 @@
 // Method: configs are read, and nothing runs.
 #include "sim/cluster/databases.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <string>

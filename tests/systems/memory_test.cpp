@@ -1,6 +1,7 @@
 // Goal: nodes begin with the records in memory that days of requests would have left there. Method:
 // the reads that need the disk at the beginning are compared with those after minutes of the same
 // requests.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "tests/systems/system_run.h"

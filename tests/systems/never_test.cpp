@@ -2,7 +2,7 @@
 // infinite if more than its share had not ended when the run did; without a loss all of them are
 // finite. Method: whole runs of every system without each half of its six nodes; what never ended
 // is counted from other metrics than the times.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

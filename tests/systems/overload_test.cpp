@@ -1,7 +1,7 @@
 // Goal: soon after an overload ends, a system serves everything again that clients ask for, however
 // it keeps copies in step. Method: clients of three nodes offer nearly twice what these can write,
 // then little more than a third of that. All requests are writes, since only these are replicated.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>

@@ -4,7 +4,7 @@
 // placement is more even than `best` says.
 #include "sim/scenario/pilot.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 // case must lie within their stated intervals. False alarms: an error of 5% is over three standard
 // errors of each figure, and of five intervals of 95% two or more miss in one of 44 cases; seeds
 // are fixed.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

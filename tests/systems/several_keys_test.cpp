@@ -2,7 +2,7 @@
 // config says for a message and for a record, and promise what requests for one key do. Method: the
 // busy time of all nodes is compared with the expected number of messages; runs in which nodes
 // fail and join count what was lost or old.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

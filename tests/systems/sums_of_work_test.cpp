@@ -1,7 +1,7 @@
 // Goal: a request that needs n look-ups, records or rows takes the sum of n random times, not n
 // times one. Method: one node with a server for each request does nothing else, and its times are
 // exponential. Then latencies are a gamma of shape n, whose quantiles are known.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <boost/math/distributions/gamma.hpp>

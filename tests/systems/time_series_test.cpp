@@ -1,6 +1,7 @@
 // Goal: points are in the partitions that their key decides, and each query asks only the
 // partitions that can have them. Method: the results of whole runs are compared with what one can
 // count by hand.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <chrono>

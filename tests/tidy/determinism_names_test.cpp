@@ -1,6 +1,6 @@
 // Goal: the sources use nothing that makes results differ between machines, libraries or days.
 // Method: search the sources, without their comments, for the names of such functions and types.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

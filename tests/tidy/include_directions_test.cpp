@@ -1,7 +1,7 @@
 // Goal: the parts of the simulator depend on each other in one direction only, and its headers
 // include no header that takes long to compile. Method: a list says what each folder may include,
 // and every #include line is compared with it.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -115,6 +115,15 @@ TEST(IncludeDirections, AWrongOneIsFound) {
   EXPECT_FALSE(complaint("models/kv_store/parts/a.cpp", "models/kv_store/b.h"));
   EXPECT_FALSE(complaint("workloads/a.cpp", "workloads/b.h"));
   EXPECT_FALSE(complaint("models/lab/a.cpp", "workloads/b.h")) << "its keys are those of runs";
+}
+
+// Unity builds and fmt 9 hide these mistakes, which break the build with fmt 11 and later.
+TEST(IncludeDirections, FilesIncludeTheFmtHeadersThatTheyUse) {
+  for (const SourceFile& file : read_sources()) {
+    const auto has = [&](std::string_view text) { return file.text.find(text) != file.text.npos; };
+    EXPECT_TRUE(!has("fmt::format(") || has("#include <fmt/format.h>")) << file.path;
+    EXPECT_TRUE(!has("fmt::join(") || has("#include <fmt/ranges.h>")) << file.path;
+  }
 }
 
 TEST(IncludeDirections, HeavyHeadersStayInSources) {

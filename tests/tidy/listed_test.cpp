@@ -1,6 +1,6 @@
 // Goal: a new file can also be found by users. Each placement strategy is in the list of the
 // registry, and each config states its question and the expected answer.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>

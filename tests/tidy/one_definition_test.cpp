@@ -1,6 +1,6 @@
 // Goal: no two types have the same name. The linker would use the destructor of one for both, and
 // some builds would crash. Method: collect all types that headers define, except for nested ones.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>

@@ -3,7 +3,7 @@
 // files; a video's share of the requests is compared with its share of the views.
 #include "models/video/video_list.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

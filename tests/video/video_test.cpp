@@ -1,7 +1,7 @@
 // Goal: requests ask only the partitions that can have an answer. Once the outbox is empty, the
 // indexes have each video under its present tags and no others, and counters have each view,
 // whatever crashed meanwhile. Method: the results of whole runs are compared with closed forms.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -1,6 +1,6 @@
 // Goal: generated workloads use common random numbers, insert and scan as described, and have the
 // configured mix and popularity of keys.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>

@@ -1,7 +1,7 @@
 // Goal: a replayed trace has the recorded times, keys and operations, also at another speed, in a
 // loop, and from a compressed file. Messages about bad rows name the line and column, or count the
 // rows.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <xxhash.h>
 

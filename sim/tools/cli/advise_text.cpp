@@ -1,6 +1,7 @@
 #include "sim/tools/cli/advise_text.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

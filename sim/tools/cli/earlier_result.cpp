@@ -1,6 +1,6 @@
 #include "sim/tools/cli/earlier_result.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <vector>
 

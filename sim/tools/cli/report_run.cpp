@@ -1,6 +1,6 @@
 #include "sim/tools/cli/report_run.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #include "sim/tools/cli/trace_option.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>

@@ -1,6 +1,7 @@
 #include "sim/tools/config/config_reader.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "sim/tools/config/known_names.h"
 
-#include <fmt/core.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "sim/tools/config/result.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/utsname.h>
 #include <xxhash.h>
 

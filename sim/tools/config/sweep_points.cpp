@@ -1,6 +1,7 @@
 #include "sim/tools/config/sweep_points.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

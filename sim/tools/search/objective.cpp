@@ -1,6 +1,7 @@
 #include "sim/tools/search/objective.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #include "sim/tools/sweep/read_results.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "sim/tools/sweep/run_points.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <atomic>

@@ -1,7 +1,7 @@
 #include "sim/tools/sweep/sweep_folder.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>

@@ -1,6 +1,7 @@
 #include "sim/tools/trace/bottleneck.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
