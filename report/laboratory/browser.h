@@ -20,19 +20,6 @@ namespace std {
 // Sizes have 32 bits here. Where the command compares one with 64 bits, both have the same type.
 constexpr size_t min(size_t a, uint64_t b) { return b < a ? static_cast<size_t>(b) : a; }
 
-// The library reads whole numbers alone. This knows what it would, but no hexadecimal digits.
-inline from_chars_result from_chars(const char* first, const char* last, double& value) {
-  const char* end = first;
-  while (end != last && strchr("0123456789.eE+-", *end) != nullptr && *end != '\0') ++end;
-  if (first == end || *first == '+') return {first, errc::invalid_argument};
-  const string text{first, end};
-  char* rest = nullptr;
-  const double read = strtod(text.c_str(), &rest);
-  if (rest == text.c_str()) return {first, errc::invalid_argument};
-  value = read;
-  return {first + (rest - text.c_str()), errc{}};
-}
-
 // The module has one thread, so its standard library has nothing to lock or to wait with.
 struct mutex {
   void lock() {}

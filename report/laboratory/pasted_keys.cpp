@@ -3,7 +3,7 @@
 
 #include "report/laboratory/pasted_keys.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstring>
@@ -25,20 +25,29 @@ std::string hash_of_file(const std::string&, const std::string&) {
   return fmt::format("{:016x}", xxhash_of_name(pasted_keys()));
 }
 
-void InputFile::Free::operator()(ZSTD_DCtx_s*) const {}
-void InputFile::Free::operator()(gzFile_s*) const {}
-InputFile::InputFile(const std::string&, std::string name)
-    : name_(std::move(name)), size_(pasted_keys().size()) {}
-std::size_t InputFile::read(char* to, std::size_t room) {
-  const std::size_t size = std::min<std::size_t>(room, pasted_keys().size() - at_);
-  std::memcpy(to, pasted_keys().data() + at_, size);
-  at_ += size;
-  return size;
-}
-void InputFile::rewind() { at_ = 0; }
-std::uint64_t InputFile::plain_size() const { return size_; }
+namespace {
 
-void TextReader::Close::operator()(void*) const {}
+class PastedSource final : public ByteSource {
+ public:
+  std::size_t read(char* to, std::size_t room) override {
+    const std::size_t size = std::min<std::size_t>(room, pasted_keys().size() - at_);
+    std::memcpy(to, pasted_keys().data() + at_, size);
+    at_ += size;
+    return size;
+  }
+  void rewind() override { at_ = 0; }
+
+ private:
+  std::size_t at_{};
+};
+
+}  // namespace
+
+InputFile::InputFile(const std::string&, std::string name)
+    : name_(std::move(name)),
+      size_(pasted_keys().size()),
+      source_(std::make_unique<PastedSource>()) {}
+
 TextReader::TextReader(const std::string& path, std::string name) : bytes_(path, std::move(name)) {}
 std::size_t TextReader::read(char* to, std::size_t room) { return bytes_.read(to, room); }
 void TextReader::rewind() { bytes_.rewind(); }

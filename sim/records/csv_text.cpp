@@ -1,6 +1,6 @@
 #include "sim/records/csv_text.h"
 
-#include <charconv>
+#include "sim/config/parse_double.h"
 
 namespace shardsim {
 
@@ -12,7 +12,7 @@ bool is_formula(std::string_view text) {
   }
   double number = 0;
   const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
+  const auto [rest, error] = parse_double(text.data(), end, number);
   return text.size() > 1 && (error != std::errc{} || rest != end);
 }
 

@@ -20,7 +20,7 @@ namespace shardsim {
 class EdgeReader {
  public:
   /// Where no name tells who follows, it is the second of the two if `followed_first`.
-  EdgeReader(const std::string& path, const std::string& name, bool followed_first);
+  EdgeReader(const std::string& path, const std::string& name, bool followed_first = false);
 
   /// Whether a table has a header that names two users, and, if `follows`, who follows whom.
   static bool has_users(const TableLook& look, bool follows);

@@ -1,12 +1,10 @@
 #include "sim/records/input_file.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <xxhash.h>
-#include <zlib.h>
-#include <zstd.h>
 
 #include <algorithm>
 #include <array>
@@ -22,6 +20,7 @@
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/decompress.h"
 
 namespace shardsim {
 
@@ -51,13 +50,6 @@ constexpr std::array kForeign{
     Foreign{{"PAR1\x15", 5}, "a Parquet file; write it as CSV"},
     Foreign{{"SQLite format 3", 15}, "an SQLite database; write the table as CSV"},
 };
-
-/// pzstd begins its files with a frame that has only sizes in it, one of sixteen kinds.
-bool is_zstd(std::string_view text) {
-  return text.starts_with(std::string_view{"\x28\xb5\x2f\xfd", 4}) ||
-         (text.size() >= 4 && (static_cast<unsigned char>(text[0]) & 0xf0) == 0x50 &&
-          text.substr(1, 3) == std::string_view{"\x2a\x4d\x18", 3});
-}
 
 RunError unreadable(const std::string& name, int error) {
   return RunError(fmt::format("{}: can't be read: {}", name, std::strerror(error)));
@@ -117,14 +109,52 @@ std::shared_ptr<const Descriptor> kept_once(const struct stat& status, const std
   const std::lock_guard lock{pipes.one_at_a_time};
   std::shared_ptr<const Descriptor>& copy = pipes.copies[{status.st_dev, status.st_ino}];
   if (!copy) copy = kept(*open(), name);
-  // Each reader has a place of its own in the copy.
-  const std::string path = fmt::format("/proc/self/fd/{}", copy->get());
-  auto again = std::make_shared<const Descriptor>(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (again->get() < 0) throw unreadable(name, errno);
-  return again;
+  return copy;
 }
 
-std::shared_ptr<const Descriptor> opened(const std::string& path, const std::string& name) {
+/// Reads a regular file from `start` on. It uses pread(), because all readers of standard input or
+/// of a spooled pipe share one descriptor offset.
+class FileSource final : public ByteSource {
+ public:
+  FileSource(std::shared_ptr<const Descriptor> file, off_t start, std::string name)
+      : file_(std::move(file)), name_(std::move(name)), start_(start), offset_(start) {}
+
+  std::size_t read(char* to, std::size_t room) override {
+    std::size_t size = 0;
+    while (size < room) {
+      const ssize_t n = ::pread(file_->get(), to + size, room - size, offset_);
+      if (n == 0) break;
+      if (n < 0 && errno == EINTR) continue;
+      if (n < 0) throw unreadable(name_, errno);
+      size += static_cast<std::size_t>(n);
+      offset_ += n;
+    }
+    return size;
+  }
+  void rewind() override { offset_ = start_; }
+
+  std::uint64_t size() const {
+    struct stat status {};
+    if (::fstat(file_->get(), &status) != 0) return 0;
+    return static_cast<std::uint64_t>(std::max<off_t>(0, status.st_size - start_));
+  }
+
+ private:
+  std::shared_ptr<const Descriptor> file_;
+  std::string name_;
+  off_t start_;
+  off_t offset_;
+};
+
+/// The first bytes of a stream, enough for any magic number. Rewinds the stream.
+std::string magic_bytes(ByteSource& source) {
+  std::string head(16, '\0');
+  head.resize(source.read(head.data(), head.size()));
+  source.rewind();
+  return head;
+}
+
+std::unique_ptr<FileSource> opened(const std::string& path, const std::string& name) {
   const bool standard_input = path == "-" || path == "/dev/stdin";
   const auto open = [&] {
     return std::make_shared<const Descriptor>(standard_input
@@ -133,7 +163,7 @@ std::shared_ptr<const Descriptor> opened(const std::string& path, const std::str
   };
   struct stat status {};
   if (!standard_input && ::stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode)) {
-    return kept_once(status, name, open);
+    return std::make_unique<FileSource>(kept_once(status, name, open), 0, name);
   }
   std::shared_ptr<const Descriptor> file = open();
   if (file->get() < 0 || ::fstat(file->get(), &status) != 0) {
@@ -143,11 +173,13 @@ std::shared_ptr<const Descriptor> opened(const std::string& path, const std::str
   }
   if (S_ISREG(status.st_mode)) {
     mark_as_read(status);
-    return file;
+    // An earlier program may have consumed the beginning of standard input.
+    const off_t start = std::max<off_t>(0, ::lseek(file->get(), 0, SEEK_CUR));
+    return std::make_unique<FileSource>(std::move(file), start, name);
   }
   if (S_ISDIR(status.st_mode)) throw RunError(fmt::format("{}: is a folder, not a file", name));
   if (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode) || ::isatty(file->get()) == 1) {
-    return kept_once(status, name, [&] { return file; });
+    return std::make_unique<FileSource>(kept_once(status, name, [&] { return file; }), 0, name);
   }
   throw RunError(fmt::format("{}: is a device, not a file: it may have no end", name));
 }
@@ -173,91 +205,21 @@ std::shared_ptr<const Descriptor> nameless_file() {
   return file;
 }
 
-void InputFile::Free::operator()(ZSTD_DCtx_s* z) const { ZSTD_freeDCtx(z); }
-void InputFile::Free::operator()(gzFile_s* z) const { gzclose_r(z); }
-
-InputFile::InputFile(const std::string& path, std::string name)
-    : name_(std::move(name)), block_(kBytesAtOnce) {
-  const std::shared_ptr<const Descriptor> file = opened(path, name_);
-  struct stat status {};
-  if (::fstat(file->get(), &status) == 0) size_ = static_cast<std::uint64_t>(status.st_size);
-  gzip_.reset(gzdopen(::fcntl(file->get(), F_DUPFD_CLOEXEC, 3), "rb"));
-  if (!gzip_) throw unreadable(name_, errno);
-  gzbuffer(gzip_.get(), kBytesAtOnce);
-  begin();
-}
-
-void InputFile::begin() {
-  at_ = 0;
-  end_ = 0;
-  end_ = read_gzip(block_.data(), block_.size());
-  const std::string_view text{block_.data(), end_};
+InputFile::InputFile(const std::string& path, std::string name) : name_(std::move(name)) {
+  std::unique_ptr<FileSource> file = opened(path, name_);
+  size_ = file->size();
+  source_ = std::move(file);
+  std::string head = magic_bytes(*source_);
+  // A download may compress a compressed file again. The limit stops self-reproducing archives.
+  constexpr int kMaxLayers = 2;
+  for (int layer = 0; layer < kMaxLayers && is_compressed(head); ++layer) {
+    source_ = decompressed(std::move(source_), head, name_);
+    compressed_ = true;
+    head = magic_bytes(*source_);
+  }
   for (const Foreign& f : kForeign) {
-    if (text.starts_with(f.begins)) throw RunError(fmt::format("{}: is {}", name_, f.what));
+    if (head.starts_with(f.begins)) throw RunError(fmt::format("{}: is {}", name_, f.what));
   }
-  within_frame_ = false;
-  zstd_.reset(is_zstd(text) ? ZSTD_createDCtx() : nullptr);
-}
-
-void InputFile::rewind() {
-  gzrewind(gzip_.get());
-  begin();
-}
-
-std::uint64_t InputFile::plain_size() const {
-  return !zstd_ && gzdirect(gzip_.get()) == 1 ? size_ : 0;
-}
-
-std::size_t InputFile::read(char* to, std::size_t room) {
-  return zstd_ ? read_zstd(to, room) : read_gzip(to, room);
-}
-
-std::size_t InputFile::read_gzip(char* to, std::size_t room) {
-  std::size_t all = std::min(room, end_ - at_);
-  std::memcpy(to, block_.data() + at_, all);
-  at_ += all;
-  while (all < room) {
-    const int n = gzread(gzip_.get(), to + all, static_cast<unsigned>(room - all));
-    if (n > 0) {
-      all += static_cast<std::size_t>(n);
-      continue;
-    }
-    int error = Z_OK;
-    const char* const why = gzerror(gzip_.get(), &error);
-    if (error == Z_ERRNO) throw unreadable(name_, errno);
-    if (error == Z_BUF_ERROR) {
-      throw UsageError(fmt::format("{}: the compressed data breaks off", name_));
-    }
-    if (error < 0)
-      throw UsageError(fmt::format("{}: the compressed data is damaged: {}", name_, why));
-    break;
-  }
-  return all;
-}
-
-std::size_t InputFile::read_zstd(char* to, std::size_t room) {
-  ZSTD_outBuffer out{to, room, 0};
-  while (out.pos < out.size) {
-    if (at_ == end_) {
-      end_ = 0;  // so that nothing of the block is taken again
-      at_ = 0;
-      end_ = read_gzip(block_.data(), block_.size());
-    }
-    if (end_ == 0 && !within_frame_) break;
-    ZSTD_inBuffer in{block_.data(), end_, at_};
-    const std::size_t before = out.pos;
-    const std::size_t wants = ZSTD_decompressStream(zstd_.get(), &out, &in);
-    at_ = in.pos;
-    if (ZSTD_isError(wants) != 0) {
-      throw UsageError(
-          fmt::format("{}: the compressed data is damaged: {}", name_, ZSTD_getErrorName(wants)));
-    }
-    within_frame_ = wants != 0;
-    if (end_ == 0 && within_frame_ && out.pos == before) {
-      throw UsageError(fmt::format("{}: the compressed data breaks off", name_));
-    }
-  }
-  return out.pos;
 }
 
 std::string path_from(const std::string& folder, const std::string& file) {
@@ -274,9 +236,9 @@ std::string hash_of_file(const std::string& path, const std::string& name) {
                                                                                 &XXH64_freeState};
   XXH64_reset(state.get(), 0);
   try {
-    const std::shared_ptr<const Descriptor> file = opened(path, name);
+    const std::unique_ptr<FileSource> file = opened(path, name);
     std::vector<char> block(kBytesAtOnce);
-    while (const std::size_t n = read_some(*file, block, name)) {
+    while (const std::size_t n = file->read(block.data(), block.size())) {
       XXH64_update(state.get(), block.data(), n);
     }
   } catch (const RunError& e) {

@@ -6,9 +6,6 @@
 #include <string>
 #include <vector>
 
-struct ZSTD_DCtx_s;
-struct gzFile_s;
-
 namespace shardsim {
 
 /// An open file descriptor, which the destructor closes.
@@ -28,43 +25,44 @@ class Descriptor {
 /// closed, even if the process is killed. Throws RunError where there can be none.
 std::shared_ptr<const Descriptor> nameless_file();
 
-/// Reads the bytes of a file that a user names, unpacked where they are packed by gzip or zstd.
-/// "-" is standard input. What comes from a pipe is kept in a temporary file, so that it can be
-/// read as often as any other. Throws RunError, which calls the file `name`, if it can't be read,
-/// where the packed data is damaged or breaks off, for devices such as /dev/zero, which have no
-/// end, and for files that are certainly no text, such as a spreadsheet.
+/// A stream of bytes that can be read again from its start.
+class ByteSource {
+ public:
+  ByteSource() = default;
+  ByteSource(const ByteSource&) = delete;
+  ByteSource& operator=(const ByteSource&) = delete;
+  virtual ~ByteSource() = default;
+
+  /// Fills `to` with `room` bytes, or with fewer at the end of the stream. Returns their number.
+  virtual std::size_t read(char* to, std::size_t room) = 0;
+  virtual void rewind() = 0;
+};
+
+/// Reads a user's file, and decompresses gzip and zstd. "-" is standard input. Each reader has its
+/// own offset, and a pipe is spooled to a temporary file, so any input can be read repeatedly.
+/// Throws RunError, which calls the file `name`, for unreadable files, devices such as /dev/zero
+/// and known binary formats such as spreadsheets; throws UsageError for corrupt compressed data.
 class InputFile {
  public:
   InputFile(const std::string& path, std::string name);
 
   /// Reads the next bytes: as many as there is room for, or fewer at the end of the file.
-  std::size_t read(char* to, std::size_t room);
-  void rewind();
+  std::size_t read(char* to, std::size_t room) { return source_->read(to, room); }
+  void rewind() { source_->rewind(); }
   const std::string& name() const { return name_; }
   /// How many bytes the file has on disk.
   std::uint64_t size() const { return size_; }
-  /// How many bytes it has when it is unpacked; 0 if that is unknown.
-  std::uint64_t plain_size() const;
+  /// The uncompressed size; 0 if that is unknown.
+  std::uint64_t plain_size() const { return compressed_ ? 0 : size_; }
 
  private:
-  void begin();
-  /// Reads what zlib gives: the file itself unless it is packed by gzip.
-  std::size_t read_gzip(char* to, std::size_t room);
-  std::size_t read_zstd(char* to, std::size_t room);
-
-  struct Free {
-    void operator()(ZSTD_DCtx_s* z) const;
-    void operator()(gzFile_s* z) const;
-  };
   std::string name_;
   std::uint64_t size_{};
-  std::unique_ptr<gzFile_s, Free> gzip_;
-  std::unique_ptr<ZSTD_DCtx_s, Free> zstd_;  ///< absent if the file is not packed by zstd
-  bool within_frame_{};                      ///< of zstd
-  std::vector<char> block_;                  ///< bytes that were read before, from at_ to end_
-  std::size_t at_{};
-  std::size_t end_{};
+  bool compressed_{};
+  std::unique_ptr<ByteSource> source_;
 };
+
+using ByteReader = InputFile;  ///< compatibility alias
 
 /// Where a file is that a config names: relative paths start from the config's folder.
 std::string path_from(const std::string& folder, const std::string& file);

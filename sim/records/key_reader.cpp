@@ -1,14 +1,14 @@
 #include "sim/records/key_reader.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <functional>
 #include <optional>
 #include <set>
 #include <string>
 
+#include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/table_look.h"
@@ -26,7 +26,7 @@ std::optional<double> weight_in(std::string_view text) {
   text = without_quotes(trimmed_field(text));
   double number = 0;
   const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, number);
+  const auto [rest, error] = parse_double(text.data(), end, number);
   const bool good = error == std::errc{} && rest == end && number >= 0 && number < 1e300;
   return good ? std::optional{number} : std::nullopt;
 }

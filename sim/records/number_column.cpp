@@ -1,11 +1,13 @@
 #include "sim/records/number_column.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
+
+#include "sim/config/parse_double.h"
 
 namespace shardsim {
 
@@ -63,7 +65,7 @@ std::optional<double> NumberColumn::read_as(std::string_view text, char group) c
   room[size++] = '.';
   for (const char c : decimals) room[size++] = c;
   double number = 0;
-  std::from_chars(room.data(), room.data() + size, number);
+  parse_double(room.data(), room.data() + size, number);
   return number;
 }
 
@@ -76,7 +78,7 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) 
     return Outcome::number;
   }
   if (text.find_first_of("eE") != text.npos) {  // 1.2E+03
-    const auto [behind, wrong] = std::from_chars(text.data(), end, number);
+    const auto [behind, wrong] = parse_double(text.data(), end, number);
     const bool good = wrong == std::errc{} && behind == end && number >= 0 && number <= 9e15 &&
                       (!counts_ || number == std::floor(number));
     return good ? Outcome::number : Outcome::wrong;
@@ -91,10 +93,24 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) 
   return Outcome::number;
 }
 
-std::string NumberColumn::both_readings(std::string_view text) const {
+NumberColumn::Outcome NumberColumn::read(std::string_view text, std::int64_t& number) const {
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data(), end, number);
+  if (error == std::errc{} && rest == end) return Outcome::number;
+  double real = 0;
+  const Outcome outcome = read(text, real);
+  if (outcome != Outcome::number) return outcome;
+  if (real != std::floor(real) || !(std::abs(real) < 0x1p63)) return Outcome::wrong;
+  number = static_cast<std::int64_t>(real);
+  return Outcome::number;
+}
+
+std::string NumberColumn::both_readings(std::string_view text) {
+  const NumberColumn any{false};
   std::array<char, 48> room{};
   text = without_blanks(text, room);
-  return fmt::format("{} or {}", read_as(text, ',').value_or(0), read_as(text, '.').value_or(0));
+  return fmt::format("{} or {}", any.read_as(text, ',').value_or(0),
+                     any.read_as(text, '.').value_or(0));
 }
 
 void NumberColumn::learn(std::string_view text) {

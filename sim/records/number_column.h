@@ -19,6 +19,8 @@ class NumberColumn {
   /// Reads a number. It is undecided if it has two meanings, and no row has told which one is
   /// right.
   Outcome read(std::string_view text, double& number) const;
+  /// The same for whole numbers.
+  Outcome read(std::string_view text, std::int64_t& number) const;
 
   /// Learns from a field of the column what its marks mean.
   void learn(std::string_view text);
@@ -26,7 +28,7 @@ class NumberColumn {
   /// thousand if the small numbers have no decimals and every large one has such marks.
   void end_learning() { groups_ = small_ && !large_; }
   /// Both readings of a text that is undecided: "1 or 1000".
-  std::string both_readings(std::string_view text) const;
+  static std::string both_readings(std::string_view text);
   static constexpr const char* kClear = "numbers without marks between their thousands";
 
  private:

@@ -16,6 +16,18 @@ constexpr std::array<bool, 256> kBetweenWords = [] {
   return between;
 }();
 
+bool between_words(char c) { return kBetweenWords[static_cast<unsigned char>(c)]; }
+
+/// The quote that closes the word whose opening quote is at `opening`; null if there is none.
+char* closing_quote(char* opening, char* end) {
+  for (char* at = opening + 1; at != end; ++at) {
+    if (*at != '"') continue;
+    if (at + 1 == end || between_words(at[1])) return at;
+    if (*++at != '"') return nullptr;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 RecordReader::Found RecordReader::next() {
@@ -62,19 +74,22 @@ void RecordReader::split() {
 }
 
 void RecordReader::split_words() {
-  const auto between = [](char c) { return kBetweenWords[static_cast<unsigned char>(c)]; };
-  const char* at = line_.first;
-  const char* const end = at + line_.size;
+  char* at = line_.first;
+  char* const end = at + line_.size;
   while (true) {
-    while (at != end && between(*at)) ++at;
+    while (at != end && between_words(*at)) ++at;
     if (at == end) return;
-    const char* const first = at;
-    while (at != end && !between(*at)) ++at;
-    std::string_view word{first, static_cast<std::size_t>(at - first)};
-    if (word == "->" || word == "=>" || word == "-->" || word == "\xe2\x86\x92") continue;
-    if (word.size() > 2 && word.front() == '"' && word.back() == '"') {
-      word = word.substr(1, word.size() - 2);
+    char* const first = at;
+    if (char* const closing = *at == '"' ? closing_quote(at, end) : nullptr) {
+      char* last = first + 1;
+      for (at = last; at != closing; at += *at == '"' ? 2 : 1) *last++ = *at;
+      fields_.emplace_back(first + 1, static_cast<std::size_t>(last - first - 1));
+      at = closing + 1;
+      continue;
     }
+    while (at != end && !between_words(*at)) ++at;
+    const std::string_view word{first, static_cast<std::size_t>(at - first)};
+    if (word == "->" || word == "=>" || word == "-->" || word == "\xe2\x86\x92") continue;
     fields_.push_back(word);
   }
 }

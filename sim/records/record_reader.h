@@ -11,10 +11,9 @@
 namespace shardsim {
 
 /// Reads rows of fields, as RFC 4180 describes CSV. One character separates the fields; where it is
-/// a blank, the fields are words, and any blanks, tabs, commas, semicolons or arrows stand between
-/// them. Otherwise a field in
-/// quotes may have this character and line breaks in it; a quote within is written twice. Rows
-/// whose fields are all empty are passed over. The fields are valid until the next row is read.
+/// a blank, any run of blanks, tabs, commas, semicolons or arrows does. A quoted field may contain
+/// separators, doubled quotes and, unless blanks separate, line breaks. Rows whose fields are all
+/// empty are skipped. The fields are valid until the next row is read.
 ///
 /// Of Debian's parsers, libcsv does not go on after a quote that is never closed, and libfccp knows
 /// neither line breaks in fields nor headers that are found while reading.

@@ -4,9 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "sim/config/parse_double.h"
 #include "sim/records/names.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/time_column.h"
@@ -21,7 +21,7 @@ bool reads_as_number(std::string_view text, double& number) {
   // Many countries write decimals behind a comma. A date has two marks.
   std::string point{text};
   if (std::ranges::count(point, ',') == 1) std::ranges::replace(point, ',', '.');
-  const auto [rest, error] = std::from_chars(point.data(), point.data() + point.size(), number);
+  const auto [rest, error] = parse_double(point.data(), point.data() + point.size(), number);
   return error == std::errc{} && rest == point.data() + point.size();
 }
 

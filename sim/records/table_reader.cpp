@@ -76,18 +76,34 @@ TableReader::TableReader(const std::string& path, const std::string& name, std::
   rewind();
 }
 
-bool TableReader::is_header(std::span<const std::string_view> fields) {
-  columns_.clear();
-  for (const std::string_view field : fields) columns_.emplace_back(trimmed_field(field));
-  while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
+const std::string* TableReader::locate_wanted() {
   places_.clear();
   for (const std::string& column : wanted_) {
     const std::size_t place =
         place_of_column(columns_, column, fmt::format("{}:{}", name_, header_line_));
-    if (place == columns_.size()) return false;
+    if (place == columns_.size()) return &column;
     places_.push_back(place);
   }
-  return true;
+  return nullptr;
+}
+
+bool TableReader::find_header_with(char separator, bool skip_first) {
+  if (wanted_.empty()) return false;
+  separator_ = separator;
+  lines_->rewind();
+  if (TextLine first; skip_first) lines_->next(first);
+  RecordReader rows{*lines_, separator};
+  for (int i = 0; i < kMostAbove; ++i) {
+    const Found found = rows.next();
+    if (found == Found::end) break;
+    if (found != Found::row) continue;
+    header_line_ = rows.line();
+    columns_.clear();
+    for (const std::string_view field : rows.fields()) columns_.emplace_back(trimmed_field(field));
+    while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
+    if (locate_wanted() == nullptr) return true;
+  }
+  return false;
 }
 
 void TableReader::find_header() {
@@ -97,17 +113,9 @@ void TableReader::find_header() {
   }
   const char named = named_separator(first);
   for (const auto& [separator, word] : kSeparators) {
-    if (wanted_.empty() || separator == ' ' || (named != '\0' && named != separator)) continue;
-    separator_ = separator;
-    lines_->rewind();
-    if (named != '\0') lines_->next(first);
-    RecordReader rows{*lines_, separator};
-    for (int i = 0; i < kMostAbove; ++i) {
-      const Found found = rows.next();
-      if (found == Found::end) break;
-      header_line_ = rows.line();
-      if (found == Found::row && is_header(rows.fields())) return;
-    }
+    // Any title splits at blanks, so they count only if the rows below have no other separator.
+    if (separator == ' ' || (named != '\0' && named != separator)) continue;
+    if (find_header_with(separator, named != '\0')) return;
   }
   const TableLook look = look_at_table(*lines_);
   if (look.columns.empty()) throw UsageError(fmt::format("{}: the {} is empty", name_, thing_));
@@ -115,13 +123,10 @@ void TableReader::find_header() {
   header_line_ = look.line;
   columns_.clear();
   for (const ColumnLook& c : look.columns) columns_.push_back(c.name);
-  if (wanted_.empty()) return;
-  const auto lacks = [&](const std::string& column) {
-    return place_of_column(columns_, column, name_) == columns_.size();
-  };
+  const std::string* const missing = locate_wanted();
+  if (missing == nullptr || (look.separator == ' ' && find_header_with(' ', false))) return;
   throw UsageError(fmt::format("{}:{}: there is no column \"{}\" in the {}'s header; it has {}",
-                               name_, look.line, shown_field(*std::ranges::find_if(wanted_, lacks)),
-                               thing_, look.names_text()));
+                               name_, look.line, shown_field(*missing), thing_, look.names_text()));
 }
 
 void TableReader::rewind() {

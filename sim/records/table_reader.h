@@ -14,9 +14,9 @@ namespace shardsim {
 
 /// Reads a table with a header, as spreadsheets and databases write CSV. The header is the first
 /// row that has the wanted columns, whatever stands above it; it also tells whether commas,
-/// semicolons, tabs or bars separate the fields. Names match in any letter case, and with or
-/// without blanks. Passed over are: blank rows, repeated headers, and rows that begin with # or %
-/// and have another number of fields. Fields at a row's end for which there is no name must be
+/// semicolons, tabs, bars or blanks separate the fields. Names match in any letter case, and with
+/// or without blanks. Passed over are: blank rows, repeated headers, and rows that begin with # or
+/// % and have another number of fields. Fields at a row's end for which there is no name must be
 /// empty.
 class TableReader {
  public:
@@ -66,7 +66,11 @@ class TableReader {
 
  private:
   void find_header();
-  bool is_header(std::span<const std::string_view> fields);
+  /// Looks for a row with all wanted columns under this separator. `skip_first` skips a "sep="
+  /// line.
+  bool find_header_with(char separator, bool skip_first);
+  /// Sets places_ from columns_. Returns the first wanted column that is missing, or null.
+  const std::string* locate_wanted();
   [[noreturn]] void refuse_undecided(std::size_t place, const std::string& readings,
                                      const char* clear) const;
   bool misfit();

@@ -1,13 +1,13 @@
 #include "sim/records/text_reader.h"
 
-#include <fmt/core.h>
-#include <iconv.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <cerrno>
+#include <boost/locale/utf.hpp>
 #include <cstring>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -59,7 +59,7 @@ void add_line(std::string& table, const std::vector<std::string>& fields) {
 constexpr std::size_t kTextAtOnce = std::size_t{64} * 1024;
 constexpr std::size_t kLongestCharacter = 4;
 constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
-constexpr std::string_view kUnknownCharacter = "\xef\xbf\xbd";
+constexpr char32_t kReplacementCharacter = 0xfffd;
 
 unsigned char byte(char c) { return static_cast<unsigned char>(c); }
 
@@ -104,22 +104,47 @@ std::size_t utf8_at_front(std::string_view text) {
   return at;
 }
 
-/// What each byte from 0x80 on is in Windows-1252, as UTF-8.
-std::array<std::string, 128> code_page() {
-  std::array<std::string, 128> all;
-  iconv_t converter = iconv_open("UTF-8", "WINDOWS-1252");
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    char from = static_cast<char>(0x80 + i);
-    std::array<char, 8> to{};
-    char* in = &from;
-    char* out = to.data();
-    std::size_t left = 1;
-    std::size_t room = to.size();
-    const bool known = converter != iconv_t(-1) && iconv(converter, &in, &left, &out, &room) == 0;
-    all[i] = known ? std::string{to.data(), out} : std::string{kUnknownCharacter};
+// Boost.Locale's header-only codecs replace iconv, whose converters a static binary cannot load.
+namespace utf = boost::locale::utf;
+
+char* write_utf8(char32_t code_point, char* to) {
+  return utf::utf_traits<char>::encode(code_point, to);
+}
+
+/// The code point of a byte from 0x80 on. Windows-1252 differs from Latin-1 below 0xa0.
+char32_t from_windows_1252(unsigned char c) {
+  constexpr std::u32string_view kFrom0x80 =
+      U"\u20ac\ufffd\u201a\u0192\u201e\u2026\u2020\u2021\u02c6\u2030\u0160\u2039\u0152\ufffd\u017d"
+      U"\ufffd\ufffd\u2018\u2019\u201c\u201d\u2022\u2013\u2014\u02dc\u2122\u0161\u203a\u0153\ufffd"
+      U"\u017e\u0178";
+  return c < 0xa0 ? kFrom0x80[c - 0x80u] : c;
+}
+
+/// Removes one character of UTF-16 or UTF-32 from the front of `text` and returns it. An invalid
+/// code unit becomes the replacement character. Nullopt if `text` ends within the character.
+std::optional<char32_t> take_wide(std::string_view& text, std::string_view encoding) {
+  const std::size_t width = encoding.starts_with("UTF-32") ? 4 : 2;
+  const bool big_endian = encoding.ends_with("BE");
+  const auto unit = [&](std::size_t index) {
+    char32_t value = 0;
+    for (std::size_t i = 0; i < width; ++i) {
+      value = value << 8 | byte(text[index * width + (big_endian ? i : width - 1 - i)]);
+    }
+    return value;
+  };
+  if (text.size() < width) return {};
+  utf::code_point found = unit(0);
+  std::size_t units = 1;
+  if (width == 2) {
+    const bool two = text.size() >= 4;
+    const std::array pair{static_cast<char16_t>(found), static_cast<char16_t>(two ? unit(1) : 0)};
+    const char16_t* at = pair.data();
+    found = utf::utf_traits<char16_t>::decode(at, at + (two ? 2 : 1));
+    if (found == utf::incomplete) return {};
+    if (found != utf::illegal) units = static_cast<std::size_t>(at - pair.data());
   }
-  if (converter != iconv_t(-1)) iconv_close(converter);
-  return all;
+  text.remove_prefix(units * width);
+  return utf::is_valid_codepoint(found) ? char32_t{found} : kReplacementCharacter;
 }
 
 struct Wide {
@@ -236,8 +261,6 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
   return size;
 }
 
-void TextReader::Close::operator()(void* converter) const { iconv_close(converter); }
-
 TextReader::TextReader(const std::string& path, std::string name)
     : bytes_(path, std::move(name)), raw_(kTextAtOnce) {
   begin();
@@ -281,14 +304,7 @@ void TextReader::find_encoding() {
   }
   const auto [wide, mark] = wide_form(text);
   wide_ = wide;
-  if (*wide == '\0') return;
   at_ = mark;
-  iconv_t converter = iconv_open("UTF-8", wide);
-  if (converter == iconv_t(-1)) {
-    throw RunError(
-        fmt::format("{}: is {}, which can't be read here; save it as UTF-8", name(), wide));
-  }
-  converter_.reset(converter);
 }
 
 void TextReader::rewind() {
@@ -316,7 +332,6 @@ std::size_t TextReader::read(char* to, std::size_t room) {
 
 std::size_t TextReader::decode(char* to, std::size_t room) {
   if (*wide_ != '\0') return read_wide(to, room);
-  static const std::array<std::string, 128> letters = code_page();
   char* out = to;
   char* const last = to + room - kLongestCharacter;
   while (out < last) {
@@ -332,7 +347,8 @@ std::size_t TextReader::decode(char* to, std::size_t room) {
     if (size > rest.size() && good > 0) continue;  // the rest of it has to be read
     const bool whole = size > 0 && size <= rest.size();
     odd_letters_ = odd_letters_ || !whole;
-    out = std::ranges::copy(whole ? rest.substr(0, size) : letters[byte(rest[0]) - 0x80], out).out;
+    out = whole ? std::ranges::copy(rest.substr(0, size), out).out
+                : write_utf8(from_windows_1252(byte(rest[0])), out);
     at_ += whole ? size : 1;
   }
   return static_cast<std::size_t>(out - to);
@@ -340,18 +356,13 @@ std::size_t TextReader::decode(char* to, std::size_t room) {
 
 std::size_t TextReader::read_wide(char* to, std::size_t room) {
   char* out = to;
-  while (out == to) {
-    char* in = raw_.data() + at_;
-    std::size_t left = end_ - at_;
-    const std::size_t result = iconv(converter_.get(), &in, &left, &out, &room);
-    const int why = result == std::size_t(-1) ? errno : 0;
-    at_ = end_ - left;
-    if (why == EILSEQ) {
-      if (room < kUnknownCharacter.size()) break;  // the next call replaces it
-      out = std::ranges::copy(kUnknownCharacter, out).out;
-      room -= kUnknownCharacter.size();
-      at_ += std::min<std::size_t>(left, std::string_view{wide_}.starts_with("UTF-32") ? 4 : 2);
-    } else if (why != E2BIG && out == to && !fill()) {
+  const std::string_view encoding{wide_};
+  while (static_cast<std::size_t>(out - to) + kLongestCharacter <= room) {
+    std::string_view text{raw_.data() + at_, end_ - at_};
+    if (const std::optional<char32_t> code_point = take_wide(text, encoding)) {
+      out = write_utf8(*code_point, out);
+      at_ = end_ - text.size();
+    } else if (!fill()) {
       break;
     }
   }
@@ -368,16 +379,13 @@ std::string as_utf8(std::string text) {
   if (text.starts_with(kByteOrderMark)) return text.substr(kByteOrderMark.size());
   const auto [wide, mark] = wide_form(text);
   if (*wide == '\0') return text;
-  const iconv_t opened = iconv_open("UTF-8", wide);
-  if (opened == iconv_t(-1)) return text;
-  const std::unique_ptr<void, int (*)(void*)> converter{opened, &iconv_close};
   std::string utf8(2 * text.size(), '\0');  // a character of two bytes takes at most three
-  char* in = text.data() + mark;
-  std::size_t left = text.size() - mark;
+  std::string_view rest = std::string_view{text}.substr(mark);
   char* out = utf8.data();
-  std::size_t room = utf8.size();
-  iconv(converter.get(), &in, &left, &out, &room);
-  utf8.resize(utf8.size() - room);
+  while (const std::optional<char32_t> code_point = take_wide(rest, wide)) {
+    out = write_utf8(*code_point, out);
+  }
+  utf8.resize(static_cast<std::size_t>(out - utf8.data()));
   return utf8;
 }
 

@@ -81,12 +81,8 @@ class TextReader {
   bool fill();
   std::size_t read_wide(char* to, std::size_t room);
 
-  struct Close {
-    void operator()(void* converter) const;
-  };
   InputFile bytes_;
-  const char* wide_{""};  ///< the name of UTF-16 or UTF-32; empty for other text
-  std::unique_ptr<void, Close> converter_;
+  const char* wide_{""};   ///< the name of UTF-16 or UTF-32; empty for other text
   bool odd_letters_{};     ///< whether some letters were not UTF-8
   std::vector<char> raw_;  ///< bytes that were read but are not decoded yet, from at_ to end_
   std::size_t at_{};

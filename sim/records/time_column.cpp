@@ -1,6 +1,6 @@
 #include "sim/records/time_column.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +9,7 @@
 #include <ctime>
 #include <limits>
 
+#include "sim/config/parse_double.h"
 #include "sim/records/date_text.h"
 #include "sim/records/names.h"
 
@@ -65,7 +66,7 @@ std::optional<std::int64_t> parse_power(std::string_view text, std::int64_t unit
   if (text.find_first_of("eE") == text.npos) return {};
   double value = 0;
   const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data(), end, value);
+  const auto [rest, error] = parse_double(text.data(), end, value);
   const double ns = value * static_cast<double>(unit);
   if (error != std::errc{} || rest != end || !(ns >= 0) || ns > 9e18) return {};
   return static_cast<std::int64_t>(ns + 0.5);
@@ -79,7 +80,7 @@ std::optional<std::int64_t> parse_serial(std::string_view text) {
   if (text.size() > point.size()) return {};
   std::ranges::replace_copy(text, point.begin(), ',', '.');
   const char* const end = point.data() + text.size();
-  const auto [rest, error] = std::from_chars(point.data(), end, days);
+  const auto [rest, error] = parse_double(point.data(), end, days);
   if (error != std::errc{} || rest != end || !(days >= 0) || days > 100'000) return {};
   constexpr double kMsOfDay = 86'400'000;
   const auto ms = static_cast<std::int64_t>(days * kMsOfDay + 0.5);
