@@ -1,6 +1,6 @@
 #include "workloads/trace.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <xxhash.h>
 
 #include <algorithm>
@@ -24,6 +24,12 @@ std::int64_t RoundedTimes::next(RequestId request) {
   const double draw = portable::exponential(stream_.bits({.request = request.value}).a);
   rest_ *= portable::exp(-draw / static_cast<double>(left_--));
   return static_cast<std::int64_t>((1 - rest_) * static_cast<double>(resolution_ns_));
+}
+
+void RoundedTimes::rewind() {
+  ahead_.rewind();
+  time_ns_ = -1;
+  left_ = 0;
 }
 
 std::uint64_t RoundedTimes::rows_of_next_time() {
@@ -104,14 +110,15 @@ void Replay::find_pace() {
 }
 
 std::int64_t Replay::taken_ns() const {
-  const double taken = static_cast<double>(run_.count()) * config_.trace.speed;
+  const Duration part = repeats_part() ? std::min(run_, config_.trace.repeat_after) : run_;
+  const double taken = static_cast<double>(part.count()) * config_.trace.speed;
   return static_cast<std::int64_t>(std::min(taken, 4e18));
 }
 
 std::string Replay::part_taken() const {
   const std::int64_t end = std::min(from_ns_ + taken_ns(), summary_.last_ns);
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
-  if (all || config_.trace.loop) return "";
+  if (all || (config_.trace.loop && !repeats_part())) return "";
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
   return fmt::format("; the run is about its {}, {}", which,
                      reader_.has_dates()
@@ -140,6 +147,11 @@ std::vector<FileRead> Replay::files_read() const {
            line_of(config_.trace.file, reader_.layout(), counted(s.rows, "row"),
                    dates ? shown_span(s.first_ns, s.last_ns) + " UTC"
                          : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
+                   reader_.merged_rows() > 0
+                       ? fmt::format("{} merged by \"{}\"",
+                                     counted(reader_.merged_rows(), "more line item"),
+                                     config_.trace.columns.order_id)
+                       : "",
                    sorted_ ? "sorted by time" : "",
                    s.bad_rows > 0 ? counted(s.bad_rows, "row") + " left out" : "") +
                part_taken()}};
@@ -165,7 +177,7 @@ bool Replay::next_row(TraceRow& row) {
         if (laps_ == 0) ++bad_rows_;
         break;
       case TraceReader::Found::end:
-        if (!config_.trace.loop) return false;
+        if (!config_.trace.loop || repeats_part()) return false;
         ++laps_;
         reader_.rewind();
         break;
@@ -174,6 +186,7 @@ bool Replay::next_row(TraceRow& row) {
 }
 
 bool Replay::next(Request& request) {
+  if (repeats_part()) return next_of_part(request);
   TraceRow row;
   std::int64_t cut_off = 0;
   do {
@@ -181,13 +194,38 @@ bool Replay::next(Request& request) {
     request.id = RequestId{next_id_};
     cut_off = rounded_ ? rounded_->next(request.id) : 0;
   } while (laps_ == 0 && recorded(row.time_ns) < from_ns_);
-  ++next_id_;
   const double laps = static_cast<double>(laps_) * static_cast<double>(lap_ns());
-  const double since = static_cast<double>(recorded(row.time_ns) - from_ns_ + cut_off) + laps;
-  const double start = std::min(since / config_.trace.speed, 4e18);
+  schedule(row, static_cast<double>(recorded(row.time_ns) - from_ns_ + cut_off) + laps, request);
+  return true;
+}
+
+bool Replay::next_of_part(Request& request) {
+  const std::int64_t part_ns = taken_ns();
+  request.id = RequestId{next_id_};
+  // A whole lap without a request means that the part is empty.
+  for (int lap = 0; lap < 2; ++lap) {
+    for (TraceRow row; next_row(row);) {
+      const std::int64_t offset = recorded(row.time_ns) - from_ns_;
+      const std::int64_t cut_off = rounded_ ? rounded_->next(request.id) : 0;
+      if (offset < 0) continue;
+      if (offset + cut_off >= part_ns) break;
+      const double laps = static_cast<double>(laps_) * static_cast<double>(part_ns);
+      schedule(row, static_cast<double>(offset + cut_off) + laps, request);
+      return true;
+    }
+    ++laps_;
+    reader_.rewind();
+    if (rounded_) rounded_->rewind();
+  }
+  return false;
+}
+
+/// Makes `row` the next request, `recorded_ns` of the trace's time after the start of the run.
+void Replay::schedule(const TraceRow& row, double recorded_ns, Request& request) {
+  ++next_id_;
+  const double start = std::min(recorded_ns / config_.trace.speed, 4e18);
   request.intended_start = Time{Duration{static_cast<std::int64_t>(start)}};
   fill(row, request);
-  return true;
 }
 
 void Replay::draw(Request& request) {
@@ -252,7 +290,7 @@ Bytes Replay::mean_value_size() const {
 }
 
 std::optional<Duration> Replay::length() const {
-  if (config_.trace.loop) return {};
+  if (config_.trace.loop || repeats_part()) return {};
   const std::int64_t left_ns = lap_ns() - (from_ns_ - recorded(summary_.first_ns));
   const double left = std::min(static_cast<double>(left_ns) / config_.trace.speed, 9e18);
   const Duration length{static_cast<std::int64_t>(left)};
@@ -261,6 +299,10 @@ std::optional<Duration> Replay::length() const {
 }
 
 Rate Replay::mean_rate() const {
+  if (repeats_part()) {
+    const Duration part = std::min(run_, config_.trace.repeat_after);
+    return Rate{summary_.rate.rows_in(from_ns_, taken_ns()) / seconds(part)};
+  }
   if (config_.trace.from == TraceFrom::busiest && !config_.trace.loop) {
     return Rate{summary_.rate.rows_in(from_ns_, taken_ns()) / seconds(run_)};
   }

@@ -31,6 +31,8 @@ class RoundedTimes {
   /// every valid row, in order, from the start of the trace. After the end of the trace it starts
   /// again.
   std::int64_t next(RequestId request);
+  /// Starts again with the first row.
+  void rewind();
 
  private:
   std::uint64_t rows_of_next_time();
@@ -97,6 +99,10 @@ class Replay final : public Workload {
   std::int64_t taken_ns() const;
   std::string part_taken() const;
   bool next_row(TraceRow& row);
+  bool repeats_part() const { return config_.trace.repeat_after > Duration{0}; }
+  /// Replaces next() if the config repeats a part of the trace.
+  bool next_of_part(Request& request);
+  void schedule(const TraceRow& row, double recorded_ns, Request& request);
   std::int64_t lap_ns() const;
   std::int64_t recorded(std::int64_t time_ns) const {
     return rounded_ ? rounded_->rounded(time_ns) : time_ns;

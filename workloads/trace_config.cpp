@@ -24,7 +24,7 @@ void TraceConfig::describe(Fields& f) {
       {{"start", "at the first row"},
        {"busiest", "where the most rows come in the time that the run takes"}}};
   static constexpr std::array<Option, 2> kFormats{
-      {{"csv", "rows of columns that are separated by commas, semicolons or tabs"},
+      {{"csv", "rows of columns that are separated by commas, semicolons, tabs, bars or blanks"},
        {"common_log",
         "a web server's log, in common log format or in one that goes on after it, also behind a "
         "virtual host or with a list of proxies. Its columns are host, user, time, method, path "
@@ -55,6 +55,9 @@ void TraceConfig::describe(Fields& f) {
         inner.field("page", columns.page,
                     "Column of the pages that analytics' events are about; without it they are "
                     "drawn.");
+        inner.field("order_id", columns.order_id,
+                    "Order id column, for files with a row per line item: consecutive rows with "
+                    "the same id and key are one request.");
         if (!has_columns) return;
         if (columns.time.empty()) inner.objection("time", "name the column that has the times");
         if (columns.key.empty()) inner.objection("key", "name the column that has the keys");
@@ -73,6 +76,10 @@ void TraceConfig::describe(Fields& f) {
       {Rate{0}, Rate{1e12}});
   f.choice("from", from, kFrom, "Where the run begins.");
   f.field("loop", loop, "Start again at the end of the trace, at the times that follow.");
+  f.field("repeat_after", repeat_after,
+          "Replay only this much of the run from the trace, then repeat that part. With \"from\": "
+          "\"busiest\" it is the busiest part of this length. 0: never.");
+  if (repeat_after > Duration{0}) f.without_effect("loop", "a part repeats (./repeat_after)");
   f.choice("bad_rows", bad_rows, kBadRows, "What a row that can't be read does.");
 }
 

@@ -16,6 +16,7 @@ struct TraceColumns {
   std::string value_size{};
   std::string client{};
   std::string page{};
+  std::string order_id{};
 };
 
 enum class TraceFormat : std::uint8_t { csv, common_log };
@@ -42,6 +43,7 @@ struct TraceConfig {
   TraceFrom from{TraceFrom::start};
   bool loop{false};
   BadRows bad_rows{BadRows::error};
+  Duration repeat_after{};  ///< in simulated time; 0: never
   void describe(Fields& f);
 };
 

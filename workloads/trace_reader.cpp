@@ -40,7 +40,7 @@ struct RowHead {
 
 std::vector<std::string> named_columns(const TraceColumns& c) {
   std::vector<std::string> names{c.time, c.key};
-  for (const std::string& more : {c.operation, c.value_size, c.client, c.page}) {
+  for (const std::string& more : {c.operation, c.value_size, c.client, c.page, c.order_id}) {
     if (!more.empty()) names.push_back(more);
   }
   return names;
@@ -121,10 +121,13 @@ void TraceReader::open() {
   at_.value_size = place(c.value_size);
   at_.client = place(c.client);
   at_.page = place(c.page);
+  at_.order_id = place(c.order_id);
 }
 
 void TraceReader::rewind() {
   last_time_ns_ = 0;
+  order_.id.clear();
+  merged_in_pass_ = 0;
   if (sorted_rows_) {
     sorted_rows_->rewind();
   } else if (table_) {
@@ -164,9 +167,37 @@ bool TraceReader::split_twitter(std::string_view rest) {
 
 TraceReader::Found TraceReader::next(TraceRow& row) {
   if (sorted_rows_) return next_sorted(row);
-  const Found found = next_fields();
+  Found found = next_fields();
+  for (; found == Found::row && continues_order(); found = next_fields()) ++merged_in_pass_;
+  if (found == Found::end) merged_in_file_ = merged_in_pass_;
   if (found != Found::row) return found;
-  return understand(row) ? Found::row : Found::bad_row;
+  if (!understand(row)) return Found::bad_row;
+  if (at_.order_id) {
+    order_.id = field(at_.order_id);
+    order_.key = row.key;
+    order_.time = field(at_.time);
+    order_.operation = field(at_.operation);
+    order_.client = field(at_.client);
+  }
+  return Found::row;
+}
+
+std::string_view TraceReader::field(std::optional<std::size_t> column) const {
+  return column ? trimmed_field(fields_[*column]) : std::string_view{};
+}
+
+/// Whether the current row is another line item of the last order. Some exports fill the order's
+/// own fields in its first row only, so an empty field matches. Another operation at another time
+/// is a later event of the order, not a line item.
+bool TraceReader::continues_order() const {
+  if (order_.id.empty() || field(at_.order_id) != order_.id) return false;
+  const auto matches = [this](std::optional<std::size_t> column, const std::string& first) {
+    return field(column).empty() || field(column) == first;
+  };
+  // `fit` reads a file's own operation names through the client column.
+  const bool same_operation =
+      matches(at_.operation, order_.operation) && matches(at_.client, order_.client);
+  return matches(at_.key, order_.key) && (same_operation || matches(at_.time, order_.time));
 }
 
 /// Reads the fields of the next row.

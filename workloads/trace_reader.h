@@ -58,6 +58,10 @@ class TraceReader {
   /// of one time are reversed, too.
   void sort();
 
+  /// How many line items were merged into the row before them (TraceColumns::order_id). Valid once
+  /// the file has been read to its end.
+  std::uint64_t merged_rows() const { return merged_in_file_; }
+
   bool has_operations() const { return at_.operation.has_value(); }
   bool has_value_sizes() const { return at_.value_size.has_value(); }
   /// Whether the times count from 1970.
@@ -73,6 +77,15 @@ class TraceReader {
     std::optional<std::size_t> value_size{};
     std::optional<std::size_t> client{};
     std::optional<std::size_t> page{};
+    std::optional<std::size_t> order_id{};
+  };
+  /// The fields that the line items of one order have in common.
+  struct Order {
+    std::string id;
+    std::string key;
+    std::string time;
+    std::string operation;
+    std::string client;
   };
   struct Word {
     std::string text;
@@ -82,6 +95,8 @@ class TraceReader {
   void learn_words(std::span<const Operation> operations);
   void open();
   Found next_fields();
+  std::string_view field(std::optional<std::size_t> column) const;
+  bool continues_order() const;
   Found next_sorted(TraceRow& row);
   bool split_twitter(std::string_view rest);
   bool understand_time(std::int64_t& ns);
@@ -108,7 +123,10 @@ class TraceReader {
   std::uint64_t line_{};
   std::int64_t last_time_ns_{};
   bool in_order_{true};
-  bool rises_{};  ///< whether a row is later than the one before it
+  bool rises_{};   ///< whether a row is later than the one before it
+  Order order_{};  ///< of the last valid row
+  std::uint64_t merged_in_pass_{};
+  std::uint64_t merged_in_file_{};
   std::string problem_;
 };
 

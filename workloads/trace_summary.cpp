@@ -1,6 +1,6 @@
 #include "workloads/trace_summary.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -96,7 +96,8 @@ TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const Wor
   std::vector<TraceSummary::Word> words;
   bool all_words = true;
   Resolution resolution;
-  const bool peak = config.peak_rate.per_second > 0 || config.from == TraceFrom::busiest;
+  const bool peak = config.peak_rate.per_second > 0 || config.from == TraceFrom::busiest ||
+                    config.repeat_after > Duration{0};
   for (;;) {
     const TraceReader::Found found = reader.next(row);
     if (found == TraceReader::Found::end) break;

@@ -32,7 +32,7 @@ struct TraceSummary {
   /// decimal fraction of a second. The longest one counts of which at least 99 in 100 times are
   /// multiples, so that an odd row changes nothing. If all times are 0, this is the column's unit.
   std::int64_t resolution_ns{};
-  RateProfile rate{};  ///< only if the config asks for a peak rate or the busiest time
+  RateProfile rate{};  ///< only for `peak_rate`, `repeat_after` and the busiest time
   double keys{};
   /// Length of the prefix that all keys share; see KeySketch::position_of.
   std::size_t common_prefix{};

@@ -21,6 +21,8 @@ struct FileQuestion {
   std::string operation{};
   /// Words in the names of columns that have keys, such as "customer"; the best come first.
   std::vector<std::string> key_words{};
+  /// The column by which line items are merged into orders; "none" merges nothing.
+  std::string order_id{};
 };
 
 /// What kind of file it is.
@@ -101,6 +103,9 @@ struct FileFacts {
   std::optional<ValueSizes> sizes{};
   /// What rows do, with the number of rows, the most frequent first.
   std::vector<std::pair<std::string, std::uint64_t>> operations{};
+
+  std::string order_id{};       ///< the column by which rows were merged; empty if none were
+  std::uint64_t merged_rows{};  ///< line items that `rows` does not count
 };
 
 }  // namespace shardsim

@@ -1,5 +1,6 @@
 // Goal: a user's file is enough: `fit` says what is in it and writes a config that runs, or says
 // what is missing.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -203,6 +204,54 @@ TEST(Fit, SaysWhatIsMissing) {
   EXPECT_NE(answer.status, 0);
   EXPECT_TRUE(has(answer.err, "folder: ")) << answer.err;
   EXPECT_NE(say({"fit", "nowhere.csv"}).status, 0);
+}
+
+TEST(Fit, MergesRowsOnlyByAnOrderId) {
+  const InFreshFolder folder{"fit_not_ids"};
+  for (const char* column : {"order_date", "order_status", "order_currency", "Order Total"}) {
+    std::string text = fmt::format("order_id,{},time,customer,product\n", column);
+    for (int i = 0; i < 120; ++i)
+      text += fmt::format("{},v{},{},c{},tea\n", i, i / 12, i, i / 3 % 7);
+    write("orders.csv", text);
+    const Spoken fitted = say({"fit", "orders.csv", "--overwrite"});
+    EXPECT_TRUE(has(fitted.out, "120 rows") && !has(fitted.out, "merged")) << column << fitted.out;
+  }
+}
+
+TEST(Fit, ReportsMergedLineItemsAndReplaysTheSameOrders) {
+  const InFreshFolder folder{"fit_line_items"};
+  for (const char* id : {"order_id", "InvoiceNo", "Order #"}) {
+    std::string text = fmt::format("{},StockCode,time,CustomerID\n", id);
+    for (int i = 0; i < 90; ++i) text += fmt::format("{},s{},{},c{}\n", i / 3, i, i / 3, i / 3 % 7);
+    write("orders.csv", text);
+    const Spoken fitted = say({"fit", "orders.csv", "--overwrite", "--replay"});
+    EXPECT_TRUE(has(fitted.out, "90 line items into 30 orders")) << id << fitted.out << fitted.err;
+    const Spoken checked = say({"check", "orders.json"});
+    EXPECT_TRUE(has(checked.out + checked.err, "30 rows")) << id << checked.out << checked.err;
+    EXPECT_TRUE(
+        has(say({"fit", "orders.csv", "--overwrite", "--order-id", "none"}).out, "90 rows"));
+  }
+}
+
+TEST(Fit, KeepsOrdersOfDifferentCustomersThatShareANumber) {
+  const InFreshFolder folder{"fit_order_numbers"};
+  std::string text = "order_number,product,time,customer\n";
+  for (int i = 0; i < 60; ++i) text += fmt::format("{},tea,{},c{}\n", i / 20, i, i % 20);
+  write("orders.csv", text);
+  EXPECT_TRUE(has(say({"fit", "orders.csv"}).out, "60 rows"));
+}
+
+TEST(Fit, MergesLineItemsOfDifferentTypesButNotLaterEventsOfAnOrder) {
+  const InFreshFolder folder{"fit_order_events"};
+  for (const bool events : {false, true}) {
+    std::string text = "order_id,product,type,time,customer\n";
+    for (int i = 0; i < 90; ++i) {
+      text += fmt::format("{},tea,t{},{},c{}\n", i / 3, i % 3, events ? i : i / 3, i / 3 % 7);
+    }
+    write("orders.csv", text);
+    const Spoken fitted = say({"fit", "orders.csv", "--overwrite"});
+    EXPECT_TRUE(has(fitted.out, events ? "90 rows" : "30 rows")) << fitted.out;
+  }
 }
 
 }  // namespace

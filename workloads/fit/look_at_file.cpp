@@ -1,7 +1,7 @@
 #include "workloads/fit/look_at_file.h"
 
-#include <fmt/core.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -32,7 +32,19 @@ constexpr std::string_view kOperationWords =
 // How a parcel is sent or paid is no operation: "Shipping Method".
 constexpr std::string_view kShopWords = "shipping payment delivery";
 constexpr std::string_view kIdWords = "id key code name no number nr";
-constexpr std::string_view kItemWords = "item lineitem product sku article";
+constexpr std::string_view kItemWords = "item lineitem product sku article stock";
+
+/// Whether a column's whole name is `document`, alone or with a word for an id: "order", "OrderID",
+/// "order_no", "Order #", "sales_order_number". "order_date" and "order_status" are not.
+bool names_id_of(std::string_view column, const std::string& document) {
+  const std::vector<std::string> words = words_in(column);
+  const std::string name = fmt::format("{}", fmt::join(words, ""));
+  constexpr std::array kSuffixes{"id",   "no",  "nr",  "num",      "number",
+                                 "code", "key", "ref", "reference"};
+  return name == document || std::ranges::any_of(kSuffixes, [&](const char* suffix) {
+           return name.ends_with(document + suffix);
+         });
+}
 
 /// Finds the columns that the question does not name.
 class Guess {
@@ -92,13 +104,16 @@ class Guess {
     }
     return "";
   }
-  /// The number of the order, where a shop writes a line for each of its items.
-  std::string order(const std::string& key) const {
+  /// The order id, if the table also has a column of items.
+  std::string order_id(const std::string& key) const {
+    if (!question_.order_id.empty()) return question_.order_id == "none" ? "" : question_.order_id;
     if (look_.named(kItemWords) == look_.columns.size()) return "";
-    for (const ColumnLook& c : look_.columns) {
-      const bool lines = c.runs == c.values.size() && c.runs < c.filled;
-      if (c.name != key && lines && (c.has_word("order invoice receipt") || c.name == "Name")) {
-        return c.name;
+    // Shopify's export calls the order id "Name".
+    const bool shopify = look_.named("lineitem") < look_.columns.size();
+    for (const char* document : {"order", "invoice", "receipt"}) {
+      for (const ColumnLook& c : look_.columns) {
+        const bool id = names_id_of(c.name, document) || (shopify && c.name == "Name");
+        if (id && c.name != key && c.values.size() > 1) return c.name;
       }
     }
     return "";
@@ -122,7 +137,7 @@ void find_columns(const FileQuestion& question, const TableLook& look, TraceColu
   if (columns.key.empty()) guess.lacks("keys, such as customers", "--key");
   columns.value_size = guess.size();
   columns.client = guess.operation(columns.key);
-  columns.page = guess.order(columns.key);
+  columns.order_id = guess.order_id(columns.key);
 }
 
 /// What a table with a header is about.
@@ -229,6 +244,7 @@ struct Counts {
   SizeProfile sizes{};
   std::map<std::string, std::uint64_t, std::less<>> operations{};
   std::uint64_t bad_rows{};
+  std::uint64_t merged_rows{};
   std::string first_bad{};
   bool dates{};
   std::string layout{};
@@ -261,15 +277,11 @@ void read_trace(const FileLayout& layout, Counts& c) {
       layout.trace, layout.trace.file,
       cache ? std::span<const Operation>{kCacheOperations} : std::span<const Operation>{}};
   TraceRow row;
-  std::string order;
   for (auto found = reader.next(row); found != TraceReader::Found::end; found = reader.next(row)) {
     if (found == TraceReader::Found::bad_row) {
       note_bad_row(c, reader.problem());
       continue;
     }
-    // A shop's export has a line for each item of an order.
-    if (!row.page.empty() && row.page == order) continue;
-    order = row.page;
     c.rate.add(row.time_ns);
     c.keys.add(row.key);
     if (row.value_size) c.sizes.add(row.value_size->count);
@@ -279,6 +291,7 @@ void read_trace(const FileLayout& layout, Counts& c) {
       count_operation(c, row.client);
     }
   }
+  c.merged_rows = reader.merged_rows();
   c.dates = reader.has_dates();
   c.layout = reader.layout();
 }
@@ -414,6 +427,8 @@ FileFacts look_at_file(const FileQuestion& question) {
                   .rows = c.keys.rows(),
                   .bad_rows = c.bad_rows,
                   .first_bad = c.first_bad};
+  if (c.merged_rows > 0) facts.order_id = layout.trace.columns.order_id;
+  facts.merged_rows = c.merged_rows;
   describe_keys(c, facts);
   if (times) facts.times = describe_times(c);
   if (c.sizes.rows() > 0) {

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -54,6 +55,9 @@ struct FitArguments {
     c.add_option("--key", question.key, "The column with the keys")->type_name("COLUMN");
     c.add_option("--size", question.size, "The column with sizes in bytes")->type_name("COLUMN");
     c.add_option("--operation", question.operation, "The column that says what rows do")
+        ->type_name("COLUMN");
+    c.add_option("--order-id", question.order_id,
+                 "The column by which line items are merged into orders, or none")
         ->type_name("COLUMN");
     c.add_option("--nodes", nodes, "Nodes of the cluster [6]")->type_name("N");
     c.add_option("--rate", rate,
@@ -197,6 +201,7 @@ int fit_file(const Session& session, const FitArguments& given) {
   const FileFacts facts = registries.look_at_file(question);
   const Terminal& t = session.terminal;
   if (!a.quiet) t.out << fit_summary(facts, a.question.file, t) << "\n" << std::flush;
+  if (a.quiet && facts.merged_rows > 0) tell(t, "note: merged " + merged_rows_text(facts));
   if (system == nullptr) system = system_meant(facts, a.question.file, registries);
   if (system == nullptr) ask_for_system(a, registries);
   const bool is_read_again =

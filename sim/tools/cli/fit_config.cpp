@@ -1,6 +1,7 @@
 #include "sim/tools/cli/fit_config.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -178,6 +179,9 @@ std::string trace_text(const FileFacts& facts, const SystemKind& system, const F
     if (replays_operations(facts, system)) {
       columns += fmt::format(", \"operation\": {}", as_json(facts.operation));
       some_bad = true;  // the system may not know a few of the words
+    }
+    if (!facts.order_id.empty()) {
+      columns += fmt::format(", \"order_id\": {}", as_json(facts.order_id));
     }
     columns += " }";
   }

@@ -198,6 +198,13 @@ void describe_keys(const FileFacts& f, Screen& screen) {
 
 }  // namespace
 
+std::string merged_rows_text(const FileFacts& f) {
+  return fmt::format(
+      "{} line items into {}: consecutive rows with the same \"{}\" and key (--order-id none keeps "
+      "every row)",
+      with_commas(f.rows + f.merged_rows), counted(f.rows, "order"), f.order_id);
+}
+
 std::string fit_summary(const FileFacts& f, const std::string& file, const Terminal& terminal) {
   Screen screen{terminal};
   std::string head = fmt::format("{} {}", with_commas(f.rows), kind_text(f.kind));
@@ -209,6 +216,7 @@ std::string fit_summary(const FileFacts& f, const std::string& file, const Termi
   if (!f.layout.empty() && f.layout != "commas") head += "; read as " + f.layout;
   screen.line("has", head);
   if (!f.time.empty() && f.kind != FileKind::cache_trace) screen.line("columns", used_columns(f));
+  if (f.merged_rows > 0) screen.line("merged", merged_rows_text(f));
   if (f.bad_rows > 0) {
     screen.line("left out",
                 fmt::format("{} rows that can't be read. The first: {}", f.bad_rows, f.first_bad));
