@@ -73,11 +73,17 @@ class KeySample {
       f(Key{.hash = UINT64_MAX / positions.size() * i, .position = positions[i]});
     }
   }
-  /// The keys that each() finds.
+  /// The keys that each() finds; never empty. If nothing is known about them, as for an index over
+  /// the keys of a trace, they are spread evenly.
   std::vector<Key> take(std::size_t most) const {
     std::vector<Key> keys;
     keys.reserve(static_cast<std::size_t>(std::min(count(), static_cast<double>(most))));
     each(most, [&](const Key& key) { keys.push_back(key); });
+    if (!keys.empty()) return keys;
+    const auto n = static_cast<std::uint64_t>(std::clamp(count(), 1.0, static_cast<double>(most)));
+    for (std::uint64_t i = 0; i < n; ++i) {
+      keys.push_back({.hash = UINT64_MAX / n * i, .position = UINT64_MAX / n * i});
+    }
     return keys;
   }
 

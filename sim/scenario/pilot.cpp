@@ -26,6 +26,10 @@ constexpr Duration kShortest = 100ms;
 constexpr Duration kShortestToLearn = 2s;
 constexpr double kSteady = 0.03;
 constexpr double kMostEvents = 1.5e6;  // a fifth of a second
+// A step of the pilot normally doubles the number of events. If it multiplies them by this factor,
+// the load has surged. Counts below kMinSurgeEvents are too small to matter.
+constexpr double kSurgeFactor = 3;
+constexpr double kMinSurgeEvents = 1e5;
 constexpr double kBusy = 0.97;
 // The first requests may take fewer events than all, but not so many times fewer.
 constexpr double kSurely = 10;
@@ -52,15 +56,20 @@ ClusterConfig with_room(ClusterConfig c) {
 
 class Answers final : public RequestLog {
  public:
-  explicit Answers(std::size_t operations)
-      : ended(operations), late(operations), took_s(operations) {}
-  void offered(const Request& /*request*/) override { ++sent; }
+  Answers(Simulation& of, std::size_t operations)
+      : simulation(of), ended(operations), late(operations), took_s(operations) {}
+  void offered(const Request& /*request*/) override {
+    ++sent;
+    if (static_cast<double>(simulation.events()) > max_events) simulation.stop();
+  }
   void finished(const Attempt& last, const Reply& reply, Time end) override {
     const std::size_t operation = last.request.operation.value;
     ++ended[operation];
     late[operation] += reply.failure == Failure::timeout ? 1 : 0;
     took_s[operation] += seconds(end - last.request.intended_start);
   }
+  Simulation& simulation;
+  double max_events{HUGE_VAL};  ///< the first request after so many events stops the simulation
   double sent{};
   std::vector<double> ended;
   std::vector<double> late;
@@ -95,7 +104,7 @@ class PilotRun {
         as_they_are_(as_they_are),
         room_(as_they_are_ ? scenario.cluster : with_room(scenario.cluster)),
         cluster_(simulation_, room_),
-        answers_(scenario.system().operations.size()),
+        answers_(simulation_, scenario.system().operations.size()),
         system_(scenario.store().build({simulation_, cluster_, workload, scenario.seed, true})),
         clients_(simulation_, *system_, workload, untied(scenario.clients, patience), scenario.seed,
                  answers_) {}
@@ -112,9 +121,16 @@ class PilotRun {
     // Each step takes about as many events as all before it. What requests cost at first, when
     // nothing is cached or learnt, counts little in the end.
     std::vector<Look> looks{Look{}};
+    bool surged = false;
     for (Duration length{1000};; length *= 2) {
-      simulation_.run_until(std::min(end, kStart + length));
-      looks.push_back(look());
+      const Time until = std::min(end, kStart + length);
+      looks.push_back(run_until(until, std::max(kMinSurgeEvents, kSurgeFactor * events())));
+      surged = looks.back().at < until;
+      if (surged) {
+        // A peak has begun, or requests have become costlier. Only that phase is measured.
+        looks.push_back(run_until(end, events() + kMostEvents / 2));
+        break;
+      }
       const Look& now = looks.back();
       if (now.at >= end || 2 * now.events > kMostEvents) break;
       // Clients that wait for answers go on as they began.
@@ -127,7 +143,9 @@ class PilotRun {
       const double before = between(looks[looks.size() - 3], looks[looks.size() - 2]).most_busy();
       if (std::abs(lately - before) <= kSteady * lately) break;
     }
-    const std::size_t first = looks.size() > 3 && looks.back().at < end ? looks.size() - 3 : 0;
+    const std::size_t steps = surged ? 1 : 2;
+    const bool partial = looks.size() > steps + 1 && looks.back().at < end;
+    const std::size_t first = partial ? looks.size() - 1 - steps : 0;
     Pilot pilot = between(looks[first], looks.back());
     for (std::size_t i = 0; i < answers_.ended.size(); ++i) {
       pilot.too_late.push_back(answers_.late[i] / std::max(answers_.ended[i], 1.0));
@@ -148,6 +166,12 @@ class PilotRun {
     c.hedge.cancel = false;
     c.timeout = patience;
     return c;
+  }
+
+  Look run_until(Time end, double max_events) {
+    answers_.max_events = max_events;
+    simulation_.run_until(end);
+    return look();
   }
 
   Look look() const {

@@ -1,6 +1,6 @@
 #include "sim/scenario/run_estimate.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <new>
@@ -132,6 +132,11 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   const double simulated = part_in_detail(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;
   r.requests *= simulated;
+  const double unsent = beyond(t, t.interfaces);
+  // A message is one of three events: the others are its work and the answer.
+  const double messages = unsent * run_s * tries(e) * t.events_of_request / 3;
+  // An interface rejects nothing, so even an overloaded cluster sends all of these.
+  r.events = std::max(r.events, messages * simulated);
   r.takes_s = t.build_s + r.events * t.each_event_s;
   r.reference_s = kSecondsOfRun + r.events * kSecondsOfEvent;
 
@@ -140,15 +145,12 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   r.memory.push_back({"/workload/keys/count", readable_count(written) + " written keys",
                       written * kBytesOfWrittenKey});
   const double patience_s = std::min(run_s, seconds(e.clients.timeout) * (e.clients.retries + 1.0));
-  const double unsent = beyond(t, t.interfaces);
   // Full queues refuse requests, and interfaces don't.
   const double waiting = std::min(beyond(t, t.servers) * patience_s,
                                   double{1} * e.cluster.nodes * e.cluster.node.queue) +
                          unsent * patience_s;
   r.memory.push_back({"/workload/arrivals/rate", readable_count(waiting) + " waiting requests",
                       waiting * (kBytesOfRequest + t.events_of_request * kBytesOfPart)});
-  // A message is one of three events: the others are its work and the answer.
-  const double messages = unsent * run_s * tries(e) * t.events_of_request / 3;
   r.memory.push_back({"/cluster/network/bandwidth",
                       readable_count(messages) + " messages that wait for a network interface",
                       messages * kBytesOfMessage});

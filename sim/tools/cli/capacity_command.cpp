@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -181,7 +182,7 @@ std::string table_of(const Capacities& found, const Sought& sought, const Termin
     std::vector<std::string> row;
     for (const std::string& setting : swept) {
       const auto value = std::ranges::find(c.values, setting, &Selection::value_type::first);
-      row.push_back(value == c.values.end() ? "-" : cut_to(value_text(value->second), 24, t.utf8));
+      row.push_back(value == c.values.end() ? "-" : table_label(value_text(value->second), 24, t));
     }
     if (c.error.empty()) {
       row.push_back(sought.text(c) + (c.letters.empty() ? "" : " " + c.letters));
@@ -235,6 +236,7 @@ std::string capacity_answer(const Capacities& found, const Sought& sought,
     text += options.spare.zone ? " with a zone down"
                                : fmt::format(" with {} down", nodes_text(options.spare.nodes));
   }
+  if (best.limited_by_config) text += ". Fewer were not tried, because " + best.breaks_first;
   std::vector<std::string> alike;
   std::vector<const SustainedLoad*> others;
   std::vector<std::string> without;

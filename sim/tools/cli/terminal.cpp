@@ -1,6 +1,6 @@
 #include "sim/tools/cli/terminal.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -70,6 +70,11 @@ std::size_t display_width(std::string_view text) {
     }
   }
   return columns;
+}
+
+std::string table_label(std::string_view text, std::size_t width, const Terminal& terminal) {
+  if (terminal.tables != TableFormat::text) return std::string{text};
+  return cut_to(text, width, terminal.utf8);
 }
 
 std::string cut_to(std::string_view text, std::size_t width, bool utf8) {

@@ -44,6 +44,8 @@ std::size_t display_width(std::string_view text);
 /// Cuts a text to `width` columns. If something was cut, the last column is "…", or "~" on a
 /// terminal without UTF-8.
 std::string cut_to(std::string_view text, std::size_t width, bool utf8);
+/// A label for a table cell: cut to `width` for the terminal, and whole in every other format.
+std::string table_label(std::string_view text, std::size_t width, const Terminal& terminal);
 
 /// A bar that fills `share` (0 to 1) of `width` columns. If the terminal knows UTF-8, its length is
 /// exact to an eighth of a column.

@@ -1,6 +1,7 @@
 #include "sim/tools/search/advise.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -189,7 +190,8 @@ class Advisor {
     const std::size_t most = figures_.left(1 - kForComparison);
     for (const Chosen& chosen : all) {
       if (has_tried(chosen)) continue;
-      if (fresh.size() == most) {
+      // The unchanged config has run before the search began, so it costs no budget.
+      if (!chosen.empty() && fresh.size() >= most) {
         spent_ = true;
         break;
       }
@@ -217,7 +219,9 @@ class Advisor {
   /// the same for all. Returns false, and runs none, if the budget has no room for all.
   bool again(const std::vector<Chosen>& all, std::uint32_t seeds) {
     std::size_t missing = 0;
-    for (const Chosen& chosen : all) missing += seeds + 1 - trials_.at(chosen).size();
+    const std::size_t needed = std::size_t{seeds} + 1;
+    for (const Chosen& chosen : all)
+      missing += needed - std::min(needed, trials_.at(chosen).size());
     if (figures_.stopped() || missing > figures_.left()) return false;
     run(all, 1, seeds);
     return !figures_.stopped();

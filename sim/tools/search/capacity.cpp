@@ -193,6 +193,7 @@ class CapacityQuestion {
     const double fewest = std::ceil(rate_ / d.dial.full() * d.dial.nodes());
     constexpr double kLeastBusy = 0.03;
     like.most_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kLeastBusy);
+    like.most_nodes = std::max<double>(like.most_nodes, d.dial.nodes());  // known to be valid
     constexpr double kBelow = 0.9;
     like.next = options_.rate ? std::max<double>(fewest, like.nodes)
                               : kBelow * (d.even.empty() ? 0.7 : d.even[0]) * d.dial.full();
@@ -223,7 +224,9 @@ class CapacityQuestion {
       if (!s.holds) continue;
       c.hottest_utilisation += s.holds->hottest / n;
       c.mean_utilisation += s.holds->mean / n;
-      if (c.breaks_first.empty() && s.breaks) c.breaks_first = s.breaks->breaks;
+      if (!c.breaks_first.empty() || !s.breaks) continue;
+      c.breaks_first = s.breaks->breaks;
+      c.limited_by_config = s.breaks->invalid;
     }
     return c;
   }

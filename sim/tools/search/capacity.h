@@ -53,6 +53,8 @@ struct SustainedLoad {
   /// If nodes were sought: the fewest that are enough under every seed. The utilisations are those
   /// of a cluster of this size.
   std::uint32_t nodes{};
+  /// Fewer nodes might do, but the config is invalid with them; `breaks_first` says why.
+  bool limited_by_config{};
 };
 
 /// How many nodes it takes to carry as much with one of them down for good.

@@ -87,9 +87,12 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
       if (f.error.empty()) {
         learn(s, outcome(s.next, f.numbers));
       } else if (f.usage && s.rate > 0 && s.next < s.dial->nodes()) {
-        // A smaller cluster may lack nodes that the config's events name. So it counts as too
-        // small.
-        learn(s, {.load = s.next, .beyond = 1, .breaks = "the config is not valid"});
+        // A smaller cluster may lack a node that an event names. That says nothing about its load.
+        learn(s, {.load = s.next,
+                  .beyond = HUGE_VAL,
+                  .breaks = fmt::format("the config is invalid ({})", f.error),
+                  .hottest = std::nan(""),
+                  .invalid = true});
       } else {
         throw_error(f);
       }

@@ -20,6 +20,7 @@ struct LoadOutcome {
   std::string breaks{};  ///< what happens if that part breaks: "the busiest node has no time left"
   double hottest{};      ///< the utilisation of the busiest node
   double mean{};         ///< the mean utilisation of all nodes
+  bool invalid{};        ///< the config does not allow so few nodes, so nothing ran
   bool holds() const { return beyond <= 0; }
 };
 

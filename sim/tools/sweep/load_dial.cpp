@@ -1,11 +1,12 @@
 #include "sim/tools/sweep/load_dial.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 
+#include "sim/config/quantities.h"
 #include "sim/config/reader.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/plausibility.h"
@@ -18,6 +19,7 @@ namespace {
 
 constexpr std::string_view kRateSetting = "/workload/arrivals/rate";
 constexpr std::string_view kSpeed = "/workload/trace/speed";
+constexpr std::string_view kRepeatAfter = "/workload/trace/repeat_after";
 constexpr std::string_view kNodes = "/cluster/nodes";
 
 Scenario read_whole_scenario(const JsonValue& config, const std::string& file,
@@ -59,6 +61,10 @@ LoadDial::LoadDial(const JsonValue& config, const std::string& file, const std::
   const double run_s = seconds(scenario.duration);
   sending_s_ = std::min(run_s, seconds(workload->length().value_or(scenario.duration)));
   rate_ = workload->mean_rate().per_second * run_s / sending_s_;
+  if (const JsonValue* own = trace_ ? value_at(resolved_, kRepeatAfter) : nullptr) {
+    repeat_after_s_ = seconds(parse_duration(*own).value.value_or(Duration{0}));
+    if (!steady_ && workload->length()) repeat_after_s_ = sending_s_;
+  }
   const RunEstimate e = estimate(scenario, *workload);
   full_ = e.mean_utilisation > 0 ? workload->mean_rate().per_second / e.mean_utilisation : 0;
   request_takes_s_ = e.reference_s / std::max(e.requests, 1.0);
@@ -84,6 +90,13 @@ Scenario LoadDial::scenario(double rate, std::uint32_t nodes, std::uint32_t repl
   };
   if (trace_) {
     set(kSpeed, speed_ * rate / rate_);
+    // Events have fixed times, so the run keeps its length. The rows of the point's own run repeat
+    // to fill it; otherwise idle time after the trace would lower the utilization.
+    const double part_s = repeat_after_s_ * rate_ / rate;
+    if (part_s > 0) {
+      const Duration part{std::max<std::int64_t>(1, std::llround(std::min(part_s, 1e9) * 1e9))};
+      set_value(changed, kRepeatAfter, JsonValue::of_string(text_of(part)));
+    }
   } else {
     set(kRateSetting, rate);
   }

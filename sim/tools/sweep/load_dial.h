@@ -58,7 +58,8 @@ class LoadDial {
   std::uint64_t seed_{};
   std::uint32_t nodes_{};
   TopologyConfig places_{};
-  double sending_s_{};  ///< how long requests come in the point's own run
+  double sending_s_{};       ///< how long requests come in the point's own run
+  double repeat_after_s_{};  ///< the part of a trace that repeats, at the point's own rate; 0: none
   double rate_{};
   double full_{};
   double request_takes_s_{};
