@@ -82,6 +82,7 @@ std::span<const ScreenWord> screen_words() {
       {"took", "why", "The time from the intended start of a request to its answer."},
       {"client", "why", "How long the request waited at its client before it was sent."},
       {"at", "why", "When the request was to start, or the point of the sweep."},
+      {"point", "why", "The point of the sweep in which the request ran."},
       {"published", "list gallery", "The figure in the publication."},
       {"measured", "list gallery", "The figure that shardsim measures."},
       {"allowed", "list gallery", "The bounds that the config sets for the measured figure."},

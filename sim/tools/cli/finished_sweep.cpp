@@ -1,8 +1,9 @@
 #include "sim/tools/cli/finished_sweep.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "sim/tools/evidence/wording.h"
 #include "sim/tools/sweep/sweep_summary.h"
@@ -11,8 +12,8 @@ namespace shardsim {
 
 namespace {
 
-/// The texts in the column of a metric, for the first `rows` points.
-std::vector<std::string> metric_cells(const std::string& metric, std::size_t rows,
+/// The texts in the column of a metric, one for each point.
+std::vector<std::string> metric_cells(const std::string& metric,
                                       const std::vector<JudgedPoint>& points, double false_alarm) {
   std::vector<Series> series;
   for (const JudgedPoint& p : points) series.push_back(p.series(metric));
@@ -23,7 +24,7 @@ std::vector<std::string> metric_cells(const std::string& metric, std::size_t row
   std::size_t width = 0;
   for (const std::string& l : letters) width = differ ? std::max(width, l.size()) : 0;
   std::vector<std::string> cells;
-  for (std::size_t i = 0; i < rows; ++i) {
+  for (std::size_t i = 0; i < series.size(); ++i) {
     cells.push_back(
         series[i].values.empty() ? "-" : readable_figure(metric, mean_of(series[i], false_alarm)));
     if (width > 0) cells.back() += fmt::format(" {:<{}}", letters[i], width);
@@ -32,7 +33,6 @@ std::vector<std::string> metric_cells(const std::string& metric, std::size_t row
 }
 
 void fill_table(const ConfigFile& config, const SweepOutcome& sweep, FinishedSweep& finished) {
-  constexpr std::size_t kMostRows = 40;
   const std::vector<JudgedRun> runs = judged_runs(config, sweep.points);
   const std::vector<JudgedPoint> points = judged_points(runs);
   finished.points = points.size();
@@ -57,17 +57,17 @@ void fill_table(const ConfigFile& config, const SweepOutcome& sweep, FinishedSwe
   }
   finished.titles = column_titles(finished.metrics, config.replications);
   finished.headings = column_headings(finished.metrics, config.replications);
-  for (std::size_t i = 0; i < sweep.points.size(); i += config.replications) {
-    if (!sweep.points[i].ran || finished.rows.size() == kMostRows) continue;
+  std::map<Selection, const Point*> configs;
+  for (const Point& point : config.points) configs.emplace(point.values, &point);
+  for (const JudgedPoint& point : points) {
     std::vector<std::string>& row = finished.rows.emplace_back();
     for (const std::string& setting : finished.settings) {
-      const std::string value = setting_text(config.points[i], setting);
+      const std::string value = setting_text(*configs.at(point.values), setting);
       row.push_back(value.empty() ? "-" : value);
     }
   }
   for (const std::string& metric : finished.metrics) {
-    const std::vector<std::string> cells =
-        metric_cells(metric, finished.rows.size(), points, sweep.false_alarm);
+    const std::vector<std::string> cells = metric_cells(metric, points, sweep.false_alarm);
     for (std::size_t i = 0; i < cells.size(); ++i) finished.rows[i].push_back(cells[i]);
   }
 }

@@ -19,8 +19,7 @@ struct FinishedSweep {
   std::vector<std::string> headings{};  ///< what stands over them on a screen
   /// Show all metrics, because the config has chosen them; otherwise only as many as fit.
   bool shows{};
-  std::vector<std::vector<std::string>>
-      rows{};  ///< a row for each point; if there are many points, only for the first ones
+  std::vector<std::vector<std::string>> rows{};  ///< a row for each point that ran
   std::string certainty{};  ///< how certain the figures are, and how they would become more certain
   /// A replayed trace has times that are rounded to this unit; 0 if they are not.
   double spread_over_s{};

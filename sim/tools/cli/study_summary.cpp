@@ -1,6 +1,7 @@
 #include "sim/tools/cli/study_summary.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -222,7 +223,7 @@ std::string hot_keys_table(const Json& metrics, const Terminal& t) {
   }
   TextTable table{columns};
   for (const Json& k : metrics.at("hot_keys")) {
-    std::vector<std::string> row{cut_to(k.at("name").get<std::string>(), 40, t.utf8),
+    std::vector<std::string> row{table_label(k.at("name").get<std::string>(), 40, t),
                                  readable_percent(number_at(k, "/share"))};
     if (salted) {
       row.push_back(readable_percent(number_at(k, "/share_after_salting")));

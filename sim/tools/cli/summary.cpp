@@ -1,6 +1,6 @@
 #include "sim/tools/cli/summary.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
@@ -8,6 +8,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <span>
 
 #include "sim/config/readable.h"
 #include "sim/tools/cli/charts.h"
@@ -384,6 +385,14 @@ std::string closing(const std::vector<Doubt>& doubts, const std::string& where,
          (answer.empty() ? "" : wrapped(with_assumption(answer, doubts), t.width) + "\n");
 }
 
+/// The terminal shows the first rows of a large sweep; the other formats have all.
+std::span<const std::vector<std::string>> shown_rows(const FinishedSweep& sweep,
+                                                     const Terminal& t) {
+  constexpr std::size_t kMaxTerminalRows = 40;
+  const std::span all{sweep.rows};
+  return t.tables == TableFormat::text ? all.first(std::min(all.size(), kMaxTerminalRows)) : all;
+}
+
 /// A table with a row for each point. Its columns are the metrics from number `first` on, as many
 /// as fit the terminal. Returns the table, and the number of the first metric that did not fit.
 std::pair<TextTable, std::size_t> table_from(const FinishedSweep& sweep, std::size_t first,
@@ -395,10 +404,10 @@ std::pair<TextTable, std::size_t> table_from(const FinishedSweep& sweep, std::si
       columns.push_back({sweep.headings[i], Side::right, sweep.titles[i]});
     }
     TextTable table{columns};
-    for (const std::vector<std::string>& cells : sweep.rows) {
+    for (const std::vector<std::string>& cells : shown_rows(sweep, t)) {
       std::vector<std::string> row;
       for (std::size_t i = 0; i < sweep.settings.size(); ++i) {
-        row.push_back(cut_to(cells[i], sweep.settings.size() == 1 ? 40 : 24, t.utf8));
+        row.push_back(table_label(cells[i], sweep.settings.size() == 1 ? 40 : 24, t));
       }
       for (std::size_t i = first; i < last; ++i) row.push_back(cells[sweep.settings.size() + i]);
       table.row(std::move(row));
@@ -529,9 +538,8 @@ std::string summary_of_sweep(const FinishedSweep& sweep, const std::string& wher
                              const Terminal& terminal) {
   std::string text = title_of(sweep.name, sweep.question, terminal);
   text += "\n" + points_table(sweep, terminal);
-  if (sweep.points > sweep.rows.size()) {
-    text += paragraph(
-        terminal, fmt::format("… and {} more, in index.csv.", sweep.points - sweep.rows.size()));
+  if (const std::size_t shown = shown_rows(sweep, terminal).size(); sweep.points > shown) {
+    text += paragraph(terminal, fmt::format("… and {} more, in index.csv.", sweep.points - shown));
   }
   if (!sweep.certainty.empty()) text += "\n" + paragraph(terminal, sweep.certainty);
   text += trace_notes(sweep.spread_over_s, sweep.bad_rows, terminal);

@@ -1,4 +1,4 @@
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -6,6 +6,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <ostream>
+#include <span>
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
@@ -129,27 +130,34 @@ Json steps_of_slowest(const Scenario& scenario, const NotableRequests& requests,
           {"steps", std::move(steps)}};
 }
 
-std::string table_of(const Explained& e, const Terminal& t) {
+/// The slowest requests of these points in one table. If there are several, its last column names
+/// the point.
+std::string table_of(std::span<const Explained> points, const Terminal& t) {
   constexpr auto kRight = TextTable::Side::right;
   std::vector<TimeOn> times;  // the parts that took any time
   for (const TimeOn& on : kTimes) {
     const auto took = [&](const EndedRequest& r) { return r.parts.*on.part > Duration{0}; };
-    if (std::ranges::any_of(e.slowest, took)) times.push_back(on);
+    const auto has = [&](const Explained& e) { return std::ranges::any_of(e.slowest, took); };
+    if (std::ranges::any_of(points, has)) times.push_back(on);
   }
   std::vector<TextTable::Column> columns{{"slowest"}, {"at", kRight}, {"took", kRight}};
   for (const TimeOn& on : times) columns.push_back({on.name, kRight});
+  if (points.size() > 1) columns.push_back({"point"});
   TextTable table{columns};
-  for (const EndedRequest& slow : e.slowest) {
-    std::vector<std::string> row{
-        fmt::format("{} {}", e.operations[slow.request.operation.index()].name,
-                    cut_to(slow.key, 20, t.utf8)),
-        fmt::format("{:.3f}s", seconds(slow.request.intended_start - kStart)),
-        readable_us(us(slow.took()))};
-    for (const TimeOn& on : times) {
-      const Duration part = slow.parts.*on.part;
-      row.push_back(part > Duration{0} ? readable_us(us(part)) : "0");
+  for (const Explained& e : points) {
+    for (const EndedRequest& slow : e.slowest) {
+      std::vector<std::string> row{
+          fmt::format("{} {}", e.operations[slow.request.operation.index()].name,
+                      table_label(slow.key, 20, t)),
+          fmt::format("{:.3f}s", seconds(slow.request.intended_start - kStart)),
+          readable_us(us(slow.took()))};
+      for (const TimeOn& on : times) {
+        const Duration part = slow.parts.*on.part;
+        row.push_back(part > Duration{0} ? readable_us(us(part)) : "0");
+      }
+      if (points.size() > 1) row.push_back(selection_text(e.values));
+      table.row(std::move(row));
     }
-    table.row(std::move(row));
   }
   return table.folded(t, 2);
 }
@@ -283,11 +291,16 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
     t.out << json_text(Json{{"name", config.name}, {"points", std::move(points)}}, 1) << "\n";
     return kGood;
   }
+  if (t.tables != TableFormat::text) {
+    t.out << table_of(all, t);
+    if (!a.quiet && !traced.empty()) t.err << traced << "\n";
+    return kGood;
+  }
   if (!a.quiet) t.out << inked(t, Ink::bold, config.name) << "\n";
   for (const Explained& e : all) {
     if (!e.values.empty())
       t.out << "\n" << wrapped("With " + selection_text(e.values) + ":", t.width) << "\n";
-    if (!a.quiet && !e.slowest.empty()) t.out << "\n" << table_of(e, t) << "\n";
+    if (!a.quiet && !e.slowest.empty()) t.out << "\n" << table_of({&e, 1}, t) << "\n";
     if (draws && !e.steps.is_null()) {
       t.out << inked(t, Ink::dim, "  the slowest, step by step") << "\n"
             << waterfall(e.steps.at("steps"), t) << "\n";

@@ -1,6 +1,7 @@
 #include "sim/tools/evidence/judge.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -123,8 +124,8 @@ Verdict verdict_of(const Expectation& e, const Trial& t, const JudgedPoint& of, 
   if (than != nullptr) {
     text += fmt::format(", against {} {}", readable_figure(e.metric, other),
                         with_point(point_text(e.than, than->values)));
-    // If one of the latencies is infinite, their ratio says nothing.
-    if (!std::isinf(value.value) && !std::isinf(other.value)) {
+    // A ratio to zero, or of an infinite latency, says nothing.
+    if (!std::isinf(value.value) && !std::isinf(other.value) && other.value != 0) {
       text += fmt::format(", so {} times", readable_figure("", ratio));
     }
     text += fmt::format(" ({} {} times)", t.words, t.bound);

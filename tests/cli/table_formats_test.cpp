@@ -1,0 +1,68 @@
+// Goal: with --format, the output is one complete table: no prose, no missing row, no cut label.
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <sstream>
+#include <string>
+
+#include "sim/config/whole_file.h"
+#include "tests/cli/built_in.h"
+
+namespace shardsim {
+namespace {
+
+const std::string kLongLabel(60, 'n');
+
+void write_named_sweep(int points) {
+  std::string queues;
+  std::string names;
+  for (int i = 0; i < points; ++i) {
+    queues += fmt::format("{}{}", i > 0 ? "," : "", 100 + i);
+    names += fmt::format("{}\"{}{}\"", i > 0 ? "," : "", kLongLabel, i);
+  }
+  write_whole("c.json", fmt::format(R"({{"duration": "10ms", "cluster": {{"nodes": 3}},
+      "events": [{{"at": "5ms", "slow": [1], "factor": 2}}], "show": ["ops.get.p99"],
+      "workload": {{"keys": {{"count": 10}}}},
+      "sweep": {{"grid": {{"/cluster/node/queue": [{}]}}, "names": [{}]}}}})",
+                                    queues, names));
+}
+
+TEST(TableFormats, HaveEveryPointOfALargeSweepWithItsWholeName) {
+  const InFreshFolder folder{"formats_sweep"};
+  write_named_sweep(45);
+  for (const char* format : {"csv", "markdown", "latex"}) {
+    const Spoken s = say({"sweep", "c.json", "--format", format});
+    for (const char* last : {"0", "44"}) {
+      EXPECT_NE(s.out.find(kLongLabel + last), std::string::npos) << format << s.out << s.err;
+    }
+  }
+  EXPECT_EQ(std::ranges::count(say({"sweep", "c.json", "--format", "csv"}).out, '\n'), 46);
+  EXPECT_NE(say({"sweep", "c.json"}).out.find("and 5 more"), std::string::npos);
+}
+
+TEST(TableFormats, OfMaxThroughputHaveWholeNames) {
+  const InFreshFolder folder{"formats_capacity"};
+  write_named_sweep(2);
+  const Spoken s = say({"capacity", "c.json", "--seeds", "2", "-q", "--format", "csv"});
+  EXPECT_NE(s.out.find(kLongLabel + "1,"), std::string::npos) << s.out << s.err;
+}
+
+TEST(TableFormats, OfWhyAreOneTableWithoutProse) {
+  const InFreshFolder folder{"formats_why"};
+  write_named_sweep(2);
+  const Spoken s = say({"why", "c.json", "--requests", "3", "--format", "csv"});
+  std::istringstream lines{s.out};
+  std::string header;
+  std::getline(lines, header);
+  EXPECT_TRUE(header.starts_with("slowest,at,took,") && header.ends_with(",point")) << s.out;
+  int rows = 0;
+  for (std::string line; std::getline(lines, line); ++rows) {
+    EXPECT_EQ(std::ranges::count(line, ','), std::ranges::count(header, ',')) << line;
+    EXPECT_TRUE(line.ends_with(fmt::format(",{}{}", kLongLabel, rows / 3))) << line;
+  }
+  EXPECT_EQ(rows, 6);
+}
+
+}  // namespace
+}  // namespace shardsim
