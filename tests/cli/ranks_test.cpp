@@ -1,7 +1,7 @@
 // Goal: under mpirun a sweep's points are spread over the processes, and its files are those of one
 // process. Method: four processes with the environment variables that mpirun sets; one of them may
 // be killed.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -85,7 +85,14 @@ TEST(Ranks, DoTheWorkOfOneThatDied) {
   const std::vector<std::string> sweep{"sweep", "c.json", "--out", "shared"};
   std::vector<pid_t> ranks;
   for (int r = 1; r < 4; ++r) ranks.push_back(start_rank(r, sweep));
-  while (!std::filesystem::exists("shared/.shardsim-rank-3")) {
+  const auto joined = [] {
+    std::error_code missing;
+    for (const auto& file : std::filesystem::directory_iterator{"shared", missing}) {
+      if (file.path().filename().string().starts_with(".shardsim-rank-3")) return true;
+    }
+    return false;
+  };
+  while (!joined()) {
     std::this_thread::sleep_for(std::chrono::microseconds{100});
   }
   kill(ranks.back(), SIGKILL);
@@ -95,12 +102,28 @@ TEST(Ranks, DoTheWorkOfOneThatDied) {
   expect_same_files("alone", "shared");
 }
 
-TEST(Ranks, LeaveAllButSweepsToTheFirst) {
+TEST(Ranks, RunTheirOwnCommands) {
   const InFreshFolder folder{"other_commands"};
+  std::ofstream{"c.json"} << R"({"duration": "50ms", "expect": ["ops.get.p99 < 1ns"]})";
+  EXPECT_EQ(status_of(start_rank(2, {"run", "c.json", "--out", "own.json"})), 3);
+  EXPECT_TRUE(std::filesystem::exists("own.json"));
   EXPECT_EQ(status_of(start_rank(1, {"list", "placements"})), 0);
-  EXPECT_EQ(read_whole("said_1"), "");
-  EXPECT_EQ(status_of(start_rank(0, {"list", "placements"})), 0);
-  EXPECT_NE(read_whole("said_0"), "");
+  EXPECT_NE(read_whole("said_1"), "");
+}
+
+TEST(Ranks, FinishTheirOwnSweepsIfNoOtherTaskJoins) {
+  const InFreshFolder folder{"absent_ranks"};
+  std::ofstream{"c.json"} << kSixPoints;
+  const std::vector<pid_t> tasks{start_rank(0, {"sweep", "c.json", "--out", "of_0"}),
+                                 start_rank(2, {"sweep", "c.json", "--out", "of_2"}),
+                                 start_rank(3, {"sweep", "c.json", "--out", "of_3", "--alone"})};
+  for (const pid_t task : tasks) EXPECT_EQ(status_of(task), 0);
+  ASSERT_EQ(say({"sweep", "c.json", "--out", "alone"}).status, 0);
+  for (const int rank : {0, 2, 3}) {
+    expect_same_files("alone", fmt::format("of_{}", rank));
+    const std::string said = read_whole(fmt::format("said_{}", rank));
+    EXPECT_EQ(said.find("3 of the launcher's 4 tasks") != said.npos, rank != 3) << said;
+  }
 }
 
 }  // namespace

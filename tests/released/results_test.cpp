@@ -1,6 +1,6 @@
 // Goal: results that users have from the released version stay of use. Method: results as it wrote
 // them, in results/released/. Each command that reads results gets them.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -98,6 +98,53 @@ TEST(ReleasedResults, HaveNoNameThatPresentOnesLack) {
   while (tables >> file >> row) {
     EXPECT_EQ(lacking_columns(row, read_whole("tables/" + file)), none) << file << ": " << advice;
   }
+}
+
+std::filesystem::path stored(const char* name) {
+  return std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/released/results" / name;
+}
+
+TEST(ReleasedCsvColumns, KeepTheirOrder) {
+  const InFreshFolder folder{"column_order"};
+  for (const char* result : {"c4addbc/store.json", "c4addbc/study.json"}) {
+    ASSERT_EQ(say({"run", stored(result), "--csv", "tables", "-q"}).status, 0);
+  }
+  ASSERT_EQ(say({"run", stored("sweep.json"), "--out", "tables", "-q"}).status, 0);
+  std::istringstream tables{read_whole(stored("c4addbc/tables.txt"))};
+  for (std::string file, released; tables >> file && std::getline(tables >> std::ws, released);) {
+    const std::string csv = read_whole("tables/" + file);
+    const std::string header = csv.substr(0, csv.find('\n'));
+    EXPECT_TRUE((header + ",").starts_with(released + ",")) << file << ": append new columns";
+  }
+}
+
+TEST(ReleasedSweepFolders, RunAgainWithTheSamePoints) {
+  const InFreshFolder folder{"stored_sweeps"};
+  const auto points = [](const std::filesystem::path& sweep) {
+    const auto summary = nlohmann::json::parse(read_whole(sweep / "summary.json"));
+    nlohmann::json all;
+    for (const auto& p : summary["points"]) all.push_back({p["file"], p["values"], p["seed"]});
+    return all;
+  };
+  for (const char* sweep : {"released/sweep", "7c5b7a2/sweep", "c4addbc/sweep"}) {
+    const Spoken first = say({"run", stored(sweep), "--out", "first", "-q"});
+    EXPECT_EQ(first.status, 0) << sweep << first.err << first.out;
+    EXPECT_EQ(points("first"), points(stored(sweep))) << sweep;
+    const Spoken second = say({"run", "first", "--out", "second", "-q"});
+    EXPECT_NE(second.out.find("2 of 2 results are the same"), std::string::npos) << second.err;
+    for (const char* out : {"first", "second"}) std::filesystem::remove_all(out);
+  }
+}
+
+TEST(ReleasedBaseline, IsComparedAcrossAChangedDefaultButNotAcrossAChangedWorkload) {
+  const InFreshFolder folder{"changed_default"};
+  const std::string baseline = stored("7c5b7a2/feed_result.json");
+  const Spoken same = say({"compare", stored("7c5b7a2/feed.json"), "--baseline", baseline, "-q"});
+  EXPECT_EQ(same.status, 0) << same.err;
+  EXPECT_NE(same.err.find("0.99, then 0.24 (the default"), std::string::npos) << same.err;
+  say({"run", stored("7c5b7a2/feed.json"), "--set", "workload.keys.count=50", "-o", "other.json"});
+  const Spoken other = say({"compare", "other.json", "--baseline", baseline});
+  EXPECT_NE(other.err.find("/workload/keys/count: 100, then 50"), std::string::npos) << other.err;
 }
 
 TEST_P(EarlierResults, RunAgain) {

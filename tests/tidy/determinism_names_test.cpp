@@ -19,9 +19,11 @@ constexpr std::array<std::string_view, 7> kForbidden = {
     "random_device", "system_clock",   "high_resolution_clock", "gettimeofday",
     "srand",         "random_shuffle", "default_random_engine"};
 
-/// These files may read the clock: they show progress, or report how long a run took.
+/// These files may read the clock: they show progress, report how long a run took, or wait for
+/// other processes.
 bool may_measure_time(std::string_view path) {
-  return path.starts_with("sim/tools/cli/") || path.starts_with("sim/scenario/run");
+  return path.starts_with("sim/tools/cli/") || path.starts_with("sim/scenario/run") ||
+         path == "sim/tools/sweep/shared_sweep.cpp";
 }
 
 bool part_of_name(char c) { return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0; }

@@ -1,4 +1,3 @@
-#include <fmt/core.h>
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -360,6 +359,7 @@ std::string result_meant(const Session& session, const std::string& given, std::
   RunArguments a;
   a.config = file;
   a.out = out.string();
+  a.alone = true;
   run_config({session.registries, silent}, a);
   return a.out;
 }
@@ -391,6 +391,13 @@ int compare_results(const Session& session, const CompareArguments& a) {
       compare_with_first(all, limits, a.force, session.registries);
 
   const Terminal& t = session.terminal;
+  // These outputs do not list the settings.
+  const bool brief = !a.json && (a.quiet || t.tables != TableFormat::text);
+  for (const ComparedResult& c : found) {
+    for (const std::string& setting : c.settings) {
+      if (brief && setting.ends_with(kChangedDefaultMark)) tell(t, "note: " + setting);
+    }
+  }
   if (a.json) {
     nlohmann::ordered_json comparisons = nlohmann::ordered_json::array();
     for (const ComparedResult& c : found) comparisons.push_back(comparison_json(c));

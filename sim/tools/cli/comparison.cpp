@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <string_view>
 
 #include "sim/config/json_text.h"
 #include "sim/config/metric_bound.h"
@@ -29,6 +31,29 @@ bool is_default(const std::string& setting, const Json& value, const Registries&
   const std::vector<FieldRow> rows = setting_rows(registries);
   const auto row = std::ranges::find(rows, setting, &FieldRow::pointer);
   return row != rows.end() && row->default_value == json_text(value);
+}
+
+/// A workload default that differs between releases; values are JSON text.
+struct ChangedDefault {
+  std::string_view system;
+  std::string_view setting;
+  std::string_view before;
+  std::string_view now;
+  int model;  ///< the first released model version with the new value
+};
+constexpr std::array kChangedDefaults{
+    ChangedDefault{"feed", "/workload/keys/distribution/zipf/exponent", "0.99", "0.24", 6}};
+
+/// Whether a difference, as config_differences() words it, is only a default that changed between
+/// the releases that wrote the two results.
+bool is_changed_default(const std::string& difference, const Json& first, const Json& second) {
+  const int from = first.value("model", kUnnamedModelVersion);
+  const int to = second.value("model", kUnnamedModelVersion);
+  return std::ranges::any_of(kChangedDefaults, [&](const ChangedDefault& d) {
+    const auto value = [&](int model) { return model < d.model ? d.before : d.now; };
+    return first.at("config").value("system", "") == d.system &&
+           difference == fmt::format("{}: {}, then {}", d.setting, value(from), value(to));
+  });
 }
 
 /// The settings in which two configs differ: "/cluster/nodes: 10, then 20". A setting that only one
@@ -73,13 +98,15 @@ std::vector<std::string> settings_set_otherwise(const ReadResults& a, const Read
   if (version != other) {  // another version may compute other results from the same config
     settings.insert(settings.begin(), fmt::format("shardsim itself: {}, then {}", version, other));
   }
-  const auto of_workload = std::ranges::find_if(settings, [](const std::string& s) {
-    return s.starts_with("/workload") || s.starts_with("/duration") || s.starts_with("/warmup");
-  });
-  if (of_workload != settings.end() && !force) {
-    throw UsageError(fmt::format(
-        "{} and {} were asked different things ({}); --force compares them all the same", a.path,
-        b.path, *of_workload));
+  for (std::string& s : settings) {
+    if (is_changed_default(s, first, second)) {
+      s += kChangedDefaultMark;
+    } else if (!force && (s.starts_with("/workload") || s.starts_with("/duration") ||
+                          s.starts_with("/warmup"))) {
+      throw UsageError(fmt::format(
+          "{} and {} were asked different things ({}); --force compares them all the same", a.path,
+          b.path, s));
+    }
   }
   return settings;
 }

@@ -11,6 +11,9 @@
 
 namespace shardsim {
 
+/// Ends an entry of ComparedResult::settings that differs only because of the release.
+inline constexpr const char* kChangedDefaultMark = " (the default changed with the version)";
+
 /// A limit for the change of a metric, as --fail-if has it: "ops.get.p99 > +5%".
 struct ChangeLimit {
   std::string text;

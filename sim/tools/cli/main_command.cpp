@@ -8,7 +8,6 @@
 #include <cctype>
 #include <new>
 #include <ostream>
-#include <sstream>
 
 #include "sim/config/nearest.h"
 #include "sim/config/whole_file.h"
@@ -22,7 +21,6 @@
 #include "sim/tools/cli/options.h"
 #include "sim/tools/cli/terminal.h"
 #include "sim/tools/evidence/wording.h"
-#include "sim/tools/sweep/sweep.h"
 
 namespace shardsim {
 
@@ -99,6 +97,8 @@ std::string in_our_words(const CLI::App& app, const std::vector<std::string>& ar
 
 constexpr std::array kCommands{
 #define COMMAND(name) &commands::name,
+#include <fmt/ranges.h>
+
 #include "sim/tools/cli/commands.inc"
 #undef COMMAND
 };
@@ -123,6 +123,18 @@ class CommandLine {
     }
   }
   CLI::App& app() { return app_; }
+
+  /// The help of the named command, or of all. It appends the examples itself, because newer
+  /// versions of CLI11 reflow footers.
+  std::string help() {
+    const std::vector<CLI::App*> chosen = app_.get_subcommands();
+    CLI::App& command = chosen.empty() ? app_ : *chosen.front();
+    const std::string examples = command.get_footer();
+    command.footer(std::string{});
+    std::string text = command.help(chosen.empty() ? "" : "shardsim");
+    text.erase(text.find_last_not_of('\n') + 1);
+    return examples.empty() ? text + "\n" : fmt::format("{}\n\n{}\n", text, examples);
+  }
 
   /// Runs the command that the user has named. Tables have the format that --format chooses.
   int run(const Session& session) const {
@@ -159,8 +171,7 @@ int parse_and_run(std::vector<std::string> arguments, const Session& session) {
   try {
     line.app().parse(std::move(arguments));
   } catch (const CLI::CallForHelp&) {
-    const auto chosen = line.app().get_subcommands();
-    terminal.out << (chosen.empty() ? line.app().help() : chosen.front()->help("shardsim"));
+    terminal.out << line.help();
     return kGood;
   } catch (const CLI::CallForVersion&) {
     terminal.out << version_and_commit() << "\n";
@@ -211,11 +222,7 @@ int run_command(int argc, char** argv, const Registries& registries) {
   end_on_interrupt();
   limit_memory();
   const std::vector<std::string> arguments(argv + (argc > 0 ? 1 : 0), argv + argc);
-  if (this_rank() == 0) return run_command(arguments, registries, process_terminal());
-  if (arguments.empty() || (arguments[0] != "run" && arguments[0] != "sweep")) return kGood;
-  std::ostringstream nowhere;
-  run_command(arguments, registries, {.out = nowhere, .err = nowhere});
-  return kGood;  // the first process finds the same errors, and an error of another would end it
+  return run_command(arguments, registries, process_terminal());
 }
 
 }  // namespace shardsim

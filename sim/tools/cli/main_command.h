@@ -12,8 +12,7 @@ namespace shardsim {
 /// error on a line as "shardsim: error: …". Returns the exit status: 0 good, 1 the run failed, 2
 /// bad usage or config, 3 an expectation failed. Ctrl-C ends the process with 130.
 ///
-/// Where `mpirun` has started several processes, each runs its part of a sweep's points. All else
-/// is done by the first of them, and it alone says something.
+/// Under `mpirun` or `srun` each task runs its own command; tasks with the same sweep share it.
 int run_command(int argc, char** argv, const Registries& registries);
 
 /// Does the same for tests, with streams that the caller provides. `arguments` must not contain the

@@ -11,7 +11,6 @@
 #include <set>
 #include <sstream>
 
-#include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
@@ -29,8 +28,10 @@
 #include "sim/tools/config/result.h"
 #include "sim/tools/sweep/read_results.h"
 #include "sim/tools/sweep/run_points.h"
+#include "sim/tools/sweep/shared_sweep.h"
 #include "sim/tools/sweep/sweep.h"
 #include "sim/tools/sweep/sweep_folder.h"
+#include "sim/tools/sweep/sweep_rerun.h"
 #include "sim/tools/sweep/sweep_summary.h"
 #include "sim/tools/trace/bottleneck.h"
 
@@ -231,25 +232,33 @@ void note_other_model(const Session& session, const std::filesystem::path& folde
   }
 }
 
-int run_all(const Session& session, const RunArguments& a, ConfigFile& config,
-            const std::vector<Doubt>& doubts, bool takes_long) {
+/// Returns the exit status, or nullopt if another task of the launcher prints the answer.
+std::optional<int> run_all(const Session& session, const RunArguments& a, ConfigFile& config,
+                           const std::vector<Doubt>& doubts, bool takes_long) {
   const std::filesystem::path folder = sweep_folder(a, config);
   if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
-  if (!a.fresh && !a.quiet) note_other_model(session, folder, config);
+  if (!a.fresh && (!a.quiet || a.merge)) note_other_model(session, folder, config);
   SweepOutcome sweep;
-  const bool shared = ranks_started() > 1;
+  const bool shared = !a.alone && ranks_started() > 1;
+  std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
   {
-    ProgressBar progress{session.terminal, a.quiet};
+    ProgressBar progress{session.terminal, a.quiet || (shared && this_rank() > 0)};
     LiveLoad live{session.terminal};
     SweepOptions options = options_of(a, folder, progress);
     if (shared) {
       options.jobs = 1;
-      run_part_of_rank(config, options);
-      if (this_rank() > 0) return kGood;
-      // All results and tables are there now.
+      bool complete = true;
+      const bool coordinator = task.emplace(config, options).run([&](const std::string& note) {
+        complete = false;
+        progress.clear();
+        tell(session.terminal, "note: " + note);
+      });
+      if (!coordinator) return {};
       options = options_of(a, folder, progress);
-      options.fresh = false;
-      options.csv.clear();
+      if (complete) {  // all results and tables are there
+        options.fresh = false;
+        options.csv.clear();
+      }
     }
     options.doubts = doubts;
     if (takes_long) {
@@ -317,57 +326,13 @@ bool note_long_runs(const Session& session, const RunArguments& a, const ConfigF
   return true;
 }
 
-/// The config of a finished sweep, from the folder with its results.
-ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
-                           const Registries& registries) {
-  const ReadResults earlier = read_results(folder);
-  const nlohmann::ordered_json& summary = *earlier.json;
-  if (!summary.contains("config") || !summary.contains("set")) {
-    throw UsageError(fmt::format(
-        "{}: its summary.json has no config, since an earlier version of shardsim wrote it; name "
-        "the config itself",
-        folder));
-  }
-  const auto set = summary["set"].get<std::vector<std::string>>();
-  overrides.set.insert(overrides.set.begin(), set.begin(), set.end());
-  // Files that the config names are relative to its own folder, which the results know.
-  const std::filesystem::path from =
-      result_json(earlier.files.front()).at("run").value("config_folder", "");
-  const std::filesystem::path file = std::filesystem::path{folder} / from / "summary.json";
-  return config_from_text(json_text(summary["config"]), file.lexically_normal().string(), overrides,
-                          registries);
-}
-
-/// Compares the results of a sweep with those of the same sweep in another folder, and says how
-/// many are the same. Returns the exit status.
+/// Prints how many results of a sweep equal those of the stored one. Returns the exit status.
 int compare_with_sweep(const Session& session, const ConfigFile& config,
                        const std::filesystem::path& earlier, const std::filesystem::path& now) {
-  std::size_t same = 0;
-  std::size_t both = 0;
-  std::string different;
-  for (std::size_t i = 0; i < config.points.size(); ++i) {
-    const std::string name = result_name(config, i);
-    if (!std::filesystem::exists(earlier / name) || !std::filesystem::exists(now / name)) continue;
-    const std::string before = read_whole(earlier / name);
-    const Comparison c =
-        compare_metrics(member_text(before, "metrics").value_or(""),
-                        member_text(read_whole(now / name), "metrics").value_or(""));
-    ++both;
-    same += c.same ? 1 : 0;
-    if (c.same || !different.empty()) continue;
-    different = fmt::format("; {}: {}", name, c.text);
-    if (const int model = model_version_of(before); model != kModelVersion) {
-      different +=
-          fmt::format(" (model {} of shardsim wrote it, and this is {})", model, kModelVersion);
-    }
-  }
+  const Comparison c = compare_sweeps(config, earlier, now);
   const Terminal& t = session.terminal;
-  (t.tables == TableFormat::text ? t.out : t.err)
-      << wrapped(fmt::format("{} of {} results are the same as in {}{}", same, both,
-                             earlier.string(), different),
-                 t.width)
-      << "\n";
-  return same == both ? kGood : kRunFailed;
+  (t.tables == TableFormat::text ? t.out : t.err) << wrapped(c.text, t.width) << "\n";
+  return c.same ? kGood : kRunFailed;
 }
 
 SweepPart part_meant(const std::string& written) {
@@ -437,6 +402,7 @@ void RunArguments::add_options(CLI::App& c) {
   c.add_option("--csv", csv, "Write the tables as CSV too")->type_name("DIR");
   add_jobs_option(c, jobs, "Threads for a sweep [one a core]; under mpirun each process is one");
   c.add_flag("--fresh", fresh, "Run again what an earlier sweep has left in the folder");
+  c.add_flag("--alone", alone, "Under mpirun or srun, share no sweep with the other tasks");
   c.add_flag("--yes", yes, "Run a sweep of more than 100000 runs too");
   add_format_option(c);
   c.add_flag("--json", json, "Print the result as JSON instead of a summary");
@@ -482,9 +448,10 @@ int run_config(const Session& session, const RunArguments& given) {
     said = true;
   }
   const bool takes_long = said || note_long_runs(session, a, config, points);
-  if (!config.swept && this_rank() > 0) return kGood;
   if (!config.swept) return run_single(session, a, config, std::move(doubts));
-  const int status = run_all(session, a, config, doubts, takes_long);
+  const std::optional<int> finished = run_all(session, a, config, doubts, takes_long);
+  if (!finished) return kGood;
+  const int status = *finished;
   const bool changed = !a.set.empty() || a.seed || !a.over.empty();
   if (!again || changed || a.json) return status;
   const int compared = compare_with_sweep(session, config, file, a.out);

@@ -21,6 +21,7 @@ struct RunArguments {
   bool yes{false};    ///< run a sweep even if it is very large
   bool json{false};
   bool quiet{false};
+  bool alone{false};  ///< do not share a sweep with other tasks of `mpirun` or `srun`
 
   // Only `run` has the next options.
   std::optional<double> budget;

@@ -1,18 +1,12 @@
 #include "sim/tools/sweep/sweep.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <charconv>
-#include <chrono>
-#include <cstdlib>
-#include <initializer_list>
 #include <numeric>
 #include <set>
 #include <string_view>
-#include <thread>
 #include <utility>
 
 #include "sim/config/whole_file.h"
@@ -184,31 +178,6 @@ std::vector<PointOutcome> run_part(const ConfigFile& config, const SweepPart& pa
   return ran;
 }
 
-void run_part_of_rank(const ConfigFile& config, const SweepOptions& options) {
-  // Each process has a file locked while it works. So the first one learns that another has ended,
-  // even if it was killed; its missing results are then run once more.
-  const auto lock_of = [&](std::size_t rank) {
-    return options.folder / fmt::format(".shardsim-rank-{}", rank);
-  };
-  check_writable(options.folder / "index.csv");
-  const LockedFile own{lock_of(this_rank()), O_WRONLY | O_CREAT};
-  run_part(config, {.number = this_rank() + 1, .of = ranks_started()}, options);
-  if (this_rank() > 0) return;
-  constexpr int kTriesToStart = 600;  // of a tenth of a second, since some machines start late
-  for (std::size_t rank = 1; rank < ranks_started(); ++rank) {
-    for (int i = 0; i < kTriesToStart && !std::filesystem::exists(lock_of(rank)); ++i) {
-      std::this_thread::sleep_for(std::chrono::milliseconds{100});
-    }
-    while (LockedFile{lock_of(rank), O_WRONLY}.error() == EWOULDBLOCK) {
-      std::this_thread::sleep_for(std::chrono::milliseconds{20});
-    }
-  }
-  for (std::size_t rank = 0; rank < ranks_started(); ++rank) {
-    std::error_code gone;
-    std::filesystem::remove(lock_of(rank), gone);
-  }
-}
-
 std::uint32_t most_runs(std::size_t points, double requests, double budget) {
   const double passes = requests > 0 ? budget / requests : 0;
   if (points < 2 || passes < kFewestRuns) return 1;
@@ -278,31 +247,6 @@ SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& given) {
   folder.settle(result_names(config));
   judge_and_write(config, sweep, options, folder);
   return sweep;
-}
-
-namespace {
-
-/// The number in the first of these environment variables that is set; `otherwise` if none is.
-std::size_t number_in_environment(std::initializer_list<const char*> names, std::size_t otherwise) {
-  for (const char* name : names) {
-    const char* value = std::getenv(name);
-    if (value == nullptr) continue;
-    const std::string_view text{value};
-    std::from_chars(text.data(), text.data() + text.size(), otherwise);
-    break;
-  }
-  return otherwise;
-}
-
-}  // namespace
-
-// Launchers tell a process its number in environment variables. These are the ones of Open MPI's
-// mpirun, of other launchers that use PMI, and of srun.
-std::size_t ranks_started() {
-  return number_in_environment({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"}, 1);
-}
-std::size_t this_rank() {
-  return number_in_environment({"OMPI_COMM_WORLD_RANK", "PMI_RANK", "SLURM_PROCID"}, 0);
 }
 
 }  // namespace shardsim

@@ -97,9 +97,8 @@ struct SweepPart {
 std::vector<PointOutcome> run_part(const ConfigFile& config, const SweepPart& part,
                                    const SweepOptions& options);
 
-/// Runs this process's part of the points, where `mpirun` has started several with the same
-/// command. The first process then waits for the others: run_sweep() finds all results in the
-/// folder.
+/// Runs this task's share of the points under `mpirun` or `srun`. The first task then waits for the
+/// others, so that run_sweep() finds their results in the folder. See SharedSweep.
 void run_part_of_rank(const ConfigFile& config, const SweepOptions& options);
 
 /// Runs a config that does not say how often its points run. The points are repeated under further

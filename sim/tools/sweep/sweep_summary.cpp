@@ -1,6 +1,6 @@
 #include "sim/tools/sweep/sweep_summary.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
@@ -270,7 +270,7 @@ std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
   Json all = Json::object();
   all["name"] = config.name;
   all["question"] = config.question;
-  all["config"] = Json::parse(config.text, nullptr, false);
+  if (!config.text.empty()) all["config"] = Json::parse(config.text, nullptr, false);
   all["set"] = config.set;
   all["points"] = std::move(points);
   const std::vector<JudgedRun> runs = judged_runs(config, outcomes);

@@ -1,0 +1,113 @@
+#include "sim/tools/sweep/shared_sweep.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cerrno>
+#include <charconv>
+#include <chrono>
+#include <cstdlib>
+#include <initializer_list>
+#include <string_view>
+#include <thread>
+#include <utility>
+
+#include "sim/tools/config/result.h"
+
+namespace shardsim {
+
+namespace {
+
+/// How long after its own start a task waits for the others to join. A task that joins later only
+/// repeats some work.
+constexpr std::chrono::seconds kJoinTimeout{5};
+constexpr std::chrono::milliseconds kPollInterval{20};
+
+}  // namespace
+
+SharedSweep::SharedSweep(const ConfigFile& config, SweepOptions options)
+    : config_(config),
+      options_(std::move(options)),
+      sweep_id_(hash_of_text(fmt::format("{}\n{}", config.text, fmt::join(config.set, "\n")))) {
+  check_writable(options_.folder / "index.csv");
+  own_marker_.emplace(marker(rank_), O_WRONLY | O_CREAT);
+}
+
+SharedSweep::~SharedSweep() {
+  for (std::size_t rank = 0; coordinator_ && rank < ranks_; ++rank) {
+    std::error_code missing;
+    std::filesystem::remove(marker(rank), missing);
+  }
+}
+
+std::filesystem::path SharedSweep::marker(std::size_t rank) const {
+  return options_.folder / fmt::format(".shardsim-rank-{}-{}", rank, sweep_id_);
+}
+
+std::size_t SharedSweep::joined(std::size_t first, std::size_t last) const {
+  std::size_t count = 0;
+  for (std::size_t rank = first; rank < last; ++rank) {
+    std::error_code unknown;
+    count += std::filesystem::exists(marker(rank), unknown) ? 1 : 0;
+  }
+  return count;
+}
+
+bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
+  const auto deadline = std::chrono::steady_clock::now() + kJoinTimeout;
+  run_part(config_, {.number = rank_ + 1, .of = ranks_}, options_);
+  std::size_t absent = 0;
+  for (;; std::this_thread::sleep_for(kPollInterval)) {
+    if (joined(0, rank_) > 0) return false;
+    absent = ranks_ - 1 - joined(rank_ + 1, ranks_);
+    if (absent == 0 || std::chrono::steady_clock::now() >= deadline) break;
+  }
+  coordinator_ = true;
+  if (absent > 0 && note) {
+    note(fmt::format(
+        "{} of the launcher's {} tasks did not join this sweep within {}s, so this task runs "
+        "their points too; --alone skips the wait",
+        absent, ranks_, kJoinTimeout.count()));
+  }
+  // The system releases a task's lock when it ends, even if it is killed.
+  for (std::size_t rank = rank_ + 1; rank < ranks_; ++rank) {
+    while (LockedFile{marker(rank), O_WRONLY}.error() == EWOULDBLOCK) {
+      std::this_thread::sleep_for(kPollInterval);
+    }
+  }
+  return true;
+}
+
+void run_part_of_rank(const ConfigFile& config, const SweepOptions& options) {
+  SharedSweep{config, options}.run({});
+}
+
+namespace {
+
+/// The number in the first of these environment variables that is set; `otherwise` if none is.
+std::size_t number_in_environment(std::initializer_list<const char*> names, std::size_t otherwise) {
+  for (const char* name : names) {
+    const char* value = std::getenv(name);
+    if (value == nullptr) continue;
+    const std::string_view text{value};
+    std::from_chars(text.data(), text.data() + text.size(), otherwise);
+    break;
+  }
+  return otherwise;
+}
+
+}  // namespace
+
+// Launchers tell a process its number in environment variables. These are the ones of Open MPI's
+// mpirun, of other launchers that use PMI, and of srun.
+std::size_t ranks_started() {
+  return number_in_environment({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"}, 1);
+}
+std::size_t this_rank() {
+  const std::size_t rank =
+      number_in_environment({"OMPI_COMM_WORLD_RANK", "PMI_RANK", "SLURM_PROCID"}, 0);
+  return rank < ranks_started() ? rank : 0;
+}
+
+}  // namespace shardsim

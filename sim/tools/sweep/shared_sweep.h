@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "sim/config/whole_file.h"
+#include "sim/tools/sweep/sweep.h"
+
+namespace shardsim {
+
+/// One task's part in a sweep under `mpirun` or `srun`.
+///
+/// Tasks cooperate only if they run the same sweep into the same folder. Each announces itself
+/// there with a locked marker file, and runs its share of the points. The lowest rank that has
+/// announced itself is the coordinator: it waits for the others, and its run_sweep() then runs
+/// whatever is missing. So a task with its own sweep, or the only task of an `srun --pty` shell,
+/// runs all points.
+class SharedSweep {
+ public:
+  /// Throws RunError if the folder is not writable.
+  SharedSweep(const ConfigFile& config, SweepOptions options);
+  SharedSweep(const SharedSweep&) = delete;
+  SharedSweep& operator=(const SharedSweep&) = delete;
+  /// The coordinator removes all markers.
+  ~SharedSweep();
+
+  /// Runs this task's share. Returns whether this task is the coordinator; if so, the other tasks
+  /// have ended. `note` is told about tasks that have not joined, and may be empty.
+  bool run(const std::function<void(const std::string&)>& note);
+
+ private:
+  std::filesystem::path marker(std::size_t rank) const;
+  /// How many of the ranks from `first` up to, but not including, `last` have announced themselves.
+  std::size_t joined(std::size_t first, std::size_t last) const;
+
+  const ConfigFile& config_;
+  SweepOptions options_;
+  std::size_t rank_{this_rank()};
+  std::size_t ranks_{ranks_started()};
+  std::string sweep_id_;
+  std::optional<LockedFile> own_marker_;
+  bool coordinator_{};
+};
+
+}  // namespace shardsim

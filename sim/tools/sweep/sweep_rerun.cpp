@@ -1,0 +1,109 @@
+#include "sim/tools/sweep/sweep_rerun.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "sim/config/json_text.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/scenario/version.h"
+#include "sim/tools/sweep/read_results.h"
+#include "sim/tools/sweep/run_points.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Rebuilds a sweep from the resolved config in the first result of each point.
+ConfigFile config_from_results(const ReadResults& stored, const ConfigOverrides& overrides,
+                               const Registries& registries) {
+  std::optional<ConfigFile> sweep;
+  std::set<Selection> seen;
+  for (std::size_t i = 0; i < stored.runs.size(); ++i) {
+    const Selection& values = stored.runs[i].values;
+    if (!seen.insert(values).second) continue;
+    const ConfigFile one = load_config(stored.files[i].string(), overrides, registries);
+    if (one.points.size() > one.replications) {
+      throw UsageError(fmt::format(
+          "{}: its summary.json has no config, so --over cannot extend it; name the config itself",
+          stored.path));
+    }
+    if (!sweep) {
+      sweep = one;
+      sweep->points.clear();
+      if (!one.replications_given) {
+        sweep->replications =
+            static_cast<std::uint32_t>(std::ranges::count(stored.runs, values, &JudgedRun::values));
+      }
+    }
+    Point first = one.points.front();
+    for (const auto& [setting, value] : values) {
+      first.values.emplace_back(as_pointer(setting), value);
+    }
+    for (std::uint32_t r = 0; r < sweep->replications; ++r) {
+      sweep->points.push_back(replicated(first, r));
+    }
+  }
+  sweep->name = stored.json->value("name", sweep->name);
+  sweep->text.clear();  // no single config describes these points
+  sweep->earlier_metrics.reset();
+  sweep->swept = true;
+  sweep->replications_given = true;
+  return std::move(*sweep);
+}
+
+}  // namespace
+
+ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
+                           const Registries& registries) {
+  const ReadResults stored = read_results(folder);
+  const nlohmann::ordered_json& summary = *stored.json;
+  if (!summary.contains("config") || !summary.contains("set")) {
+    return config_from_results(stored, overrides, registries);
+  }
+  const auto set = summary["set"].get<std::vector<std::string>>();
+  overrides.set.insert(overrides.set.begin(), set.begin(), set.end());
+  // Files that the config names are relative to its own folder, which the results know.
+  const std::filesystem::path from =
+      result_json(stored.files.front()).at("run").value("config_folder", "");
+  const std::filesystem::path file = std::filesystem::path{folder} / from / "summary.json";
+  return config_from_text(json_text(summary["config"]), file.lexically_normal().string(), overrides,
+                          registries);
+}
+
+Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path& earlier,
+                          const std::filesystem::path& now) {
+  std::size_t same = 0;
+  std::size_t both = 0;
+  bool as_expected = true;
+  std::string first_difference;
+  for (std::size_t i = 0; i < config.points.size(); ++i) {
+    const std::string name = result_name(config, i);
+    if (!std::filesystem::exists(earlier / name) || !std::filesystem::exists(now / name)) continue;
+    const std::string before = read_whole(earlier / name);
+    const Comparison c =
+        compare_metrics(member_text(before, "metrics").value_or(""),
+                        member_text(read_whole(now / name), "metrics").value_or(""));
+    ++both;
+    same += c.same ? 1 : 0;
+    if (c.same) continue;
+    const int model = model_version_of(before);
+    as_expected = as_expected && model != kModelVersion;
+    if (!first_difference.empty()) continue;
+    first_difference = fmt::format("; {}: {}", name, c.text);
+    if (model != kModelVersion) {
+      first_difference +=
+          fmt::format(" (model {} of shardsim wrote it, and this is {})", model, kModelVersion);
+    }
+  }
+  return {as_expected, fmt::format("{} of {} results are the same as in {}{}", same, both,
+                                   earlier.string(), first_difference)};
+}
+
+}  // namespace shardsim
