@@ -232,6 +232,9 @@ TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
       EXPECT_NE(options.find("\n" + option + "\n"), std::string::npos) << command << " " << option;
     }
   }
+  std::filesystem::create_directory("my results");
+  EXPECT_EQ(offered("shardsim report 'my\\ r'", 2), "\nmy results\n");
+  EXPECT_EQ(std::system("bash -c 'source ./script; complete -p shardsim' | grep -q filenames"), 0);
   EXPECT_NE(offered("shardsim fit sma", 2).find("\nsmall.json\n"), std::string::npos);
   EXPECT_NE(offered("shardsim run hot_k", 2).find("\nhot_keys\n"), std::string::npos);
 }

@@ -43,6 +43,8 @@ Words explained(const Session& session) {
 
 constexpr std::array kCompleted{
 #define COMMAND(name) &commands::name,
+#include <fmt/ranges.h>
+
 #include "sim/tools/cli/commands.inc"
 #undef COMMAND
 };
@@ -96,7 +98,16 @@ CommandCases command_cases() {
 
 // This script for the shell contains all names, so that completion does not have to start a
 // process.
-constexpr const char* kScript = R"(_shardsim() {{
+constexpr const char* kScript =
+    R"sh(# Adds the paths that compgen finds. With `-o filenames`, the shell quotes them and ends
+# folders with a slash.
+_shardsim_paths() {{
+  local found
+  while IFS= read -r found; do
+    [ -z "$found" ] || COMPREPLY+=("$found")
+  done <<<"$(compgen "$@" -- "${{cur//\\/}}")"
+}}
+_shardsim() {{
   local cur prev options arguments
   cur="${{COMP_WORDS[COMP_CWORD]}}"
   prev="${{COMP_WORDS[COMP_CWORD-1]}}"
@@ -113,8 +124,8 @@ constexpr const char* kScript = R"(_shardsim() {{
     --strategies) COMPREPLY=($(compgen -W 'all {strategies}' -- "$cur")); return ;;
     --remove-order) COMPREPLY=($(compgen -W 'last first random' -- "$cur")); return ;;
     --format) COMPREPLY=($(compgen -W 'markdown latex csv' -- "$cur")); return ;;
-    {files}) COMPREPLY=($(compgen -f -- "$cur")); return ;;
-    {folders}) COMPREPLY=($(compgen -d -- "$cur")); return ;;
+    {files}) _shardsim_paths -f; return ;;
+    {folders}) _shardsim_paths -d; return ;;
     {others}) return ;;
   esac
   case "${{COMP_WORDS[1]}}" in
@@ -125,18 +136,19 @@ constexpr const char* kScript = R"(_shardsim() {{
   esac
   case "$arguments" in
     configs)
-      COMPREPLY=($(compgen -W '{configs}' -- "$cur") $(compgen -d -S / -- "$cur") $(compgen -f -X '!*.json' -- "$cur"))
-      type compopt >/dev/null 2>&1 && compopt -o nospace ;;
-    files) COMPREPLY=($(compgen -f -- "$cur")) ;;
+      COMPREPLY=($(compgen -W '{configs}' -- "$cur"))
+      _shardsim_paths -d
+      _shardsim_paths -f -X '!*.json' ;;
+    files) _shardsim_paths -f ;;
     list) COMPREPLY=($(compgen -W 'systems studies placements workloads configs metrics gallery' -- "$cur")) ;;
     explain) COMPREPLY=($(compgen -W '{explained}' -- "$cur")) ;;
     schema) COMPREPLY=($(compgen -W 'config result' -- "$cur")) ;;
     completion) COMPREPLY=($(compgen -W 'bash zsh' -- "$cur")) ;;
   esac
 }}
-complete -F _shardsim shardsim
-complete -F _shardsim ./shardsim
-)";
+complete -o filenames -F _shardsim shardsim
+complete -o filenames -F _shardsim ./shardsim
+)sh";
 
 /// The names of the ready configs that a shell takes as one word.
 Words config_names() {
@@ -174,7 +186,8 @@ int print_completion(const Session& session, const CompletionArguments& a) {
       fmt::arg("strategies", words(strategies)), fmt::arg("configs", words(config_names())),
       fmt::arg("explained", words(explained(session))));
   // From that folder zsh runs the script when somebody first completes a word, and wants the words.
-  if (zsh) out << "[ \"$funcstack[1]\" != _shardsim ] || _bash_complete -F _shardsim\n";
+  if (zsh)
+    out << "[ \"$funcstack[1]\" != _shardsim ] || _bash_complete -o filenames -F _shardsim\n";
   return kGood;
 }
 
