@@ -1,14 +1,18 @@
 #include "sim/config/whole_file.h"
 
 #include <fcntl.h>
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <charconv>
+#include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <cstring>
 #include <fstream>
@@ -83,7 +87,30 @@ void write_into(const std::filesystem::path& path, std::string_view text) {
   write_all(special.file, text, path);
 }
 
+/// A temporary file is named .shardsim-draft-NUMBER@PID@HOST, which is unique on a shared disk.
 constexpr std::string_view kDraftName = ".shardsim-draft-";
+
+std::string host_name() {
+  std::array<char, 128> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  std::ranges::replace(name, '/', '_');
+  return name.data();
+}
+
+/// Whether the writer of an unlocked temporary file may still run. Locks are local to one host on
+/// some shared file systems (NFS with nolock, Lustre with localflock), so a free lock is no proof.
+bool writer_may_run(const std::filesystem::path& draft) {
+  std::error_code unknown;
+  const auto written = std::filesystem::last_write_time(draft, unknown);
+  if (std::filesystem::file_time_type::clock::now() - std::chrono::hours{1} > written) return false;
+  const std::string name = draft.filename().string();
+  const std::size_t at = name.find('@');
+  if (at == name.npos) return false;  // written by release 0.1
+  pid_t process = 0;
+  const char* const host = std::from_chars(&name[at + 1], &name[name.size()], process).ptr;
+  if (process <= 0 || host != "@" + host_name()) return true;
+  return ::kill(process, 0) == 0 || errno == EPERM;
+}
 
 /// The temporary file that later replaces the final one in the same folder. It is locked while it
 /// is written, and deleted with this object unless it was renamed.
@@ -94,10 +121,10 @@ class Draft {
       : reported_(std::move(reported)) {
     static std::atomic<std::uint32_t> counter{0};
     int error = EEXIST;
-    // Other processes also number their files from 0, and killed ones have left theirs. So try the
-    // next number until a name is free.
+    // Containers may share a host name and a process id, so try numbers until a name is free.
     while (error == EEXIST || error == EWOULDBLOCK) {
-      const std::string name = fmt::format("{}{}", kDraftName, counter++);
+      const std::string name =
+          fmt::format("{}{}@{}@{}", kDraftName, counter++, ::getpid(), host_name());
       file_.emplace(folder / name, O_WRONLY | O_CREAT | O_EXCL);
       error = file_->error();
     }
@@ -136,12 +163,13 @@ LastFile& last_file() {
   return last;
 }
 
-/// Removes temporary files that no process has locked: their writers were killed.
+/// Removes the temporary files of writers that were killed.
 void remove_dead_drafts(const std::filesystem::path& folder) {
   std::error_code error;
   for (std::filesystem::directory_iterator at{folder.empty() ? "." : folder, error}, end;
        !error && at != end; at.increment(error)) {
     if (!at->path().filename().native().starts_with(kDraftName)) continue;
+    if (writer_may_run(at->path())) continue;
     const LockedFile draft{at->path(), O_WRONLY};
     if (draft.locked()) ::unlink(draft.path().c_str());
   }

@@ -57,7 +57,7 @@ void forget_files_read();
 /// Throws RunError where the file can't be written, so that a run fails at its start rather than
 /// after an hour. Creates the folder where it is missing, and leaves no file of its own there.
 /// Removes the temporary files of writers that were killed; those of living writers stay, even if
-/// they run in another container.
+/// they run in another container or on another host.
 void check_writable(const std::filesystem::path& file);
 
 /// The error for a file that can't be written, with the reason that the system gives.

@@ -1,17 +1,32 @@
 #include "sim/engine/threads.h"
 
+#include <sched.h>
+
 #include <algorithm>
 #include <atomic>
 #include <exception>
 #include <mutex>
-#include <system_error>
 #include <thread>
 #include <vector>
 
 namespace shardsim {
 
+namespace {
+
+/// hardware_concurrency() ignores the CPU affinity that taskset and Slurm set.
+std::size_t allowed_cores() {
+#ifdef CPU_COUNT
+  if (cpu_set_t allowed; sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
+    return static_cast<std::size_t>(CPU_COUNT(&allowed));
+  }
+#endif
+  return std::max(1u, std::thread::hardware_concurrency());
+}
+
+}  // namespace
+
 std::size_t useful_threads(std::size_t asked) {
-  const std::size_t cores = std::max(1u, std::thread::hardware_concurrency());
+  const std::size_t cores = allowed_cores();
   return asked == 0 ? cores : std::min(asked, 4 * cores);
 }
 
@@ -26,15 +41,14 @@ void on_threads(std::size_t threads, const std::function<void(std::size_t)>& wor
       if (!first) first = std::current_exception();
     }
   };
-  {
-    std::vector<std::jthread> others;
-    try {
-      for (std::size_t i = 1; i < threads; ++i) others.emplace_back(guarded, i);
-    } catch (const std::system_error&) {
-      // The system refuses further threads, so those that run do all the work.
-    }
-    guarded(0);
+  std::vector<std::thread> others;
+  try {
+    for (std::size_t i = 1; i < threads; ++i) others.emplace_back(guarded, i);
+  } catch (const std::exception&) {
+    // The system refuses further threads, so those that run do all the work.
   }
+  guarded(0);
+  for (std::thread& other : others) other.join();
   if (first) std::rethrow_exception(first);
 }
 

@@ -6,7 +6,7 @@
 namespace shardsim {
 
 /// The number of threads to use: `asked`, but never more than four for each core, since more would
-/// take memory and gain nothing. 0 means one for each core.
+/// take memory and gain nothing. 0 means one for each core in the process's CPU affinity mask.
 std::size_t useful_threads(std::size_t asked);
 
 /// Calls `work(0)` to `work(threads - 1)` in parallel, the first one in the caller's thread, and

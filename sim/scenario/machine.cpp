@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-std::optional<std::uint64_t> number_in_file(const char* path) {
+std::optional<std::uint64_t> number_in_file(const std::string& path) {
   std::ifstream in{path};
   std::uint64_t value = 0;
   if (in >> value) return value;
@@ -30,9 +30,8 @@ std::optional<std::uint64_t> available_bytes() {
   for (std::uint64_t kib = 0; in >> name >> kib; std::getline(in, unit)) {
     if (name == "MemAvailable:") left = kib * 1024;
   }
-  const auto limit = number_in_file("/sys/fs/cgroup/memory.max");
-  const auto used = number_in_file("/sys/fs/cgroup/memory.current");
-  if (left && limit && used) left = std::min(*left, *limit - std::min(*limit, *used));
+  const auto in_group = cgroup_memory_left("/sys/fs/cgroup");
+  if (left && in_group) left = std::min(*left, *in_group);
   return left;
 }
 
@@ -49,6 +48,18 @@ std::optional<std::uint64_t> bytes_used(int column) {
 }
 
 }  // namespace
+
+std::optional<std::uint64_t> cgroup_memory_left(const std::string& folder) {
+  const auto limit = number_in_file(folder + "/memory.max");
+  auto used = number_in_file(folder + "/memory.current");
+  if (!limit || !used) return {};
+  std::ifstream stat{folder + "/memory.stat"};
+  std::string name;
+  for (std::uint64_t bytes = 0; stat >> name >> bytes;) {
+    if (name == "inactive_file" || name == "active_file") *used -= std::min(*used, bytes);
+  }
+  return *limit - std::min(*limit, *used);
+}
 
 double cpu_seconds() {
   timespec now{};

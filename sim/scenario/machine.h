@@ -1,6 +1,8 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <string>
 
 namespace shardsim {
 
@@ -9,6 +11,9 @@ namespace shardsim {
 /// limit the kernel would kill the process. If the user has set a lower limit (ulimit -d), it
 /// stays. Does nothing if the system does not tell how much memory is left.
 void limit_memory();
+/// The bytes left under the limit of the cgroup (v2) in `folder`; nullopt if it has no limit. The
+/// page cache counts as free, because the kernel reclaims it before it kills a process.
+std::optional<std::uint64_t> cgroup_memory_left(const std::string& folder);
 /// How many bytes the process may still allocate; nullopt if it has no limit.
 std::optional<double> memory_left();
 /// How many bytes the process has taken for its data.
