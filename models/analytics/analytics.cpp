@@ -1,4 +1,4 @@
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
@@ -310,7 +310,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     if (const std::uint64_t* last = fetched_.find(coordinated.coordinator, client.position, now)) {
       rows = std::min(rows, pane - *last);
     }
-    if (rows == 0) co_return Reply{.partitions_touched = 0};
+    if (rows == 0) co_return Reply{.failure = Failure::none, .partitions_touched = 0};
     const Reply found = co_await dashboards_.scan_each(coordinated, std::span{&client, 1},
                                                        static_cast<std::uint32_t>(rows),
                                                        consuming_.written_sums.mean());

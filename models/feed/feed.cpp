@@ -1,4 +1,4 @@
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -206,7 +206,7 @@ class Feed final : public ServiceByTable<Feed> {
   /// the last pages of authors whose posts are not written to timelines, are then fetched together.
   Task<Reply> read_home(CoordinatedRequest coordinated) {
     const std::uint64_t reader = FeedStream::user(coordinated.request());
-    Reply timeline{.partitions_touched = 0};
+    Reply timeline{.failure = Failure::none, .partitions_touched = 0};
     if (config_.fan_out != FanOut::read) {
       timeline = co_await timelines_.get(coordinated, users_.of(reader),
                                          FeedConfig::entries(config_.page));
@@ -275,7 +275,7 @@ class Feed final : public ServiceByTable<Feed> {
     const Time asked = simulation().now();
     const Key tweet = last_tweet(coordinated.request());
     if (fetched_.find(coordinated.coordinator, tweet.hash, asked) != nullptr) {
-      co_return Reply{.partitions_touched = 0};
+      co_return Reply{.failure = Failure::none, .partitions_touched = 0};
     }
     const Reply found = co_await tweets_.get(coordinated, tweet, coordinated.request().value_size);
     if (found.good()) fetched_.keep(coordinated.coordinator, tweet.hash, asked, 0);
@@ -316,7 +316,7 @@ class Feed final : public ServiceByTable<Feed> {
   Task<Reply> fetch(CoordinatedRequest coordinated) {
     const Bytes size = coordinated.request().value_size;
     if (from_all_) co_return co_await tweets_.scan_all(coordinated, rows_, size);
-    if (asked_.empty()) co_return Reply{.partitions_touched = 0};
+    if (asked_.empty()) co_return Reply{.failure = Failure::none, .partitions_touched = 0};
     std::ranges::sort(asked_);
     std::uint32_t places = 0;
     asked_keys_.clear();

@@ -95,7 +95,7 @@ class FrontCache final : public Mitigation {
 
   Process answer_hit(std::uint64_t version, Join<Reply>::Branch client) {
     co_await simulation_.delay(settings_.hit_time);
-    Reply reply{.version = version};
+    Reply reply{.failure = Failure::none, .version = version};
     reply.parts.service = settings_.hit_time;
     client.answer(reply);
   }

@@ -8,6 +8,7 @@
 
 #include "models/mitigations/capacity.h"
 #include "models/mitigations/mitigation.h"
+#include "sim/cluster/counters.h"
 
 namespace shardsim {
 
@@ -50,7 +51,7 @@ class MitigationsConfig {
 };
 
 /// The configured mitigations in one run.
-class Mitigations {
+class Mitigations : public CountedByCluster {
  public:
   /// `end` is the last step of an attempt's way: the system itself.
   Mitigations(const MitigationsConfig& config, Cluster& cluster, RouterStep& end,

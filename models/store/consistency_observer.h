@@ -5,6 +5,7 @@
 
 #include "models/store/coordinated_request.h"
 #include "models/store/versions.h"
+#include "sim/cluster/counters.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
 
@@ -29,7 +30,7 @@ struct ConsistencyCounters {
 /// Times are those at the coordinator, as in PBS (Bailis et al., VLDB 2012). For a client, a write
 /// is acknowledged a little later and its read begins a little earlier, so every read that a client
 /// would call stale is counted. An answer counts even when its client has given up.
-class ConsistencyObserver {
+class ConsistencyObserver : public CountedByCluster {
  public:
   enum class Sessions : std::uint8_t { none, of_clients, of_zones };
   ConsistencyObserver(Versions& versions, Sessions sessions)

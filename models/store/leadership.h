@@ -11,6 +11,7 @@
 
 #include "models/store/replica_log.h"
 #include "models/store/shards.h"
+#include "sim/cluster/counters.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 
@@ -65,7 +66,7 @@ struct ReplicaGroup {
 /// leader. Its time-outs count from the loss, so the election is over at once where enough time has
 /// passed. Votes take the latency of the topology. Where the network is cut, only members vote that
 /// the candidate reaches, and a leader without a majority steps down.
-class Leadership {
+class Leadership : public CountedByCluster {
  public:
   /// Calls `took_office(group)` when a group has a new leader, and for each group at the start of
   /// an epoch.

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "models/store/coordinated_request.h"
+#include "sim/cluster/counters.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/open_times.h"
 
@@ -14,7 +15,7 @@ class Service;
 /// Writes that follow from a record and go to other tables later, such as entries of an index. They
 /// are stored with the record, so no crash loses them. In every interval the node reads them from
 /// there and repeats them until the tables have taken them.
-class Outbox {
+class Outbox : public CountedByCluster {
  public:
   Outbox(Service& service, Duration interval);
   Simulation& simulation() const;
@@ -23,6 +24,10 @@ class Outbox {
   /// `node`. Returns how long it took. The outbox changes the attempt; `writes` must outlive the
   /// task.
   Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes);
+  /// Compatibility alias of deliver().
+  Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {
+    return deliver(attempt, node, writes);
+  }
 
   /// Number of records whose writes are not all delivered.
   std::uint64_t owed() const { return owed_; }

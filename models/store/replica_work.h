@@ -6,6 +6,7 @@
 #include "models/store/coordinated_request.h"
 #include "models/store/shards.h"
 #include "sim/cluster/attempt.h"
+#include "sim/cluster/counters.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -14,7 +15,7 @@ namespace shardsim {
 
 /// The base of everything that sends work to replicas: the table, the sources of random numbers,
 /// and how the time of a request to a replica splits into parts.
-class ReplicaWork {
+class ReplicaWork : public CountedByCluster {
  public:
   ReplicaWork(Shards& shards, std::uint64_t seed)
       : shards_(shards),

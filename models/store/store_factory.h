@@ -1,5 +1,7 @@
 #pragma once
 
+#include <concepts>
+
 #include "models/store/store_config.h"
 #include "sim/cluster/system_kind.h"
 
@@ -78,6 +80,12 @@ class StoreFactory : public SystemFactory {
   };
   void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
                               Allowed allowed) const;
+  /// Compatibility overload. It is a template so that `{}` still selects `Allowed`.
+  template <std::convertible_to<bool> Flag = bool>
+  void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
+                              Flag planners = false) const {
+    refuse_what_knows_keys(f, system, records, Allowed{.planners = static_cast<bool>(planners)});
+  }
 
   StoreConfig store_;
 };

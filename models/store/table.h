@@ -9,6 +9,7 @@
 #include "models/store/replication.h"
 #include "models/store/shards.h"
 #include "models/store/table_view.h"
+#include "sim/cluster/counters.h"
 
 namespace shardsim {
 
@@ -46,7 +47,7 @@ class Scans final : public ReplicaWork {
 /// The operations are tasks that run at the coordinator of a request. Each has its own random
 /// draws, so a system may begin any number of them for a request, one after the other or at once.
 /// Sizes are those of the values that are read or written.
-class Table {
+class Table : public CountedByCluster {
  public:
   explicit Table(const TableSetup& setup);
   Table(const Table&) = delete;

@@ -6,6 +6,7 @@
 #include "models/mitigations/key_map.h"
 #include "models/store/table.h"
 #include "models/time_series/time_series_config.h"
+#include "sim/cluster/counters.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 #include "sim/metrics/metric_sink.h"
@@ -15,7 +16,7 @@ namespace shardsim {
 /// The background work of nodes on the points that they hold: they merge late points into sealed
 /// blocks, roll points up, and delete old ones. This work competes with requests for the nodes'
 /// cores; a turn of it takes one core for a few milliseconds.
-class Upkeep {
+class Upkeep : public CountedByCluster {
  public:
   /// `write` is the mean size of a device's write.
   Upkeep(Table& points, const TimeSeriesConfig& config, Bytes write, std::uint64_t seed)

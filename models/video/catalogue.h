@@ -113,6 +113,7 @@ class Catalogue {
   Listing list_of_both(const Request& request) const;
 
   /// How many pairs of a video and one of its tags there are.
+  double mean_tags() const { return mean_tags_; }
   double all_tags() const { return videos_ * mean_tags_; }
   double videos() const { return videos_; }
   /// The i-th pair of a video and one of its tags: the video's number, and which of its tags it is.

@@ -97,21 +97,25 @@ struct Reply {
     operator LatencyParts() const;
   };
 
-  Failure failure{Failure::none};
+  /// Whether nobody will answer, so that the sender has to time out. Released programs read
+  /// `silent` both as a flag and as a function. It overlays `failure`, so a copy keeps its value.
+  struct Silent {
+    unsigned char failure;
+    // NOLINTNEXTLINE(google-explicit-constructor)
+    operator bool() const { return failure == static_cast<unsigned char>(Failure::timeout); }
+    bool operator()() const { return *this; }
+  };
+
+  union {
+    Failure failure{Failure::none};
+    Silent silent;
+  };
   std::uint32_t partitions_touched{1};
   Parts parts{};
   /// Version of the value read or written; 0: as loaded at the start, or unknown.
   std::uint64_t version{};
   std::uint32_t waiting{};  ///< jobs in the queue of the node that replied
   Duration stale{};  ///< how long a newer value than the one read had been acknowledged; 0: fresh
-  /// Whether nobody will answer, so that whoever asked finds out by a time-out. `silent` is the
-  /// earlier form of `silent()`. It takes no place of its own.
-  struct Silent {
-    // NOLINTNEXTLINE(google-explicit-constructor)
-    operator bool() const;
-    bool operator()() const { return *this; }
-  };
-  [[no_unique_address]] Silent silent{};
 
   bool good() const { return failure == Failure::none; }
   /// This reply, with the time of `before` added, for work that needed both, one after the other.
@@ -124,11 +128,6 @@ struct Reply {
     return both;
   }
 };
-
-static_assert(offsetof(Reply, silent) == 0);
-inline Reply::Silent::operator bool() const {
-  return reinterpret_cast<const Reply*>(this)->failure == Failure::timeout;
-}
 
 class NodeViews;
 class CircuitBreakers;

@@ -140,4 +140,12 @@ class SkippedLoad {
   double passed_{};  ///< what `times` was then
 };
 
+/// Compatibility base for components that register their counters with the cluster. Released
+/// programs reset and collect these counters themselves; such calls now have nothing left to do.
+struct CountedByCluster {
+  void begin_measurement() {}
+  void load_counters(std::vector<LoadCounters>& /*all*/) {}
+  LoadCounters load_counters() { return {}; }
+};
+
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/attempt.h"
+#include "sim/cluster/counters.h"
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/node.h"
 #include "sim/cluster/topology.h"
@@ -34,7 +35,7 @@ struct NetworkCounters {
 /// receiver's interface. It enters while it still leaves (cut-through), so it takes its
 /// transmission time only once. At each interface it waits for earlier messages. The interfaces of
 /// clients are as fast as those of nodes and never busy.
-class Network {
+class Network : public CountedByCluster {
  public:
   Network(Simulation& simulation, const Topology& topology, const NetworkConfig& config,
           Nodes& nodes)

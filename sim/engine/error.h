@@ -1,7 +1,10 @@
 #pragma once
 
+#include <fmt/format.h>
+
 #include <compare>
 #include <cstdint>
+#include <iosfwd>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -33,6 +36,18 @@ struct Problem {
   // NOLINTNEXTLINE(google-explicit-constructor): where programs expect the words alone
   operator std::string() const { return text(); }
   auto operator<=>(const Problem&) const = default;
+
+  // Released programs treat a problem as its text.
+  bool empty() const { return text().empty(); }
+  template <class Traits>
+  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                                      const Problem& p) {
+    return out << p.text();
+  }
+  friend std::string operator+(std::string left, const Problem& p) { return left += p.text(); }
+  friend std::string operator+(const Problem& p, std::string_view right) {
+    return p.text() += right;
+  }
 };
 
 /// The error that a system or a study means by an objection. Their interface has it as a text that
@@ -77,3 +92,10 @@ class RunError : public std::runtime_error {
 };
 
 }  // namespace shardsim
+
+template <>
+struct fmt::formatter<shardsim::Problem> : fmt::formatter<std::string> {
+  auto format(const shardsim::Problem& problem, fmt::format_context& context) const {
+    return fmt::formatter<std::string>::format(problem.text(), context);
+  }
+};

@@ -2,6 +2,7 @@
 
 #include <cmath>
 #include <filesystem>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,16 +13,21 @@
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/run.h"
+#include "sim/scenario/run_estimate.h"
+#include "sim/scenario/version.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/result.h"
 #include "sim/tools/config/sweep_points.h"
 #include "sim/tools/evidence/answer.h"
+#include "sim/tools/evidence/expect.h"
 #include "sim/tools/evidence/selection.h"
 #include "sim/tools/evidence/wording.h"
 #include "sim/tools/search/breakeven.h"
 #include "sim/tools/search/objective.h"
 #include "sim/tools/sweep/load_dial.h"
 #include "sim/tools/sweep/read_results.h"
+#include "sim/tools/sweep/run_points.h"
+#include "sim/tools/sweep/sweep_folder.h"
 #include "sim/tools/sweep/sweep_summary.h"
 #include "sim/tools/trace/bottleneck.h"
 
@@ -37,6 +43,62 @@ inline RunResult run_experiment(const Experiment& experiment, const RunOptions& 
 inline Result run_point(const ConfigFile& config, std::size_t point, const RunOptions& options) {
   Scenario scenario = config.scenario(point);
   return run_point(scenario, options);
+}
+
+struct ReadExperiment {
+  Experiment experiment;
+  ReadReport report;
+};
+inline ReadExperiment read_experiment(const JsonValue& config, const std::string& file,
+                                      const std::string& folder, const Registries& registries,
+                                      const Signposts* signposts = nullptr) {
+  auto [scenario, report] = read_scenario(config, file, folder, registries, signposts);
+  return {std::move(scenario), std::move(report)};
+}
+inline std::string folder_experiment(const std::filesystem::path& folder,
+                                     std::set<std::string> results) {
+  return folder_scenario(folder, std::move(results));
+}
+inline std::string experiment_in(const std::filesystem::path& folder,
+                                 std::set<std::string> results) {
+  return folder_scenario(folder, std::move(results));
+}
+inline std::string hash_of_result(const std::filesystem::path& file) {
+  return result_model(file) == kModelVersion ? result_config_hash(file) : "";
+}
+inline bool is_there(const ConfigFile& config, std::size_t point, const SweepOptions& options) {
+  return results_there(config, {point}, options)[point];
+}
+inline std::string percentile_words(const std::string& step) {
+  return step.starts_with("p999") ? "p99." + step.substr(3) : step;
+}
+inline RunEstimate estimate(const Experiment& experiment, const Workload& /*workload*/) {
+  return estimate(experiment);
+}
+
+/// Calls a reader that collects problems, for callers that collect their texts.
+template <class Read>
+auto with_error_texts(std::vector<std::string>& errors, const Read& read) {
+  std::vector<Problem> problems;
+  auto value = read(problems);
+  for (const Problem& problem : problems) errors.push_back(problem.text());
+  return value;
+}
+inline std::vector<Expectation> read_expectations(const JsonValue& list, const std::string& file,
+                                                  const Registries& registries,
+                                                  std::vector<std::string>& errors) {
+  return with_error_texts(
+      errors, [&](auto& found) { return read_expectations(list, file, registries, found); });
+}
+inline std::vector<std::string> read_metrics(const JsonValue& list, const std::string& at,
+                                             const std::string& file, const Registries& registries,
+                                             std::vector<std::string>& errors) {
+  return with_error_texts(
+      errors, [&](auto& found) { return read_metrics(list, at, file, registries, found); });
+}
+inline std::vector<SweepValues> sweep_points(const JsonValue* sweep, const std::string& file,
+                                             std::vector<std::string>& errors) {
+  return with_error_texts(errors, [&](auto& found) { return sweep_points(sweep, file, found); });
 }
 
 inline std::string value_in(const Point& point, const std::string& setting) {

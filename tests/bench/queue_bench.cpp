@@ -129,7 +129,8 @@ class Queues final : public System {
     node.count_request();
     Node::Job job = node.serve(Duration{service});
     co_await job;
-    client.answer(Reply{.parts = {.queue = job.queued(), .service = job.service()}});
+    client.answer(Reply{.failure = Failure::none,
+                        .parts = {.queue = job.queued(), .service = job.service()}});
   }
   Simulation& simulation_;
   Nodes nodes_;

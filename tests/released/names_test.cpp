@@ -1,7 +1,7 @@
 // Goal: whatever users have written for the released version keeps its meaning. Method: the lists
 // in this folder are what the released command printed. Each name in them must still be known,
 // under the way in which users write it; where something was renamed, its old name is an alias.
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -105,8 +105,9 @@ TEST(ReleasedLists, HaveAllThatWasInThem) {
 TEST(ReleasedConfigs, AreAccepted) {
   for (const std::string& line : lines_of_file(kLists / "configs.txt")) {
     const auto [hash, path] = parted(line);
-    // The text of the first release is in configs/, a later one in second/configs/.
-    const std::array places{kSource / path, kLists / path, kLists / "second" / path};
+    // The text of the first release is in configs/, later ones in second/ and third/.
+    const std::array places{kSource / path, kLists / path, kLists / "second" / path,
+                            kLists / "third" / path};
     const auto* const text = std::ranges::find_if(places, [&](const std::filesystem::path& file) {
       std::error_code unknown;
       return std::filesystem::is_regular_file(file, unknown) &&
@@ -114,7 +115,7 @@ TEST(ReleasedConfigs, AreAccepted) {
     });
     if (text == places.end()) {
       ADD_FAILURE() << path << " has changed since a release. Users have its earlier text: keep "
-                    << "that as tests/released/second/" << path << ", so that it is still checked.";
+                    << "that as tests/released/third/" << path << ", so that it is still checked.";
       continue;
     }
     try {
