@@ -9,8 +9,9 @@ project(
   LANGUAGES CXX)
 
 option(SHARDSIM_COMMAND "Build the command" ${PROJECT_IS_TOP_LEVEL})
-option(SHARDSIM_TESTS "Build the tests and benchmarks" ${PROJECT_IS_TOP_LEVEL})
+option(SHARDSIM_TESTS "Build the tests and benchmarks" OFF)
 option(SHARDSIM_INSTALL "Make the install target" ${PROJECT_IS_TOP_LEVEL})
+option(SHARDSIM_STANDALONE "Build standalone/shardsim, a static binary with the report page inside" OFF)
 # A warning is an error with the compiler of Debian 12, which all changes are built with. Other ones may
 # warn of more.
 set(tested OFF)
@@ -49,43 +50,49 @@ target_compile_options(
                            # A compiler that tidies its memory less often is done sooner.
                            $<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=500000>)
 
+# Boost 1.74 otherwise uses std::unary_function, which libc++ has removed.
+target_compile_definitions(shardsim_flags INTERFACE $<$<CXX_COMPILER_ID:Clang,AppleClang>:BOOST_NO_CXX98_FUNCTION_BASE>)
+
 # The library: every source but those of the command. Adding a file needs no edit here.
 file(GLOB_RECURSE sources RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS sim/*.cpp models/*.cpp
      workloads/*.cpp)
 list(REMOVE_ITEM sources sim/main.cpp)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 
-# What no simulated request passes through has half of the code, and all that uses the JSON library.
-# Optimised less, it compiles in two thirds of the time. Not so a source there that simulates: of an
-# inline function that several have, the linker takes any.
-foreach(source IN LISTS sources)
-  file(STRINGS ${source} json REGEX "nlohmann/json\\.hpp")
-  if(source MATCHES "^sim/(config|scenario|tools)/" OR (json AND source MATCHES "^sim/metrics/"))
-    file(STRINGS ${source} simulates REGEX "sim/(engine/(simulation|random|process)|cluster/cluster)\\.h")
-    if(NOT simulates)
-      list(APPEND beside_runs ${source})
-    endif()
-  endif()
-endforeach()
-list(REMOVE_ITEM sources ${beside_runs})
-add_library(shardsim_beside_runs OBJECT ${beside_runs})
-target_compile_options(shardsim_beside_runs PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
+# No simulated request passes through these folders, which have half of the code. At -O1 they compile in
+# two thirds of the time.
+set(tool_folders "^sim/(config|scenario|tools)/")
+set(tool_sources ${sources})
+list(FILTER tool_sources INCLUDE REGEX ${tool_folders})
+list(FILTER sources EXCLUDE REGEX ${tool_folders})
+add_library(shardsim_tools OBJECT ${tool_sources})
+target_compile_options(shardsim_tools PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
 
-# A library that stays here need not have copies of its objects.
-if(NOT SHARDSIM_INSTALL)
+# The command finds its files at these paths only; see sim/tools/cli/program_files.h.
+include(GNUInstallDirs)
+file(RELATIVE_PATH share_dir ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/shardsim)
+set(source_dir ${PROJECT_SOURCE_DIR})
+if(SHARDSIM_STANDALONE) # packages leave this machine
+  set(source_dir "")
+endif()
+configure_file(cmake/build_paths.cpp.in build_paths.cpp @ONLY)
+
+# A library that is not installed can be a thin archive.
+if(NOT SHARDSIM_INSTALL AND NOT APPLE)
   set(CMAKE_CXX_ARCHIVE_CREATE "<CMAKE_AR> qcST <TARGET> <OBJECTS>")
   set(CMAKE_CXX_ARCHIVE_APPEND "<CMAKE_AR> qST <TARGET> <OBJECTS>")
 endif()
 include(cmake/embed.cmake)
-add_library(shardsim STATIC ${sources} $<TARGET_OBJECTS:shardsim_beside_runs> ${embedded_tar}.o
-                            ${commit_source})
+set(generated ${PROJECT_BINARY_DIR}/embedded_files.cpp ${commit_source})
+add_library(shardsim STATIC ${sources} $<TARGET_OBJECTS:shardsim_tools> ${generated}
+                            ${PROJECT_BINARY_DIR}/build_paths.cpp)
 add_library(shardsim::shardsim ALIAS shardsim)
-# Without a target of their own, these files would wait for shardsim_beside_runs, and all others for them.
-add_custom_target(shardsim_generated DEPENDS ${embedded_tar}.o ${commit_source})
+# Without a target of their own, these files would wait for shardsim_tools, and all others for them.
+add_custom_target(shardsim_generated DEPENDS ${generated})
 add_dependencies(shardsim shardsim_generated)
 compile_in_parts(shardsim "${sources}" "workloads=workloads|sim/records" sim=sim
                  "store=models/(store|mitigations|rebalancing)" "placement=models/(placement|lab)" systems=models)
-compile_in_parts(shardsim_beside_runs "${beside_runs}" cli=sim/tools/cli tools=sim/tools config=sim)
+compile_in_parts(shardsim_tools "${tool_sources}" cli=sim/tools/cli tools=sim/tools config=sim)
 target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # A header compiles alone: its source includes it first (a test sees to that), or it is in the set
@@ -105,20 +112,20 @@ target_sources(
 set_target_properties(shardsim PROPERTIES INTERFACE_HEADER_SETS_TO_VERIFY headers_alone)
 target_link_libraries(
   shardsim
-  PUBLIC fmt::fmt Boost::headers Threads::Threads
+  PUBLIC fmt::fmt-header-only Boost::headers shardsim::Random123 Threads::Threads
   PRIVATE $<BUILD_INTERFACE:shardsim_flags> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
           $<BUILD_INTERFACE:CLI11::CLI11> PkgConfig::zstd PkgConfig::xxhash
           ZLIB::ZLIB)
 get_target_property(libraries shardsim LINK_LIBRARIES)
-target_link_libraries(shardsim_beside_runs PRIVATE ${libraries})
-target_include_directories(shardsim_beside_runs PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_features(shardsim_beside_runs PRIVATE cxx_std_20)
-set_target_properties(shardsim_beside_runs PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(shardsim_tools PRIVATE ${libraries})
+target_include_directories(shardsim_tools PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_features(shardsim_tools PRIVATE cxx_std_20)
+set_target_properties(shardsim_tools PROPERTIES CXX_EXTENSIONS OFF)
 
 # With a sanitizer, the headers of the standard library are a seventh of what a unit takes to compile.
 # The other builds do without: there, a missing #include is noticed.
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
-  foreach(target shardsim shardsim_beside_runs)
+  foreach(target shardsim shardsim_tools)
     target_precompile_headers(
       ${target}
       PRIVATE
@@ -136,15 +143,9 @@ if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
       <string>
       <unordered_map>
       <vector>
-      <fmt/core.h>)
+      <fmt/format.h>)
   endforeach()
 endif()
-
-# Where an installed command finds the configs and the reports' page, from its own folder, so that the
-# installation may move; in a checkout they are in the working directory.
-include(GNUInstallDirs)
-file(RELATIVE_PATH share_dir ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/shardsim)
-target_compile_definitions(shardsim_beside_runs PRIVATE SHARDSIM_SHARE_DIR="${share_dir}")
 
 include(cmake/moved_headers.cmake)
 
@@ -153,6 +154,10 @@ if(SHARDSIM_COMMAND)
   add_executable(shardsim_cli sim/main.cpp)
   set_target_properties(shardsim_cli PROPERTIES OUTPUT_NAME shardsim CXX_EXTENSIONS OFF)
   target_link_libraries(shardsim_cli PRIVATE shardsim shardsim_flags)
+endif()
+
+if(SHARDSIM_STANDALONE)
+  include(cmake/standalone.cmake)
 endif()
 
 if(SHARDSIM_INSTALL)

@@ -1,28 +1,34 @@
-# Puts the ready configs, and data that they need, into the program: one object with a tar file,
-# which sim/tools/cli/find_configs.cpp reads. The object takes no compiler, and the program reads it only
-# when it looks for a ready config.
-set(embedded_most 1000000)  # a larger file is left out, and the command says where to get it
-file(GLOB_RECURSE embedded RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS configs/*.json
-     workloads/data/*)
-list(FILTER embedded EXCLUDE REGEX "\\.schema\\.json$")
-foreach(file IN LISTS embedded)
+# embed_files(NAME LINE...) generates NAME.cpp in the build folder from cmake/NAME.cpp.in. Each LINE is
+# PATH_IN_PROGRAM=PATH_ON_DISK. It is generated again when a file after DEPENDS changes.
+function(embed_files name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "DEPENDS")
+  set(out ${PROJECT_BINARY_DIR}/${name})
+  list(JOIN arg_UNPARSED_ARGUMENTS "\n" lines)
+  file(CONFIGURE OUTPUT ${out}.txt CONTENT "@lines@\n" @ONLY)
+  set(cmake_dir ${PROJECT_SOURCE_DIR}/cmake)
+  add_custom_command(
+    OUTPUT ${out}.cpp
+    COMMAND ${CMAKE_COMMAND} -D LIST=${out}.txt -D TEMPLATE=${cmake_dir}/${name}.cpp.in -D OUT=${out}.cpp
+            -P ${cmake_dir}/write_embedded.cmake
+    DEPENDS ${out}.txt ${cmake_dir}/${name}.cpp.in ${cmake_dir}/write_embedded.cmake ${arg_DEPENDS}
+    VERBATIM)
+  set_source_files_properties(
+    ${out}.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON
+                          COMPILE_OPTIONS -Wno-overlength-strings)
+endfunction()
+
+# The built-in scenarios and their data. A larger file is left out, and the command says where to get it.
+set(max_embedded_bytes 1000000)
+file(GLOB_RECURSE candidates RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS configs/*.json workloads/data/*)
+list(FILTER candidates EXCLUDE REGEX "\\.schema\\.json$")
+list(SORT candidates)
+set(embedded)
+set(embedded_paths)
+foreach(file IN LISTS candidates)
   file(SIZE ${PROJECT_SOURCE_DIR}/${file} size)
-  if(size GREATER embedded_most)
-    list(REMOVE_ITEM embedded ${file})
+  if(size LESS_EQUAL max_embedded_bytes)
+    list(APPEND embedded ${file}=${PROJECT_SOURCE_DIR}/${file})
+    list(APPEND embedded_paths ${PROJECT_SOURCE_DIR}/${file})
   endif()
 endforeach()
-list(TRANSFORM embedded PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE embedded_paths)
-
-# The linker names the symbols after the file: _binary_embedded_files_start. It is GNU's, whatever links
-# the program, since LLVM's does not know the target of an object that it makes of data alone.
-find_program(SHARDSIM_GNU_LINKER NAMES ld.bfd ld REQUIRED)
-mark_as_advanced(SHARDSIM_GNU_LINKER)
-set(embedded_tar ${PROJECT_BINARY_DIR}/embedded_files)
-add_custom_command(
-  OUTPUT ${embedded_tar}.o
-  COMMAND ${CMAKE_COMMAND} -E tar cf ${embedded_tar} --format=gnutar --mtime=1970-01-01 ${embedded}
-  COMMAND ${CMAKE_COMMAND} -E chdir ${PROJECT_BINARY_DIR} ${SHARDSIM_GNU_LINKER} -r -b binary -z noexecstack
-          -o embedded_files.o embedded_files
-  DEPENDS ${embedded_paths}
-  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-  VERBATIM)
+embed_files(embedded_files ${embedded} DEPENDS ${embedded_paths})

@@ -16,7 +16,7 @@ install(DIRECTORY models sim DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/shardsim
 install(EXPORT shardsimTargets NAMESPACE shardsim:: DESTINATION ${package_dir})
 configure_package_config_file(cmake/shardsimConfig.cmake.in shardsimConfig.cmake
                               INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(shardsimConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(shardsimConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/shardsimConfig.cmake
               ${PROJECT_BINARY_DIR}/shardsimConfigVersion.cmake cmake/linked_libraries.cmake
         DESTINATION ${package_dir})

@@ -126,7 +126,9 @@ class alignas(64) PartitionConsumer {
   struct Due {
     Time ends{};  ///< the end of its window
     std::uint64_t sum{};
-    auto operator<=>(const Due&) const = default;
+    bool operator>(const Due& other) const {
+      return ends != other.ends ? ends > other.ends : sum > other.sum;
+    }
   };
   /// Sums by the end of their windows, the earliest on top.
   using DueSums =

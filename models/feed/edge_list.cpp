@@ -1,4 +1,4 @@
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -154,8 +154,8 @@ class EdgeList final : public SocialGraph {
   /// another thread does so for the other users. followers_ has where each user's next follower
   /// goes, so in the end it has where the group of the next user begins.
   void list_followers(std::uint32_t first, std::uint32_t last) {
-    constexpr auto kRelaxed = std::memory_order_relaxed;
-    const auto word = [&](std::size_t i) { return std::atomic_ref{edges_[i]}; };
+    // Builtins, because libc++ has no std::atomic_ref before version 19.
+    const auto load = [&](std::size_t i) { return __atomic_load_n(&edges_[i], __ATOMIC_RELAXED); };
     std::array<std::uint64_t, 64> some;
     std::size_t n = 0;
     // Cache misses take most of the time, so 64 edges are fetched together.
@@ -164,13 +164,13 @@ class EdgeList final : public SocialGraph {
       for (const std::uint64_t e : now) __builtin_prefetch(&followers_[lower(e)], 1);
       for (const std::uint64_t e : now) __builtin_prefetch(&edges_[followers_[lower(e)]], 1);
       for (const std::uint64_t e : now) {
-        const auto to = word(followers_[lower(e)]++);
-        to.store(edge(upper(e), lower(to.load(kRelaxed))), kRelaxed);
+        const std::size_t to = followers_[lower(e)]++;
+        __atomic_store_n(&edges_[to], edge(upper(e), lower(load(to))), __ATOMIC_RELAXED);
       }
     };
     for (std::uint32_t user = 0; user < users(); ++user) {
       for (std::size_t i = follows_[user]; i < follows_[user + 1]; ++i) {
-        const std::uint32_t followed = lower(word(i).load(kRelaxed));
+        const std::uint32_t followed = lower(load(i));
         some[n] = edge(user, followed);
         n += followed - first < last - first ? 1 : 0;
         if (n == some.size()) write();

@@ -1,11 +1,14 @@
 #include "sim/engine/memory.h"
 
-#include <malloc.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 
 #include <initializer_list>
 #include <limits>
+
+#if __has_include(<malloc.h>)
+#include <malloc.h>
+#endif
 
 namespace shardsim {
 
@@ -19,7 +22,9 @@ void* allocate_large(std::size_t bytes) {
   if (bytes < kLarge) return ::operator new(bytes, kLine);
   const std::size_t pages = (bytes + kPage - 1) / kPage;
   void* memory = ::operator new(pages* kPage, std::align_val_t{kPage});
+#ifdef MADV_HUGEPAGE
   madvise(memory, pages * kPage, MADV_HUGEPAGE);
+#endif
   return memory;
 }
 
@@ -32,6 +37,7 @@ void free_large(void* memory, std::size_t bytes) noexcept {
 }
 
 void reuse_memory() {
+#ifdef M_TOP_PAD
   constexpr int kMiB = 1024 * 1024;
   mallopt(M_TRIM_THRESHOLD, std::numeric_limits<int>::max());
   mallopt(M_MMAP_THRESHOLD, 32 * kMiB);  // the largest value that the library accepts
@@ -42,6 +48,7 @@ void reuse_memory() {
     if (getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY) return;
   }
   mallopt(M_TOP_PAD, 64 * kMiB);
+#endif
 }
 
 }  // namespace shardsim

@@ -292,10 +292,11 @@ RunResult run_study(const Scenario& scenario, const RunOptions& options) {
   const auto begun = std::chrono::steady_clock::now();
   StudyInput input{.seed = scenario.seed, .threads = options.threads};
   if (options.progress) {
-    static constexpr Duration kWhole{1'000'000'000};
+    static constexpr Duration kFullProgress{1'000'000'000};
     input.progress = [&](double part) {
-      const auto done = static_cast<std::int64_t>(part * static_cast<double>(kWhole.count()));
-      options.progress({.simulated = Duration{done}, .duration = kWhole});
+      const auto done =
+          static_cast<std::int64_t>(part * static_cast<double>(kFullProgress.count()));
+      options.progress({.simulated = Duration{done}, .duration = kFullProgress});
     };
   }
   RunResult result;

@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-inline constexpr std::string_view kVersion = "0.1.0";
+inline constexpr std::string_view kVersion = "0.2.0";
 
 /// The version of the simulated model. Every commit on main that changes the metrics of an existing
 /// config raises it by one and adds a line to tests/determinism/model_versions.txt; a test compares

@@ -1,5 +1,6 @@
 // The commands that run and check configs, as a user calls them: what they print, write and return.
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -378,7 +379,7 @@ TEST_F(Commands, HelpHasExamplesAndVersionIsOneLine) {
     EXPECT_EQ(s.status, 0);
     EXPECT_NE(s.out.find("Examples:"), std::string::npos) << words.front();
   }
-  const std::regex version{R"(shardsim 0\.1\.0( \(commit [0-9a-f]{10}\))?\n)"};
+  const std::regex version{R"(shardsim 0\.2\.0( \(commit [0-9a-f]{10}\))?\n)"};
   EXPECT_TRUE(std::regex_match(say({"--version"}).out, version));
 }
 

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdlib>
 #include <ostream>
 #include <string>
@@ -19,14 +18,6 @@
 #include "sim/engine/error.h"
 #include "sim/tools/cli/terminal.h"
 
-// The linker makes these symbols from the name of the tar file.
-extern "C" {
-// NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp)
-extern const char _binary_embedded_files_start[];
-extern const char _binary_embedded_files_end[];
-// NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp)
-}
-
 namespace shardsim {
 
 namespace {
@@ -34,25 +25,6 @@ namespace {
 /// Below this folder the embedded files have the same paths as in the source. Its name is in the
 /// results of embedded configs.
 constexpr std::string_view kUnpackedFolder = "shardsim/embedded";
-
-/// The regular files of a tar file. Before each there is a block of 512 bytes with its name, its
-/// size in octal digits and its type.
-std::vector<EmbeddedFile> files_of_tar(std::string_view tar) {
-  constexpr std::size_t kBlock = 512;
-  std::vector<EmbeddedFile> files;
-  while (tar.size() >= kBlock && tar.front() != '\0') {
-    const std::string_view name = tar.substr(0, 100);
-    const std::string_view digits = tar.substr(124, 11);
-    std::size_t size = 0;
-    std::from_chars(digits.data(), digits.data() + digits.size(), size, 8);
-    if (tar[156] == '0') {
-      files.push_back({name.substr(0, name.find('\0')), tar.substr(kBlock, size)});
-    }
-    tar.remove_prefix(std::min(tar.size(), kBlock + (size + kBlock - 1) / kBlock * kBlock));
-  }
-  std::ranges::sort(files, {}, &EmbeddedFile::path);
-  return files;
-}
 
 /// Folders that may take the files, the best first.
 std::vector<std::filesystem::path> folders_for_files() {
@@ -104,12 +76,6 @@ const EmbeddedFile* embedded_file(std::string_view path) {
 }
 
 }  // namespace
-
-std::span<const EmbeddedFile> embedded_files() {
-  static const std::vector<EmbeddedFile> files =
-      files_of_tar({_binary_embedded_files_start, _binary_embedded_files_end});
-  return files;
-}
 
 std::filesystem::path unpacked(const EmbeddedFile& config) {
   const std::filesystem::path path{config.path};
@@ -195,25 +161,6 @@ bool ends_in(std::string path, const std::string& written) {
 }
 
 }  // namespace
-
-std::filesystem::path installed_folder() {
-#ifdef SHARDSIM_SHARE_DIR
-  std::error_code ignored;
-  const std::filesystem::path bin = std::filesystem::canonical("/proc/self/exe", ignored);
-  auto installed = (bin.parent_path() / SHARDSIM_SHARE_DIR).lexically_normal();
-  if (std::filesystem::is_directory(installed, ignored)) return installed;
-#endif
-  return {};
-}
-
-std::filesystem::path source_folder() {
-  std::error_code ignored;
-  const std::filesystem::path command = std::filesystem::canonical("/proc/self/exe", ignored);
-  for (auto at = command.parent_path(); at != at.parent_path(); at = at.parent_path()) {
-    if (std::filesystem::exists(at / "report" / "bundle.js", ignored)) return at;
-  }
-  return {};
-}
 
 std::filesystem::path configs_folder() {
   if (folder_is_chosen()) return std::getenv("SHARDSIM_CONFIGS");

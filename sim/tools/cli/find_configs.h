@@ -6,17 +6,9 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/tools/cli/program_files.h"
+
 namespace shardsim {
-
-/// A file that is a part of this program: a ready config, or data that one needs (see
-/// cmake/embed.cmake).
-struct EmbeddedFile {
-  std::string_view path;  ///< as in the source folder: "configs/kv_store/hot_keys.json"
-  std::string_view text;
-};
-
-/// All embedded files, ordered by path.
-std::span<const EmbeddedFile> embedded_files();
 
 /// Writes an embedded config, and the data files that it names, below the user's folder for such
 /// files, and returns the path of the config there. So it is read, and its results run again, like
@@ -29,11 +21,6 @@ std::filesystem::path unpacked(const EmbeddedFile& config);
 void unpack_data_for(std::string_view text);
 
 struct Terminal;
-
-/// The source folder in which this command was built, where it still is. Empty if there is none.
-std::filesystem::path source_folder();
-/// The folder with what was installed with this command. Empty if there is none.
-std::filesystem::path installed_folder();
 
 /// The folder of the configs that come with shardsim (ready configs). It is $SHARDSIM_CONFIGS, or
 /// else `configs/` in the working directory, or else the folder that was installed with this

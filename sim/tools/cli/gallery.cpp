@@ -1,10 +1,11 @@
 #include "sim/tools/cli/gallery.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cmath>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <ostream>
 
 #include "sim/config/json_text.h"
@@ -25,13 +26,15 @@ nlohmann::ordered_json reference_of(const std::string& config) {
   const std::filesystem::path reference = std::filesystem::path("results/reference") /
                                           std::filesystem::path{config}.lexically_relative(configs);
   std::error_code unknown;
-  std::filesystem::path file;
-  for (const auto& folder : {configs / "..", source_folder(), installed_folder()}) {
+  std::filesystem::path file = reference;
+  std::optional<std::string> text{bundled_file(reference.generic_string())};
+  for (const auto& folder : {configs / "..", installed_folder(), source_folder()}) {
+    if (text || folder.empty()) continue;
     file = (folder / reference).lexically_normal();
-    if (std::filesystem::exists(file, unknown)) break;
+    if (std::filesystem::exists(file, unknown)) text = read_whole(file);
   }
-  if (!std::filesystem::exists(file, unknown)) return {};
-  nlohmann::ordered_json all = nlohmann::ordered_json::parse(read_whole(file), nullptr, false);
+  if (!text) return {};
+  nlohmann::ordered_json all = nlohmann::ordered_json::parse(*text, nullptr, false);
   const nlohmann::ordered_json::json_pointer first{"/sections/0"};
   if (!all.is_object() || !all.contains(first)) {
     throw UsageError(

@@ -1,16 +1,17 @@
 #include "sim/tools/cli/report_page.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
+#include <unistd.h>
 
 #include <cerrno>
-#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
+#include <optional>
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/tools/cli/find_configs.h"
+#include "sim/tools/cli/program_files.h"
 
 namespace shardsim {
 
@@ -38,35 +39,60 @@ void build(const std::filesystem::path& script) {
   throw RunError(complaint);
 }
 
-/// The folder with page.html and figures.mjs. It is $SHARDSIM_REPORT. If that is not set, the page
-/// is built in the source folder from which this command comes. If there is none, it is the
-/// installed folder.
-std::filesystem::path built_page() {
+/// The folder with page.html and figures.mjs: $SHARDSIM_REPORT, else the installed one, else that
+/// of the source tree, where they are built first. Empty if they are inside the binary.
+std::filesystem::path page_folder() {
   const char* named = std::getenv("SHARDSIM_REPORT");
   if (named != nullptr && *named != '\0') return named;
-  if (const std::filesystem::path source = source_folder(); !source.empty()) {
-    build(source / "report" / "build");
-    return source / "build" / "report";
-  }
+  if (bundled_file("report/page.html")) return {};
   std::error_code ignored;
-  std::filesystem::path installed = installed_folder() / "report";
-  if (std::filesystem::exists(installed / "page.html", ignored)) return installed;
-  throw RunError(
-      "this installation has no page for reports; run report/build in the source before you "
-      "install");
+  const std::filesystem::path installed = installed_folder();
+  if (!installed.empty() && std::filesystem::exists(installed / "report/page.html", ignored)) {
+    return installed / "report";
+  }
+  const std::filesystem::path source = source_folder();
+  if (source.empty() || !std::filesystem::exists(source / "report/build", ignored)) {
+    throw RunError(
+        "this binary has no report page, and the source tree that it was built from is not here; "
+        "use a package or the standalone binary (cmake --workflow --preset package)");
+  }
+  build(source / "report/build");
+  return source / "build/report";
 }
 
-/// The file is empty where the module could not be compiled.
-bool has_laboratory(const std::filesystem::path& folder) {
-  std::error_code missing;
-  const std::uintmax_t size = std::filesystem::file_size(folder / kLaboratory, missing);
-  return !missing && size > 0;
+/// A file from page_folder(); empty if there is none.
+std::string page_file(const std::filesystem::path& folder, const std::string& name) {
+  if (folder.empty()) return std::string{bundled_file("report/" + name).value_or("")};
+  std::error_code unknown;
+  return std::filesystem::exists(folder / name, unknown) ? read_whole(folder / name) : "";
 }
+
+/// A copy of a script in a private temporary folder.
+class TemporaryScript {
+ public:
+  TemporaryScript(const std::string& name, const std::string& text) {
+    std::string folder = std::filesystem::temp_directory_path() / "shardsim-XXXXXX";
+    if (::mkdtemp(folder.data()) == nullptr) throw cannot_write(folder, errno);
+    path_ = std::filesystem::path{folder} / name;
+    write_whole(path_, text);
+  }
+  TemporaryScript(const TemporaryScript&) = delete;
+  TemporaryScript& operator=(const TemporaryScript&) = delete;
+  ~TemporaryScript() {
+    std::error_code ignored;
+    std::filesystem::remove_all(path_.parent_path(), ignored);
+  }
+  const std::filesystem::path& path() const { return path_; }
+
+ private:
+  std::filesystem::path path_;
+};
 
 }  // namespace
 
 void check_laboratory() {
-  if (has_laboratory(built_page())) return;
+  // The file is empty if the module could not be compiled.
+  if (!page_file(page_folder(), kLaboratory).empty()) return;
   throw RunError(
       "there is no laboratory here, since it is compiled by clang for WebAssembly; in the source, "
       "cmake/install_packages laboratory installs what that needs");
@@ -75,14 +101,15 @@ void check_laboratory() {
 std::string report_page(const std::string& data, bool laboratory) {
   constexpr std::string_view kPlace = "{{data}}";
   constexpr std::string_view kPlaceOfLaboratory = "{{laboratory}}";
-  const std::filesystem::path folder = built_page();
-  std::string page = read_whole(folder / "page.html");
+  const std::filesystem::path folder = page_folder();
+  std::string page =
+      folder.empty() ? page_file(folder, "page.html") : read_whole(folder / "page.html");
   if (const std::size_t at = page.find(kPlaceOfLaboratory); at != std::string::npos) {
-    const bool there = laboratory && has_laboratory(folder);
+    const std::string module = laboratory ? page_file(folder, kLaboratory) : "";
     page.replace(at, kPlaceOfLaboratory.size(),
-                 there ? R"(<script type="application/json" id="laboratory">)" +
-                             read_whole(folder / kLaboratory) + "</script>"
-                       : "");
+                 module.empty() ? ""
+                                : R"(<script type="application/json" id="laboratory">)" + module +
+                                      "</script>");
   }
   const std::size_t place = page.find(kPlace);
   if (place == std::string::npos) throw RunError("the page has no place for the data");
@@ -94,7 +121,11 @@ std::string report_page(const std::string& data, bool laboratory) {
 }
 
 void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
-  const std::string program = (built_page() / "figures.mjs").string();
+  const std::string name = "figures.mjs";
+  const std::filesystem::path page = page_folder();
+  std::optional<TemporaryScript> copy;
+  const std::string program =
+      page.empty() ? copy.emplace(name, page_file(page, name)).path() : page / name;
   if (std::system("command -v node >/dev/null") != 0) {
     throw RunError(
         "figures are drawn by node, which is not installed: sudo apt-get install -y nodejs");

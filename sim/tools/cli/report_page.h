@@ -6,9 +6,9 @@
 namespace shardsim {
 
 // These functions create the page and the figures of a report from its data, which is JSON text. A
-// program in `report/` does the work. It was installed with the command, or is built with node and
-// npm when it is first needed. All functions throw RunError if it is missing or can't be built. The
-// message gives the reason and says what to install.
+// program in `report/` does the work. It is inside the binary, was installed with it, or is built
+// with node and npm when it is first needed. All functions throw RunError if it is missing or can't
+// be built. The message gives the reason and says what to install.
 
 /// Returns the text of an HTML file that needs no other file. With `laboratory` it also has the
 /// laboratory, if there is one: few machines can compile it.

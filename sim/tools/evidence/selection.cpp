@@ -1,9 +1,9 @@
 #include "sim/tools/evidence/selection.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "sim/config/json_value.h"
+#include "sim/config/parse_double.h"
 
 namespace shardsim {
 
@@ -46,8 +46,8 @@ bool same_value(std::string_view a, std::string_view b) {
   if (a == b) return true;
   double x = 0;
   double y = 0;
-  const auto one = std::from_chars(a.data(), a.data() + a.size(), x);
-  const auto two = std::from_chars(b.data(), b.data() + b.size(), y);
+  const auto one = parse_double(a.data(), a.data() + a.size(), x);
+  const auto two = parse_double(b.data(), b.data() + b.size(), y);
   return one.ec == std::errc{} && two.ec == std::errc{} && one.ptr == a.data() + a.size() &&
          two.ptr == b.data() + b.size() && x == y;
 }

@@ -1,11 +1,11 @@
 #include "sim/tools/evidence/shown_figure.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
-#include <charconv>
 #include <optional>
 
 #include "sim/config/metric_bound.h"
+#include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/metric_path.h"
 
@@ -40,7 +40,7 @@ ShownFigure shown_figure(std::string_view name) {
   if (end == bound) return {.metric = std::string{name}};
   ShownFigure shown{.metric = std::string{name.substr(0, end)},
                     .sign = std::string{name.substr(end + 1, bound - end - 1)}};
-  std::from_chars(name.data() + bound + 1, name.data() + name.size(), shown.bound);
+  parse_double(name.data() + bound + 1, name.data() + name.size(), shown.bound);
   return shown;
 }
 

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
 #include <cmath>
 #include <map>
 #include <optional>
 
+#include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
 #include "sim/records/date_text.h"
 #include "sim/records/line_reader.h"
@@ -25,7 +25,7 @@ using Spans = std::vector<MeasuredSpan>;
 
 double number_at_front(std::string_view text) {
   double number = kNotMeasured;
-  std::from_chars(text.data(), text.data() + text.size(), number);
+  parse_double(text.data(), text.data() + text.size(), number);
   return number;
 }
 

@@ -1,0 +1,35 @@
+# standalone/shardsim in the build folder: a statically linked command that also contains the report
+# page, the laboratory and the reference results, so that it needs no other file.
+set(page ${PROJECT_SOURCE_DIR}/build/report)
+add_custom_target(
+  shardsim_report_page
+  COMMAND ${PROJECT_SOURCE_DIR}/report/build
+  COMMAND ${CMAKE_COMMAND} -E touch report_page.stamp
+  BYPRODUCTS ${PROJECT_BINARY_DIR}/report_page.stamp
+  USES_TERMINAL)
+file(GLOB_RECURSE references RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS results/reference/*.json)
+set(bundled)
+foreach(file page.html figures.mjs laboratory.json licences.txt)
+  list(APPEND bundled report/${file}=${page}/${file})
+endforeach()
+foreach(file IN LISTS references)
+  list(APPEND bundled ${file}=${PROJECT_SOURCE_DIR}/${file})
+endforeach()
+embed_files(bundled_files ${bundled} DEPENDS shardsim_report_page ${PROJECT_BINARY_DIR}/report_page.stamp)
+
+# The library target links shared libraries, so this one names the archives itself.
+set(archives)
+foreach(library zstd xxhash z)
+  find_library(SHARDSIM_STATIC_${library} lib${library}.a HINTS ${${library}_LIBRARY_DIRS} REQUIRED)
+  mark_as_advanced(SHARDSIM_STATIC_${library})
+  list(APPEND archives ${SHARDSIM_STATIC_${library}})
+endforeach()
+add_executable(shardsim_standalone sim/main.cpp ${PROJECT_BINARY_DIR}/bundled_files.cpp)
+add_dependencies(shardsim_standalone shardsim)
+target_compile_features(shardsim_standalone PRIVATE cxx_std_20)
+target_compile_definitions(shardsim_standalone PRIVATE $<TARGET_PROPERTY:shardsim,INTERFACE_COMPILE_DEFINITIONS>)
+target_include_directories(shardsim_standalone PRIVATE $<TARGET_PROPERTY:shardsim,INTERFACE_INCLUDE_DIRECTORIES>)
+target_link_libraries(shardsim_standalone PRIVATE shardsim_flags $<TARGET_FILE:shardsim> ${archives} Threads::Threads)
+target_link_options(shardsim_standalone PRIVATE -static -s)
+set_target_properties(shardsim_standalone PROPERTIES OUTPUT_NAME shardsim CXX_EXTENSIONS OFF
+                                                     RUNTIME_OUTPUT_DIRECTORY standalone)

@@ -1,0 +1,20 @@
+# Writes a C++ source that contains files as string literals:
+# cmake -D LIST=FILE -D TEMPLATE=FILE -D OUT=FILE -P cmake/write_embedded.cmake
+# LIST has a line NAME=PATH for each file. In TEMPLATE, @entries@ stands for the EmbeddedFile list.
+file(STRINGS ${LIST} lines ENCODING UTF-8)
+set(entries)
+foreach(line IN LISTS lines)
+  string(REGEX MATCH "^([^=]+)=(.+)$" line "${line}")
+  set(name ${CMAKE_MATCH_1})
+  set(path ${CMAKE_MATCH_2})
+  if(NOT EXISTS ${path})
+    message(WARNING "${name} does not exist, so it is not embedded")
+    continue()
+  endif()
+  file(SIZE ${path} size)
+  file(READ ${path} bytes HEX)
+  string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${bytes}")
+  string(APPEND entries "    {\"${name}\", {\"${bytes}\", ${size}}},\n")
+endforeach()
+configure_file(${TEMPLATE} ${OUT} @ONLY)
+file(TOUCH ${OUT})
