@@ -32,10 +32,18 @@ target_compile_definitions(
 target_compile_options(
   shardsim_test_support INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og;-g0>
                                   $<$<CONFIG:Debug>:-O0;-fno-sanitize=undefined>)
-# GNU's gold links in half the time. Of an inline function the linker takes the first copy, so the
-# library, whose copy is the optimised one, stands before the tests.
-target_link_options(shardsim_test_support INTERFACE $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>
-                    LINKER:--whole-archive,$<TARGET_FILE:shardsim>,--no-whole-archive)
+# Optional: gold links in half the time. The linker takes the first copy of an inline function, so the
+# tests run faster if the optimized library comes before them.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=gold SHARDSIM_HAS_GOLD)
+if(SHARDSIM_HAS_GOLD)
+  target_link_options(shardsim_test_support INTERFACE $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>)
+endif()
+check_linker_flag(CXX LINKER:--no-whole-archive SHARDSIM_HAS_WHOLE_ARCHIVE)
+if(SHARDSIM_HAS_WHOLE_ARCHIVE)
+  target_link_options(shardsim_test_support INTERFACE
+                      LINKER:--whole-archive,$<TARGET_FILE:shardsim>,--no-whole-archive)
+endif()
 
 # The headers of the test libraries take longer to compile than most tests do, so they are compiled
 # once for all programs.
@@ -129,6 +137,15 @@ if(libmemcached_FOUND)
   target_compile_definitions(placement_test PRIVATE SHARDSIM_HAS_LIBMEMCACHED)
 endif()
 
+# The fuzz targets: the test replays their corpus, and the preset `fuzz` links them with libFuzzer.
+target_sources(fuzz_test PRIVATE fuzz/targets.cpp)
+set_source_files_properties(fuzz/targets.cpp PROPERTIES UNITY_GROUP fuzz_0)
+if(CMAKE_CXX_FLAGS MATCHES "fuzzer-no-link")
+  add_executable(fuzzer fuzz/fuzz_main.cpp fuzz/targets.cpp)
+  target_link_libraries(fuzzer PRIVATE shardsim shardsim_flags)
+  target_link_options(fuzzer PRIVATE -fsanitize=fuzzer)
+endif()
+
 # The swarm runs random simulations. It is a program, and a library that its own tests use.
 file(GLOB swarm_files CONFIGURE_DEPENDS swarm_runs/*.cpp)
 list(FILTER swarm_files EXCLUDE REGEX "_(test|main)\\.cpp$")
@@ -148,6 +165,8 @@ add_test(NAME swarm.Runs50 COMMAND swarm --seeds 50 --jobs 1)
 set_tests_properties(swarm.Runs50 PROPERTIES LABELS unit TIMEOUT 300)
 add_test(NAME swarm.Runs2000 COMMAND swarm --seeds 2000)
 set_tests_properties(swarm.Runs2000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
+add_test(NAME swarm.Commands COMMAND swarm --commands --seeds 24 --jobs 1)
+set_tests_properties(swarm.Commands PROPERTIES LABELS slow TIMEOUT 900)
 add_test(NAME planted.PatchesApply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run --check)
 set_tests_properties(planted.PatchesApply PROPERTIES LABELS unit)
 

@@ -1,6 +1,7 @@
 // The program that tests/swarm runs: random simulations, each of them audited. --help has the
 // options.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -16,6 +17,7 @@
 #include "sim/engine/error.h"
 #include "tests/support/built_in.h"
 #include "tests/swarm_runs/checked_run.h"
+#include "tests/swarm_runs/commands.h"
 #include "tests/swarm_runs/isolated.h"
 #include "tests/swarm_runs/shrink.h"
 #include "tests/swarm_runs/vocabulary.h"
@@ -36,6 +38,7 @@ struct Options {
   std::string config;
   std::string out{"results/swarm"};
   bool show{};
+  bool commands{};
 };
 
 // One in this many seeds runs twice, to check that the result is the same.
@@ -243,6 +246,9 @@ int main(int argc, char** argv) {
   app.add_option("--out", o.out, "Folder for the configs that fail")->capture_default_str();
   app.add_option("--config", o.config, "Judge the run of this config instead")
       ->check(CLI::ExistingFile);
+  app.add_flag(
+      "--commands", o.commands,
+      "Run check, capacity, advise, why, breakeven, compare and report on each config instead");
   app.add_flag("--show", o.show, "Print the first seed's config instead of running it");
   try {
     app.parse(argc, argv);
@@ -253,6 +259,7 @@ int main(int argc, char** argv) {
     fmt::print("{}\n", draw_run(o.from, o.operations).plan.text());
     return 0;
   }
+  if (o.commands) return drive_commands(o.from, o.seeds, o.jobs);
   return o.config.empty() ? Swarm{o}.run() : replay(o.config);
 }
 

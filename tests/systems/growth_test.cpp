@@ -2,7 +2,9 @@
 // where there is room, nodes that become larger, tables that grow, and clusters that a file lists.
 // Method: whole runs are compared with what one can work out by hand. All runs have seed 1, so no
 // test fails by chance.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
@@ -134,7 +136,7 @@ TEST(LargerNodes, TakeTheirShareOfDataByTheirNewWeight) {
 
 class ListedShards : public testing::Test {
  protected:
-  ListedShards() : folder_(testing::TempDir() + "listed_shards/") {
+  ListedShards() : folder_(fmt::format("{}listed_shards_{}/", testing::TempDir(), ::getpid())) {
     std::filesystem::create_directories(folder_);
   }
   ~ListedShards() override { std::filesystem::remove_all(folder_); }

@@ -1,0 +1,31 @@
+// Goal: no parser crashes on the seed inputs, or on inputs that once crashed it. Method: replays
+// tests/fuzz/corpus, also under the sanitizers. Inputs named crash_* may be rejected; all others
+// are valid, so that the fuzzer starts from inputs that pass through the whole parser.
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <string>
+
+#include "sim/config/whole_file.h"
+#include "tests/fuzz/targets.h"
+
+namespace shardsim::fuzz {
+namespace {
+
+TEST(FuzzCorpus, SeedsParseAndFormerCrashesDoNotCrash) {
+  const auto corpus = std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/fuzz/corpus";
+  for (const Target& target : targets()) {
+    int seeds = 0;
+    for (const auto& file : std::filesystem::directory_iterator{corpus / target.name}) {
+      SCOPED_TRACE(file.path().string());
+      const bool accepted = accepts(target, read_whole(file));
+      if (file.path().filename().string().starts_with("crash_")) continue;
+      EXPECT_TRUE(accepted);
+      ++seeds;
+    }
+    EXPECT_GT(seeds, 0) << target.name;
+  }
+}
+
+}  // namespace
+}  // namespace shardsim::fuzz

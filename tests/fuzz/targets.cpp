@@ -1,0 +1,163 @@
+#include "tests/fuzz/targets.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <array>
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+#include "models/store/shard_list.h"
+#include "models/video/video_list.h"
+#include "sim/config/json_value.h"
+#include "sim/config/metric_bound.h"
+#include "sim/config/quantities.h"
+#include "sim/engine/error.h"
+#include "sim/records/edge_reader.h"
+#include "sim/records/key_reader.h"
+#include "sim/records/number_column.h"
+#include "sim/records/text_reader.h"
+#include "sim/records/time_column.h"
+#include "sim/tools/config/config_file.h"
+#include "sim/tools/config/result.h"
+#include "sim/tools/config/sweep_points.h"
+#include "sim/tools/measured/measurements.h"
+#include "sim/tools/sweep/read_results.h"
+#include "tests/support/built_in.h"
+#include "workloads/rate_profile.h"
+#include "workloads/web_log.h"
+
+namespace shardsim::fuzz {
+
+namespace {
+
+/// The input as a temporary file, for parsers that take a path.
+class TemporaryFile {
+ public:
+  explicit TemporaryFile(std::string_view content) {
+    std::ofstream{path_, std::ios::binary} << content;
+  }
+  TemporaryFile(const TemporaryFile&) = delete;
+  TemporaryFile& operator=(const TemporaryFile&) = delete;
+  ~TemporaryFile() { ::unlink(path_.c_str()); }
+  const std::string& path() const { return path_; }
+
+ private:
+  std::string path_ =
+      std::filesystem::temp_directory_path() / fmt::format("shardsim_fuzz_{}", ::getpid());
+};
+
+/// Decompression, encodings, CSV, JSON lines, web logs and column detection, as `fit` uses them.
+void parse_table(std::string_view input) {
+  const TemporaryFile file{input};
+  look_at_file({.file = file.path(), .key_words = {"customer", "key"}});
+}
+
+void parse_key_list(std::string_view input) {
+  const TemporaryFile file{input};
+  KeyReader reader{file.path(), "keys"};
+  std::string_view key;
+  for (double weight = 0; reader.next(key, weight);) {
+  }
+  reader.how_read();
+}
+
+void parse_edge_list(std::string_view input) {
+  const TemporaryFile file{input};
+  EdgeReader reader{file.path(), "edges", false};
+  for (std::pair<std::string_view, std::string_view> edge; reader.next(edge);) reader.line_size();
+  reader.how_read();
+}
+
+void parse_video_list(std::string_view input) {
+  const TemporaryFile file{input};
+  const VideoList videos{file.path(), {.on = true, .file = "videos"}, &xxhash_of_name};
+}
+
+void parse_rate_table(std::string_view input) {
+  workloads::read_rate_steps(TemporaryFile{input}.path(), "rates");
+}
+
+void parse_shard_list(std::string_view input) {
+  const ShardList list = read_shard_list(TemporaryFile{input}.path(), "shards");
+  list.summary();
+  list.last_hashes();
+}
+
+void parse_measurements(std::string_view input) {
+  const TemporaryFile file{input};
+  is_measurement(file.path());
+  read_measurements({.files = {file.path()}});
+}
+
+/// Single values: dates, numbers, quantities with units, distributions and SLO bounds.
+void parse_value(std::string_view input) {
+  std::int64_t ns = 0;
+  for (const TimeUnit unit : {TimeUnit::s, TimeUnit::ns, TimeUnit::days}) {
+    TimeColumn times{unit};
+    if (times.read(input, ns) == TimeColumn::Outcome::undecided) TimeColumn::both_readings(input);
+    times.learn(input);
+    times.end_learning();
+    if (times.read(input, ns) == TimeColumn::Outcome::time) shown_moment(ns);
+  }
+  double number = 0;
+  for (const bool counts : {true, false}) {
+    NumberColumn numbers{counts};
+    if (numbers.read(input, number) == NumberColumn::Outcome::undecided) {
+      numbers.both_readings(input);
+    }
+  }
+  workloads::web_log_time(input);
+  metric_bound_in(input);
+  const JsonValue value = option_value(std::string{input}, "--set");
+  plain_number(value);
+  parse_count(value);
+  parse_duration(value);
+  parse_bytes(value);
+  parse_rate(value);
+  parse_bandwidth(value);
+  parse_durations(value);
+  parse_sizes(value);
+  parse_rate_steps(value);
+}
+
+void parse_config(std::string_view input) {
+  // A config could name any file of this machine, including standard input.
+  if (input.find("file") != input.npos) return;
+  config_from_text(as_utf8(std::string{input}), "/nonexistent/config.json", {}, built_in());
+}
+
+void parse_result(std::string_view input) {
+  if (is_result(input)) model_version_of(input);
+  member_text(input, "metrics");
+  read_results(TemporaryFile{input}.path());
+}
+
+constexpr std::array kTargets{Target{"table", &parse_table},
+                              Target{"key_list", &parse_key_list},
+                              Target{"edge_list", &parse_edge_list},
+                              Target{"video_list", &parse_video_list},
+                              Target{"rate_table", &parse_rate_table},
+                              Target{"shard_list", &parse_shard_list},
+                              Target{"measurements", &parse_measurements},
+                              Target{"value", &parse_value},
+                              Target{"config", &parse_config},
+                              Target{"result", &parse_result}};
+
+}  // namespace
+
+std::span<const Target> targets() { return kTargets; }
+
+bool accepts(const Target& target, std::string_view input) {
+  try {
+    target.parse(input);
+  } catch (const UsageError&) {
+    return false;
+  } catch (const RunError&) {
+    return false;
+  }
+  return true;
+}
+
+}  // namespace shardsim::fuzz
