@@ -99,9 +99,10 @@ CommandCases command_cases() {
 // This script for the shell contains all names, so that completion does not have to start a
 // process.
 constexpr const char* kScript =
-    R"sh(# Adds the paths that compgen finds. With `-o filenames`, the shell quotes them and ends
-# folders with a slash.
+    R"sh(# Adds the paths that compgen finds. With `-o filenames`, bash quotes them and ends
+# folders with a slash. With `-o default`, zsh completes paths by itself.
 _shardsim_paths() {{
+  [ -z "${{ZSH_VERSION-}}" ] || return 0
   local found
   while IFS= read -r found; do
     [ -z "$found" ] || COMPREPLY+=("$found")
@@ -146,8 +147,8 @@ _shardsim() {{
     completion) COMPREPLY=($(compgen -W 'bash zsh' -- "$cur")) ;;
   esac
 }}
-complete -o filenames -F _shardsim shardsim
-complete -o filenames -F _shardsim ./shardsim
+complete -o {paths} -F _shardsim shardsim
+complete -o {paths} -F _shardsim ./shardsim
 )sh";
 
 /// The names of the ready configs that a shell takes as one word.
@@ -180,14 +181,14 @@ int print_completion(const Session& session, const CompletionArguments& a) {
   const auto patterns = [](const Words& all) { return fmt::format("{}", fmt::join(all, "|")); };
   out << fmt::format(
       fmt::runtime(kScript), fmt::arg("commands", cases.names),
-      fmt::arg("cases", cases.of_commands), fmt::arg("files", patterns(cases.files)),
-      fmt::arg("folders", patterns(cases.folders)), fmt::arg("others", patterns(cases.others)),
+      fmt::arg("paths", zsh ? "default" : "filenames"), fmt::arg("cases", cases.of_commands),
+      fmt::arg("files", patterns(cases.files)), fmt::arg("folders", patterns(cases.folders)),
+      fmt::arg("others", patterns(cases.others)),
       fmt::arg("keys", words({settings.begin(), settings.end()})),
       fmt::arg("strategies", words(strategies)), fmt::arg("configs", words(config_names())),
       fmt::arg("explained", words(explained(session))));
   // From that folder zsh runs the script when somebody first completes a word, and wants the words.
-  if (zsh)
-    out << "[ \"$funcstack[1]\" != _shardsim ] || _bash_complete -o filenames -F _shardsim\n";
+  if (zsh) out << "[ \"$funcstack[1]\" != _shardsim ] || _bash_complete -o default -F _shardsim\n";
   return kGood;
 }
 

@@ -96,8 +96,7 @@ int print_list(const Session& session, const ListArguments& a) {
     return kGood;
   }
   const bool kinds = std::ranges::any_of(lines, [](const Line& l) { return !l.kind.empty(); });
-  TextTable table{kinds ? std::vector<TextTable::Column>{{""}, {""}, {""}}
-                        : std::vector<TextTable::Column>{{""}, {""}}};
+  TextTable table{std::vector<TextTable::Column>(kinds ? 3 : 2)};
   for (const Line& l : lines) {
     if (kinds) {
       table.row({l.name, l.kind, l.summary});
