@@ -7,7 +7,6 @@
 #include <bit>
 #include <boost/locale/utf.hpp>
 #include <cstring>
-#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -120,31 +119,37 @@ char32_t from_windows_1252(unsigned char c) {
   return c < 0xa0 ? kFrom0x80[c - 0x80u] : c;
 }
 
-/// Removes one character of UTF-16 or UTF-32 from the front of `text` and returns it. An invalid
-/// code unit becomes the replacement character. Nullopt if `text` ends within the character.
-std::optional<char32_t> take_wide(std::string_view& text, std::string_view encoding) {
-  const std::size_t width = encoding.starts_with("UTF-32") ? 4 : 2;
-  const bool big_endian = encoding.ends_with("BE");
+/// Converts whole characters from the front of `text`, whose code units have Width bytes, while
+/// they fit between `out` and `end`. An invalid code unit becomes the replacement character.
+template <std::size_t Width>
+char* convert_units(std::string_view& text, bool big_endian, char* out, const char* end) {
   const auto unit = [&](std::size_t index) {
     char32_t value = 0;
-    for (std::size_t i = 0; i < width; ++i) {
-      value = value << 8 | byte(text[index * width + (big_endian ? i : width - 1 - i)]);
+    for (std::size_t i = 0; i < Width; ++i) {
+      value = value << 8 | byte(text[index * Width + (big_endian ? i : Width - 1 - i)]);
     }
     return value;
   };
-  if (text.size() < width) return {};
-  utf::code_point found = unit(0);
-  std::size_t units = 1;
-  if (width == 2) {
-    const bool two = text.size() >= 4;
-    const std::array pair{static_cast<char16_t>(found), static_cast<char16_t>(two ? unit(1) : 0)};
-    const char16_t* at = pair.data();
-    found = utf::utf_traits<char16_t>::decode(at, at + (two ? 2 : 1));
-    if (found == utf::incomplete) return {};
-    if (found != utf::illegal) units = static_cast<std::size_t>(at - pair.data());
+  while (text.size() >= Width && static_cast<std::size_t>(end - out) >= kLongestCharacter) {
+    utf::code_point found = unit(0);
+    std::size_t units = 1;
+    if (Width == 2 && !utf::is_valid_codepoint(found)) {  // a surrogate
+      if (text.size() < 2 * Width) break;
+      const std::array pair{static_cast<char16_t>(found), static_cast<char16_t>(unit(1))};
+      const char16_t* at = pair.data();
+      found = utf::utf_traits<char16_t>::decode(at, at + 2);
+      if (found != utf::illegal) units = 2;
+    }
+    text.remove_prefix(units * Width);
+    out = write_utf8(utf::is_valid_codepoint(found) ? char32_t{found} : kReplacementCharacter, out);
   }
-  text.remove_prefix(units * width);
-  return utf::is_valid_codepoint(found) ? char32_t{found} : kReplacementCharacter;
+  return out;
+}
+
+/// The same for an encoding such as "UTF-16LE".
+char* convert_wide(std::string_view& text, std::string_view encoding, char* out, const char* end) {
+  const auto convert = encoding.starts_with("UTF-32") ? &convert_units<4> : &convert_units<2>;
+  return convert(text, encoding.ends_with("BE"), out, end);
 }
 
 struct Wide {
@@ -356,16 +361,11 @@ std::size_t TextReader::decode(char* to, std::size_t room) {
 
 std::size_t TextReader::read_wide(char* to, std::size_t room) {
   char* out = to;
-  const std::string_view encoding{wide_};
-  while (static_cast<std::size_t>(out - to) + kLongestCharacter <= room) {
+  do {
     std::string_view text{raw_.data() + at_, end_ - at_};
-    if (const std::optional<char32_t> code_point = take_wide(text, encoding)) {
-      out = write_utf8(*code_point, out);
-      at_ = end_ - text.size();
-    } else if (!fill()) {
-      break;
-    }
-  }
+    out = convert_wide(text, wide_, out, to + room);
+    at_ = end_ - text.size();
+  } while (out == to && fill());
   return static_cast<std::size_t>(out - to);
 }
 
@@ -381,10 +381,7 @@ std::string as_utf8(std::string text) {
   if (*wide == '\0') return text;
   std::string utf8(2 * text.size(), '\0');  // a character of two bytes takes at most three
   std::string_view rest = std::string_view{text}.substr(mark);
-  char* out = utf8.data();
-  while (const std::optional<char32_t> code_point = take_wide(rest, wide)) {
-    out = write_utf8(*code_point, out);
-  }
+  const char* const out = convert_wide(rest, wide, utf8.data(), utf8.data() + utf8.size());
   utf8.resize(static_cast<std::size_t>(out - utf8.data()));
   return utf8;
 }
