@@ -112,7 +112,7 @@ target_sources(
 set_target_properties(shardsim PROPERTIES INTERFACE_HEADER_SETS_TO_VERIFY headers_alone)
 target_link_libraries(
   shardsim
-  PUBLIC fmt::fmt-header-only Boost::headers shardsim::Random123 Threads::Threads
+  PUBLIC ${fmt_target} Boost::headers shardsim::Random123 Threads::Threads
   PRIVATE $<BUILD_INTERFACE:shardsim_flags> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
           $<BUILD_INTERFACE:CLI11::CLI11> PkgConfig::zstd PkgConfig::xxhash
           ZLIB::ZLIB)

@@ -8,7 +8,6 @@ macro(shardsim_needs found library package)
   endif()
 endmacro()
 
-# fmt is used header-only: Debian has no static library, and its shared one does not link with libc++.
 find_package(fmt 9 QUIET)
 shardsim_needs(fmt_FOUND "fmt 9" libfmt-dev)
 find_package(Boost 1.74 QUIET)

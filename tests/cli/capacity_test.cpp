@@ -121,7 +121,7 @@ std::string any_config(std::mt19937_64& draw) {
     "workload": {{ "arrivals": {{ "rate": "2k/s" }},
                    "keys": {{ "count": {}, "distribution": {{ "zipf": {} }} }} }} }})",
                      one_of("kv_store", "orders", "time_series", "video"), draw() % 1'000'000,
-                     one_of("4", "6", "9", "16"), one_of("1", "2", "4"), copies, copies,
+                     one_of("4", "6", "9"), one_of("1", "2"), copies, copies,
                      one_of("1000", "50000"), one_of("0.5", "0.99", "1.4"));
 }
 

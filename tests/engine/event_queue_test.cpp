@@ -95,14 +95,16 @@ RC_GTEST_PROP(EventQueue, AgreesWithASortedSetWhateverTheDelays, ()) {
     twin.emplace(e.time, e.sequence);
   };
   const auto pop = [&] {
-    RC_ASSERT(queue.first().front().sequence == twin.begin()->second);
-    const Event e = leave(queue);
-    RC_ASSERT(*twin.begin() == std::pair(e.time, e.sequence));
+    const auto earliest = *twin.begin();
     twin.erase(twin.begin());
+    const bool announced = queue.first().front().sequence == earliest.second;
+    const Event e = leave(queue);
     now = e.time;
     const std::span<const Event> next = queue.first();
-    RC_ASSERT(std::is_sorted(next.begin(), next.end()));
-    RC_ASSERT(next.size() >= std::min(twin.size(), std::size_t{1}));
+    // RC_ASSERT allocates even if it holds, which would take most of this test's time.
+    if (!announced || earliest != std::pair(e.time, e.sequence)) RC_FAIL("not the earliest event");
+    if (!std::is_sorted(next.begin(), next.end())) RC_FAIL("the next events are not sorted");
+    if (next.empty() && !twin.empty()) RC_FAIL("no next event is announced");
   };
   for (const auto& [scale, count] : phases) {
     for (int i = 0; i < count; ++i) push(scale);

@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -43,7 +44,6 @@ Words explained(const Session& session) {
 
 constexpr std::array kCompleted{
 #define COMMAND(name) &commands::name,
-#include <fmt/ranges.h>
 
 #include "sim/tools/cli/commands.inc"
 #undef COMMAND

@@ -1,6 +1,7 @@
 #include "sim/tools/cli/main_command.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -97,7 +98,6 @@ std::string in_our_words(const CLI::App& app, const std::vector<std::string>& ar
 
 constexpr std::array kCommands{
 #define COMMAND(name) &commands::name,
-#include <fmt/ranges.h>
 
 #include "sim/tools/cli/commands.inc"
 #undef COMMAND
