@@ -12,6 +12,7 @@
 #include "sim/engine/error.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
+#include "sim/records/names.h"
 #include "sim/records/table_look.h"
 #include "sim/records/table_reader.h"
 #include "workloads/fit/key_census.h"
