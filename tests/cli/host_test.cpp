@@ -50,7 +50,7 @@ TEST(Host, UnlockedTemporaryFileIsRemovedOnlyIfItsWriterIsGone) {
   if (ended == 0) _exit(0);
   waitpid(ended, nullptr, 0);
   const auto draft = [](int number, pid_t process, const char* on) {
-    const std::string name = fmt::format(".shardsim-draft-{}@{}@{}", number, process, on);
+    std::string name = fmt::format(".shardsim-draft-{}@{}@{}", number, process, on);
     std::ofstream{name} << "half a result";
     return name;
   };

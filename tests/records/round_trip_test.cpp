@@ -87,7 +87,7 @@ class RandomTable {
       text += line_end;
     }
     if (below(4) == 0) text.resize(text.size() - line_end.size());
-    const std::string plain = encoded(text, encoding);
+    std::string plain = encoded(text, encoding);
     const std::size_t cut = below(plain.size());
     const std::size_t compression = below(5);
     const auto pack = compression % 2 == 1 ? +[](const std::string& t) { return forms::gzipped(t); }
