@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <regex>
 
 #include "tests/cli/bad_config.h"
 
@@ -499,7 +500,9 @@ shardsim: error: --set: /cluster/nodes: 0 is out of range; 1 to 1000000
   for (const BadCommand& c : table) {
     const Spoken s = say(c.arguments);
     EXPECT_EQ(s.status, c.status) << c.name;
-    EXPECT_EQ(s.err, c.err) << c.name;
+    // Newer versions of CLI11 write a range as "[1 - 9]".
+    const std::regex range{R"(range \[(\d+) - (\d+)\])"};
+    EXPECT_EQ(std::regex_replace(s.err, range, "range $1 to $2"), c.err) << c.name;
     EXPECT_EQ(s.out, "") << c.name;
   }
   EXPECT_FALSE(std::filesystem::exists("results"));
