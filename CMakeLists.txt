@@ -68,7 +68,7 @@ list(FILTER sources EXCLUDE REGEX ${tool_folders})
 add_library(shardsim_tools OBJECT ${tool_sources})
 target_compile_options(shardsim_tools PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
 
-# The command finds its files at these paths only; see sim/tools/cli/program_files.h.
+# The command finds its files at these paths only; see sim/tools/config/program_files.h.
 include(GNUInstallDirs)
 file(RELATIVE_PATH share_dir ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/shardsim)
 set(source_dir ${PROJECT_SOURCE_DIR})

@@ -18,8 +18,8 @@
 
 #include "sim/engine/threads.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/search/objective.h"
 #include "sim/tools/search/remedies.h"
+#include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -1,7 +1,5 @@
 // Goal: a run that compares strategies repeats them as often as it takes, says how certain its
 // figures are, and answers in the config's words with these figures.
-#include "sim/tools/evidence/answer.h"
-
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -13,7 +11,8 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/recommend.h"
+#include "sim/tools/stats/answer_template.h"
+#include "sim/tools/stats/ranking.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -19,7 +19,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/search/load_probe.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

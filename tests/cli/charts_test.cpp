@@ -1,6 +1,6 @@
 // Goal: the charts of `run` are true, and fit 80 columns with and without UTF-8. Method: metrics
 // and runs for which the picture is known.
-#include "sim/tools/cli/charts.h"
+#include "sim/tools/output/charts.h"
 
 #include <gtest/gtest.h>
 

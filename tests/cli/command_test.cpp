@@ -14,8 +14,8 @@
 #include "sim/config/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/cli/terminal.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/output/terminal.h"
+#include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -14,7 +14,7 @@
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/cli/comparison.h"
+#include "sim/tools/compare/comparison.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -1,8 +1,6 @@
 // Goal: doubts about an answer stand beside the answer, unless the config accepts them. `check`
 // refuses the same configs as `run`, in the same words.
 
-#include "sim/tools/config/doubts.h"
-
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -12,7 +10,8 @@
 #include "sim/config/whole_file.h"
 #include "sim/scenario/machine.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/sweep/sweep.h"
+#include "sim/tools/config/warnings.h"
+#include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/cli/find_configs.h"
+#include "sim/tools/config/find_configs.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -8,8 +8,8 @@
 
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
-#include "sim/tools/evidence/judge.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/stats/verdicts.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

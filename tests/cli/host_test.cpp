@@ -16,7 +16,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/threads.h"
 #include "sim/scenario/machine.h"
-#include "sim/tools/cli/program_files.h"
+#include "sim/tools/config/program_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

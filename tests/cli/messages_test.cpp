@@ -4,7 +4,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

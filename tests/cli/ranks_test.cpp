@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/sweep/sweep.h"
+#include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "sim/engine/random.h"
-#include "sim/tools/evidence/recommend.h"
-#include "sim/tools/sweep/sweep.h"
-#include "sim/tools/sweep/sweep_summary.h"
+#include "sim/tools/stats/ranking.h"
+#include "sim/tools/sweep/run_sweep.h"
+#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -9,11 +9,11 @@
 #include <string>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/cli/find_configs.h"
-#include "sim/tools/cli/gallery.h"
-#include "sim/tools/cli/report_study.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/gallery.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/report/report_study.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -1,7 +1,5 @@
 // Result files: written whole, read back, compared byte for byte.
 
-#include "sim/tools/config/result.h"
-
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -19,6 +17,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/version.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 namespace {

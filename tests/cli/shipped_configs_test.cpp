@@ -13,9 +13,9 @@
 #include "sim/config/whole_file.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/expect.h"
-#include "sim/tools/sweep/sweep.h"
-#include "sim/tools/sweep/sweep_summary.h"
+#include "sim/tools/config/expectations.h"
+#include "sim/tools/sweep/run_sweep.h"
+#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -11,8 +11,8 @@
 
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
-#include "sim/tools/evidence/evidence.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/stats/statistics.h"
 #include "tests/cli/bad_config.h"
 
 namespace shardsim {

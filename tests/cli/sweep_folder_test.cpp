@@ -1,7 +1,5 @@
 // Goal: after several sweeps into one folder, it has the results of the last one alone. A full disk
 // loses neither the answer nor earlier files. Method: the commands, and the files that they leave.
-#include "sim/tools/sweep/sweep_folder.h"
-
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -15,6 +13,7 @@
 #include <vector>
 
 #include "sim/config/whole_file.h"
+#include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -1,7 +1,5 @@
 // Sweeps: which points a config has, in which order, under which seeds; and what they write.
 
-#include "sim/tools/sweep/sweep.h"
-
 #include <gtest/gtest.h>
 #include <malloc.h>
 
@@ -12,7 +10,8 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/sweep/sweep_summary.h"
+#include "sim/tools/sweep/run_sweep.h"
+#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -1,6 +1,6 @@
 // What people see: widths, bars, tables, numbers, the progress line.
 
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 
 #include <gtest/gtest.h>
 
@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/tools/cli/progress.h"
-#include "sim/tools/cli/table.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/progress.h"
+#include "sim/tools/output/table.h"
 
 namespace shardsim {
 namespace {

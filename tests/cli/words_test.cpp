@@ -15,7 +15,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metrics_json.h"
-#include "sim/tools/cli/settings.h"
+#include "sim/tools/help/settings.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

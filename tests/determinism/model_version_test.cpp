@@ -11,7 +11,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 namespace {

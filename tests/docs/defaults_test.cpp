@@ -10,7 +10,7 @@
 #include "sim/cluster/databases.h"
 #include "sim/config/explain.h"
 #include "sim/config/quantities.h"
-#include "sim/tools/cli/settings.h"
+#include "sim/tools/help/settings.h"
 #include "tests/docs/pages.h"
 #include "tests/support/built_in.h"
 

@@ -12,7 +12,7 @@
 #include <regex>
 #include <set>
 
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 #include "tests/cli/built_in.h"
 #include "tests/docs/pages.h"
 

@@ -1,7 +1,7 @@
 // Goal: `fit` learns what requests cost from measurements of a database. Method: measurements are
 // made from known costs by closed forms (an M/M/1 queue), in each kind of file that people have,
 // and fit must find these costs. It must also explain those that tests/reality/run has recorded.
-#include "sim/tools/measured/costs.h"
+#include "sim/tools/fit/costs.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/random.h"
-#include "sim/tools/measured/least_squares.h"
+#include "sim/tools/fit/least_squares.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

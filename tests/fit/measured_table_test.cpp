@@ -1,6 +1,6 @@
 // Goal: measurements are understood as people write them. Method: tables that mean the same, in the
 // spellings of several countries and tools, must give the same numbers.
-#include "sim/tools/measured/measured_table.h"
+#include "sim/tools/fit/measured_table.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -11,7 +11,7 @@
 #include <random>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/measured/costs.h"
+#include "sim/tools/fit/costs.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

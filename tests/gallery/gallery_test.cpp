@@ -3,7 +3,7 @@
 // study must be that in results/reference. An expectation about one point of the sweep must fail at
 // another point. After a change of a study, check the differences and run results/reference/make to
 // write the references anew.
-#include "sim/tools/cli/gallery.h"
+#include "sim/tools/help/gallery.h"
 
 #include <gtest/gtest.h>
 
@@ -14,12 +14,12 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/tools/cli/report_data.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/expect.h"
-#include "sim/tools/evidence/wording.h"
-#include "sim/tools/sweep/sweep.h"
-#include "sim/tools/sweep/sweep_summary.h"
+#include "sim/tools/config/expectations.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/report/report_data.h"
+#include "sim/tools/sweep/run_sweep.h"
+#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

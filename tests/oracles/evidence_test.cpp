@@ -1,8 +1,6 @@
 // Goal: confidence intervals contain the true value as often as they claim. Equal points are rarely
 // called different, and different points usually are. Method: many small scenarios whose true
 // values are known. Bounds: a binomial count exceeds them with a probability below 1e-6.
-#include "sim/tools/evidence/evidence.h"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -14,6 +12,7 @@
 #include "sim/cluster/placement.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
+#include "sim/tools/stats/statistics.h"
 
 namespace shardsim {
 namespace {

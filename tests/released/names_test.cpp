@@ -18,9 +18,9 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
-#include "sim/tools/cli/settings.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/help/settings.h"
+#include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

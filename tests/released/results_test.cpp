@@ -13,7 +13,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

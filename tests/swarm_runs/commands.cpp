@@ -12,7 +12,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/cli/main_command.h"
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 #include "tests/support/built_in.h"
 #include "tests/swarm_runs/isolated.h"
 #include "tests/swarm_runs/vocabulary.h"

@@ -9,7 +9,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/search/load_probe.h"
 #include "tests/cli/built_in.h"
 #include "tests/systems/system_run.h"
 

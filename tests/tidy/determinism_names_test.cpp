@@ -79,7 +79,7 @@ TEST(DeterminismNames, EachIsFound) {
   EXPECT_EQ(found("std::normal_distribution<double> d;"), 1U);
   EXPECT_EQ(found("std::ranges::sort(x); std::shuffle(x.begin(), x.end(), g);"), 1U);
 
-  EXPECT_EQ(found("std::chrono::steady_clock::now()", "sim/tools/cli/progress.cpp"), 0U);
+  EXPECT_EQ(found("std::chrono::steady_clock::now()", "sim/tools/output/progress.cpp"), 0U);
   EXPECT_EQ(found("std::chrono::steady_clock::now()", "sim/scenario/run.cpp"), 0U);
   EXPECT_EQ(found("boost::random::normal_distribution<double> d;  // not system_clock"), 0U);
   EXPECT_EQ(found("int operand(int); int strand{};"), 0U);

@@ -11,14 +11,14 @@
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
-#include "sim/tools/cli/advise_text.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/cli/progress.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/output/progress.h"
 #include "sim/tools/search/advise.h"
-#include "sim/tools/search/objective.h"
+#include "sim/tools/search/advise_document.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 

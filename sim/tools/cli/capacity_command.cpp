@@ -14,16 +14,16 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/cli/progress.h"
-#include "sim/tools/cli/report_data.h"
-#include "sim/tools/cli/table.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/progress.h"
+#include "sim/tools/output/table.h"
+#include "sim/tools/report/report_data.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_curve.h"
-#include "sim/tools/search/objective.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/search/load_probe.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 

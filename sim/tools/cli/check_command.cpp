@@ -13,13 +13,13 @@
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/cli/settings.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/doubts.h"
-#include "sim/tools/evidence/evidence.h"
-#include "sim/tools/sweep/sweep.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/warnings.h"
+#include "sim/tools/help/settings.h"
+#include "sim/tools/stats/statistics.h"
+#include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "sim/scenario/registries.h"
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 
 namespace CLI {  // NOLINT(readability-identifier-naming): the library's own name
 class App;

@@ -19,16 +19,16 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/compare_measured.h"
-#include "sim/tools/cli/comparison.h"
-#include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/cli/run_config.h"
-#include "sim/tools/cli/table.h"
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/compare/compare_measured.h"
+#include "sim/tools/compare/comparison.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/result.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/table.h"
+#include "sim/tools/output/terminal.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

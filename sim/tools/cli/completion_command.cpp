@@ -11,8 +11,8 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/metrics_json.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/find_configs.h"
-#include "sim/tools/cli/settings.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/settings.h"
 
 namespace shardsim {
 

@@ -15,10 +15,10 @@
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/explainer.h"
-#include "sim/tools/cli/settings.h"
-#include "sim/tools/cli/table.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/help/explainer.h"
+#include "sim/tools/help/settings.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/table.h"
 
 namespace shardsim {
 

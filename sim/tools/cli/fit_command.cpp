@@ -12,11 +12,11 @@
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/fit_config.h"
-#include "sim/tools/cli/fit_costs.h"
-#include "sim/tools/cli/fit_summary.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/sweep_points.h"
+#include "sim/tools/fit/fit_config.h"
+#include "sim/tools/fit/fit_costs.h"
+#include "sim/tools/fit/fit_summary.h"
 
 namespace shardsim {
 

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/sweep/sweep.h"
+#include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
 

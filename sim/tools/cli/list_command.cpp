@@ -11,9 +11,9 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/metrics_json.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/find_configs.h"
-#include "sim/tools/cli/gallery.h"
-#include "sim/tools/cli/table.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/gallery.h"
+#include "sim/tools/output/table.h"
 
 namespace shardsim {
 

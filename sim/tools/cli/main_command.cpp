@@ -17,11 +17,11 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/commit.h"
-#include "sim/tools/cli/find_configs.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/cli/terminal.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 

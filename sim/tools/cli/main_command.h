@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/scenario/registries.h"
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 

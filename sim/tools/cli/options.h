@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/cli/terminal.h"
+#include "sim/tools/output/terminal.h"
 
 namespace CLI {
 class App;

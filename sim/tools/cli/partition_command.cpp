@@ -12,10 +12,10 @@
 #include "sim/engine/threads.h"
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/options.h"
-#include "sim/tools/cli/progress.h"
-#include "sim/tools/cli/study_summary.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/output/progress.h"
+#include "sim/tools/runs/result_file.h"
+#include "sim/tools/runs/study_document.h"
 
 namespace shardsim {
 

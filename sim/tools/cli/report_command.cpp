@@ -14,10 +14,10 @@
 #include "sim/engine/error.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/find_configs.h"
-#include "sim/tools/cli/gallery.h"
-#include "sim/tools/cli/report_data.h"
-#include "sim/tools/cli/report_page.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/gallery.h"
+#include "sim/tools/report/report_data.h"
+#include "sim/tools/report/report_page.h"
 
 namespace shardsim {
 

@@ -2,7 +2,7 @@
 
 #include "sim/tools/cli/options.h"
 #include "sim/tools/cli/run_config.h"
-#include "sim/tools/cli/trace_option.h"
+#include "sim/tools/diagnosis/trace_file.h"
 
 namespace shardsim {
 

@@ -7,8 +7,8 @@
 #include "sim/config/nearest.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/command.h"
-#include "sim/tools/cli/settings.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/help/settings.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

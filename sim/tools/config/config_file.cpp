@@ -12,8 +12,8 @@
 #include "sim/records/text_reader.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_reader.h"
-#include "sim/tools/config/result.h"
-#include "sim/tools/evidence/shown_figure.h"
+#include "sim/tools/config/shown_metric.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

@@ -10,10 +10,10 @@
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/config/expectations.h"
 #include "sim/tools/config/sweep_points.h"
-#include "sim/tools/evidence/answer.h"
-#include "sim/tools/evidence/expect.h"
-#include "sim/tools/evidence/recommend.h"
+#include "sim/tools/stats/answer_template.h"
+#include "sim/tools/stats/ranking.h"
 
 namespace shardsim {
 

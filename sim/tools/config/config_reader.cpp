@@ -13,9 +13,9 @@
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/known_names.h"
+#include "sim/tools/config/shown_metric.h"
 #include "sim/tools/config/sweep_points.h"
 #include "sim/tools/config/top_settings.h"
-#include "sim/tools/evidence/shown_figure.h"
 
 namespace shardsim {
 

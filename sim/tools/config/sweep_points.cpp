@@ -7,8 +7,8 @@
 #include <set>
 
 #include "sim/config/nearest.h"
+#include "sim/tools/config/selection.h"
 #include "sim/tools/config/top_settings.h"
-#include "sim/tools/evidence/selection.h"
 
 namespace shardsim {
 

@@ -13,11 +13,11 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/search/figures.h"
+#include "sim/tools/runs/runner.h"
 #include "sim/tools/search/likely_remedies.h"
-#include "sim/tools/search/objective.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/search/remedies.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 

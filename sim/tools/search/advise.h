@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/evidence.h"
-#include "sim/tools/trace/bottleneck.h"
+#include "sim/tools/diagnosis/bottleneck.h"
+#include "sim/tools/stats/statistics.h"
 
 namespace shardsim {
 

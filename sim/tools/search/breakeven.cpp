@@ -8,8 +8,8 @@
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
-#include "sim/tools/evidence/wording.h"
-#include "sim/tools/search/figures.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/runner.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/evidence.h"
+#include "sim/tools/stats/statistics.h"
 
 namespace shardsim {
 

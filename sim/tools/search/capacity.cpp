@@ -12,9 +12,9 @@
 #include "sim/scenario/machine.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/evidence/wording.h"
+#include "sim/tools/output/metric_text.h"
 #include "sim/tools/search/limit_search.h"
-#include "sim/tools/search/objective.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 

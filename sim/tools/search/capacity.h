@@ -8,7 +8,7 @@
 
 #include "sim/engine/units.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/evidence/evidence.h"
+#include "sim/tools/stats/statistics.h"
 
 namespace shardsim {
 

@@ -10,7 +10,7 @@
 
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/scenario.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include "sim/cluster/system_kind.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/trace/bottleneck.h"
+#include "sim/tools/diagnosis/bottleneck.h"
 
 namespace shardsim {
 

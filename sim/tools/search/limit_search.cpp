@@ -7,8 +7,8 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/search/objective.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/search/load_probe.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 

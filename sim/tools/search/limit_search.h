@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/runs/runner.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/search/figures.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/search/load_probe.h"
 
 namespace shardsim {
 

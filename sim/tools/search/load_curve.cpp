@@ -9,7 +9,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/engine/threads.h"
-#include "sim/tools/sweep/load_dial.h"
+#include "sim/tools/search/load_probe.h"
 
 namespace shardsim {
 

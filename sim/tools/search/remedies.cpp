@@ -10,7 +10,7 @@
 
 #include "sim/config/explain.h"
 #include "sim/engine/error.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

@@ -11,9 +11,9 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/threads.h"
-#include "sim/tools/sweep/load_dial.h"
-#include "sim/tools/sweep/sweep_folder.h"
-#include "sim/tools/sweep/sweep_summary.h"
+#include "sim/tools/runs/result_folder.h"
+#include "sim/tools/search/load_probe.h"
+#include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 

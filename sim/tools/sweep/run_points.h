@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/sweep/sweep.h"
+#include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
 

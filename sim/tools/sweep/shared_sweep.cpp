@@ -13,7 +13,7 @@
 #include <thread>
 #include <utility>
 
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

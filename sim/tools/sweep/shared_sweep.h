@@ -7,7 +7,7 @@
 #include <string>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/sweep/sweep.h"
+#include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
 

@@ -13,7 +13,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/sweep/read_results.h"
+#include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sweep/run_points.h"
 
 namespace shardsim {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/result.h"
+#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

@@ -1,0 +1,86 @@
+#include "sim/tools/config/selection.h"
+
+#include <algorithm>
+
+#include "sim/config/json_value.h"
+#include "sim/config/parse_double.h"
+
+namespace shardsim {
+
+namespace {
+
+std::string setting_name(std::string_view pointer) {
+  return std::string{pointer.substr(pointer.rfind('/') + 1)};
+}
+
+std::string json_value_text(const JsonValue& value) {
+  if (value.is_array()) {
+    std::string items;
+    for (const JsonValue& v : value.elements) {
+      items += (items.empty() ? "" : " + ") + json_value_text(v);
+    }
+    std::ranges::replace(items, '_', ' ');
+    return items.empty() ? "none" : items;
+  }
+  if (!value.is_object()) return value.text;
+  std::string text;
+  for (const auto& [name, member] : value.members) {
+    // The first member usually says what kind of thing the object is, as in { "kind": "front_cache"
+    // }. Its value is clear without its name.
+    const bool kind = text.empty() && member.is_string();
+    std::string part = kind ? member.text : name + " " + json_value_text(member);
+    std::ranges::replace(part, '_', ' ');
+    text += (text.empty() ? "" : ", ") + part;
+  }
+  return text;
+}
+
+}  // namespace
+
+const std::string* selected_value(const Selection& selection, std::string_view pointer) {
+  const auto found = std::ranges::find(selection, pointer, &Selection::value_type::first);
+  return found == selection.end() ? nullptr : &found->second;
+}
+
+bool same_value(std::string_view a, std::string_view b) {
+  if (a == b) return true;
+  double x = 0;
+  double y = 0;
+  const auto one = parse_double(a.data(), a.data() + a.size(), x);
+  const auto two = parse_double(b.data(), b.data() + b.size(), y);
+  return one.ec == std::errc{} && two.ec == std::errc{} && one.ptr == a.data() + a.size() &&
+         two.ptr == b.data() + b.size() && x == y;
+}
+
+std::string value_text(std::string_view json) {
+  if (json.starts_with('"') && json.find('\\') != json.npos) return parse_json(json, "value").text;
+  if (json.size() >= 2 && json.front() == '"') return std::string{json.substr(1, json.size() - 2)};
+  const bool composed = json.starts_with('[') || json.starts_with('{');
+  return composed ? json_value_text(parse_json(json, "value")) : std::string{json};
+}
+
+std::string selection_text(const Selection& selection) {
+  if (const std::string* name = selected_value(selection, kPointName)) return value_text(*name);
+  std::string text;
+  for (const auto& [pointer, value] : selection) {
+    if (!text.empty()) text += ", ";
+    const bool word = value.size() > 1 && value[0] == '"' && !(value[1] >= '0' && value[1] <= '9');
+    if (!word) text += setting_name(pointer) + " ";
+    text += value_text(value);
+  }
+  return text;
+}
+
+std::string with_point(const std::string& text) {
+  return text.starts_with("at ") ? text : "with " + text;
+}
+
+std::string full_selection_text(const Selection& selection) {
+  std::string text;
+  for (const auto& [pointer, value] : selection) {
+    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " + value_text(value);
+  }
+  return text;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,69 @@
+#include "sim/tools/config/shown_metric.h"
+
+#include <fmt/format.h>
+
+#include <optional>
+
+#include "sim/config/metric_bound.h"
+#include "sim/config/parse_double.h"
+#include "sim/config/quantities.h"
+#include "sim/metrics/metric_path.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr std::string_view kWorst = "worst ";
+
+}  // namespace
+
+bool ShownFigure::holds(double value) const {
+  if (sign == "<") return value < bound;
+  if (sign == "<=") return value <= bound;
+  if (sign == ">") return value > bound;
+  if (sign == ">=") return value >= bound;
+  return value == bound;
+}
+
+std::string ShownFigure::name() const {
+  if (is_condition()) return fmt::format("{} {} {}", metric, sign, bound);
+  return worst ? std::string{kWorst} + metric : metric;
+}
+
+ShownFigure shown_figure(std::string_view name) {
+  if (name.starts_with(kWorst)) {
+    return {.metric = std::string{name.substr(kWorst.size())}, .worst = true};
+  }
+  // The pointer of a metric may have "<" in it, as in "/ops/<operation>/offered", but no space.
+  const std::size_t end = name.find(' ');
+  const std::size_t bound = name.rfind(' ');
+  if (end == bound) return {.metric = std::string{name}};
+  ShownFigure shown{.metric = std::string{name.substr(0, end)},
+                    .sign = std::string{name.substr(end + 1, bound - end - 1)}};
+  parse_double(name.data() + bound + 1, name.data() + name.size(), shown.bound);
+  return shown;
+}
+
+std::string shown_name(std::string_view written) {
+  const bool worst = written.starts_with(kWorst);
+  if (worst) written.remove_prefix(kWorst.size());
+  const std::optional<MetricBound> condition = metric_bound_in(written);
+  ShownFigure shown{.metric = metric_pointer(trimmed(condition ? condition->metric : written)),
+                    .worst = worst && !condition};
+  if (condition) {
+    const auto bound = plain_number(JsonValue::of_string(std::string{condition->bound}));
+    const bool in_us = shown.metric.find("_us") != std::string::npos;
+    if (bound) shown.bound = bound->value * (bound->time && in_us ? 1e6 : 1);
+    shown.sign = std::string{condition->sign} + (condition->or_equal ? "=" : "");
+  }
+  return shown.name();
+}
+
+std::string shown_metric(std::string_view name) { return shown_figure(name).metric; }
+
+bool needs_many_runs(std::string_view name) {
+  const ShownFigure shown = shown_figure(name);
+  return shown.worst || shown.is_condition();
+}
+
+}  // namespace shardsim

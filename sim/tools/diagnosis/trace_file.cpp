@@ -1,0 +1,388 @@
+#include "sim/tools/diagnosis/trace_file.h"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <span>
+#include <string>
+
+#include "sim/cluster/system_kind.h"
+#include "sim/config/json_text.h"
+#include "sim/config/readable.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/scenario/request_trace.h"
+#include "sim/tools/output/progress.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr std::uint32_t kSlowest = 1;
+constexpr std::uint32_t kDrawn = 2;
+constexpr std::uint32_t kFaults = 3;
+constexpr std::uint32_t kFirstNode = 1000;
+
+/// A time in microseconds, as the file has it. Viewers round down to whole nanoseconds. Adding a
+/// fifth of a nanosecond makes sure that rounding errors don't lose a whole one.
+double stamp(Time t) { return microseconds(t - kStart) + 0.0002; }
+
+/// A bar on a track of the viewer. It may contain other bars, in order of time.
+struct Slice {
+  std::string name{};
+  Time begin{};
+  Time end{};
+  Json args{};
+  std::vector<std::uint32_t> arrows_in{};
+  std::vector<std::uint32_t> arrows_out{};
+  std::vector<Slice> parts{};
+};
+
+struct Track {
+  std::uint32_t process{};
+  std::uint32_t thread{};
+};
+
+class TraceText {
+ public:
+  TraceText(const RequestTrace& trace, std::span<const Operation> operations)
+      : trace_(trace), operations_(operations), nodes_(trace.places.size()) {
+    std::uint32_t spans = 0;
+    for (const TracedRequest& r : trace.requests) {
+      first_span_.push_back(spans);
+      spans += static_cast<std::uint32_t>(r.spans.size());
+    }
+  }
+
+  std::string all(const std::string& title) {
+    name_process(kSlowest, "slowest requests");
+    name_process(kDrawn, "other requests, drawn at random");
+    write_faults();
+    for (std::size_t i = 0; i < trace_.requests.size(); ++i) {
+      write_request(i);
+      visit_nodes(i);
+    }
+    for (std::uint32_t n = 0; n < nodes_.size(); ++n) write_node(n);
+    for (const QueueLength& q : trace_.queues) {
+      write({{"ph", "C"},
+             {"name", "queue"},
+             {"pid", kFirstNode + q.node.value},
+             {"ts", stamp(q.from)},
+             {"args", {{"jobs", q.jobs}}}});
+    }
+    return fmt::format(
+        "{{\"displayTimeUnit\": \"ns\", \"otherData\": {{\"title\": {}}}, \"traceEvents\": "
+        "[\n{}\n]}}\n",
+        json_text(Json(title)), events_);
+  }
+
+ private:
+  void write(const Json& event) {
+    if (!events_.empty()) events_ += ",\n";
+    events_ += json_text(event);
+  }
+  void name_process(std::uint32_t process, const std::string& name) {
+    write({{"ph", "M"}, {"name", "process_name"}, {"pid", process}, {"args", {{"name", name}}}});
+  }
+  Track new_track(std::uint32_t process, const std::string& name) {
+    const Track track{process, ++threads_};
+    write({{"ph", "M"},
+           {"name", "thread_name"},
+           {"pid", track.process},
+           {"tid", track.thread},
+           {"args", {{"name", name}}}});
+    return track;
+  }
+  static Json event(const char* phase, Track track, Time at) {
+    return {{"ph", phase}, {"pid", track.process}, {"tid", track.thread}, {"ts", stamp(at)}};
+  }
+  // Writes an end of an arrow. Viewers attach it to the bar that was written last, among those that
+  // have begun.
+  void write_arrow(const char* phase, Track track, Time at, std::uint32_t id) {
+    Json arrow = event(phase, track, at);
+    arrow.update({{"name", "message"}, {"cat", "message"}, {"id", id}});
+    if (*phase == 'f') arrow["bp"] = "e";
+    write(arrow);
+  }
+  void write(Track track, const Slice& slice) {
+    Json begin = event("B", track, slice.begin);
+    begin["name"] = slice.name;
+    if (!slice.args.empty()) begin["args"] = slice.args;
+    write(begin);
+    for (const std::uint32_t id : slice.arrows_in) write_arrow("f", track, slice.begin, id);
+    for (const std::uint32_t id : slice.arrows_out) write_arrow("s", track, slice.begin, id);
+    for (const Slice& part : slice.parts) write(track, part);
+    write(event("E", track, slice.end));
+  }
+
+  static std::string node_name(NodeId node) {
+    return node == kNoNode ? "the client" : fmt::format("node {}", node.value);
+  }
+  std::string name_of(const TracedRequest& r) const {
+    return fmt::format("{} {}", operations_[r.of.request.operation.index()].name, r.of.key);
+  }
+  static std::string reason_of(Failure why) {
+    switch (why) {
+      case Failure::timeout:
+        return "no answer in time";
+      case Failure::rejected:
+        return "refused by a full queue";
+      case Failure::unavailable:
+        return "too few replicas are up";
+      case Failure::throttled:
+        return "the capacity of its partition is used up";
+      case Failure::none:
+        break;
+    }
+    return "unknown";
+  }
+  static Json args_of(const TracedRequest& r) {
+    const LatencyParts& p = r.of.parts;
+    return {
+        {"latency_us", microseconds(r.of.took())},  {"attempts", r.of.attempts},
+        {"client_us", microseconds(p.client_wait)}, {"network_us", microseconds(p.network)},
+        {"queue_us", microseconds(p.queue)},        {"service_us", microseconds(p.service)},
+        {"retries_us", microseconds(p.retry)},      {"straggler_us", microseconds(p.straggler)}};
+  }
+  static std::string name_of(const Stretch& s) {
+    switch (s.on) {
+      case Stretch::On::client:
+        return "client";
+      case Stretch::On::retries:
+        return "retries";
+      case Stretch::On::network:
+        return "network to " + node_name(s.node);
+      case Stretch::On::queue:
+        return "queue of " + node_name(s.node);
+      case Stretch::On::service:
+        return "service at " + node_name(s.node);
+      default:
+        return "other";
+    }
+  }
+
+  /// The number of a message, by which the viewer connects both ends of its arrow.
+  std::uint32_t arrow(std::size_t request, std::size_t span) const {
+    return first_span_[request] + static_cast<std::uint32_t>(span) + 1;
+  }
+  /// Whether a message gets an arrow, which needs a bar at both of its ends.
+  static bool has_arrow(const Span& s) {
+    return s.kind == Span::Kind::message && s.end != kNever &&
+           (s.sent_by_client() || s.cause != Span::kNone);
+  }
+
+  /// Writes the track of a request. It shows the parts of the latency, and within them the times at
+  /// which the client sent or received a message. Messages that arrived after the answer come at
+  /// the end.
+  void write_request(std::size_t i) {
+    const TracedRequest& r = trace_.requests[i];
+    const Track track =
+        new_track(r.slowest ? kSlowest : kDrawn,
+                  fmt::format("{}, {}", name_of(r),
+                              r.of.failure == Failure::none ? readable_us(microseconds(r.of.took()))
+                                                            : "failed"));
+    Slice whole{.name = name_of(r),
+                .begin = r.of.request.intended_start,
+                .end = r.of.end,
+                .args = args_of(r)};
+    for (const Stretch& s : stretches_of(r)) {
+      whole.parts.push_back({.name = name_of(s), .begin = s.begin, .end = s.end});
+    }
+    std::vector<Slice> late;
+    for (Slice& moment : moments_of(i)) {
+      const auto within = std::ranges::find_if(whole.parts, [&](const Slice& s) {
+        return s.begin <= moment.begin && moment.begin < s.end;
+      });
+      if (within != whole.parts.end()) {
+        within->parts.push_back(std::move(moment));
+      } else if (moment.begin <= whole.end) {
+        whole.parts.push_back(std::move(moment));
+      } else {
+        late.push_back(std::move(moment));
+      }
+    }
+    write(track, whole);
+    for (const Slice& moment : late) write(track, moment);
+  }
+
+  std::vector<Slice> moments_of(std::size_t i) const {
+    const std::vector<Span>& spans = trace_.requests[i].spans;
+    std::vector<Slice> moments;
+    for (const FailedAttempt& f : trace_.requests[i].failures) {
+      moments.push_back({.name = "tries again: " + reason_of(f.why), .begin = f.at, .end = f.at});
+    }
+    for (std::size_t m = 0; m < spans.size(); ++m) {
+      const Span& s = spans[m];
+      if (s.sent_by_client()) {
+        Slice sent{.name = "sent to " + node_name(s.at), .begin = s.begin, .end = s.begin};
+        if (has_arrow(s)) sent.arrows_out.push_back(arrow(i, m));
+        moments.push_back(std::move(sent));
+      } else if (s.kind == Span::Kind::message && s.at == kNoNode && s.end != kNever) {
+        Slice heard{.name = "answer from " + node_name(s.from), .begin = s.end, .end = s.end};
+        if (has_arrow(s)) heard.arrows_in.push_back(arrow(i, m));
+        moments.push_back(std::move(heard));
+      }
+    }
+    std::ranges::stable_sort(moments, {}, &Slice::begin);
+    return moments;
+  }
+
+  /// Adds the work for a request to the nodes that did it: each message that arrived at a node,
+  /// with the job that it started there.
+  void visit_nodes(std::size_t i) {
+    const TracedRequest& r = trace_.requests[i];
+    // For each span: the messages that it has caused.
+    std::vector<std::vector<std::uint32_t>> sent(r.spans.size());
+    // For each message: the job that it has started.
+    std::vector<std::uint32_t> job(r.spans.size(), Span::kNone);
+    std::vector<bool> brought(r.spans.size());
+    for (std::uint32_t k = 0; k < r.spans.size(); ++k) {
+      const Span& s = r.spans[k];
+      if (s.cause == Span::kNone || s.sent_by_client()) continue;
+      if (s.kind == Span::Kind::message) {
+        if (has_arrow(s)) sent[s.cause].push_back(arrow(i, k));
+      } else if (r.spans[s.cause].kind == Span::Kind::message && job[s.cause] == Span::kNone &&
+                 r.spans[s.cause].end == s.begin) {
+        job[s.cause] = k;
+        brought[k] = true;
+      }
+    }
+    for (std::uint32_t k = 0; k < r.spans.size(); ++k) {
+      const Span& s = r.spans[k];
+      if (s.at == kNoNode || s.end == kNever || brought[k]) continue;
+      Slice visit{.name = name_of(r), .begin = s.begin, .end = s.end};
+      if (s.kind == Span::Kind::message) {
+        Slice way{.name = "network from " + node_name(s.from), .begin = s.begin, .end = s.end};
+        if (has_arrow(s)) way.arrows_in.push_back(arrow(i, k));
+        way.arrows_out = std::move(sent[k]);
+        visit.parts.push_back(std::move(way));
+        if (job[k] != Span::kNone) add_job(visit, r.spans[job[k]], std::move(sent[job[k]]));
+      } else {
+        add_job(visit, s, std::move(sent[k]));
+      }
+      nodes_[s.at.index()].push_back(std::move(visit));
+    }
+  }
+
+  static void add_job(Slice& visit, const Span& job, std::vector<std::uint32_t> arrows) {
+    constexpr std::array<const char*, 4> kEnds{"service", "refused", "lost", "dropped"};
+    const char* const how = kEnds[static_cast<std::size_t>(job.how)];
+    if (job.served > job.begin) {
+      visit.parts.push_back({.name = "queue", .begin = job.begin, .end = job.served});
+    }
+    visit.parts.push_back(
+        {.name = how, .begin = job.served, .end = job.end, .arrows_out = std::move(arrows)});
+    visit.end = job.end;
+  }
+
+  /// Writes the faults that nodes and the network had, whether a traced request met them or not.
+  void write_faults() {
+    if (trace_.faults.empty()) return;
+    name_process(kFaults, "faults");
+    std::vector<Slice> slices;
+    for (const TracedFault& f : trace_.faults) {
+      Slice slice{.name = f.what, .begin = f.begin, .end = f.end};
+      if (f.nodes.size() == 1) slice.name += fmt::format(": node {}", f.nodes[0].value);
+      if (f.nodes.size() > 1) slice.name += fmt::format(": {} nodes", f.nodes.size());
+      for (const NodeId node : f.nodes) slice.args["nodes"].push_back(node.value);
+      slices.push_back(std::move(slice));
+    }
+    write_side_by_side(kFaults, "faults", slices);
+  }
+
+  void write_node(std::uint32_t node) {
+    std::vector<Slice>& visits = nodes_[node];
+    if (visits.empty()) return;
+    const std::uint32_t process = kFirstNode + node;
+    name_process(process, fmt::format("node {} in {}", node, trace_.places[node]));
+    std::ranges::stable_sort(visits, {}, &Slice::begin);
+    write_side_by_side(process, "requests", visits);
+  }
+
+  /// Writes bars, which are in order of time. Those on one track can't overlap, so there are as
+  /// many tracks as there are bars at the same time.
+  void write_side_by_side(std::uint32_t process, const char* what, std::span<const Slice> slices) {
+    // Each track, with the time until which it is in use.
+    std::vector<std::pair<Time, Track>> tracks;
+    for (const Slice& slice : slices) {
+      auto free =
+          std::ranges::find_if(tracks, [&](const auto& t) { return t.first <= slice.begin; });
+      if (free == tracks.end()) {
+        const std::string name =
+            tracks.empty() ? what : fmt::format("at the same time {}", tracks.size());
+        free = tracks.insert(free, {Time{}, new_track(process, name)});
+      }
+      free->first = slice.end;
+      write(free->second, slice);
+    }
+  }
+
+  const RequestTrace& trace_;
+  std::span<const Operation> operations_;
+  /// For each request: the number of its first span among the spans of all requests.
+  std::vector<std::uint32_t> first_span_;
+  std::vector<std::vector<Slice>> nodes_;
+  std::uint32_t threads_{};
+  std::string events_;
+};
+
+}  // namespace
+
+std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
+                       const std::string& title) {
+  return TraceText{trace, operations}.all(title);
+}
+
+void add_trace_option(CLI::App& command, std::string& file) {
+  command
+      .add_option(
+          "--trace-out", file,
+          "Write the slowest requests, and others drawn at random, step by step: a trace for "
+          "ui.perfetto.dev")
+      ->type_name("FILE");
+}
+
+void check_one_run(const ConfigFile& config, const std::string& option) {
+  if (config.first->study() != nullptr) {
+    throw UsageError(fmt::format("{}: {} is a study, without nodes and requests to look at", option,
+                                 config.file));
+  }
+  if (config.points.size() > config.replications) {
+    std::string first;
+    for (const auto& [setting, value] : config.points[0].values) {
+      first += fmt::format(" --set '{}={}'", setting, value);
+    }
+    throw UsageError(fmt::format(
+        "{}: looks into a single run, and {} has {} points; choose one, such as the first with{}",
+        option, config.file, config.points.size() / config.replications, first));
+  }
+}
+
+void check_trace(const ConfigFile& config, const std::string& file) {
+  check_one_run(config, "--trace-out " + file);
+  check_writable(file);
+}
+
+NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest) {
+  return {{.slowest = slowest, .drawn = 10}, kStart + scenario.warmup, scenario.seed};
+}
+
+std::string write_trace(const Session& session, const ConfigFile& config,
+                        const NotableRequests& requests, const std::string& file, bool quiet) {
+  const Scenario& scenario = *config.first;
+  ProgressBar progress{session.terminal, quiet};
+  const RequestTrace trace = trace_requests(scenario, requests, [&](const RunProgress& p) {
+    progress.show(seconds(p.simulated) / seconds(p.duration), 0, "trace");
+  });
+  progress.clear();
+  write_whole(file, trace_text(trace, scenario.operations(), config.name));
+  const auto slowest = std::ranges::count(trace.requests, true, &TracedRequest::slowest);
+  return fmt::format("Trace: {} (the {} slowest requests and {} others; ui.perfetto.dev shows it)",
+                     file, slowest, trace.requests.size() - static_cast<std::size_t>(slowest));
+}
+
+}  // namespace shardsim

@@ -1,0 +1,226 @@
+#include "sim/tools/fit/cost_config.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/cluster/cluster_config.h"
+#include "sim/config/json_value.h"
+#include "sim/config/quantities.h"
+#include "sim/config/readable.h"
+#include "sim/metrics/run_metrics.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/config/config_file.h"
+
+namespace shardsim {
+
+std::string cost_text(double us) {
+  return us < 1 ? fmt::format("{:.0f}ns", us * 1000) : readable_us(us);
+}
+
+std::string within_text(double within_us) {
+  return std::isnan(within_us) ? "unknown" : cost_text(within_us);
+}
+
+namespace {
+
+std::string note_of(const LearntCost& cost) { return "± " + within_text(cost.within_us); }
+
+/// A line of the config's `service`, with its ± as a comment.
+struct ServiceLine {
+  std::string setting;
+  std::string value;
+  std::string note;
+};
+
+/// The settings of reads or of writes. What the measurements don't tell apart is within the cost of
+/// a request.
+void add_lines(const LearntWork& work, const char* one, const char* further, const char* kib,
+               bool several, const std::string& note, std::vector<ServiceLine>& lines) {
+  const std::string within = fmt::format("within \"{}\"", one);
+  lines.push_back({one,
+                   work.has_cv
+                       ? fmt::format(R"({{ "gamma": {{ "mean": "{}", "cv": {:.3g} }} }})",
+                                     cost_text(work.request.us), work.cv)
+                       : fmt::format(R"({{ "exponential": "{}" }})", cost_text(work.request.us)),
+                   note.empty() ? note_of(work.request) : note});
+  if (work.record.known || several) {
+    lines.push_back({further, fmt::format("\"{}\"", cost_text(work.record.us)),
+                     work.record.known ? note_of(work.record) : within});
+  }
+  lines.push_back({kib, fmt::format("\"{}\"", cost_text(work.kib.us)),
+                   work.kib.known ? note_of(work.kib) : within});
+}
+
+std::string service_text(const LearntCosts& costs) {
+  // What was not measured costs as much as what was, not as much as in any other database.
+  const bool reads = costs.reads.request.known;
+  const bool writes = costs.writes.request.known;
+  std::vector<ServiceLine> lines{{"coordinate", "\"0s\"", ""}};
+  add_lines(reads ? costs.reads : costs.writes, "get", "multi_get", "read_kib",
+            costs.mix.multi_get > 0, reads ? "" : "as \"put\": no reads were measured", lines);
+  add_lines(writes ? costs.writes : costs.reads, "put", "multi_put", "write_kib",
+            costs.mix.multi_put > 0, writes ? "" : "as \"get\": no writes were measured", lines);
+  std::string text;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const ServiceLine& l = lines[i];
+    text += fmt::format("        \"{}\": {}{}{}{}\n", l.setting, l.value,
+                        i + 1 < lines.size() ? "," : "", l.note.empty() ? "" : "  // ", l.note);
+  }
+  return text;
+}
+
+std::string log_text(const LearntLog& log) {
+  if (!log.flush.known) return {};
+  const std::string stalls =
+      log.stall_us > 0
+          ? fmt::format(R"(, "stall": "{}", "stall_every": "{}")", cost_text(log.stall_us),
+                        cost_text(log.stall_us / LearntLog::kStalled))
+          : std::string{};
+  return fmt::format(
+      "      // Writes wait for a flush of the log, which takes all that wait.\n"
+      "      \"log\": {{ \"flush\": \"{}\"{} }},  // {}\n",
+      cost_text(log.flush.us), stalls, note_of(log.flush));
+}
+
+std::string cores_text(const LearntCosts& costs) {
+  std::string text;
+  if (costs.wake.known) {
+    text += fmt::format("      \"wake\": \"{}\",  // {}; for a request that finds a core idle\n",
+                        cost_text(costs.wake.us), note_of(costs.wake));
+  }
+  if (costs.pauses.share > 0) {
+    text += fmt::format(
+        R"(      // The cores stand still for {} of the time, which explains the slowest requests.
+      "pauses": {{ "every": "{}", "length": {{ "lognormal": {{ "mean": "{}", "cv": {} }} }} }},
+)",
+        readable_percent(costs.pauses.share), cost_text(costs.pauses.every_us()),
+        cost_text(costs.pauses.length_us), LearntPauses::kCv);
+  }
+  return text;
+}
+
+std::string network_text(const LearntWork& usual) {
+  // Latencies must not fall with distance, so a long way makes that between regions as long.
+  const std::string way = cost_text(usual.way_us / 2);
+  const std::string further = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region)
+                                  ? fmt::format(R"( "cross_region": "{}",)", way)
+                                  : "";
+  return fmt::format(
+      R"(    // The way there and back, ± {} for both, and what else takes time but no core.
+    "network": {{ "same_rack": "0s", "same_zone": "{}", "cross_zone": "{}",{}
+      "jitter": "0s" }})",
+      within_text(usual.way_within_us), way, way, further);
+}
+
+constexpr double kMostKeys = 1000;  ///< that a config can ask for at once
+
+/// Requests for more keys than a config can ask for get as many as it can, and these cost more.
+LearntCosts with_possible_keys(LearntCosts costs) {
+  if (costs.mix.keys <= kMostKeys) return costs;
+  const double more = (costs.mix.keys - 1) / (kMostKeys - 1);
+  for (LearntCost* cost : {&costs.reads.record, &costs.writes.record}) {
+    cost->us *= more;
+    cost->within_us *= more;
+  }
+  costs.mix.keys = kMostKeys;
+  return costs;
+}
+
+/// The workload, and in `records` how many a request has in the mean.
+std::string workload_text(const LearntCosts& costs, double rate, double& records) {
+  const LearntMix& mix = costs.mix;
+  const double all = mix.get + mix.put + mix.multi_get + mix.multi_put;
+  records = 1;
+  std::vector<std::string> shares;
+  const auto add = [&](const char* operation, double requests, double its_keys) {
+    const double share = std::round(1000 * requests / all) / 1000;
+    if (share > 0) shares.push_back(fmt::format("\"{}\": {:.3g}", operation, share));
+    records += share * (its_keys - 1);
+  };
+  add("get", mix.get, 1);
+  add("put", mix.put, 1);
+  add("multi_get", mix.multi_get, mix.keys);
+  add("multi_put", mix.multi_put, mix.keys);
+  return fmt::format(R"("arrivals": {{ "rate": "{}/s" }}, "mix": {{ {} }},
+    {}"value_size": "{:.0f}B"{})",
+                     rate, fmt::join(shares, ", "),
+                     records > 1 ? fmt::format("\"multi_keys\": {:.0f}, ", mix.keys) : "",
+                     std::max(1.0, std::round(costs.record_kib * 1024)),
+                     records > 1 && mix.keys_differ ? "  // the keys of a request are a mean" : "");
+}
+
+}  // namespace
+
+std::string cost_config(const LearntCosts& learnt, std::uint32_t cores, double rate,
+                        const std::string& name, const std::string& files) {
+  const LearntCosts costs = with_possible_keys(learnt);
+  const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
+  double records = 1;
+  const std::string workload = workload_text(costs, rate, records);
+  // Each record is an event, so requests for many are fewer.
+  double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
+  // The few long pauses decide the p99, so a run should meet some thousand pauses.
+  if (costs.pauses.share > 0) {
+    const double for_pauses = 2000 * costs.pauses.every_us() * 1e-6 * rate;
+    requests = std::max(requests, std::min(for_pauses, 1e6 / records));
+  }
+  const double run_s = std::clamp(std::round(requests / rate), 2.0, 600.0);
+  // Queues are as long as they will be after some hundred requests. The warm-up is short, so that
+  // the config also runs for a shorter time.
+  const double warmup_ms = std::min(10 * run_s, std::ceil(2e6 / rate));
+  return fmt::format(
+      R"({{
+  "name": {},
+  "system": "kv_store",
+  "duration": "{}s", "warmup": "{}ms",
+  "cluster": {{
+    "nodes": 1, "topology": {{ "zones": 1, "racks": 1 }},
+    "node": {{
+      "servers": {},
+{}      // What work costs, learnt from {}
+      "service": {{
+{}      }}
+    }},
+{}
+  }},
+  "store": {{ "replication": {{ "replicas": 1, "read_quorum": 1, "write_quorum": 1 }} }},
+  "workload": {{
+    {}
+  }}
+}}
+)",
+      compact(JsonValue::of_string(name)), run_s, warmup_ms, cores,
+      cores_text(costs) + log_text(costs.log), files, service_text(costs),
+      network_text(reads ? costs.reads : costs.writes), workload);
+}
+
+SimulatedCosts simulate_costs(const LearntCosts& costs, std::uint32_t cores, double rate,
+                              const Registries& registries, const std::string& operation) {
+  // Each record is an event.
+  const double keys = costs.mix.multi_get + costs.mix.multi_put > 0 ? costs.mix.keys : 1;
+  const double all = std::clamp(1e6 / keys, 4'000.0, 40'000.0);
+  const auto seconds = [&](double requests) { return fmt::format("{:.6f}s", requests / rate); };
+  const ConfigFile config = config_from_text(
+      cost_config(costs, cores, rate, "fit", ""), "fit",
+      {.set = {"duration=" + seconds(1.1 * all), "warmup=" + seconds(0.1 * all),
+               "clients.timeout=1h", "clients.retries=0", "cluster.node.queue=1000000",
+               "workload.keys.count=1000", "workload.keys.distribution=uniform"},
+       .seed = {}},
+      registries);
+  const Numbers n =
+      RunMetrics{run_scenario(*config.first, {.chance = false, .stored = false}).metrics}.numbers();
+  const auto latency = [&](const char* name) {
+    return n.at("/metrics/" + operation + "/latency_us/" + name);
+  };
+  return {.latency = {.mean = latency("mean"),
+                      .p50 = latency("p50"),
+                      .p90 = latency("p90"),
+                      .p99 = latency("p99"),
+                      .p999 = latency("p999")},
+          .busy = n.at("/metrics/hotspot/node/mean")};
+}
+
+}  // namespace shardsim

@@ -1,0 +1,380 @@
+#include "sim/tools/fit/measured_table.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include "sim/engine/error.h"
+#include "sim/records/names.h"
+
+namespace shardsim {
+
+namespace {
+
+using Role = MeasuredRole;
+using Names = std::vector<std::string>;
+
+/// `words` have a blank before and behind each.
+bool is_one(std::string_view word, std::string_view words) {
+  return words.find(fmt::format(" {} ", word)) != words.npos;
+}
+bool has_any(const Names& names, std::string_view words) {
+  return std::ranges::any_of(names, [&](const std::string& n) { return is_one(n, words); });
+}
+
+constexpr std::string_view kSecond = " s sec second ";
+
+double unit_named(const Names& words) {
+  static constexpr std::array<std::pair<std::string_view, double>, 4> kUnits{
+      {{" ns nsec nanosecond ", 1e-9},
+       {" us usec microsecond \xc2\xb5s \xce\xbcs ", 1e-6},
+       {" ms msec milli millisecond ", 1e-3},
+       {kSecond, 1}}};
+  for (const auto& [names, seconds] : kUnits) {
+    if (has_any(words, names)) return seconds;
+  }
+  return 0;
+}
+
+/// The words of a column's name. Those for a quantile are all like "p99", which people also write
+/// as 99%, as 99th and as "99 percentile".
+Names words_of_column(std::string name) {
+  const std::size_t point = name.find("99.9");
+  if (point != name.npos) name.erase(point + 2, 1);
+  for (std::size_t at = name.find('%'); at != name.npos; at = name.find('%', at)) {
+    const bool quantile = at > 0 && name[at - 1] >= '0' && name[at - 1] <= '9';
+    name.replace(at, 1, quantile ? "th" : " percent ");
+  }
+  Names words = words_in(name);
+  const bool quantile = has_any(words, " percentile pctl quantile ");
+  for (std::string& word : words) {
+    const std::size_t digits = word.find_first_not_of("0123456789");
+    if (digits != 0 &&
+        (word.substr(std::min(digits, word.size())) == "th" || (quantile && digits == word.npos))) {
+      word = "p" + word.substr(0, digits);
+    }
+  }
+  return words;
+}
+
+}  // namespace
+
+MeasuredTable::Column MeasuredTable::column_of(const std::string& name) {
+  const Names words = words_of_column(name);
+  Column column{.seconds = unit_named(words)};
+  const auto is = [&](Role role) {
+    column.role = role;
+    return column;
+  };
+  // A number of requests has no further word: requests_failed, request_id and request_bytes have.
+  constexpr std::string_view kCounted = " request req call transaction message count ";
+  const bool each = std::ranges::all_of(words, [&](const std::string& word) {
+    return is_one(word, kCounted) || is_one(word, kSecond) ||
+           is_one(word, " number of no total all per op ops operation query querie ");
+  });
+  const bool per_second = has_any(words, kSecond) && words.size() > 1;
+  const bool counted =
+      has_any(words, kCounted) || (per_second && has_any(words, " op ops operation query querie "));
+  if (each && counted) return is(per_second ? Role::throughput : Role::requests);
+  if (has_any(words, " cpu processor ")) {
+    const bool share =
+        has_any(words, " percent pct share busy usage load util utilisation utilization ");
+    return is(share && column.seconds == 0 ? Role::processor_share : Role::processor);
+  }
+  struct Words {
+    Role role;
+    std::string_view words;
+  };
+  // The first that fits: "average response size" is no latency.
+  static constexpr std::array kRoles{
+      Words{Role::other,
+            " min max minimum maximum stddev stdev deviation fail failed failure error code status "
+            "message percent pct share busy utilisation utilization thread user client "},
+      Words{Role::p999, " p999 "},
+      Words{Role::p99, " p99 "},
+      Words{Role::p95, " p95 "},
+      Words{Role::p90, " p90 "},
+      Words{Role::p50, " p50 median "},
+      Words{Role::size, " size byte kib kb "},
+      Words{Role::mean, " mean average avg "},
+      Words{Role::latency, " latency elapsed took "},
+      Words{Role::throughput, " throughput goodput tps rps qps done "},
+      Words{Role::rate, " rate load "},
+      Words{Role::records, " record row "},
+      Words{Role::operation,
+            " operation op method action command verb query statement test label type "},
+  };
+  column.of_generator = has_any(words, " response request elapsed ");
+  for (const Words& role : kRoles) {
+    if (!has_any(words, role.words)) continue;
+    const bool of_each = role.role == Role::size && has_any(words, " mean average avg ");
+    return is(of_each ? Role::other : role.role);
+  }
+  if (column.of_generator) {
+    const bool lasts = words.size() == 1 || column.seconds > 0 || has_any(words, " time duration ");
+    return is(lasts ? Role::latency : has_any(words, " start ") ? Role::time : Role::other);
+  }
+  if (has_any(words, " second duration length interval ")) return is(Role::length);
+  const bool time = has_any(words, " time timestamp at when date start now ts offset ");
+  return is(time ? Role::time : Role::none);
+}
+
+MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& question)
+    : reader_(file, file, "table of measurements", {}), file_(file) {
+  const Names& names = reader_.columns();
+  for (const std::string& name : names) columns_.push_back(column_of(name));
+  know_statements();
+  know_processor();
+  look_at_rows();
+  const auto become = [&](Role role, Role wanted) {
+    if (has(role) && !has(wanted)) columns_[place(role)].role = wanted;
+  };
+  if (!has_spans()) {
+    if (!has(Role::processor)) become(Role::length, Role::latency);  // a request's own duration
+  } else if (has(Role::latency) && columns_[place(Role::latency)].seconds > 0) {
+    become(Role::latency, Role::mean);
+  }
+  // A total that grows from row to row, beside what was done in each second, is not needed.
+  if (has(Role::time) && has(Role::requests) && has(Role::throughput) &&
+      has_any(words_in(name(Role::requests)), " total ")) {
+    columns_[place(Role::requests)].role = Role::other;
+  }
+  for (const auto& [column, role] : {std::pair{question.time, Role::time},
+                                     {question.latency, Role::latency},
+                                     {question.size, Role::size},
+                                     {question.operation, Role::operation}}) {
+    if (column.empty()) continue;
+    for (Column& c : columns_) {
+      if (c.role == role) c.role = Role::other;
+    }
+    const std::size_t named = place_of_column(names, column, file_);
+    if (named == names.size()) {
+      throw UsageError(
+          fmt::format("{}: there is no column \"{}\"; it has {}", file_, column, this->names()));
+    }
+    columns_[named].role = role;
+  }
+  if (has(Role::time)) times_ = TimeColumn{unit_in_name(name(Role::time))};
+}
+
+void MeasuredTable::know_statements() {
+  statements_ = has_name("calls") && (has_name("total_exec_time") || has_name("total_time"));
+  if (!statements_) return;
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const std::string& name = reader_.columns()[i];
+    if (name == "total_exec_time" || name == "total_time") {
+      columns_[i] = {.role = Role::processor, .seconds = 1e-3};
+    } else if (name == "calls" || name == "rows" || name == "query") {
+      columns_[i] = {.role = name == "calls"  ? Role::requests
+                             : name == "rows" ? Role::records
+                                              : Role::operation};
+    } else if (columns_[i].role != Role::time || name.find("_time") != name.npos) {
+      columns_[i] = {.role = Role::other};  // such as blk_read_time
+    }
+  }
+}
+
+/// Where a column has all processor time, those with parts of it are not needed.
+void MeasuredTable::know_processor() {
+  std::vector<Column*> parts;
+  bool whole = false;
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (columns_[i].role != Role::processor) continue;
+    if (has_any(words_in(reader_.columns()[i]), " user usr sys system kernel ")) {
+      parts.push_back(&columns_[i]);
+    } else if (std::exchange(whole, true)) {
+      columns_[i].role = Role::other;
+    }
+  }
+  for (Column* part : parts) {
+    if (whole) part->role = Role::other;
+  }
+}
+
+/// Learns from the first rows what the marks in numbers mean, and which unit latencies have.
+void MeasuredTable::look_at_rows() {
+  constexpr int kRows = 1000;
+  for (int row = 0; row < kRows && reader_.next() != TableReader::Found::end; ++row) {
+    const auto fields = reader_.fields();
+    for (std::size_t i = 0; i < std::min(fields.size(), columns_.size()); ++i) {
+      Column& column = columns_[i];
+      if (column.role == Role::operation) continue;
+      const std::string_view text = trimmed_field(fields[i]);
+      const std::size_t end = text.find_last_of("0123456789") + 1;
+      const bool number = end > 0 && text.find_first_not_of("0123456789.,eE+- '") >= end;
+      column.has_numbers |= number;
+      column.has_decimals |= number && text.substr(0, end).find_first_of(".,") != text.npos;
+      if (number) numbers_.learn(text.substr(0, end));
+      if (!number && !text.empty() && column.word.empty()) column.word = text;
+    }
+  }
+  numbers_.learn(reader_.separator() == ',' ? "0.5" : "");
+  numbers_.end_learning();
+  reader_.rewind();
+  // Load generators write whole milliseconds, or seconds with decimals, and don't say so.
+  double usual = 0;
+  for (const Column& c : columns_) {
+    const bool latency = c.role == Role::latency || c.role == Role::mean || c.role == Role::p50;
+    if (!c.of_generator || !latency || !c.has_numbers || c.seconds > 0) continue;
+    usual = c.has_decimals && usual != 1e-3 ? 1 : 1e-3;
+  }
+  for (Column& c : columns_) {
+    const bool latency = c.role >= Role::latency && c.role <= Role::p999;
+    if (latency && c.seconds == 0) c.seconds = usual;
+  }
+}
+
+bool MeasuredTable::has_spans() const {
+  return has(Role::requests) || has(Role::rate) || has(Role::throughput) || has(Role::p50) ||
+         has(Role::p99);
+}
+
+bool MeasuredTable::is_measurement() const {
+  // No trace of keys has a p99, or a mean latency beside the load, whatever else is in the file.
+  const auto has_time = [&](Role role) { return has(role) && columns_[place(role)].seconds > 0; };
+  const bool load = has(Role::requests) || has(Role::rate) || has(Role::throughput);
+  if (statements_ || has(Role::p99) || (load && (has_time(Role::mean) || has_time(Role::p50)))) {
+    return true;
+  }
+  const bool processor = has(Role::processor) || has(Role::processor_share);
+  const bool measured = has(Role::latency) || has(Role::p50) || (has_spans() && processor);
+  return measured && std::ranges::all_of(columns_, [](const Column& c) {
+           return c.role != Role::none || (c.has_decimals && c.word.empty());
+         });
+}
+
+bool MeasuredTable::next() {
+  while (true) {
+    const TableReader::Found found = reader_.next();
+    if (found == TableReader::Found::end) return false;
+    if (found == TableReader::Found::row) break;
+  }
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const Role role = columns_[i].role;
+    const std::string_view text = trimmed_field(reader_.fields()[i]);
+    if (role <= Role::time || role == Role::operation || !text.starts_with('-')) continue;
+    if (text.find_first_of("0123456789") != 1) continue;
+    throw UsageError(
+        fmt::format("{}, line {}: \"{}\" is {}, and nothing that is measured is below 0", file_,
+                    reader_.line(), reader_.columns()[i], text));
+  }
+  return true;
+}
+
+void MeasuredTable::check_columns() const {
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const Column& c = columns_[i];
+    if (c.role < Role::latency || c.role > Role::processor_share || c.has_numbers) continue;
+    if (c.word.empty()) continue;
+    throw UsageError(fmt::format("{}: the column \"{}\" has no numbers, but \"{}\"", file_,
+                                 reader_.columns()[i], shown_field(c.word)));
+  }
+}
+
+bool MeasuredTable::is_total() const {
+  return std::ranges::any_of(reader_.fields(), [](std::string_view field) {
+    const std::string_view text = trimmed_field(field);
+    return text == "Aggregated" || text == "Total" || text == "TOTAL";
+  });
+}
+
+MeasuredTable::Field MeasuredTable::field(std::size_t column) const {
+  const std::string_view text = trimmed_field(reader_.fields()[column]);
+  const std::size_t end = text.find_last_of("0123456789") + 1;
+  const std::string_view unit = trimmed_field(text.substr(end));
+  const double seconds = unit.empty() ? 0 : unit_named(words_in(unit));
+  if (end == 0 || (!unit.empty() && seconds == 0 && unit != "%")) return {};
+  double number = 0;
+  using Outcome = NumberColumn::Outcome;
+  Outcome read = numbers_.read(text.substr(0, end), number);
+  if (read == Outcome::undecided && columns_[column].role >= Role::requests) {
+    read = NumberColumn{}.read(text.substr(0, end), number);  // nobody counts in thousandths
+  }
+  if (read == Outcome::undecided) {
+    throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", file_,
+                                 reader_.line(), reader_.columns()[column], shown_field(text),
+                                 numbers_.both_readings(text.substr(0, end)),
+                                 NumberColumn::kClear));
+  }
+  return {read == Outcome::number ? std::optional{number} : std::nullopt, seconds};
+}
+
+double MeasuredTable::number(Role role, double otherwise) const {
+  const std::size_t at = place(role);
+  return at < columns_.size() ? field(at).number.value_or(kNotMeasured) : otherwise;
+}
+
+std::string_view MeasuredTable::text(Role role) const {
+  const std::size_t at = place(role);
+  return at < columns_.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
+}
+
+double MeasuredTable::time_in(std::size_t column, double usual) const {
+  const Field found = field(column);
+  if (!found.number) return kNotMeasured;
+  const double named = found.seconds > 0 ? found.seconds : columns_[column].seconds;
+  const double unit = named > 0 ? named : usual;
+  const std::string& name = reader_.columns()[column];
+  if (unit > 0) return *found.number * unit;
+  throw UsageError(
+      fmt::format("{}: the column \"{}\" does not say its unit; call it {}_ms, {}_us or {}_s",
+                  file_, name, name, name, name));
+}
+
+double MeasuredTable::time(Role role, double usual) const {
+  const std::size_t at = place(role);
+  return at < columns_.size() ? time_in(at, usual) : kNotMeasured;
+}
+
+double MeasuredTable::processor_s() const {
+  double all = has(Role::processor) ? 0 : kNotMeasured;
+  for (std::size_t i = 0; i < columns_.size(); ++i) {
+    if (columns_[i].role == Role::processor) all += time_in(i, 1);
+  }
+  return all;
+}
+
+double MeasuredTable::moment() {
+  const std::size_t at = place(Role::time);
+  std::int64_t ns = 0;
+  if (at >= columns_.size() || reader_.read_field(times_, at, ns) != TimeColumn::Outcome::time) {
+    return kNotMeasured;
+  }
+  return static_cast<double>(ns) * 1e-9;
+}
+
+double MeasuredTable::kib() const {
+  const double size = number(Role::size, 0);
+  const bool in_kib = has(Role::size) && has_any(words_in(name(Role::size)), " kib kb ");
+  return std::isnan(size) ? 0 : size / (in_kib ? 1 : 1024);
+}
+
+std::string MeasuredTable::assumed_unit() const {
+  for (const Role role : {Role::latency, Role::mean, Role::p50}) {
+    if (!has(role)) continue;
+    const Column& c = columns_[place(role)];
+    if (c.seconds == 0 || unit_named(words_of_column(name(role))) > 0) continue;
+    return fmt::format("\"{}\" is taken for {}", name(role),
+                       c.seconds == 1 ? "seconds" : "milliseconds");
+  }
+  return "";
+}
+
+std::string MeasuredTable::names() const {
+  return fmt::format("{}", fmt::join(reader_.columns(), ", "));
+}
+
+std::size_t MeasuredTable::place(Role role) const {
+  return static_cast<std::size_t>(std::ranges::find(columns_, role, &Column::role) -
+                                  columns_.begin());
+}
+
+bool MeasuredTable::has_name(std::string_view name) const {
+  return std::ranges::find(reader_.columns(), name) != reader_.columns().end();
+}
+
+}  // namespace shardsim

@@ -1,0 +1,166 @@
+#include "sim/tools/fit/requests_log.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <span>
+
+#include "sim/records/names.h"
+
+namespace shardsim {
+
+namespace {
+
+/// A span must have so many requests that its p99 rests on twenty.
+constexpr std::size_t kFewest = 2000;
+constexpr std::size_t kMostSpans = 100;
+
+MeasuredLatency quantiles(std::vector<float> latencies) {
+  if (latencies.empty()) return {};
+  std::ranges::sort(latencies);
+  const auto at = [&](double q) -> double {
+    const auto rank = static_cast<std::size_t>(q * static_cast<double>(latencies.size()));
+    return latencies[std::min(rank, latencies.size() - 1)];
+  };
+  double sum = 0;
+  for (const float l : latencies) sum += l;
+  return {.mean = sum / static_cast<double>(latencies.size()),
+          .p50 = at(0.5),
+          .p90 = at(0.9),
+          .p99 = at(0.99),
+          .p999 = at(0.999),
+          .p95 = at(0.95)};
+}
+
+void add_requests(MeasuredSpan& span, std::span<const LoggedRequest> requests,
+                  const std::vector<std::string>& operations) {
+  std::vector<float> latencies;
+  std::vector<float> reads;
+  std::vector<float> writes;
+  const bool count = span.requests() == 0;
+  for (const LoggedRequest& r : requests) {
+    latencies.push_back(r.latency_us);
+    (r.writes ? writes : reads).push_back(r.latency_us);
+    if (!count) continue;
+    MeasuredWork& work = r.writes ? span.writes : span.reads;
+    work.requests += 1;
+    work.records += static_cast<double>(r.records);
+    work.kib += static_cast<double>(r.kib);
+  }
+  const bool one = std::ranges::all_of(
+      requests, [&](const LoggedRequest& r) { return r.operation == requests.front().operation; });
+  if (one && !requests.empty()) span.operation = operations[requests.front().operation];
+  if (!std::isnan(span.latency.p50)) return;
+  span.latency = quantiles(std::move(latencies));
+  // Less than a fifth are too few for a p99.
+  if (5 * std::min(reads.size(), writes.size()) < requests.size()) return;
+  span.read_latency = quantiles(std::move(reads));
+  span.write_latency = quantiles(std::move(writes));
+}
+
+/// Whether the load changed within a span, such as from one run of a load generator to the next.
+/// Its halves then have numbers of requests that differ by more than a tenth, and more than by
+/// chance.
+bool load_changed(const MeasuredSpan& span, std::span<const LoggedRequest> requests) {
+  const auto half = std::ranges::lower_bound(requests, span.start_s + span.seconds / 2, {},
+                                             &LoggedRequest::time_s);
+  const auto first = static_cast<double>(half - requests.begin());
+  const auto second = static_cast<double>(requests.end() - half);
+  return std::abs(first - second) >
+         std::max(0.1 * std::max(first, second), 4 * std::sqrt(first + second));
+}
+
+/// The unit of times that are all whole minutes or seconds, as web servers write them; otherwise 0.
+double unit_of_times(std::span<const LoggedRequest> requests) {
+  for (const double unit : {60.0, 1.0}) {
+    if (std::ranges::all_of(
+            requests, [&](const LoggedRequest& r) { return std::fmod(r.time_s, unit) == 0; })) {
+      return unit;
+    }
+  }
+  return 0;
+}
+
+void sort_by_time(RequestsLog& log) { std::ranges::sort(log.requests, {}, &LoggedRequest::time_s); }
+
+}  // namespace
+
+std::uint32_t RequestsLog::operation(std::string_view name) {
+  const auto found = std::ranges::find(operations, name);
+  const auto place = static_cast<std::uint32_t>(found - operations.begin());
+  if (found == operations.end()) operations.emplace_back(name);
+  return place;
+}
+
+std::vector<MeasuredSpan> spans_of(RequestsLog log, bool apart) {
+  std::vector<MeasuredSpan> spans;
+  if (log.requests.empty()) return spans;
+  if (apart && log.operations.size() > 1) {
+    for (std::uint32_t i = 0; i < log.operations.size(); ++i) {
+      RequestsLog one{.operations = {log.operations[i]}};
+      for (LoggedRequest r : log.requests) {
+        if (r.operation != i) continue;
+        r.operation = 0;
+        one.requests.push_back(r);
+      }
+      const std::vector<MeasuredSpan> its = spans_of(std::move(one), false);
+      spans.insert(spans.end(), its.begin(), its.end());
+    }
+    return spans;
+  }
+  sort_by_time(log);
+  const double first = log.requests.front().time_s;
+  const double unit = unit_of_times(log.requests);
+  const double length = std::max(log.requests.back().time_s + unit - first, 1e-3);
+  std::size_t parts = std::clamp<std::size_t>(log.requests.size() / kFewest, 1, kMostSpans);
+  double part = length / static_cast<double>(parts);
+  if (unit > 0) {  // each half of a part has whole units
+    part = 2 * unit * std::ceil(part / (2 * unit));
+    parts = static_cast<std::size_t>(std::ceil(length / part));
+  }
+  auto at = log.requests.begin();
+  for (std::size_t i = 0; i < parts; ++i) {
+    const double begun = part * static_cast<double>(i);
+    MeasuredSpan span{.start_s = first + begun, .seconds = std::min(part, length - begun)};
+    const auto end = i + 1 == parts
+                         ? log.requests.end()
+                         : std::ranges::lower_bound(at, log.requests.end(), span.start_s + part, {},
+                                                    &LoggedRequest::time_s);
+    add_requests(span, {at, end}, log.operations);
+    span.steady = !load_changed(span, {at, end});
+    at = end;
+    if (span.requests() > 0) spans.push_back(std::move(span));
+  }
+  return spans;
+}
+
+void count_in(std::vector<MeasuredSpan>& spans, RequestsLog log) {
+  sort_by_time(log);
+  for (MeasuredSpan& span : spans) {
+    const auto place = [&](double time) {
+      return std::ranges::lower_bound(log.requests, time, {}, &LoggedRequest::time_s);
+    };
+    add_requests(span, {place(span.start_s), place(span.start_s + span.seconds)}, log.operations);
+  }
+}
+
+bool writes_by_name(std::string_view operation, bool otherwise) {
+  static constexpr std::array<std::string_view, 40> kWrites{
+      "put",    "set",    "write",  "insert", "update", "delete", "upsert", "post",
+      "patch",  "append", "add",    "push",   "incr",   "decr",   "mset",   "hset",
+      "hmset",  "lpush",  "rpush",  "sadd",   "zadd",   "xadd",   "del",    "setex",
+      "psetex", "incrby", "expire", "unlink", "lpop",   "rpop",   "srem",   "zrem",
+      "hdel",   "getset", "place",  "upload", "merge",  "copy",   "setnx",  "replace"};
+  static constexpr std::array<std::string_view, 20> kReads{
+      "get",       "read",   "select", "mget",  "hget",   "hgetall", "hmget",
+      "lrange",    "zrange", "head",   "scan",  "lookup", "exists",  "smembers",
+      "sismember", "zscore", "llen",   "range", "list",   "ping"};
+  for (std::string word : words_in(operation)) {
+    while (!word.empty() && word.back() >= '0' && word.back() <= '9') word.pop_back();
+    if (std::ranges::find(kWrites, word) != kWrites.end()) return true;
+    if (std::ranges::find(kReads, word) != kReads.end()) return false;
+  }
+  return otherwise;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,232 @@
+#include "sim/tools/output/terminal.h"
+
+#include <fmt/format.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <iostream>
+#include <sstream>
+#include <utility>
+
+namespace shardsim {
+
+namespace {
+
+std::string environment(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+bool locale_is_utf8() {
+  for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
+    std::string value = environment(name);
+    if (value.empty()) continue;
+    std::ranges::transform(value, value.begin(), [](char c) {
+      return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    });
+    return value.find("utf-8") != std::string::npos || value.find("utf8") != std::string::npos;
+  }
+  return false;
+}
+
+bool starts_code_point(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
+
+}  // namespace
+
+Terminal process_terminal() {
+  Terminal t{.out = std::cout, .err = std::cerr};
+  t.out_is_terminal = isatty(STDOUT_FILENO) == 1;
+  t.err_is_terminal = isatty(STDERR_FILENO) == 1;
+  t.utf8 = locale_is_utf8();
+  winsize size{};
+  if (t.out_is_terminal && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
+    // Lines that are longer are hard to read.
+    t.width = std::clamp<std::size_t>(size.ws_col, 60, 120);
+  }
+  t.colour = t.out_is_terminal && environment("NO_COLOR").empty() && environment("TERM") != "dumb";
+  return t;
+}
+
+std::string inked(const Terminal& terminal, Ink ink, std::string_view text) {
+  if (!terminal.colour || ink == Ink::plain) return std::string{text};
+  const char order = static_cast<char>('0' + static_cast<int>(ink));
+  return std::string{kMark, order} + std::string{text} + std::string{kMark, '0'};
+}
+
+std::string heading(const Terminal& terminal, std::string_view text) {
+  return fmt::format("\n{}\n", inked(terminal, Ink::bold, text));
+}
+
+std::size_t display_width(std::string_view text) {
+  std::size_t columns = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == kMark) {
+      ++i;
+    } else if (starts_code_point(text[i])) {
+      ++columns;
+    }
+  }
+  return columns;
+}
+
+std::string table_label(std::string_view text, std::size_t width, const Terminal& terminal) {
+  if (terminal.tables != TableFormat::text) return std::string{text};
+  return cut_to(text, width, terminal.utf8);
+}
+
+std::string cut_to(std::string_view text, std::size_t width, bool utf8) {
+  if (display_width(text) <= width) return std::string{text};
+  if (width == 0) return {};
+  std::size_t columns = 0;
+  std::size_t end = 0;
+  while (end < text.size()) {
+    if (starts_code_point(text[end])) {
+      if (columns + 1 == width) break;
+      ++columns;
+    }
+    ++end;
+  }
+  return std::string{text.substr(0, end)} + (utf8 ? "…" : "~");
+}
+
+std::string bar(double share, std::size_t width, bool utf8) {
+  static constexpr std::array kEighths{"", "▏", "▎", "▍", "▌", "▋", "▊", "▉"};
+  const double clipped = share > 1 ? 1 : (share > 0 ? share : 0);  // NaN becomes 0
+  const auto eighths = static_cast<std::size_t>(clipped * static_cast<double>(width) * 8 + 0.5);
+  std::string drawn;
+  if (!utf8) return std::string((eighths + 4) / 8, '#');
+  for (std::size_t i = 0; i < eighths / 8; ++i) drawn += "█";
+  return drawn + kEighths.at(eighths % 8);
+}
+
+std::string wrapped(std::string_view text, std::size_t width, std::size_t indent) {
+  std::string lines;
+  std::size_t column = 0;
+  std::size_t at = 0;
+  while (at < text.size()) {
+    const std::size_t begin = text.find_first_not_of(" \n", at);
+    if (begin == std::string_view::npos) break;
+    const std::size_t end = std::min(text.find_first_of(" \n", begin), text.size());
+    const std::string_view word = text.substr(begin, end - begin);
+    const std::size_t need = display_width(word);
+    if (column == 0) {
+      lines += std::string(indent, ' ');
+      column = indent;
+    } else if (column + 1 + need > width) {
+      lines += '\n';
+      lines.append(indent, ' ');
+      column = indent;
+    } else {
+      lines += ' ';
+      ++column;
+    }
+    lines += word;
+    column += need;
+    at = end;
+  }
+  return lines;
+}
+
+void tell(const Terminal& terminal, std::string_view message) {
+  std::string text = fmt::format("shardsim: {}", message);
+  if (terminal.err_is_terminal) {
+    std::istringstream lines{std::exchange(text, {})};
+    for (std::string line; std::getline(lines, line);) {
+      text += (text.empty() ? "" : "\n") +
+              (display_width(line) > terminal.width ? wrapped(line, terminal.width) : line);
+    }
+  }
+  terminal.err << text << "\n" << std::flush;
+}
+
+namespace {
+
+constexpr std::array<std::pair<char, std::string_view>, 7> kOrders{{{'0', "\x1b[0m"},
+                                                                    {'1', "\x1b[1m"},
+                                                                    {'2', "\x1b[2m"},
+                                                                    {'3', "\x1b[31m"},
+                                                                    {'4', "\x1b[32m"},
+                                                                    {'5', "\x1b[33m"},
+                                                                    {'K', "\r\x1b[K"}}};
+
+/// In UTF-8 this is the first byte of the characters U+0080 to U+00BF. The lower half of these are
+/// control characters.
+constexpr char kLatin = '\xc2';
+/// The first byte of U+2000 to U+2FFF. Some of these turn the direction of the text that follows,
+/// or break a line.
+constexpr char kMarks = '\xe2';
+
+/// Whether the bytes are such a character.
+bool is_control(std::string_view bytes) {
+  const auto last = static_cast<unsigned char>(bytes.back());
+  if (bytes[0] == kLatin) return last >= 0x80 && last < 0xa0;
+  if (bytes.size() < 3) return false;
+  return bytes[1] == '\x80' ? last == 0x8e || last == 0x8f || (last >= 0xa8 && last <= 0xae)
+                            : last >= 0xa6 && last <= 0xa9;
+}
+
+bool needs_thought(char c) {
+  const auto byte = static_cast<unsigned char>(c);
+  return (byte < ' ' && c != '\n' && c != '\t') || byte == 0x7f || c == kMark || c == kLatin ||
+         c == kMarks;
+}
+
+}  // namespace
+
+void VisibleText::Buffer::put(char c) {
+  const std::string first = std::exchange(before_, {});
+  if (first.starts_with(kMark)) {
+    const auto order = std::ranges::find(kOrders, c, &std::pair<char, std::string_view>::first);
+    if (order != kOrders.end()) {
+      to_ << order->second;
+      return;
+    }
+    to_.put('?');
+  } else if (!first.empty()) {
+    const std::string character = first + c;
+    if (character == "\xe2\x80" || character == "\xe2\x81") {
+      before_ = character;
+      return;
+    }
+    if (is_control(character)) {
+      to_.put('?');
+      return;
+    }
+    to_ << first;
+  }
+  if (c == kLatin || c == kMark || c == kMarks) {
+    before_ = c;
+  } else {
+    to_.put(needs_thought(c) ? '?' : c);
+  }
+}
+
+void VisibleText::Buffer::put(std::string_view text) {
+  while (!text.empty()) {
+    const auto plain = static_cast<std::size_t>(
+        !before_.empty() ? 0 : std::ranges::find_if(text, &needs_thought) - text.begin());
+    to_.write(text.data(), static_cast<std::streamsize>(plain));
+    text.remove_prefix(plain);
+    if (text.empty()) break;
+    put(text.front());
+    text.remove_prefix(1);
+  }
+}
+
+VisibleText::Buffer::int_type VisibleText::Buffer::overflow(int_type c) {
+  if (traits_type::eq_int_type(c, traits_type::eof())) return traits_type::not_eof(c);
+  put(traits_type::to_char_type(c));
+  return to_ ? c : traits_type::eof();
+}
+
+std::streamsize VisibleText::Buffer::xsputn(const char* text, std::streamsize size) {
+  put(std::string_view{text, static_cast<std::size_t>(size)});
+  return to_ ? size : 0;
+}
+
+int VisibleText::Buffer::sync() { return to_.flush() ? 0 : -1; }
+
+}  // namespace shardsim

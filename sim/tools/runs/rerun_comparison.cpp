@@ -1,0 +1,47 @@
+#include "sim/tools/runs/rerun_comparison.h"
+
+#include <fmt/format.h>
+
+#include <vector>
+
+#include "sim/metrics/metric_path.h"
+#include "sim/scenario/version.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/sweep/sweep_files.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Lists the main metrics that both runs have and that look different as text: one on each line, at
+/// most `kShown`.
+std::string differing_figures(const Numbers& before, const Numbers& after) {
+  constexpr std::size_t kShown = 8;
+  std::vector<std::string> lines;
+  for (const std::string& metric : main_metrics(after)) {
+    const auto earlier = before.find(metric);
+    if (earlier == before.end()) continue;
+    const std::string was = readable_metric(metric, earlier->second);
+    const std::string is = readable_metric(metric, after.at(metric));
+    if (was != is) lines.push_back(fmt::format("\n  {}: {}, now {}", dotted_name(metric), was, is));
+  }
+  std::string text;
+  for (std::size_t i = 0; i < lines.size() && i < kShown; ++i) text += lines[i];
+  if (lines.size() > kShown) text += fmt::format("\n  and {} more", lines.size() - kShown);
+  return text;
+}
+
+}  // namespace
+
+Comparison compare_with_earlier(const ConfigFile& config, const RunMetrics& metrics) {
+  const std::string& before = *config.earlier_metrics;
+  Comparison c = compare_metrics(before, metrics.text());
+  if (c.same || config.earlier_model == kModelVersion) return c;
+  const std::string figures = differing_figures(numbers_of(before), metrics.numbers());
+  return {true, fmt::format("The earlier result is by model {} of shardsim, this one by model {}, "
+                            "which simulates the same config differently:{}",
+                            config.earlier_model, kModelVersion,
+                            figures.empty() ? "\n  " + c.text : figures)};
+}
+
+}  // namespace shardsim

@@ -1,0 +1,105 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/engine/error.h"
+#include "sim/metrics/run_metrics.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/config/warnings.h"
+#include "sim/tools/stats/verdicts.h"
+
+namespace shardsim {
+
+/// The content of a result file. For the same config and seed, everything except the member `run`
+/// of the file is the same on every machine.
+struct Result {
+  std::string name;
+  std::string question;
+  /// The complete config, from which the run can be repeated; see resolved_config().
+  std::string config;
+  std::string config_hash;  ///< 16 hexadecimal digits
+  std::uint64_t seed{};
+  RunMetrics metrics;
+  /// How many requests a second the point of a comparison carries, if its own run can't tell, or if
+  /// short runs have measured it under further seeds. The first value is for the point's own seed.
+  std::vector<double> carried_per_s{};
+  std::vector<Verdict> expect;
+  std::string answer{};         ///< empty for a point of a sweep
+  std::vector<Doubt> doubts{};  ///< doubtful settings; for a sweep they are in its summary instead
+  double wall_s{};
+  /// Times that a study has measured; see RunResult.
+  std::vector<std::pair<std::string, double>> measured{};
+  std::uint64_t events{};
+  std::uint64_t requests{};
+  /// The path to the config's folder; see ConfigFile::folder_from().
+  std::string config_folder{};
+  /// What limits the performance, in sentences; not in the file, since `why` can find it again.
+  std::string held_back{};
+  /// For a run in samples: their number and the errors of metrics; see RunResult.
+  std::string sampling{};
+  /// How much the run's own time varied. Not known of a run that left out time, whose errors are in
+  /// `sampling`.
+  Batches batches() const { return sampling.empty() ? metrics.batches() : Batches{}; }
+  /// Tables that `--csv` writes into a folder; they are not in the result file.
+  std::vector<CsvTable> tables{};
+};
+
+/// The config of a scenario as JSON text, with a value for every setting.
+std::string resolved_config(Scenario& scenario);
+
+/// Runs a scenario. The verdicts, the answer and the doubts of the result are left empty.
+Result run_point(Scenario& scenario, const RunOptions& options);
+
+/// XXH64 of a text, as 16 hexadecimal digits.
+std::string hash_of_text(std::string_view text);
+
+/// The hash of everything that a result depends on: the config, the version of the simulated model,
+/// and the content of the files that the config names.
+std::string config_hash(std::string_view resolved_config, std::string_view content_hash);
+
+/// Writes each table as `folder`/NAME.csv.
+void write_tables(const std::filesystem::path& folder, std::span<const CsvTable> tables);
+
+/// Writes the result into `file` and its tables into the folder `csv`. An empty path means that
+/// nothing is written there. Returns the first error instead of throwing it, so that the caller can
+/// still print the answer.
+std::optional<RunError> write_result(const Result& result, const std::filesystem::path& file,
+                                     const std::filesystem::path& csv);
+
+/// The text of the result file: JSON, with a newline at the end.
+std::string result_text(const Result& result);
+
+/// The text of the member `name` of the JSON object `json`, byte for byte; nullopt if there is no
+/// such member. `json` may be incomplete after that member.
+std::optional<std::string_view> member_text(std::string_view json, std::string_view name);
+
+/// True where a file's text is a result rather than a config.
+bool is_result(std::string_view json);
+
+/// The version of the model (see version.h) with which this result was computed. `result` is the
+/// text of the result file.
+int model_version_of(std::string_view result);
+
+/// The JSON Schema of result files, as text. `metrics_schema` is the part for the metrics.
+std::string result_schema(std::string_view metrics_schema);
+
+/// The comparison of the metrics in a result with those of a new run of its config. `text` says
+/// that they are the same, or names the first metric that differs, with both values.
+struct Comparison {
+  bool same{};
+  std::string text;
+};
+Comparison compare_metrics(std::string_view before, std::string_view after);
+
+/// Facts about this machine that explain the speed of a run, as JSON text: processor, cores, system
+/// and compiler.
+std::string host_facts();
+
+}  // namespace shardsim

@@ -1,0 +1,167 @@
+#include "sim/tools/runs/result_folder.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+#include "sim/config/json_value.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/tools/runs/result_file.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr const char* kNote = ".shardsim-sweep";
+
+std::string text_or_nothing(const std::filesystem::path& path) {
+  try {
+    std::error_code error;
+    return std::filesystem::is_regular_file(path, error) ? read_whole(path) : "";
+  } catch (const UsageError&) {  // for example because the file belongs to another user
+    return {};
+  }
+}
+
+/// The names of result files in the index of a sweep, which are the first cells of its rows. A cell
+/// in quotes can't be such a name.
+std::set<std::string> results_in_index(std::string_view csv) {
+  std::set<std::string> names;
+  if (!csv.starts_with("file,")) return names;
+  bool quoted = false;
+  std::size_t row = 0;
+  for (std::size_t i = 0; i < csv.size(); ++i) {
+    if (csv[i] == '"') quoted = !quoted;
+    if (csv[i] != '\n' || quoted) continue;
+    const std::string_view line = csv.substr(row, i - row);
+    names.emplace(line.substr(0, line.find(',')));
+    row = i + 1;
+  }
+  return names;
+}
+
+/// The beginning of a result file. It contains the members before the metrics, which are long.
+std::string head_of(const std::filesystem::path& file) {
+  constexpr std::size_t kHead = 16'384;
+  std::string head(kHead, '\0');
+  std::ifstream text{file, std::ios::binary};
+  text.read(head.data(), static_cast<std::streamsize>(head.size()));
+  head.resize(static_cast<std::size_t>(text.gcount()));
+  return head;
+}
+
+/// The JSON text of a member of a result file. Empty if there is no such member or no such file.
+std::string member_of_result(const std::filesystem::path& file, std::string_view name) {
+  return std::string{member_text(head_of(file), name).value_or("")};
+}
+
+}  // namespace
+
+std::string result_config_hash(const std::filesystem::path& file) {
+  const std::string hash = member_of_result(file, "config_hash");
+  return hash.size() > 2 ? hash.substr(1, hash.size() - 2) : "";
+}
+
+std::optional<int> result_model(const std::filesystem::path& file) {
+  const std::string head = head_of(file);
+  if (!member_text(head, "config_hash")) return {};
+  return model_version_of(head);
+}
+
+std::string folder_scenario(const std::filesystem::path& folder, std::set<std::string> results) {
+  const auto name_in = [&](const std::string& file) {
+    const std::string name = member_of_result(folder / file, "name");
+    return name.starts_with('"') ? parse_json(name, file).text : "";
+  };
+  if (std::string name = name_in("summary.json"); !name.empty()) return name;
+  std::istringstream noted{text_or_nothing(folder / kNote)};
+  for (std::string file; std::getline(noted, file);) results.insert(file);
+  for (const std::string& file : results) {
+    if (std::string name = name_in(file); !name.empty()) return name;
+  }
+  return {};
+}
+
+SweepFolder::SweepFolder(std::filesystem::path folder, std::set<std::string> results)
+    : folder_(std::move(folder)), results_(std::move(results)) {
+  check_writable(folder_ / "index.csv");
+  note_.emplace(folder_ / kNote, O_WRONLY | O_CREAT | O_APPEND);
+  if (note_->error() == EWOULDBLOCK) {
+    throw RunError(fmt::format("{}: another sweep is writing into this folder; --out names another",
+                               folder_.string()));
+  }
+  if (note_->error() != 0) throw cannot_write(note_->path(), note_->error());
+}
+
+SweepFolder::~SweepFolder() {
+  // If this sweep has changed nothing, and no earlier one has left names in the hidden file, the
+  // file is not needed.
+  if (!begun_ && text_or_nothing(note_->path()).empty()) ::unlink(note_->path().c_str());
+}
+
+void SweepFolder::begin() {
+  const std::lock_guard lock{mutex_};
+  if (begun_) return;
+  earlier_ = results_in_index(text_or_nothing(folder_ / "index.csv"));
+  std::string noted;
+  for (const auto* names : {&earlier_, &results_}) {
+    for (const std::string& name : *names) noted += name + "\n";
+  }
+  std::istringstream lines{text_or_nothing(note_->path())};
+  for (std::string name; std::getline(lines, name);) earlier_.insert(name);
+  write_all(note_->descriptor(), noted, note_->path());
+  for (const char* of_earlier : {"index.csv", "summary.json"}) {
+    ::unlink((folder_ / of_earlier).c_str());
+  }
+  for (const std::string& name : results_) {
+    if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
+  }
+  begun_ = true;
+}
+
+void SweepFolder::add_results(const std::set<std::string>& more) {
+  const std::lock_guard lock{mutex_};
+  std::string noted;
+  for (const std::string& name : more) {
+    if (!results_.insert(name).second || !begun_) continue;
+    noted += name + "\n";
+    if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
+  }
+  write_all(note_->descriptor(), noted, note_->path());
+}
+
+void SweepFolder::remove_result(const std::string& name) const {
+  const std::filesystem::path path = folder_ / name;
+  // The name comes from an index that somebody may have edited, or that another program may have
+  // written. Remove only a result file in this folder.
+  if (name.find('/') != std::string::npos || !name.ends_with(".json")) return;
+  if (is_result(text_or_nothing(path))) ::unlink(path.c_str());
+}
+
+void SweepFolder::write(const std::string& name, std::string_view text) {
+  // begin() removes earlier results. It is called when the new text is safe on the disk, so if the
+  // disk is full, the earlier results stay.
+  write_whole(folder_ / name, text, [this] { begin(); });
+}
+
+void SweepFolder::finish(std::string_view index, std::string_view summary) {
+  std::error_code unknown;
+  if (!begun_ && kept_.empty() && std::filesystem::exists(folder_ / "index.csv", unknown)) {
+    throw RunError(fmt::format("{}: there is no new result; the files in it are an earlier sweep's",
+                               folder_.string()));
+  }
+  write_whole(folder_ / "index.csv", index, [this] { begin(); });
+  write_whole(folder_ / "summary.json", summary);
+  for (const std::string& name : earlier_) {
+    if (!results_.contains(name)) remove_result(name);
+  }
+  ::unlink(note_->path().c_str());
+}
+
+}  // namespace shardsim

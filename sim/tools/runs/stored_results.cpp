@@ -1,0 +1,205 @@
+#include "sim/tools/runs/stored_results.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <nlohmann/json.hpp>
+#include <string_view>
+#include <utility>
+
+#include "sim/config/json_text.h"
+#include "sim/config/json_value.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/metrics/renamed_metrics.h"
+#include "sim/tools/runs/result_file.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr const char* kSummary = "summary.json";
+
+Json json_of(const std::string& text, const std::string& path) {
+  // The last argument allows comments, which configs may have.
+  Json all = Json::parse(text, nullptr, false, true);
+  if (all.is_discarded()) throw UsageError(fmt::format("{}: is no whole JSON file", path));
+  return all;
+}
+
+UsageError was_edited(const std::string& path, std::string_view pointer, std::string_view what) {
+  return UsageError(
+      fmt::format("{}: was edited since shardsim wrote it: {} {}", path, pointer, what));
+}
+
+struct ValueType {
+  bool (Json::*has)() const noexcept;
+  const char* words;
+};
+constexpr ValueType kAnObject{&Json::is_object, "an object"};
+constexpr ValueType kAList{&Json::is_array, "a list"};
+constexpr ValueType kAString{&Json::is_string, "a string"};
+constexpr ValueType kAWholeNumber{&Json::is_number_unsigned, "a whole number"};
+constexpr ValueType kTrueOrFalse{&Json::is_boolean, "true or false"};
+
+/// A value of a result or a summary on which commands rely.
+struct StoredValue {
+  std::string_view pointer;  ///< a * stands for each element or member
+  ValueType type;
+  bool needed{};  ///< what surrounds it has it in all versions
+};
+constexpr auto kStoredValues = std::to_array<StoredValue>({
+    {"/shardsim", kAString},
+    {"/model", kAWholeNumber},
+    {"/seed", kAWholeNumber},
+    {"/name", kAString},
+    {"/question", kAString},
+    {"/answer", kAString},
+    {"/config", kAnObject},
+    {"/metrics", kAnObject},
+    {"/run", kAnObject},
+    {"/run/config_folder", kAString},
+    {"/set", kAList},
+    {"/set/*", kAString},
+    {"/expect", kAList},
+    {"/expect/*", kAnObject},
+    {"/expect/*/text", kAString, true},
+    {"/expect/*/metric", kAString, true},
+    {"/expect/*/passed", kTrueOrFalse, true},
+    {"/points", kAList},
+    {"/points/*", kAnObject},
+    {"/points/*/file", kAString, true},
+    {"/points/*/values", kAnObject, true},
+    {"/points/*/seed", kAWholeNumber, true},
+    {"/points/*/metrics", kAnObject, true},
+    {"/compared", kAList},
+    {"/compared/*", kAnObject},
+    {"/compared/*/values", kAnObject, true},
+    {"/compared/*/runs", kAWholeNumber},
+    {"/compared/*/metrics", kAnObject, true},
+    {"/compared/*/metrics/*", kAnObject},
+});
+
+/// Throws UsageError if a value is wrong that the `rest` of the pointer leads to from `json`, which
+/// stands `at` that place in the file.
+void check_stored(const Json& json, const std::string& at, std::string_view rest,
+                  const StoredValue& value, const std::string& path) {
+  if (rest.empty()) {
+    if ((json.*value.type.has)()) return;
+    throw was_edited(path, at, fmt::format("must be {}", value.type.words));
+  }
+  const std::string step{rest.substr(1, rest.find('/', 1) - 1)};
+  rest.remove_prefix(step.size() + 1);
+  if (step == "*") {
+    for (const auto& [name, inner] : json.items()) {
+      check_stored(inner, at + "/" + pointer_step(name), rest, value, path);
+    }
+  } else if (json.contains(step)) {
+    check_stored(json[step], at + "/" + step, rest, value, path);
+  } else if (rest.empty() && value.needed) {
+    throw was_edited(path, at + "/" + step, "is missing");
+  }
+}
+
+void check_stored(const Json& all, const std::string& path) {
+  for (const StoredValue& value : kStoredValues) check_stored(all, "", value.pointer, value, path);
+}
+
+Json json_of_result(const std::string& text, const std::string& path) {
+  Json all = json_of(text, path);
+  if (!all.contains("config") || !all.contains("metrics") || !all.contains("shardsim")) {
+    throw UsageError(fmt::format(
+        "{}: is no result; \"shardsim run\" makes one of a config, a file or a folder", path));
+  }
+  check_stored(all, path);
+  return all;
+}
+
+Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
+  try {
+    return metrics.batches();
+  } catch (const UsageError& e) {
+    throw was_edited(path, e.problems().front().setting, e.problems().front().what);
+  }
+}
+
+ReadResults read_result(const std::string& path) {
+  std::string text = read_whole(path);
+  mark_as_read(std::filesystem::path{path});
+  Json all = json_of_result(text, path);
+  const RunMetrics metrics{std::string{member_text(text, "metrics").value_or("")},
+                           std::move(all["metrics"])};
+  all.erase("metrics");
+  const std::uint64_t seed = all.value("seed", std::uint64_t{0});
+  const bool edited =
+      all.contains("metrics_hash") && all["metrics_hash"] != hash_of_text(metrics.text());
+  return {.path = path,
+          .told = std::move(text),
+          .json = std::make_shared<Json>(std::move(all)),
+          .metrics = metrics,
+          .edited = edited,
+          .files = {path},
+          .runs = {{.values = {},
+                    .numbers = with_present_names(metrics.numbers()),
+                    .batches = batches_in_file(metrics, path),
+                    .seed = seed}},
+          .seeds = {seed}};
+}
+
+ReadResults read_sweep(const std::string& folder) {
+  const std::string summary = (std::filesystem::path{folder} / kSummary).string();
+  if (!is_sweep_folder(folder)) {
+    throw UsageError(
+        fmt::format("{}: there is no summary.json; a sweep that ended has one", folder));
+  }
+  std::string text = read_whole(summary);
+  auto json = std::make_shared<Json>(json_of(text, summary));
+  ReadResults read{.path = folder,
+                   .told = std::move(text),
+                   .json = std::move(json),
+                   .metrics = {},
+                   .edited = false,
+                   .files = {},
+                   .runs = {},
+                   .seeds = {}};
+  const Json& all = *read.json;
+  check_stored(all, summary);
+  if (!all.contains("points")) throw was_edited(summary, "/points", "is missing");
+  for (const Json& point : all.at("points")) {
+    JudgedRun run;
+    for (const auto& [setting, value] : point.at("values").items()) {
+      run.values.emplace_back(setting, json_text(value));
+    }
+    for (const auto& [metric, value] : point.at("metrics").items()) {
+      if (const auto number = number_of_json(value)) {
+        run.numbers.emplace(present_metric(metric), *number);
+      }
+    }
+    run.seed = point.at("seed").get<std::uint64_t>();
+    read.seeds.push_back(run.seed);
+    read.runs.push_back(std::move(run));
+    read.files.push_back(std::filesystem::path{folder} / point.at("file").get<std::string>());
+  }
+  if (read.runs.empty()) throw UsageError(fmt::format("{}: has no points", summary));
+  return read;
+}
+
+}  // namespace
+
+ReadResults read_results(const std::string& path) {
+  std::error_code unknown;
+  return std::filesystem::is_directory(path, unknown) ? read_sweep(path) : read_result(path);
+}
+
+Json result_json(const std::filesystem::path& file) {
+  return json_of_result(read_whole(file), file.string());
+}
+
+bool is_sweep_folder(const std::filesystem::path& folder) {
+  std::error_code unknown;
+  return std::filesystem::exists(folder / kSummary, unknown);
+}
+
+}  // namespace shardsim

@@ -1,0 +1,87 @@
+#include "sim/tools/stats/slo.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/config/nearest.h"
+#include "sim/config/readable.h"
+#include "sim/engine/error.h"
+#include "sim/scenario/scenario.h"
+#include "sim/tools/output/metric_text.h"
+
+namespace shardsim {
+
+namespace {
+
+double number_at(const Numbers& numbers, const std::string& metric) {
+  const auto found = numbers.find(metric);
+  return found == numbers.end() ? std::nan("") : found->second;
+}
+
+double failed_share(const Numbers& numbers) {
+  return number_at(numbers, "/metrics/requests/latency_us/never_fraction");
+}
+
+double bound_of(const Expectation& part) {
+  return part.at_most.value_or(part.at_least.value_or(0));
+}
+
+}  // namespace
+
+double measured(const Expectation& part, const Numbers& numbers) {
+  return part.metric == kFailedShare ? failed_share(numbers) : number_at(numbers, part.metric);
+}
+
+double limit_used(const Expectation& part, const Numbers& numbers) {
+  const double value = measured(part, numbers);
+  if (value == bound_of(part)) return 1;  // this also covers the case that both are 0
+  const double used = part.at_most ? value / bound_of(part) : bound_of(part) / value;
+  if (std::isfinite(used)) return used;
+  return std::max(std::exp(3), failed_share(numbers) / kUsualFailures);
+}
+
+std::string objective_text(const Expectation& part) {
+  const double bound = bound_of(part);
+  const char* words = part.at_most ? "at most" : "at least";
+  if (part.metric == kFailedShare) {
+    return fmt::format("{} {} of the requests fail", words, readable_percent(bound));
+  }
+  return fmt::format("{} is {} {}{}", phrase(part.metric), words,
+                     readable_metric(part.metric, bound),
+                     part.assumed.empty() ? "" : " (" + part.assumed + ")");
+}
+
+std::string breach_text(const Expectation& part) {
+  const double bound = bound_of(part);
+  if (part.metric == kFailedShare) {
+    return fmt::format("{} of the requests fail", readable_percent(bound));
+  }
+  return fmt::format("{} {} {}", phrase(part.metric), part.at_most ? "reaches" : "falls to",
+                     readable_metric(part.metric, bound));
+}
+
+std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
+                                          const ConfigFile& config) {
+  const std::string where = given.empty() ? config.file : "--objective";
+  std::vector<Expectation> objective =
+      read_objective(given.empty() ? config.objective : given, where, *config.registries);
+  const Scenario& scenario = *config.first;
+  std::vector<std::string> names;
+  if (scenario.study() != nullptr) return objective;  // a study has no operations
+  for (const Operation& o : scenario.operations()) {
+    if (scenario.workload().may_have(o.name)) names.emplace_back(o.name);
+  }
+  for (const Expectation& part : objective) {
+    const std::vector<std::string> steps = pointer_steps(part.metric);
+    if (steps.size() < 3 || steps[1] != "ops" || std::ranges::find(names, steps[2]) != names.end())
+      continue;
+    throw UsageError(fmt::format("{}: no request is a \"{}\"; one of {}{}", where, steps[2],
+                                 fmt::join(names, ", "), did_you_mean(steps[2], names)));
+  }
+  return objective;
+}
+
+}  // namespace shardsim
