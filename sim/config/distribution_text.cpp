@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::string_view kDistribution =
+constexpr std::string_view kDistributionSyntax =
     "a value, or one of { \"constant\": x }, { \"exponential\": mean }, { \"lognormal\": { "
     "\"mean\": m, \"cv\": c } }, { \"uniform\": [a, b] }, { \"pareto\": { \"least\": a, \"shape\": "
     "s } }, { \"gamma\": { \"mean\": m, \"cv\": c } }, { \"weibull\": { \"mean\": m, \"shape\": s "
@@ -26,15 +26,15 @@ constexpr std::array<std::string_view, 9> kKinds{"constant", "exponential", "log
                                                  "uniform",  "pareto",      "gamma",
                                                  "weibull",  "poisson",     "mixture"};
 
-Parsed<Distribution> wrong_distribution(std::string text) {
+Parsed<Distribution> distribution_error(std::string text) {
   return {.wrong = {.what = std::move(text)}};
 }
 
 /// Reads a mixture of distributions; the function `one` reads the distribution of each part.
-Parsed<Distribution> mixture(const JsonValue& list,
-                             const std::function<Parsed<Distribution>(const JsonValue&)>& one) {
+Parsed<Distribution> parse_mixture(
+    const JsonValue& list, const std::function<Parsed<Distribution>(const JsonValue&)>& one) {
   if (!list.is_array() || list.elements.size() < 2) {
-    return wrong_distribution(
+    return distribution_error(
         fmt::format("a mixture needs two parts or more, [{{ \"share\": p, \"of\": … }}, …], not {}",
                     compact(list)));
   }
@@ -42,20 +42,20 @@ Parsed<Distribution> mixture(const JsonValue& list,
   double sum = 0;
   for (const JsonValue& part : list.elements) {
     if (!part.is_object() || part.members.size() != 2 || !part.find("share") || !part.find("of")) {
-      return wrong_distribution(fmt::format(
+      return distribution_error(fmt::format(
           "a mixture's part needs {{ \"share\": …, \"of\": … }}, not {}", compact(part)));
     }
     const Parsed<double> share = parse_real(*part.find("share"));
     if (!share.value) return {.wrong = share.wrong};
     if (!(*share.value > 0 && *share.value < 1)) {
-      return wrong_distribution(
+      return distribution_error(
           fmt::format("the share of a mixture's part must be between 0 and 1, not {}",
                       compact(*part.find("share"))));
     }
     Parsed<Distribution> of = one(*part.find("of"));
     if (!of.value) return of;
     if (of.value->kind() == Distribution::Kind::mixture) {
-      return wrong_distribution(
+      return distribution_error(
           "a mixture's part can't be a mixture; list its parts beside the others");
     }
     sum += *share.value;
@@ -63,17 +63,17 @@ Parsed<Distribution> mixture(const JsonValue& list,
   }
   // Users round shares to five digits or so, and then the sum is off by less than this.
   if (std::abs(sum - 1) > 1e-4) {
-    return wrong_distribution(fmt::format("the shares of a mixture must add up to 1, not {}", sum));
+    return distribution_error(fmt::format("the shares of a mixture must add up to 1, not {}", sum));
   }
   return {.value = Distribution::mixture(std::move(parts))};
 }
 
 /// How a value of a distribution is read: as a time or as a size.
-using ReadValue = Parsed<double> (*)(const JsonValue&);
+using QuantityParser = Parsed<double> (*)(const JsonValue&);
 
 /// Reads the parameter `name` of a distribution of this kind, which must be above 0.
-Parsed<double> positive_value(const JsonValue& v, std::string_view kind, std::string_view name,
-                              ReadValue value) {
+Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view kind,
+                                        std::string_view name, QuantityParser value) {
   Parsed<double> p = value(v);
   if (p.value && *p.value <= 0) {
     return {.wrong = {.what = fmt::format("the {} of the {} must be above 0, not {}", name, kind,
@@ -82,86 +82,89 @@ Parsed<double> positive_value(const JsonValue& v, std::string_view kind, std::st
   return p;
 }
 
-Parsed<Distribution> uniform(const JsonValue& v, ReadValue value) {
+Parsed<Distribution> parse_uniform(const JsonValue& v, QuantityParser value) {
   if (!v.is_array() || v.elements.size() != 2) {
-    return wrong_distribution(fmt::format("a uniform needs [least, most], not {}", compact(v)));
+    return distribution_error(fmt::format("a uniform needs [least, most], not {}", compact(v)));
   }
-  const Parsed<double> least = value(v.elements[0]);
-  const Parsed<double> most = value(v.elements[1]);
-  if (!least.value || !most.value) return {.wrong = least.value ? most.wrong : least.wrong};
-  if (*least.value < 0 || *least.value > *most.value) {
-    return wrong_distribution(fmt::format(
+  const Parsed<double> min = value(v.elements[0]);
+  const Parsed<double> max = value(v.elements[1]);
+  if (!min.value || !max.value) return {.wrong = min.value ? max.wrong : min.wrong};
+  if (*min.value < 0 || *min.value > *max.value) {
+    return distribution_error(fmt::format(
         "a uniform runs from its least to its most, both at least 0; not {}", compact(v)));
   }
-  return {.value = Distribution::uniform(*least.value, *most.value)};
+  return {.value = Distribution::uniform(*min.value, *max.value)};
 }
 
 /// A kind of distribution with two parameters: a time or a size, and a plain number that says how
 /// widely the values are spread.
-struct SpreadKind {
+struct TwoParameterKind {
   std::string_view name;
   std::string_view value;   ///< the key in the config under which the time or size stands
   std::string_view spread;  ///< the key in the config under which the plain number stands
-  double least;             ///< the smallest plain number that is allowed; 0 itself never is
-  double most;
+  double min;               ///< the smallest plain number that is allowed; 0 itself never is
+  double max;
   Distribution (*make)(double value, double spread);
 };
-constexpr double kAny = std::numeric_limits<double>::infinity();
-constexpr std::array<SpreadKind, 4> kSpreadKinds{
-    {{"lognormal", "mean", "cv", 0, kAny, &Distribution::lognormal},
+constexpr double kNoUpperLimit = std::numeric_limits<double>::infinity();
+constexpr std::array<TwoParameterKind, 4> kTwoParameterKinds{
+    {{"lognormal", "mean", "cv", 0, kNoUpperLimit, &Distribution::lognormal},
      {"gamma", "mean", "cv", 0, Distribution::kMostCv, &Distribution::gamma},
-     {"weibull", "mean", "shape", Distribution::kLeastShape, kAny, &Distribution::weibull},
-     {"pareto", "least", "shape", 0, kAny, &Distribution::pareto}}};
+     {"weibull", "mean", "shape", Distribution::kLeastShape, kNoUpperLimit, &Distribution::weibull},
+     {"pareto", "least", "shape", 0, kNoUpperLimit, &Distribution::pareto}}};
 
-Parsed<Distribution> spread_distribution(const SpreadKind& kind, const JsonValue& v,
-                                         ReadValue value) {
+Parsed<Distribution> parse_two_parameter_distribution(const TwoParameterKind& kind,
+                                                      const JsonValue& v, QuantityParser value) {
   const JsonValue* first = v.find(kind.value);
   const JsonValue* second = v.find(kind.spread);
   if (!v.is_object() || v.members.size() != 2 || first == nullptr || second == nullptr) {
-    return wrong_distribution(fmt::format("a {} needs {{ \"{}\": …, \"{}\": … }}, not {}",
+    return distribution_error(fmt::format("a {} needs {{ \"{}\": …, \"{}\": … }}, not {}",
                                           kind.name, kind.value, kind.spread, compact(v)));
   }
-  const Parsed<double> size = positive_value(*first, kind.name, kind.value, value);
-  const Parsed<double> spread = positive_value(*second, kind.name, kind.spread, &parse_real);
+  const Parsed<double> size = parse_positive_parameter(*first, kind.name, kind.value, value);
+  const Parsed<double> spread =
+      parse_positive_parameter(*second, kind.name, kind.spread, &parse_real);
   if (!size.value || !spread.value) return {.wrong = size.value ? spread.wrong : size.wrong};
-  const bool small = *spread.value < kind.least;
-  if (small || *spread.value > kind.most) {
-    return wrong_distribution(fmt::format("the {} of the {} must be at {} {}, not {}", kind.spread,
+  const bool small = *spread.value < kind.min;
+  if (small || *spread.value > kind.max) {
+    return distribution_error(fmt::format("the {} of the {} must be at {} {}, not {}", kind.spread,
                                           kind.name, small ? "least" : "most",
-                                          small ? kind.least : kind.most, compact(*second)));
+                                          small ? kind.min : kind.max, compact(*second)));
   }
   return {.value = kind.make(*size.value, *spread.value)};
 }
 
-Parsed<Distribution> distribution(const JsonValue& v, ReadValue value) {
+Parsed<Distribution> parse_distribution(const JsonValue& v, QuantityParser value) {
   if (!v.is_object()) {
     const Parsed<double> constant = value(v);
     if (!constant.value) return {.wrong = constant.wrong};
     if (*constant.value < 0) {
-      return wrong_distribution(fmt::format("{} is out of range; at least 0", compact(v)));
+      return distribution_error(fmt::format("{} is out of range; at least 0", compact(v)));
     }
     return {.value = Distribution::constant(*constant.value)};
   }
   if (v.members.size() != 1) {
-    return wrong_distribution(
-        fmt::format("{} is not a distribution; {}", compact(v), kDistribution));
+    return distribution_error(
+        fmt::format("{} is not a distribution; {}", compact(v), kDistributionSyntax));
   }
   const auto& [kind, inner] = v.members.front();
-  const auto spread = std::ranges::find(kSpreadKinds, kind, &SpreadKind::name);
-  if (spread != kSpreadKinds.end()) return spread_distribution(*spread, inner, value);
-  if (kind == "constant") return distribution(inner, value);
+  const auto spread = std::ranges::find(kTwoParameterKinds, kind, &TwoParameterKind::name);
+  if (spread != kTwoParameterKinds.end())
+    return parse_two_parameter_distribution(*spread, inner, value);
+  if (kind == "constant") return parse_distribution(inner, value);
   if (kind == "exponential" || kind == "poisson") {
-    const Parsed<double> mean = positive_value(inner, kind, "mean", value);
+    const Parsed<double> mean = parse_positive_parameter(inner, kind, "mean", value);
     if (!mean.value) return {.wrong = mean.wrong};
     return {.value = kind == "poisson" ? Distribution::poisson(*mean.value)
                                        : Distribution::exponential(*mean.value)};
   }
-  if (kind == "uniform") return uniform(inner, value);
+  if (kind == "uniform") return parse_uniform(inner, value);
   if (kind == "mixture") {
-    return mixture(inner, [value](const JsonValue& part) { return distribution(part, value); });
+    return parse_mixture(
+        inner, [value](const JsonValue& part) { return parse_distribution(part, value); });
   }
-  return wrong_distribution(fmt::format("there is no distribution \"{}\"; {}{}", kind,
-                                        kDistribution, did_you_mean(kind, kKinds)));
+  return distribution_error(fmt::format("there is no distribution \"{}\"; {}{}", kind,
+                                        kDistributionSyntax, did_you_mean(kind, kKinds)));
 }
 
 template <class Text>
@@ -217,13 +220,13 @@ JsonValue json_of(const Distribution& d, const Text& text) {
 }  // namespace
 
 Parsed<Durations> parse_durations(const JsonValue& v) {
-  const Parsed<Distribution> p = distribution(v, &parse_nanoseconds);
+  const Parsed<Distribution> p = parse_distribution(v, &parse_nanoseconds);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Durations{*p.value}};
 }
 
 Parsed<Sizes> parse_sizes(const JsonValue& v) {
-  const Parsed<Distribution> p = distribution(v, &parse_byte_count);
+  const Parsed<Distribution> p = parse_distribution(v, &parse_byte_count);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Sizes{*p.value}};
 }

@@ -12,59 +12,59 @@ namespace {
 
 using Kind = OutlineNode::Kind;
 
-std::string options_of(const OutlineNode& n) {
+std::string comma_separated_options(const OutlineNode& n) {
   std::string all;
   for (const auto& [name, meaning] : n.options) all += (all.empty() ? "" : ", ") + name;
   return all;
 }
 
-void add_rows(const std::vector<OutlineNode>& nodes, const std::string& above,
-              std::vector<FieldRow>& rows) {
+void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& prefix,
+                    std::vector<FieldRow>& rows) {
   for (const OutlineNode& n : nodes) {
-    const std::string at = above + "/" + n.name;
+    const std::string at = prefix + "/" + n.name;
     FieldRow row{at, n.type, n.value ? compact(*n.value) : "", n.range, n.meaning};
     switch (n.kind) {
       case Kind::object:
         rows.push_back(row);
-        add_rows(n.children, at, rows);
+        add_field_rows(n.children, at, rows);
         break;
       case Kind::list:
         rows.push_back(row);
-        add_rows(n.children, at + "/#", rows);
+        add_field_rows(n.children, at + "/#", rows);
         break;
       case Kind::choice:
       case Kind::shares:
-        row.type = fmt::format("{} {}", n.type, options_of(n));
+        row.type = fmt::format("{} {}", n.type, comma_separated_options(n));
         row.options = n.options;
         rows.push_back(row);
         break;
       case Kind::family:
         rows.push_back({at, "object", "", "", n.meaning});
-        rows.push_back({at + "/" + n.tag, "one of " + options_of(n),
+        rows.push_back({at + "/" + n.tag, "one of " + comma_separated_options(n),
                         "\"" + n.options[n.chosen].first + "\"", "", n.meaning, n.options});
-        for (const auto& member : n.members) add_rows(member, at, rows);
+        for (const auto& member : n.members) add_field_rows(member, at, rows);
         break;
       case Kind::families:
         rows.push_back({at, "list", "", "", n.meaning});
-        rows.push_back(
-            {at + "/#/" + n.tag, "one of " + options_of(n), "", "", n.meaning, n.options});
-        for (const auto& member : n.members) add_rows(member, at + "/#", rows);
+        rows.push_back({at + "/#/" + n.tag, "one of " + comma_separated_options(n), "", "",
+                        n.meaning, n.options});
+        for (const auto& member : n.members) add_field_rows(member, at + "/#", rows);
         break;
       case Kind::keyed:
-        row.type = "one of " + options_of(n);
+        row.type = "one of " + comma_separated_options(n);
         row.default_value = "\"" + n.options[n.chosen].first + "\"";
         row.options = n.options;
         rows.push_back(row);
         for (std::size_t i = 0; i < n.members.size(); ++i) {
           const std::string member = at + "/" + n.options[i].first;
           rows.push_back({member, "object", "", "", n.options[i].second});
-          add_rows(n.members[i], member, rows);
+          add_field_rows(n.members[i], member, rows);
         }
         break;
       case Kind::json:
         row.default_value = n.form.default_value;
         rows.push_back(row);
-        add_rows(n.children, n.type.starts_with("list") ? at + "/#" : at, rows);
+        add_field_rows(n.children, n.type.starts_with("list") ? at + "/#" : at, rows);
         break;
       default:
         rows.push_back(row);
@@ -73,30 +73,30 @@ void add_rows(const std::vector<OutlineNode>& nodes, const std::string& above,
   }
 }
 
-JsonValue values_of(const std::vector<OutlineNode>& nodes);
+JsonValue resolved_object_of(const std::vector<OutlineNode>& nodes);
 
-JsonValue value_of(const OutlineNode& n) {
+JsonValue resolved_value_of(const OutlineNode& n) {
   switch (n.kind) {
     case Kind::object:
-      return values_of(n.children);
+      return resolved_object_of(n.children);
     case Kind::list:
     case Kind::families: {
       JsonValue all;
       all.kind = JsonValue::Kind::array;
-      for (const auto& element : n.members) all.elements.push_back(values_of(element));
+      for (const auto& element : n.members) all.elements.push_back(resolved_object_of(element));
       return all;
     }
     case Kind::family: {
       JsonValue v = JsonValue::of_object();
       v.members.emplace_back(n.tag, JsonValue::of_string(n.options[n.chosen].first));
-      for (auto& member : values_of(n.members[n.chosen]).members) {
+      for (auto& member : resolved_object_of(n.members[n.chosen]).members) {
         v.members.push_back(std::move(member));
       }
       return v;
     }
     case Kind::keyed: {
       JsonValue v = JsonValue::of_object();
-      v.members.emplace_back(n.options[n.chosen].first, values_of(n.members[n.chosen]));
+      v.members.emplace_back(n.options[n.chosen].first, resolved_object_of(n.members[n.chosen]));
       return v;
     }
     default:
@@ -104,13 +104,13 @@ JsonValue value_of(const OutlineNode& n) {
   }
 }
 
-JsonValue values_of(const std::vector<OutlineNode>& nodes) {
+JsonValue resolved_object_of(const std::vector<OutlineNode>& nodes) {
   JsonValue v = JsonValue::of_object();
   for (const OutlineNode& n : nodes) {
     const bool present = n.value.has_value() || n.kind == Kind::object || n.kind == Kind::list ||
                          n.kind == Kind::families || n.kind == Kind::family ||
                          n.kind == Kind::keyed;
-    if (present) v.members.emplace_back(n.name, value_of(n));
+    if (present) v.members.emplace_back(n.name, resolved_value_of(n));
   }
   return v;
 }
@@ -119,7 +119,7 @@ JsonValue values_of(const std::vector<OutlineNode>& nodes) {
 
 std::vector<FieldRow> field_rows(const Fields::Describe& describe) {
   std::vector<FieldRow> rows;
-  add_rows(outline(describe).children, "", rows);
+  add_field_rows(outline(describe).children, "", rows);
   return rows;
 }
 
@@ -147,7 +147,7 @@ bool pointer_matches(std::string_view known, std::string_view pointer) {
 }
 
 JsonValue resolved(const Fields::Describe& describe) {
-  return values_of(outline_as_chosen(describe).children);
+  return resolved_object_of(outline_as_chosen(describe).children);
 }
 
 }  // namespace shardsim

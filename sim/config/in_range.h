@@ -17,7 +17,7 @@ namespace shardsim {
 /// The largest value of a type that a config can have. Where a range ends there, it has no upper
 /// limit in practice, so messages name none.
 template <class T>
-constexpr T largest_written() {
+constexpr T max_config_value() {
   if constexpr (std::is_same_v<T, Duration>) return Duration::max();
   if constexpr (std::is_same_v<T, Bytes>) return Bytes{INT64_MAX};
   if constexpr (std::is_same_v<T, Rate>) return Rate{1e12};
@@ -28,14 +28,14 @@ constexpr T largest_written() {
 /// The allowed values in words, for a value that is none of them: "1ns to 1d". `text` turns an end
 /// of the range into words.
 template <class T, class Text>
-std::string allowed(const Range<T>& range, bool too_large, const Text& text) {
-  const std::string least = text(range.least);
-  if (range.most < largest_written<T>()) {
-    return range.above ? fmt::format("above {} and at most {}", least, text(range.most))
-                       : fmt::format("{} to {}", least, text(range.most));
+std::string allowed_range_text(const Range<T>& range, bool too_large, const Text& text) {
+  const std::string min_text = text(range.least);
+  if (range.most < max_config_value<T>()) {
+    return range.above ? fmt::format("above {} and at most {}", min_text, text(range.most))
+                       : fmt::format("{} to {}", min_text, text(range.most));
   }
   if (too_large) return fmt::format("at most {}", text(range.most));
-  return fmt::format("{} {}", range.above ? "above" : "at least", least);
+  return fmt::format("{} {}", range.above ? "above" : "at least", min_text);
 }
 
 /// Returns `parsed`, which was read from `j`, or an error if the value is outside of `range`.
@@ -47,13 +47,13 @@ Parsed<T> in_range(const JsonValue& j, Parsed<T> parsed, const Range<T>& range, 
   const bool too_small = v < range.least || (range.above && !(range.least < v));
   if (!too_large && !too_small) return parsed;
   return {.wrong = {.what = fmt::format("{} is out of range", compact(j)),
-                    .instead = allowed(range, too_large, text)}};
+                    .instead = allowed_range_text(range, too_large, text)}};
 }
 
 /// Reads the whole number `j`. Gives an error where it is no whole number or outside of `range`.
 /// `others` names what the setting takes besides numbers: ", \"all\"".
 template <std::unsigned_integral T>
-Parsed<T> whole_in_range(const JsonValue& j, Range<T> range, std::string_view others = {}) {
+Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range, std::string_view others = {}) {
   if (range.above) range = {range.least + 1, range.most};
   Parsed<std::uint64_t> p = parse_count(j);
   if (p.value && *p.value >= range.least && *p.value <= range.most) {
@@ -63,10 +63,25 @@ Parsed<T> whole_in_range(const JsonValue& j, Range<T> range, std::string_view ot
   // Some errors suggest a value ("did you mean …?"). The range would only distract from that.
   if (p.wrong.instead.empty()) {
     const bool too_large = parse_real(j).value.value_or(0) >= static_cast<double>(range.most);
-    p.wrong.instead = allowed(range, too_large, [](T x) { return fmt::format("{}", x); });
+    p.wrong.instead =
+        allowed_range_text(range, too_large, [](T x) { return fmt::format("{}", x); });
     p.wrong.instead += others;
   }
   return {.wrong = std::move(p.wrong)};
+}
+
+// Compatibility aliases.
+template <class T>
+constexpr T largest_written() {
+  return max_config_value<T>();
+}
+template <std::unsigned_integral T>
+Parsed<T> whole_in_range(const JsonValue& j, Range<T> range, std::string_view others = {}) {
+  return parse_uint_in_range(j, range, others);
+}
+template <class T, class Text>
+std::string allowed(const Range<T>& range, bool too_large, const Text& text) {
+  return allowed_range_text(range, too_large, text);
 }
 
 }  // namespace shardsim

@@ -18,12 +18,13 @@ auto line_at(std::string_view text, std::size_t at) {
 }
 
 bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
-bool digit(char c) { return c >= '0' && c <= '9'; }
+bool is_json_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-bool is_of_word(char c) {
-  return is_letter(c) || digit(c) || std::string_view{"_.+-$"}.find(c) != std::string_view::npos;
+bool is_unquoted_token_char(char c) {
+  return is_letter(c) || is_json_digit(c) ||
+         std::string_view{"_.+-$"}.find(c) != std::string_view::npos;
 }
-bool continues_a_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
+bool is_utf8_continuation_byte(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
 
 /// A part of a JSON text. A word is a number, a name, or whatever else people write without quotes.
 struct Token {
@@ -53,137 +54,143 @@ Token token_after(std::string_view text, std::size_t at) {
       t.end += text[t.end] == '\\' ? 2 : 1;
     }
     t.end = std::min(t.end + 1, text.size());
-  } else if (is_of_word(text[at])) {
+  } else if (is_unquoted_token_char(text[at])) {
     t.kind = Token::Kind::word;
-    while (t.end < text.size() && is_of_word(text[t.end])) ++t.end;
+    while (t.end < text.size() && is_unquoted_token_char(text[t.end])) ++t.end;
   } else {
-    while (t.end < text.size() && continues_a_character(text[t.end])) ++t.end;
+    while (t.end < text.size() && is_utf8_continuation_byte(text[t.end])) ++t.end;
   }
   return t;
 }
 
 /// What is wrong with a JSON text, and the offset at which that begins.
-struct Fault {
+struct JsonSyntaxError {
   std::size_t at{};
   std::string what;
 };
 
 /// Finds out why the parser has stopped at an offset of a text. Up to there the text is JSON, so
 /// its brackets and the last token say what should stand there.
-class FaultFinder {
+class SyntaxErrorDiagnoser {
  public:
-  FaultFinder(std::string_view text, std::size_t stopped) : text_(text), stopped_(stopped) {
+  SyntaxErrorDiagnoser(std::string_view text, std::size_t stop_offset)
+      : text_(text), stop_offset_(stop_offset) {
     // A byte order mark may stand at the front.
     std::size_t at = text.starts_with("\xEF\xBB\xBF") ? 3 : 0;
-    for (token_ = token_after(text, at); token_.end <= stopped && is_json();
+    for (token_ = token_after(text, at); token_.end <= stop_offset && token_is_valid_json();
          token_ = token_after(text, at)) {
       at = token_.end;
-      pass(text[token_.begin]);
+      consume_token(text[token_.begin]);
     }
-    before_end_ = at;
+    previous_end_ = at;
   }
 
-  Fault fault() const {
+  JsonSyntaxError diagnose() const {
     switch (token_.kind) {
       case Token::Kind::end:
-        return {before_end_, unended()};
+        return {previous_end_, unexpected_end_message()};
       case Token::Kind::open_comment:
         return {token_.begin, "a comment is not closed; \"*/\" is missing"};
       case Token::Kind::text:
-        if (!nlohmann::ordered_json::accept(word())) return bad_text();
+        if (!nlohmann::ordered_json::accept(token_text())) return string_literal_error();
         break;
       default:
         break;
     }
-    return {token_.begin, misplaced()};
+    return {token_.begin, unexpected_token_message()};
   }
 
  private:
   /// What the text has before the token.
-  enum class Before : std::uint8_t { nothing, opening, comma, key, colon, value };
+  enum class Previous : std::uint8_t { nothing, opening, comma, key, colon, value };
 
-  void pass(char first) {
+  void consume_token(char first) {
     const bool key = !open_.empty() && text_[open_.back()] == '{' &&
-                     (before_ == Before::opening || before_ == Before::comma);
+                     (previous_ == Previous::opening || previous_ == Previous::comma);
     if (first == '{' || first == '[') {
       open_.push_back(token_.begin);
-      before_ = Before::opening;
+      previous_ = Previous::opening;
     } else if (first == ',') {
-      before_ = Before::comma;
+      previous_ = Previous::comma;
     } else if (first == ':') {
-      before_ = Before::colon;
+      previous_ = Previous::colon;
     } else if (first == '}' || first == ']') {
       if (!open_.empty()) open_.pop_back();
-      before_ = Before::value;
+      previous_ = Previous::value;
     } else {
-      before_ = key ? Before::key : Before::value;
+      previous_ = key ? Previous::key : Previous::value;
     }
   }
 
   /// Whether the token can stand in a JSON text at all. If it can't, the parser has stopped at the
   /// character behind it.
-  bool is_json() const {
+  bool token_is_valid_json() const {
     if (token_.kind == Token::Kind::end || token_.kind == Token::Kind::open_comment) return false;
     const bool mark = token_.kind == Token::Kind::character;
     return mark ? std::string_view{"{}[],:"}.find(text_[token_.begin]) != std::string_view::npos
-                : nlohmann::ordered_json::accept(word());
+                : nlohmann::ordered_json::accept(token_text());
   }
-  std::string_view word() const { return text_.substr(token_.begin, token_.end - token_.begin); }
-  auto line_of_open() const { return line_at(text_, open_.back()); }
+  std::string_view token_text() const {
+    return text_.substr(token_.begin, token_.end - token_.begin);
+  }
+  auto open_bracket_line() const { return line_at(text_, open_.back()); }
 
-  std::string unended() const {
+  std::string unexpected_end_message() const {
     if (open_.empty()) return "there is nothing in it";
     const bool object = text_[open_.back()] == '{';
     return fmt::format("it ends before the {} that begins on line {} is closed; \"{}\" is missing",
-                       object ? "object" : "list", line_of_open(), object ? '}' : ']');
+                       object ? "object" : "list", open_bracket_line(), object ? '}' : ']');
   }
 
-  Fault bad_text() const {
-    const char here = stopped_ + 1 < text_.size() ? text_[stopped_] : '\n';
+  JsonSyntaxError string_literal_error() const {
+    const char here = stop_offset_ + 1 < text_.size() ? text_[stop_offset_] : '\n';
     if (here == '\n' || here == '\r') {
       return {token_.begin, "the text that begins here has no closing \" on its line"};
     }
     if (static_cast<unsigned char>(here) < ' ') {
-      return {stopped_,
+      return {stop_offset_,
               "a control character stands in text; write it with a backslash, such as \\t"};
     }
-    if (here < 0 || text_[stopped_ - 1] < 0) return {stopped_, "this character is not UTF-8"};
-    return {stopped_,
+    if (here < 0 || text_[stop_offset_ - 1] < 0)
+      return {stop_offset_, "this character is not UTF-8"};
+    return {stop_offset_,
             "a backslash in text is followed by one of \" \\ / b f n r t, or by u and four digits "
             "of a character's number"};
   }
 
   /// Says what is wrong with a token that can't stand where it does.
-  std::string misplaced() const {
+  std::string unexpected_token_message() const {
     const char first = text_[token_.begin];
     const bool closing = first == '}' || first == ']';
     const bool in_object = !open_.empty() && text_[open_.back()] == '{';
-    if (before_ == Before::comma && (closing || first == ',')) {
+    if (previous_ == Previous::comma && (closing || first == ',')) {
       return "the comma before this has nothing behind it; take it away";
     }
-    if (std::string other = foreign(text_.substr(token_.begin)); !other.empty()) return other;
-    if (before_ == Before::key) return "a colon is missing between a key and its value";
-    if (before_ == Before::value) {
+    if (std::string other = foreign_syntax_message(text_.substr(token_.begin)); !other.empty())
+      return other;
+    if (previous_ == Previous::key) return "a colon is missing between a key and its value";
+    if (previous_ == Previous::value) {
       if (open_.empty()) return "something stands behind the end";
       if (closing) {
         return fmt::format("\"{}\" closes what \"{}\" on line {} opened", first,
-                           text_[open_.back()], line_of_open());
+                           text_[open_.back()], open_bracket_line());
       }
       return in_object && is_letter(first)
                  ? "a comma is missing before this, and a key stands in double quotes"
                  : "a comma is missing before this";
     }
-    const bool key = in_object && before_ != Before::colon;
+    const bool key = in_object && previous_ != Previous::colon;
     if (token_.kind != Token::Kind::word) {
       return key ? "a key in double quotes should stand here" : "a value should stand here";
     }
-    const std::string_view shown = word().substr(0, 40);
-    return key ? fmt::format("a key stands in double quotes: \"{}\"", shown) : no_value(shown);
+    const std::string_view shown = token_text().substr(0, 40);
+    return key ? fmt::format("a key stands in double quotes: \"{}\"", shown)
+               : invalid_value_message(shown);
   }
 
   /// Says what to correct where `rest` begins with the notation of another language, such as a
   /// comment with #. Empty for any other text.
-  static std::string foreign(std::string_view rest) {
+  static std::string foreign_syntax_message(std::string_view rest) {
     if (rest.starts_with('\'')) return "text stands in double quotes, not in single ones";
     if (rest.starts_with('#')) return "a comment begins with // or /*, not with #";
     if (rest.starts_with('/')) return "a comment begins with // or /*";
@@ -197,7 +204,7 @@ class FaultFinder {
   }
 
   /// Says what is wrong with a word where a value should stand.
-  std::string no_value(std::string_view shown) const {
+  std::string invalid_value_message(std::string_view shown) const {
     const char first = shown.front();
     if (is_letter(first) || first == '_' || first == '$') {
       return fmt::format(
@@ -211,17 +218,18 @@ class FaultFinder {
     // A value with a unit, such as 10k/s, may go on behind the word.
     const std::string_view rest = text_.substr(token_.begin);
     const std::string_view all = rest.substr(0, rest.find_first_of(",]} \t\r\n"));
-    if (digit(first) && all.size() < 20 && !digit(all.back()) && all.back() != '.') {
+    if (is_json_digit(first) && all.size() < 20 && !is_json_digit(all.back()) &&
+        all.back() != '.') {
       return fmt::format("a value with a unit stands in double quotes: \"{}\"", all);
     }
     return fmt::format("{} is not a number; one looks like 1, -0.5 or 2e9", shown);
   }
 
   std::string_view text_;
-  std::size_t stopped_;
-  Token token_;               ///< the one at which the parser has stopped
-  std::size_t before_end_{};  ///< where the token before it ends
-  Before before_{Before::nothing};
+  std::size_t stop_offset_;
+  Token token_;                 ///< the one at which the parser has stopped
+  std::size_t previous_end_{};  ///< where the token before it ends
+  Previous previous_{Previous::nothing};
   std::vector<std::size_t> open_;  ///< where the objects and lists begin that are still open
 };
 
@@ -244,58 +252,60 @@ std::string caret_lines(std::string_view text, std::size_t at) {
   const std::size_t end = std::min(text.find('\n', at), text.size());
   std::size_t from = at - first > kBefore ? at - kBefore : first;
   std::size_t to = end - at > kAfter ? at + kAfter : end;
-  while (from > first && continues_a_character(text[from])) --from;
-  while (to < end && continues_a_character(text[to])) ++to;
+  while (from > first && is_utf8_continuation_byte(text[from])) --from;
+  while (to < end && is_utf8_continuation_byte(text[to])) ++to;
   const std::string before = (from > first ? "…" : "") + printable(text.substr(from, at - from));
   const std::string after = printable(text.substr(at, to - at)) + (to < end ? "…" : "");
   const auto columns =
-      std::ranges::count_if(before, [](char c) { return !continues_a_character(c); });
+      std::ranges::count_if(before, [](char c) { return !is_utf8_continuation_byte(c); });
   return fmt::format("\n  {}{}\n  {:{}}^", before, after, "", columns);
 }
 
 /// How far the parser has read: the number of the current line, and the last character.
-struct Progress {
+struct JsonParseProgress {
   int line{1};
   char last{};
 };
 
 /// An iterator over the text that counts the lines that the parser has read, since the JSON library
 /// does not tell its callbacks the line.
-class Counting {
+class LineCountingIterator {
  public:
   using iterator_category = std::input_iterator_tag;
   using value_type = char;
   using difference_type = std::ptrdiff_t;
   using pointer = const char*;
   using reference = const char&;
-  Counting(const char* at, Progress* progress) : at_(at), progress_(progress) {}
+  LineCountingIterator(const char* at, JsonParseProgress* progress)
+      : at_(at), progress_(progress) {}
   reference operator*() const { return *at_; }
-  Counting& operator++() {
+  LineCountingIterator& operator++() {
     progress_->last = *at_;
     if (*at_ == '\n') ++progress_->line;
     ++at_;
     return *this;
   }
-  Counting operator++(int) {
-    Counting before = *this;
+  LineCountingIterator operator++(int) {
+    LineCountingIterator before = *this;
     ++*this;
     return before;
   }
-  bool operator==(const Counting& o) const { return at_ == o.at_; }
-  bool operator!=(const Counting& o) const { return at_ != o.at_; }
+  bool operator==(const LineCountingIterator& o) const { return at_ == o.at_; }
+  bool operator!=(const LineCountingIterator& o) const { return at_ != o.at_; }
 
  private:
   const char* at_;
-  Progress* progress_;
+  JsonParseProgress* progress_;
 };
 
 /// More keys than any object of a config or a result has. Each key is compared with all before it,
 /// so a larger object would take long to refuse.
-constexpr std::size_t kMostKeys = 2000;
+constexpr std::size_t kMaxObjectKeys = 2000;
 
-class Builder : public nlohmann::json_sax<nlohmann::ordered_json> {
+class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
  public:
-  Builder(std::string_view text, const std::string& file, const Progress& progress)
+  JsonValueBuilder(std::string_view text, const std::string& file,
+                   const JsonParseProgress& progress)
       : text_(text), file_(file), progress_(progress) {}
 
   JsonValue root;
@@ -313,30 +323,31 @@ class Builder : public nlohmann::json_sax<nlohmann::ordered_json> {
   bool end_array() override { return close(); }
   bool key(string_t& k) override {
     key_ = k;
-    if (stack_.back()->members.size() == kMostKeys) {
-      refuse(progress_.line, fmt::format("an object has more than {} keys: no config", kMostKeys));
+    if (stack_.back()->members.size() == kMaxObjectKeys) {
+      add_error(progress_.line,
+                fmt::format("an object has more than {} keys: no config", kMaxObjectKeys));
       return false;
     }
     if (const JsonValue* first = stack_.back()->find(k)) {
-      refuse(progress_.line,
-             fmt::format("\"{}\" stands twice in one object (first on line {})", k, first->line),
-             "keep one");
+      add_error(progress_.line,
+                fmt::format("\"{}\" stands twice in one object (first on line {})", k, first->line),
+                "keep one");
     }
     return true;
   }
   bool parse_error(std::size_t position, const std::string&,
                    const nlohmann::ordered_json::exception&) override {
-    const std::size_t stopped = std::min(position > 0 ? position - 1 : 0, text_.size());
-    const Fault fault = FaultFinder{text_, stopped}.fault();
+    const std::size_t stop_offset = std::min(position > 0 ? position - 1 : 0, text_.size());
+    const JsonSyntaxError error = SyntaxErrorDiagnoser{text_, stop_offset}.diagnose();
     const bool empty = std::ranges::all_of(text_, is_space);
-    refuse(line_at(text_, fault.at),
-           "not JSON: " + fault.what + (empty ? "" : caret_lines(text_, fault.at)));
+    add_error(line_at(text_, error.at),
+              "not JSON: " + error.what + (empty ? "" : caret_lines(text_, error.at)));
     return false;
   }
   std::vector<Problem>& errors() { return errors_; }
 
  private:
-  void refuse(std::ptrdiff_t line, std::string what, std::string instead = {}) {
+  void add_error(std::ptrdiff_t line, std::string what, std::string instead = {}) {
     errors_.push_back({.what = std::move(what),
                        .instead = std::move(instead),
                        .place = fmt::format("{}:{}", file_, line)});
@@ -362,9 +373,9 @@ class Builder : public nlohmann::json_sax<nlohmann::ordered_json> {
     return true;
   }
   bool open(JsonValue::Kind kind) {
-    if (stack_.size() == kMostJsonDepth) {
-      refuse(progress_.line,
-             fmt::format("objects and lists are nested more than {} deep", kMostJsonDepth));
+    if (stack_.size() == kMaxJsonDepth) {
+      add_error(progress_.line,
+                fmt::format("objects and lists are nested more than {} deep", kMaxJsonDepth));
       return false;
     }
     JsonValue v;
@@ -379,7 +390,7 @@ class Builder : public nlohmann::json_sax<nlohmann::ordered_json> {
 
   std::string_view text_;
   const std::string& file_;
-  const Progress& progress_;
+  const JsonParseProgress& progress_;
   // The objects and lists that are still open. Each is the last value in its parent, so it does not
   // move in memory.
   std::vector<JsonValue*> stack_;
@@ -390,10 +401,11 @@ class Builder : public nlohmann::json_sax<nlohmann::ordered_json> {
 }  // namespace
 
 JsonValue parse_json(std::string_view text, const std::string& file) {
-  Progress progress;
-  Builder builder{text, file, progress};
+  JsonParseProgress progress;
+  JsonValueBuilder builder{text, file, progress};
   const bool ok = nlohmann::ordered_json::sax_parse(
-      Counting{text.data(), &progress}, Counting{text.data() + text.size(), &progress}, &builder,
+      LineCountingIterator{text.data(), &progress},
+      LineCountingIterator{text.data() + text.size(), &progress}, &builder,
       nlohmann::ordered_json::input_format_t::json, /*strict=*/true, /*ignore_comments=*/true);
   if (!builder.errors().empty()) throw UsageError(builder.errors());
   if (!ok) throw UsageError(fmt::format("{}: not JSON", file));

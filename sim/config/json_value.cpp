@@ -17,7 +17,7 @@ namespace {
 
 std::string quoted(const std::string& s) { return json_text(nlohmann::ordered_json(s)); }
 
-void write(const JsonValue& v, int indent, int depth, std::string& out) {
+void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
   const auto line = [&](int d) {
     if (indent > 0)
       out.append(1, '\n').append(static_cast<std::size_t>(indent) * static_cast<std::size_t>(d),
@@ -41,7 +41,7 @@ void write(const JsonValue& v, int indent, int depth, std::string& out) {
       for (std::size_t i = 0; i < v.elements.size(); ++i) {
         if (i > 0) out += indent > 0 ? "," : ", ";
         line(depth + 1);
-        write(v.elements[i], indent, depth + 1, out);
+        append_json(v.elements[i], indent, depth + 1, out);
       }
       if (!v.elements.empty()) line(depth);
       out += ']';
@@ -54,7 +54,7 @@ void write(const JsonValue& v, int indent, int depth, std::string& out) {
         SHARDSIM_CHECK(v.find(v.members[i].first) == &v.members[i].second,
                        "no key stands twice in an object");
         out += quoted(v.members[i].first) + ": ";
-        write(v.members[i].second, indent, depth + 1, out);
+        append_json(v.members[i].second, indent, depth + 1, out);
       }
       if (!v.members.empty()) line(depth);
       out += '}';
@@ -63,7 +63,7 @@ void write(const JsonValue& v, int indent, int depth, std::string& out) {
 }
 
 /// The key that a step of a JSON pointer names: "a/b" for "a~1b".
-std::string key_of(std::string_view step) {
+std::string unescape_pointer_step(std::string_view step) {
   std::string key;
   for (std::size_t i = 0; i < step.size(); ++i) {
     const bool escape = step[i] == '~' && i + 1 < step.size();
@@ -77,7 +77,7 @@ std::string key_of(std::string_view step) {
 }
 
 /// The element of `list` whose index is the text `step`; null where there is none.
-const JsonValue* element_of(const JsonValue& list, std::string_view step) {
+const JsonValue* array_element_at(const JsonValue& list, std::string_view step) {
   const bool digits = !step.empty() && step.size() < 9 &&
                       step.find_first_not_of("0123456789") == std::string_view::npos;
   if (!digits) return nullptr;
@@ -87,11 +87,11 @@ const JsonValue* element_of(const JsonValue& list, std::string_view step) {
 
 /// The value under the key or index `step` of `at`, which is created where it is missing. `here` is
 /// the JSON pointer to `at`, for messages.
-JsonValue& stepped(JsonValue& at, std::string_view step, const std::string& here,
-                   const std::string& origin) {
+JsonValue& find_or_create_child(JsonValue& at, std::string_view step, const std::string& here,
+                                const std::string& origin) {
   if (at.is_null()) at.kind = step == "0" ? JsonValue::Kind::array : JsonValue::Kind::object;
   if (at.is_array()) {
-    if (const JsonValue* e = element_of(at, step)) return const_cast<JsonValue&>(*e);
+    if (const JsonValue* e = array_element_at(at, step)) return const_cast<JsonValue&>(*e);
     // An index one beyond the last element appends an element.
     if (step == fmt::format("{}", at.elements.size())) {
       JsonValue& made = at.elements.emplace_back();
@@ -101,10 +101,10 @@ JsonValue& stepped(JsonValue& at, std::string_view step, const std::string& here
     throw UsageError(fmt::format("{} is a list of {}; there is no \"{}\" in it", here,
                                  at.elements.size(), step));
   }
-  const std::string key = key_of(step);
+  const std::string key = unescape_pointer_step(step);
   if (!at.is_object()) {
-    throw UsageError(
-        fmt::format("{} is {}; it has no \"{}\"", here.empty() ? "/" : here, kind_word(at), key));
+    throw UsageError(fmt::format("{} is {}; it has no \"{}\"", here.empty() ? "/" : here,
+                                 json_type_name(at), key));
   }
   if (JsonValue* member = at.find(key)) return *member;
   JsonValue& made = at.members.emplace_back(key, JsonValue{}).second;
@@ -150,17 +150,17 @@ JsonValue* JsonValue::find(std::string_view name) {
 
 std::string compact(const JsonValue& value) {
   std::string out;
-  write(value, 0, 0, out);
+  append_json(value, 0, 0, out);
   return out;
 }
 
 std::string pretty(const JsonValue& value) {
   std::string out;
-  write(value, 2, 0, out);
+  append_json(value, 2, 0, out);
   return out;
 }
 
-std::string_view kind_word(const JsonValue& value) {
+std::string_view json_type_name(const JsonValue& value) {
   switch (value.kind) {
     case JsonValue::Kind::null:
       return "null";
@@ -184,7 +184,7 @@ std::string as_pointer(std::string_view path) {
     std::ranges::replace(pointer, '.', '/');
     pointer.insert(0, 1, '/');
   }
-  return with_present_name(std::move(pointer), renamed_settings());
+  return with_current_name(std::move(pointer), renamed_settings());
 }
 
 const JsonValue* value_at(const JsonValue& root, std::string_view pointer) {
@@ -193,7 +193,7 @@ const JsonValue* value_at(const JsonValue& root, std::string_view pointer) {
     pointer.remove_prefix(1);
     const std::string_view step = pointer.substr(0, pointer.find('/'));
     pointer.remove_prefix(step.size());
-    at = at->is_array() ? element_of(*at, step) : at->find(key_of(step));
+    at = at->is_array() ? array_element_at(*at, step) : at->find(unescape_pointer_step(step));
   }
   return at;
 }
@@ -217,16 +217,16 @@ std::string pointer_step(std::string_view key) {
 
 void set_value(JsonValue& root, std::string_view path, JsonValue value) {
   const std::string pointer = as_pointer(path);
-  if (static_cast<std::size_t>(std::ranges::count(pointer, '/')) > kMostJsonDepth) {
+  if (static_cast<std::size_t>(std::ranges::count(pointer, '/')) > kMaxJsonDepth) {
     throw UsageError(
-        fmt::format("{}… is more than {} steps deep", pointer.substr(0, 40), kMostJsonDepth));
+        fmt::format("{}… is more than {} steps deep", pointer.substr(0, 40), kMaxJsonDepth));
   }
   JsonValue* at = &root;
   std::size_t begin = 1;
   for (;;) {
     const std::size_t end = std::min(pointer.find('/', begin), pointer.size());
     const std::string_view step = std::string_view{pointer}.substr(begin, end - begin);
-    at = &stepped(*at, step, pointer.substr(0, begin - 1), value.origin);
+    at = &find_or_create_child(*at, step, pointer.substr(0, begin - 1), value.origin);
     if (end == pointer.size()) break;
     begin = end + 1;
   }

@@ -43,7 +43,7 @@ struct JsonValue {
 
 /// How deep objects and lists may be nested. Deeper values are refused, so that no text can exhaust
 /// the stack.
-inline constexpr std::size_t kMostJsonDepth = 100;
+inline constexpr std::size_t kMaxJsonDepth = 100;
 
 /// The value as JSON on one line.
 std::string compact(const JsonValue& value);
@@ -51,7 +51,7 @@ std::string compact(const JsonValue& value);
 std::string pretty(const JsonValue& value);
 
 /// The kind of a value in words for messages: "a number", "text", "an object" …
-std::string_view kind_word(const JsonValue& value);
+std::string_view json_type_name(const JsonValue& value);
 
 /// Sets the value at a JSON pointer ("/a/b/0", RFC 6901) or at a dotted path ("a.b.0"). Missing
 /// objects and lists on the way are created, with the origin of the value. An index one beyond the
@@ -75,5 +75,9 @@ std::string pointer_step(std::string_view key);
 /// text that is not JSON and for keys that stand twice in one object. A syntax error ends the
 /// parsing, so double keys after it are not reported.
 JsonValue parse_json(std::string_view text, const std::string& file);
+
+// Compatibility aliases.
+inline constexpr auto kMostJsonDepth = kMaxJsonDepth;
+inline constexpr auto& kind_word = json_type_name;
 
 }  // namespace shardsim

@@ -11,7 +11,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
 }
 
-std::optional<MetricBound> metric_bound_in(std::string_view text) {
+std::optional<MetricBound> split_metric_bound(std::string_view text) {
   constexpr std::string_view kSigns = "<>=";
   const std::size_t sign = text.find_first_of(kSigns);
   if (sign == std::string_view::npos) return {};

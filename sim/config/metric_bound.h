@@ -17,6 +17,9 @@ struct MetricBound {
 };
 
 /// None if the text lacks a part or has another sign.
-std::optional<MetricBound> metric_bound_in(std::string_view text);
+std::optional<MetricBound> split_metric_bound(std::string_view text);
+
+// Compatibility aliases.
+inline constexpr auto& metric_bound_in = split_metric_bound;
 
 }  // namespace shardsim

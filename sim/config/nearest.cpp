@@ -11,7 +11,7 @@ namespace {
 
 // The edit distance of two words (optimal string alignment: a swap of neighbours costs 1). Of the
 // usual table, only the current row and the two before it are kept.
-std::size_t distance(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before(b.size() + 1);
   std::vector<std::size_t> row(b.size() + 1);
   std::vector<std::size_t> next(b.size() + 1);
@@ -33,7 +33,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 
 /// Writes a word as shardsim writes names: "virtual_nodes" for "Virtual-Nodes" and for "virtual
 /// nodes".
-std::string plain(std::string_view s) {
+std::string normalized_name(std::string_view s) {
   std::string out{s};
   for (char& c : out) {
     c = c == ' ' || c == '-' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -41,7 +41,7 @@ std::string plain(std::string_view s) {
   return out;
 }
 
-constexpr std::array<OtherName, 67> kOtherNames{{
+constexpr std::array<NameSynonym, 67> kNameSynonyms{{
     {"read", "get"},
     {"reads", "get"},
     {"lookup", "get"},
@@ -113,25 +113,29 @@ constexpr std::array<OtherName, 67> kOtherNames{{
 
 /// The name that shardsim uses for what other systems call `word`; `word` itself if it is not in
 /// the list of their names.
-std::string_view name_here(std::string_view word) {
-  const auto found = std::ranges::find(kOtherNames, word, &OtherName::theirs);
-  return found == kOtherNames.end() ? word : found->ours;
+std::string_view resolve_synonym(std::string_view word) {
+  const auto found = std::ranges::find(kNameSynonyms, word, &NameSynonym::theirs);
+  return found == kNameSynonyms.end() ? word : found->ours;
 }
 
 /// How large the edit distance between a word and a name may be for the name to be suggested.
-std::size_t reach(std::string_view word) { return std::max<std::size_t>(1, word.size() / 3); }
+std::size_t max_suggestion_distance(std::string_view word) {
+  return std::max<std::size_t>(1, word.size() / 3);
+}
 
 /// The edit distance between `word` and a name. If the word is one part of the name, as "quorum" is
 /// of "read_quorum", the name is still suggested: the result is then at most reach(word).
-std::size_t distance_to(std::string_view word, std::string_view name) {
-  const std::string there = plain(name);
-  const std::size_t d = distance(word, there);
-  if (d <= reach(word) || word.empty()) return d;
-  const std::string words = "_" + there + "_";
-  return words.find("_" + std::string{word} + "_") == std::string::npos ? d : reach(word);
+std::size_t distance_to_name(std::string_view word, std::string_view name) {
+  const std::string normalized = normalized_name(name);
+  const std::size_t d = edit_distance(word, normalized);
+  if (d <= max_suggestion_distance(word) || word.empty()) return d;
+  const std::string words = "_" + normalized + "_";
+  return words.find("_" + std::string{word} + "_") == std::string::npos
+             ? d
+             : max_suggestion_distance(word);
 }
 
-std::vector<std::string_view> steps_of(std::string_view pointer) {
+std::vector<std::string_view> path_segments(std::string_view pointer) {
   std::vector<std::string_view> steps;
   while (!pointer.empty()) {
     pointer.remove_prefix(pointer.front() == '/' ? 1 : 0);
@@ -142,8 +146,8 @@ std::vector<std::string_view> steps_of(std::string_view pointer) {
 }
 
 /// Counts the `steps` above the last one that `path` lacks, or has in another order.
-std::size_t strangers(const std::vector<std::string_view>& steps,
-                      const std::vector<std::string_view>& path) {
+std::size_t count_unmatched_segments(const std::vector<std::string_view>& steps,
+                                     const std::vector<std::string_view>& path) {
   std::size_t count = 0;
   auto from = path.begin();
   for (std::size_t i = 0; i + 1 < steps.size(); ++i) {
@@ -161,20 +165,20 @@ std::size_t strangers(const std::vector<std::string_view>& steps,
 
 }  // namespace
 
-std::span<const OtherName> other_names() { return kOtherNames; }
+std::span<const NameSynonym> name_synonyms() { return kNameSynonyms; }
 
 std::optional<std::string_view> nearest(std::string_view word,
                                         const std::vector<std::string_view>& candidates) {
-  const std::string written = plain(word);
-  const std::string_view here = name_here(written);
-  const auto known = std::ranges::find(candidates, here);
-  if (here != written && known != candidates.end()) return *known;
+  const std::string written = normalized_name(word);
+  const std::string_view canonical = resolve_synonym(written);
+  const auto known = std::ranges::find(candidates, canonical);
+  if (canonical != written && known != candidates.end()) return *known;
   std::optional<std::string_view> best;
-  std::size_t least = reach(word) + 1;
+  std::size_t min_cost = max_suggestion_distance(word) + 1;
   for (const std::string_view c : candidates) {
-    const std::size_t d = distance_to(written, c);
-    if (d < least && d < std::max(word.size(), c.size())) {
-      least = d;
+    const std::size_t d = distance_to_name(written, c);
+    if (d < min_cost && d < std::max(word.size(), c.size())) {
+      min_cost = d;
       best = c;
     }
   }
@@ -183,24 +187,25 @@ std::optional<std::string_view> nearest(std::string_view word,
 
 std::optional<std::string_view> nearest_path(std::string_view written,
                                              const std::vector<std::string>& paths) {
-  const std::vector<std::string_view> steps = steps_of(written);
+  const std::vector<std::string_view> steps = path_segments(written);
   if (steps.empty()) return {};
-  const std::string last = plain(steps.back());
-  const std::string_view here = name_here(last);
+  const std::string last = normalized_name(steps.back());
+  const std::string_view canonical = resolve_synonym(last);
   std::optional<std::string_view> best;
-  std::tuple<std::size_t, std::size_t, std::size_t> least{reach(last) + 1, 0, 0};
+  std::tuple<std::size_t, std::size_t, std::size_t> min_cost{max_suggestion_distance(last) + 1, 0,
+                                                             0};
   for (const std::string& p : paths) {
-    const std::vector<std::string_view> path = steps_of(p);
+    const std::vector<std::string_view> path = path_segments(p);
     // Settings within a list are suggested only to somebody who has written the name of a list.
     const bool in_list = std::ranges::count(path, "#") > std::ranges::count(steps, "#");
     if (path.empty() || in_list) continue;
-    const std::size_t d = path.back() == here ? 0 : distance_to(last, path.back());
-    const std::size_t missing = strangers(steps, path);
+    const std::size_t d = path.back() == canonical ? 0 : distance_to_name(last, path.back());
+    const std::size_t missing = count_unmatched_segments(steps, path);
     // For a setting elsewhere in the config, the last step must be almost right: one edit at most.
     if (d > 1 && (missing > 0 || path.size() != steps.size())) continue;
     const std::tuple cost{d, missing, path.size()};
-    if (cost < least && d < std::max(last.size(), path.back().size())) {
-      least = cost;
+    if (cost < min_cost && d < std::max(last.size(), path.back().size())) {
+      min_cost = cost;
       best = p;
     }
   }

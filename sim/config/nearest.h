@@ -10,11 +10,11 @@
 namespace shardsim {
 
 /// A name that other systems or papers use, and the name of the same thing in shardsim.
-struct OtherName {
+struct NameSynonym {
   std::string_view theirs;
   std::string_view ours;
 };
-std::span<const OtherName> other_names();
+std::span<const NameSynonym> name_synonyms();
 
 /// The candidate that a user who wrote the wrong `word` most likely meant. If other systems use the
 /// word as a name, it is the name that shardsim has for the same thing. Otherwise it is the
@@ -43,5 +43,9 @@ std::string did_you_mean(std::string_view word, const Range& candidates) {
   const auto found = nearest(word, views);
   return found ? "; did you mean \"" + std::string(*found) + "\"?" : std::string{};
 }
+
+// Compatibility aliases.
+using OtherName = NameSynonym;
+inline constexpr auto& other_names = name_synonyms;
 
 }  // namespace shardsim

@@ -16,9 +16,9 @@ namespace {
 
 __extension__ using Digits = unsigned __int128;
 
-constexpr std::size_t kMostDigits =
+constexpr std::size_t kMaxDecimalDigits =
     24;  // the product of 24 digits and a factor below 2^47 fits 128 bits
-constexpr std::int64_t kMostExponent = 100'000;
+constexpr std::int64_t kMaxDecimalExponent = 100'000;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
@@ -41,7 +41,7 @@ std::int64_t take_exponent(std::string_view& text) {
   const std::string_view digits = take_digits(rest);
   if (digits.empty()) return 0;
   std::int64_t value = 0;
-  for (const char c : digits) value = std::min(value * 10 + (c - '0'), kMostExponent);
+  for (const char c : digits) value = std::min(value * 10 + (c - '0'), kMaxDecimalExponent);
   text = rest;
   return negative ? -value : value;
 }
@@ -91,64 +91,64 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 29> kSpelled
      {"mbps", "Mbit/s"},    {"gbps", "Gbit/s"}, {"thousand", "k"},
      {"million", "M"},      {"billion", "G"}}};
 
-bool same_letters(std::string_view a, std::string_view b) {
+bool equal_ignoring_case(std::string_view a, std::string_view b) {
   return std::ranges::equal(
       a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
-constexpr std::string_view kReal = "a number such as 0.99, 1000 or \"10k\"";
-constexpr std::string_view kWhole = "a whole number such as 1000, \"10k\" or \"1G\"";
-constexpr std::string_view kDuration =
+constexpr std::string_view kExpectedReal = "a number such as 0.99, 1000 or \"10k\"";
+constexpr std::string_view kExpectedInteger = "a whole number such as 1000, \"10k\" or \"1G\"";
+constexpr std::string_view kExpectedDuration =
     "a duration such as \"200us\", \"5ms\", \"60s\", \"2min\" or \"1h\"";
-constexpr std::string_view kSize = "a size such as 1024, \"4KiB\" or \"1GiB\"";
-constexpr std::string_view kRate = "a rate such as 1000, \"200k/s\" or \"10/min\"";
-constexpr std::string_view kBandwidth =
+constexpr std::string_view kExpectedSize = "a size such as 1024, \"4KiB\" or \"1GiB\"";
+constexpr std::string_view kExpectedRate = "a rate such as 1000, \"200k/s\" or \"10/min\"";
+constexpr std::string_view kExpectedBandwidth =
     "a bandwidth such as \"10Gbit/s\", \"100Mbit/s\" or \"1GB/s\"";
 
-constexpr std::uint64_t kMostSigned = std::numeric_limits<std::int64_t>::max();
+constexpr std::uint64_t kMaxSignedMagnitude = std::numeric_limits<std::int64_t>::max();
 
 struct Amount {
   Decimal number;
   const Unit* unit{};
 };
 
-Problem is_not(const JsonValue& v, std::string_view what, std::string instead = {}) {
+Problem wrong_type_error(const JsonValue& v, std::string_view what, std::string instead = {}) {
   return {.what = fmt::format("{} is not {}", compact(v), what), .instead = std::move(instead)};
 }
 
-Problem too_long(const JsonValue& v) {
+Problem duration_too_long_error(const JsonValue& v) {
   return {.what = fmt::format("{} is too long", compact(v)), .instead = "at most 292 years"};
 }
-Problem too_many_bytes(const JsonValue& v) {
+Problem size_too_large_error(const JsonValue& v) {
   return {.what = fmt::format("{} is too large", compact(v)), .instead = "at most 8388607TiB"};
 }
 
 /// Reads a number and its unit from `text`, which is the text of `v` or the front part of it. An
 /// error message adds `ending`, the part that was cut off. `bare` says whether a number without a
 /// unit is allowed; zero always is.
-Parsed<Amount> amount(const JsonValue& v, std::string_view text, const Units& units, bool bare,
-                      std::string_view what, std::string_view ending = {}) {
+Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Units& units,
+                            bool bare, std::string_view what, std::string_view ending = {}) {
   const std::string_view all = text;
   const auto number = v.is_number() || v.is_string() ? take_decimal(text) : std::nullopt;
-  if (!number) return {.wrong = is_not(v, what)};
+  if (!number) return {.wrong = wrong_type_error(v, what)};
   while (text.starts_with(' ')) text.remove_prefix(1);
   const Unit* base = &units.all.front();
   if (text.empty() && (bare || number->digits.empty())) return {.value = Amount{*number, base}};
   if (!text.empty()) {
     if (const Unit* unit = find_unit(units, text)) return {.value = Amount{*number, unit}};
-    if (const Unit* meant = unit_meant(units, text)) {
-      return {.wrong = is_not(
+    if (const Unit* suggestion = suggested_unit(units, text)) {
+      return {.wrong = wrong_type_error(
                   v, what,
                   fmt::format("did you mean \"{}{}{}\"?", all.substr(0, all.size() - text.size()),
-                              meant->name, ending))};
+                              suggestion->name, ending))};
     }
   }
-  return {.wrong = is_not(v, what)};
+  return {.wrong = wrong_type_error(v, what)};
 }
 
 /// The amount in base units, as the nearest double. Gives an error where no double is that large or
 /// that small.
-Parsed<double> real_of(const JsonValue& v, const Amount& a) {
+Parsed<double> amount_to_double(const JsonValue& v, const Amount& a) {
   const Scaled exact = scaled(a.number, a.unit->factor);
   double x = real(a.number) * static_cast<double>(a.unit->factor);
   if (exact.kind == Scaled::Kind::whole) {
@@ -166,10 +166,11 @@ Parsed<double> real_of(const JsonValue& v, const Amount& a) {
   return {.value = x};
 }
 
-Parsed<double> real_in(const JsonValue& v, const Units& units, bool bare, std::string_view what) {
-  const Parsed<Amount> a = amount(v, v.text, units, bare, what);
+Parsed<double> parse_real_with_unit(const JsonValue& v, const Units& units, bool bare,
+                                    std::string_view what) {
+  const Parsed<Amount> a = parse_amount(v, v.text, units, bare, what);
   if (!a.value) return {.wrong = a.wrong};
-  return real_of(v, *a.value);
+  return amount_to_double(v, *a.value);
 }
 
 std::int64_t with_sign(std::uint64_t magnitude, bool negative) {
@@ -179,36 +180,36 @@ std::int64_t with_sign(std::uint64_t magnitude, bool negative) {
 
 /// How hard a number with its unit is to read. Longer ones are harder, and digits before the
 /// decimal point count most.
-std::size_t badness(std::string_view number, std::string_view unit) {
+std::size_t readability_cost(std::string_view number, std::string_view unit) {
   const std::size_t whole = std::min(number.find_first_of(".e"), number.size());
   return number.size() + unit.size() + (whole > 4 ? 2 * (whole - 4) : 0);
 }
 
 /// Keeps the text that is easiest to read of all that are offered; among equals, the last one.
-class Best {
+class MostReadableText {
  public:
-  void offer(const std::string& number, std::string_view unit, std::size_t worse = 0) {
-    const std::size_t b = badness(number, unit) + worse;
-    if (b > badness_) return;
-    badness_ = b;
+  void offer(const std::string& number, std::string_view unit, std::size_t penalty = 0) {
+    const std::size_t b = readability_cost(number, unit) + penalty;
+    if (b > min_cost_) return;
+    min_cost_ = b;
     text_ = number + std::string(unit);
   }
   const std::string& text() const { return text_; }
 
  private:
-  std::size_t badness_{std::numeric_limits<std::size_t>::max()};
+  std::size_t min_cost_{std::numeric_limits<std::size_t>::max()};
   std::string text_;
 };
 
 /// Writes a whole number of base units in the unit that reads best, without rounding.
-std::string whole_text(std::int64_t count, const Units& units) {
+std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   const bool negative = count < 0;
   const auto magnitude =
       negative ? 0 - static_cast<std::uint64_t>(count) : static_cast<std::uint64_t>(count);
-  Best best;
+  MostReadableText best;
   for (const Unit& u : units.all.first(units.printed)) {
     if (u.factor != 1 && magnitude < u.factor) continue;
-    if (const auto number = divided(magnitude, u.factor)) best.offer(*number, u.name);
+    if (const auto number = exact_quotient_text(magnitude, u.factor)) best.offer(*number, u.name);
   }
   return (negative ? "-" : "") + best.text();
 }
@@ -216,30 +217,30 @@ std::string whole_text(std::int64_t count, const Units& units) {
 /// Offers `best` the amount `base` in each unit. A text counts only if `parse` reads exactly the
 /// same amount from it.
 template <class Parse>
-void offer_real(double base, const Units& units, std::string_view per, std::size_t worse,
-                const Parse& parse, Best& best) {
+void offer_in_each_unit(double base, const Units& units, std::string_view per, std::size_t penalty,
+                        const Parse& parse, MostReadableText& best) {
   for (const Unit& u : units.all.first(units.printed)) {
     const double x = base / static_cast<double>(u.factor);
     if (u.factor != 1 && std::abs(x) < 1) continue;
     const std::string number = text_of_real(x);
     const std::string unit = fmt::format("{}{}", u.name, per);
     const auto back = parse(JsonValue::of_string(number + unit));
-    if (back.value && *back.value == base) best.offer(number, unit, worse);
+    if (back.value && *back.value == base) best.offer(number, unit, penalty);
   }
 }
 
 template <class Parse>
-std::string real_text(double base, const Units& units, const Parse& parse) {
+std::string format_real_with_unit(double base, const Units& units, const Parse& parse) {
   if (base == std::floor(base) && std::abs(base) < 0x1p63) {
-    return whole_text(static_cast<std::int64_t>(base), units);
+    return format_integer_with_unit(static_cast<std::int64_t>(base), units);
   }
-  Best best;
+  MostReadableText best;
   best.offer(text_of_real(base), units.all.front().name, 1000);
-  offer_real(base, units, "", 0, parse, best);
+  offer_in_each_unit(base, units, "", 0, parse, best);
   return best.text();
 }
 
-std::string joined_names(std::span<const Unit> units) {
+std::string unit_names_regex(std::span<const Unit> units) {
   std::string all;
   for (const Unit& u : units) {
     if (!u.name.empty()) all.append(all.empty() ? "" : "|").append(u.name);
@@ -256,14 +257,14 @@ std::optional<Decimal> take_decimal(std::string_view& text) {
   if (d.negative) rest.remove_prefix(1);
   d.digits = take_digits(rest);
   const bool point = rest.starts_with('.');
-  std::string_view behind;
+  std::string_view fraction_digits;
   if (point) {
     rest.remove_prefix(1);
-    behind = take_digits(rest);
-    d.digits += behind;
+    fraction_digits = take_digits(rest);
+    d.digits += fraction_digits;
   }
   if (d.digits.empty()) return {};
-  d.exponent = take_exponent(rest) - static_cast<std::int64_t>(behind.size());
+  d.exponent = take_exponent(rest) - static_cast<std::int64_t>(fraction_digits.size());
   const std::size_t zeros = d.digits.find_first_not_of('0');
   d.digits.erase(0, std::min(zeros, d.digits.size()));
   while (d.digits.ends_with('0')) {
@@ -280,7 +281,7 @@ Scaled scaled(const Decimal& d, std::uint64_t factor) {
   if (d.digits.empty()) return {};
   const auto digits_before_point = static_cast<std::int64_t>(d.digits.size()) + d.exponent;
   if (digits_before_point > 20) return {.kind = ScaledKind::too_large};
-  if (d.digits.size() > kMostDigits) return {.kind = ScaledKind::fraction};
+  if (d.digits.size() > kMaxDecimalDigits) return {.kind = ScaledKind::fraction};
   Digits value = 0;
   for (const char c : d.digits) value = value * 10 + static_cast<unsigned>(c - '0');
   value *= factor;
@@ -305,7 +306,7 @@ double real(const Decimal& d) {
   return std::strtod(text.c_str(), nullptr);
 }
 
-std::optional<std::string> divided(std::uint64_t count, std::uint64_t factor) {
+std::optional<std::string> exact_quotient_text(std::uint64_t count, std::uint64_t factor) {
   std::string text = fmt::format("{}", count / factor);
   std::uint64_t rest = count % factor;
   if (rest == 0) return text;
@@ -323,27 +324,27 @@ constinit const Units kTimes{kTimeUnits, 7};
 constinit const Units kSizes{kSizeUnits, 9};
 constinit const Units kCounts{kCountUnits, 5};
 constinit const Units kBits{kBitUnits, 5};
-constinit const std::span<const Unit> kPer{kPerUnits};
+constinit const std::span<const Unit> kRateDenominators{kPerUnits};
 
 const Unit* find_unit(const Units& units, std::string_view name) {
   const auto at = std::ranges::find(units.all, name, &Unit::name);
   return at == units.all.end() ? nullptr : &*at;
 }
 
-const Unit* unit_meant(const Units& units, std::string_view name) {
+const Unit* suggested_unit(const Units& units, std::string_view name) {
   if (name.empty()) return nullptr;
-  const auto at =
-      std::ranges::find_if(units.all, [&](const Unit& u) { return same_letters(u.name, name); });
+  const auto at = std::ranges::find_if(
+      units.all, [&](const Unit& u) { return equal_ignoring_case(u.name, name); });
   if (at != units.all.end()) return &*at;
   for (const auto& [theirs, ours] : kSpelledOut) {
-    const Unit* unit = same_letters(theirs, name) ? find_unit(units, ours) : nullptr;
+    const Unit* unit = equal_ignoring_case(theirs, name) ? find_unit(units, ours) : nullptr;
     if (unit != nullptr) return unit;
   }
   return nullptr;
 }
 
 Parsed<double> parse_real(const JsonValue& v) {
-  Parsed<double> read = real_in(v, kCounts, true, kReal);
+  Parsed<double> read = parse_real_with_unit(v, kCounts, true, kExpectedReal);
   if (read.value || !v.text.ends_with('%')) return read;
   const auto part = parse_real(JsonValue::of_string(v.text.substr(0, v.text.size() - 1)));
   if (part.value) {
@@ -353,11 +354,11 @@ Parsed<double> parse_real(const JsonValue& v) {
 }
 
 Parsed<std::uint64_t> parse_count(const JsonValue& v) {
-  const Parsed<Amount> a = amount(v, v.text, kCounts, true, kWhole);
+  const Parsed<Amount> a = parse_amount(v, v.text, kCounts, true, kExpectedInteger);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = scaled(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction || (a.value->number.negative && n.magnitude != 0)) {
-    return {.wrong = is_not(v, kWhole)};
+    return {.wrong = wrong_type_error(v, kExpectedInteger)};
   }
   if (n.kind == Scaled::Kind::too_large) {
     return {.wrong = {.what = fmt::format("{} is too large", compact(v))}};
@@ -366,54 +367,55 @@ Parsed<std::uint64_t> parse_count(const JsonValue& v) {
 }
 
 Parsed<double> parse_nanoseconds(const JsonValue& v) {
-  Parsed<double> p = real_in(v, kTimes, false, kDuration);
+  Parsed<double> p = parse_real_with_unit(v, kTimes, false, kExpectedDuration);
   if (p.value && std::abs(*p.value) >= 0x1p63) {
-    return {.wrong = too_long(v)};
+    return {.wrong = duration_too_long_error(v)};
   }
   return p;
 }
 
 Parsed<Duration> parse_duration(const JsonValue& v) {
-  const Parsed<Amount> a = amount(v, v.text, kTimes, false, kDuration);
+  const Parsed<Amount> a = parse_amount(v, v.text, kTimes, false, kExpectedDuration);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = scaled(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
-    return {.wrong = is_not(v,
-                            "a whole number of nanoseconds, the finest that simulated time is "
-                            "counted in")};
+    return {.wrong =
+                wrong_type_error(v,
+                                 "a whole number of nanoseconds, the finest that simulated time is "
+                                 "counted in")};
   }
-  if (n.kind == Scaled::Kind::too_large || n.magnitude > kMostSigned) {
-    return {.wrong = too_long(v)};
+  if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
+    return {.wrong = duration_too_long_error(v)};
   }
   return {.value = Duration{with_sign(n.magnitude, a.value->number.negative)}};
 }
 
 Parsed<double> parse_byte_count(const JsonValue& v) {
-  Parsed<double> p = real_in(v, kSizes, true, kSize);
+  Parsed<double> p = parse_real_with_unit(v, kSizes, true, kExpectedSize);
   if (p.value && std::abs(*p.value) >= 0x1p63) {
-    return {.wrong = too_many_bytes(v)};
+    return {.wrong = size_too_large_error(v)};
   }
   return p;
 }
 
 Parsed<Bytes> parse_bytes(const JsonValue& v) {
-  const Parsed<Amount> a = amount(v, v.text, kSizes, true, kSize);
+  const Parsed<Amount> a = parse_amount(v, v.text, kSizes, true, kExpectedSize);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = scaled(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
-    return {.wrong = is_not(v, "a whole number of bytes")};
+    return {.wrong = wrong_type_error(v, "a whole number of bytes")};
   }
-  if (n.kind == Scaled::Kind::too_large || n.magnitude > kMostSigned) {
-    return {.wrong = too_many_bytes(v)};
+  if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
+    return {.wrong = size_too_large_error(v)};
   }
   return {.value = Bytes{with_sign(n.magnitude, a.value->number.negative)}};
 }
 
 Parsed<Rate> parse_rate(const JsonValue& v) {
   std::string_view text = v.text;
-  const Unit* per = &kPer.front();
+  const Unit* per = &kRateDenominators.front();
   std::string_view ending;
-  for (const Unit& u : kPer) {
+  for (const Unit& u : kRateDenominators) {
     if (!text.ends_with(u.name)) continue;
     text.remove_suffix(u.name.size());
     ending = u.name;
@@ -424,48 +426,53 @@ Parsed<Rate> parse_rate(const JsonValue& v) {
     if (!v.text.ends_with(of)) continue;
     std::string_view number = std::string_view{v.text}.substr(0, v.text.size() - of.size());
     while (number.ends_with(' ')) number.remove_suffix(1);
-    return {.wrong = is_not(v, kRate, fmt::format("did you mean \"{}/s\"?", number))};
+    return {.wrong =
+                wrong_type_error(v, kExpectedRate, fmt::format("did you mean \"{}/s\"?", number))};
   }
-  const Parsed<Amount> a = amount(v, text, kCounts, true, kRate, ending);
+  const Parsed<Amount> a = parse_amount(v, text, kCounts, true, kExpectedRate, ending);
   if (!a.value) return {.wrong = a.wrong};
-  const Parsed<double> p = real_of(v, *a.value);
+  const Parsed<double> p = amount_to_double(v, *a.value);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Rate{*p.value / static_cast<double>(per->factor)}};
 }
 
 Parsed<Bandwidth> parse_bandwidth(const JsonValue& v) {
-  const Parsed<double> p = real_in(v, kBits, false, kBandwidth);
+  const Parsed<double> p = parse_real_with_unit(v, kBits, false, kExpectedBandwidth);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Bandwidth{*p.value}};
 }
 
-std::string text_of(Duration d) { return d == Duration{0} ? "0s" : whole_text(d.count(), kTimes); }
-std::string text_of_nanoseconds(double ns) {
-  return ns == 0 ? "0s" : real_text(ns, kTimes, &parse_nanoseconds);
+std::string text_of(Duration d) {
+  return d == Duration{0} ? "0s" : format_integer_with_unit(d.count(), kTimes);
 }
-std::string text_of(Bytes b) { return whole_text(b.count, kSizes); }
-std::string text_of_byte_count(double bytes) { return real_text(bytes, kSizes, &parse_byte_count); }
+std::string text_of_nanoseconds(double ns) {
+  return ns == 0 ? "0s" : format_real_with_unit(ns, kTimes, &parse_nanoseconds);
+}
+std::string text_of(Bytes b) { return format_integer_with_unit(b.count, kSizes); }
+std::string text_of_byte_count(double bytes) {
+  return format_real_with_unit(bytes, kSizes, &parse_byte_count);
+}
 
 std::string text_of(Rate r) {
-  Best best;
+  MostReadableText best;
   best.offer(text_of_real(r.per_second), "/s", 1000);
   // A rate is written per second, unless another unit is much easier to read.
-  std::size_t unusual = 0;
-  for (const Unit& per : kPer) {
+  std::size_t penalty = 0;
+  for (const Unit& per : kRateDenominators) {
     const double amount_per = r.per_second * static_cast<double>(per.factor);
     const auto parse = [&](const JsonValue& v) -> Parsed<double> {
       const Parsed<Rate> p = parse_rate(v);
       const bool same = p.value && *p.value == r;
       return same ? Parsed<double>{.value = amount_per} : Parsed<double>{};
     };
-    offer_real(amount_per, kCounts, per.name, unusual, parse, best);
-    unusual += 3;
+    offer_in_each_unit(amount_per, kCounts, per.name, penalty, parse, best);
+    penalty += 3;
   }
   return best.text();
 }
 
 std::string text_of(Bandwidth b) {
-  return real_text(b.bits_per_second, kBits, [](const JsonValue& v) -> Parsed<double> {
+  return format_real_with_unit(b.bits_per_second, kBits, [](const JsonValue& v) -> Parsed<double> {
     const Parsed<Bandwidth> p = parse_bandwidth(v);
     return p.value ? Parsed<double>{.value = p.value->bits_per_second} : Parsed<double>{};
   });
@@ -473,21 +480,22 @@ std::string text_of(Bandwidth b) {
 
 std::string text_of_real(double x) { return fmt::format("{}", x); }
 
-bool may_be_plain(std::string_view quantity) {
+bool allows_bare_number(std::string_view quantity) {
   return quantity != "duration" && quantity != "bandwidth";
 }
 
 std::string text_pattern(std::string_view quantity) {
   constexpr std::string_view kNumber = "([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)? *";
   if (quantity == "rate") {
-    return fmt::format("^{}({})?({})?$", kNumber, joined_names(kCounts.all), joined_names(kPer));
+    return fmt::format("^{}({})?({})?$", kNumber, unit_names_regex(kCounts.all),
+                       unit_names_regex(kRateDenominators));
   }
   const Units& units = quantity == "duration"    ? kTimes
                        : quantity == "size"      ? kSizes
                        : quantity == "bandwidth" ? kBits
                                                  : kCounts;
-  const std::string text = fmt::format("{}({})", kNumber, joined_names(units.all));
-  if (may_be_plain(quantity)) return fmt::format("^-?{}?$", text);
+  const std::string text = fmt::format("{}({})", kNumber, unit_names_regex(units.all));
+  if (allows_bare_number(quantity)) return fmt::format("^-?{}?$", text);
   return fmt::format("^({}|[0.]+)$", text);
 }
 

@@ -41,7 +41,7 @@ Scaled scaled(const Decimal& d, std::uint64_t factor);
 double real(const Decimal& d);
 
 /// The quotient `count / factor` as text, or nullopt where it needs more than nine decimals.
-std::optional<std::string> divided(std::uint64_t count, std::uint64_t factor);
+std::optional<std::string> exact_quotient_text(std::uint64_t count, std::uint64_t factor);
 
 /// A unit that configs may use, as a multiple of the base unit of its quantity.
 struct Unit {
@@ -62,13 +62,13 @@ extern const Units kCounts;  ///< base: one
 extern const Units kBits;    ///< base: bits a second
 
 /// The second part of the unit of a rate: "/s", "/min" …; their factors are in seconds.
-extern const std::span<const Unit> kPer;
+extern const std::span<const Unit> kRateDenominators;
 
 /// The unit with exactly this name; null where there is none.
 const Unit* find_unit(const Units& units, std::string_view name);
 /// The unit that a user meant who wrote `name`: one that differs only in capital letters, or whose
 /// name is spelled out, such as "minutes". Null where there is none.
-const Unit* unit_meant(const Units& units, std::string_view name);
+const Unit* suggested_unit(const Units& units, std::string_view name);
 
 /// A value that was read, or what is wrong with it: "\"5 parsecs\" is not a duration such as …".
 template <class T>
@@ -122,6 +122,14 @@ JsonValue json_of(const RateSteps& r);
 /// "bandwidth" or "number".
 std::string text_pattern(std::string_view quantity);
 /// Whether a quantity may be written as a number without a unit. Zero always may.
-bool may_be_plain(std::string_view quantity);
+bool allows_bare_number(std::string_view quantity);
+
+// Compatibility aliases.
+inline constexpr auto& unit_meant = suggested_unit;
+inline constexpr auto& may_be_plain = allows_bare_number;
+inline constexpr auto& kPer = kRateDenominators;
+inline std::optional<std::string> divided(std::uint64_t count, std::uint64_t factor) {
+  return exact_quotient_text(count, factor);
+}
 
 }  // namespace shardsim

@@ -13,19 +13,19 @@ namespace shardsim {
 namespace {
 
 /// The endings by which the name of a table differs from a rate.
-constexpr std::array<std::string_view, 5> kTables{".csv", ".tsv", ".txt", ".zst", ".gz"};
+constexpr std::array<std::string_view, 5> kTableExtensions{".csv", ".tsv", ".txt", ".zst", ".gz"};
 
-bool names_a_table(const JsonValue& v) {
+bool is_table_file_name(const JsonValue& v) {
   std::string name = v.is_string() ? v.text : "";
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
-  return std::ranges::any_of(kTables,
+  return std::ranges::any_of(kTableExtensions,
                              [&](std::string_view ending) { return name.ends_with(ending); });
 }
 
 }  // namespace
 
 Parsed<RateSteps> parse_rate_steps(const JsonValue& v) {
-  if (names_a_table(v)) return {.value = RateSteps{.file = v.text}};
+  if (is_table_file_name(v)) return {.value = RateSteps{.file = v.text}};
   if (!v.is_array()) return {.value = RateSteps{}};
   RateSteps all;
   for (const JsonValue& step : v.elements) {

@@ -29,6 +29,6 @@ struct ReadReport {
 /// field with an error keeps its default. A key that no field has is an error, except "$schema" at
 /// the top. For a key at a wrong place, `signposts` suggest the right one; they may be null.
 ReadReport read_fields(const JsonValue& root, const std::string& file,
-                       const Fields::Describe& describe, const Signposts* signposts = nullptr);
+                       const Fields::Describe& describe, const SettingHints* hints = nullptr);
 
 }  // namespace shardsim

@@ -20,18 +20,18 @@ std::string_view take_step(std::string_view& pointer) {
   return step;
 }
 
-bool stands_for_any(std::string_view step) { return step.starts_with('<'); }
+bool is_placeholder_step(std::string_view step) { return step.starts_with('<'); }
 
 /// Replaces the earlier name in `pointer` by the present one. Nullopt where `pointer` is neither
 /// `name.before` nor below it.
-std::optional<std::string> renamed(std::string_view pointer, const Renamed& name) {
-  std::vector<std::string_view> any;
+std::optional<std::string> apply_rename(std::string_view pointer, const Renamed& name) {
+  std::vector<std::string_view> captured;
   for (std::string_view before = name.before; !before.empty();) {
     if (pointer.empty()) return {};
     const std::string_view wanted = take_step(before);
     const std::string_view step = take_step(pointer);
-    if (stands_for_any(wanted)) {
-      any.push_back(step);
+    if (is_placeholder_step(wanted)) {
+      captured.push_back(step);
     } else if (wanted != step) {
       return {};
     }
@@ -41,21 +41,22 @@ std::optional<std::string> renamed(std::string_view pointer, const Renamed& name
   for (std::string_view now = name.now; !now.empty();) {
     const std::string_view step = take_step(now);
     result += '/';
-    result += stands_for_any(step) ? any.at(next++) : step;
+    result += is_placeholder_step(step) ? captured.at(next++) : step;
   }
   return result.append(pointer);
 }
 
 /// Finds all settings in `value` that stand under an earlier name. `at` is the JSON pointer to
 /// `value`.
-void find_earlier(const JsonValue& value, const std::string& at, std::vector<Renamed>& found) {
+void find_deprecated_names(const JsonValue& value, const std::string& at,
+                           std::vector<Renamed>& found) {
   const auto look = [&](const std::string& step, const JsonValue& inner) {
     std::string pointer = fmt::format("{}/{}", at, step);
-    std::string now = with_present_name(pointer, renamed_settings());
+    std::string now = with_current_name(pointer, renamed_settings());
     if (now != pointer) {
       found.push_back({std::move(pointer), std::move(now)});
     } else {
-      find_earlier(inner, pointer, found);
+      find_deprecated_names(inner, pointer, found);
     }
   };
   for (const auto& [name, inner] : value.members) look(pointer_step(name), inner);
@@ -66,9 +67,9 @@ void find_earlier(const JsonValue& value, const std::string& at, std::vector<Ren
 
 }  // namespace
 
-std::string with_present_name(std::string pointer, std::span<const Renamed> names) {
+std::string with_current_name(std::string pointer, std::span<const Renamed> names) {
   for (const Renamed& name : names) {
-    if (std::optional<std::string> now = renamed(pointer, name)) return *std::move(now);
+    if (std::optional<std::string> now = apply_rename(pointer, name)) return *std::move(now);
   }
   return pointer;
 }
@@ -78,25 +79,25 @@ std::vector<Renamed>& renamed_settings() {
   return names;
 }
 
-void use_present_names(JsonValue& config, const std::string& file) {
+void apply_setting_renames(JsonValue& config, const std::string& file) {
   if (renamed_settings().empty()) return;
   std::vector<Renamed> found;
-  find_earlier(config, "", found);
+  find_deprecated_names(config, "", found);
   for (const Renamed& name : found) {
     const std::size_t last = name.before.rfind('/');
-    auto& beside = const_cast<JsonValue*>(value_at(config, name.before.substr(0, last)))->members;
-    const auto earlier = std::ranges::find_if(beside, [&](const auto& member) {
+    auto& siblings = const_cast<JsonValue*>(value_at(config, name.before.substr(0, last)))->members;
+    const auto old_member = std::ranges::find_if(siblings, [&](const auto& member) {
       return pointer_step(member.first) == name.before.substr(last + 1);
     });
-    if (earlier == beside.end()) continue;
+    if (old_member == siblings.end()) continue;
     if (value_at(config, name.now) != nullptr) {
       throw UsageError(
           fmt::format("{}: {}: is an earlier name of {}, which is set as well; one of "
                       "the two",
-                      source_of(earlier->second, file), name.before, name.now));
+                      source_of(old_member->second, file), name.before, name.now));
     }
-    JsonValue value = std::move(earlier->second);
-    beside.erase(earlier);
+    JsonValue value = std::move(old_member->second);
+    siblings.erase(old_member);
     set_value(config, name.now, std::move(value));
   }
 }

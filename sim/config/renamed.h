@@ -18,7 +18,7 @@ struct Renamed {
 };
 
 /// Replaces an earlier name in the pointer by the present one; other pointers stay as they are.
-std::string with_present_name(std::string pointer, std::span<const Renamed> names);
+std::string with_current_name(std::string pointer, std::span<const Renamed> names);
 
 /// The settings that were renamed since a release: as_pointer() and configs know them by both
 /// names. An outside program that renames a setting of its own system adds it before run_command().
@@ -26,6 +26,10 @@ std::vector<Renamed>& renamed_settings();
 
 /// Moves each value that a config has under an earlier name to the present one. Throws UsageError
 /// where the config has both.
-void use_present_names(JsonValue& config, const std::string& file);
+void apply_setting_renames(JsonValue& config, const std::string& file);
+
+// Compatibility aliases.
+inline constexpr auto& with_present_name = with_current_name;
+inline constexpr auto& use_present_names = apply_setting_renames;
 
 }  // namespace shardsim

@@ -14,12 +14,12 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Kind = OutlineNode::Kind;
 
-Json plain(const JsonValue& v) { return Json::parse(compact(v)); }
+Json to_nlohmann_json(const JsonValue& v) { return Json::parse(compact(v)); }
 Json schema_of(const OutlineNode& n);
 
-Json any_of(Json alternatives) { return Json{{"anyOf", std::move(alternatives)}}; }
+Json any_of_schema(Json alternatives) { return Json{{"anyOf", std::move(alternatives)}}; }
 
-Json object_of(Json properties) {
+Json closed_object_schema(Json properties) {
   Json s = Json::object();
   s["type"] = "object";
   s["properties"] = std::move(properties);
@@ -30,7 +30,7 @@ Json object_of(Json properties) {
 Json object_schema(const std::vector<OutlineNode>& nodes) {
   Json properties = Json::object();
   for (const OutlineNode& n : nodes) properties[n.name] = schema_of(n);
-  return object_of(std::move(properties));
+  return closed_object_schema(std::move(properties));
 }
 
 void set_range(Json& s, const OutlineNode& n) {
@@ -39,7 +39,7 @@ void set_range(Json& s, const OutlineNode& n) {
 }
 
 /// The schema of a number, which may also be text with a suffix, such as "10k".
-Json number(const OutlineNode& n, std::string_view type) {
+Json number_field_schema(const OutlineNode& n, std::string_view type) {
   Json s = Json::object();
   s["type"] = Json::array({type, "string"});
   set_range(s, n);
@@ -49,44 +49,44 @@ Json number(const OutlineNode& n, std::string_view type) {
 
 /// The schema of a quantity: text with a unit, or a plain number where the quantity allows that.
 /// Zero needs no unit.
-Json quantity(const OutlineNode& n) {
+Json quantity_schema(const OutlineNode& n) {
   Json text = Json::object();
   text["type"] = "string";
   text["pattern"] = text_pattern(n.unit);
   Json bare = Json::object();
-  if (may_be_plain(n.unit)) {
+  if (allows_bare_number(n.unit)) {
     bare["type"] = n.unit == "size" ? "integer" : "number";
     set_range(bare, n);
   } else {
     bare["const"] = 0;
   }
-  Json s = any_of(Json::array({std::move(text), std::move(bare)}));
+  Json s = any_of_schema(Json::array({std::move(text), std::move(bare)}));
   if (!n.range.empty()) s["$comment"] = n.range;
   return s;
 }
 
 /// The schema of a rate, of a list of steps, or of the name of a file.
-Json rate_steps(const OutlineNode& n) {
+Json rate_steps_schema(const OutlineNode& n) {
   Json steps = Json::parse(R"({"type": "array", "minItems": 1, "items": {"type": "array",
       "items": {"type": ["string", "number"]}, "minItems": 2, "maxItems": 2}})");
   Json file = Json::parse(R"({"type": "string", "pattern": "\\.[a-z]+$"})");
-  Json s = quantity(n);
+  Json s = quantity_schema(n);
   s["anyOf"].push_back(std::move(steps));
   s["anyOf"].push_back(std::move(file));
   return s;
 }
 
-Json distribution(const OutlineNode& n) {
+Json distribution_schema(const OutlineNode& n) {
   OutlineNode amount;
   amount.unit = n.unit;
   amount.least = 0;
-  const Json value = quantity(amount);
+  const Json value = quantity_schema(amount);
   const Json ratio{{"type", "number"}, {"exclusiveMinimum", 0}};
   const auto pair_of = [&](const char* a, const char* b) {
     Json properties = Json::object();
     properties[a] = value;
     properties[b] = ratio;
-    Json s = object_of(std::move(properties));
+    Json s = closed_object_schema(std::move(properties));
     s["required"] = Json::array({a, b});
     return s;
   };
@@ -109,21 +109,21 @@ Json distribution(const OutlineNode& n) {
   Json part = Json::object();
   part["share"] = Json{{"type", "number"}, {"exclusiveMinimum", 0}, {"maximum", 1}};
   part["of"] = Json{{"type", Json::array({"number", "string", "object"})}};
-  Json parts = object_of(std::move(part));
+  Json parts = closed_object_schema(std::move(part));
   parts["required"] = Json::array({"share", "of"});
   Json mixture = Json::object();
   mixture["type"] = "array";
   mixture["items"] = std::move(parts);
   mixture["minItems"] = 2;
   kinds["mixture"] = std::move(mixture);
-  Json one = object_of(std::move(kinds));
+  Json one = closed_object_schema(std::move(kinds));
   one["minProperties"] = 1;
   one["maxProperties"] = 1;
-  return any_of(Json::array({value, std::move(one)}));
+  return any_of_schema(Json::array({value, std::move(one)}));
 }
 
 /// The schema of a choice among words, each with its meaning.
-Json words(const std::vector<std::pair<std::string, std::string>>& options) {
+Json enum_schema(const std::vector<std::pair<std::string, std::string>>& options) {
   Json all = Json::array();
   for (const auto& [name, meaning] : options) {
     all.push_back(Json{{"const", name}, {"description", meaning}});
@@ -131,7 +131,7 @@ Json words(const std::vector<std::pair<std::string, std::string>>& options) {
   return Json{{"oneOf", std::move(all)}};
 }
 
-Json shares(const OutlineNode& n) {
+Json shares_schema(const OutlineNode& n) {
   Json properties = Json::object();
   for (const auto& [name, meaning] : n.options) {
     properties[name] = Json{{"type", Json::array({"number", "string"})},
@@ -139,14 +139,14 @@ Json shares(const OutlineNode& n) {
                             {"pattern", text_pattern("number")},
                             {"description", meaning}};
   }
-  return object_of(std::move(properties));
+  return closed_object_schema(std::move(properties));
 }
 
 /// The schema of Fields::family(), a choice that is named under a tag with its settings beside it.
 /// A sweep may use the settings of several members, so the schema allows those of all members.
 /// Where two members have a setting with the same name, the values of either are allowed.
-Json family(const OutlineNode& n) {
-  Json tag = words(n.options);
+Json family_schema(const OutlineNode& n) {
+  Json tag = enum_schema(n.options);
   if (n.kind == Kind::family) tag["default"] = n.options[n.chosen].first;
   Json properties = Json::object();
   properties[n.tag] = std::move(tag);
@@ -160,36 +160,38 @@ Json family(const OutlineNode& n) {
       Json& before = properties[field.name];
       if (before == s) continue;
       const bool several = before.contains("anyOf") && !before.contains("description");
-      Json& all = several ? before["anyOf"] : (before = any_of(Json::array({before})))["anyOf"];
+      Json& all =
+          several ? before["anyOf"] : (before = any_of_schema(Json::array({before})))["anyOf"];
       if (std::ranges::find(all, s) == all.end()) all.push_back(std::move(s));
     }
   }
-  return any_of(Json::array({object_of(std::move(properties)), words(n.options)}));
+  return any_of_schema(
+      Json::array({closed_object_schema(std::move(properties)), enum_schema(n.options)}));
 }
 
 /// The schema of Fields::keyed_family(), where the name of the chosen member is the only key of an
 /// object. If the member has one setting, its value may take the place of the inner object.
-Json keyed(const OutlineNode& n) {
+Json keyed_family_schema(const OutlineNode& n) {
   Json all = Json::array();
   for (std::size_t i = 0; i < n.options.size(); ++i) {
     Json member = object_schema(n.members[i]);
     if (n.members[i].size() == 1) {
-      member = any_of(Json::array({std::move(member), schema_of(n.members[i].front())}));
+      member = any_of_schema(Json::array({std::move(member), schema_of(n.members[i].front())}));
     }
     Json properties = Json::object();
     properties[n.options[i].first] = std::move(member);
-    Json one = object_of(std::move(properties));
+    Json one = closed_object_schema(std::move(properties));
     one["required"] = Json::array({n.options[i].first});
     one["description"] = n.options[i].second;
     all.push_back(std::move(one));
   }
-  all.push_back(words(n.options));
-  Json s = any_of(std::move(all));
+  all.push_back(enum_schema(n.options));
+  Json s = any_of_schema(std::move(all));
   s["default"] = n.options[n.chosen].first;
   return s;
 }
 
-Json own_form(const OutlineNode& n) {
+Json custom_json_schema(const OutlineNode& n) {
   Json s = Json::parse(n.form.schema);
   if (n.children.empty()) return s;
   Json& object = s[Json::json_pointer(std::string{n.form.fields_at})];
@@ -197,54 +199,54 @@ Json own_form(const OutlineNode& n) {
   return s;
 }
 
-Json body_of(const OutlineNode& n) {
+Json type_schema(const OutlineNode& n) {
   switch (n.kind) {
     case Kind::boolean:
       return Json{{"type", "boolean"}};
     case Kind::integer:
-      return number(n, "integer");
+      return number_field_schema(n, "integer");
     case Kind::real:
-      return number(n, "number");
+      return number_field_schema(n, "number");
     case Kind::text:
       return Json{{"type", "string"}};
     case Kind::quantity:
-      return quantity(n);
+      return quantity_schema(n);
     case Kind::count_or_all:
-      return any_of(
-          Json::array({number(n, "integer"), Json{{"enum", Json::array({"auto", "all"})}}}));
+      return any_of_schema(Json::array(
+          {number_field_schema(n, "integer"), Json{{"enum", Json::array({"auto", "all"})}}}));
     case Kind::rate_steps:
-      return rate_steps(n);
+      return rate_steps_schema(n);
     case Kind::distribution:
-      return distribution(n);
+      return distribution_schema(n);
     case Kind::choice:
-      return words(n.options);
+      return enum_schema(n.options);
     case Kind::numbers:
-      return Json{{"type", "array"}, {"items", number(n, "integer")}};
+      return Json{{"type", "array"}, {"items", number_field_schema(n, "integer")}};
     case Kind::names:
       return Json{{"type", "array"},
                   {"items", Json{{"type", Json::array({"string", "integer"})}, {"minimum", 0}}}};
     case Kind::shares:
-      return shares(n);
+      return shares_schema(n);
     case Kind::object:
       return object_schema(n.children);
     case Kind::list:
       return Json{{"type", "array"}, {"items", object_schema(n.children)}};
     case Kind::family:
-      return family(n);
+      return family_schema(n);
     case Kind::families:
-      return Json{{"type", "array"}, {"items", family(n)}};
+      return Json{{"type", "array"}, {"items", family_schema(n)}};
     case Kind::keyed:
-      return keyed(n);
+      return keyed_family_schema(n);
     case Kind::json:
-      return own_form(n);
+      return custom_json_schema(n);
   }
   return true;
 }
 
 Json schema_of(const OutlineNode& n) {
-  Json s = body_of(n);
+  Json s = type_schema(n);
   if (!n.meaning.empty()) s["description"] = n.meaning;
-  if (n.value) s["default"] = plain(*n.value);
+  if (n.value) s["default"] = to_nlohmann_json(*n.value);
   return s;
 }
 

@@ -13,13 +13,13 @@ namespace {
 
 /// Writes a pointer into a config as the descriptions of settings do, with "#" in place of an
 /// index.
-std::string described(std::string_view pointer) {
+std::string with_index_wildcards(std::string_view pointer) {
   std::string all;
   while (!pointer.empty()) {
     const std::string_view step = pointer.substr(0, pointer.find('/', 1));
-    const bool place =
+    const bool is_index =
         step.size() > 1 && step.find_first_not_of("0123456789", 1) == std::string_view::npos;
-    all += place ? "/#" : step;
+    all += is_index ? "/#" : step;
     pointer.remove_prefix(step.size());
   }
   return all;
@@ -31,12 +31,12 @@ bool has_option(const FieldRow& row, std::string_view name) {
 
 /// Whether the setting at `row` is a choice that is written as the only key of an object, such as {
 /// "zipf": … }, and `name` is one of its alternatives.
-bool has_member(const FieldRow* row, std::string_view name) {
+bool is_choice_with_member(const FieldRow* row, std::string_view name) {
   return row != nullptr && row->type.starts_with("one of") && has_option(*row, name);
 }
 
 /// Whether the setting accepts the value, such as 1000 or "200k" for a whole number.
-bool takes(const FieldRow& row, const JsonValue& value) {
+bool setting_accepts(const FieldRow& row, const JsonValue& value) {
   if (value.is_string() && has_option(row, value.text)) return true;
   if (row.type == "whole number") return parse_count(value).value.has_value();
   if (row.type == "number") return parse_real(value).value.has_value();
@@ -45,7 +45,7 @@ bool takes(const FieldRow& row, const JsonValue& value) {
   return row.type.starts_with("duration") && parse_duration(value).value.has_value();
 }
 
-JsonValue empty_like(const JsonValue& value) {
+JsonValue empty_object_like(const JsonValue& value) {
   JsonValue object = JsonValue::of_object();
   object.line = value.line;
   object.origin = value.origin;
@@ -54,46 +54,47 @@ JsonValue empty_like(const JsonValue& value) {
 
 }  // namespace
 
-Signposts::Signposts(std::vector<FieldRow> rows) : rows_(std::move(rows)) {
+SettingHints::SettingHints(std::vector<FieldRow> rows) : rows_(std::move(rows)) {
   for (const FieldRow& r : rows_) pointers_.push_back(r.pointer);
 }
 
-std::string Signposts::to(std::string_view pointer) const {
+std::string SettingHints::hint_for_key(std::string_view pointer) const {
   // The user may have written an alternative one level too high or too low: { "ring": … } instead
   // of { "strategy": "ring" }, or { "zipf": … } without the "distribution" around it.
-  const std::string here = described(pointer);
+  const std::string here = with_index_wildcards(pointer);
   const std::size_t slash = here.rfind('/');
   const JsonValue word = JsonValue::of_string(here.substr(slash + 1));
-  const std::vector<std::string_view> tags = takers(here.substr(0, slash), word);
+  const std::vector<std::string_view> tags = settings_accepting(here.substr(0, slash), word);
   if (!tags.empty()) {
     const std::string member =
         fmt::format("{}/{}{}", here.substr(0, slash), tags.front(), here.substr(slash));
-    if (row(member) != nullptr) return fmt::format("; did you mean \"{}\"?", member);
+    if (find_row(member) != nullptr) return fmt::format("; did you mean \"{}\"?", member);
     return fmt::format("; did you mean {{ \"{}\": {} }}?", tags.front(), compact(word));
   }
-  return did_you_mean_path(described(pointer), pointers_);
+  return did_you_mean_path(with_index_wildcards(pointer), pointers_);
 }
 
-std::vector<std::string_view> Signposts::takers(std::string_view pointer,
-                                                const JsonValue& value) const {
+std::vector<std::string_view> SettingHints::settings_accepting(std::string_view pointer,
+                                                               const JsonValue& value) const {
   std::vector<std::string_view> names;
   for (const FieldRow& r : rows_) {
     const std::string_view at = r.pointer;
     const std::size_t slash = at.rfind('/');
-    if (at.substr(0, slash) == pointer && takes(r, value)) names.push_back(at.substr(slash + 1));
+    if (at.substr(0, slash) == pointer && setting_accepts(r, value))
+      names.push_back(at.substr(slash + 1));
   }
   return names;
 }
 
-std::string Signposts::for_value(std::string_view pointer, const JsonValue& value) const {
-  const std::string here = described(pointer);
+std::string SettingHints::hint_for_value(std::string_view pointer, const JsonValue& value) const {
+  const std::string here = with_index_wildcards(pointer);
   if (here.ends_with("/#")) return {};
   if (value.is_bool() && value.boolean) return "; did you mean {}?";
   const std::size_t slash = here.rfind('/');
   const std::string name = here.substr(slash + 1);
-  std::vector<std::string_view> others = takers(here.substr(0, slash), value);
-  std::erase(others, name);
-  std::vector<std::string_view> below = takers(here, value);
+  std::vector<std::string_view> siblings = settings_accepting(here.substr(0, slash), value);
+  std::erase(siblings, name);
+  std::vector<std::string_view> below = settings_accepting(here, value);
   for (const FieldRow& r : rows_) {
     const bool in_it = r.pointer.size() > here.size() && r.pointer.starts_with(here + "/");
     const std::string_view inner = in_it ? std::string_view{r.pointer}.substr(here.size() + 1) : "";
@@ -102,21 +103,21 @@ std::string Signposts::for_value(std::string_view pointer, const JsonValue& valu
   }
   // A longer name beside this one is what was meant only where nothing inside takes the value:
   // "keys": 1000 means their count, not "multi_keys".
-  const auto beside = nearest(name, others);
-  constexpr std::size_t kSlip = 2;
-  if (beside && (below.empty() || beside->size() <= name.size() + kSlip)) {
-    return fmt::format("; did you mean \"{}\"?", *beside);
+  const auto sibling = nearest(name, siblings);
+  constexpr std::size_t kMaxTypoLength = 2;
+  if (sibling && (below.empty() || sibling->size() <= name.size() + kMaxTypoLength)) {
+    return fmt::format("; did you mean \"{}\"?", *sibling);
   }
   if (below.empty()) return {};
   return fmt::format("; did you mean {{ \"{}\": {} }}?", below.front(), compact(value));
 }
 
-const FieldRow* Signposts::row(std::string_view pointer) const {
+const FieldRow* SettingHints::find_row(std::string_view pointer) const {
   const auto found = std::ranges::find(rows_, pointer, &FieldRow::pointer);
   return found == rows_.end() ? nullptr : &*found;
 }
 
-void Signposts::write_out(JsonValue& config, std::string_view pointer) const {
+void SettingHints::expand_short_forms(JsonValue& config, std::string_view pointer) const {
   for (std::size_t end = pointer.find('/', 1); end != std::string_view::npos;
        end = pointer.find('/', end + 1)) {
     const std::string_view above = pointer.substr(0, end);
@@ -126,15 +127,15 @@ void Signposts::write_out(JsonValue& config, std::string_view pointer) const {
     const bool plain = at->is_string() || at->is_number();
     const bool other_alone = at->members.size() == 1 && at->members.front().first != next;
     if (!plain && !other_alone) continue;
-    const std::string here = described(above);
+    const std::string here = with_index_wildcards(above);
     const std::size_t slash = here.rfind('/');
-    if (has_member(row(here), next) ||
-        (plain && has_member(row(here.substr(0, slash)), here.substr(slash + 1)))) {
-      *at = empty_like(
+    if (is_choice_with_member(find_row(here), next) ||
+        (plain && is_choice_with_member(find_row(here.substr(0, slash)), here.substr(slash + 1)))) {
+      *at = empty_object_like(
           *at);  // an object has one such key, so the new one replaces the key that was chosen
-    } else if (const auto tags = takers(here, *at); at->is_string() && !tags.empty()) {
+    } else if (const auto tags = settings_accepting(here, *at); at->is_string() && !tags.empty()) {
       JsonValue word = *at;
-      *at = empty_like(*at);
+      *at = empty_object_like(*at);
       at->members.emplace_back(tags.front(), std::move(word));
     }
   }

@@ -44,11 +44,11 @@ class LockedFile {
 /// the earlier file stays as it was, and a RunError names the file and the reason. Missing folders
 /// are created. A device or a pipe is written to directly and never replaced. `before_it_shows` is
 /// called when the text is safe on the disk and before the file is renamed; it may be empty.
-void write_whole(const std::filesystem::path& path, std::string_view text,
-                 const std::function<void()>& before_it_shows = {});
+void write_atomically(const std::filesystem::path& path, std::string_view text,
+                      const std::function<void()>& before_rename = {});
 
 /// Keeps a file that the present command reads from being replaced: from now on, check_writable()
-/// and write_whole() refuse to write there, whatever name leads to it.
+/// and write_atomically() refuse to write there, whatever name leads to it.
 void mark_as_read(const struct stat& file);
 void mark_as_read(const std::filesystem::path& file);
 /// Begins a command, which has read nothing yet.
@@ -73,8 +73,15 @@ std::string read_whole(const std::filesystem::path& path);
 std::shared_mutex& files_being_written();
 
 /// What this process has written last, for a message if it is interrupted; empty if nothing.
-/// write_whole() remembers its files, and who starts another program that writes must do it too.
+/// write_atomically() remembers its files, and who starts another program that writes must do it
+/// too.
 std::string last_written();
 void remember_written(const std::filesystem::path& path);
+
+// Compatibility aliases.
+inline void write_whole(const std::filesystem::path& path, std::string_view text,
+                        const std::function<void()>& before_rename = {}) {
+  write_atomically(path, text, before_rename);
+}
 
 }  // namespace shardsim

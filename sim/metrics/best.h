@@ -13,7 +13,7 @@ namespace shardsim {
 /// What a config demands of the copies of a key, and how the copies share its load. Every placement
 /// has to obey these rules. The bounds with which loads are compared are computed under the same
 /// rules.
-struct CopyRules {
+struct ReplicaConstraints {
   /// How many copies a key has, each on a node of its own; fewer if there are fewer nodes.
   std::size_t copies{1};
   /// For each node, the number of its rack or zone, if copies must be spread over racks or zones.
@@ -30,14 +30,14 @@ struct CopyRules {
 
 /// How many copies of a key each rack or zone holds: `whole`, or all its nodes if it has fewer. In
 /// addition, `more` of those that have further nodes hold one copy more.
-struct CopiesInPlaces {
+struct ReplicasPerDomain {
   std::size_t whole{};
   std::size_t more{};
 };
 
 /// Spreads `copies` over racks or zones, whose numbers of nodes are `nodes`. Precondition: there
 /// are at most as many copies as nodes.
-CopiesInPlaces copies_in_places(std::span<const std::size_t> nodes, std::size_t copies);
+ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes, std::size_t copies);
 
 /// A lower bound for the largest load of a node over the mean load, each load over the node's
 /// weight: no placement that obeys the rules can be below it. (How many copies a request reads does
@@ -55,11 +55,11 @@ CopiesInPlaces copies_in_places(std::span<const std::size_t> nodes, std::size_t 
 /// only be on certain sets of nodes (copysets), the bound takes into account only the racks or
 /// zones that the sets are spread over. It is 1 if the popularity is unknown (no groups). Takes
 /// less than 0.1 s for 10,000 nodes.
-double best_max_over_mean(const Popularity& popularity, std::span<const double> weights,
-                          const CopyRules& rules);
+double imbalance_lower_bound(const Popularity& popularity, std::span<const double> weights,
+                             const ReplicaConstraints& rules);
 
 /// The imbalance that remains by chance even if an ideal hash function places the keys.
-struct Chance {
+struct RandomHashImbalance {
   /// The largest load over the mean load, each divided by the node's weight, on average over the
   /// hashes.
   double mean{};
@@ -79,11 +79,26 @@ struct Chance {
 ///
 /// Nodes are drawn by `weights`. Loads are divided by `capacities` if these are given, else by the
 /// weights.
-Chance chance_max_over_mean(const Popularity& popularity, std::span<const double> weights,
-                            const CopyRules& rules, std::uint64_t seed,
-                            std::span<const double> capacities = {});
+RandomHashImbalance random_hash_imbalance(const Popularity& popularity,
+                                          std::span<const double> weights,
+                                          const ReplicaConstraints& rules, std::uint64_t seed,
+                                          std::span<const double> capacities = {});
 
 /// The popularity of `keys` keys that are all asked for equally often.
-Popularity even_popularity(double keys);
+Popularity uniform_key_popularity(double keys);
+
+// Compatibility aliases.
+using CopyRules = ReplicaConstraints;
+using CopiesInPlaces = ReplicasPerDomain;
+inline constexpr auto& copies_in_places = replicas_per_domain;
+inline constexpr auto& best_max_over_mean = imbalance_lower_bound;
+inline RandomHashImbalance chance_max_over_mean(const Popularity& popularity,
+                                                std::span<const double> weights,
+                                                const ReplicaConstraints& rules, std::uint64_t seed,
+                                                std::span<const double> capacities = {}) {
+  return random_hash_imbalance(popularity, weights, rules, seed, capacities);
+}
+inline constexpr auto& even_popularity = uniform_key_popularity;
+using Chance = RandomHashImbalance;
 
 }  // namespace shardsim

@@ -16,128 +16,131 @@ namespace {
 /// nodes that the rules still allow. Nodes are numbered as in `weights`; one of weight 0 gets none.
 class IdealHash {
  public:
-  IdealHash(std::span<const double> weights, const CopyRules& rules, std::uint64_t seed)
+  IdealHash(std::span<const double> weights, const ReplicaConstraints& rules, std::uint64_t seed)
       : seed_(RandomStream(seed, Purpose::chance).bits({}).a),
         weights_(weights.begin(), weights.end()),
-        place_of_(rules.places) {
+        domain_of_(rules.places) {
     if (!rules.sets.empty()) {
       sets_.resize(weights_.size());
       for (const ReplicaSet& set : rules.sets) sets_[set[0].index()].push_back(&set);
       for (std::size_t i = 0; i < weights_.size(); ++i) weights_[i] *= sets_[i].empty() ? 0 : 1;
     }
-    if (place_of_.empty()) {
-      place_of_.resize(weights_.size());
-      std::iota(place_of_.begin(), place_of_.end(), 0u);
+    if (domain_of_.empty()) {
+      domain_of_.resize(weights_.size());
+      std::iota(domain_of_.begin(), domain_of_.end(), 0u);
     }
     total_ = std::accumulate(weights_.begin(), weights_.end(), 0.0);
     if (!(total_ > 0)) return;
-    heaviest_ = *std::ranges::max_element(weights_);
-    nodes_in_.resize(*std::ranges::max_element(place_of_) + std::size_t{1});
+    max_weight_ = *std::ranges::max_element(weights_);
+    nodes_in_.resize(*std::ranges::max_element(domain_of_) + std::size_t{1});
     weight_of_.resize(nodes_in_.size());
     for (std::size_t i = 0; i < weights_.size(); ++i) {
-      nodes_in_[place_of_[i]] += weights_[i] > 0 ? 1 : 0;
-      weight_of_[place_of_[i]] += weights_[i];
+      nodes_in_[domain_of_[i]] += weights_[i] > 0 ? 1 : 0;
+      weight_of_[domain_of_[i]] += weights_[i];
     }
-    copies_in_.resize(nodes_in_.size());
+    replicas_in_.resize(nodes_in_.size());
     const auto usable =
         static_cast<std::size_t>(std::ranges::count_if(weights_, [](double w) { return w > 0; }));
-    copies_ =
+    replicas_ =
         sets_.empty() ? std::min({rules.copies, usable, kMostReplicas}) : rules.sets[0].size();
-    held_ = copies_in_places(nodes_in_, copies_);
+    per_domain_ = replicas_per_domain(nodes_in_, replicas_);
   }
-  std::size_t copies() const { return copies_; }
+  std::size_t copies() const { return replicas_; }
   /// The part of the first copies that a node has, on average.
-  double firsts(std::size_t node) const { return weights_[node] / total_; }
+  double first_replica_share(std::size_t node) const { return weights_[node] / total_; }
 
   /// Places one more key, and returns the nodes that have its copies, the first copy first.
-  std::span<const std::uint32_t> place() {
+  std::span<const std::uint32_t> place_key() {
     if (!sets_.empty()) {
-      const std::vector<const ReplicaSet*>& sets = sets_[by_weight()];
+      const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
       size_ = 0;
-      for (const NodeId node : *sets[below(bits(), sets.size())]) on_[size_++] = node.value;
-      return {on_.data(), size_};
+      for (const NodeId node : *sets[below(bits(), sets.size())]) chosen_[size_++] = node.value;
+      return {chosen_.data(), size_};
     }
-    size_ = more_ = 0;
-    for (int tries = 0; size_ < copies_; ++tries) {
-      std::uint32_t node = by_weight();
+    size_ = domains_with_extra_ = 0;
+    for (int tries = 0; size_ < replicas_; ++tries) {
+      std::uint32_t node = draw_node_by_weight();
       // If the nodes that are left have hardly any weight, it would take forever until one comes.
-      while (tries > 1000 && !may_take(node)) {
+      while (tries > 1000 && !may_hold_replica(node)) {
         node = (node + 1) % static_cast<std::uint32_t>(weights_.size());
       }
-      if (!may_take(node)) continue;
-      more_ += copies_in_[place_of_[node]]++ == held_.whole ? 1 : 0;
-      on_[size_++] = node;
+      if (!may_hold_replica(node)) continue;
+      domains_with_extra_ += replicas_in_[domain_of_[node]]++ == per_domain_.whole ? 1 : 0;
+      chosen_[size_++] = node;
     }
-    for (std::size_t i = 0; i < size_; ++i) copies_in_[place_of_[on_[i]]] = 0;
-    return {on_.data(), size_};
+    for (std::size_t i = 0; i < size_; ++i) replicas_in_[domain_of_[chosen_[i]]] = 0;
+    return {chosen_.data(), size_};
   }
 
   /// How many copies of a key each node has on average, by the number of copies that it got when
   /// `keys` keys were placed. Nodes of the same weight in like racks or zones have the same.
-  std::vector<double> mean_copies(const std::vector<double>& got, double keys) const {
+  std::vector<double> mean_replicas(const std::vector<double>& placed_replicas, double keys) const {
     std::vector<double> mean(weights_.size());
     if (!sets_.empty()) {
       for (std::size_t i = 0; i < weights_.size(); ++i) {
-        const double each = firsts(i) / static_cast<double>(sets_[i].size());
+        const double each = first_replica_share(i) / static_cast<double>(sets_[i].size());
         for (const ReplicaSet* set : sets_[i]) {
           for (const NodeId node : *set) mean[node.index()] += each;
         }
       }
       return mean;
     }
-    struct Like {
+    struct NodeClass {
       double nodes{};
-      double got{};
+      double placed_replicas{};
     };
-    std::map<std::array<double, 3>, Like> all;
-    const auto like = [&](std::size_t i) -> Like& {
-      const std::uint32_t place = place_of_[i];
-      return all[{weights_[i], static_cast<double>(nodes_in_[place]), weight_of_[place]}];
+    std::map<std::array<double, 3>, NodeClass> all;
+    const auto class_of = [&](std::size_t i) -> NodeClass& {
+      const std::uint32_t domain = domain_of_[i];
+      return all[{weights_[i], static_cast<double>(nodes_in_[domain]), weight_of_[domain]}];
     };
     for (std::size_t i = 0; i < mean.size(); ++i) {
-      like(i).nodes += 1;
-      like(i).got += got[i];
+      class_of(i).nodes += 1;
+      class_of(i).placed_replicas += placed_replicas[i];
     }
-    for (std::size_t i = 0; i < mean.size(); ++i) mean[i] = like(i).got / like(i).nodes / keys;
+    for (std::size_t i = 0; i < mean.size(); ++i)
+      mean[i] = class_of(i).placed_replicas / class_of(i).nodes / keys;
     return mean;
   }
 
  private:
   std::uint64_t bits() { return mix64(seed_, drawn_++); }
-  std::uint32_t by_weight() {
+  std::uint32_t draw_node_by_weight() {
     for (;;) {
       const std::uint64_t b = bits();
       const auto node = static_cast<std::uint32_t>(((b >> 32) * weights_.size()) >> 32);
-      if (static_cast<double>(b & UINT32_MAX) * 0x1p-32 * heaviest_ < weights_[node]) return node;
+      if (static_cast<double>(b & UINT32_MAX) * 0x1p-32 * max_weight_ < weights_[node]) return node;
     }
   }
-  bool may_take(std::uint32_t node) const {
-    const std::size_t there = copies_in_[place_of_[node]];
-    if (there > held_.whole || (there == held_.whole && more_ == held_.more)) return false;
-    const auto end = on_.begin() + static_cast<std::ptrdiff_t>(size_);
-    return weights_[node] > 0 && (there == 0 || std::find(on_.begin(), end, node) == end);
+  bool may_hold_replica(std::uint32_t node) const {
+    const std::size_t there = replicas_in_[domain_of_[node]];
+    if (there > per_domain_.whole ||
+        (there == per_domain_.whole && domains_with_extra_ == per_domain_.more))
+      return false;
+    const auto end = chosen_.begin() + static_cast<std::ptrdiff_t>(size_);
+    return weights_[node] > 0 && (there == 0 || std::find(chosen_.begin(), end, node) == end);
   }
 
   std::uint64_t seed_;
   std::uint64_t drawn_{};
   std::vector<double> weights_;
   double total_{};
-  double heaviest_{};
-  std::vector<std::uint32_t> place_of_;               ///< by node: its rack or zone
+  double max_weight_{};
+  std::vector<std::uint32_t> domain_of_;              ///< by node: its rack or zone
   std::vector<std::size_t> nodes_in_{};               ///< by rack or zone
   std::vector<double> weight_of_{};                   ///< by rack or zone
   std::vector<std::vector<const ReplicaSet*>> sets_;  ///< by node: the copysets that begin with it
-  std::size_t copies_{};
-  CopiesInPlaces held_{};
+  std::size_t replicas_{};
+  ReplicasPerDomain per_domain_{};
   // The nodes of the present key.
-  std::array<std::uint32_t, kMostReplicas> on_{};
+  std::array<std::uint32_t, kMostReplicas> chosen_{};
   std::size_t size_{};
-  std::vector<std::size_t> copies_in_{};  ///< by rack or zone
-  std::size_t more_{};                    ///< how many of these have more than held_.whole
+  std::vector<std::size_t> replicas_in_{};  ///< by rack or zone
+  std::size_t domains_with_extra_{};        ///< how many of these have more than held_.whole
 };
 
 /// The load of all keys, split for the simulation.
-struct LoadParts {
+struct ReducedKeyLoads {
   std::vector<double> keys{};  ///< the loads of the keys that are placed one by one
   double even{};               ///< the rest, of which every node has its average part
 };
@@ -145,13 +148,13 @@ struct LoadParts {
 // Splits the load so that at most `most` keys have to be placed: the hottest ones, and equal
 // stand-ins for all others, some with a negative load. The stand-ins have the same variance and
 // skewness; what their sum lacks is spread evenly.
-LoadParts parts_of(const Popularity& popularity, double most) {
+ReducedKeyLoads reduce_key_loads(const Popularity& popularity, double max_keys) {
   std::vector<PopularityGroup> groups = popularity.groups;
   std::ranges::stable_sort(groups, std::greater{}, &PopularityGroup::share_each);
   double all = 0;
   for (const PopularityGroup& g : groups) all += std::round(g.keys);
-  const double one_by_one = all <= most ? all : most / 2;
-  LoadParts parts;
+  const double one_by_one = all <= max_keys ? all : max_keys / 2;
+  ReducedKeyLoads parts;
   double sum = 0;
   double squares = 0;
   double cubes = 0;
@@ -167,7 +170,7 @@ LoadParts parts_of(const Popularity& popularity, double most) {
   }
   if (!(squares > 0)) return parts;
   const double alike = squares * squares * squares / (cubes * cubes);
-  const double n = std::max(1.0, std::floor(std::min(alike, most / 2)));
+  const double n = std::max(1.0, std::floor(std::min(alike, max_keys / 2)));
   const double size = std::sqrt(squares / n);
   const double positive = std::round((n + std::min(n, cubes / (size * size * size))) / 2);
   parts.keys.insert(parts.keys.end(), static_cast<std::size_t>(positive), size);
@@ -176,8 +179,10 @@ LoadParts parts_of(const Popularity& popularity, double most) {
   return parts;
 }
 
-Chance simulate(const Popularity& popularity, std::span<const double> weights,
-                const CopyRules& rules, std::uint64_t seed, std::span<const double> capacities) {
+RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
+                                           std::span<const double> weights,
+                                           const ReplicaConstraints& rules, std::uint64_t seed,
+                                           std::span<const double> capacities) {
   std::vector<double> usable(weights.begin(), weights.end());
   for (std::size_t i = 0; i < usable.size(); ++i) usable[i] *= capacities[i] > 0 ? 1 : 0;
   IdealHash hash{usable, rules, seed};
@@ -189,28 +194,30 @@ Chance simulate(const Popularity& popularity, std::span<const double> weights,
   // load of all others on a node is then close to a normal distribution.
   const auto n = static_cast<double>(weights.size());
   const auto copies = static_cast<double>(hash.copies());
-  const LoadParts parts = parts_of(popularity, 1000 + 64 * n / copies);
+  const ReducedKeyLoads parts = reduce_key_loads(popularity, 1000 + 64 * n / copies);
   // All draws together take some 10 ms and 16 MB, or more for very many nodes.
   const auto keys = static_cast<double>(parts.keys.size());
-  const double fewest = std::clamp(3.2e5 / n, 8.0, 64.0);
-  const double most = std::clamp(2e6 / n, fewest, 1000.0);
-  const auto hashes = static_cast<std::size_t>(std::clamp(1e6 / (keys * copies), fewest, most));
+  const double min_hashes = std::clamp(3.2e5 / n, 8.0, 64.0);
+  const double max_hashes = std::clamp(2e6 / n, min_hashes, 1000.0);
+  const auto hashes =
+      static_cast<std::size_t>(std::clamp(1e6 / (keys * copies), min_hashes, max_hashes));
 
   const double each = 1 - rules.first_alone;
   const double first = copies * rules.first_alone;
   std::vector<std::vector<double>> loads(hashes, std::vector<double>(weights.size()));
-  std::vector<double> got(weights.size());
+  std::vector<double> placed_replicas(weights.size());
   for (std::vector<double>& load : loads) {
     for (const double key : parts.keys) {
-      const std::span<const std::uint32_t> on = hash.place();
-      for (const std::uint32_t node : on) {
+      const std::span<const std::uint32_t> chosen = hash.place_key();
+      for (const std::uint32_t node : chosen) {
         load[node] += each * key;
-        got[node] += 1;
+        placed_replicas[node] += 1;
       }
-      load[on[0]] += first * key;
+      load[chosen[0]] += first * key;
     }
   }
-  const std::vector<double> mean_copies = hash.mean_copies(got, keys * static_cast<double>(hashes));
+  const std::vector<double> mean_replicas =
+      hash.mean_replicas(placed_replicas, keys * static_cast<double>(hashes));
   double capacity = 0;
   for (std::size_t i = 0; i < weights.size(); ++i) capacity += usable[i] > 0 ? capacities[i] : 0;
   double sum = 0;
@@ -219,7 +226,8 @@ Chance simulate(const Popularity& popularity, std::span<const double> weights,
     double largest = 0;
     for (std::size_t i = 0; i < load.size(); ++i) {
       if (!(usable[i] > 0)) continue;
-      const double even = parts.even * (each * mean_copies[i] + first * hash.firsts(i));
+      const double even =
+          parts.even * (each * mean_replicas[i] + first * hash.first_replica_share(i));
       largest = std::max(largest, (load[i] + even) / capacities[i]);
     }
     const double ratio = largest * capacity / (copies * total);
@@ -233,44 +241,46 @@ Chance simulate(const Popularity& popularity, std::span<const double> weights,
 
 }  // namespace
 
-double Chance::standard_error() const {
+double RandomHashImbalance::standard_error() const {
   return hashes == 0 ? 0 : standard_deviation / std::sqrt(static_cast<double>(hashes));
 }
 
-Chance chance_max_over_mean(const Popularity& popularity, std::span<const double> weights,
-                            const CopyRules& rules, std::uint64_t seed,
-                            std::span<const double> capacities) {
+RandomHashImbalance random_hash_imbalance(const Popularity& popularity,
+                                          std::span<const double> weights,
+                                          const ReplicaConstraints& rules, std::uint64_t seed,
+                                          std::span<const double> capacities) {
   if (capacities.empty()) capacities = weights;
   // The points of a sweep often ask the same question, so each thread remembers its last answers:
   // room for the four of each of 16 runs.
-  struct Answer {
-    std::vector<double> question{};
-    Chance chance{};
+  struct CacheEntry {
+    std::vector<double> cache_key{};
+    RandomHashImbalance chance{};
   };
-  static thread_local std::array<Answer, 64> answers{};
+  static thread_local std::array<CacheEntry, 64> cache{};
   static thread_local std::size_t next = 0;
-  std::vector<double> question{static_cast<double>(seed >> 32),
-                               static_cast<double>(seed & UINT32_MAX),
-                               static_cast<double>(rules.copies),
-                               rules.first_alone,
-                               static_cast<double>(weights.size()),
-                               static_cast<double>(rules.places.size()),
-                               static_cast<double>(popularity.groups.size())};
-  question.insert(question.end(), weights.begin(), weights.end());
-  question.insert(question.end(), capacities.begin(), capacities.end());
-  question.insert(question.end(), rules.places.begin(), rules.places.end());
+  std::vector<double> cache_key{static_cast<double>(seed >> 32),
+                                static_cast<double>(seed & UINT32_MAX),
+                                static_cast<double>(rules.copies),
+                                rules.first_alone,
+                                static_cast<double>(weights.size()),
+                                static_cast<double>(rules.places.size()),
+                                static_cast<double>(popularity.groups.size())};
+  cache_key.insert(cache_key.end(), weights.begin(), weights.end());
+  cache_key.insert(cache_key.end(), capacities.begin(), capacities.end());
+  cache_key.insert(cache_key.end(), rules.places.begin(), rules.places.end());
   for (const PopularityGroup& g : popularity.groups) {
-    question.insert(question.end(), {g.share_each, g.keys});
+    cache_key.insert(cache_key.end(), {g.share_each, g.keys});
   }
   for (const ReplicaSet& set : rules.sets) {
-    for (const NodeId node : set) question.push_back(static_cast<double>(node.value));
+    for (const NodeId node : set) cache_key.push_back(static_cast<double>(node.value));
   }
-  for (const Answer& a : answers) {
-    if (a.question == question) return a.chance;
+  for (const CacheEntry& a : cache) {
+    if (a.cache_key == cache_key) return a.chance;
   }
-  const Chance chance = simulate(popularity, weights, rules, seed, capacities);
-  answers[next] = {std::move(question), chance};
-  next = (next + 1) % answers.size();
+  const RandomHashImbalance chance =
+      simulate_random_hashes(popularity, weights, rules, seed, capacities);
+  cache[next] = {std::move(cache_key), chance};
+  next = (next + 1) % cache.size();
   return chance;
 }
 

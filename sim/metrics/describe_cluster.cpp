@@ -42,28 +42,30 @@ void describe_clients(const MetricsInput& input, const OperationRecord& all, Met
 
 void describe_faults(const MetricsInput& input, MetricSink& sink) {
   const FaultsInput& f = input.faults;
-  const auto of_nodes = [&](const char* name, NodeFault what, const std::string& many,
-                            const char* meaning) {
+  const auto describe_node_fault = [&](const char* name, NodeFault what, const std::string& plural,
+                                       const char* meaning) {
     const FaultTally& tally = f.nodes[static_cast<std::size_t>(what)];
     sink.object(name, meaning, [&] {
       sink.integer("begun", tally.begun, "How often a node was struck.");
-      sink.called("the number of " + many, "", many);
+      sink.called("the number of " + plural, "", plural);
       sink.number("node_s", seconds(tally.lasted),
                   "Node-seconds; faults of one kind that overlap at a node count once.");
     });
   };
-  of_nodes("crash", NodeFault::crash, "crashes", "Crashes of nodes, those of outages among them.");
-  of_nodes("pause", NodeFault::pause, "pauses", "Pauses of nodes.");
-  of_nodes("slow", NodeFault::slow, "slow nodes", "Slowness of nodes.");
-  of_nodes("cut_off", NodeFault::cut_off, "nodes cut off", "Nodes that reached nobody.");
-  const auto of_network = [&](const char* name, const OpenTally& tally, const char* meaning) {
+  describe_node_fault("crash", NodeFault::crash, "crashes",
+                      "Crashes of nodes, those of outages among them.");
+  describe_node_fault("pause", NodeFault::pause, "pauses", "Pauses of nodes.");
+  describe_node_fault("slow", NodeFault::slow, "slow nodes", "Slowness of nodes.");
+  describe_node_fault("cut_off", NodeFault::cut_off, "nodes cut off", "Nodes that reached nobody.");
+  const auto describe_network_fault = [&](const char* name, const OpenTally& tally,
+                                          const char* meaning) {
     sink.object(name, meaning, [&] {
       sink.integer("begun", tally.begun, "How many.");
       sink.number("lasted_s", seconds(tally.lasted), "How long, summed over them.");
     });
   };
-  of_network("partition", f.incidents.partitions, "Partitions of the network.");
-  of_network("loss", f.incidents.losses, "Periods in which messages were lost.");
+  describe_network_fault("partition", f.incidents.partitions, "Partitions of the network.");
+  describe_network_fault("loss", f.incidents.losses, "Periods in which messages were lost.");
   sink.integer("outages", f.incidents.outages, "Places that went out by an event.");
   sink.integer("disks_lost", f.incidents.disks_lost, "Nodes whose stored data was lost.");
   sink.integer("suspected", f.detection.suspected,

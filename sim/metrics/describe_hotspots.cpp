@@ -13,12 +13,12 @@
 namespace shardsim {
 namespace {
 
-constexpr std::size_t kMostListed = 1000;
+constexpr std::size_t kMaxListedLoads = 1000;
 // With more nodes or partitions than this, the metric `chance` is unknown: to simulate ideal hashes
 // would take too long.
-constexpr std::size_t kMostForChance = 100'000;
+constexpr std::size_t kMaxForRandomBaseline = 100'000;
 
-struct HotPlace {
+struct HottestEntry {
   std::uint64_t id{};
   std::string name{};
   double load{};
@@ -26,7 +26,7 @@ struct HotPlace {
 };
 
 /// The words for nodes, partitions or keys in the titles and phrases of metrics about their load.
-struct PlaceWords {
+struct HotspotLabels {
   std::string title{};
   std::string phrase{};
   std::string hottest{};        ///< words for the load of the hottest one
@@ -35,13 +35,13 @@ struct PlaceWords {
 
 /// One kind of load, such as busy time, of all nodes or partitions.
 struct Hotspot {
-  PlaceWords words{};
+  HotspotLabels labels{};
   const char* load_meaning{};
   bool in_percent{};  ///< whether people read each load in percent
   std::vector<double> loads{};
   /// Each load is divided by its weight; all weights are 1 if this is empty.
   std::vector<double> weights{};
-  double best{kUnknown};
+  double lower_bound{kUnknown};
   double chance{kUnknown};
   double over_capacity_s{kUnknown};
   std::function<std::string(std::size_t)> name_of{};
@@ -53,13 +53,13 @@ void describe_loads(const Hotspot& h, MetricSink& sink) {
     const double w = h.weights.empty() ? 1 : h.weights[i];
     x.push_back(w > 0 ? h.loads[i] / w : kUnknown);
   }
-  const bool listed = x.size() <= kMostListed;
+  const bool listed = x.size() <= kMaxListedLoads;
   if (!listed) {
     std::erase_if(x, [](double v) { return std::isnan(v); });
     std::ranges::sort(x);
     std::vector<double> quantiles;
-    for (std::size_t i = 0; i < kMostListed && !x.empty(); ++i) {
-      quantiles.push_back(x[(2 * i + 1) * x.size() / (2 * kMostListed)]);
+    for (std::size_t i = 0; i < kMaxListedLoads && !x.empty(); ++i) {
+      quantiles.push_back(x[(2 * i + 1) * x.size() / (2 * kMaxListedLoads)]);
     }
     x = std::move(quantiles);
   }
@@ -68,58 +68,58 @@ void describe_loads(const Hotspot& h, MetricSink& sink) {
   sink.numbers("loads", x, h.load_meaning);
 }
 
-void describe_hottest(const std::vector<HotPlace>& hottest, const char* load_meaning,
-                      bool in_percent, const PlaceWords& words, MetricSink& sink) {
-  sink.list("hottest", hottest, "The ten with the largest load.", [&](const HotPlace& p) {
+void describe_hottest(const std::vector<HottestEntry>& hottest, const char* load_meaning,
+                      bool in_percent, const HotspotLabels& labels, MetricSink& sink) {
+  sink.list("hottest", hottest, "The ten with the largest load.", [&](const HottestEntry& p) {
     sink.integer("id", p.id, "Its number.");
-    sink.called("", words.title + " max id");
+    sink.called("", labels.title + " max id");
     sink.text("name", p.name, "Its name or place.");
-    sink.called("", words.title + " max name");
+    sink.called("", labels.title + " max name");
     sink.number("load", p.load, load_meaning);
-    sink.called(words.hottest, words.title + " max load");
+    sink.called(labels.hottest, labels.title + " max load");
     if (in_percent) sink.in_percent();
     sink.number("share", p.share, "Its share of all load.", kFraction);
-    sink.called(words.hottest_share, words.title + " max share");
+    sink.called(labels.hottest_share, labels.title + " max share");
   });
 }
 
-void describe_best(double max_over_mean, double best, double chance, const PlaceWords& words,
-                   MetricSink& sink) {
-  sink.members_called(words.title);
+void describe_imbalance_and_baselines(double max_over_mean, double lower_bound, double chance,
+                                      const HotspotLabels& labels, MetricSink& sink) {
+  sink.members_called(labels.title);
   sink.number("max_over_mean", max_over_mean, "The largest load over the mean; 1 is even.",
               kAtLeastOne);
-  sink.called("the hottest " + words.phrase + " over the mean", words.title + " max/mean");
-  sink.number("best", best,
+  sink.called("the hottest " + labels.phrase + " over the mean", labels.title + " max/mean");
+  sink.number("best", lower_bound,
               "No placement can be below this max_over_mean with the expected load, the same "
               "replicas, spread, leaders and weights.",
               kAtLeastOne);
-  sink.called("the best possible hottest " + words.phrase + " over the mean");
+  sink.called("the best possible hottest " + labels.phrase + " over the mean");
   sink.number("chance", chance, "The max_over_mean that an ideal hash shows by luck, on average.",
               kAtLeastOne);
-  sink.called("an ideal hash's hottest " + words.phrase + " over the mean");
+  sink.called("an ideal hash's hottest " + labels.phrase + " over the mean");
 }
 
 void describe_hotspot(const Hotspot& h, MetricSink& sink) {
   const Imbalance i = imbalance(h.loads, h.weights);
-  describe_best(i.max_over_mean, h.best, h.chance, h.words, sink);
+  describe_imbalance_and_baselines(i.max_over_mean, h.lower_bound, h.chance, h.labels, sink);
   sink.number("mean", i.mean, h.load_meaning);
-  sink.called("the mean load of a " + h.words.phrase);
+  sink.called("the mean load of a " + h.labels.phrase);
   if (h.in_percent) sink.in_percent();
   sink.number("max", i.max_over_mean * i.mean, h.load_meaning);
-  sink.called(h.words.hottest);
+  sink.called(h.labels.hottest);
   if (h.in_percent) sink.in_percent();
   sink.number("cv", i.cv, "Standard deviation over mean.");
-  sink.called("the load's coefficient of variation by " + h.words.phrase);
+  sink.called("the load's coefficient of variation by " + h.labels.phrase);
   sink.number("gini", i.gini, "Gini coefficient: 0 is even, 1 all on one.", kFraction);
   sink.number("jain", i.jain, "Jain's fairness: 1 is even, 1/n all on one.", kFraction);
   sink.more_is_better();
   sink.number("p99_over_p50", i.p99_over_p50, "The 99th percentile of loads over their median.",
               kAtLeastOne);
-  std::vector<HotPlace> hottest;
+  std::vector<HottestEntry> hottest;
   for (const Imbalance::Hot& hot : i.hottest) {
     hottest.push_back({hot.index, h.name_of ? h.name_of(hot.index) : "", hot.x, hot.share});
   }
-  describe_hottest(hottest, h.load_meaning, h.in_percent, h.words, sink);
+  describe_hottest(hottest, h.load_meaning, h.in_percent, h.labels, sink);
   describe_loads(h, sink);
 }
 
@@ -131,12 +131,13 @@ struct NodeLoads {
   std::vector<double> weights{};
   /// The longest time that a node's network interface was busy, over the time that the node was a
   /// member. An interface sends and receives at the same time; the busier direction counts.
-  double busiest_interface{};
+  double max_interface_utilization{};
   double over_capacity_s{};
-  bool same{true};  ///< whether the cluster had the same members throughout the measured time
+  bool stable_membership{
+      true};  ///< whether the cluster had the same members throughout the measured time
 };
 
-NodeLoads gather(const Recorder& recorder, Bandwidth bandwidth) {
+NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
   NodeLoads n;
   const double window = seconds(recorder.window());
   for (std::size_t i = 0; i < recorder.nodes(); ++i) {
@@ -153,9 +154,9 @@ NodeLoads gather(const Recorder& recorder, Bandwidth bandwidth) {
     if (member > 0) {
       // Messages that still wait for their turn at the end are counted, but took none of the time.
       const double busy = std::min(seconds(through) / window / member, 1.0);
-      n.busiest_interface = std::max(n.busiest_interface, busy);
+      n.max_interface_utilization = std::max(n.max_interface_utilization, busy);
     }
-    n.same = n.same && (member == 0 || member > 1 - 1e-9);
+    n.stable_membership = n.stable_membership && (member == 0 || member > 1 - 1e-9);
     n.over_capacity_s += recorder.over_capacity_s(id);
   }
   return n;
@@ -163,32 +164,32 @@ NodeLoads gather(const Recorder& recorder, Bandwidth bandwidth) {
 
 /// The part of the measured time for which the busiest consumer of a log worked; unknown if the
 /// system has no log.
-double busiest_consumer(const MetricsInput& input) {
+double max_consumer_utilization(const MetricsInput& input) {
   const std::optional<Duration> work = input.system.busiest_consumer;
   return work ? seconds(*work) / seconds(input.recorder->window()) : kUnknown;
 }
 
 /// How many requests a second would leave the busiest node, network interface or consumer no time.
 /// `busiest` is the part of the measured time for which it worked in this run.
-double carried_per_s(const MetricsInput& input, double busiest) {
-  constexpr double kLeastBusy = 0.2;
-  constexpr double kMostBusy = 0.8;
-  constexpr double kFewFailures = 0.001;
+double estimate_max_throughput(const MetricsInput& input, double bottleneck_utilization) {
+  constexpr double kMinUtilization = 0.2;
+  constexpr double kMaxUtilization = 0.8;
+  constexpr double kMaxErrorRate = 0.001;
   const Recorder& recorder = *input.recorder;
   const OperationRecord all = all_operations(recorder);
   const auto offered = static_cast<double>(all.offered);
-  const bool known = input.steady && input.has_rate && busiest >= kLeastBusy &&
-                     busiest <= kMostBusy &&
-                     static_cast<double>(all.failed()) <= kFewFailures * offered;
-  return known ? offered / seconds(recorder.window()) / busiest : kUnknown;
+  const bool known = input.steady && input.has_rate && bottleneck_utilization >= kMinUtilization &&
+                     bottleneck_utilization <= kMaxUtilization &&
+                     static_cast<double>(all.failed()) <= kMaxErrorRate * offered;
+  return known ? offered / seconds(recorder.window()) / bottleneck_utilization : kUnknown;
 }
 
 /// A key of which the sketch is certain that its share of the requests lies from `least` to `most`.
 struct HotKey {
   Key key{};
-  double least{};
+  double min_share{};
   double share{};  ///< the best estimate
-  double most{};
+  double max_share{};
 };
 
 /// The keys of which the most requests are certain, the hottest first. What the sketch leaves open
@@ -199,17 +200,18 @@ std::vector<HotKey> hottest_keys(const HeavyHitters& sketch, const Popularity& p
   std::vector<HotKey> all;
   for (const HeavyHitters::Hitter& h : sketch.top(sketch.capacity())) {
     all.push_back({.key = h.key,
-                   .least = static_cast<double>(h.count - h.error) / total,
-                   .most = static_cast<double>(h.count) / total});
+                   .min_share = static_cast<double>(h.count - h.error) / total,
+                   .max_share = static_cast<double>(h.count) / total});
   }
   std::ranges::sort(all, [](const HotKey& a, const HotKey& b) {
-    return a.least != b.least ? a.least > b.least : a.key.hash < b.key.hash;
+    return a.min_share != b.min_share ? a.min_share > b.min_share : a.key.hash < b.key.hash;
   });
   all.resize(std::min(all.size(), kListed));
   double hotter = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
     const double until = popularity.top(static_cast<double>(i + 1));
-    all[i].share = std::clamp(until - std::exchange(hotter, until), all[i].least, all[i].most);
+    all[i].share =
+        std::clamp(until - std::exchange(hotter, until), all[i].min_share, all[i].max_share);
   }
   std::ranges::stable_sort(all, std::greater{}, &HotKey::share);
   return all;
@@ -224,39 +226,42 @@ void describe_keys(const MetricsInput& input, const Popularity& popularity, Metr
   const double expected = expected_share * popularity.key_count;
   // The hottest key has at least the mean number of requests.
   const double hottest = top.empty() ? kUnknown : std::max(top[0].share, 1 / popularity.key_count);
-  const PlaceWords words{
+  const HotspotLabels labels{
       .title = "key", .phrase = "key", .hottest_share = "the hottest key's share of the requests"};
   // No placement changes how often a key is asked for. So the best possible value and the one by
   // chance are both the expected value.
-  describe_best(hottest * popularity.key_count, expected, expected, words, sink);
+  describe_imbalance_and_baselines(hottest * popularity.key_count, expected, expected, labels,
+                                   sink);
   double error = top.empty() ? kUnknown : 0;
-  std::vector<HotPlace> places;
+  std::vector<HottestEntry> entries;
   for (const HotKey& k : top) {
-    error = std::max({error, k.most - k.share, k.share - k.least});
-    places.push_back(
+    error = std::max({error, k.max_share - k.share, k.share - k.min_share});
+    entries.push_back(
         {k.key.hash, input.key_name ? input.key_name(k.key) : "", k.share * offered, k.share});
   }
   sink.number("count_error", error,
               "The most by which one of these shares may be off: the sketch that counts keys is "
               "certain of no more (Space-Saving).",
               kFraction);
-  describe_hottest(places, "Requests for it in the window, as the best estimate.", false, words,
+  describe_hottest(entries, "Requests for it in the window, as the best estimate.", false, labels,
                    sink);
 }
 
 /// What the metrics `best` (a bound that no placement can beat) and `chance` (the imbalance of an
 /// ideal hash) are computed from.
-struct Expected {
-  CopyRules rules{};
-  double placed{1};       ///< the part of the load that goes to the nodes that hold its key
-  double failed{};        ///< the part of the requests that made less work, since they failed
-  bool same_nodes{true};  ///< whether the cluster had the same members throughout the measured time
+struct BaselineInput {
+  ReplicaConstraints rules{};
+  double placed{1};  ///< the part of the load that goes to the nodes that hold its key
+  double failed{};   ///< the part of the requests that made less work, since they failed
+  bool stable_membership{
+      true};  ///< whether the cluster had the same members throughout the measured time
 };
 
 /// What the config demands of the copies of each key.
-CopyRules rules_of(const MetricsInput& input) {
+ReplicaConstraints replica_constraints_of(const MetricsInput& input) {
   const SystemReport& system = input.system;
-  CopyRules rules{.copies = std::max<std::size_t>(1, system.replicas), .sets = system.copysets};
+  ReplicaConstraints rules{.copies = std::max<std::size_t>(1, system.replicas),
+                           .sets = system.copysets};
   for (const Member& m : input.nodes) {
     if (system.spread == Spread::node) break;
     rules.places.push_back(system.spread == Spread::zone ? m.zone.value : m.rack.value);
@@ -266,41 +271,43 @@ CopyRules rules_of(const MetricsInput& input) {
 
 /// Completes `rules` for one kind of load. The part `unplaced` of the load does not depend on where
 /// keys are, and the part `leaders` falls on first copies alone.
-Expected expected_of(CopyRules rules, const NodeLoads& nodes, const std::vector<double>& loads,
-                     double unplaced, double leaders, double failed) {
+BaselineInput baseline_input_of(ReplicaConstraints rules, const NodeLoads& nodes,
+                                const std::vector<double>& loads, double unplaced, double leaders,
+                                double failed) {
   const double all = std::accumulate(loads.begin(), loads.end(), 0.0);
   const double placed = std::max(0.0, all - unplaced);
   if (placed > 0) rules.first_alone = std::min(1.0, leaders / placed);
   return {.rules = std::move(rules),
           .placed = all > 0 ? placed / all : 1,
           .failed = failed,
-          .same_nodes = nodes.same};
+          .stable_membership = nodes.stable_membership};
 }
 
-void set_best_and_chance(Hotspot& h, const Popularity& load, Expected expected,
-                         std::span<const double> weights, const MetricsInput& input) {
+void set_imbalance_baselines(Hotspot& h, const Popularity& load, BaselineInput expected,
+                             std::span<const double> weights, const MetricsInput& input) {
   if (load.groups.empty() || h.loads.empty()) return;
   const std::vector<double> over =
       h.weights.empty() ? std::vector<double>(h.loads.size(), 1.0) : h.weights;
   // In the best case, load that depends on no key goes where other load is missing. On average it
   // is spread evenly.
   const double placed = expected.placed;
-  if (input.chance && h.loads.size() <= kMostForChance) {
-    const Chance chance = chance_max_over_mean(load, weights.empty() ? over : weights,
-                                               expected.rules, input.seed, over);
+  if (input.chance && h.loads.size() <= kMaxForRandomBaseline) {
+    const RandomHashImbalance chance = random_hash_imbalance(load, weights.empty() ? over : weights,
+                                                             expected.rules, input.seed, over);
     h.chance = placed * chance.mean + (1 - placed);
   }
   // If one node of a zone replaced another during the run, the zone had fewer nodes at any time
   // than are counted here. The limits for zones are left out then, so that the bound stays a lower
   // bound.
-  if (!expected.same_nodes) expected.rules.places.clear();
-  const double best = placed * best_max_over_mean(load, over, expected.rules);
+  if (!expected.stable_membership) expected.rules.places.clear();
+  const double lower_bound = placed * imbalance_lower_bound(load, over, expected.rules);
   // All requests that failed may have been for the place that would be the hottest.
   const double all = std::accumulate(over.begin(), over.end(), 0.0);
   double lightest = all;
   for (const double w : over) lightest = w > 0 ? std::min(lightest, w) : lightest;
   const double failed = expected.failed;
-  h.best = std::max(1.0, failed < 1 ? (best - failed * all / lightest) / (1 - failed) : 1);
+  h.lower_bound =
+      std::max(1.0, failed < 1 ? (lower_bound - failed * all / lightest) / (1 - failed) : 1);
 }
 
 }  // namespace
@@ -334,27 +341,28 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   // Mitigations such as caches answer or divert requests. The load of nodes then does not follow
   // from the popularity of their keys, so there is nothing to compare it with.
   const Popularity placed_load = input.system.diverted ? Popularity{} : popularity;
-  const NodeLoads nodes = gather(*input.recorder, input.bandwidth);
-  const CopyRules rules = rules_of(input);
+  const NodeLoads nodes = collect_node_loads(*input.recorder, input.bandwidth);
+  const ReplicaConstraints rules = replica_constraints_of(input);
   const OperationRecord all = all_operations(*input.recorder);
   const double failed =
       all.offered > 0 ? static_cast<double>(all.failed()) / static_cast<double>(all.offered) : 0;
-  const auto place_of = [&](std::size_t i) {
+  const auto location_of = [&](std::size_t i) {
     return i < input.node_places.size() ? input.node_places[i] : std::string();
   };
 
   Hotspot busy{
-      .words = {.title = "node", .phrase = "node", .hottest = "the load of the hottest node"},
+      .labels = {.title = "node", .phrase = "node", .hottest = "the load of the hottest node"},
       .load_meaning = "Utilisation: busy server time over server time.",
       .in_percent = true,
       .loads = nodes.busy_s,
       .weights = nodes.capacity_s,
       .over_capacity_s = nodes.over_capacity_s,
-      .name_of = place_of};
-  set_best_and_chance(busy, placed_load,
-                      expected_of(rules, nodes, nodes.busy_s, seconds(input.system.unplaced_work),
-                                  seconds(input.system.leaders_work), failed),
-                      nodes.weights, input);
+      .name_of = location_of};
+  set_imbalance_baselines(
+      busy, placed_load,
+      baseline_input_of(rules, nodes, nodes.busy_s, seconds(input.system.unplaced_work),
+                        seconds(input.system.leaders_work), failed),
+      nodes.weights, input);
   sink.object("node", "Busy time of nodes over what they offered while they were members.", [&] {
     describe_hotspot(busy, sink);
     sink.number("over_capacity_s", busy.over_capacity_s,
@@ -363,8 +371,8 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
     sink.called("the time at full load in node-seconds", "", "time at full load");
   });
 
-  const double consumer = busiest_consumer(input);
-  sink.number("interface_max", nodes.busiest_interface,
+  const double consumer = max_consumer_utilization(input);
+  sink.number("interface_max", nodes.max_interface_utilization,
               "The part of the time for which the busiest network interface sent or received.",
               kFraction);
   sink.called("the load of the busiest network interface");
@@ -374,11 +382,11 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   sink.called("the load of the busiest consumer");
   sink.in_percent();
   const Imbalance servers = imbalance(nodes.busy_s, nodes.capacity_s);
-  const double busiest = std::max({servers.max_over_mean * servers.mean, nodes.busiest_interface,
-                                   std::isnan(consumer) ? 0 : consumer,
-                                   input.storage ? input.storage->busiest_disk : 0});
+  const double bottleneck_utilization = std::max(
+      {servers.max_over_mean * servers.mean, nodes.max_interface_utilization,
+       std::isnan(consumer) ? 0 : consumer, input.storage ? input.storage->busiest_disk : 0});
   sink.number(
-      "carried_per_s", carried_per_s(input, busiest),
+      "carried_per_s", estimate_max_throughput(input, bottleneck_utilization),
       "How many requests a second the system carries: with more, its busiest node, network "
       "interface, disk or consumer has no time left. Null if the run can't tell, since that one "
       "was busy for less than 20% or more than 80% of the time, requests failed, the "
@@ -386,20 +394,21 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   sink.called("the load that the system carries", "carries");
   sink.more_is_better();
 
-  Hotspot requests{.words = {.title = "reqs", .phrase = "node by requests"},
+  Hotspot requests{.labels = {.title = "reqs", .phrase = "node by requests"},
                    .load_meaning = "Requests in the window, over the node's weight.",
                    .loads = nodes.requests,
                    .weights = nodes.weights,
-                   .name_of = place_of};
-  set_best_and_chance(
+                   .name_of = location_of};
+  set_imbalance_baselines(
       requests, placed_load,
-      expected_of(rules, nodes, nodes.requests, static_cast<double>(input.system.unplaced_requests),
-                  static_cast<double>(input.system.leaders_requests), failed),
+      baseline_input_of(rules, nodes, nodes.requests,
+                        static_cast<double>(input.system.unplaced_requests),
+                        static_cast<double>(input.system.leaders_requests), failed),
       {}, input);
   sink.object("node_requests", "Requests that nodes served, over their weights.",
               [&] { describe_hotspot(requests, sink); });
 
-  Hotspot partitions{.words = {.title = "partition", .phrase = "partition"},
+  Hotspot partitions{.labels = {.title = "partition", .phrase = "partition"},
                      .load_meaning = "Requests in the window.",
                      .name_of = [](std::size_t i) { return "partition " + std::to_string(i); }};
   const std::span<const std::uint64_t> counted = input.system.partition_requests.empty()
@@ -409,26 +418,27 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   // Each request that completed has asked the partition of its key, and maybe others.
   const double asked = std::accumulate(partitions.loads.begin(), partitions.loads.end(), 0.0);
   const auto completed = static_cast<double>(all.completed());
-  set_best_and_chance(partitions, placed_load,
-                      {.placed = asked > completed ? completed / asked : 1, .failed = failed}, {},
-                      input);
+  set_imbalance_baselines(partitions, placed_load,
+                          {.placed = asked > completed ? completed / asked : 1, .failed = failed},
+                          {}, input);
   sink.object("partition", "Requests that partitions served.",
               [&] { describe_hotspot(partitions, sink); });
 
   sink.object("key", "Requests for single keys, from a sketch of the hottest.",
               [&] { describe_keys(input, popularity, sink); });
 
-  Hotspot storage{.words = {.title = "storage", .phrase = "node's storage"},
+  Hotspot storage{.labels = {.title = "storage", .phrase = "node's storage"},
                   .load_meaning = "Bytes stored at the end, over the node's weight.",
                   .loads = input.system.storage_bytes,
-                  .name_of = place_of};
+                  .name_of = location_of};
   for (std::size_t i = 0; i < storage.loads.size(); ++i) {
     const RecordedNode node = i < input.recorder->nodes()
                                   ? input.recorder->node(NodeId{static_cast<std::uint32_t>(i)})
                                   : RecordedNode{};
     storage.weights.push_back(node.left < input.recorder->end() ? 0 : node.weight);
   }
-  set_best_and_chance(storage, even_popularity(input.key_count), {.rules = rules}, {}, input);
+  set_imbalance_baselines(storage, uniform_key_popularity(input.key_count), {.rules = rules}, {},
+                          input);
   sink.object("storage", "Bytes that nodes hold at the end, over their weights.",
               [&] { describe_hotspot(storage, sink); });
 }

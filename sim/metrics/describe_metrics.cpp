@@ -42,7 +42,7 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all,
   sink.called("acknowledged writes lost", "writes lost");
   describe_consistency(s, sink);
   describe_repairs(s.repair, sink);
-  sink.number("availability", 1 - latencies(all, input.recorder->end()).never(),
+  sink.number("availability", 1 - latencies(all, input.recorder->end()).never_fraction(),
               "The part of the requests that completed, or still will.", kFraction);
   sink.called("the availability");
   sink.more_is_better();

@@ -12,20 +12,20 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink);
 // The functions below each describe one part of the metrics, for describe_metrics().
 
 /// What an operation, such as get, is called in the phrases and titles of its metrics.
-struct OperationWords {
+struct OperationLabels {
   std::string_view title{"<operation>"};
   std::string_view one{"<operation>"};
   std::string_view all{"<operation>"};  ///< all its requests, as in "the goodput of get"
   std::string_view several{"<operation>s"};
 };
-inline constexpr OperationWords kAllOperations{
+inline constexpr OperationLabels kAllOperations{
     .title = "all", .one = "request", .all = "requests", .several = "requests"};
 
 /// The latencies of all requests of a run that ended at `end`, in which failed ones are infinite.
 KaplanMeier latencies(const OperationRecord& record, Time end);
 /// Describes the metrics of one operation of `run`, or of all of them together.
 void describe_operation(const OperationRecord& record, const Recorder& run, MetricSink& sink,
-                        const OperationWords& words = {});
+                        const OperationLabels& labels = {});
 void describe_clients(const MetricsInput& input, const OperationRecord& all, MetricSink& sink);
 void describe_hotspots(const MetricsInput& input, MetricSink& sink);
 void describe_rebalance(const MetricsInput& input, MetricSink& sink);
@@ -50,5 +50,8 @@ Popularity popularity_of(const MetricsInput& input);
 // The functions below each describe one part of the `replication` object.
 void describe_consistency(const SystemReport& system, MetricSink& sink);
 void describe_repairs(const RepairReport& repairs, MetricSink& sink);
+
+// Compatibility aliases.
+using OperationWords = OperationLabels;
 
 }  // namespace shardsim

@@ -23,17 +23,18 @@ constexpr std::array kPercentiles{
 };
 
 /// The words for one kind of times, in which "{}" stands for "p99", "mean" or "max".
-struct TimesWords {
+struct DurationLabels {
   std::string phrase{};
   std::string title{};
 };
 
 /// Describes the distribution of a time, such as the latency: of all requests, or of completed ones
 /// alone.
-void describe_times(const KaplanMeier& times, bool all, const TimesWords& words, MetricSink& sink) {
+void describe_duration_distribution(const KaplanMeier& times, bool all,
+                                    const DurationLabels& labels, MetricSink& sink) {
   const auto called = [&](const char* which) {
-    sink.called(words.phrase.empty() ? "" : fmt::format(fmt::runtime(words.phrase), which),
-                fmt::format(fmt::runtime(words.title), which));
+    sink.called(labels.phrase.empty() ? "" : fmt::format(fmt::runtime(labels.phrase), which),
+                fmt::format(fmt::runtime(labels.title), which));
   };
   const Range<double> range = all ? kLatency : Range<double>{};
   const std::string whose = all ? "the requests" : "the completed requests";
@@ -51,7 +52,7 @@ void describe_times(const KaplanMeier& times, bool all, const TimesWords& words,
   called("max");
 }
 
-void describe_parts(const PartsByLatency& parts, double q, MetricSink& sink) {
+void describe_latency_breakdown(const PartsByLatency& parts, double q, MetricSink& sink) {
   const PartsByLatency::Means m = parts.mean_parts_above(q);
   sink.number("client_wait", m[0] * 1e-3, "From the intended start to the first sending.");
   sink.number("network", m[1] * 1e-3, "On the way, and at interfaces.");
@@ -62,25 +63,26 @@ void describe_parts(const PartsByLatency& parts, double q, MetricSink& sink) {
               "From the first answer of a fan-out to the one that completed it.");
 }
 
-void describe_latency(const OperationRecord& r, Time end, const OperationWords& words,
+void describe_latency(const OperationRecord& r, Time end, const OperationLabels& labels,
                       MetricSink& sink) {
-  sink.members_called(words.title);
+  sink.members_called(labels.title);
   const KaplanMeier times = latencies(r, end);
-  describe_times(times, true,
-                 {.phrase = fmt::format("the {{}} latency of {}", words.all),
-                  .title = fmt::format("{} {{}}", words.title)},
-                 sink);
-  sink.number("never_fraction", times.never(),
+  describe_duration_distribution(times, true,
+                                 {.phrase = fmt::format("the {{}} latency of {}", labels.all),
+                                  .title = fmt::format("{} {{}}", labels.title)},
+                                 sink);
+  sink.number("never_fraction", times.never_fraction(),
               "The part of the requests that never came back: a percentile that falls on it is "
               "infinite.",
               kFraction);
-  sink.called(fmt::format("the share of {} that never came back", words.all),
-              fmt::format("{} never", words.title));
+  sink.called(fmt::format("the share of {} that never came back", labels.all),
+              fmt::format("{} never", labels.title));
   sink.object("completed", "The same of the completed requests alone.", [&] {
-    describe_times(KaplanMeier{r.latency, {}}, false,
-                   {.phrase = fmt::format("the {{}} latency of completed {}", words.several),
-                    .title = fmt::format("{} {{}} completed", words.title)},
-                   sink);
+    describe_duration_distribution(
+        KaplanMeier{r.latency, {}}, false,
+        {.phrase = fmt::format("the {{}} latency of completed {}", labels.several),
+         .title = fmt::format("{} {{}} completed", labels.title)},
+        sink);
   });
   std::vector<std::vector<double>> pairs;
   for (const Histogram::Bucket& b : r.latency.buckets()) {
@@ -95,9 +97,9 @@ void describe_latency(const OperationRecord& r, Time end, const OperationWords& 
 }  // namespace
 
 void describe_operation(const OperationRecord& r, const Recorder& run, MetricSink& sink,
-                        const OperationWords& words) {
-  const std::string title{words.title};
-  const std::string of = fmt::format(" of {}", words.all);
+                        const OperationLabels& labels) {
+  const std::string title{labels.title};
+  const std::string of = fmt::format(" of {}", labels.all);
   sink.members_called(title);
   const double sending = sending_s(run);
   const auto per_s = [&](std::uint64_t n) {
@@ -116,7 +118,7 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
     sink.integer("total", r.failed(), "For any cause.");
     const auto called = [&](const char* which, const char* column) {
       sink.called(
-          fmt::format("the number of {} requests{}", which, words.all == "requests" ? "" : of),
+          fmt::format("the number of {} requests{}", which, labels.all == "requests" ? "" : of),
           fmt::format("{} {}", title, column));
     };
     called("failed", "failed");
@@ -147,25 +149,25 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
       "latency_us",
       "From the intended start to the answer; a failed request counts as one that never came "
       "back, and one without an answer at the end of the run as longer than its age.",
-      [&] { describe_latency(r, run.end(), words, sink); });
+      [&] { describe_latency(r, run.end(), labels, sink); });
   sink.object("service_time_us",
               "From the sending of the last attempt to its answer, of completed requests: what a "
               "client that waits for its own requests would report.",
               [&] {
-                describe_times(KaplanMeier{r.service_time, {}}, false,
-                               {.title = title + " service {}"}, sink);
+                describe_duration_distribution(KaplanMeier{r.service_time, {}}, false,
+                                               {.title = title + " service {}"}, sink);
               });
   sink.object("latency_parts_us", "What latency_us/completed is made of; the parts add up to it.",
               [&] {
                 sink.members_called(title);
                 sink.object("all", "Means over all completed requests.",
-                            [&] { describe_parts(r.parts, 0, sink); });
+                            [&] { describe_latency_breakdown(r.parts, 0, sink); });
                 sink.object("slowest_1_percent", "Means over the slowest 1% of them.",
-                            [&] { describe_parts(r.parts, 0.99, sink); });
+                            [&] { describe_latency_breakdown(r.parts, 0.99, sink); });
               });
   sink.number("partitions_touched", mean(r.partitions_touched, r.completed()),
               "Mean number of partitions that a completed request touched.");
-  sink.called(fmt::format("partitions that a {} touches", words.one), title + " partitions");
+  sink.called(fmt::format("partitions that a {} touches", labels.one), title + " partitions");
   sink.number("attempts", mean(r.attempts, r.completed() + r.failed()),
               "Mean number of times that a request was sent.");
 }

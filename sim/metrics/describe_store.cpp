@@ -12,7 +12,7 @@ namespace {
 /// The growing curve that fits the buckets best, by the algorithm "pool adjacent violators". The
 /// chance that a read sees a write should grow with the time since the write. Neighbouring buckets
 /// in which it does not are merged.
-std::vector<Visibility::Bucket> growing(const std::vector<Visibility::Bucket>& buckets) {
+std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucket>& buckets) {
   std::vector<Visibility::Bucket> pools;
   for (const Visibility::Bucket& b : buckets) {
     pools.push_back(b);
@@ -41,23 +41,23 @@ double visible_at(const std::vector<Visibility::Bucket>& pools, Duration t) {
   return seen;
 }
 
-double time_to(const std::vector<Visibility::Bucket>& pools, double chance) {
+double time_to_visibility(const std::vector<Visibility::Bucket>& pools, double probability) {
   for (const Visibility::Bucket& p : pools) {
-    if (ratio(p.saw, p.reads) >= chance) return microseconds(p.first);
+    if (ratio(p.saw, p.reads) >= probability) return microseconds(p.first);
   }
   return kUnknown;
 }
 
 // How many flows of data a result explains for each rebalance operation: the largest ones.
-constexpr std::size_t kMostMoveReasons = 100;
+constexpr std::size_t kMaxListedFlows = 100;
 // How many rebalance operations a result lists. Its sums are over all of them.
-constexpr std::size_t kMostRebalances = 100;
+constexpr std::size_t kMaxListedRebalances = 100;
 
 std::uint64_t count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
 
 /// Describes the fields that each rebalance operation in the result's list has, and also the sum
 /// over all of them.
-void describe_amounts(const RebalanceOperation& o, MetricSink& sink) {
+void describe_rebalance_amounts(const RebalanceOperation& o, MetricSink& sink) {
   sink.number("keys_moved", o.keys, "Copies of keys that changed their node.");
   sink.integer("planned_bytes", count(o.bytes_planned), "Bytes that were to move.");
   sink.integer("moved_bytes", count(o.bytes_moved), "Bytes that did.");
@@ -78,7 +78,7 @@ void describe_amounts(const RebalanceOperation& o, MetricSink& sink) {
   sink.integer("merges", o.merges, "Partitions that became one with their neighbour.");
 }
 
-RebalanceOperation sum_of(const std::vector<RebalanceOperation>& operations) {
+RebalanceOperation sum_of_rebalances(const std::vector<RebalanceOperation>& operations) {
   RebalanceOperation sum;
   for (const RebalanceOperation& o : operations) {
     sum.keys_moved_fraction += o.keys_moved_fraction;
@@ -98,26 +98,26 @@ RebalanceOperation sum_of(const std::vector<RebalanceOperation>& operations) {
   return sum;
 }
 
-double moving_s(const std::vector<RebalanceOperation>& operations, Time now) {
+double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time now) {
   Duration all{};
   Duration longest{};  // of those that finished
   Duration oldest{};   // of the others
   for (const RebalanceOperation& o : operations) {
     const Duration lasted = (o.finished ? o.end : now) - o.start;
-    Duration& most = o.finished ? longest : oldest;
-    most = std::max(most, lasted);
+    Duration& max_duration = o.finished ? longest : oldest;
+    max_duration = std::max(max_duration, lasted);
     all += lasted;
   }
   return oldest > longest ? kInfinite : seconds(all);
 }
 
-std::vector<MoveReason> largest(std::vector<MoveReason> reasons) {
+std::vector<MoveReason> largest_flows(std::vector<MoveReason> reasons) {
   std::ranges::sort(reasons, [](const MoveReason& a, const MoveReason& b) {
     if (a.fraction != b.fraction) return a.fraction > b.fraction;
     if (a.source != b.source) return a.source < b.source;
     return a.destination < b.destination;
   });
-  if (reasons.size() > kMostMoveReasons) reasons.resize(kMostMoveReasons);
+  if (reasons.size() > kMaxListedFlows) reasons.resize(kMaxListedFlows);
   return reasons;
 }
 
@@ -125,7 +125,7 @@ std::vector<MoveReason> largest(std::vector<MoveReason> reasons) {
 
 void describe_consistency(const SystemReport& s, MetricSink& sink) {
   const std::vector<Visibility::Bucket> counts = s.visibility.buckets();
-  const std::vector<Visibility::Bucket> pools = growing(counts);
+  const std::vector<Visibility::Bucket> pools = isotonic_fit(counts);
   sink.object(
       "t_visibility",
       "Chance that a read sees the newest write acknowledged before it, by the time t between the "
@@ -140,7 +140,7 @@ void describe_consistency(const SystemReport& s, MetricSink& sink) {
         sink.more_is_better();
         sink.number("at_1s", visible_at(pools, 1s), "1 s after.", kFraction);
         sink.more_is_better();
-        sink.number("t_999_us", time_to(pools, 0.999),
+        sink.number("t_999_us", time_to_visibility(pools, 0.999),
                     "From when on 99.9% of reads see it; null where they never do.");
       });
   std::vector<std::vector<double>> rows;
@@ -252,7 +252,7 @@ void describe_capacity(const MetricsInput& input, MetricSink& sink) {
 void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
   const Recorder& recorder = *input.recorder;
   const std::vector<RebalanceOperation>& done = input.system.rebalances;
-  const RebalanceOperation all = sum_of(done);
+  const RebalanceOperation all = sum_of_rebalances(done);
   sink.number(
       "keys_moved_over_all", all.keys_moved_fraction,
       "Copies of keys that changed their node, over all copies there are: above 1 where they "
@@ -260,8 +260,8 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
   sink.called("the share of copies that move", "", "copies moved");
   sink.number("least_over_all", all.least_fraction,
               "The same of what any placement would have had to move for the same changes.");
-  describe_amounts(all, sink);
-  sink.number("duration_s", moving_s(done, recorder.end()),
+  describe_rebalance_amounts(all, sink);
+  sink.number("duration_s", total_rebalance_s(done, recorder.end()),
               "Time spent on moving, summed over the operations; infinite if one has not finished, "
               "though it has lasted longer than all that have.",
               kLatency);
@@ -272,7 +272,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
               "the load, the part that was undone; 0 where each only took or only gave.",
               kFraction);
   sink.called("the part of all moving that is undone", "", "moving undone");
-  std::vector<std::size_t> indices(std::min(done.size(), kMostRebalances));
+  std::vector<std::size_t> indices(std::min(done.size(), kMaxListedRebalances));
   for (std::size_t i = 0; i < indices.size(); ++i) indices[i] = i;
   std::vector<OperationId> kinds;
   for (std::size_t i = 0; i < recorder.operations(); ++i) {
@@ -297,7 +297,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
         sink.number("least_fraction", o.least_fraction,
                     "What any placement would have had to move for the same change.", kFraction);
         sink.called("the least share of keys to move", "least to move");
-        describe_amounts(o, sink);
+        describe_rebalance_amounts(o, sink);
         sink.integer("flows", o.flows, "Pairs of nodes between which data moved.");
         sink.map(
             "p99_us", "<operation>", kinds,
@@ -306,7 +306,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
             "never came back.",
             [&](OperationId id) { return recorder.setup().operations[id.index()]; },
             [&](OperationId id) {
-              const AroundMove p99 = recorder.p99_around(id, o.start, end);
+              const LatencyAroundRebalance p99 = recorder.p99_around(id, o.start, end);
               sink.number("before", microseconds(p99.before), "In as many intervals before it.",
                           kLatency);
               sink.called("the p99 latency of <operation> before data moves", "",
@@ -320,7 +320,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
               sink.called("the p99 latency of <operation> after data moved", "",
                           "<operation> p99 after");
             });
-        sink.list("largest_flows", largest(o.reasons), "Why data moved: at most 100 flows.",
+        sink.list("largest_flows", largest_flows(o.reasons), "Why data moved: at most 100 flows.",
                   [&](const MoveReason& r) {
                     sink.integer("source", r.source.value, "The node that it left.");
                     sink.integer("destination", r.destination.value, "The node that it went to.");

@@ -8,7 +8,8 @@ namespace shardsim {
 namespace {
 
 /// Describes the timeline, summed over the operations with the numbers `first` to `last` - 1.
-void describe_columns(const Timeline& t, std::size_t first, std::size_t last, MetricSink& sink) {
+void describe_timeline_columns(const Timeline& t, std::size_t first, std::size_t last,
+                               MetricSink& sink) {
   std::vector<std::uint64_t> offered;
   std::vector<std::uint64_t> completed;
   std::vector<std::uint64_t> failed;
@@ -64,7 +65,7 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
     mean.push_back(t.mean_utilisation(row).value_or(kUnknown));
   }
   sink.numbers("start_s", start_s, "When each interval begins.");
-  describe_columns(t, 0, t.operations(), sink);
+  describe_timeline_columns(t, 0, t.operations(), sink);
   sink.numbers("max_utilisation", largest,
                "The largest utilisation of any node in any interval before doubling.", kFraction);
   sink.numbers("mean_utilisation", mean, "Mean utilisation of the nodes, by capacity.", kFraction);
@@ -73,12 +74,12 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   sink.map(
       "ops", "<operation>", operations, "The same by operation.",
       [&](std::size_t i) { return recorder.setup().operations[i]; },
-      [&](std::size_t i) { describe_columns(t, i, i + 1, sink); });
+      [&](std::size_t i) { describe_timeline_columns(t, i, i + 1, sink); });
 }
 
 void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {
-  constexpr std::size_t kFewestColumns = 50;
-  constexpr std::size_t kMostText = 450'000;
+  constexpr std::size_t kMinColumns = 50;
+  constexpr std::size_t kMaxTextBytes = 450'000;
   Heatmap map = heatmap;
   const auto digits = [&] {
     std::size_t n = 0;
@@ -93,8 +94,9 @@ void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {
   for (std::size_t c = 0; c < map.columns(); ++c) {
     for (const std::uint32_t v : map.column(c)) requests += v;
   }
-  while (map.columns() >= 2 * kFewestColumns &&
-         (digits() > kMostText || requests < 2 * static_cast<double>(map.columns() * map.rows()))) {
+  while (map.columns() >= 2 * kMinColumns &&
+         (digits() > kMaxTextBytes ||
+          requests < 2 * static_cast<double>(map.columns() * map.rows()))) {
     map.halve();
   }
   sink.number("column_s", seconds(map.width()), "Width of a column; the first begins at 0.");

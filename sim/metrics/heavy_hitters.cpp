@@ -20,7 +20,7 @@ HeavyHitters::HeavyHitters(std::size_t capacity)
 void HeavyHitters::clear() {
   total_ = 0;
   used_ = 0;
-  least_ = kNone;
+  min_bucket_ = kNone;
   free_buckets_ = kNone;
   std::ranges::fill(slots_, Slot{});
   for (std::size_t b = buckets_.size(); b-- > 0;) {
@@ -67,16 +67,17 @@ std::uint32_t HeavyHitters::add(const Key& key) {
   if (used_ < capacity_) {
     counter = used_++;
     counters_[counter] = {.key = key};
-    if (least_ == kNone || buckets_[least_].count != 1) least_ = new_bucket(1, kNone);
-    link(counter, least_);
+    if (min_bucket_ == kNone || buckets_[min_bucket_].count != 1)
+      min_bucket_ = new_bucket(1, kNone);
+    link(counter, min_bucket_);
   } else {
     // No counter is free, so the new key takes over one with the smallest count. That count may
     // belong to the earlier key, so it is the possible error of the new one.
-    counter = buckets_[least_].first;
+    counter = buckets_[min_bucket_].first;
     erase(counters_[counter].key.hash);
     at = find(key.hash);
     counters_[counter].key = key;
-    counters_[counter].error = buckets_[least_].count;
+    counters_[counter].error = buckets_[min_bucket_].count;
     increment(counter);
   }
   slots_[at] = {static_cast<std::uint32_t>(key.hash >> 32), counter};
@@ -124,7 +125,7 @@ HeavyHitters::Index HeavyHitters::new_bucket(std::uint64_t count, Index after) {
   const Index made = free_buckets_;
   SHARDSIM_CHECK(made != kNone, "no more distinct counts than counters, and one in passing");
   free_buckets_ = buckets_[made].next;
-  const Index next = after == kNone ? least_ : buckets_[after].next;
+  const Index next = after == kNone ? min_bucket_ : buckets_[after].next;
   buckets_[made] = {.count = count, .first = kNone, .next = next, .previous = after};
   if (next != kNone) buckets_[next].previous = made;
   if (after != kNone) buckets_[after].next = made;
@@ -135,7 +136,7 @@ void HeavyHitters::drop_if_empty(Index bucket) {
   Bucket& b = buckets_[bucket];
   if (b.first != kNone) return;
   if (b.previous == kNone) {
-    least_ = b.next;
+    min_bucket_ = b.next;
   } else {
     buckets_[b.previous].next = b.next;
   }

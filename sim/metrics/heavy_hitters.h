@@ -73,7 +73,7 @@ class HeavyHitters {
   std::vector<Slot> slots_;
   std::size_t mask_;
   Index used_{};
-  Index least_{kNone};         ///< the bucket with the smallest count
+  Index min_bucket_{kNone};    ///< the bucket with the smallest count
   Index free_buckets_{kNone};  ///< the first unused bucket; each one's `next` leads to another
 };
 

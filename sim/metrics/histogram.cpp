@@ -16,32 +16,33 @@ void Histogram::merge(const Histogram& other) {
 namespace {
 
 /// Multiplies numbers one after the other, so that the sum of all is rounded only once.
-class Multiplied {
+class CumulativeScaler {
  public:
-  explicit Multiplied(double times) : times_(times) {}
+  explicit CumulativeScaler(double weight) : weight_(weight) {}
   std::uint64_t next(std::uint64_t n) {
-    all_ += n;
-    const auto sum = static_cast<std::uint64_t>(std::llround(static_cast<double>(all_) * times_));
-    return sum - std::exchange(given_, sum);
+    total_ += n;
+    const auto sum =
+        static_cast<std::uint64_t>(std::llround(static_cast<double>(total_) * weight_));
+    return sum - std::exchange(scaled_total_, sum);
   }
 
  private:
-  double times_;
-  std::uint64_t all_{};
-  std::uint64_t given_{};
+  double weight_;
+  std::uint64_t total_{};
+  std::uint64_t scaled_total_{};
 };
 
 }  // namespace
 
-void Histogram::merge(const Histogram& other, double times) {
-  Multiplied counts{times};
+void Histogram::merge(const Histogram& other, double weight) {
+  CumulativeScaler counts{weight};
   for (std::size_t b = 0; b < counts_.size(); ++b) {
     if (other.counts_[b] == 0) continue;
     const std::uint64_t n = counts.next(other.counts_[b]);
     counts_[b] += n;
     count_ += n;
   }
-  sum_ns_ += static_cast<Wide>(static_cast<double>(other.sum_ns_) * times + 0.5);
+  sum_ns_ += static_cast<Wide>(static_cast<double>(other.sum_ns_) * weight + 0.5);
   max_ = std::max(max_, other.max_);
 }
 
@@ -90,13 +91,13 @@ void PartsByLatency::merge(const PartsByLatency& other) {
   }
 }
 
-void PartsByLatency::merge(const PartsByLatency& other, double times) {
-  Multiplied counts{times};
+void PartsByLatency::merge(const PartsByLatency& other, double weight) {
+  CumulativeScaler counts{weight};
   for (std::size_t b = 0; b < buckets_.size(); ++b) {
     if (other.buckets_[b].count == 0) continue;
     buckets_[b].count += counts.next(other.buckets_[b].count);
     for (std::size_t i = 0; i < 6; ++i) {
-      buckets_[b].ns[i] += std::llround(static_cast<double>(other.buckets_[b].ns[i]) * times);
+      buckets_[b].ns[i] += std::llround(static_cast<double>(other.buckets_[b].ns[i]) * weight);
     }
   }
 }

@@ -16,27 +16,31 @@ namespace shardsim {
 /// 256 ns. Two latencies of one bucket differ by less than 1/128 (0.79%) of the smaller one.
 /// Latencies from 2^44 ns (4.9 hours) on share the last bucket. O(1), without floating point.
 namespace latency_buckets {
-inline constexpr std::size_t kAnOctave = 128;
+inline constexpr std::size_t kBucketsPerOctave = 128;
 inline constexpr int kOctaveBits = 7;
-inline constexpr int kMostBits = 44;
-inline constexpr std::size_t kCount = kAnOctave * static_cast<std::size_t>(kMostBits - 6);
+inline constexpr int kMaxBits = 44;
+inline constexpr std::size_t kCount = kBucketsPerOctave * static_cast<std::size_t>(kMaxBits - 6);
 
 constexpr std::size_t of(Duration d) {
   std::uint64_t v = d.count() < 0 ? 0 : static_cast<std::uint64_t>(d.count());
-  if (v >> kMostBits != 0) [[unlikely]]
-    v = (std::uint64_t{1} << kMostBits) - 1;
+  if (v >> kMaxBits != 0) [[unlikely]]
+    v = (std::uint64_t{1} << kMaxBits) - 1;
   const int width = static_cast<int>(std::bit_width(v | 255)) - (kOctaveBits + 1);
   return (static_cast<std::size_t>(width) << kOctaveBits) + static_cast<std::size_t>(v >> width);
 }
 /// The smallest latency of a bucket, so that of(first(b)) == b. The last bucket ends at
 /// first(kCount).
 constexpr Duration first(std::size_t bucket) {
-  const std::size_t width = bucket < 2 * kAnOctave ? 0 : bucket / kAnOctave - 1;
-  return Duration{static_cast<std::int64_t>((bucket - width * kAnOctave) << width)};
+  const std::size_t width = bucket < 2 * kBucketsPerOctave ? 0 : bucket / kBucketsPerOctave - 1;
+  return Duration{static_cast<std::int64_t>((bucket - width * kBucketsPerOctave) << width)};
 }
 /// The largest latency of a bucket.
 constexpr Duration last(std::size_t bucket) { return first(bucket + 1) - Duration{1}; }
 constexpr Duration middle(std::size_t bucket) { return (first(bucket) + last(bucket)) / 2; }
+
+// Compatibility aliases.
+inline constexpr auto kAnOctave = kBucketsPerOctave;
+inline constexpr auto kMostBits = kMaxBits;
 }  // namespace latency_buckets
 
 /// The latency of a request that failed: its answer never came.
@@ -62,7 +66,7 @@ class Histogram {
   }
   void merge(const Histogram& other);
   /// Adds each latency of `other` so many times; the number of all is the nearest whole number.
-  void merge(const Histogram& other, double times);
+  void merge(const Histogram& other, double weight);
 
   std::uint64_t count() const { return count_; }
   Duration max() const { return max_; }
@@ -115,7 +119,7 @@ class PartsByLatency {
   }
   void merge(const PartsByLatency& other);
   /// Adds each latency of `other` so many times, as Histogram::merge() does.
-  void merge(const PartsByLatency& other, double times);
+  void merge(const PartsByLatency& other, double weight);
   std::uint64_t count() const;
 
   /// The means of the six parts in nanoseconds, in the order of LatencyParts; all 0 without

@@ -28,53 +28,59 @@ std::vector<std::string> split(std::string_view text, char at) {
   return steps;
 }
 
-bool digits(std::string_view text) {
+bool is_all_digits(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-void collect(const Json& value, const std::string& at, Numbers& numbers) {
+void collect_numbers(const Json& value, const std::string& at, Numbers& numbers) {
   constexpr std::size_t kLongList = 20;
   if (value.is_object()) {
-    for (const auto& [name, inner] : value.items()) collect(inner, at + "/" + name, numbers);
+    for (const auto& [name, inner] : value.items())
+      collect_numbers(inner, at + "/" + name, numbers);
   } else if (value.is_array() && value.size() <= kLongList) {
     for (std::size_t i = 0; i < value.size(); ++i) {
-      collect(value[i], fmt::format("{}/{}", at, i), numbers);
+      collect_numbers(value[i], fmt::format("{}/{}", at, i), numbers);
     }
   } else if (const std::optional<double> number = number_of_json(value)) {
     numbers.emplace(at, *number);
   }
 }
 
-std::string shown(const Json* value) {
+std::string abbreviated_json(const Json* value) {
   if (value == nullptr) return "nothing";
   std::string text = value->dump();
   return text.size() > 60 ? text.substr(0, 57) + "..." : text;
 }
 
-std::optional<Difference> differs(const Json& a, const Json& b, const std::string& at) {
+std::optional<Difference> find_json_difference(const Json& a, const Json& b,
+                                               const std::string& at) {
   if (a == b) return {};
   if (a.is_object() && b.is_object()) {
     for (const auto& [name, inner] : a.items()) {
       const auto other = b.find(name);
       const std::string here = fmt::format("{}/{}", at, name);
-      if (other == b.end()) return Difference{here, shown(&inner), shown(nullptr)};
-      if (auto d = differs(inner, *other, here)) return d;
+      if (other == b.end())
+        return Difference{here, abbreviated_json(&inner), abbreviated_json(nullptr)};
+      if (auto d = find_json_difference(inner, *other, here)) return d;
     }
     for (const auto& [name, inner] : b.items()) {
-      if (!a.contains(name)) return Difference{at + "/" + name, shown(nullptr), shown(&inner)};
+      if (!a.contains(name))
+        return Difference{at + "/" + name, abbreviated_json(nullptr), abbreviated_json(&inner)};
     }
     return {};
   }
   if (a.is_array() && b.is_array()) {
     for (std::size_t i = 0; i < std::max(a.size(), b.size()); ++i) {
       const std::string here = fmt::format("{}/{}", at, i);
-      if (i >= a.size()) return Difference{here, shown(nullptr), shown(&b[i])};
-      if (i >= b.size()) return Difference{here, shown(&a[i]), shown(nullptr)};
-      if (auto d = differs(a[i], b[i], here)) return d;
+      if (i >= a.size())
+        return Difference{here, abbreviated_json(nullptr), abbreviated_json(&b[i])};
+      if (i >= b.size())
+        return Difference{here, abbreviated_json(&a[i]), abbreviated_json(nullptr)};
+      if (auto d = find_json_difference(a[i], b[i], here)) return d;
     }
     return {};
   }
-  return Difference{at, shown(&a), shown(&b)};
+  return Difference{at, abbreviated_json(&a), abbreviated_json(&b)};
 }
 
 }  // namespace
@@ -83,7 +89,7 @@ namespace {
 
 /// Adds the steps that people leave out. "ops.get.p99" means the p99 latency, "p99" or
 /// "latency.p99" that of all requests, and "failed.timeout" counts all requests too.
-std::string with_steps_left_out(std::string pointer) {
+std::string expand_metric_shorthand(std::string pointer) {
   constexpr std::array<std::string_view, 3> kOfRequests{"latency", "latency_us", "failed"};
   constexpr std::array<std::string_view, 8> kLatencies{"p50",  "p90",   "p95",  "p99",
                                                        "p999", "p9999", "mean", "max"};
@@ -111,7 +117,8 @@ std::string with_steps_left_out(std::string pointer) {
 }  // namespace
 
 std::string metric_pointer(std::string_view written) {
-  if (written.starts_with('/')) return present_metric(with_steps_left_out(std::string{written}));
+  if (written.starts_with('/'))
+    return current_metric_name(expand_metric_shorthand(std::string{written}));
   std::string pointer = "/metrics";
   bool first = true;
   for (const std::string& step : split(written, '.')) {
@@ -124,10 +131,11 @@ std::string metric_pointer(std::string_view written) {
     // p999.
     const std::size_t last = pointer.rfind('/');
     const std::string_view before = std::string_view{pointer}.substr(last + 1);
-    const bool percentile = before.starts_with('p') && digits(before.substr(1)) && digits(step);
+    const bool percentile =
+        before.starts_with('p') && is_all_digits(before.substr(1)) && is_all_digits(step);
     pointer += (percentile ? "" : "/") + step;
   }
-  return present_metric(with_steps_left_out(std::move(pointer)));
+  return current_metric_name(expand_metric_shorthand(std::move(pointer)));
 }
 
 std::vector<std::string> pointer_steps(std::string_view pointer) {
@@ -135,7 +143,7 @@ std::vector<std::string> pointer_steps(std::string_view pointer) {
   return split(pointer, '/');
 }
 
-bool metric_named_by(std::string_view pointer, std::string_view pattern) {
+bool metric_matches_pattern(std::string_view pointer, std::string_view pattern) {
   const auto next_step = [](std::string_view& rest) {
     if (rest.starts_with('/')) rest.remove_prefix(1);
     const std::string_view step = rest.substr(0, rest.find('/'));
@@ -168,7 +176,7 @@ Numbers numbers_of(std::string_view metrics, std::span<const std::string> also) 
 
 Numbers metric_numbers(const Json& all, std::span<const std::string> also) {
   Numbers numbers;
-  collect(all, "/metrics", numbers);
+  collect_numbers(all, "/metrics", numbers);
   for (const std::string& pointer : also) {
     if (pointer == kFailedShare && numbers.contains("/metrics/requests/offered")) {
       // Results of earlier versions have the failed requests alone.
@@ -182,7 +190,7 @@ Numbers metric_numbers(const Json& all, std::span<const std::string> also) {
     for (const std::string& step : split(std::string_view{pointer}.substr(9), '/')) {
       if (at->is_object() && at->contains(step)) {
         at = &(*at)[step];
-      } else if (at->is_array() && digits(step) && step.size() < 10 &&
+      } else if (at->is_array() && is_all_digits(step) && step.size() < 10 &&
                  std::stoul(step) < at->size()) {
         at = &(*at)[std::stoul(step)];
       } else {
@@ -197,8 +205,8 @@ Numbers metric_numbers(const Json& all, std::span<const std::string> also) {
 }
 
 std::optional<Difference> first_difference(std::string_view before, std::string_view after) {
-  return differs(Json::parse(before, nullptr, false), Json::parse(after, nullptr, false),
-                 "/metrics");
+  return find_json_difference(Json::parse(before, nullptr, false),
+                              Json::parse(after, nullptr, false), "/metrics");
 }
 
 }  // namespace shardsim

@@ -24,7 +24,7 @@ std::vector<std::string> pointer_steps(std::string_view pointer);
 
 /// Whether `pointer` fits a pattern with placeholders, as "/metrics/ops/get/offered" fits
 /// "/metrics/ops/<operation>/offered".
-bool metric_named_by(std::string_view pointer, std::string_view pattern);
+bool metric_matches_pattern(std::string_view pointer, std::string_view pattern);
 
 using Numbers = std::map<std::string, double, std::less<>>;
 
@@ -49,5 +49,8 @@ struct Difference {
   std::string after;
 };
 std::optional<Difference> first_difference(std::string_view before, std::string_view after);
+
+// Compatibility aliases.
+inline constexpr auto& metric_named_by = metric_matches_pattern;
 
 }  // namespace shardsim

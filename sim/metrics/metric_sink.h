@@ -96,8 +96,8 @@ class MetricSink {
   /// Describes an object that a result has only if it is `there`, since it is about a setting that
   /// few configs have.
   template <class Body>
-  void object_if(bool there, std::string_view name, std::string_view meaning, const Body& body) {
-    if (!there && !one_sample()) return;
+  void object_if(bool present, std::string_view name, std::string_view meaning, const Body& body) {
+    if (!present && !one_sample()) return;
     object(name, meaning, body);
     may_be_missing();
   }

@@ -157,7 +157,7 @@ void NamesSink::open(Shape shape, std::string_view name, std::string_view) {
 }
 
 void NamesSink::close() {
-  while (!words_.empty() && words_.back().depth == path_.size()) words_.pop_back();
+  while (!labels_.empty() && labels_.back().depth == path_.size()) labels_.pop_back();
   path_.pop_back();
 }
 
@@ -168,33 +168,33 @@ void NamesSink::called(std::string_view phrase, std::string_view title, std::str
 }
 
 void NamesSink::members_called(std::string_view title, std::string_view phrase) {
-  words_.push_back(
+  labels_.push_back(
       {.depth = path_.size(), .title = std::string(title), .phrase = std::string(phrase)});
 }
 
 /// The title of a metric that has none of its own. It begins with the words of the innermost object
 /// for which members_called() gave some, and all names below that object follow: "node hottest
 /// <index> load". Without such an object it is the metric's name alone.
-std::string NamesSink::title_of(std::string_view name) const {
+std::string NamesSink::default_title(std::string_view name) const {
   std::string title;
-  if (!words_.empty() && !words_.back().title.empty()) {
-    title = words_.back().title + " ";
-    for (std::size_t i = words_.back().depth; i < path_.size(); ++i) title += path_[i] + " ";
+  if (!labels_.empty() && !labels_.back().title.empty()) {
+    title = labels_.back().title + " ";
+    for (std::size_t i = labels_.back().depth; i < path_.size(); ++i) title += path_[i] + " ";
   }
   title += name;
   std::ranges::replace(title, '_', ' ');
   return title;
 }
 
-void NamesSink::add(std::string_view name, std::string_view without_suffix,
-                    std::string_view meaning, Range<double> range) {
-  std::string title = title_of(name);
+void NamesSink::add(std::string_view name, std::string_view default_unit, std::string_view meaning,
+                    Range<double> range) {
+  std::string title = default_title(name);
   path_.emplace_back(name);
   std::string pointer;
   for (const std::string& part : path_) pointer += "/" + part;
-  names_.push_back({std::move(pointer), std::string(unit_of(path_, without_suffix)),
-                    std::string(meaning), range, "", words_.empty() ? "" : words_.back().phrase, "",
-                    std::move(title)});
+  names_.push_back({std::move(pointer), std::string(unit_of(path_, default_unit)),
+                    std::string(meaning), range, "", labels_.empty() ? "" : labels_.back().phrase,
+                    "", std::move(title)});
   path_.pop_back();
 }
 

@@ -87,17 +87,17 @@ class NamesSink final : public MetricSink {
   void open(Shape shape, std::string_view name, std::string_view meaning) override;
   void close() override;
   bool one_sample() const override { return true; }
-  void add(std::string_view name, std::string_view without_suffix, std::string_view meaning,
+  void add(std::string_view name, std::string_view default_unit, std::string_view meaning,
            Range<double> range = {});
-  std::string title_of(std::string_view name) const;
+  std::string default_title(std::string_view name) const;
   /// The words that members_called() has set for an open object.
-  struct Words {
+  struct Labels {
     std::size_t depth{};  ///< how many names path_ had when the words were set
     std::string title{};
     std::string phrase{};
   };
   std::vector<std::string> path_;
-  std::vector<Words> words_;  ///< the words of all open objects, the innermost last
+  std::vector<Labels> labels_;  ///< the words of all open objects, the innermost last
   std::vector<MetricName> names_;
 };
 

@@ -28,7 +28,7 @@ void add_row(CsvTable& table, const Describe& describe) {
 
 OperationId operation(std::size_t i) { return OperationId{static_cast<std::uint8_t>(i)}; }
 
-CsvTable operations(const Recorder& r) {
+CsvTable operations_csv(const Recorder& r) {
   CsvTable table{.name = "operations"};
   for (std::size_t i = 0; i < r.operations(); ++i) {
     add_row(table, [&](MetricSink& sink) {
@@ -39,7 +39,7 @@ CsvTable operations(const Recorder& r) {
   return table;
 }
 
-CsvTable nodes(const MetricsInput& input) {
+CsvTable nodes_csv(const MetricsInput& input) {
   CsvTable table{.name = "nodes"};
   const Recorder& r = *input.recorder;
   for (std::size_t i = 0; i < r.nodes(); ++i) {
@@ -72,7 +72,7 @@ CsvTable nodes(const MetricsInput& input) {
 }
 
 // The timeline as a table, with a row for each interval and operation.
-CsvTable timeline(const Recorder& r) {
+CsvTable timeline_csv(const Recorder& r) {
   CsvTable table{.name = "timeline"};
   const Timeline& t = r.timeline();
   const auto share = [](std::optional<double> u) { return u ? number_text(*u) : std::string(); };
@@ -95,7 +95,7 @@ CsvTable timeline(const Recorder& r) {
   return table;
 }
 
-CsvTable histogram(const Recorder& r) {
+CsvTable histogram_csv(const Recorder& r) {
   CsvTable table{.name = "histogram"};
   const auto add = [&](const std::string& name, const Histogram::Bucket& b) {
     add_row(table, [&](MetricSink& sink) {
@@ -115,7 +115,7 @@ CsvTable histogram(const Recorder& r) {
   return table;
 }
 
-CsvTable rebalances(const MetricsInput& input) {
+CsvTable rebalances_csv(const MetricsInput& input) {
   CsvTable table{.name = "rebalances"};
   const auto add = [&](const RebalanceOperation& o) {
     add_row(table, [&](MetricSink& sink) {
@@ -147,8 +147,8 @@ std::string CsvTable::csv() const {
 }
 
 std::vector<CsvTable> metric_tables(const MetricsInput& input) {
-  return {operations(*input.recorder), nodes(input), timeline(*input.recorder),
-          histogram(*input.recorder), rebalances(input)};
+  return {operations_csv(*input.recorder), nodes_csv(input), timeline_csv(*input.recorder),
+          histogram_csv(*input.recorder), rebalances_csv(input)};
 }
 
 }  // namespace shardsim

@@ -65,7 +65,7 @@ struct MetricsInput {
   double bytes_read{};  ///< bytes of values that clients received
   /// Bytes that nodes read from their stores for the clients' reads.
   double bytes_fetched{};
-  std::uint64_t seed{};            ///< the seed of the random draws in chance_max_over_mean()
+  std::uint64_t seed{};            ///< the seed of the random draws in random_hash_imbalance()
   bool chance{true};               ///< see RunOptions; without it, each `chance` is null
   std::string_view system_name{};  ///< the name of the object that describe_own() fills
   /// Describes the metrics that only this system has; may be empty.

@@ -106,7 +106,7 @@ class SchemaSink final : public MetricSink {
 
 // Describes a run in which nothing happened. That is enough for a schema, since the names and
 // meanings of metrics do not depend on their values.
-void describe_blank(MetricSink& sink) {
+void describe_empty_run(MetricSink& sink) {
   Recorder recorder(
       {.operations = {"operation"}, .timeline_rows = 2, .heatmap_rows = 1, .heatmap_columns = 2});
   recorder.finish(kStart, {});
@@ -123,7 +123,7 @@ std::string metrics_json(const MetricsInput& input) {
   return sink.take();
 }
 
-std::string metrics_schema() { return metrics_schema(&describe_blank); }
+std::string metrics_schema() { return metrics_schema(&describe_empty_run); }
 
 std::string metrics_schema(const std::function<void(MetricSink&)>& describe) {
   SchemaSink sink;
@@ -133,7 +133,7 @@ std::string metrics_schema(const std::function<void(MetricSink&)>& describe) {
 
 std::vector<MetricName> metric_names() {
   NamesSink sink;
-  describe_blank(sink);
+  describe_empty_run(sink);
   describe_storage({}, sink);
   return sink.take();
 }

@@ -18,16 +18,16 @@ namespace {
 // longer than the one before, would look as if all requests were answered within the longest wait
 // so far. The last few times are kept, since it may be by chance that so few are left.
 template <class Steps>
-void end_where_little_is_known(Steps& steps, std::uint64_t all) {
-  constexpr double kMost = 4 + 1e-9;
-  constexpr std::uint64_t kFew = 10;
-  double longer = 1;  // the share of all times that are longer than those of the steps so far
-  std::uint64_t left = all;
+void truncate_heavily_censored_tail(Steps& steps, std::uint64_t all) {
+  constexpr double kMaxWeight = 4 + 1e-9;
+  constexpr std::uint64_t kMinAtRisk = 10;
+  double survival = 1;  // the share of all times that are longer than those of the steps so far
+  std::uint64_t at_risk = all;
   for (auto s = steps.begin(); s != steps.end(); ++s) {
-    longer *= static_cast<double>(left - s->ended) / static_cast<double>(left);
-    left -= s->ended + s->open;
-    if (left < kFew) return;
-    if (longer * static_cast<double>(all) <= kMost * static_cast<double>(left)) continue;
+    survival *= static_cast<double>(at_risk - s->ended) / static_cast<double>(at_risk);
+    at_risk -= s->ended + s->open;
+    if (at_risk < kMinAtRisk) return;
+    if (survival * static_cast<double>(all) <= kMaxWeight * static_cast<double>(at_risk)) continue;
     steps.erase(std::next(s), steps.end());
     return;
   }
@@ -36,19 +36,19 @@ void end_where_little_is_known(Steps& steps, std::uint64_t all) {
 }  // namespace
 
 // Spans 2i and 2i + 1 become span i.
-void OpenTimes::double_spans() {
+void InFlightStarts::double_spans() {
   for (std::size_t i = 0; i < kSpans / 2; ++i) counts_[i] = counts_[2 * i] + counts_[2 * i + 1];
   std::fill(counts_.begin() + kSpans / 2, counts_.end(), 0u);
   ++span_bits_;
 }
 
-void OpenTimes::merge(const OpenTimes& other) {
+void InFlightStarts::merge(const InFlightStarts& other) {
   while (span_bits_ < other.span_bits_) double_spans();
   const int narrower = span_bits_ - other.span_bits_;
   for (std::size_t i = 0; i < kSpans; ++i) counts_[i >> narrower] += other.counts_[i];
 }
 
-std::vector<OpenTimes::Age> OpenTimes::ages(Time now) const {
+std::vector<InFlightStarts::Age> InFlightStarts::ages(Time now) const {
   std::vector<Age> all;
   for (std::size_t i = kSpans; i-- > 0;) {
     if (counts_[i] == 0) continue;
@@ -58,7 +58,7 @@ std::vector<OpenTimes::Age> OpenTimes::ages(Time now) const {
   return all;
 }
 
-KaplanMeier::KaplanMeier(const Histogram& ended, const std::vector<OpenTimes::Age>& open,
+KaplanMeier::KaplanMeier(const Histogram& ended, const std::vector<InFlightStarts::Age>& open,
                          std::uint64_t failed)
     : ended_(&ended), all_(ended.count() + failed) {
   const std::vector<Histogram::Bucket> buckets = ended.buckets();
@@ -68,7 +68,7 @@ KaplanMeier::KaplanMeier(const Histogram& ended, const std::vector<OpenTimes::Ag
       steps_.push_back({.bucket = latency_buckets::of(bucket->first), .ended = bucket->count});
     }
   };
-  for (const OpenTimes::Age& age : open) {
+  for (const InFlightStarts::Age& age : open) {
     const std::size_t of_age = latency_buckets::of(age.at_least);
     add_until(of_age);
     if (steps_.empty() || steps_.back().bucket != of_age) steps_.push_back({.bucket = of_age});
@@ -77,18 +77,18 @@ KaplanMeier::KaplanMeier(const Histogram& ended, const std::vector<OpenTimes::Ag
   }
   add_until(latency_buckets::kCount);
   all_ += open_;
-  end_where_little_is_known(steps_, all_);
+  truncate_heavily_censored_tail(steps_, all_);
 }
 
 std::optional<Duration> KaplanMeier::percentile(double q) const {
   if (all_ == 0) return std::nullopt;
   // After each step with open times, the question is asked anew of those that took longer.
-  std::uint64_t left = all_;
+  std::uint64_t at_risk = all_;
   double share = q;          // of `left`, which must have ended
   std::uint64_t seen = 0;    // of `left`, which have
   std::uint64_t before = 0;  // ended before those
   for (const Step& s : steps_) {
-    const std::uint64_t rank = percentile_rank(share, left);
+    const std::uint64_t rank = percentile_rank(share, at_risk);
     if (seen + s.ended >= rank) {
       return before + rank == ended_->count()
                  ? ended_->max()
@@ -96,33 +96,33 @@ std::optional<Duration> KaplanMeier::percentile(double q) const {
     }
     seen += s.ended;
     if (s.open == 0) continue;
-    const auto longer = static_cast<double>(left - seen);
-    share = (share * static_cast<double>(left) - static_cast<double>(seen)) / longer;
-    left -= seen + s.open;
+    const auto survival = static_cast<double>(at_risk - seen);
+    share = (share * static_cast<double>(at_risk) - static_cast<double>(seen)) / survival;
+    at_risk -= seen + s.open;
     before += std::exchange(seen, 0);
-    if (left == 0) break;
+    if (at_risk == 0) break;
   }
   return kForever;
 }
 
-double KaplanMeier::never() const {
+double KaplanMeier::never_fraction() const {
   if (all_ == 0) return NAN;
-  double longer = 1;  // the share of all times that are longer than those of the steps so far
-  std::uint64_t left = all_;
+  double survival = 1;  // the share of all times that are longer than those of the steps so far
+  std::uint64_t at_risk = all_;
   std::uint64_t seen = 0;
   const auto take_seen = [&] {
-    longer *= static_cast<double>(left - seen) / static_cast<double>(left);
-    left -= std::exchange(seen, 0);
+    survival *= static_cast<double>(at_risk - seen) / static_cast<double>(at_risk);
+    at_risk -= std::exchange(seen, 0);
   };
   for (const Step& s : steps_) {
     seen += s.ended;
     if (s.open == 0) continue;
     take_seen();
-    left -= s.open;
-    if (left == 0) return longer;
+    at_risk -= s.open;
+    if (at_risk == 0) return survival;
   }
   take_seen();
-  return longer;
+  return survival;
 }
 
 double KaplanMeier::mean_ns() const {
@@ -130,16 +130,16 @@ double KaplanMeier::mean_ns() const {
   double weight = 1 / static_cast<double>(all_);  // of each time that is left
   double weighted = 0;
   double plain = 0;
-  std::uint64_t left = all_;
+  std::uint64_t at_risk = all_;
   for (const Step& s : steps_) {
     const auto ns = static_cast<double>(latency_buckets::middle(s.bucket).count());
     const auto ended = static_cast<double>(s.ended);
     weighted += weight * ended * ns;
     plain += ended * ns;
-    left -= s.ended;
-    if (s.open == 0 || left == s.open) continue;
-    weight *= static_cast<double>(left) / static_cast<double>(left - s.open);
-    left -= s.open;
+    at_risk -= s.ended;
+    if (s.open == 0 || at_risk == s.open) continue;
+    weight *= static_cast<double>(at_risk) / static_cast<double>(at_risk - s.open);
+    at_risk -= s.open;
   }
   // The mean of what ended is exact, but for the change that open times make.
   return plain > 0 ? weighted * static_cast<double>(ended_->count()) / plain * ended_->mean_ns()
@@ -159,7 +159,7 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
     called("p99");
     sink.number("max", microseconds(lag.longest()), "All have it by then.", kLatency);
     called("longest");
-    sink.number("never_fraction", lag.never(),
+    sink.number("never_fraction", lag.never_fraction(),
                 "The part that never has it: a percentile that falls on it is infinite.",
                 kFraction);
   });

@@ -15,14 +15,14 @@ namespace shardsim {
 /// Counts what has begun and not ended, by the time of its beginning: in up to 2,048 equal spans,
 /// whose length doubles as a run goes on. begin() and end() are O(1), take about a nanosecond and
 /// allocate nothing. Takes 8 KiB.
-class OpenTimes {
+class InFlightStarts {
  public:
-  OpenTimes() : counts_(kSpans) {}
+  InFlightStarts() : counts_(kSpans) {}
 
   void begin(Time start) { ++count(start); }
   /// `start` is as begin() got it.
   void end(Time start) { --count(start); }
-  void merge(const OpenTimes& other);
+  void merge(const InFlightStarts& other);
 
   struct Age {
     Duration at_least{};
@@ -59,7 +59,7 @@ class KaplanMeier {
  public:
   KaplanMeier() = default;  ///< without any times
   /// `failed` further times are infinite. `ended` must outlive this.
-  KaplanMeier(const Histogram& ended, const std::vector<OpenTimes::Age>& open,
+  KaplanMeier(const Histogram& ended, const std::vector<InFlightStarts::Age>& open,
               std::uint64_t failed = 0);
 
   /// As Histogram::percentile(); kForever if it can't be reached.
@@ -68,9 +68,12 @@ class KaplanMeier {
   std::optional<Duration> longest() const { return percentile(1); }
   /// The part of all times that no percentile covers: those that failed, and an estimate of how
   /// many of the open ones will never end. Not a number if there are no times.
-  double never() const;
+  double never_fraction() const;
   /// Has a meaning only if longest() is finite.
   double mean_ns() const;
+
+  // Compatibility aliases.
+  double never() const { return never_fraction(); }
 
  private:
   struct Step {
@@ -105,7 +108,7 @@ class Lag {
 
  private:
   Histogram ended_;
-  OpenTimes open_;
+  InFlightStarts open_;
 };
 
 /// Describes how long some background work took: an object with p50, p99 and max, whose name ends
@@ -117,5 +120,8 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
 /// The same of work that has all ended.
 void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
                   MetricSink& sink, std::string_view until = {});
+
+// Compatibility aliases.
+using OpenTimes = InFlightStarts;
 
 }  // namespace shardsim

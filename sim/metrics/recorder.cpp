@@ -7,26 +7,27 @@
 
 namespace shardsim {
 
-Heatmap::Heatmap(std::size_t rows, std::size_t most_columns, Duration width,
+Heatmap::Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
                  std::span<const std::uint64_t> sample)
     : rows_(sample.empty() ? rows : std::min(rows, sample.size())),
-      most_columns_(most_columns),
+      max_columns_(max_columns),
       width_(width),
-      cells_(rows_ * most_columns) {
-  SHARDSIM_CHECK(rows > 0 && most_columns >= 2 && width > 0ns, "a heat map has cells of some size");
+      cells_(rows_ * max_columns) {
+  SHARDSIM_CHECK(rows > 0 && max_columns >= 2 && width > 0ns, "a heat map has cells of some size");
   for (std::size_t r = 1; r < rows_ && !sample.empty(); ++r) {
-    begins_.push_back(sample[r * sample.size() / rows_]);
+    row_starts_.push_back(sample[r * sample.size() / rows_]);
   }
 }
 
 std::size_t Heatmap::row_of(std::uint64_t position) const {
-  return static_cast<std::size_t>(std::ranges::upper_bound(begins_, position) - begins_.begin());
+  return static_cast<std::size_t>(std::ranges::upper_bound(row_starts_, position) -
+                                  row_starts_.begin());
 }
 
 void Heatmap::seek(Time t) {
   SHARDSIM_CHECK(t >= kStart, "nothing happens before the run");
   auto column = static_cast<std::size_t>((t - kStart) / width_);
-  while (column >= most_columns_) {
+  while (column >= max_columns_) {
     halve();
     column = static_cast<std::size_t>((t - kStart) / width_);
   }
@@ -36,7 +37,7 @@ void Heatmap::seek(Time t) {
   used_ = std::max(used_, column + 1);
 }
 
-void Heatmap::complete(const SimulatedPartOf& part_of) {
+void Heatmap::extrapolate(const SimulatedPartOf& part_of) {
   for (std::size_t c = 0; c < used_; ++c) {
     const Time from = kStart + width_ * static_cast<std::int64_t>(c);
     const double by = part_of(from, from + width_).times;
@@ -95,14 +96,15 @@ void Recorder::remove_node(NodeId node, Time when) { nodes_[node.index()].node.l
 void Recorder::resize_node(NodeId node, std::uint32_t servers, double weight) {
   WatchedNode& n = nodes_[node.index()];
   const Time from = std::max(setup_.measure_from, n.node.joined);
-  if (last_tick_ > from) n.missed_s += seconds(last_tick_ - from) * (servers - n.node.servers);
+  if (last_tick_ > from)
+    n.pre_resize_deficit_s += seconds(last_tick_ - from) * (servers - n.node.servers);
   n.node.servers = servers;
   n.node.weight = weight;
 }
 
 // Brings the integral of the number of requests in the system, which Little's law needs, up to time
 // `t`. Then counts a request that begins (`change` is 1) or ends (-1).
-inline void Recorder::account(Time t, int change) {
+inline void Recorder::update_in_system(Time t, int change) {
   if (t > area_until_) {
     area_ns_ += static_cast<Wide>(in_system_) * ns(t - area_until_);
     area_until_ = t;
@@ -123,7 +125,7 @@ void Recorder::offered(OperationId operation, const Key& key, Time intended_star
   r.open.begin(intended_start);
   hitters_.add(key);
   starts_ns_ += ns(intended_start);
-  account(intended_start, 1);
+  update_in_system(intended_start, 1);
 }
 
 void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
@@ -150,7 +152,7 @@ void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
     r.failed_ns += ns(latency);
   }
   ended_starts_ns_ += ns(intended_start);
-  account(end, -1);
+  update_in_system(end, -1);
 }
 
 Time Recorder::next_tick(Time now) const {
@@ -170,13 +172,14 @@ void Recorder::tick(Time now, std::span<const NodeCounters> nodes) {
     const Time from = std::max(last_tick_, n.node.joined);
     const Time to = std::min(now, n.node.left);
     if (to <= from) continue;
-    const double could = static_cast<double>((to - from).count()) * n.node.servers;
+    const double available_ns = static_cast<double>((to - from).count()) * n.node.servers;
     // A node that has left still does what is in its queue.
-    const double worked = std::min(busy_ns, could);
-    largest = std::max(largest, worked / could);
+    const double worked = std::min(busy_ns, available_ns);
+    largest = std::max(largest, worked / available_ns);
     busy += worked;
-    capacity += could;
-    if (window_begun_ && worked >= kOverCapacity * could) n.over_capacity_ns += (to - from).count();
+    capacity += available_ns;
+    if (window_begun_ && worked >= kOverCapacity * available_ns)
+      n.over_capacity_ns += (to - from).count();
   }
   if (capacity > 0) timeline_.utilisation(last_tick_, now, largest, busy / capacity);
   last_tick_ = now;
@@ -190,12 +193,12 @@ void Recorder::finish(Time end, std::span<const NodeCounters> nodes) {
   tick(end, nodes);
   end_ = end;
   if (setup_.sampled) return;
-  account(std::max(end, area_until_), 0);
-  check_books();
+  update_in_system(std::max(end, area_until_), 0);
+  check_invariants();
   for (std::size_t i = 0; i < operations_.size(); ++i) {
-    for (const OpenTimes::Age& age : operations_[i].open.ages(end)) {
-      timeline_.still_open(OperationId{static_cast<std::uint8_t>(i)}, end - age.at_least,
-                           age.at_least, age.count);
+    for (const InFlightStarts::Age& age : operations_[i].open.ages(end)) {
+      timeline_.add_in_flight(OperationId{static_cast<std::uint8_t>(i)}, end - age.at_least,
+                              age.at_least, age.count);
     }
   }
 }
@@ -207,8 +210,8 @@ void Recorder::begin_sample(Time from, Time to) {
 }
 
 Recorder::Sample Recorder::take_sample(Time now) {
-  account(std::max(now, area_until_), 0);
-  check_books();
+  update_in_system(std::max(now, area_until_), 0);
+  check_invariants();
   Sample sample{.operations = std::vector<OperationRecord>(operations_.size()),
                 .in_system_ns = static_cast<double>(area_ns_)};
   sample.operations.swap(operations_);
@@ -218,15 +221,15 @@ Recorder::Sample Recorder::take_sample(Time now) {
   return sample;
 }
 
-void Recorder::stand_for(Sample all, const SimulatedPartOf& part_of) {
+void Recorder::set_extrapolated(Sample all, const SimulatedPartOf& part_of) {
   operations_ = std::move(all.operations);
   area_ns_ = static_cast<Wide>(all.in_system_ns);
   area_until_ = end_;
-  timeline_.complete(part_of);
-  heatmap_.complete(part_of);
+  timeline_.extrapolate(part_of);
+  heatmap_.extrapolate(part_of);
 }
 
-void Recorder::check_books() const {
+void Recorder::check_invariants() const {
   std::uint64_t offered = 0;
   std::uint64_t ended = 0;
   std::uint64_t times_ns = 0;
@@ -274,14 +277,14 @@ double Recorder::member_s(NodeId id) const {
 
 double Recorder::capacity_s(NodeId id) const {
   const WatchedNode& n = nodes_[id.index()];
-  return member_s(id) * n.node.servers - n.missed_s;
+  return member_s(id) * n.node.servers - n.pre_resize_deficit_s;
 }
 
 double Recorder::over_capacity_s(NodeId id) const {
   return seconds(Duration{nodes_[id.index()].over_capacity_ns});
 }
 
-AroundMove Recorder::p99_around(OperationId operation, Time begun, Time ended) const {
+LatencyAroundRebalance Recorder::p99_around(OperationId operation, Time begun, Time ended) const {
   const Duration interval = timeline_.interval();
   const auto row = [&](Time t) { return static_cast<std::size_t>((t - kStart) / interval); };
   const std::size_t first = row(begun);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/clients.h"
@@ -28,14 +29,14 @@ class Heatmap {
   /// `sample` has positions of keys in ascending order. It is needed if keys are not spread evenly
   /// over the positions, as texts never are. Each row then covers the same number of them, and
   /// there are at most as many rows as positions.
-  Heatmap(std::size_t rows, std::size_t most_columns, Duration width,
+  Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
           std::span<const std::uint64_t> sample = {});
 
   void add(const Key& key, Time t) {
     if (t < first_ || t >= end_) [[unlikely]]
       seek(t);
     __extension__ using Wide = unsigned __int128;
-    const auto row = begins_.empty()
+    const auto row = row_starts_.empty()
                          ? static_cast<std::size_t>((static_cast<Wide>(key.position) * rows_) >> 64)
                          : row_of(key.position);
     ++cells_[column_ * rows_ + row];
@@ -50,17 +51,20 @@ class Heatmap {
     return std::span{cells_}.subspan(c * rows_, rows_);
   }
   /// Multiplies the counts of each column, where a run leaves out time.
-  void complete(const SimulatedPartOf& part_of);
+  void extrapolate(const SimulatedPartOf& part_of);
   /// Merges columns in pairs, so that each spans twice the time.
   void halve();
+
+  // Compatibility aliases.
+  void complete(const SimulatedPartOf& part_of) { extrapolate(part_of); }
 
  private:
   void seek(Time t);
   std::size_t row_of(std::uint64_t position) const;
   /// The positions at which rows 1, 2, … begin; empty if rows are equal parts.
-  std::vector<std::uint64_t> begins_;
+  std::vector<std::uint64_t> row_starts_;
   std::size_t rows_;
-  std::size_t most_columns_;
+  std::size_t max_columns_;
   Duration width_;
   std::size_t used_{};
   // The column of the last request, and the span of time that it covers. The next request is mostly
@@ -105,7 +109,7 @@ struct OperationRecord {
   /// Times of completed requests from the sending of their last attempt to the answer.
   Histogram service_time{};
   PartsByLatency parts{};  ///< the parts of the completed requests' latencies, such as queueing
-  OpenTimes open{};        ///< the intended starts of requests in flight
+  InFlightStarts open{};   ///< the intended starts of requests in flight
 
   std::uint64_t completed() const { return ended[0]; }
   std::uint64_t failed() const { return ended[1] + ended[2] + ended[3] + ended[4]; }
@@ -128,7 +132,7 @@ struct RecordedNode {
 /// Latencies before, during and after a rebalance operation. `during` covers the rows of the
 /// timeline that the operation touches, and the others cover as many rows before and after these.
 /// Values are as Timeline::percentile() gives them.
-struct AroundMove {
+struct LatencyAroundRebalance {
   std::optional<Duration> before{};
   std::optional<Duration> during{};
   std::optional<Duration> after{};
@@ -191,7 +195,7 @@ class Recorder final : public RequestLog {
   /// Ends a sample, checks its books as finish() does, and returns what was counted.
   Sample take_sample(Time now);
   /// Replaces the requests of the last sample by those that all samples stand for, after finish().
-  void stand_for(Sample all, const SimulatedPartOf& part_of);
+  void set_extrapolated(Sample all, const SimulatedPartOf& part_of);
 
   /// Ends the run with a last tick at `end`. Aborts unless offered = completed + failed + in
   /// flight, and unless Little's law holds exactly: the integral of the number of requests in the
@@ -235,7 +239,12 @@ class Recorder final : public RequestLog {
   const Ranks& ranks() const { return ranks_; }
 
   /// The p99 latency of an operation's requests before, during and after a span of the run.
-  AroundMove p99_around(OperationId operation, Time begun, Time ended) const;
+  LatencyAroundRebalance p99_around(OperationId operation, Time begun, Time ended) const;
+
+  // Compatibility aliases.
+  void stand_for(Sample all, const SimulatedPartOf& part_of) {
+    set_extrapolated(std::move(all), part_of);
+  }
 
  private:
   struct WatchedNode {
@@ -243,13 +252,13 @@ class Recorder final : public RequestLog {
     NodeCounters before{};  ///< its counters when the window began
     NodeCounters now{};     ///< its counters at the last tick
     std::int64_t over_capacity_ns{};
-    double missed_s{};  ///< server time that the node lacked before it became larger
+    double pre_resize_deficit_s{};  ///< server time that the node lacked before it became larger
   };
   bool measured(Time intended_start) const {
     return intended_start >= from_ && intended_start < to_;
   }
-  void account(Time t, int change);
-  void check_books() const;
+  void update_in_system(Time t, int change);
+  void check_invariants() const;
 
   RecorderSetup setup_;
   Time from_{};  ///< requests count that begin in [from_, to_)
@@ -273,5 +282,8 @@ class Recorder final : public RequestLog {
   std::uint64_t starts_ns_{};        ///< sum of the intended starts of all requests
   std::uint64_t ended_starts_ns_{};  ///< sum of the intended starts of requests that ended
 };
+
+// Compatibility aliases.
+using AroundMove = LatencyAroundRebalance;
 
 }  // namespace shardsim

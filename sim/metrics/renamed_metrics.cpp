@@ -24,25 +24,25 @@ std::vector<Renamed>& renamed_metrics() {
   return names;
 }
 
-std::string present_metric(std::string pointer) {
+std::string current_metric_name(std::string pointer) {
   if (!pointer.starts_with("/metrics/")) {
-    return with_present_name(std::move(pointer), renamed_metrics());
+    return with_current_name(std::move(pointer), renamed_metrics());
   }
   return std::string{kMetricsStep} +
-         with_present_name(pointer.substr(kMetricsStep.size()), renamed_metrics());
+         with_current_name(pointer.substr(kMetricsStep.size()), renamed_metrics());
 }
 
-Numbers with_present_names(Numbers numbers) {
+Numbers with_current_metric_names(Numbers numbers) {
   // An earlier version had metrics named `with_failures`. Its latencies without that name were of
   // completed requests alone, so they get the name that such latencies have now.
-  const bool completed_alone = std::ranges::any_of(numbers, [](const auto& number) {
+  const bool completed_only = std::ranges::any_of(numbers, [](const auto& number) {
     return number.first.find(kFailuresStep) != std::string::npos;
   });
   Numbers present;
   for (const auto& [name, value] : numbers) {
-    std::string now = present_metric(name);
+    std::string now = current_metric_name(name);
     const std::size_t latency = now.find("/latency_us/");
-    if (completed_alone && now == name && latency != std::string::npos) {
+    if (completed_only && now == name && latency != std::string::npos) {
       now.insert(latency + std::string_view{"/latency_us"}.size(), "/completed");
     }
     present.emplace(std::move(now), value);

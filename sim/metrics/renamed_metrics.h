@@ -15,10 +15,14 @@ std::vector<Renamed>& renamed_metrics();
 
 /// Replaces an earlier name in a metric's pointer by the present one. The pointer may begin with
 /// "/metrics" or leave that out.
-std::string present_metric(std::string pointer);
+std::string current_metric_name(std::string pointer);
 
 /// Gives the metrics of a result file their present names, whichever version of shardsim wrote the
 /// file.
-Numbers with_present_names(Numbers numbers);
+Numbers with_current_metric_names(Numbers numbers);
+
+// Compatibility aliases.
+inline constexpr auto& present_metric = current_metric_name;
+inline constexpr auto& with_present_names = with_current_metric_names;
 
 }  // namespace shardsim

@@ -15,11 +15,11 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::size_t kMostBatches = 10;
-constexpr std::size_t kFewestBatches = 5;
+constexpr std::size_t kMaxLatencyBatches = 10;
+constexpr std::size_t kMinLatencyBatches = 5;
 
 /// The intervals of a timeline from number `first` to `last` - 1.
-struct Rows {
+struct TimelineRowRange {
   std::size_t first{};
   std::size_t last{};
 };
@@ -51,7 +51,7 @@ const Json& column_at(const Json& metrics, const std::string& pointer, std::size
 }
 
 /// The intervals that lie wholly after the warm-up and before clients stopped sending.
-Rows measured_rows(const Json& metrics) {
+TimelineRowRange measured_rows(const Json& metrics) {
   const double interval = seconds_at(metrics, "/timeline/interval_s");
   if (!(interval > 0)) throw UsageError("/metrics/timeline/interval_s", "must be above 0");
   const double from = seconds_at(metrics, "/window/start_s");
@@ -66,7 +66,7 @@ Rows measured_rows(const Json& metrics) {
 /// Whether the means of the parts differ no more than by chance. After a crash, for example, one
 /// part may be a hundred times the others. Such a difference says nothing about how much other runs
 /// would vary.
-bool alike(const std::vector<double>& parts) {
+bool batches_look_stationary(const std::vector<double>& parts) {
   const auto n = static_cast<double>(parts.size());
   const double mean = std::accumulate(parts.begin(), parts.end(), 0.0) / n;
   double squares = 0;
@@ -76,9 +76,9 @@ bool alike(const std::vector<double>& parts) {
 
 /// Cuts the rows into parts of equal length, the last of which ends with the last row, and returns
 /// the mean of each. Empty where there are too few rows, or where an interval has no number.
-std::vector<double> means(const Json& column, Rows rows) {
-  if (rows.last < rows.first + kFewestBatches) return {};
-  const std::size_t batches = std::min(kMostBatches, rows.last - rows.first);
+std::vector<double> latency_batch_means(const Json& column, TimelineRowRange rows) {
+  if (rows.last < rows.first + kMinLatencyBatches) return {};
+  const std::size_t batches = std::min(kMaxLatencyBatches, rows.last - rows.first);
   const std::size_t length = (rows.last - rows.first) / batches;
   std::vector<double> all(batches);
   for (std::size_t i = 0; i < batches * length; ++i) {
@@ -86,7 +86,7 @@ std::vector<double> means(const Json& column, Rows rows) {
     if (!std::isfinite(value)) return {};
     all[i / length] += value / static_cast<double>(length);
   }
-  return alike(all) ? all : std::vector<double>{};
+  return batches_look_stationary(all) ? all : std::vector<double>{};
 }
 
 }  // namespace
@@ -95,11 +95,11 @@ Batches latency_batches(const Json& metrics) {
   Batches all;
   if (!metrics.contains("timeline") || !metrics.contains("window"))
     return all;  // a study has no timeline
-  const Rows rows = measured_rows(metrics);
+  const TimelineRowRange rows = measured_rows(metrics);
   const auto add = [&](const std::string& whose, const std::string& columns) {
     for (const char* percentile : {"p50", "p99"}) {
-      std::vector<double> found =
-          means(column_at(metrics, columns + "/" + percentile + "_us", rows.last), rows);
+      std::vector<double> found = latency_batch_means(
+          column_at(metrics, columns + "/" + percentile + "_us", rows.last), rows);
       if (!found.empty()) all[whose + "/latency_us/" + percentile] = std::move(found);
     }
   };

@@ -9,14 +9,14 @@ namespace shardsim {
 namespace {
 
 /// How many standard errors a 95% interval reaches to either side.
-constexpr double kReach = 1.96;
+constexpr double kZScore95 = 1.96;
 /// How far the busy time may be off even where all samples agree. Compared with whole runs, it was
 /// up to 0.4% off where samples alone said 0.15%.
-constexpr double kAtLeast = 0.005;
+constexpr double kMinBusyTimeError = 0.005;
 /// Two latencies of one bucket can't be told apart.
-constexpr double kBucket = 1.0 / latency_buckets::kAnOctave;
+constexpr double kBucketResolution = 1.0 / latency_buckets::kBucketsPerOctave;
 
-std::uint64_t multiplied(std::uint64_t n, double times) {
+std::uint64_t weighted_count(std::uint64_t n, double times) {
   return static_cast<std::uint64_t>(std::llround(static_cast<double>(n) * times));
 }
 
@@ -33,9 +33,10 @@ Samples::Counts Samples::counts_of(const OperationRecord& r) {
   return counts;
 }
 
-void Samples::add(Recorder::Sample sample, double weight, double busy_ns, std::vector<Look> looks) {
-  One& one = samples_.emplace_back();
-  one.looks = std::move(looks);
+void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
+                  std::vector<Snapshot> snapshots) {
+  WeightedSample& one = samples_.emplace_back();
+  one.snapshots = std::move(snapshots);
   one.weight = weight;
   one.busy_ns = busy_ns;
   all_.in_system_ns += sample.in_system_ns * weight;
@@ -51,11 +52,11 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns, std::v
     sum.service_time.merge(r.service_time, weight);
     sum.parts.merge(r.parts, weight);
     sum.ended[0] = sum.latency.count();
-    for (std::size_t f = 1; f < kFailures; ++f) sum.ended[f] += multiplied(r.ended[f], weight);
+    for (std::size_t f = 1; f < kFailures; ++f) sum.ended[f] += weighted_count(r.ended[f], weight);
     sum.offered = sum.completed() + sum.failed() + in_flight;
-    sum.attempts += multiplied(r.attempts, weight);
-    sum.partitions_touched += multiplied(r.partitions_touched, weight);
-    sum.failed_ns += multiplied(r.failed_ns, weight);
+    sum.attempts += weighted_count(r.attempts, weight);
+    sum.partitions_touched += weighted_count(r.partitions_touched, weight);
+    sum.failed_ns += weighted_count(r.failed_ns, weight);
     sum.open.merge(r.open);
   }
 }
@@ -65,11 +66,11 @@ std::optional<double> Samples::standard_error(const Value& value_of) const {
   double squares = 0;
   std::size_t differences = 0;
   std::optional<double> before;
-  for (const One& one : samples_) {
+  for (const WeightedSample& one : samples_) {
     // A sample that stands for itself alone has no error.
-    if (one.weight <= 1 || !one.looks.empty()) continue;
-    const double left_out = std::sqrt(1 - 1 / one.weight);
-    const double value = left_out * one.weight * value_of(one);
+    if (one.weight <= 1 || !one.snapshots.empty()) continue;
+    const double finite_population_correction = std::sqrt(1 - 1 / one.weight);
+    const double value = finite_population_correction * one.weight * value_of(one);
     if (before) {
       squares += (value - *before) * (value - *before);
       ++differences;
@@ -83,14 +84,14 @@ std::optional<double> Samples::standard_error(const Value& value_of) const {
 }
 
 template <class Value>
-double Samples::variance_of_whole_ones(const Value& value_of) const {
+double Samples::variance_of_fully_simulated(const Value& value_of) const {
   double all = 0;
-  for (const One& one : samples_) {
-    const std::size_t parts = one.looks.size() < 3 ? 0 : one.looks.size() - 1;
+  for (const WeightedSample& one : samples_) {
+    const std::size_t parts = one.snapshots.size() < 3 ? 0 : one.snapshots.size() - 1;
     double squares = 0;
     for (std::size_t i = 2; i <= parts; ++i) {
-      const double now = value_of(one.looks[i]) - value_of(one.looks[i - 1]);
-      const double before = value_of(one.looks[i - 1]) - value_of(one.looks[i - 2]);
+      const double now = value_of(one.snapshots[i]) - value_of(one.snapshots[i - 1]);
+      const double before = value_of(one.snapshots[i - 1]) - value_of(one.snapshots[i - 2]);
       squares += (now - before) * (now - before);
     }
     // Each square is twice the variance of a part, and this run and the whole one vary alike.
@@ -99,7 +100,7 @@ double Samples::variance_of_whole_ones(const Value& value_of) const {
   return all;
 }
 
-std::optional<double> Samples::percentile_error(Operations of, double q, Chance chance) const {
+std::optional<double> Samples::percentile_error(Operations of, double q, ErrorScope scope) const {
   Histogram all;
   std::uint64_t failed = 0;
   for (std::size_t i = of.first; i < of.last; ++i) {
@@ -111,7 +112,7 @@ std::optional<double> Samples::percentile_error(Operations of, double q, Chance 
   const auto bucket = static_cast<std::uint32_t>(latency_buckets::of(*value));
   const auto number = static_cast<double>(all.count() + failed);
   const double part = static_cast<double>(all.at_most(*value)) / number;
-  const auto value_of = [&](const Look& operations) {
+  const auto value_of = [&](const Snapshot& operations) {
     double below = 0;
     double offered = 0;
     for (std::size_t i = of.first; i < of.last; ++i) {
@@ -121,25 +122,26 @@ std::optional<double> Samples::percentile_error(Operations of, double q, Chance 
     return below - part * offered;
   };
   const std::optional<double> error =
-      standard_error([&](const One& one) { return value_of(one.operations); });
+      standard_error([&](const WeightedSample& one) { return value_of(one.operations); });
   if (!error) return std::nullopt;
   // Samples may agree by chance. But the requests that were seen are draws themselves, so their
   // order statistics say how sure a percentile is at best.
-  double least_variance = 0;
-  for (const One& one : samples_) {
+  double min_variance = 0;
+  for (const WeightedSample& one : samples_) {
     double offered = 0;
     for (std::size_t i = of.first; i < of.last; ++i) offered += one.operations[i].offered;
-    if (one.looks.empty()) least_variance += one.weight * (one.weight - 1) * offered * q * (1 - q);
+    if (one.snapshots.empty())
+      min_variance += one.weight * (one.weight - 1) * offered * q * (1 - q);
   }
-  const double own = chance == Chance::of_all ? variance_of_whole_ones(value_of) : 0;
-  const double variance = std::max(*error * *error, least_variance) + own;
-  const double reach = kReach * std::sqrt(variance) / number;
-  if (q + reach >= 1) return std::numeric_limits<double>::infinity();
-  const std::optional<Duration> most = all.percentile(q + reach, failed);
-  const std::optional<Duration> least = all.percentile(std::max(q - reach, 0.0), failed);
-  if (*most == kForever) return std::nullopt;
-  const double off = std::max(seconds(*most - *value), seconds(*value - *least));
-  return off / seconds(*value) + kBucket;
+  const double own = scope == ErrorScope::of_all ? variance_of_fully_simulated(value_of) : 0;
+  const double variance = std::max(*error * *error, min_variance) + own;
+  const double half_width = kZScore95 * std::sqrt(variance) / number;
+  if (q + half_width >= 1) return std::numeric_limits<double>::infinity();
+  const std::optional<Duration> upper = all.percentile(q + half_width, failed);
+  const std::optional<Duration> lower = all.percentile(std::max(q - half_width, 0.0), failed);
+  if (*upper == kForever) return std::nullopt;
+  const double off = std::max(seconds(*upper - *value), seconds(*value - *lower));
+  return off / seconds(*value) + kBucketResolution;
 }
 
 std::optional<double> Samples::failures_error(Operations of) const {
@@ -147,33 +149,33 @@ std::optional<double> Samples::failures_error(Operations of) const {
   for (std::size_t i = of.first; i < of.last; ++i) {
     all += static_cast<double>(all_.operations[i].failed());
   }
-  const std::optional<double> error = standard_error([&](const One& one) {
+  const std::optional<double> error = standard_error([&](const WeightedSample& one) {
     double failed = 0;
     for (std::size_t i = of.first; i < of.last; ++i) failed += one.operations[i].failed;
     return failed;
   });
   if (!error || all == 0) return std::nullopt;
-  return kReach * *error / all;
+  return kZScore95 * *error / all;
 }
 
 std::optional<double> Samples::busy_error() const {
   double busy = 0;
   double offered = 0;
-  const auto requests_of = [](const One& one) {
+  const auto requests_of = [](const WeightedSample& one) {
     double n = 0;
     for (const Counts& c : one.operations) n += c.offered;
     return n;
   };
-  for (const One& one : samples_) {
+  for (const WeightedSample& one : samples_) {
     busy += one.weight * one.busy_ns;
     offered += one.weight * requests_of(one);
   }
   if (!(busy > 0 && offered > 0)) return std::nullopt;
   // The number of requests is known, so only the work for each can be off.
   const std::optional<double> error = standard_error(
-      [&](const One& one) { return one.busy_ns - busy / offered * requests_of(one); });
+      [&](const WeightedSample& one) { return one.busy_ns - busy / offered * requests_of(one); });
   if (!error) return std::nullopt;
-  return std::hypot(kReach * *error / busy, kAtLeast);
+  return std::hypot(kZScore95 * *error / busy, kMinBusyTimeError);
 }
 
 }  // namespace shardsim

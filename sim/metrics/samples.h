@@ -31,13 +31,14 @@ class Samples {
   };
   static Counts counts_of(const OperationRecord& r);
   /// What each operation had done in a sample up to some time.
-  using Look = std::vector<Counts>;
+  using Snapshot = std::vector<Counts>;
 
-  explicit Samples(std::size_t operations) : all_{.operations = make(operations)} {}
+  explicit Samples(std::size_t operations) : all_{.operations = empty_records(operations)} {}
 
   /// Adds a sample whose requests each stand for `weight` requests. In it, nodes were busy for
   /// `busy_ns`. `looks` were taken at equal distances.
-  void add(Recorder::Sample sample, double weight, double busy_ns, std::vector<Look> looks = {});
+  void add(Recorder::Sample sample, double weight, double busy_ns,
+           std::vector<Snapshot> snapshots = {});
 
   std::size_t count() const { return samples_.size(); }
   /// How many requests of samples were counted.
@@ -49,28 +50,33 @@ class Samples {
     std::size_t first{};
     std::size_t last{};
   };
-  Operations every() const { return {0, all_.operations.size()}; }
+  Operations every_operation() const { return {0, all_.operations.size()}; }
   /// Overloads and short peaks are simulated from their beginning to their end, but their latencies
   /// still depend on what this run has drawn. An error `of_all` includes that. One
   /// `of_time_left_out` does not: it tells whether more samples would help.
-  enum class Chance : bool { of_time_left_out, of_all };
+  enum class ErrorScope : bool { of_time_left_out, of_all };
   /// The error of a percentile of the latency; nullopt where samples can't tell. Infinite where so
   /// few requests were seen that slower ones may just be missing among them.
   std::optional<double> percentile_error(Operations of, double q,
-                                         Chance chance = Chance::of_all) const;
+                                         ErrorScope scope = ErrorScope::of_all) const;
   /// The error of the number of failed requests.
   std::optional<double> failures_error(Operations of) const;
   /// The error of the time for which nodes were busy.
   std::optional<double> busy_error() const;
 
+  // Compatibility aliases.
+  using Look = Snapshot;
+  using Chance = ErrorScope;
+  Operations every() const { return every_operation(); }
+
  private:
-  struct One {
+  struct WeightedSample {
     double weight{};
     double busy_ns{};
-    Look operations;
-    std::vector<Look> looks;
+    Snapshot operations;
+    std::vector<Snapshot> snapshots;
   };
-  static std::vector<OperationRecord> make(std::size_t operations) {
+  static std::vector<OperationRecord> empty_records(std::size_t operations) {
     return std::vector<OperationRecord>(operations);
   }
   /// The standard error of a sum over samples of weight * value_of(sample).
@@ -79,9 +85,9 @@ class Samples {
   /// The variance of the sum of value_of(operations) over samples that stand for themselves, here
   /// and in the whole run together.
   template <class Value>
-  double variance_of_whole_ones(const Value& value_of) const;
+  double variance_of_fully_simulated(const Value& value_of) const;
 
-  std::vector<One> samples_;
+  std::vector<WeightedSample> samples_;
   Recorder::Sample all_;
   std::uint64_t requests_{};
 };

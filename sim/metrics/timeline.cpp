@@ -8,14 +8,14 @@
 
 namespace shardsim {
 
-Timeline::Timeline(std::size_t operations, Duration interval, std::size_t most_rows)
+Timeline::Timeline(std::size_t operations, Duration interval, std::size_t max_rows)
     : operations_(operations),
       interval_(interval),
-      most_rows_(most_rows),
-      cells_(most_rows * operations),
-      latencies_(most_rows * operations * kBuckets),
-      utilisations_(most_rows) {
-  SHARDSIM_CHECK(interval > 0ns && most_rows >= 2, "a timeline has rows of some width");
+      max_rows_(max_rows),
+      cells_(max_rows * operations),
+      latencies_(max_rows * operations * kBuckets),
+      utilizations_(max_rows) {
+  SHARDSIM_CHECK(interval > 0ns && max_rows >= 2, "a timeline has rows of some width");
 }
 
 Time Timeline::next_boundary(Time now) const {
@@ -25,7 +25,7 @@ Time Timeline::next_boundary(Time now) const {
 std::size_t Timeline::seek(Time t) {
   SHARDSIM_CHECK(t >= kStart, "nothing happens before the run");
   auto row = static_cast<std::size_t>((t - kStart) / interval_);
-  while (row >= most_rows_) {
+  while (row >= max_rows_) {
     halve();
     row = static_cast<std::size_t>((t - kStart) / interval_);
   }
@@ -39,7 +39,7 @@ std::size_t Timeline::seek(Time t) {
 // Merges rows in pairs: rows 2i and 2i + 1 become row i, and the interval doubles.
 void Timeline::halve() {
   const auto cells = [&](std::size_t row) { return row * operations_; };
-  for (std::size_t row = 0; row < most_rows_; ++row) {
+  for (std::size_t row = 0; row < max_rows_; ++row) {
     const std::size_t to = row / 2;
     for (std::size_t o = 0; o < operations_; ++o) {
       const Cell from = std::exchange(cells_[cells(row) + o], {});
@@ -52,8 +52,8 @@ void Timeline::halve() {
       const std::uint32_t n = std::exchange(latencies_[cells(row) * kBuckets + b], 0u);
       latencies_[cells(to) * kBuckets + b] += n;
     }
-    const Utilisation from = std::exchange(utilisations_[row], {});
-    Utilisation& u = utilisations_[to];
+    const RowUtilization from = std::exchange(utilizations_[row], {});
+    RowUtilization& u = utilizations_[to];
     u.largest = std::max(u.largest, from.largest);
     u.mean_times_ns += from.mean_times_ns;
     u.ns += from.ns;
@@ -65,13 +65,13 @@ void Timeline::halve() {
 
 void Timeline::utilisation(Time from, Time to, double largest, double mean) {
   if (to <= from) return;
-  Utilisation& u = utilisations_[row_of(from)];
+  RowUtilization& u = utilizations_[row_of(from)];
   u.largest = std::max(u.largest, largest);
   u.mean_times_ns += mean * static_cast<double>((to - from).count());
   u.ns += (to - from).count();
 }
 
-void Timeline::complete(const SimulatedPartOf& part_of) {
+void Timeline::extrapolate(const SimulatedPartOf& part_of) {
   std::vector<double> offered(operations_);
   double all = 0;
   for (std::size_t i = 0; i < used_ * operations_; ++i) {
@@ -96,12 +96,12 @@ void Timeline::complete(const SimulatedPartOf& part_of) {
 }
 
 std::optional<double> Timeline::largest_utilisation(std::size_t row) const {
-  if (utilisations_[row].ns == 0) return std::nullopt;
-  return utilisations_[row].largest;
+  if (utilizations_[row].ns == 0) return std::nullopt;
+  return utilizations_[row].largest;
 }
 
 std::optional<double> Timeline::mean_utilisation(std::size_t row) const {
-  const Utilisation& u = utilisations_[row];
+  const RowUtilization& u = utilizations_[row];
   if (u.ns == 0) return std::nullopt;
   return u.mean_times_ns / static_cast<double>(u.ns);
 }

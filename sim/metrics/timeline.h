@@ -31,7 +31,7 @@ using SimulatedPartOf = std::function<SimulatedPart(Time from, Time to)>;
 /// start, and a request that ends to the row of its end.
 class Timeline {
  public:
-  Timeline(std::size_t operations, Duration interval, std::size_t most_rows = 400);
+  Timeline(std::size_t operations, Duration interval, std::size_t max_rows = 400);
 
   void offered(OperationId operation, Time intended_start) {
     ++cell(row_of(intended_start), operation).offered;
@@ -44,7 +44,7 @@ class Timeline {
   }
   void failed(OperationId operation, Time end) { ++cell(row_of(end), operation).failed; }
   /// Notes requests that began at `start` and still wait when the run ends, `age` later.
-  void still_open(OperationId operation, Time start, Duration age, std::uint64_t requests) {
+  void add_in_flight(OperationId operation, Time start, Duration age, std::uint64_t requests) {
     open_.push_back({start, operation, latency_buckets::of(age) / kMerged, requests});
   }
   /// Adds the largest and the mean utilisation of all nodes over the time [from, to), which must
@@ -53,7 +53,7 @@ class Timeline {
 
   /// Completes the counts of a run that leaves out time. A row of which nothing was simulated gets
   /// the expected requests, and has no latencies. Requests in flight stay as many.
-  void complete(const SimulatedPartOf& part_of);
+  void extrapolate(const SimulatedPartOf& part_of);
 
   Duration interval() const { return interval_; }
   /// How many rows there are, up to the last one that was written to.
@@ -83,10 +83,16 @@ class Timeline {
   /// The mean utilisation of all nodes in this row, in which longer spans of time count more.
   std::optional<double> mean_utilisation(std::size_t row) const;
 
+  // Compatibility aliases.
+  void complete(const SimulatedPartOf& part_of) { extrapolate(part_of); }
+  void still_open(OperationId operation, Time start, Duration age, std::uint64_t requests) {
+    add_in_flight(operation, start, age, requests);
+  }
+
  private:
   static constexpr std::size_t kMerged = 8;
   static constexpr std::size_t kBuckets = latency_buckets::kCount / kMerged;
-  struct Utilisation {
+  struct RowUtilization {
     double largest{};
     double mean_times_ns{};
     std::int64_t ns{};
@@ -107,16 +113,16 @@ class Timeline {
 
   std::size_t operations_;
   Duration interval_;
-  std::size_t most_rows_;
+  std::size_t max_rows_;
   std::size_t used_{};
   // The row of the last event, and the time that it covers. The next event is mostly in the same
   // one.
   Time row_first_{};
   Time row_end_{};
   std::size_t row_{};
-  std::vector<Cell> cells_;                ///< what happened, by row and then by operation
-  std::vector<std::uint32_t> latencies_;   ///< counts of latencies, by row, operation and bucket
-  std::vector<Utilisation> utilisations_;  ///< the utilisation of nodes in each row
+  std::vector<Cell> cells_;                   ///< what happened, by row and then by operation
+  std::vector<std::uint32_t> latencies_;      ///< counts of latencies, by row, operation and bucket
+  std::vector<RowUtilization> utilizations_;  ///< the utilisation of nodes in each row
   struct Open {
     Time start{};
     OperationId operation{};

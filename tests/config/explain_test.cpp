@@ -34,7 +34,7 @@ std::string row_of(std::string_view pointer) {
   return "none";
 }
 
-TEST(FieldRows, SayTypeDefaultRangeAndMeaning) {
+TEST(FieldRows, ReportTypeDefaultRangeAndMeaning) {
   EXPECT_EQ(row_of("/on"), "true or false | true |  | Whether it is on.");
   EXPECT_EQ(row_of("/nodes"), "whole number | 10 | 1 to 1000000 | How many nodes.");
   EXPECT_EQ(row_of("/timeout"), "duration | \"50ms\" | 1ns to 1d | When to give up.");
@@ -58,7 +58,7 @@ TEST(FieldRows, SayTypeDefaultRangeAndMeaning) {
             "number | 0.2 | above 0, at most 1 | Fraction that is hot.");
 }
 
-TEST(FieldRows, LeaveTheChosenMemberChosen) {
+TEST(FieldRows, PreserveSelectedAlternative) {
   Config c;
   c.strategy = 1;
   c.shape = 2;
@@ -67,7 +67,7 @@ TEST(FieldRows, LeaveTheChosenMemberChosen) {
   EXPECT_EQ(c.shape, 2U);
 }
 
-TEST(Pointers, AreThereOnceEach) {
+TEST(Pointers, AreUnique) {
   Config c;
   std::vector<std::string> all = all_pointers([&](Fields& f) { f.add(c); });
   EXPECT_NE(std::ranges::find(all, "/distribution/hotspot/hot_keys"), all.end());
@@ -75,7 +75,7 @@ TEST(Pointers, AreThereOnceEach) {
   EXPECT_EQ(std::ranges::adjacent_find(all), all.end());
 }
 
-TEST(Pointers, MatchWhatTheyHold) {
+TEST(Pointers, MatchListIndicesAndAncestors) {
   EXPECT_TRUE(pointer_matches("/nodes", "/nodes"));
   EXPECT_TRUE(pointer_matches("/events/#/at", "/events/0/at"));
   EXPECT_TRUE(pointer_matches("/events/#/at", "/events"));
@@ -84,7 +84,7 @@ TEST(Pointers, MatchWhatTheyHold) {
   EXPECT_FALSE(pointer_matches("/nodes", "/nodes/x"));
 }
 
-TEST(Resolved, HasEveryValueOfWhatIsChosen) {
+TEST(Resolved, ContainsAllSettingsOfSelectedAlternatives) {
   Config c;
   c.shape = 1;
   c.events = {sample::Event{.at = 1s, .crash = {3}, .lasting = 2s}};
@@ -99,42 +99,42 @@ TEST(Resolved, HasEveryValueOfWhatIsChosen) {
             R"("distribution": {"hotspot": {"hot_keys": 0.2, "hot_requests": 0.8}}})");
 }
 
-RC_GTEST_PROP(Resolved, ReadAgainIsTheSameAndFitsTheSchema, ()) {
-  const auto any = [](std::int64_t most) {
+RC_GTEST_PROP(Resolved, RoundTripsAndValidatesAgainstSchema, ()) {
+  const auto random_up_to = [](std::int64_t max) {
     return static_cast<std::int64_t>(*rc::gen::arbitrary<std::uint64_t>() >>
                                      *rc::gen::inRange(1, 64)) %
-           (most + 1);
+           (max + 1);
   };
   const auto share = [] { return static_cast<double>(*rc::gen::inRange(1, 1 << 20)) * 0x1p-20; };
   Config c;
   c.on = *rc::gen::arbitrary<bool>();
-  c.nodes = static_cast<std::uint32_t>(1 + any(999'999));
+  c.nodes = static_cast<std::uint32_t>(1 + random_up_to(999'999));
   c.any = *rc::gen::arbitrary<std::uint32_t>();
-  c.keys = static_cast<std::uint64_t>(any(INT64_MAX - 1'000'000)) + c.nodes;
+  c.keys = static_cast<std::uint64_t>(random_up_to(INT64_MAX - 1'000'000)) + c.nodes;
   c.ratio = share();
   c.name = *rc::gen::element<std::string>("", "a \"b\" \\ \n", "ä…", "x/y~z");
-  c.timeout = Duration{1 + any(86'399'999'999'999)};
-  c.chunk = Bytes{1024 + any(64 * 1024 * 1024 - 1024)};
+  c.timeout = Duration{1 + random_up_to(86'399'999'999'999)};
+  c.chunk = Bytes{1024 + random_up_to(64 * 1024 * 1024 - 1024)};
   c.rate = Rate{share() * 1e9};
   c.bandwidth = Bandwidth{share() * 1e12};
   c.service = Durations{Distribution::uniform(share() * 1e3, 1e3 + share() * 1e9)};
   c.value_size = Sizes{Distribution::pareto(1 + share() * 1e6, share())};
-  c.colour = static_cast<sample::Colour>(any(2));
-  c.disk.size = Bytes{1 + any((std::int64_t{1} << 50) - 1)};
+  c.colour = static_cast<sample::Colour>(random_up_to(2));
+  c.disk.size = Bytes{1 + random_up_to((std::int64_t{1} << 50) - 1)};
   c.has_trace = *rc::gen::arbitrary<bool>();
   c.trace_file = "t";
-  c.events.resize(static_cast<std::size_t>(any(2)));
+  c.events.resize(static_cast<std::size_t>(random_up_to(2)));
   for (sample::Event& e : c.events) {
-    e.at = Duration{any(INT64_MAX - 1)};
-    e.crash = {static_cast<std::uint32_t>(any(999))};
-    if (any(1) == 0) e.add = static_cast<std::uint32_t>(1 + any(9));
-    if (any(1) == 0) e.factor = share();
-    if (any(1) == 0) e.lasting = Duration{1 + any(INT64_MAX - 1)};
+    e.at = Duration{random_up_to(INT64_MAX - 1)};
+    e.crash = {static_cast<std::uint32_t>(random_up_to(999))};
+    if (random_up_to(1) == 0) e.add = static_cast<std::uint32_t>(1 + random_up_to(9));
+    if (random_up_to(1) == 0) e.factor = share();
+    if (random_up_to(1) == 0) e.lasting = Duration{1 + random_up_to(INT64_MAX - 1)};
   }
   c.mix = {{"put", share()}, {"scan", 0}};
-  c.strategy = static_cast<std::size_t>(any(2));
-  c.virtual_nodes = static_cast<std::uint32_t>(1 + any(65535));
-  c.shape = static_cast<std::size_t>(any(2));
+  c.strategy = static_cast<std::size_t>(random_up_to(2));
+  c.virtual_nodes = static_cast<std::uint32_t>(1 + random_up_to(65535));
+  c.shape = static_cast<std::size_t>(random_up_to(2));
   c.exponent = share() * 10;
 
   const std::string written = compact(resolved_of(c));

@@ -39,7 +39,7 @@ ReadReport read(Families& families, const std::string& text) {
                      [&](Fields& f) { families.describe(f); });
 }
 
-TEST(Families, AreReadShortAndLongAndResolved) {
+TEST(Families, ShortAndLongFormsParseAndResolve) {
   Families f;
   const ReadReport report = read(f, R"({"all": ["jump", {"kind": "ring", "points": 3}, "ring"]})");
   EXPECT_EQ(texts_of(report.errors), std::vector<std::string>{});
@@ -51,7 +51,7 @@ TEST(Families, AreReadShortAndLongAndResolved) {
             R"({"kind": "ring", "points": 128}], "only": 7})");
 }
 
-TEST(Families, SayWhatIsWrongInThem) {
+TEST(Families, ReportErrorsInListElements) {
   const auto errors_of = [](const char* text) {
     Families f;
     return texts_of(read(f, text).errors);
@@ -69,7 +69,7 @@ TEST(Families, SayWhatIsWrongInThem) {
   EXPECT_EQ(errors_of(R"({"all": [3]})").size(), 1U);
 }
 
-TEST(Families, ASettingOfAnotherMemberHasNoEffect) {
+TEST(Families, SettingOfUnselectedAlternativeWarns) {
   Families f;
   const ReadReport report = read(f, R"({"all": [{"kind": "jump", "points": 3}]})");
   EXPECT_EQ(texts_of(report.errors), std::vector<std::string>{});
@@ -78,7 +78,7 @@ TEST(Families, ASettingOfAnotherMemberHasNoEffect) {
                                      "is not chosen here"});
 }
 
-TEST(OnlyWhere, KnowsItsSettingsButReadsNoneElsewhere) {
+TEST(OnlyWhere, InactiveSettingWarnsAndKeepsDefault) {
   Families here;
   EXPECT_EQ(texts_of(read(here, R"({"only": 3})").without_effect), std::vector<std::string>{});
   EXPECT_EQ(here.only, 3U);
@@ -93,7 +93,7 @@ TEST(OnlyWhere, KnowsItsSettingsButReadsNoneElsewhere) {
             R"({"all": [{"kind": "jump"}]})");
 }
 
-TEST(Families, AreInTheSchemaAndExplained) {
+TEST(Families, AppearInSchemaAndPointerList) {
   Families f{.here = false};
   const auto schema =
       nlohmann::json::parse(config_schema("t", "id", [&](Fields& fields) { f.describe(fields); }));

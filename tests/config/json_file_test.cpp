@@ -13,7 +13,7 @@
 namespace shardsim {
 namespace {
 
-std::vector<std::string> complaints(const std::string& text) {
+std::vector<std::string> parse_errors(const std::string& text) {
   try {
     parse_json(text, "c.json");
     return {};
@@ -22,7 +22,7 @@ std::vector<std::string> complaints(const std::string& text) {
   }
 }
 
-TEST(JsonFile, KeepsOrderKindsAndComments) {
+TEST(JsonFile, PreservesKeyOrderAndTypesAndSkipsComments) {
   const JsonValue v = parse_json(R"({ // a comment
     "b": [1, true, null, "x"], /* another */ "a": {}, "\u00e4/~": "é" })",
                                  "c.json");
@@ -32,7 +32,7 @@ TEST(JsonFile, KeepsOrderKindsAndComments) {
             "\"ä/~\": \"é\"\n}");
 }
 
-TEST(JsonFile, AValueKnowsItsLineWhateverStandsBehindIt) {
+TEST(JsonFile, RecordsLineNumberOfEachValue) {
   const JsonValue v = parse_json(
       "{\n\"a\": 1\n,\n\"b\": 2,\n\"c\":\n 3.5\n\n,\"d\": [\n4\n,\n-5\r\n],\"e\": true\n,\"f\": "
       "\"x\"\n,\n\"g\": {\n}, \"h\": null }",
@@ -52,7 +52,7 @@ TEST(JsonFile, AValueKnowsItsLineWhateverStandsBehindIt) {
   EXPECT_EQ(parse_json("\n\n7", "c.json").line, 3);
 }
 
-TEST(JsonFile, NumbersLoseNothing) {
+TEST(JsonFile, NumbersKeepAllDigits) {
   const JsonValue v = parse_json(
       "[18446744073709551615, -9223372036854775808, 4294967297, 1e3, "
       "0.1000000000000000055511151231257827, 123456789012345678901]",
@@ -69,7 +69,7 @@ struct BadText {
   std::vector<std::string> messages;
 };
 
-TEST(JsonFile, WhatIsNotJsonIsAnsweredInFull) {
+TEST(JsonFile, SyntaxErrorsGiveLocationAndFix) {
   const std::vector<BadText> table{
       {"", {"c.json:1: not JSON: there is nothing in it"}},
       {" \n\n", {"c.json:1: not JSON: there is nothing in it"}},
@@ -135,34 +135,34 @@ TEST(JsonFile, WhatIsNotJsonIsAnsweredInFull) {
        {"c.json:2: \"c\" stands twice in one object (first on line 2); keep one",
         "c.json:3: \"a\" stands twice in one object (first on line 1); keep one"}},
   };
-  for (const BadText& row : table) EXPECT_EQ(complaints(row.text), row.messages) << row.text;
+  for (const BadText& row : table) EXPECT_EQ(parse_errors(row.text), row.messages) << row.text;
 }
 
-TEST(JsonFile, ALongLineIsCutAroundTheFault) {
+TEST(JsonFile, LongLineIsTruncatedAroundError) {
   const std::string many(200, 'x');
-  EXPECT_EQ(complaints("{\"" + many + "\": ?, \"" + many + "\": 1}"),
+  EXPECT_EQ(parse_errors("{\"" + many + "\": ?, \"" + many + "\": 1}"),
             (std::vector<std::string>{"c.json:1: not JSON: a value should stand here\n  …" +
                                       std::string(57, 'x') + "\": ?, \"" + std::string(36, 'x') +
                                       "…\n  " + std::string(61, ' ') + "^"}));
 }
 
-TEST(JsonFile, DeepNestingIsRefusedInsteadOfExhaustingTheStack) {
+TEST(JsonFile, RejectsDeepNestingWithoutStackOverflow) {
   const std::string allowed = std::string(100, '[') + std::string(100, ']');
-  EXPECT_EQ(complaints(allowed), std::vector<std::string>{});
-  EXPECT_EQ(complaints(std::string(2'000'000, '[')),
+  EXPECT_EQ(parse_errors(allowed), std::vector<std::string>{});
+  EXPECT_EQ(parse_errors(std::string(2'000'000, '[')),
             std::vector<std::string>{"c.json:1: objects and lists are nested more than 100 deep"});
 }
 
-RC_GTEST_PROP(JsonFile, NoTextBreaksTheParser, ()) {
+RC_GTEST_PROP(JsonFile, RandomInputGivesOnlyLocatedErrors, ()) {
   const auto text = *rc::gen::container<std::string>(
       rc::gen::elementOf(std::string("{}[]\",:/*\\n\n u\t01-.eEtrufalsn\xC3\xA4\xFF")));
-  for (const std::string& message : complaints(text)) {
+  for (const std::string& message : parse_errors(text)) {
     RC_ASSERT(message.starts_with("c.json:"));
     RC_ASSERT(message.find("json.exception") == std::string::npos);
   }
 }
 
-TEST(SetValue, MakesTheWayAndTellsWhereItComesFrom) {
+TEST(SetValue, CreatesMissingParentsAndRecordsOrigin) {
   JsonValue root = parse_json("{\"a\": {\"b\": 1},\n\"c\": [1, {}]}", "c.json");
   JsonValue two = JsonValue::of_number("2");
   two.origin = "--set";
@@ -178,8 +178,8 @@ TEST(SetValue, MakesTheWayAndTellsWhereItComesFrom) {
   EXPECT_EQ(root.find("a")->line, 1);
 }
 
-TEST(SetValue, AWayThroughAnythingElseIsAnswered) {
-  const auto answer = [](const std::string& path) -> std::string {
+TEST(SetValue, RejectsPathThroughScalarOrBadIndex) {
+  const auto set_or_error = [](const std::string& path) -> std::string {
     JsonValue root = parse_json(R"({"a": 1, "c": [1], "t": "x"})", "c.json");
     try {
       set_value(root, path, JsonValue::of_bool(true));
@@ -188,17 +188,18 @@ TEST(SetValue, AWayThroughAnythingElseIsAnswered) {
       return e.what();
     }
   };
-  EXPECT_EQ(answer("a.b"), R"(/a is a number; it has no "b")");
-  EXPECT_EQ(answer("t.b.c"), R"(/t is text; it has no "b")");
-  EXPECT_EQ(answer("c.1"), R"({"a": 1, "c": [1, true], "t": "x"})") << "one more";
-  EXPECT_EQ(answer("n.0.m"), R"({"a": 1, "c": [1], "t": "x", "n": [{"m": true}]})");
-  EXPECT_EQ(answer("c.2"), R"(/c is a list of 1; there is no "2" in it)");
-  EXPECT_EQ(answer("c.x"), R"(/c is a list of 1; there is no "x" in it)");
-  EXPECT_EQ(answer("c.0"), R"({"a": 1, "c": [true], "t": "x"})");
-  EXPECT_EQ(answer(std::string(300, '.')), std::string(40, '/') + "… is more than 100 steps deep");
+  EXPECT_EQ(set_or_error("a.b"), R"(/a is a number; it has no "b")");
+  EXPECT_EQ(set_or_error("t.b.c"), R"(/t is text; it has no "b")");
+  EXPECT_EQ(set_or_error("c.1"), R"({"a": 1, "c": [1, true], "t": "x"})") << "one more";
+  EXPECT_EQ(set_or_error("n.0.m"), R"({"a": 1, "c": [1], "t": "x", "n": [{"m": true}]})");
+  EXPECT_EQ(set_or_error("c.2"), R"(/c is a list of 1; there is no "2" in it)");
+  EXPECT_EQ(set_or_error("c.x"), R"(/c is a list of 1; there is no "x" in it)");
+  EXPECT_EQ(set_or_error("c.0"), R"({"a": 1, "c": [true], "t": "x"})");
+  EXPECT_EQ(set_or_error(std::string(300, '.')),
+            std::string(40, '/') + "… is more than 100 steps deep");
 }
 
-TEST(PointerSteps, EscapeWhatPointersUse) { EXPECT_EQ(pointer_step("a/b~c"), "a~1b~0c"); }
+TEST(PointerSteps, EscapeSlashAndTilde) { EXPECT_EQ(pointer_step("a/b~c"), "a~1b~0c"); }
 
 }  // namespace
 }  // namespace shardsim

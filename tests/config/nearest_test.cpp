@@ -27,29 +27,29 @@ std::size_t slow_distance(std::string_view a, std::string_view b) {
   return d;
 }
 
-RC_GTEST_PROP(Nearest, HasTheLeastDistanceAndIsTheFirstOfEquals, ()) {
-  const auto word_of = [](int most) {
-    return rc::gen::resize(most,
+RC_GTEST_PROP(Nearest, ReturnsFirstCandidateWithMinEditDistance, ()) {
+  const auto word_of = [](int max) {
+    return rc::gen::resize(max,
                            rc::gen::container<std::string>(rc::gen::elementOf(std::string("abc"))));
   };
   const auto word = *word_of(6);
   const auto words = *rc::gen::resize(4, rc::gen::container<std::vector<std::string>>(word_of(6)));
   const std::vector<std::string_view> candidates(words.begin(), words.end());
   const auto found = nearest(word, candidates);
-  const std::size_t most = std::max<std::size_t>(1, word.size() / 3);
-  std::size_t least = most + 1;
+  const std::size_t max = std::max<std::size_t>(1, word.size() / 3);
+  std::size_t min_distance = max + 1;
   std::optional<std::string_view> expected;
   for (const std::string_view c : candidates) {
     const std::size_t d = slow_distance(word, c);
-    if (d < least && d < std::max(word.size(), c.size())) {
-      least = d;
+    if (d < min_distance && d < std::max(word.size(), c.size())) {
+      min_distance = d;
       expected = c;
     }
   }
   RC_ASSERT(found == expected);
 }
 
-TEST(Nearest, FindsWhatWasMeant) {
+TEST(Nearest, SuggestsCorrectionForTypos) {
   const std::vector<std::string> known{"modulo", "ring", "jump", "rendezvous", "range"};
   EXPECT_EQ(did_you_mean("rign", known), "; did you mean \"ring\"?");
   EXPECT_EQ(did_you_mean("RING", known), "; did you mean \"ring\"?");
@@ -60,14 +60,14 @@ TEST(Nearest, FindsWhatWasMeant) {
   EXPECT_EQ(did_you_mean("x", std::vector<std::string>{"y"}), "");
 }
 
-TEST(Nearest, KnowsOtherNamesAndWordsOfANameBeforeItGuesses) {
+TEST(Nearest, MatchesSynonymsAndPartsOfNames) {
   const std::vector<std::string> known{"get", "put", "real", "read_quorum", "virtual_nodes"};
   EXPECT_EQ(did_you_mean("read", known), "; did you mean \"get\"?");
   EXPECT_EQ(did_you_mean("Virtual Nodes", known), "; did you mean \"virtual_nodes\"?");
   EXPECT_EQ(did_you_mean("quorum", known), "; did you mean \"read_quorum\"?");
 }
 
-TEST(NearestPath, FindsWhereANameStands) {
+TEST(NearestPath, SuggestsPathOfMisplacedSetting) {
   const std::vector<std::string> paths{
       "/cluster/nodes",           "/cluster/node/servers",          "/cluster/classes/#/count",
       "/workload/keys/count",     "/store/placement/virtual_nodes", "/store/replication/commit",

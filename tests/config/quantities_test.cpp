@@ -24,7 +24,7 @@ struct DurationRow {
   std::int64_t ns;
 };
 
-TEST(Durations, AreReadExactly) {
+TEST(Durations, ParseExactly) {
   for (const DurationRow& row : std::vector<DurationRow>{
            {"60s", 60'000'000'000},
            {"200us", 200'000},
@@ -53,21 +53,21 @@ TEST(Durations, AreReadExactly) {
   EXPECT_EQ(parse_duration(json("0")).value, Duration{0});
 }
 
-struct Wrong {
+struct ErrorCase {
   const char* json;
   const char* wrong;
 };
 
 template <class Parse>
-void expect_wrong(const std::vector<Wrong>& table, const Parse& parse) {
-  for (const Wrong& row : table) {
+void expect_errors(const std::vector<ErrorCase>& table, const Parse& parse) {
+  for (const ErrorCase& row : table) {
     const auto p = parse(json(row.json));
     EXPECT_FALSE(p.value) << row.json;
     EXPECT_EQ(p.wrong.text(), row.wrong) << row.json;
   }
 }
 
-TEST(Durations, WhatIsNoneIsAnswered) {
+TEST(Durations, InvalidInputGivesError) {
   const std::string such =
       " is not a duration such as \"200us\", \"5ms\", \"60s\", \"2min\" or \"1h\"";
   for (const char* bad : {"60", "\"60\"", "\"5 parsecs\"", "\"\"", "\"s\"", "\"nan\"", "\"infs\"",
@@ -75,7 +75,7 @@ TEST(Durations, WhatIsNoneIsAnswered) {
                           "null", "[]", "{}", "\"--5s\"", "\"1es\""}) {
     EXPECT_EQ(parse_duration(json(bad)).wrong.text(), compact(json(bad)) + such);
   }
-  expect_wrong(
+  expect_errors(
       {
           {"\"1e12h\"", "\"1e12h\" is too long; at most 292 years"},
           {"\"9223372036854775808ns\"", "\"9223372036854775808ns\" is too long; at most 292 years"},
@@ -97,14 +97,14 @@ TEST(Durations, WhatIsNoneIsAnswered) {
       &parse_duration);
 }
 
-TEST(Sizes, AreReadExactlyOrAnswered) {
+TEST(Sizes, ParseExactlyOrGiveError) {
   EXPECT_EQ(parse_bytes(json("1024")).value, Bytes{1024});
   EXPECT_EQ(parse_bytes(text("4KiB")).value, Bytes{4096});
   EXPECT_EQ(parse_bytes(text("1.5KiB")).value, Bytes{1536});
   EXPECT_EQ(parse_bytes(text("100KB")).value, Bytes{100'000});
   EXPECT_EQ(parse_bytes(text("1GiB")).value, Bytes{1'073'741'824});
   EXPECT_EQ(parse_bytes(text("8388607TiB")).value, Bytes{INT64_MAX - (std::int64_t{1} << 40) + 1});
-  expect_wrong(
+  expect_errors(
       {
           {"1.5", "1.5 is not a whole number of bytes"},
           {"\"0.3KiB\"", "\"0.3KiB\" is not a whole number of bytes"},
@@ -117,14 +117,14 @@ TEST(Sizes, AreReadExactlyOrAnswered) {
       &parse_bytes);
 }
 
-TEST(Counts, AreReadExactlyOrAnswered) {
+TEST(Counts, ParseExactlyOrGiveError) {
   EXPECT_EQ(parse_count(json("18446744073709551615")).value, UINT64_MAX);
   EXPECT_EQ(parse_count(text("9007199254740993.0")).value, 9'007'199'254'740'993U);
   EXPECT_EQ(parse_count(text("1G")).value, 1'000'000'000U);
   EXPECT_EQ(parse_count(text("1.5k")).value, 1'500U);
   EXPECT_EQ(parse_count(json("1e3")).value, 1'000U);
   EXPECT_EQ(parse_count(json("-0")).value, 0U);
-  expect_wrong(
+  expect_errors(
       {
           {"18446744073709551616", "18446744073709551616 is too large"},
           {"1e300", "1e300 is too large"},
@@ -138,12 +138,12 @@ TEST(Counts, AreReadExactlyOrAnswered) {
       &parse_count);
 }
 
-TEST(Reals, AreReadOrAnswered) {
+TEST(Reals, ParseOrGiveError) {
   EXPECT_EQ(parse_real(json("0.99")).value, 0.99);
   EXPECT_EQ(parse_real(json("-1e-3")).value, -1e-3);
   EXPECT_EQ(parse_real(text("1.1k")).value, 1100.0);
   EXPECT_EQ(parse_real(json("1e308")).value, 1e308);
-  expect_wrong(
+  expect_errors(
       {
           {"\"nan\"", "\"nan\" is not a number such as 0.99, 1000 or \"10k\""},
           {"\"1e308k\"", "\"1e308k\" is too large for a number; at most 1.8e308"},
@@ -153,7 +153,7 @@ TEST(Reals, AreReadOrAnswered) {
       &parse_real);
 }
 
-TEST(Rates, AreReadOrAnswered) {
+TEST(Rates, ParseOrGiveError) {
   EXPECT_EQ(parse_rate(json("1000")).value, Rate{1000});
   EXPECT_EQ(parse_rate(text("200k/s")).value, Rate{200e3});
   EXPECT_EQ(parse_rate(text("1M/s")).value, Rate{1e6});
@@ -161,7 +161,7 @@ TEST(Rates, AreReadOrAnswered) {
   EXPECT_EQ(parse_rate(text("30M/day")).value, Rate{30e6 / 86'400});
   EXPECT_EQ(parse_rate(text("90/min")).value, Rate{1.5});
   EXPECT_EQ(parse_rate(text("36/h")).value, Rate{0.01});
-  expect_wrong(
+  expect_errors(
       {
           {"\"5 a day\"", "\"5 a day\" is not a rate such as 1000, \"200k/s\" or \"10/min\""},
           {"\"/s\"", "\"/s\" is not a rate such as 1000, \"200k/s\" or \"10/min\""},
@@ -173,11 +173,11 @@ TEST(Rates, AreReadOrAnswered) {
       &parse_rate);
 }
 
-TEST(Bandwidths, AreReadOrAnswered) {
+TEST(Bandwidths, ParseOrGiveError) {
   EXPECT_EQ(parse_bandwidth(text("10Gbit/s")).value, Bandwidth{10e9});
   EXPECT_EQ(parse_bandwidth(text("1GB/s")).value, Bandwidth{8e9});
   EXPECT_EQ(parse_bandwidth(json("0")).value, Bandwidth{0});
-  expect_wrong(
+  expect_errors(
       {
           {"1000", "1000 is not a bandwidth such as \"10Gbit/s\", \"100Mbit/s\" or \"1GB/s\""},
           {"\"10gbit/s\"",
@@ -187,7 +187,7 @@ TEST(Bandwidths, AreReadOrAnswered) {
       &parse_bandwidth);
 }
 
-TEST(Distributions, AreReadOrAnswered) {
+TEST(Distributions, ParseOrGiveError) {
   const auto kind_of = [](const char* s) {
     return parse_durations(json(s)).value->nanoseconds().kind();
   };
@@ -207,7 +207,7 @@ TEST(Distributions, AreReadOrAnswered) {
       parse_durations(json(R"({ "exponentail": "1ms" })")).wrong.text(),
       R"(there is no distribution "exponentail")" + kinds + R"(; did you mean "exponential"?)");
   EXPECT_EQ(parse_durations(json("{}")).wrong.text(), "{} is not a distribution" + kinds);
-  expect_wrong(
+  expect_errors(
       {
           {R"("-1us")", R"("-1us" is out of range; at least 0)"},
           {R"({ "exponential": "0s" })",
@@ -240,7 +240,7 @@ TEST(Distributions, AreReadOrAnswered) {
       &parse_durations);
 }
 
-TEST(Printing, ChoosesTheUnitThatReadsBest) {
+TEST(Printing, ChoosesMostReadableUnit) {
   EXPECT_EQ(text_of(Duration{0}), "0s");
   EXPECT_EQ(text_of(Duration{1}), "1ns");
   EXPECT_EQ(text_of(Duration{1'500}), "1.5us");
@@ -277,7 +277,7 @@ rc::Gen<double> positive_real() {
                       });
 }
 /// Whole numbers of all magnitudes, round ones among them.
-rc::Gen<std::int64_t> whole() {
+rc::Gen<std::int64_t> any_magnitude_integer() {
   return rc::gen::map(rc::gen::tuple(rc::gen::arbitrary<std::uint64_t>(), rc::gen::inRange(1, 64),
                                      rc::gen::element<std::int64_t>(1, 1000, 1024, 60'000'000'000)),
                       [](const std::tuple<std::uint64_t, int, std::int64_t>& t) {
@@ -291,8 +291,8 @@ bool matches(const std::string& s, std::string_view quantity) {
   return std::regex_match(s, std::regex(text_pattern(quantity)));
 }
 
-RC_GTEST_PROP(Printing, GivesDurationsAndSizesBack, ()) {
-  const std::int64_t n = *whole();
+RC_GTEST_PROP(Printing, DurationsAndSizesRoundTrip, ()) {
+  const std::int64_t n = *any_magnitude_integer();
   const std::string d = text_of(Duration{n});
   RC_ASSERT(parse_duration(text(d)).value == Duration{n});
   RC_ASSERT(matches(d, "duration"));
@@ -302,7 +302,7 @@ RC_GTEST_PROP(Printing, GivesDurationsAndSizesBack, ()) {
   RC_ASSERT(matches(b, "size"));
 }
 
-RC_GTEST_PROP(Printing, GivesRealQuantitiesBack, ()) {
+RC_GTEST_PROP(Printing, RealQuantitiesRoundTrip, ()) {
   const double x = *positive_real();
   RC_ASSERT(parse_rate(text(text_of(Rate{x}))).value == Rate{x});
   RC_ASSERT(matches(text_of(Rate{x}), "rate"));
@@ -312,7 +312,7 @@ RC_GTEST_PROP(Printing, GivesRealQuantitiesBack, ()) {
   RC_ASSERT(matches(text_of_real(x), "number"));
 }
 
-RC_GTEST_PROP(Printing, GivesDistributionsBack, ()) {
+RC_GTEST_PROP(Printing, DistributionsRoundTrip, ()) {
   const double a = *positive_real();
   const double b = *positive_real();
   const double cv = *positive_real();
@@ -341,14 +341,14 @@ RC_GTEST_PROP(Printing, GivesDistributionsBack, ()) {
   }
 }
 
-TEST(Printing, GivesTheLargestValuesBack) {
+TEST(Printing, ExtremeValuesRoundTrip) {
   for (const std::int64_t n : {std::int64_t{INT64_MAX}, std::int64_t{-INT64_MAX}}) {
     EXPECT_EQ(parse_duration(text(text_of(Duration{n}))).value, Duration{n});
     EXPECT_EQ(parse_bytes(text(text_of(Bytes{n}))).value, Bytes{n});
   }
 }
 
-TEST(Patterns, TakeWhatTheParserTakes) {
+TEST(Patterns, SchemaRegexAgreesWithParser) {
   EXPECT_TRUE(matches("1.5 h", "duration"));
   EXPECT_TRUE(matches("0", "duration"));
   EXPECT_TRUE(matches("2e3ms", "duration"));

@@ -75,7 +75,7 @@ TEST(Reader, FillsAStruct) {
   EXPECT_EQ(c.hot_requests, 0.8);
 }
 
-TEST(Reader, TakesTheShortFormsOfFamilies) {
+TEST(Reader, AcceptsShortFormsOfAlternatives) {
   EXPECT_EQ(read(R"({ "placement": "jump" })").config.strategy, 1U);
   EXPECT_EQ(read(R"({ "distribution": "uniform" })").config.shape, 2U);
   EXPECT_EQ(read(R"({ "distribution": { "uniform": {} } })").config.shape, 2U);
@@ -83,7 +83,7 @@ TEST(Reader, TakesTheShortFormsOfFamilies) {
   EXPECT_EQ(read(R"({ "distribution": { "zipf": { "exponent": 1.2 } } })").config.exponent, 1.2);
 }
 
-TEST(Reader, TellsWhereEachValueComesFrom) {
+TEST(Reader, ReportsOriginOfEachValue) {
   JsonValue root = parse_json(
       "{\n\"nodes\": 20,\n\"placement\": {\n\"strategy\": \"ring\"\n},\n"
       "\"events\": [ {\n\"at\": \"1s\", \"add\": 1\n} ] }",
@@ -105,7 +105,7 @@ TEST(Reader, TellsWhereEachValueComesFrom) {
   EXPECT_EQ(r.origin("/mix"), "{ \"get\": 0.95, \"put\": 0.05 } from default");
 }
 
-TEST(Reader, ShowsTheValuesOfListsThatWereLeftAsTheyAre) {
+TEST(Reader, ReportsDefaultListElements) {
   Config c;
   c.events = {sample::Event{.at = 1s, .crash = {5}}};
   const ReadReport report =
@@ -123,7 +123,7 @@ struct BadConfig {
   std::vector<std::string> errors;
 };
 
-TEST(Reader, WhatIsWrongIsAnsweredInFull) {
+TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
   const std::string whole = " is not a whole number such as 1000, \"10k\" or \"1G\"; ";
   const std::vector<BadConfig> table{
       // Names.
@@ -246,7 +246,7 @@ TEST(Reader, WhatIsWrongIsAnsweredInFull) {
   }
 }
 
-TEST(Reader, AWrongFieldKeepsItsDefault) {
+TEST(Reader, InvalidFieldKeepsDefault) {
   const Read r = read(R"({"nodes": 0, "timeout": "x", "colour": 1, "service": {}, "rate": -1,
                           "events": [{"crash": [1], "add": 99, "for": "0s"}],
                           "placement": "x", "distribution": "y"})");
@@ -262,31 +262,35 @@ TEST(Reader, AWrongFieldKeepsItsDefault) {
   EXPECT_EQ(r.config.shape, 0U);
 }
 
-TEST(Reader, TellsOfSettingsThatChangeNothing) {
-  const auto told = [](const char* text) { return texts_of(read(text).report.without_effect); };
+TEST(Reader, WarnsAboutSettingsWithoutEffect) {
+  const auto warnings_of = [](const char* text) {
+    return texts_of(read(text).report.without_effect);
+  };
   EXPECT_EQ(
-      told(R"({"placement": {"strategy": "jump",
+      warnings_of(R"({"placement": {"strategy": "jump",
     "virtual_nodes": 5, "order": "x"}})"),
       (std::vector<std::string>{
           R"(c.json:2: /placement/virtual_nodes: it is a setting of "ring", which is not chosen here)",
           R"(c.json:2: /placement/order: it is a setting of "range", which is not chosen here)"}));
-  EXPECT_EQ(told(R"({"nodes": 1, "disk": {"seek": "1ms"}})"),
+  EXPECT_EQ(warnings_of(R"({"nodes": 1, "disk": {"seek": "1ms"}})"),
             (std::vector<std::string>{
                 "c.json:1: /disk/seek: it changes nothing here: one node never seeks"}));
-  EXPECT_EQ(told(R"({"events": [{"add": 1, "for": "1s"}]})"),
+  EXPECT_EQ(warnings_of(R"({"events": [{"add": 1, "for": "1s"}]})"),
             (std::vector<std::string>{
                 "c.json:1: /events/0/for: it changes nothing here: nothing crashes"}));
-  EXPECT_EQ(told(R"({"nodes": 1})"), std::vector<std::string>{}) << "only what the user set";
+  EXPECT_EQ(warnings_of(R"({"nodes": 1})"), std::vector<std::string>{}) << "only what the user set";
 }
 
 /// A struct that a free function describes, as in programs for earlier versions.
-struct Earlier {
+struct FreeFunctionSettings {
   std::uint32_t hands{64};
 };
-void fields_of(Earlier& e, Fields& f) { f.field("hands", e.hands, "How many.", {1, 100}); }
+void fields_of(FreeFunctionSettings& e, Fields& f) {
+  f.field("hands", e.hands, "How many.", {1, 100});
+}
 
-TEST(Reader, KnowsStructsThatAFreeFunctionDescribes) {
-  Earlier e;
+TEST(Reader, SupportsFreeFunctionFieldsOf) {
+  FreeFunctionSettings e;
   const ReadReport report = read_fields(parse_json(R"({ "hands": 7 })", "c.json"), "c.json",
                                         [&](Fields& f) { f.add(e); });
   EXPECT_EQ(texts_of(report.errors), std::vector<std::string>{});
@@ -298,13 +302,13 @@ TEST(Reader, KnowsStructsThatAFreeFunctionDescribes) {
   EXPECT_EQ(c.nodes, 7U);
 }
 
-TEST(Reader, TheChosenMemberIsSelectedLast) {
+TEST(Reader, ProbingOtherAlternativesKeepsSelection) {
   const Read r = read(R"({"placement": {"strategy": "ring", "virtual_nodes": 5}})");
   EXPECT_EQ(r.config.strategy, 0U);
   EXPECT_EQ(r.config.virtual_nodes, 5U);
 }
 
-TEST(Reader, ErrorsInWhatWasSetNameTheOption) {
+TEST(Reader, ErrorsInOverridesNameTheCommandLineOption) {
   JsonValue root = parse_json("{\n\"nodes\": 5}", "c.json");
   const auto set = [&](const char* path, const char* value) {
     JsonValue v = JsonValue::of_string(value);

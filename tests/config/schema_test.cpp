@@ -22,14 +22,14 @@ Json schema() {
   sample::Config c;
   return Json::parse(config_schema("A sample", "sample.schema.json", [&](Fields& f) { f.add(c); }));
 }
-bool reader_takes(const std::string& text) {
+bool reader_accepts(const std::string& text) {
   sample::Config c;
   const ReadReport r =
       read_fields(parse_json(text, "c.json"), "c.json", [&](Fields& f) { f.add(c); });
   return r.errors.empty();
 }
 
-TEST(Schema, HasItsFrame) {
+TEST(Schema, HasTopLevelKeywords) {
   const Json s = schema();
   EXPECT_EQ(s["$schema"], "https://json-schema.org/draft/2020-12/schema");
   EXPECT_EQ(s["$id"], "sample.schema.json");
@@ -38,7 +38,7 @@ TEST(Schema, HasItsFrame) {
   EXPECT_TRUE(s["properties"].contains("$schema"));
 }
 
-TEST(Schema, SaysOfEachSettingWhatTheDescriptionSays) {
+TEST(Schema, HasDescriptionDefaultAndRangeOfSettings) {
   const Json p = schema()["properties"];
   EXPECT_EQ(p["nodes"]["description"], "How many nodes.");
   EXPECT_EQ(p["nodes"]["default"], 10);
@@ -56,7 +56,7 @@ TEST(Schema, SaysOfEachSettingWhatTheDescriptionSays) {
 
 TEST(Schema, AgreesWithTheReader) {
   const Json s = schema();
-  const std::vector<std::string> both_take{
+  const std::vector<std::string> both_accept{
       "{}",
       R"({"$schema": "x"})",
       R"({"on": false, "nodes": 5, "keys": "1G", "ratio": 0.5, "name": "n"})",
@@ -78,11 +78,11 @@ TEST(Schema, AgreesWithTheReader) {
       R"({"distribution": {"hotspot": {"hot_keys": 0.1}}})",
       R"({"distribution": {"uniform": {}}})",
   };
-  for (const std::string& text : both_take) {
-    EXPECT_TRUE(reader_takes(text)) << text;
+  for (const std::string& text : both_accept) {
+    EXPECT_TRUE(reader_accepts(text)) << text;
     EXPECT_EQ(misfit(s, Json::parse(text)), "") << text;
   }
-  const std::vector<std::string> both_refuse{
+  const std::vector<std::string> both_reject{
       R"({"noodes": 1})",
       R"({"on": 1})",
       R"({"name": 3})",
@@ -120,13 +120,13 @@ TEST(Schema, AgreesWithTheReader) {
       R"({"distribution": {"hotspot": 0.2}})",
       R"({"distribution": {"uniform": 2}})",
   };
-  for (const std::string& text : both_refuse) {
-    EXPECT_FALSE(reader_takes(text)) << text;
+  for (const std::string& text : both_reject) {
+    EXPECT_FALSE(reader_accepts(text)) << text;
     EXPECT_NE(misfit(s, Json::parse(text)), "") << text;
   }
 }
 
-TEST(Schema, EqualNamesOfTwoMembersTakeTheValuesOfEither) {
+TEST(Schema, SettingSharedByAlternativesAcceptsEitherType) {
   std::uint32_t number = 1;
   std::string word = "x";
   std::size_t index = 0;

@@ -41,7 +41,7 @@ class WatchedStore final : public System {
     if (attempt.number == 0) {
       seen->requests.push_back(attempt.request);
       seen->sent.push_back(attempt.sent);
-      seen->demands.push_back(growth());
+      seen->demands.push_back(busy_time_increments());
     } else {
       ++seen->retries;
     }
@@ -55,7 +55,7 @@ class WatchedStore final : public System {
   void report(SystemReport& report) const override { store_->report(report); }
 
  private:
-  std::vector<std::int64_t> growth() {
+  std::vector<std::int64_t> busy_time_increments() {
     std::vector<std::int64_t> grown;
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       const std::int64_t now = cluster_[NodeId{i}].counters().busy_ns;
@@ -84,7 +84,7 @@ SeenRun watch(const char* config, const std::vector<std::string>& set) {
   return run;
 }
 
-std::string told(const Request& r, Time sent) {
+std::string request_text(const Request& r, Time sent) {
   return fmt::format(
       "request {} at {} ns, sent at {}: operation {}, key {:016x} at {:016x} to "
       "{:016x}, rank {}, {} bytes, {} rows, zone {}",
@@ -97,7 +97,7 @@ void expect_same_requests(const SeenRun& a, const SeenRun& b) {
   EXPECT_NE(a.metrics, b.metrics) << "the strategies do differ";
   ASSERT_EQ(a.requests.size(), b.requests.size());
   for (std::size_t i = 0; i < a.requests.size(); ++i) {
-    ASSERT_EQ(told(a.requests[i], a.sent[i]), told(b.requests[i], b.sent[i]));
+    ASSERT_EQ(request_text(a.requests[i], a.sent[i]), request_text(b.requests[i], b.sent[i]));
   }
 }
 
@@ -125,7 +125,7 @@ const std::string kJump = "store.placement.strategy=jump";
 const std::string kAll = "store.replication.read_from=all";
 const std::string kQuorum = "store.replication.read_from=quorum";
 
-TEST(CommonRandomNumbers, TwoPlacementsMeetTheSameRequests) {
+TEST(CommonRandomNumbers, TwoPlacementsReceiveIdenticalRequests) {
   const SeenRun ring = watch(kBusy, {kRing});
   const SeenRun jump = watch(kBusy, {kJump});
   EXPECT_GT(ring.requests.size(), 30'000u);
@@ -134,14 +134,14 @@ TEST(CommonRandomNumbers, TwoPlacementsMeetTheSameRequests) {
   expect_same_requests(ring, jump);
 }
 
-TEST(CommonRandomNumbers, ReadsOfAllAndOfAQuorumMeetTheSameRequests) {
+TEST(CommonRandomNumbers, ReadAllAndReadQuorumReceiveIdenticalRequests) {
   const SeenRun all = watch(kBusy, {kAll});
   const SeenRun quorum = watch(kBusy, {kQuorum});
   EXPECT_NE(all.retries, quorum.retries);
   expect_same_requests(all, quorum);
 }
 
-TEST(CommonRandomNumbers, EachReplicaOfARequestHasTheSameDemandUnderBothPlacements) {
+TEST(CommonRandomNumbers, ServiceTimesAreIndependentOfPlacement) {
   const SeenRun ring = watch(kIdle, {kRing});
   const SeenRun jump = watch(kIdle, {kJump});
   expect_same_requests(ring, jump);
@@ -152,7 +152,7 @@ TEST(CommonRandomNumbers, EachReplicaOfARequestHasTheSameDemandUnderBothPlacemen
   }
 }
 
-TEST(CommonRandomNumbers, EachReplicaThatAQuorumReadAsksHasTheDemandItHasWhereAllAreAsked) {
+TEST(CommonRandomNumbers, QuorumReadServiceTimesAreSubsetOfReadAll) {
   const SeenRun all = watch(kIdle, {kAll});
   const SeenRun quorum = watch(kIdle, {kQuorum});
   expect_same_requests(all, quorum);
@@ -164,7 +164,7 @@ TEST(CommonRandomNumbers, EachReplicaThatAQuorumReadAsksHasTheDemandItHasWhereAl
   }
 }
 
-TEST(CommonRandomNumbers, EachMemberHasItsOwnDemandForAWriteWhoeverLeads) {
+TEST(CommonRandomNumbers, ReplicasDrawDistinctServiceTimesAfterLeaderChange) {
   // Node 0 was down: groups that it led have another leader since, and it follows.
   const SeenRun run =
       watch(kIdle, {"store.replication.scheme=raft", "cluster.node.service.coordinate=0",
@@ -179,10 +179,10 @@ TEST(CommonRandomNumbers, EachMemberHasItsOwnDemandForAWriteWhoeverLeads) {
   EXPECT_GT(writes, 700u);
 }
 
-TEST(CommonRandomNumbers, AnotherSeedBringsOtherRequestsAndDemands) {
+TEST(CommonRandomNumbers, DifferentSeedChangesRequestsAndServiceTimes) {
   const SeenRun one = watch(kIdle, {"seed=1"});
   const SeenRun two = watch(kIdle, {"seed=2"});
-  EXPECT_NE(told(one.requests[0], one.sent[0]), told(two.requests[0], two.sent[0]));
+  EXPECT_NE(request_text(one.requests[0], one.sent[0]), request_text(two.requests[0], two.sent[0]));
   EXPECT_NE(one.demands[1], two.demands[1]);
 }
 

@@ -30,7 +30,7 @@ namespace {
 
 const std::string kFile = SHARDSIM_SOURCE_DIR "/tests/determinism/fingerprints.txt";
 
-std::map<std::string, std::string> stored() {
+std::map<std::string, std::string> stored_fingerprints() {
   std::map<std::string, std::string> all;
   std::ifstream in{kFile};
   std::string name;
@@ -79,7 +79,7 @@ std::vector<std::filesystem::path> configs_of_systems() {
   return files;
 }
 
-constexpr const char* kTroubled = R"({
+constexpr const char* kFaultyClusterConfig = R"({
   "name": "troubled", "duration": "6s", "warmup": "500ms",
   "cluster": { "nodes": 12, "network": { "loss": 0.001 } },
   "store": { "placement": { "strategy": "ring" }, "rebalance": { "throttle": "2MiB" } },
@@ -93,7 +93,7 @@ constexpr const char* kTroubled = R"({
 })";
 
 /// Draws service times, sizes and think times from the distributions that Boost implements.
-constexpr const char* kDrawn = R"({
+constexpr const char* kBoostDistributionsConfig = R"({
   "name": "drawn", "duration": "2s", "cluster": { "nodes": 6, "node": { "service": {
     "get": { "gamma": { "mean": "100us", "cv": 1.5 } },
     "put": { "weibull": { "mean": "200us", "shape": 0.7 } } } } },
@@ -132,7 +132,7 @@ const std::map<std::string, std::vector<std::string>> kShortened{
     {"zone_outage", {"duration=9s"}}};
 
 /// The fingerprints of every `step`-th ready config, and of the two above.
-std::map<std::string, std::string> of_every(std::size_t step) {
+std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step) {
   std::vector<std::pair<std::string, ConfigFile>> configs;
   std::vector<std::filesystem::path> files = configs_of_systems();
   std::ranges::sort(files);
@@ -144,27 +144,30 @@ std::map<std::string, std::string> of_every(std::size_t step) {
     if (shortened != kShortened.end()) overrides.set = shortened->second;
     configs.emplace_back(name, load_config(file.string(), overrides, built_in()));
   }
-  configs.emplace_back("troubled", config_from_text(kTroubled, "troubled", {}, built_in()));
-  configs.emplace_back("drawn", config_from_text(kDrawn, "drawn", {}, built_in()));
+  configs.emplace_back("troubled",
+                       config_from_text(kFaultyClusterConfig, "troubled", {}, built_in()));
+  configs.emplace_back("drawn",
+                       config_from_text(kBoostDistributionsConfig, "drawn", {}, built_in()));
   return fingerprints(configs);
 }
 
-TEST(FingerprintSlow, OfEveryShippedConfigIsThatOfAllOtherBuilds) {
-  const std::map<std::string, std::string> found = of_every(1);
+TEST(FingerprintSlow, OfEveryBuiltInScenarioMatchesStoredHash) {
+  const std::map<std::string, std::string> found = fingerprints_of_every_nth(1);
   for (const auto& [name, set] : kShortened) EXPECT_TRUE(found.contains(name)) << name;
   if (std::getenv("SHARDSIM_WRITE_FINGERPRINTS") != nullptr) {
     std::ofstream out{kFile};
     for (const auto& [name, hash] : found) out << name << " " << hash << "\n";
     GTEST_SKIP() << "written: " << kFile;
   }
-  EXPECT_EQ(found, stored());
+  EXPECT_EQ(found, stored_fingerprints());
 }
 
 // Builds with a sanitizer are slow, and run still fewer configs.
-TEST(Fingerprint, OfEveryFourthConfigIsThatOfAllOtherBuilds) {
+TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
   const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
-  const std::map<std::string, std::string> found = of_every(nth == nullptr ? 4 : std::stoul(nth));
-  std::map<std::string, std::string> expected = stored();
+  const std::map<std::string, std::string> found =
+      fingerprints_of_every_nth(nth == nullptr ? 4 : std::stoul(nth));
+  std::map<std::string, std::string> expected = stored_fingerprints();
   std::erase_if(expected, [&](const auto& e) { return !found.contains(e.first); });
   EXPECT_EQ(found, expected);
 }
@@ -172,7 +175,7 @@ TEST(Fingerprint, OfEveryFourthConfigIsThatOfAllOtherBuilds) {
 TEST(Fingerprint, DiffersForAnotherSeed) {
   const auto with_seed = [](std::uint64_t seed) {
     const ConfigOverrides overrides{.set = {"duration=4500ms"}, .seed = std::to_string(seed)};
-    return fingerprint(config_from_text(kTroubled, "troubled", overrides, built_in()));
+    return fingerprint(config_from_text(kFaultyClusterConfig, "troubled", overrides, built_in()));
   };
   EXPECT_NE(with_seed(1), with_seed(2));
   EXPECT_EQ(with_seed(3), with_seed(3));

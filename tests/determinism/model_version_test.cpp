@@ -27,7 +27,7 @@ std::vector<std::pair<int, std::string>> model_versions() {
   return all;
 }
 
-TEST(ModelVersion, RisesWithEveryChangeOfAFingerprint) {
+TEST(ModelVersion, IsBumpedWhenFingerprintsChange) {
   const auto versions = model_versions();
   ASSERT_FALSE(versions.empty());
   const std::string hash = hash_of_text(read_whole(kFolder + "fingerprints.txt"));
@@ -52,7 +52,7 @@ TEST(ModelVersion, HasALineForEachVersionInOrder) {
   }
 }
 
-TEST(ModelVersion, OfTheReleasedVersionKeepsItsLine) {
+TEST(ModelVersion, ReleasedVersionHashIsUnchanged) {
   const std::pair<int, std::string> released{kUnnamedModelVersion, "69d4281618cf4504"};
   ASSERT_FALSE(model_versions().empty());
   EXPECT_EQ(model_versions().front(), released)

@@ -25,7 +25,7 @@ Popularity single_keys(std::vector<double> loads) {
 
 // Whether copies on this set of nodes, one bit each, obey the rules: no rack or zone has two copies
 // more than another one that has a further node.
-bool allowed(std::uint32_t set, std::size_t nodes, const CopyRules& rules) {
+bool satisfies_constraints(std::uint32_t set, std::size_t nodes, const ReplicaConstraints& rules) {
   if (static_cast<std::size_t>(__builtin_popcount(set)) != rules.copies) return false;
   if (rules.places.empty()) return true;
   std::map<std::uint32_t, int> copies;
@@ -45,7 +45,7 @@ bool allowed(std::uint32_t set, std::size_t nodes, const CopyRules& rules) {
 
 // The smallest maximum over the mean among all placements that obey the rules.
 double brute_force(std::vector<double> keys, const std::vector<double>& weights,
-                   const CopyRules& rules) {
+                   const ReplicaConstraints& rules) {
   std::ranges::sort(keys, std::greater{});
   const std::size_t n = weights.size();
   const auto copies = static_cast<double>(rules.copies);
@@ -55,7 +55,7 @@ double brute_force(std::vector<double> keys, const std::vector<double>& weights,
   };
   std::vector<Choice> choices;
   for (std::uint32_t set = 0; set < (1u << n); ++set) {
-    if (!allowed(set, n, rules)) continue;
+    if (!satisfies_constraints(set, n, rules)) continue;
     for (std::size_t first = 0; first < n; ++first) {
       if (((set >> first) & 1u) == 0) continue;
       choices.push_back({set, first});
@@ -65,11 +65,12 @@ double brute_force(std::vector<double> keys, const std::vector<double>& weights,
   std::vector<double> loads(n);
   double best = 1e300;
   const std::function<void(std::size_t)> place = [&](std::size_t key) {
-    double most = 0;
-    for (std::size_t i = 0; i < n; ++i) most = std::max(most, loads[i] / weights[i]);
-    if (most >= best) return;
+    double max_load_ratio = 0;
+    for (std::size_t i = 0; i < n; ++i)
+      max_load_ratio = std::max(max_load_ratio, loads[i] / weights[i]);
+    if (max_load_ratio >= best) return;
     if (key == keys.size()) {
-      best = most;
+      best = max_load_ratio;
       return;
     }
     for (const Choice& c : choices) {
@@ -98,7 +99,7 @@ struct Draws {
   }
 };
 
-TEST(Best, IsNeverAboveTheBruteForceOptimum) {
+TEST(Best, LowerBoundNeverExceedsBruteForceOptimum) {
   Draws draw;
   struct Tally {
     int cases{};
@@ -107,7 +108,7 @@ TEST(Best, IsNeverAboveTheBruteForceOptimum) {
   std::map<std::string, Tally> tallies;
   for (int i = 0; i < 4000; ++i) {
     const std::size_t n = 1 + draw.below(5);
-    CopyRules rules{.copies = 1 + draw.below(std::min<std::size_t>(n, 3))};
+    ReplicaConstraints rules{.copies = 1 + draw.below(std::min<std::size_t>(n, 3))};
     const bool spread = draw.below(2) == 1;
     const bool leaders = draw.below(3) == 0;
     const std::uint64_t places = 1 + draw.below(3);
@@ -116,14 +117,14 @@ TEST(Best, IsNeverAboveTheBruteForceOptimum) {
     }
     if (leaders) rules.first_alone = static_cast<double>(1 + draw.below(4)) / 4;
     const std::size_t key_count = 1 + draw.below(leaders || n >= 4 ? 4 : 7);
-    const std::uint64_t most_load = 1 + draw.below(12);
-    const std::uint64_t most_weight = 1 + draw.below(4);
+    const std::uint64_t max_load = 1 + draw.below(12);
+    const std::uint64_t max_weight = 1 + draw.below(4);
     std::vector<double> keys(key_count);
-    for (double& k : keys) k = static_cast<double>(1 + draw.below(most_load));
+    for (double& k : keys) k = static_cast<double>(1 + draw.below(max_load));
     std::vector<double> weights(n);
-    for (double& w : weights) w = static_cast<double>(1 + draw.below(most_weight));
+    for (double& w : weights) w = static_cast<double>(1 + draw.below(max_weight));
     const double optimum = brute_force(keys, weights, rules);
-    const double bound = best_max_over_mean(single_keys(keys), weights, rules);
+    const double bound = imbalance_lower_bound(single_keys(keys), weights, rules);
     ASSERT_LE(bound, optimum * (1 + 1e-9)) << "case " << i;
     ASSERT_GE(bound, 1 - 1e-9);
     Tally& tally =
@@ -138,7 +139,7 @@ TEST(Best, IsNeverAboveTheBruteForceOptimum) {
 }
 
 // Each node's even part of the load is cut into keys, so a perfect placement exists.
-TEST(Best, IsReachedWhereLoadsDivide) {
+TEST(Best, LowerBoundIsOneIfPerfectPlacementExists) {
   Draws draw;
   for (int i = 0; i < 1000; ++i) {
     const std::size_t n = 2 + draw.below(3);
@@ -153,64 +154,65 @@ TEST(Best, IsReachedWhereLoadsDivide) {
         left -= cut;
       }
     }
-    EXPECT_NEAR(best_max_over_mean(single_keys(keys), weights, {}), 1, 1e-9);
+    EXPECT_NEAR(imbalance_lower_bound(single_keys(keys), weights, {}), 1, 1e-9);
   }
 }
 
-TEST(Best, OfOneHotKeyIsItsShareOfTheNodes) {
+TEST(Best, HotKeyBoundIsShareTimesNodesOverReplicas) {
   Popularity p;
   p.groups = {{.share_each = 0.065, .keys = 1}, {.share_each = 0.935e-6, .keys = 1e6}};
   const std::vector<double> nodes(100, 1.0);
-  EXPECT_NEAR(best_max_over_mean(p, nodes, {.copies = 1}), 6.5, 1e-9);
-  EXPECT_NEAR(best_max_over_mean(p, nodes, {.copies = 3}), 6.5 / 3, 1e-9);
-  EXPECT_NEAR(best_max_over_mean(p, nodes, {.copies = 8}), 1, 1e-6);
+  EXPECT_NEAR(imbalance_lower_bound(p, nodes, {.copies = 1}), 6.5, 1e-9);
+  EXPECT_NEAR(imbalance_lower_bound(p, nodes, {.copies = 3}), 6.5 / 3, 1e-9);
+  EXPECT_NEAR(imbalance_lower_bound(p, nodes, {.copies = 8}), 1, 1e-6);
 }
 
-TEST(Best, OfEqualKeysIsTheRoundedUpNumberOnANode) {
+TEST(Best, UniformKeysBoundIsCeilingOfReplicasPerNode) {
   for (const double keys : {1.0, 3.0, 10.0, 15.0, 1e4, 123457.0}) {
     const std::vector<double> nodes(10, 2.0);
-    const double most = std::ceil(keys * 3 / 10);
-    EXPECT_NEAR(best_max_over_mean(even_popularity(keys), nodes, {.copies = 3}),
-                most / (keys * 3 / 10), 1e-9);
+    const double max_per_node = std::ceil(keys * 3 / 10);
+    EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(keys), nodes, {.copies = 3}),
+                max_per_node / (keys * 3 / 10), 1e-9);
   }
 }
 
-TEST(Best, KnowsThatANodeHoldsOneCopyOfAKeyAtMost) {
+TEST(Best, LowerBoundAllowsOneReplicaPerNode) {
   // With three copies on three nodes, each node has every key, whatever its weight.
   const std::vector<double> weights{1, 2, 3};
-  EXPECT_NEAR(best_max_over_mean(even_popularity(1e6), weights, {.copies = 3}), 2, 1e-9);
+  EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(1e6), weights, {.copies = 3}), 2, 1e-9);
   // With two copies, no node can take more than half of the load, whatever its weight.
   const std::vector<double> uneven{10, 1, 1};
-  EXPECT_NEAR(best_max_over_mean(even_popularity(1e6), uneven, {.copies = 2}), 0.5 * 12 / 2, 1e-6);
+  EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(1e6), uneven, {.copies = 2}),
+              0.5 * 12 / 2, 1e-6);
 }
 
 // There are three copies in three zones, one of which has a single node. That node has every key:
 // 5/3 of the mean of five nodes. With two copies it has only what the larger zones can't take.
-TEST(Best, KnowsThatASmallZoneHoldsAsManyCopiesAsALargeOne) {
+TEST(Best, LowerBoundAccountsForUnequalZones) {
   const std::vector<double> five(5, 1.0);
   const std::vector<std::uint32_t> zones{0, 1, 2, 0, 1};
-  const Popularity keys = even_popularity(1e6);
-  EXPECT_NEAR(best_max_over_mean(keys, five, {.copies = 3, .places = zones}), 5.0 / 3, 1e-6);
-  EXPECT_NEAR(best_max_over_mean(keys, five, {.copies = 2, .places = zones}), 1, 1e-6);
+  const Popularity keys = uniform_key_popularity(1e6);
+  EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 3, .places = zones}), 5.0 / 3, 1e-6);
+  EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 2, .places = zones}), 1, 1e-6);
   // If followers do nothing, each node can lead its part of the keys.
-  EXPECT_NEAR(best_max_over_mean(keys, five, {.copies = 3, .places = zones, .first_alone = 1}), 1,
-              1e-5);
+  EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 3, .places = zones, .first_alone = 1}),
+              1, 1e-5);
   // With four copies in three zones, one zone has two of them.
-  EXPECT_NEAR(best_max_over_mean(keys, five, {.copies = 4, .places = zones}), 5.0 / 4, 1e-6);
+  EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 4, .places = zones}), 5.0 / 4, 1e-6);
 }
 
-TEST(Best, OfAHotKeyUnderALeaderIsTheLeadersPart) {
+TEST(Best, HotKeyBoundIncludesLeaderLoad) {
   Popularity p;
   p.groups = {{.share_each = 0.1, .keys = 1}, {.share_each = 0.9e-6, .keys = 1e6}};
   const std::vector<double> nodes(100, 1.0);
-  EXPECT_NEAR(best_max_over_mean(p, nodes, {.copies = 3, .first_alone = 0.7}), 10 * (0.7 + 0.1),
+  EXPECT_NEAR(imbalance_lower_bound(p, nodes, {.copies = 3, .first_alone = 0.7}), 10 * (0.7 + 0.1),
               1e-9);
 }
 
-TEST(Best, OfAnUnknownLoadIsOne) {
+TEST(Best, LowerBoundIsOneWithoutKeysOrNodes) {
   const std::vector<double> nodes(3, 1.0);
-  EXPECT_EQ(best_max_over_mean({}, nodes, {.copies = 1}), 1);
-  EXPECT_EQ(best_max_over_mean(even_popularity(10), {}, {.copies = 1}), 1);
+  EXPECT_EQ(imbalance_lower_bound({}, nodes, {.copies = 1}), 1);
+  EXPECT_EQ(imbalance_lower_bound(uniform_key_popularity(10), {}, {.copies = 1}), 1);
 }
 
 }  // namespace

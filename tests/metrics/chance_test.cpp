@@ -23,7 +23,8 @@ struct Mean {
 // The nodes of a key's copies, taken literally from the rules. All nodes are put into a random
 // order, drawn by weight. Then in each round the first nodes of that order are taken, at most one
 // from each rack or zone.
-std::vector<std::size_t> spread_out(const std::vector<std::size_t>& order, const CopyRules& rules) {
+std::vector<std::size_t> spread_over_domains(const std::vector<std::size_t>& order,
+                                             const ReplicaConstraints& rules) {
   if (rules.places.empty()) return order;
   std::vector<std::size_t> on;
   for (int round = 1; on.size() < rules.copies; ++round) {
@@ -37,8 +38,8 @@ std::vector<std::size_t> spread_out(const std::vector<std::size_t>& order, const
   return on;
 }
 
-Mean key_by_key(const Popularity& p, const std::vector<double>& weights, const CopyRules& rules,
-                int hashes) {
+Mean reference_imbalance(const Popularity& p, const std::vector<double>& weights,
+                         const ReplicaConstraints& rules, int hashes) {
   const RandomStream stream(99, Purpose::test);
   const std::size_t n = weights.size();
   std::vector<double> cumulative;
@@ -71,7 +72,7 @@ Mean key_by_key(const Popularity& p, const std::vector<double>& weights, const C
         order.resize(length);  // nodes are drawn in pairs, so there may be one too many
         std::vector<std::size_t> on;
         if (rules.sets.empty()) {
-          on = spread_out(order, rules);
+          on = spread_over_domains(order, rules);
         } else {
           const auto bits = stream.bits(
               {.request = key, .entity = static_cast<std::uint32_t>(h), .attempt = UINT16_MAX});
@@ -83,9 +84,9 @@ Mean key_by_key(const Popularity& p, const std::vector<double>& weights, const C
         loads[on[0]] += g.share_each * rules.first_alone;
       }
     }
-    double most = 0;
-    for (std::size_t i = 0; i < n; ++i) most = std::max(most, loads[i] / weights[i]);
-    const double ratio = most * weight / total;
+    double max_load = 0;
+    for (std::size_t i = 0; i < n; ++i) max_load = std::max(max_load, loads[i] / weights[i]);
+    const double ratio = max_load * weight / total;
     sum += ratio;
     squares += ratio * ratio;
   }
@@ -109,14 +110,14 @@ std::vector<double> weights(std::size_t n, std::vector<double> cycle) {
   return w;
 }
 
-std::vector<std::uint32_t> places(std::size_t n, std::uint32_t count) {
+std::vector<std::uint32_t> round_robin_domains(std::size_t n, std::uint32_t count) {
   std::vector<std::uint32_t> p(n);
   for (std::uint32_t i = 0; i < n; ++i) p[i] = i % count;
   return p;
 }
 
 // Copysets of each node with the next two, and of each node with the third and fourth after it.
-std::vector<ReplicaSet> sets(std::uint32_t n) {
+std::vector<ReplicaSet> example_copysets(std::uint32_t n) {
   std::vector<ReplicaSet> all;
   for (const std::uint32_t from : {1u, 3u}) {
     for (std::uint32_t i = 0; i < n; ++i) {
@@ -131,25 +132,28 @@ struct Case {
   std::string name;
   Popularity popularity;
   std::vector<double> weights;
-  CopyRules rules;
+  ReplicaConstraints rules;
 };
 
-TEST(Chance, IsWithinTheNoiseOfAThousandIdealHashes) {
+TEST(Chance, EstimateMatchesAThousandIdealHashes) {
   const std::vector<Case> cases{
-      {"few equal keys", even_popularity(50), weights(10, {1}), {.copies = 1}},
-      {"equal keys, three copies", even_popularity(1000), weights(10, {1}), {.copies = 3}},
-      {"many equal keys", even_popularity(2'500), weights(50, {1}), {.copies = 1}},
-      {"many equal keys, three copies", even_popularity(1'500), weights(100, {1}), {.copies = 3}},
+      {"few equal keys", uniform_key_popularity(50), weights(10, {1}), {.copies = 1}},
+      {"equal keys, three copies", uniform_key_popularity(1000), weights(10, {1}), {.copies = 3}},
+      {"many equal keys", uniform_key_popularity(2'500), weights(50, {1}), {.copies = 1}},
+      {"many equal keys, three copies",
+       uniform_key_popularity(1'500),
+       weights(100, {1}),
+       {.copies = 3}},
       {"zipf 0.99", zipf(0.99, 2'000), weights(100, {1}), {.copies = 1}},
       {"zipf 0.99, three copies", zipf(0.99, 1'500), weights(100, {1}), {.copies = 3}},
       {"zipf 0.5, weighted", zipf(0.5, 2'000), weights(50, {1, 2, 4}), {.copies = 1}},
       {"zipf 0.8, weighted, three copies", zipf(0.8, 1'000), weights(20, {1, 3}), {.copies = 3}},
       {"equal keys, weighted, two copies of three nodes",
-       even_popularity(1'000),
+       uniform_key_popularity(1'000),
        {1, 2, 5},
        {.copies = 2}},
-      {"two nodes", even_popularity(2'000), {1, 1}, {.copies = 1}},
-      {"every node has a copy", even_popularity(100), {1, 2, 5}, {.copies = 3}},
+      {"two nodes", uniform_key_popularity(2'000), {1, 1}, {.copies = 1}},
+      {"every node has a copy", uniform_key_popularity(100), {1, 2, 5}, {.copies = 3}},
       {"two groups",
        {.groups = {{.share_each = 0.8 / 200, .keys = 200}, {.share_each = 0.2 / 800, .keys = 800}},
         .key_count = 1000},
@@ -158,82 +162,83 @@ TEST(Chance, IsWithinTheNoiseOfAThousandIdealHashes) {
       {"distinct zones of unlike size",
        zipf(0.9, 100),
        weights(5, {1}),
-       {.copies = 3, .places = places(5, 3)}},
+       {.copies = 3, .places = round_robin_domains(5, 3)}},
       {"two copies in three zones",
        zipf(0.9, 100),
        weights(10, {1}),
-       {.copies = 2, .places = places(10, 3)}},
+       {.copies = 2, .places = round_robin_domains(10, 3)}},
       {"distinct racks, weighted",
-       even_popularity(100),
+       uniform_key_popularity(100),
        weights(14, {1, 3}),
-       {.copies = 3, .places = places(14, 7)}},
+       {.copies = 3, .places = round_robin_domains(14, 7)}},
       {"more copies than zones",
-       even_popularity(100),
+       uniform_key_popularity(100),
        weights(10, {1}),
-       {.copies = 5, .places = places(10, 3)}},
+       {.copies = 5, .places = round_robin_domains(10, 3)}},
       {"more copies than zones, weighted",
        zipf(0.6, 100),
        weights(9, {1, 2, 4}),
-       {.copies = 3, .places = places(9, 2)}},
+       {.copies = 3, .places = round_robin_domains(9, 2)}},
       {"leaders that answer all reads",
        zipf(0.99, 100),
        weights(10, {1}),
-       {.copies = 3, .places = places(10, 3), .first_alone = 0.8}},
+       {.copies = 3, .places = round_robin_domains(10, 3), .first_alone = 0.8}},
       {"leaders of unlike weight",
-       even_popularity(100),
+       uniform_key_popularity(100),
        weights(12, {1, 2}),
        {.copies = 3, .first_alone = 0.5}},
-      {"copysets", zipf(0.9, 1'000), weights(12, {1}), {.copies = 3, .sets = sets(12)}},
+      {"copysets", zipf(0.9, 1'000), weights(12, {1}), {.copies = 3, .sets = example_copysets(12)}},
       {"copysets whatever the weights",
-       even_popularity(1'000),
+       uniform_key_popularity(1'000),
        weights(12, {1, 1, 3}),
-       {.copies = 3, .sets = sets(12)}},
+       {.copies = 3, .sets = example_copysets(12)}},
   };
   for (const Case& c : cases) {
-    const Mean slow = key_by_key(c.popularity, c.weights, c.rules, 1000);
-    const Chance fast = chance_max_over_mean(c.popularity, c.weights, c.rules, 1);
+    const Mean slow = reference_imbalance(c.popularity, c.weights, c.rules, 1000);
+    const RandomHashImbalance fast = random_hash_imbalance(c.popularity, c.weights, c.rules, 1);
     const double error = std::hypot(slow.standard_error, fast.standard_error());
     EXPECT_NEAR(fast.mean, slow.mean, 4.9 * error + 1e-9) << c.name;
-    EXPECT_GE(fast.mean, best_max_over_mean(c.popularity, c.weights, c.rules) - 1e-9) << c.name;
+    EXPECT_GE(fast.mean, imbalance_lower_bound(c.popularity, c.weights, c.rules) - 1e-9) << c.name;
   }
 }
 
 // partitioning tables: one choice, K / n keys a node (Boost.Math, exact to the digits).
-TEST(Chance, IsTheExpectedMaximumOfBallsInBins) {
+TEST(Chance, MatchesExpectedMaxLoadOfBallsInBins) {
   struct Row {
     double keys_a_node;
     double expected;
   };
   for (const Row& row : {Row{10, 2.171}, Row{100, 1.340}, Row{1000, 1.104}, Row{10'000, 1.033}}) {
     const std::vector<double> nodes(1000, 1.0);
-    const Chance c = chance_max_over_mean(even_popularity(row.keys_a_node * 1000), nodes, {}, 3);
+    const RandomHashImbalance c =
+        random_hash_imbalance(uniform_key_popularity(row.keys_a_node * 1000), nodes, {}, 3);
     EXPECT_NEAR(c.mean, row.expected, 4.9 * c.standard_error() + 0.0005) << row.keys_a_node;
   }
 }
 
-TEST(Chance, DependsOnTheSeedAlone) {
+TEST(Chance, RandomHashEstimateIsDeterministicPerSeed) {
   const std::vector<double> nodes(20, 1.0);
   const Popularity p = zipf(0.9, 1000);
-  EXPECT_EQ(chance_max_over_mean(p, nodes, {.copies = 2}, 5).mean,
-            chance_max_over_mean(p, nodes, {.copies = 2}, 5).mean);
-  EXPECT_NE(chance_max_over_mean(p, nodes, {.copies = 2}, 5).mean,
-            chance_max_over_mean(p, nodes, {.copies = 2}, 6).mean);
+  EXPECT_EQ(random_hash_imbalance(p, nodes, {.copies = 2}, 5).mean,
+            random_hash_imbalance(p, nodes, {.copies = 2}, 5).mean);
+  EXPECT_NE(random_hash_imbalance(p, nodes, {.copies = 2}, 5).mean,
+            random_hash_imbalance(p, nodes, {.copies = 2}, 6).mean);
 }
 
 // Each question differs from the first one in a single part. All are asked twice, and once in a
 // thread of their own, which remembers nothing.
-TEST(Chance, IsRememberedForTheSameQuestionAlone) {
-  struct Question {
+TEST(Chance, CacheKeyCoversEveryArgument) {
+  struct Arguments {
     std::string name{"first"};
-    Popularity popularity{even_popularity(100)};
+    Popularity popularity{uniform_key_popularity(100)};
     std::vector<double> weights{1, 1, 1, 1, 1, 1};
-    CopyRules rules{.copies = 2};
+    ReplicaConstraints rules{.copies = 2};
     std::uint64_t seed{1};
     std::vector<double> capacities{1, 1, 1, 1, 1, 1};
   };
-  const std::vector<Question> all{
+  const std::vector<Arguments> all{
       {},
-      {.name = "popularity", .popularity = even_popularity(90)},
+      {.name = "popularity", .popularity = uniform_key_popularity(90)},
       {.name = "weights", .weights = {2, 1, 1, 1, 1, 1}},
       {.name = "copies", .rules = {.copies = 3}},
       {.name = "places", .rules = {.copies = 2, .places = {0, 0, 0, 0, 1, 1}}},
@@ -242,13 +247,13 @@ TEST(Chance, IsRememberedForTheSameQuestionAlone) {
       {.name = "capacities", .capacities = {2, 1, 1, 1, 1, 1}},
   };
   for (int round = 0; round < 2; ++round) {
-    for (const Question& q : all) {
-      const auto ask = [&] {
-        return chance_max_over_mean(q.popularity, q.weights, q.rules, q.seed, q.capacities).mean;
+    for (const Arguments& q : all) {
+      const auto compute = [&] {
+        return random_hash_imbalance(q.popularity, q.weights, q.rules, q.seed, q.capacities).mean;
       };
-      double anew = 0;
-      std::thread{[&] { anew = ask(); }}.join();
-      EXPECT_EQ(ask(), anew) << q.name;
+      double uncached = 0;
+      std::thread{[&] { uncached = compute(); }}.join();
+      EXPECT_EQ(compute(), uncached) << q.name;
     }
   }
 }

@@ -15,7 +15,7 @@ namespace {
 
 namespace lb = latency_buckets;
 
-TEST(LatencyBuckets, FollowEachOtherWithoutGapAndAreNarrow) {
+TEST(LatencyBuckets, AreContiguousAndNarrow) {
   for (std::size_t b = 0; b < lb::kCount; ++b) {
     EXPECT_EQ(lb::of(lb::first(b)), b);
     EXPECT_EQ(lb::of(lb::last(b)), b);
@@ -62,7 +62,7 @@ RC_GTEST_PROP(Histogram, PercentilesAreWithinOnePercentOfTheExactOnes, ()) {
             std::accumulate(all.begin(), all.end(), Duration{0}));
 }
 
-RC_GTEST_PROP(Histogram, MergedIsAsIfCountedTogether, ()) {
+RC_GTEST_PROP(Histogram, MergeEqualsCombinedRecording, ()) {
   const std::vector<Duration> a = latencies();
   const std::vector<Duration> b = latencies();
   Histogram ha;
@@ -90,7 +90,7 @@ TEST(Histogram, HasNoPercentileWhenEmpty) {
   EXPECT_EQ(h.mean_ns(), 0);
 }
 
-TEST(Histogram, CountsFailuresAsRequestsThatNeverCameBack) {
+TEST(Histogram, CountsFailuresAsInfiniteLatency) {
   Histogram h;
   for (int i = 0; i < 98; ++i) h.add(1ms);
   EXPECT_EQ(h.percentile(0.98, 2), 1ms);
@@ -105,7 +105,7 @@ TEST(Histogram, SumsBeyondSixtyFourBits) {
   EXPECT_DOUBLE_EQ(h.mean_ns(), static_cast<double>(INT64_MAX));
 }
 
-TEST(PartsByLatency, TheSlowestHaveTheirOwn) {
+TEST(PartsByLatency, BreaksDownTailLatencySeparately) {
   PartsByLatency parts;
   LatencyParts served;
   served.service = 100us;

@@ -12,7 +12,7 @@
 namespace shardsim {
 namespace {
 
-RC_GTEST_PROP(Imbalance, IsWhatTheDefinitionsSay, ()) {
+RC_GTEST_PROP(Imbalance, StatisticsMatchTheirDefinitions, ()) {
   const auto draws = *rc::gen::nonEmpty(rc::gen::container<std::vector<std::pair<int, int>>>(
       rc::gen::pair(rc::gen::inRange(0, 100), rc::gen::inRange(1, 5))));
   std::vector<double> loads;
@@ -29,10 +29,10 @@ RC_GTEST_PROP(Imbalance, IsWhatTheDefinitionsSay, ()) {
   const double mean = total / weight;
   double pairs = 0;
   double variance = 0;
-  double most = 0;
+  double max_load = 0;
   for (std::size_t i = 0; i < loads.size(); ++i) {
     const double x = loads[i] / weights[i];
-    most = std::max(most, x);
+    max_load = std::max(max_load, x);
     variance += weights[i] * (x - mean) * (x - mean) / weight;
     for (std::size_t j = 0; j < loads.size(); ++j) {
       pairs += weights[i] * weights[j] * std::abs(x - loads[j] / weights[j]);
@@ -40,18 +40,18 @@ RC_GTEST_PROP(Imbalance, IsWhatTheDefinitionsSay, ()) {
   }
   const Imbalance found = imbalance(loads, weights);
   const auto near = [](double a, double b) { return std::abs(a - b) < 1e-9 * (1 + std::abs(b)); };
-  RC_ASSERT(near(found.max_over_mean, most / mean));
+  RC_ASSERT(near(found.max_over_mean, max_load / mean));
   RC_ASSERT(near(found.cv, std::sqrt(variance) / mean));
   RC_ASSERT(near(found.gini, pairs / (2 * weight * weight * mean)));
   RC_ASSERT(near(found.jain, 1 / (1 + variance / (mean * mean))));
   RC_ASSERT(found.hottest.size() == std::min<std::size_t>(10, loads.size()));
-  RC_ASSERT(near(found.hottest[0].x, most));
+  RC_ASSERT(near(found.hottest[0].x, max_load));
   for (std::size_t i = 1; i < found.hottest.size(); ++i) {
     RC_ASSERT(found.hottest[i - 1].x >= found.hottest[i].x);
   }
 }
 
-TEST(Imbalance, OfEvenLoadIsNone) {
+TEST(Imbalance, EvenLoadIsBalanced) {
   const std::vector<double> loads(7, 3.0);
   const Imbalance i = imbalance(loads);
   EXPECT_DOUBLE_EQ(i.max_over_mean, 1);
@@ -62,7 +62,7 @@ TEST(Imbalance, OfEvenLoadIsNone) {
   EXPECT_EQ(i.hottest[0].index, 0u) << "the lower index of equals comes first";
 }
 
-TEST(Imbalance, OfLoadInProportionToWeightIsNone) {
+TEST(Imbalance, LoadProportionalToWeightIsBalanced) {
   const std::vector<double> loads{2, 4, 6};
   const std::vector<double> weights{1, 2, 3};
   const Imbalance i = imbalance(loads, weights);
@@ -71,7 +71,7 @@ TEST(Imbalance, OfLoadInProportionToWeightIsNone) {
   EXPECT_DOUBLE_EQ(i.hottest[0].share, 1.0 / 6) << "node 0, the lowest of equals";
 }
 
-TEST(Imbalance, OfAllOnOne) {
+TEST(Imbalance, AllLoadOnOneNodeIsMaximal) {
   std::vector<double> loads(10, 0.0);
   loads[3] = 5;
   const Imbalance i = imbalance(loads);
@@ -84,7 +84,7 @@ TEST(Imbalance, OfAllOnOne) {
   EXPECT_DOUBLE_EQ(i.hottest[0].share, 1);
 }
 
-TEST(Imbalance, OfNoLoadIsUnknown) {
+TEST(Imbalance, IsNanWithoutLoad) {
   EXPECT_TRUE(std::isnan(imbalance(std::vector<double>{}).max_over_mean));
   EXPECT_TRUE(std::isnan(imbalance(std::vector<double>{0, 0}).max_over_mean));
   EXPECT_EQ(imbalance(std::vector<double>{0, 0}).mean, 0);

@@ -31,7 +31,7 @@ struct Sample {
 
 Sample run(std::size_t nodes, std::uint64_t requests) {
   Sample r;
-  r.popularity = even_popularity(1e6);
+  r.popularity = uniform_key_popularity(1e6);
   r.recorder = std::make_unique<Recorder>(RecorderSetup{.operations = {"get", "put"},
                                                         .measure_from = Time{10s},
                                                         .measure_to = Time{60s},
@@ -80,7 +80,7 @@ Sample run(std::size_t nodes, std::uint64_t requests) {
   return r;
 }
 
-TEST(MetricsJson, IsAsItsSchemaSays) {
+TEST(MetricsJson, ValidatesAgainstSchema) {
   const Sample r = run(10, 20'000);
   const Json metrics = Json::parse(metrics_json(r.input));
   const Json schema = Json::parse(metrics_schema());
@@ -108,7 +108,7 @@ void expect_described(const Json& schema, const std::string& at) {
 
 TEST(MetricsSchema, DescribesEveryKey) { expect_described(Json::parse(metrics_schema()), ""); }
 
-TEST(MetricsJson, OfARunInWhichNothingHappenedIsWholeToo) {
+TEST(MetricsJson, EmptyRunValidatesAgainstSchema) {
   Recorder recorder({.operations = {"get"}, .measure_to = Time{1s}});
   recorder.finish(Time{1s}, {});
   MetricsInput input;
@@ -127,11 +127,11 @@ TEST(MetricsJson, StaysBelowAMegabyte) {
   EXPECT_LE(metrics["timeline"]["start_s"].size(), 400u);
 }
 
-TEST(MetricsJson, IsTheSameForTheSameRun) {
+TEST(MetricsJson, IsDeterministic) {
   EXPECT_EQ(metrics_json(run(10, 5'000).input), metrics_json(run(10, 5'000).input));
 }
 
-TEST(MetricsJson, SaysWhatItShould) {
+TEST(MetricsJson, ReportsExpectedValuesOfSyntheticRun) {
   const Sample r = run(4, 6'000);
   const Json m = Json::parse(metrics_json(r.input));
   EXPECT_EQ(m["requests"]["offered"], 5'000);
@@ -167,7 +167,7 @@ TEST(MetricsJson, SaysWhatItShould) {
   EXPECT_EQ(m["workload"]["top_1_percent_share"]["expected"], 0.01);
 }
 
-TEST(MetricsJson, MovesThatHaveNotFinishedHaveNoDuration) {
+TEST(MetricsJson, UnfinishedRebalanceHasInfiniteDuration) {
   Sample r = run(4, 600);
   const auto durations = [&] {
     const Json m = Json::parse(metrics_json(r.input))["rebalance"];
@@ -180,7 +180,7 @@ TEST(MetricsJson, MovesThatHaveNotFinishedHaveNoDuration) {
   EXPECT_EQ(durations(), (std::pair{Json("Infinity"), Json("Infinity")}));
 }
 
-TEST(JsonSink, RefusesAKeyThatStandsTwiceInOneObject) {
+TEST(JsonSink, AbortsOnDuplicateKey) {
   JsonSink good;
   good.object("a", "", [&] { good.integer("n", 1, ""); });
   good.integer("n", 2, "");
@@ -205,7 +205,7 @@ TEST(MetricNames, HavePointerUnitAndMeaning) {
   EXPECT_TRUE(pointers.contains("/rebalance/operations/<index>/keys_moved_fraction"));
 }
 
-TEST(MetricNames, WhatIsNamedAFractionOrAShareIsOne) {
+TEST(MetricNames, FractionsAndSharesRangeFromZeroToOne) {
   std::size_t fractions = 0;
   for (const MetricName& n : metric_names()) {
     if (!n.pointer.ends_with("fraction") && !n.pointer.ends_with("share")) continue;
@@ -215,7 +215,7 @@ TEST(MetricNames, WhatIsNamedAFractionOrAShareIsOne) {
   EXPECT_GT(fractions, 8u);
 }
 
-TEST(NumberText, HasSixDigitsAndNoSurprises) {
+TEST(NumberText, FormatsSixDigitsAndSpecialValues) {
   EXPECT_EQ(number_text(1.0 / 3), "0.333333");
   EXPECT_EQ(number_text(1234567), "1.23457e+06");
   EXPECT_EQ(number_text(100), "100");
@@ -224,12 +224,12 @@ TEST(NumberText, HasSixDigitsAndNoSurprises) {
   EXPECT_EQ(number_text(std::numeric_limits<double>::infinity()), "Infinity");
 }
 
-TEST(CsvTable, QuotesWhatNeedsIt) {
+TEST(CsvTable, QuotesCommasQuotesAndNewlines) {
   const CsvTable t{.name = "t", .columns = {"a", "b"}, .rows = {{"1", "x,y"}, {"\"q\"", "two\nl"}}};
   EXPECT_EQ(t.csv(), "a,b\n1,\"x,y\"\n\"\"\"q\"\"\",\"two\nl\"\n");
 }
 
-TEST(MetricTables, HaveAHeaderAndEqualRows) {
+TEST(MetricTables, RowsMatchHeaderWidth) {
   const Sample r = run(4, 2'000);
   std::vector<std::string> names;
   for (const CsvTable& t : metric_tables(r.input)) {

@@ -16,7 +16,7 @@
 namespace shardsim {
 namespace {
 
-using Ages = std::vector<OpenTimes::Age>;
+using Ages = std::vector<InFlightStarts::Age>;
 
 Histogram histogram_of(const std::vector<int>& ns) {
   Histogram h;
@@ -32,21 +32,21 @@ Ages ages_of(const std::vector<int>& ns) {
 /// A row of a survival table: how large a part takes longer than `time`.
 struct Row {
   int time;
-  double longer;
+  double survival;
 };
 void expect_table(const KaplanMeier& estimate, const std::vector<Row>& table, double rounding) {
   double before = 1;
   for (const Row& row : table) {
     EXPECT_EQ(estimate.percentile(1 - before + rounding), Duration{row.time});
-    EXPECT_EQ(estimate.percentile(1 - row.longer - rounding), Duration{row.time});
-    before = row.longer;
+    EXPECT_EQ(estimate.percentile(1 - row.survival - rounding), Duration{row.time});
+    before = row.survival;
   }
   if (before > 0) {
     EXPECT_EQ(estimate.percentile(1 - before + rounding), kForever);
   }
 }
 
-TEST(KaplanMeier, GivesThePublishedTableOfRemissions) {
+TEST(KaplanMeier, MatchesFreireichSurvivalTable) {
   // Weeks in remission of the 21 children who got 6-mercaptopurine (Freireich et al., Blood 21,
   // 1963), as in https://rdrr.io/cran/MASS/man/gehan.html. The table is number 4.1 of Cox and
   // Oakes, Analysis of Survival Data, 1984, as the tests of the Python package "survive" have it.
@@ -63,14 +63,14 @@ TEST(KaplanMeier, GivesThePublishedTableOfRemissions) {
                1e-4);
 }
 
-TEST(KaplanMeier, GivesThePublishedTableOfDeaths) {
+TEST(KaplanMeier, MatchesBewickSurvivalTable) {
   // Bewick et al., Statistics review 12, Critical Care 8:389, 2004, table 2:
   // http://ccforum.com/content/8/5/389/table/T2
   expect_table(KaplanMeier{histogram_of({1, 1, 4, 5, 9, 22}), ages_of({6, 9})},
                {{1, 0.75}, {4, 0.625}, {5, 0.5}, {9, 0.333}, {22, 0}}, 1e-3);
 }
 
-TEST(KaplanMeier, OfAnOverloadDoesNotTakeTheLongestAnswerSoFarForTheLongest) {
+TEST(KaplanMeier, OverloadGivesInfiniteP99) {
   // Clients send `times` times as many requests as the server can answer, so a request that is sent
   // at time t waits for (times - 1) t. The last ones would wait longest, far beyond the run's end.
   for (const double times : {1.5, 2.0, 6.0}) {
@@ -87,7 +87,7 @@ TEST(KaplanMeier, OfAnOverloadDoesNotTakeTheLongestAnswerSoFarForTheLongest) {
     }
     const KaplanMeier estimate{ended, open};
     EXPECT_EQ(estimate.percentile(0.99), kForever) << times;
-    EXPECT_GT(estimate.never(), 0.01) << times;
+    EXPECT_GT(estimate.never_fraction(), 0.01) << times;
   }
 }
 
@@ -97,7 +97,7 @@ using Times = std::vector<std::pair<int, bool>>;
 /// The share that takes longer than `t`, as the product of the estimator's definition, with one
 /// factor for each single time. It ends where a time that ended would stand for more than
 /// four, unless fewer than ten are left.
-double longer_than(int t, const Times& times, std::size_t failed) {
+double reference_survival(int t, const Times& times, std::size_t failed) {
   const auto all = static_cast<double>(times.size() + failed);
   double share = 1;
   for (std::size_t i = 0; i < times.size() && times[i].first <= t; ++i) {
@@ -109,7 +109,7 @@ double longer_than(int t, const Times& times, std::size_t failed) {
   return share;
 }
 
-RC_GTEST_PROP(KaplanMeier, IsTheProductOfItsDefinition, ()) {
+RC_GTEST_PROP(KaplanMeier, MatchesProductLimitDefinition, ()) {
   Times times = *rc::gen::container<Times>(
       rc::gen::pair(rc::gen::inRange(0, 256), rc::gen::arbitrary<bool>()));
   const auto failed = static_cast<std::size_t>(*rc::gen::inRange(0, 4));
@@ -129,15 +129,15 @@ RC_GTEST_PROP(KaplanMeier, IsTheProductOfItsDefinition, ()) {
   double mean = 0;
   double before = 1;
   for (int t = 0; t < 256; ++t) {
-    const double longer = longer_than(t, times, failed);
-    mean += (before - longer) * t;
+    const double survival = reference_survival(t, times, failed);
+    mean += (before - survival) * t;
     // Where a step of the curve is as high as the percentile, rounding decides.
-    if (before - longer > 1e-9) {
-      RC_ASSERT(estimate.percentile(1 - (before + longer) / 2) == Duration{t});
+    if (before - survival > 1e-9) {
+      RC_ASSERT(estimate.percentile(1 - (before + survival) / 2) == Duration{t});
     }
-    before = longer;
+    before = survival;
   }
-  RC_ASSERT(std::abs(estimate.never() - before) < 1e-9);
+  RC_ASSERT(std::abs(estimate.never_fraction() - before) < 1e-9);
   if (before > 1e-9) {
     RC_ASSERT(estimate.percentile(1 - before / 2) == kForever);
     RC_ASSERT(estimate.longest() == kForever);
@@ -155,7 +155,7 @@ RC_GTEST_PROP(KaplanMeier, IsTheProductOfItsDefinition, ()) {
   }
 }
 
-RC_GTEST_PROP(KaplanMeier, WithoutOpenTimesIsTheHistogram, ()) {
+RC_GTEST_PROP(KaplanMeier, EqualsHistogramWithoutCensoring, ()) {
   Histogram ended;
   for (const int us : *rc::gen::container<std::vector<int>>(rc::gen::inRange(0, 1 << 30))) {
     ended.add(Duration{us} * 1000);
@@ -168,16 +168,16 @@ RC_GTEST_PROP(KaplanMeier, WithoutOpenTimesIsTheHistogram, ()) {
   RC_ASSERT(estimate.mean_ns() == ended.mean_ns());
 }
 
-RC_GTEST_PROP(OpenTimes, KnowAgesToAThousandthOfTheRun, ()) {
-  const auto passages = *rc::gen::container<std::vector<std::pair<int, bool>>>(
+RC_GTEST_PROP(OpenTimes, AgesAreAccurateToAThousandthOfTheRun, ()) {
+  const auto intervals = *rc::gen::container<std::vector<std::pair<int, bool>>>(
       rc::gen::pair(rc::gen::inRange(0, 1 << 30), rc::gen::arbitrary<bool>()));
   const auto scale = *rc::gen::element(1, 1000);
   const Time now{Duration{1 << 30} * scale};
-  OpenTimes all;
-  OpenTimes others;
+  InFlightStarts all;
+  InFlightStarts others;
   std::vector<Duration> open;
-  for (const auto& [start, ends] : passages) {
-    OpenTimes& part = open.size() % 2 == 0 ? all : others;
+  for (const auto& [start, ends] : intervals) {
+    InFlightStarts& part = open.size() % 2 == 0 ? all : others;
     const Time at{Duration{start} * scale};
     part.begin(at);
     if (ends) {
@@ -190,11 +190,11 @@ RC_GTEST_PROP(OpenTimes, KnowAgesToAThousandthOfTheRun, ()) {
   std::ranges::sort(open);
   const auto known = all.ages(now);
   std::size_t i = open.size();
-  for (const OpenTimes::Age& age : known) i -= age.count;
+  for (const InFlightStarts::Age& age : known) i -= age.count;
   for (std::size_t left_out = 0; left_out < i; ++left_out) {
     RC_ASSERT(open[left_out] * 1000 <= now - kStart + 100ms);
   }
-  for (const OpenTimes::Age& age : known) {
+  for (const InFlightStarts::Age& age : known) {
     for (std::uint64_t n = 0; n < age.count; ++n, ++i) {
       RC_ASSERT(i < open.size());
       RC_ASSERT(age.at_least <= open[i]);

@@ -39,7 +39,7 @@ void finish(Recorder& recorder, OperationId op, Time start, Time end,
   recorder.finished(last, reply, end);
 }
 
-struct Passage {
+struct PlannedRequest {
   int start_ms{};
   int late_ms{};  // how long after the intended start the client sends it
   int length_ms{};
@@ -47,33 +47,34 @@ struct Passage {
   int operation{};
 };
 
-RC_GTEST_PROP(Recorder, KeepsItsBooksWhateverTheInterleaving, ()) {
-  const auto passages = *rc::gen::container<std::vector<Passage>>(
-      rc::gen::build<Passage>(rc::gen::set(&Passage::start_ms, rc::gen::inRange(0, 10'000)),
-                              rc::gen::set(&Passage::late_ms, rc::gen::inRange(0, 50)),
-                              rc::gen::set(&Passage::length_ms, rc::gen::inRange(0, 3000)),
-                              rc::gen::set(&Passage::failure, rc::gen::inRange(0, 4)),
-                              rc::gen::set(&Passage::operation, rc::gen::inRange(0, 2))));
-  struct Happening {
+RC_GTEST_PROP(Recorder, CountsAreExactForAnyInterleaving, ()) {
+  const auto requests =
+      *rc::gen::container<std::vector<PlannedRequest>>(rc::gen::build<PlannedRequest>(
+          rc::gen::set(&PlannedRequest::start_ms, rc::gen::inRange(0, 10'000)),
+          rc::gen::set(&PlannedRequest::late_ms, rc::gen::inRange(0, 50)),
+          rc::gen::set(&PlannedRequest::length_ms, rc::gen::inRange(0, 3000)),
+          rc::gen::set(&PlannedRequest::failure, rc::gen::inRange(0, 4)),
+          rc::gen::set(&PlannedRequest::operation, rc::gen::inRange(0, 2))));
+  struct RequestEvent {
     Time when{};
-    std::size_t passage{};
+    std::size_t request_index{};
     bool end{};
   };
-  std::vector<Happening> order;
-  for (std::size_t i = 0; i < passages.size(); ++i) {
-    const Time start{1ms * passages[i].start_ms};
-    const Time sent = start + 1ms * passages[i].late_ms;
+  std::vector<RequestEvent> order;
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    const Time start{1ms * requests[i].start_ms};
+    const Time sent = start + 1ms * requests[i].late_ms;
     order.push_back({sent, i, false});
-    if (sent + 1ms * passages[i].length_ms <= Time{10s}) {
-      order.push_back({sent + 1ms * passages[i].length_ms, i, true});
+    if (sent + 1ms * requests[i].length_ms <= Time{10s}) {
+      order.push_back({sent + 1ms * requests[i].length_ms, i, true});
     }
   }
-  std::ranges::stable_sort(order, {}, &Happening::when);
+  std::ranges::stable_sort(order, {}, &RequestEvent::when);
   Recorder recorder(small_setup());
   std::uint64_t offered[2]{};
   std::uint64_t ended[2][kFailures]{};
-  for (const Happening& h : order) {
-    const Passage& p = passages[h.passage];
+  for (const RequestEvent& h : order) {
+    const PlannedRequest& p = requests[h.request_index];
     const auto op = static_cast<std::uint8_t>(p.operation);
     const Time start{1ms * p.start_ms};
     const bool measured = start >= Time{1s} && start < Time{9s};
@@ -81,7 +82,7 @@ RC_GTEST_PROP(Recorder, KeepsItsBooksWhateverTheInterleaving, ()) {
       finish(recorder, OperationId{op}, start, h.when, static_cast<Failure>(p.failure));
       if (measured) ++ended[op][p.failure];
     } else {
-      recorder.offered(OperationId{op}, Key{h.passage, 0}, start);
+      recorder.offered(OperationId{op}, Key{h.request_index, 0}, start);
       if (measured) ++offered[op];
     }
   }
@@ -94,7 +95,7 @@ RC_GTEST_PROP(Recorder, KeepsItsBooksWhateverTheInterleaving, ()) {
   }
 }
 
-TEST(Recorder, MeanInSystemIsLittlesLaw) {
+TEST(Recorder, MeanInSystemSatisfiesLittlesLaw) {
   Recorder recorder(small_setup());
   for (int s = 1; s < 9; ++s) {
     recorder.offered(kGet, {}, Time{1s * s});
@@ -104,13 +105,13 @@ TEST(Recorder, MeanInSystemIsLittlesLaw) {
   EXPECT_DOUBLE_EQ(recorder.mean_in_system(), 0.5);
 }
 
-TEST(RecorderDeathTest, AbortsWhenMoreEndThanBegan) {
+TEST(RecorderDeathTest, AbortsWhenMoreRequestsFinishThanStarted) {
   Recorder recorder(small_setup());
   finish(recorder, kGet, Time{2s}, Time{3s});
   EXPECT_DEATH(recorder.finish(Time{10s}, {}), "no operation ends more requests");
 }
 
-TEST(RecorderDeathTest, AbortsWhenATimeIsWrong) {
+TEST(RecorderDeathTest, AbortsOnOutOfOrderTimestamps) {
   Recorder recorder(small_setup());
   recorder.offered(kGet, {}, Time{2s});
   recorder.offered(kGet, {}, Time{4s});
@@ -118,7 +119,7 @@ TEST(RecorderDeathTest, AbortsWhenATimeIsWrong) {
   EXPECT_DEATH(recorder.finish(Time{10s}, {}), "Little's law");
 }
 
-TEST(Recorder, NodesCountFromTheEndOfTheWarmUp) {
+TEST(Recorder, NodeCountersExcludeWarmUp) {
   Recorder recorder(small_setup());
   recorder.add_node({.servers = 2});
   recorder.add_node({.servers = 1});
@@ -147,7 +148,7 @@ TEST(Recorder, NodesCountFromTheEndOfTheWarmUp) {
   EXPECT_DOUBLE_EQ(*recorder.timeline().mean_utilisation(1), 1.46 / 3);
 }
 
-TEST(Recorder, ANodeThatJoinsLaterCountsFromThen) {
+TEST(Recorder, NodeCapacityCountsFromJoinTime) {
   Recorder recorder(small_setup());
   recorder.add_node({});
   std::vector<NodeCounters> nodes(1);
@@ -159,7 +160,7 @@ TEST(Recorder, ANodeThatJoinsLaterCountsFromThen) {
   EXPECT_DOUBLE_EQ(recorder.capacity_s(NodeId{1}), 1);
 }
 
-TEST(Recorder, ShowsP99AroundAMove) {
+TEST(Recorder, ReportsP99BeforeDuringAndAfterRebalance) {
   Recorder recorder(small_setup());
   for (int s = 0; s < 9; ++s) {
     const Duration latency = s == 5 || s == 6 ? 40ms : 10ms;
@@ -168,7 +169,7 @@ TEST(Recorder, ShowsP99AroundAMove) {
       finish(recorder, kGet, Time{1s * s + 1ms * i}, Time{1s * s + 1ms * i + latency});
     }
   }
-  const AroundMove p99 = recorder.p99_around(kGet, Time{5200ms}, Time{6800ms});
+  const LatencyAroundRebalance p99 = recorder.p99_around(kGet, Time{5200ms}, Time{6800ms});
   // Equal latencies are the worst case for the timeline's percentiles: they are off by a bucket's
   // width, 1/16.
   EXPECT_NEAR(static_cast<double>(p99.before->count()), 10e6, 10e6 / 16);
@@ -178,7 +179,7 @@ TEST(Recorder, ShowsP99AroundAMove) {
   EXPECT_EQ(recorder.p99_around(kGet, Time{1s}, Time{3s}).before, std::nullopt) << "warm-up";
 }
 
-TEST(Recorder, CountsFailuresInTheP99AroundAMove) {
+TEST(Recorder, P99DuringRebalanceIncludesFailures) {
   Recorder recorder(small_setup());
   for (int s = 2; s < 8; ++s) {
     for (int i = 0; i < 100; ++i) {
@@ -188,7 +189,7 @@ TEST(Recorder, CountsFailuresInTheP99AroundAMove) {
       finish(recorder, kGet, start, start + 1ms, fails ? Failure::unavailable : Failure::none);
     }
   }
-  const AroundMove p99 = recorder.p99_around(kGet, Time{5s}, Time{6s});
+  const LatencyAroundRebalance p99 = recorder.p99_around(kGet, Time{5s}, Time{6s});
   EXPECT_LT(p99.before, 2ms);
   EXPECT_EQ(p99.during, kForever);
   EXPECT_LT(p99.after, 2ms);

@@ -30,7 +30,7 @@ Recorder::Sample sample_of(const std::vector<Duration>& latencies, std::uint64_t
   return s;
 }
 
-TEST(SampleSums, CountEachRequestAsOftenAsItStandsFor) {
+TEST(SampleSums, ScaleCountsBySampleWeight) {
   Samples all{1};
   all.add(sample_of({1ms, 2ms, 3ms}, 1), 10, 100);
   all.add(sample_of({5ms}), 1, 100);
@@ -44,7 +44,7 @@ TEST(SampleSums, CountEachRequestAsOftenAsItStandsFor) {
   EXPECT_DOUBLE_EQ(all.all().in_system_ns, 110);
 }
 
-TEST(SampleSums, RoundTheNumberOfAllAndNotThatOfEachBucket) {
+TEST(SampleSums, RoundTotalRatherThanEachBucket) {
   Samples all{1};
   std::vector<Duration> apart;
   for (int i = 1; i <= 1000; ++i) apart.push_back(i * 1ms);
@@ -54,7 +54,7 @@ TEST(SampleSums, RoundTheNumberOfAllAndNotThatOfEachBucket) {
 
 // 200 times 40 samples of 500 exponential latencies: the interval of 95% has the true percentile in
 // 190 cases on average, and in fewer than 176 with a probability of 1e-4.
-TEST(SampleErrors, CoverTheTruePercentile) {
+TEST(SampleErrors, IntervalCoversTruePercentile) {
   const RandomStream stream{1, Purpose::service};
   std::uint64_t draw = 0;
   const double truth = -std::log(0.05);
@@ -71,7 +71,7 @@ TEST(SampleErrors, CoverTheTruePercentile) {
       all.add(sample_of(latencies), 100, 1);
     }
     const double found = seconds(*all.all().operations[0].latency.percentile(0.95)) * 1e3;
-    const std::optional<double> error = all.percentile_error(all.every(), 0.95);
+    const std::optional<double> error = all.percentile_error(all.every_operation(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(truth / found - 1) <= *error ? 1 : 0;
   }
@@ -81,7 +81,7 @@ TEST(SampleErrors, CoverTheTruePercentile) {
 // 200 pairs of spans with the same load, each simulated from its beginning to its end: the interval
 // of one has the percentile of the other in some 186 cases (20 parts tell a variance to within a
 // third), and in fewer than 165 with a probability below 1e-5.
-TEST(SampleErrors, OfATimeThatStandsForItselfCoverThatOfOtherRequests) {
+TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
   const RandomStream stream{2, Purpose::service};
   std::uint64_t draw = 0;
   int covered = 0;
@@ -89,24 +89,25 @@ TEST(SampleErrors, OfATimeThatStandsForItselfCoverThatOfOtherRequests) {
     std::array<Samples, 2> spans{Samples{1}, Samples{1}};
     for (Samples& span : spans) {
       std::vector<Duration> latencies;
-      std::vector<Samples::Look> looks{{Samples::counts_of(OperationRecord{})}};
+      std::vector<Samples::Snapshot> snapshots{{Samples::counts_of(OperationRecord{})}};
       for (int i = 1; i <= 5000; ++i) {
         const double ms = exponential(stream.bits({.request = draw++}).a);
         latencies.push_back(Duration{static_cast<std::int64_t>(ms * 1e6) + 1});
         if (i % 250 == 0) {
-          looks.push_back({Samples::counts_of(sample_of(latencies).operations[0])});
+          snapshots.push_back({Samples::counts_of(sample_of(latencies).operations[0])});
         }
       }
-      span.add(sample_of(latencies), 1, 1, std::move(looks));
+      span.add(sample_of(latencies), 1, 1, std::move(snapshots));
     }
     const auto found = [](const Samples& s) {
       return seconds(*s.all().operations[0].latency.percentile(0.95));
     };
-    const std::optional<double> error = spans[0].percentile_error(spans[0].every(), 0.95);
+    const std::optional<double> error = spans[0].percentile_error(spans[0].every_operation(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(found(spans[1]) / found(spans[0]) - 1) <= *error ? 1 : 0;
     // More samples would not help.
-    EXPECT_LT(*spans[0].percentile_error(spans[0].every(), 0.95, Samples::Chance::of_time_left_out),
+    EXPECT_LT(*spans[0].percentile_error(spans[0].every_operation(), 0.95,
+                                         Samples::ErrorScope::of_time_left_out),
               0.01);
   }
   EXPECT_GE(covered, 165);
@@ -122,20 +123,20 @@ TEST(SampleErrors, AreNoSmallerThanOrderStatisticsAllow) {
     for (int i = 1; i <= 10; ++i) latencies.push_back(i * 10ms);
     all.add(sample_of(latencies), 1000, 1);
   }
-  EXPECT_TRUE(std::isinf(all.percentile_error(all.every(), 0.99).value()));
-  EXPECT_NEAR(all.percentile_error(all.every(), 0.9).value(), 10.0 / 90, 0.02);
+  EXPECT_TRUE(std::isinf(all.percentile_error(all.every_operation(), 0.99).value()));
+  EXPECT_NEAR(all.percentile_error(all.every_operation(), 0.9).value(), 10.0 / 90, 0.02);
 }
 
-TEST(SampleErrors, AreZeroWhereEverythingWasSimulatedAndUnknownOfOneSample) {
+TEST(SampleErrors, AreZeroIfFullySimulatedAndUnknownForOneSample) {
   Samples whole{1};
   whole.add(sample_of({1ms, 2ms, 3ms}, 1), 1, 5);
-  EXPECT_EQ(whole.failures_error(whole.every()), 0.0);
+  EXPECT_EQ(whole.failures_error(whole.every_operation()), 0.0);
   Samples one{1};
   one.add(sample_of({1ms, 2ms, 3ms}, 1), 7, 5);
-  EXPECT_EQ(one.failures_error(one.every()), std::nullopt);
+  EXPECT_EQ(one.failures_error(one.every_operation()), std::nullopt);
 }
 
-TEST(SkippedLoad, GoesOnAsInTheSampleUnlessMoreWasCounted) {
+TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
   struct Counters {
     std::uint64_t requests{};
     std::int64_t busy_ns{};
@@ -162,7 +163,7 @@ TEST(SkippedLoad, GoesOnAsInTheSampleUnlessMoreWasCounted) {
   EXPECT_EQ(node.busy_ns, 500);
 }
 
-TEST(RunCounters, BeginAnewWhenTheWarmUpEndsUnlessTheyCountFromTheStart) {
+TEST(RunCounters, ResetAfterWarmUpExceptWholeRunCounters) {
   std::uint64_t requests = 5;
   Bytes written{700};
   std::uint64_t since_start = 9;

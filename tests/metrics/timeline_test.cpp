@@ -15,7 +15,7 @@ namespace {
 constexpr OperationId kRead{0};
 constexpr OperationId kWrite{1};
 
-RC_GTEST_PROP(Timeline, DoubledEqualsTheWiderIntervalFromTheStart, ()) {
+RC_GTEST_PROP(Timeline, MergingRowsEqualsRecordingAtWiderInterval, ()) {
   const auto times =
       *rc::gen::nonEmpty(rc::gen::container<std::vector<int>>(rc::gen::inRange(0, 5000)));
   Timeline narrow(2, Duration{10}, 8);
@@ -58,7 +58,7 @@ TEST(Timeline, PercentilesAreWithinThreePointTwoPercent) {
   EXPECT_EQ(t.percentile(1, 5, kRead, 0.5), std::nullopt);
 }
 
-TEST(Timeline, CountsFailuresAsRequestsThatNeverCameBack) {
+TEST(Timeline, CountsFailuresAsInfiniteLatency) {
   Timeline t(2, 1s);
   for (int i = 0; i < 98; ++i) t.completed(kRead, Time{1ms}, latency_buckets::of(1ms));
   for (int i = 0; i < 2; ++i) t.failed(kRead, Time{1ms});
@@ -70,7 +70,7 @@ TEST(Timeline, CountsFailuresAsRequestsThatNeverCameBack) {
   EXPECT_EQ(t.percentile(0, 2, 0.99), kForever) << "3 of 101 failed";
 }
 
-TEST(Timeline, UtilisationIsTheLargestAndTheMeanOverItsSpans) {
+TEST(Timeline, MergedRowKeepsMaxAndMeanUtilization) {
   Timeline t(1, 1s, 2);
   t.utilisation(kStart, Time{1s}, 0.9, 0.2);
   t.utilisation(Time{1s}, Time{2s}, 0.5, 0.4);
@@ -82,26 +82,26 @@ TEST(Timeline, UtilisationIsTheLargestAndTheMeanOverItsSpans) {
   EXPECT_NEAR(*t.mean_utilisation(1), 0.1, 1e-12);
 }
 
-TEST(Timeline, CountsWhatWaitedForLongerThanAllOthersAsNeverBack) {
+TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
   const OperationId get{0};
   Timeline t(1, 1s, 4);
   for (int i = 0; i < 98; ++i) t.completed(get, Time{500ms}, latency_buckets::of(10ms));
-  t.still_open(get, Time{600ms}, 5ms, 1000);  // on their way
+  t.add_in_flight(get, Time{600ms}, 5ms, 1000);  // on their way
   EXPECT_LT(t.percentile(0, 1, get, 0.99), 11ms);
-  t.still_open(get, Time{600ms}, 1400ms, 2);
+  t.add_in_flight(get, Time{600ms}, 1400ms, 2);
   EXPECT_EQ(t.percentile(0, 1, get, 0.99), kForever);
   EXPECT_LT(t.percentile(0, 1, get, 0.98), 11ms);
   EXPECT_EQ(t.percentile(1, 2, get, 0.99), std::nullopt);
 }
 
-TEST(Timeline, KnowsWhereItsRowsEnd) {
+TEST(Timeline, NextBoundaryIsEndOfCurrentInterval) {
   const Timeline t(1, 100ms);
   EXPECT_EQ(t.next_boundary(kStart), Time{100ms});
   EXPECT_EQ(t.next_boundary(Time{99ms}), Time{100ms});
   EXPECT_EQ(t.next_boundary(Time{100ms}), Time{200ms});
 }
 
-RC_GTEST_PROP(Heatmap, DoubledEqualsTheWiderColumnsFromTheStart, ()) {
+RC_GTEST_PROP(Heatmap, MergingColumnsEqualsRecordingAtWiderColumns, ()) {
   const auto events =
       *rc::gen::nonEmpty(rc::gen::container<std::vector<std::pair<int, std::uint64_t>>>(
           rc::gen::pair(rc::gen::inRange(0, 3000), rc::gen::arbitrary<std::uint64_t>())));
@@ -124,7 +124,7 @@ RC_GTEST_PROP(Heatmap, DoubledEqualsTheWiderColumnsFromTheStart, ()) {
   for (const std::uint64_t left : rows) RC_ASSERT(left == 0u);
 }
 
-TEST(Heatmap, HasAsManyKeysOfASampleInEachRow) {
+TEST(Heatmap, RowsSplitSampledKeysEvenly) {
   // Keys that are digits as text are all in a small part of the positions.
   std::vector<std::uint64_t> sample;
   for (std::uint64_t i = 0; i < 1000; ++i) sample.push_back((std::uint64_t{'0'} << 56) + i * i);
