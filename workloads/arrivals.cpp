@@ -25,7 +25,7 @@ constexpr std::uint32_t kPhases = 1;
 constexpr std::uint32_t kCandidates = 2;
 
 /// A moment, kept in units of 2^-32 ns.
-class FineClock {
+class SubNanosecondClock {
  public:
   void advance(double nanoseconds) {
     // 1e18 ns is long after the end of any run. Time stops there instead of overflowing.
@@ -63,7 +63,7 @@ class Poisson final : public Arrivals {
  private:
   double mean_gap_ns_;
   RandomStream stream_;
-  FineClock clock_;
+  SubNanosecondClock clock_;
 };
 
 class Constant final : public Arrivals {
@@ -95,9 +95,9 @@ class Constant final : public Arrivals {
 /// Arrivals whose rate changes: in steps, by bursts, or both. Each request comes when the integral
 /// of the rate since the previous request has reached a number: 1 for equal gaps, and otherwise an
 /// exponential draw of mean 1.
-class Changing final : public Arrivals {
+class PiecewiseRateArrivals final : public Arrivals {
  public:
-  Changing(const ArrivalsConfig& c, std::uint64_t seed)
+  PiecewiseRateArrivals(const ArrivalsConfig& c, std::uint64_t seed)
       : steps_(c.steps.steps),
         on_(c.on),
         off_(c.off),
@@ -110,60 +110,60 @@ class Changing final : public Arrivals {
     if (bursts_) begin_phase();
   }
   Time next(RequestId request) override {
-    double need = equal_gaps_ ? (request.value == 0 ? 0.0 : 1.0)
-                              : portable::exponential(stream_.bits({.request = request.value}).a);
+    double target = equal_gaps_ ? (request.value == 0 ? 0.0 : 1.0)
+                                : portable::exponential(stream_.bits({.request = request.value}).a);
     for (;;) {
       const double rate = bursting_ ? on_rate_ : off_rate_;
-      const double left = std::min(left_of_phase_ns_, left_of_step_ns_);
-      const double has = rate * left;
-      if (need < has || clock_.nanoseconds() >= 4e18) {
-        const double wait = rate > 0 ? need / rate : 0;
-        pass(wait);
+      const double left = std::min(phase_left_ns_, step_left_ns_);
+      const double integral = rate * left;
+      if (target < integral || clock_.nanoseconds() >= 4e18) {
+        const double wait = rate > 0 ? target / rate : 0;
+        advance(wait);
         return clock_.now();
       }
-      need -= has;
-      pass(left);
-      change();
+      target -= integral;
+      advance(left);
+      handle_boundary();
     }
   }
   Time now() const override { return clock_.now(); }
   void skip_to(Time t) override {
     double rest = static_cast<double>((t - kStart).count()) - clock_.nanoseconds();
-    if (rest < 0) pass_back(-rest);
+    if (rest < 0) step_back(-rest);
     while (rest > 0) {
-      const double part = std::min({rest, left_of_phase_ns_, left_of_step_ns_});
-      pass(part);
+      const double part = std::min({rest, phase_left_ns_, step_left_ns_});
+      advance(part);
       rest -= part;
-      change();
+      handle_boundary();
     }
     clock_.advance_to(t);
   }
 
  private:
   /// Undoes the wait for a request that was drawn and is left out.
-  void pass_back(double nanoseconds) {
-    left_of_phase_ns_ += nanoseconds;
-    left_of_step_ns_ += nanoseconds;
+  void step_back(double nanoseconds) {
+    phase_left_ns_ += nanoseconds;
+    step_left_ns_ += nanoseconds;
   }
   /// Begins the next phase or step where one has ended.
-  void change() {
-    if (left_of_phase_ns_ <= 0) {
+  void handle_boundary() {
+    if (phase_left_ns_ <= 0) {
       bursting_ = !bursting_;
       begin_phase();
     }
-    if (left_of_step_ns_ <= 0) {
+    if (step_left_ns_ <= 0) {
       if (step_ + 1 < steps_.size()) ++step_;
       begin_step();
     }
   }
-  void pass(double nanoseconds) {
+  void advance(double nanoseconds) {
     clock_.advance(nanoseconds);
-    left_of_phase_ns_ -= nanoseconds;
-    left_of_step_ns_ -= nanoseconds;
+    phase_left_ns_ -= nanoseconds;
+    step_left_ns_ -= nanoseconds;
   }
   void begin_phase() {
     const RandomBits bits = stream_.bits({.request = phase_++, .entity = kPhases});
-    left_of_phase_ns_ = static_cast<double>((bursting_ ? on_ : off_).draw(bits.a).count());
+    phase_left_ns_ = static_cast<double>((bursting_ ? on_ : off_).draw(bits.a).count());
   }
   void begin_step() {
     on_rate_ = steps_[step_].rate.per_second * 1e-9;
@@ -173,9 +173,9 @@ class Changing final : public Arrivals {
       on_rate_ = on_rate_ * (on + off) / (on + off_ratio_ * off);
     }
     off_rate_ = on_rate_ * off_ratio_;
-    left_of_step_ns_ = step_ + 1 < steps_.size()
-                           ? static_cast<double>((steps_[step_ + 1].at - steps_[step_].at).count())
-                           : kForever;
+    step_left_ns_ = step_ + 1 < steps_.size()
+                        ? static_cast<double>((steps_[step_ + 1].at - steps_[step_].at).count())
+                        : kForever;
   }
   static constexpr double kForever = 1e19;  // in nanoseconds: after the end of any run
   std::vector<RateStep> steps_;
@@ -190,9 +190,9 @@ class Changing final : public Arrivals {
   bool bursting_{true};
   std::uint64_t phase_{};
   std::size_t step_{};
-  double left_of_phase_ns_{kForever};
-  double left_of_step_ns_{kForever};
-  FineClock clock_;
+  double phase_left_ns_{kForever};
+  double step_left_ns_{kForever};
+  SubNanosecondClock clock_;
 };
 
 /// Thinning (Lewis and Shedler 1979): arrivals are drawn at the highest rate. Each is kept with a
@@ -201,7 +201,7 @@ class Diurnal final : public Arrivals {
  public:
   Diurnal(const ArrivalsConfig& c, std::uint64_t seed)
       : amplitude_(c.amplitude),
-        turns_per_ns_(1 / static_cast<double>(c.period.count())),
+        periods_per_ns_(1 / static_cast<double>(c.period.count())),
         phase_(c.phase),
         gap_ns_(1e9 / (c.rate.per_second * (1 + c.amplitude))),
         stream_(seed, Purpose::arrival) {}
@@ -209,8 +209,8 @@ class Diurnal final : public Arrivals {
     for (;;) {
       const RandomBits bits = stream_.bits({.request = candidate_++, .entity = kCandidates});
       clock_.advance(portable::exponential(bits.a) * gap_ns_);
-      const double turns = clock_.nanoseconds() * turns_per_ns_ + phase_;
-      const double rate = 1 + amplitude_ * std::sin(kTwoPi * (turns - std::floor(turns)));
+      const double periods = clock_.nanoseconds() * periods_per_ns_ + phase_;
+      const double rate = 1 + amplitude_ * std::sin(kTwoPi * (periods - std::floor(periods)));
       if (unit(bits.b) * (1 + amplitude_) < rate || clock_.nanoseconds() >= 4e18) {
         return clock_.now();
       }
@@ -221,12 +221,12 @@ class Diurnal final : public Arrivals {
 
  private:
   double amplitude_;
-  double turns_per_ns_;
+  double periods_per_ns_;
   double phase_;
   double gap_ns_;
   RandomStream stream_;
   std::uint64_t candidate_{};
-  FineClock clock_;
+  SubNanosecondClock clock_;
 };
 
 }  // namespace
@@ -285,22 +285,22 @@ Rate mean_rate(const ArrivalsConfig& c, Duration run) {
   if (c.process == ArrivalProcess::closed_loop) return Rate{0};
   if (!c.steps.steps.empty()) return shardsim::mean_rate(c.steps.steps, run);
   if (c.process != ArrivalProcess::diurnal || run <= Duration{0}) return c.rate;
-  const double turns = static_cast<double>(run.count()) / static_cast<double>(c.period.count());
-  const double swing = std::cos(kTwoPi * c.phase) - std::cos(kTwoPi * (c.phase + turns));
-  return Rate{c.rate.per_second * (1 + c.amplitude * swing / (kTwoPi * turns))};
+  const double periods = static_cast<double>(run.count()) / static_cast<double>(c.period.count());
+  const double swing = std::cos(kTwoPi * c.phase) - std::cos(kTwoPi * (c.phase + periods));
+  return Rate{c.rate.per_second * (1 + c.amplitude * swing / (kTwoPi * periods))};
 }
 
 std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& c, std::uint64_t seed) {
   const bool steps = !c.steps.steps.empty();
   switch (c.process) {
     case ArrivalProcess::poisson:
-      if (steps) return std::make_unique<Changing>(c, seed);
+      if (steps) return std::make_unique<PiecewiseRateArrivals>(c, seed);
       return std::make_unique<Poisson>(c.rate, seed);
     case ArrivalProcess::constant:
-      if (steps) return std::make_unique<Changing>(c, seed);
+      if (steps) return std::make_unique<PiecewiseRateArrivals>(c, seed);
       return std::make_unique<Constant>(c.rate);
     case ArrivalProcess::on_off:
-      return std::make_unique<Changing>(c, seed);
+      return std::make_unique<PiecewiseRateArrivals>(c, seed);
     case ArrivalProcess::diurnal:
       return std::make_unique<Diurnal>(c, seed);
     case ArrivalProcess::closed_loop:

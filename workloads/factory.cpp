@@ -23,7 +23,7 @@ class Factory final : public WorkloadFactory {
   void set_key_exponent(double exponent) override { config_.keys.exponent = exponent; }
   void describe(Fields& f, std::span<const Operation> operations) override;
   bool may_have(std::string_view operation) const override {
-    return replays_operations() || draws(operation);
+    return replays_operations() || mix_includes(operation);
   }
   void set_base_folder(const std::string& folder) override { base_folder_ = folder; }
   std::unique_ptr<Workload> build(const WorkloadInput& input) const override;
@@ -34,14 +34,14 @@ class Factory final : public WorkloadFactory {
   }
 
  private:
-  void begin(std::span<const Operation> operations);
+  void init_default_mix(std::span<const Operation> operations);
   void describe_keys(Fields& f, std::span<const Operation> operations);
   void check_sources(Fields& f) const;
   void check_mix(Fields& f, std::span<const Operation> operations) const;
-  void say_what_is_unused(Fields& f, std::span<const Operation> operations) const;
-  bool draws(std::string_view operation) const;
-  bool draws(std::optional<OperationId> operation, std::span<const Operation> all) const {
-    return operation && draws(all[operation->index()].name);
+  void report_unused_settings(Fields& f, std::span<const Operation> operations) const;
+  bool mix_includes(std::string_view operation) const;
+  bool mix_includes(std::optional<OperationId> operation, std::span<const Operation> all) const {
+    return operation && mix_includes(all[operation->index()].name);
   }
   bool replays_operations() const {
     return has_trace_ && (!trace_.has_columns || !trace_.columns.operation.empty());
@@ -54,16 +54,16 @@ class Factory final : public WorkloadFactory {
 
   std::size_t preset_{};
   std::size_t profile_{};
-  bool begun_{};
+  bool initialized_{};
   GeneratedConfig config_{};
   bool has_trace_{};
   TraceConfig trace_{};
   std::string base_folder_{};
 };
 
-void Factory::begin(std::span<const Operation> operations) {
-  if (begun_) return;
-  begun_ = true;
+void Factory::init_default_mix(std::span<const Operation> operations) {
+  if (initialized_) return;
+  initialized_ = true;
   config_.mix = default_mix(operations);
 }
 
@@ -71,7 +71,7 @@ void Factory::begin(std::span<const Operation> operations) {
 // When the fields are visited again, as the writer of resolved configs does, preset and profile are
 // unchanged and so nothing is set again.
 void Factory::describe(Fields& f, std::span<const Operation> operations) {
-  begin(operations);
+  init_default_mix(operations);
   const std::size_t preset_before = preset_;
   const std::size_t profile_before = profile_;
   f.choice("preset", preset_, preset_options(),
@@ -110,14 +110,14 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
 
   check_sources(f);
   check_mix(f, operations);
-  say_what_is_unused(f, operations);
+  report_unused_settings(f, operations);
 }
 
 void Factory::describe_keys(Fields& f, std::span<const Operation> operations) {
   f.add(config_.keys);
   if (has_trace_) return;
   // Locality decides where inserted keys go, whatever the distribution of the old ones.
-  const bool inserts = draws(find_inserting(operations), operations);
+  const bool inserts = mix_includes(find_insert_operation(operations), operations);
   if (config_.keys.distribution == KeyDistribution::uniform && !inserts) {
     f.without_effect("locality", "all keys are equally popular");
   } else if (config_.keys.distribution == KeyDistribution::ycsb_scrambled && !inserts) {
@@ -125,21 +125,21 @@ void Factory::describe_keys(Fields& f, std::span<const Operation> operations) {
   }
 }
 
-bool Factory::draws(std::string_view operation) const {
+bool Factory::mix_includes(std::string_view operation) const {
   const auto found = config_.mix.find(operation);
   return found != config_.mix.end() && found->second > 0;
 }
 
 void Factory::check_sources(Fields& f) const {
-  const auto both = [&f](std::string_view field, std::string_view other) {
+  const auto report_conflict = [&f](std::string_view field, std::string_view other) {
     f.objection(field, fmt::format("there is a {} as well (./{}); a workload has one of them",
                                    other, other));
   };
-  if (preset_ != 0 && profile_ != 0) both("preset", "profile");
-  if (preset_ != 0 && has_trace_) both("preset", "trace");
-  if (profile_ != 0 && has_trace_) both("profile", "trace");
+  if (preset_ != 0 && profile_ != 0) report_conflict("preset", "profile");
+  if (preset_ != 0 && has_trace_) report_conflict("preset", "trace");
+  if (profile_ != 0 && has_trace_) report_conflict("profile", "trace");
   if (has_trace_ || profile_ == 0) return;
-  for (const MissingFigure& m : missing_figures(*profile(), config_)) {
+  for (const MissingValue& m : missing_values(*profile(), config_)) {
     f.objection(m.key, m.text);
   }
 }
@@ -148,12 +148,12 @@ void Factory::check_mix(Fields& f, std::span<const Operation> operations) const 
   if (replays_operations()) return;
   // An empty mix means that the profile lacks this figure, which is reported elsewhere.
   if (profile_ != 0 && config_.mix.empty()) return;
-  if (const std::optional<std::string> wrong = objection_to(config_.mix, operations)) {
-    f.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *wrong);
+  if (const std::optional<std::string> error = mix_error(config_.mix, operations)) {
+    f.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *error);
   }
 }
 
-void Factory::say_what_is_unused(Fields& f, std::span<const Operation> operations) const {
+void Factory::report_unused_settings(Fields& f, std::span<const Operation> operations) const {
   if (has_trace_) {
     f.without_effect("arrivals", "requests come when the trace says (./trace)");
     f.without_effect("keys", "the trace has its own keys (./trace)");
@@ -166,15 +166,16 @@ void Factory::say_what_is_unused(Fields& f, std::span<const Operation> operation
   }
   if (has_trace_) {
     f.without_effect("update_share", "writes of a trace have whole values (./trace)");
-  } else if (std::ranges::none_of(
-                 operations, [this](const Operation& o) { return o.updates && draws(o.name); })) {
+  } else if (std::ranges::none_of(operations, [this](const Operation& o) {
+               return o.updates && mix_includes(o.name);
+             })) {
     f.without_effect("update_share", "no operation of the mix updates a part of a record (./mix)");
   }
-  if (!replays_operations() && !draws(find_scanning(operations), operations)) {
+  if (!replays_operations() && !mix_includes(find_scan_operation(operations), operations)) {
     f.without_effect("scan_length", "no operation of the mix is a scan (./mix)");
   }
   if (!replays_operations() && std::ranges::none_of(operations, [this](const Operation& o) {
-        return o.several && draws(o.name);
+        return o.several && mix_includes(o.name);
       })) {
     f.without_effect("multi_keys", "no operation of the mix asks for several keys (./mix)");
   }
@@ -190,14 +191,15 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
     return std::make_unique<Replay>(replay, path(), input);
   }
   if (profile_ != 0) {
-    std::vector<Problem> lacking;
-    for (MissingFigure& m : missing_figures(*profile(), config_)) {
-      lacking.push_back({.setting = fmt::format("/workload/{}", m.key), .what = std::move(m.text)});
+    std::vector<Problem> problems;
+    for (MissingValue& m : missing_values(*profile(), config_)) {
+      problems.push_back(
+          {.setting = fmt::format("/workload/{}", m.key), .what = std::move(m.text)});
     }
-    if (!lacking.empty()) throw UsageError(lacking);
+    if (!problems.empty()) throw UsageError(problems);
   }
   GeneratedConfig config = config_;
-  if (!begun_) config.mix = default_mix(input.operations);  // no config was read
+  if (!initialized_) config.mix = default_mix(input.operations);  // no config was read
   if (const std::string& file = config.arrivals.steps.file; !file.empty()) {
     try {
       config.arrivals.steps.steps = read_rate_steps(path_from(base_folder_, file), file);
@@ -207,16 +209,16 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
   }
   if (config.arrivals.process == ArrivalProcess::on_off) {
     // Each burst is simulated, even if it is too short for a request.
-    constexpr double kMost = 1e8;
-    const double each_ns =
+    constexpr double kMaxBursts = 1e8;
+    const double cycle_ns =
         config.arrivals.on.nanoseconds().mean() + config.arrivals.off.nanoseconds().mean();
-    if (static_cast<double>(input.duration.count()) > kMost * each_ns) {
-      throw UsageError(
-          "/workload/arrivals/on",
-          fmt::format("the run would have {:.2g} bursts",
-                      static_cast<double>(input.duration.count()) / each_ns),
-          fmt::format("longer ones, at least {} with /off",
-                      readable_us(static_cast<double>(input.duration.count()) / kMost * 1e-3)));
+    if (static_cast<double>(input.duration.count()) > kMaxBursts * cycle_ns) {
+      throw UsageError("/workload/arrivals/on",
+                       fmt::format("the run would have {:.2g} bursts",
+                                   static_cast<double>(input.duration.count()) / cycle_ns),
+                       fmt::format("longer ones, at least {} with /off",
+                                   readable_us(static_cast<double>(input.duration.count()) /
+                                               kMaxBursts * 1e-3)));
     }
   }
   return std::make_unique<Generated>(config, input);

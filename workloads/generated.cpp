@@ -12,20 +12,20 @@ namespace shardsim::workloads {
 namespace {
 
 /// The largest number of keys that the run may have, including inserted ones.
-std::uint64_t room_for(const GeneratedConfig& c, double insert_share, Rate rate, Duration run) {
+std::uint64_t key_capacity(const GeneratedConfig& c, double insert_share, Rate rate, Duration run) {
   if (insert_share <= 0) return c.keys.count;
   if (c.arrivals.process == ArrivalProcess::closed_loop) return 2 * c.keys.count;
   const double expected = insert_share * rate.per_second * seconds(run);
-  const double most = 1.1 * expected + 6 * std::sqrt(expected) + 16;
-  return c.keys.count + static_cast<std::uint64_t>(std::min(most, 1e15));
+  const double max_inserts = 1.1 * expected + 6 * std::sqrt(expected) + 16;
+  return c.keys.count + static_cast<std::uint64_t>(std::min(max_inserts, 1e15));
 }
 
-KeySpace space_of(const GeneratedConfig& c, std::uint64_t room, std::uint64_t seed) {
+KeySpace make_key_space(const GeneratedConfig& c, std::uint64_t capacity, std::uint64_t seed) {
   const bool last = c.keys.new_keys == NewKeys::last;
-  return {room, c.keys.locality, seed, last ? c.keys.count : room};
+  return {capacity, c.keys.locality, seed, last ? c.keys.count : capacity};
 }
 
-double drift_of(const KeysConfig& c) {
+double effective_drift(const KeysConfig& c) {
   const bool drifts =
       c.distribution != KeyDistribution::uniform && c.distribution != KeyDistribution::latest;
   return drifts ? c.drift : 0;
@@ -36,18 +36,19 @@ double drift_of(const KeysConfig& c) {
 Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
     : config_(config),
       mix_(config.mix, input.operations),
-      inserting_(find_inserting(input.operations)),
-      scanning_(find_scanning(input.operations)),
+      insert_op_(find_insert_operation(input.operations)),
+      scan_op_(find_scan_operation(input.operations)),
       mean_rate_(workloads::mean_rate(config.arrivals, input.duration)),
       arrivals_(make_arrivals(config.arrivals, input.seed)),
       keys_(make_key_draw(config.keys, input.seed)),
-      space_(space_of(config, room_for(config, mix_.share(inserting_), mean_rate_, input.duration),
-                      input.seed)),
-      changes_(config.keys.flash, drift_of(config.keys), config.keys.count, input.seed),
+      space_(make_key_space(
+          config, key_capacity(config, mix_.share(insert_op_), mean_rate_, input.duration),
+          input.seed)),
+      changes_(config.keys.flash, effective_drift(config.keys), config.keys.count, input.seed),
       popularity_(keys_->popularity()),
       zones_(std::max(input.zones, 1u)),
       constant_size_(config.value_size.bytes().kind() == Distribution::Kind::constant),
-      keys_asked_(keys_of(input.operations, config.multi_keys)),
+      keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),
       operation_stream_(input.seed, Purpose::operation),
       size_stream_(input.seed, Purpose::value_size),
       scan_stream_(input.seed, Purpose::scan_length),
@@ -63,12 +64,12 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
       if (!hottest[i].name.empty()) names_.emplace(space_.number(i), hottest[i].name);
     }
   }
-  if (const double inserts = mix_.share(inserting_); inserts > 0) {
-    const auto fresh = static_cast<double>(space_.room() - config.keys.count);
+  if (const double inserts = mix_.share(insert_op_); inserts > 0) {
+    const auto new_keys = static_cast<double>(space_.capacity() - config.keys.count);
     for (PopularityGroup& g : popularity_.groups) g.share_each *= 1 - inserts;
-    popularity_.groups.push_back({inserts / fresh, fresh});
+    popularity_.groups.push_back({inserts / new_keys, new_keys});
     std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
-    popularity_.key_count += fresh;
+    popularity_.key_count += new_keys;
   }
   // Popularity changes during the run, so the shares of keys over the whole run are unknown.
   if (changes_.any()) popularity_.groups.clear();
@@ -87,7 +88,7 @@ std::string_view Generated::needs_every_request() const {
     return "requests come in bursts (/workload/arrivals/process)";
   }
   if (!config_.keys.flash.empty()) return "a key is suddenly popular (/workload/keys/flash)";
-  if (config_.keys.distribution == KeyDistribution::latest && mix_.share(inserting_) > 0) {
+  if (config_.keys.distribution == KeyDistribution::latest && mix_.share(insert_op_) > 0) {
     return "keys are popular only while they are new (/workload/keys/distribution)";
   }
   return {};
@@ -99,7 +100,7 @@ double Generated::expected_until(Time t) const {
 }
 
 void Generated::skip_to(Time t) {
-  const double inserts = mix_.share(inserting_);
+  const double inserts = mix_.share(insert_op_);
   if (inserts > 0) {
     skipped_inserts_ += inserts * (expected_until(t) - expected_until(arrivals_->now()));
     const auto whole = static_cast<std::uint64_t>(std::max(skipped_inserts_, 0.0));
@@ -107,9 +108,9 @@ void Generated::skip_to(Time t) {
     newest_ += whole;
     // As in insert(): new keys begin again with the first one where there is no more room.
     const std::uint64_t old = config_.keys.count;
-    if (newest_ >= space_.room()) {
-      newest_ = old + (newest_ - old) % (space_.room() - old);
-      full_ = true;
+    if (newest_ >= space_.capacity()) {
+      newest_ = old + (newest_ - old) % (space_.capacity() - old);
+      wrapped_ = true;
     }
   }
   arrivals_->skip_to(t);
@@ -123,20 +124,20 @@ Duration Generated::think_time(RequestId request) const {
   return config_.arrivals.think_time.draw(think_stream_.bits({.request = request.value}).a);
 }
 
-std::uint64_t Generated::insert() {
-  if (++newest_ == space_.room()) {
+std::uint64_t Generated::next_insert_index() {
+  if (++newest_ == space_.capacity()) {
     newest_ = config_.keys.count;
-    full_ = true;
+    wrapped_ = true;
   }
   return newest_;
 }
 
 void Generated::draw(Request& request) {
-  const DrawKey of_request{.request = request.id.value};
-  request.operation = mix_.draw(operation_stream_.bits(of_request).a);
-  inserted_ = request.operation == inserting_;
+  const DrawKey draw_key{.request = request.id.value};
+  request.operation = mix_.draw(operation_stream_.bits(draw_key).a);
+  inserted_ = request.operation == insert_op_;
   if (inserted_) {
-    drawn_ = {insert(), 0};
+    drawn_ = {next_insert_index(), 0};
   } else {
     drawn_ = keys_->draw(request.id, newest_);
     if (changes_.any()) [[unlikely]]
@@ -145,31 +146,31 @@ void Generated::draw(Request& request) {
   const std::uint64_t number = space_.number(drawn_.index);
   request.key = space_.key(number);
   request.detail() = request.key;
-  request.rows = keys_asked_[request.operation.index()];
+  request.rows = keys_per_request_[request.operation.index()];
   // further_key() draws the other keys among those that there are now.
   if (request.rows > 1) request.detail() = {.hash = newest_, .position = newest_};
-  if (request.operation == scanning_) {
-    const std::uint32_t length = config_.scan_length.draw(scan_stream_.bits(of_request).a);
-    const std::uint64_t last = std::min(number + length - 1, space_.room() - 1);
+  if (request.operation == scan_op_) {
+    const std::uint32_t length = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
+    const std::uint64_t last = std::min(number + length - 1, space_.capacity() - 1);
     request.last_key = space_.key(last);
     request.rows = static_cast<std::uint32_t>(last - number + 1);
   }
   request.value_size = constant_size_ ? config_.value_size.draw(0)
-                                      : config_.value_size.draw(size_stream_.bits(of_request).a);
+                                      : config_.value_size.draw(size_stream_.bits(draw_key).a);
   request.update_share = written_share_[request.operation.index()];
   request.zone = ZoneId{0};
   if (zones_ > 1) {
-    const std::uint64_t bits = zone_stream_.bits(of_request).a;
+    const std::uint64_t bits = zone_stream_.bits(draw_key).a;
     request.zone = ZoneId{static_cast<std::uint32_t>(below(bits, zones_))};
   }
 }
 
 Key Generated::further_key(const Request& request, std::uint32_t i) const {
   // These draws are those of a request that never comes.
-  constexpr unsigned kMostRequests = 44;
-  const RequestId own{request.id.value + (std::uint64_t{i} << kMostRequests)};
-  std::uint64_t index = keys_->draw(own, request.detail().hash).index;
-  if (changes_.any()) index = changes_.key_at(index, own, request.intended_start);
+  constexpr unsigned kRequestIdBits = 44;
+  const RequestId synthetic_id{request.id.value + (std::uint64_t{i} << kRequestIdBits)};
+  std::uint64_t index = keys_->draw(synthetic_id, request.detail().hash).index;
+  if (changes_.any()) index = changes_.key_at(index, synthetic_id, request.intended_start);
   return space_.key(space_.number(index));
 }
 
@@ -181,7 +182,7 @@ std::optional<std::uint64_t> Generated::last_rank() const {
 bool Generated::new_keys_last() const {
   const bool last =
       config_.keys.new_keys == NewKeys::last || config_.keys.locality == Locality::adjacent;
-  return last && space_.room() > config_.keys.count;
+  return last && space_.capacity() > config_.keys.count;
 }
 
 std::vector<std::uint64_t> Generated::sorted_positions() const {
@@ -213,7 +214,7 @@ Bytes Generated::mean_value_size() const {
 
 namespace {
 
-void ycsb(GeneratedConfig& c, KeyDistribution keys, MixConfig mix) {
+void apply_ycsb_preset(GeneratedConfig& c, KeyDistribution keys, MixConfig mix) {
   c.keys.distribution = keys;
   c.keys.new_keys = NewKeys::anywhere;  // CoreWorkload's `insertorder` is "hashed"
   c.mix = std::move(mix);
@@ -226,28 +227,28 @@ constexpr auto kZipfian = KeyDistribution::ycsb_scrambled;
 constexpr std::array<Preset, 6> kPresets{{
     {"ycsb_a", "YCSB A, update heavy: 50% get, 50% put, zipfian",
      [](GeneratedConfig& c) {
-       ycsb(c, kZipfian, {{"get", 0.5}, {"put", 0.5}});
+       apply_ycsb_preset(c, kZipfian, {{"get", 0.5}, {"put", 0.5}});
      }},
     {"ycsb_b", "YCSB B, read mostly: 95% get, 5% put, zipfian",
      [](GeneratedConfig& c) {
-       ycsb(c, kZipfian, {{"get", 0.95}, {"put", 0.05}});
+       apply_ycsb_preset(c, kZipfian, {{"get", 0.95}, {"put", 0.05}});
      }},
     {"ycsb_c", "YCSB C, read only: 100% get, zipfian",
      [](GeneratedConfig& c) {
-       ycsb(c, kZipfian, {{"get", 1.0}});
+       apply_ycsb_preset(c, kZipfian, {{"get", 1.0}});
      }},
     {"ycsb_d", "YCSB D, read latest: 95% get, 5% insert, latest",
      [](GeneratedConfig& c) {
-       ycsb(c, KeyDistribution::latest, {{"get", 0.95}, {"insert", 0.05}});
+       apply_ycsb_preset(c, KeyDistribution::latest, {{"get", 0.95}, {"insert", 0.05}});
      }},
     {"ycsb_e", "YCSB E, short ranges: 95% scan of 1 to 100 records, 5% insert, zipfian",
      [](GeneratedConfig& c) {
-       ycsb(c, kZipfian, {{"scan", 0.95}, {"insert", 0.05}});
+       apply_ycsb_preset(c, kZipfian, {{"scan", 0.95}, {"insert", 0.05}});
        c.scan_length = ScanLength{};
      }},
     {"ycsb_f", "YCSB F: 50% get, 50% read-modify-write, zipfian",
      [](GeneratedConfig& c) {
-       ycsb(c, kZipfian, {{"get", 0.5}, {"read_modify_write", 0.5}});
+       apply_ycsb_preset(c, kZipfian, {{"get", 0.5}, {"read_modify_write", 0.5}});
      }},
 }};
 

@@ -51,7 +51,7 @@ class Generated final : public Workload {
   const Popularity& popularity() const override { return popularity_; }
   double key_count() const override { return static_cast<double>(config_.keys.count); }
   double records() const override {
-    return static_cast<double>(full_ ? space_.room() : newest_ + 1);
+    return static_cast<double>(wrapped_ ? space_.capacity() : newest_ + 1);
   }
   std::optional<Key> key(std::uint64_t i) const override { return space_.key(space_.number(i)); }
   std::vector<std::uint64_t> sorted_positions() const override;
@@ -71,11 +71,11 @@ class Generated final : public Workload {
   }
 
  private:
-  std::uint64_t insert();
+  std::uint64_t next_insert_index();
   GeneratedConfig config_;
   Mix mix_;
-  std::optional<OperationId> inserting_;
-  std::optional<OperationId> scanning_;
+  std::optional<OperationId> insert_op_;
+  std::optional<OperationId> scan_op_;
   Rate mean_rate_;
   std::unique_ptr<Arrivals> arrivals_;
   std::unique_ptr<KeyDraw> keys_;
@@ -84,8 +84,8 @@ class Generated final : public Workload {
   Popularity popularity_;
   std::uint32_t zones_;
   bool constant_size_;
-  std::vector<std::uint32_t> keys_asked_;  ///< by operation; see keys_of()
-  std::vector<float> written_share_;       ///< part of a value that is written, by operation
+  std::vector<std::uint32_t> keys_per_request_;  ///< by operation; see keys_per_operation()
+  std::vector<float> written_share_;             ///< part of a value that is written, by operation
   RandomStream operation_stream_;
   RandomStream size_stream_;
   RandomStream scan_stream_;
@@ -94,7 +94,7 @@ class Generated final : public Workload {
   std::uint64_t next_id_{};
   double skipped_inserts_{};  ///< the part of an insert that skip_to() has left over
   std::uint64_t newest_;      ///< number of the key that was inserted last, in order of insertion
-  bool full_{};               ///< whether inserts have begun again with the first inserted key
+  bool wrapped_{};            ///< whether inserts have begun again with the first inserted key
   std::unordered_map<std::uint64_t, std::string> names_;  ///< by KeySpace::number(); may be empty
   DrawnKey drawn_{};                                      ///< the key of the last request
   bool inserted_{};  ///< whether the last request was an insert

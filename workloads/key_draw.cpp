@@ -19,9 +19,9 @@ double power(double x, double y) { return portable::exp(y * portable::log(x)); }
 
 YcsbZipfian::YcsbZipfian(std::uint64_t keys)
     : keys_(keys),
-      second_(1 + power(0.5, kTheta)),
+      item1_threshold_(1 + power(0.5, kTheta)),
       alpha_(1 / (1 - kTheta)),
-      eta_((1 - power(2 / kItems, 1 - kTheta)) / (1 - second_ / kZeta)),
+      eta_((1 - power(2 / kItems, 1 - kTheta)) / (1 - item1_threshold_ / kZeta)),
       head_items_(65536) {
   rank_head();
 }
@@ -39,7 +39,7 @@ std::uint64_t YcsbZipfian::item(std::uint64_t bits) const {
   const double u = unit(bits);
   const double uz = u * kZeta;
   if (uz < 1) return 0;
-  if (uz < second_) return 1;
+  if (uz < item1_threshold_) return 1;
   return static_cast<std::uint64_t>(kItems * power(eta_ * u - eta_ + 1, alpha_));
 }
 
@@ -72,25 +72,25 @@ void YcsbZipfian::rank_head() {
   });
   for (std::size_t i = 0; i < head_.size(); ++i) head_[i].rank = i;
   std::ranges::sort(head_, {}, &Head::key);
-  maybe_.resize((std::size_t{1} << kFilterBits) / 64);
+  head_filter_.resize((std::size_t{1} << kFilterBits) / 64);
   for (const Head& h : head_) {
-    maybe_[filter_bit(h.key) / 64] |= std::uint64_t{1} << (filter_bit(h.key) % 64);
+    head_filter_[filter_bit(h.key) / 64] |= std::uint64_t{1} << (filter_bit(h.key) % 64);
   }
   for (std::uint64_t i = 0; i < static_cast<std::uint64_t>(head_items_); ++i) {
-    item_rank_.push_back(static_cast<std::uint32_t>(in_head(key(i))->rank));
+    item_rank_.push_back(static_cast<std::uint32_t>(find_in_head(key(i))->rank));
   }
 }
 
-const YcsbZipfian::Head* YcsbZipfian::in_head(std::uint64_t key) const {
+const YcsbZipfian::Head* YcsbZipfian::find_in_head(std::uint64_t key) const {
   const std::size_t bit = filter_bit(key);
-  if ((maybe_[bit / 64] >> (bit % 64) & 1) == 0) return nullptr;
+  if ((head_filter_[bit / 64] >> (bit % 64) & 1) == 0) return nullptr;
   const auto found = std::ranges::lower_bound(head_, key, {}, &Head::key);
   return found != head_.end() && found->key == key ? &*found : nullptr;
 }
 
 std::uint64_t YcsbZipfian::rank(std::uint64_t item, std::uint64_t key) const {
   if (item < item_rank_.size()) return item_rank_[item];
-  if (const Head* head = in_head(key)) return head->rank;
+  if (const Head* head = find_in_head(key)) return head->rank;
   return std::clamp<std::uint64_t>(item, head_.size(), keys_);
 }
 
@@ -109,7 +109,7 @@ Popularity YcsbZipfian::popularity() const {
     if (rank <= ranked) return shares[static_cast<std::size_t>(rank) - 1];
     return shares.back() + below_item(head_items_ + rank - ranked) - below_item(head_items_);
   };
-  return grouped(keys, [&](double from, double to) {
+  return group_by_rank(keys, [&](double from, double to) {
     return below_rank(to) - below_rank(from) + spread * (to - from);
   });
 }
@@ -117,9 +117,10 @@ Popularity YcsbZipfian::popularity() const {
 namespace {
 
 /// Distributions that draw a key from the 128 random bits of one request.
-class OneDraw : public KeyDraw {
+class SingleDrawDistribution : public KeyDraw {
  public:
-  OneDraw(std::uint64_t count, std::uint64_t seed) : count_(count), stream_(seed, Purpose::key) {}
+  SingleDrawDistribution(std::uint64_t count, std::uint64_t seed)
+      : count_(count), stream_(seed, Purpose::key) {}
 
  protected:
   RandomBits bits(RequestId request) const { return stream_.bits({.request = request.value}); }
@@ -128,9 +129,9 @@ class OneDraw : public KeyDraw {
   RandomStream stream_;
 };
 
-class Uniform final : public OneDraw {
+class Uniform final : public SingleDrawDistribution {
  public:
-  using OneDraw::OneDraw;
+  using SingleDrawDistribution::SingleDrawDistribution;
   DrawnKey draw(RequestId request, std::uint64_t) const override {
     const std::uint64_t i = below(bits(request).a, count_);
     return {i, i};
@@ -150,7 +151,7 @@ class ZipfKeys : public KeyDraw {
     const double s = zipf_.exponent();
     const auto n = static_cast<double>(zipf_.size());
     const double total = harmonic(0, n, s);
-    return grouped(n, [=](double from, double to) { return harmonic(from, to, s) / total; });
+    return group_by_rank(n, [=](double from, double to) { return harmonic(from, to, s) / total; });
   }
 
  protected:
@@ -167,9 +168,9 @@ class Latest final : public ZipfKeys {
   }
 };
 
-class Hotspot final : public OneDraw {
+class Hotspot final : public SingleDrawDistribution {
  public:
-  Hotspot(const KeysConfig& c, std::uint64_t seed) : OneDraw(c.count, seed) {
+  Hotspot(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
     const double keys = std::floor(c.hot_keys * count() + 0.5);
     hot_ = std::clamp<std::uint64_t>(static_cast<std::uint64_t>(keys), 1, count_);
     hot_requests_ = hot_ == count_ ? 1 : c.hot_requests;
@@ -199,9 +200,10 @@ class Hotspot final : public OneDraw {
 /// The popularities of the keys are lognormal. The most popular fraction q of the keys has the
 /// share Phi(sigma - z) of the requests, where z is the normal quantile of 1 - q. The inverse of
 /// this function turns a uniform number into a rank.
-class Lognormal final : public OneDraw {
+class Lognormal final : public SingleDrawDistribution {
  public:
-  Lognormal(const KeysConfig& c, std::uint64_t seed) : OneDraw(c.count, seed), sigma_(c.sigma) {}
+  Lognormal(const KeysConfig& c, std::uint64_t seed)
+      : SingleDrawDistribution(c.count, seed), sigma_(c.sigma) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
     const double q = normal(standard_normal(bits(request).a) - sigma_);
     const auto rank = std::min(static_cast<std::uint64_t>(q * count()), count_ - 1);
@@ -212,7 +214,7 @@ class Lognormal final : public OneDraw {
       if (ranks <= 0) return 0.0;
       return ranks >= count() ? 1.0 : normal(sigma_ + quantile(ranks / count()));
     };
-    return grouped(count(), [&](double from, double to) { return top(to) - top(from); });
+    return group_by_rank(count(), [&](double from, double to) { return top(to) - top(from); });
   }
 
  private:
@@ -223,9 +225,10 @@ class Lognormal final : public OneDraw {
   double sigma_;
 };
 
-class YcsbScrambled final : public OneDraw {
+class YcsbScrambled final : public SingleDrawDistribution {
  public:
-  YcsbScrambled(std::uint64_t count, std::uint64_t seed) : OneDraw(count, seed), zipfian_(count) {}
+  YcsbScrambled(std::uint64_t count, std::uint64_t seed)
+      : SingleDrawDistribution(count, seed), zipfian_(count) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
     const std::uint64_t item = zipfian_.item(bits(request).a);
     return {zipfian_.key(item), item};
@@ -239,9 +242,9 @@ class YcsbScrambled final : public OneDraw {
 
 /// The hottest keys have the shares that the config lists, and the others follow Zipf's law. A key
 /// is drawn from the same groups that popularity() describes.
-class Measured final : public OneDraw {
+class Measured final : public SingleDrawDistribution {
  public:
-  Measured(const KeysConfig& c, std::uint64_t seed) : OneDraw(c.count, seed) {
+  Measured(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
     const double listed = std::min(static_cast<double>(c.hottest.size()), count());
     std::vector<double> top{0};
     for (const HotKeyConfig& key : c.hottest) top.push_back(top.back() + key.share);
@@ -250,7 +253,7 @@ class Measured final : public OneDraw {
     const bool others = listed < count() && of_listed < 1;
     const double total = others ? 1 : of_listed;
     const double others_total = others ? harmonic(listed, count(), c.tail_exponent) : 1;
-    popularity_ = grouped(count(), [&](double from, double to) {
+    popularity_ = group_by_rank(count(), [&](double from, double to) {
       const double own = top[static_cast<std::size_t>(std::min(to, listed))] -
                          top[static_cast<std::size_t>(std::min(from, listed))];
       if (!others || to <= listed) return own / total;

@@ -54,16 +54,17 @@ class YcsbZipfian {
     return static_cast<std::size_t>((key * 0x9e3779b97f4a7c15u) >> (64 - kFilterBits));
   }
   void rank_head();
-  const Head* in_head(std::uint64_t key) const;
+  const Head* find_in_head(std::uint64_t key) const;
   std::uint64_t keys_;
-  double second_;  ///< the item is 1 if u times zeta (`uz` in YCSB) is below this
+  double item1_threshold_;  ///< the item is 1 if u times zeta (`uz` in YCSB) is below this
   double alpha_;
   double eta_;
   double head_items_;
   std::vector<Head> head_;  ///< the keys of the most popular items, ordered by key
   /// Popularity rank of the key of each of the most popular items.
   std::vector<std::uint32_t> item_rank_;
-  std::vector<std::uint64_t> maybe_;  ///< a filter of the keys in head_: one bit for each hash
+  std::vector<std::uint64_t>
+      head_filter_;  ///< a filter of the keys in head_: one bit for each hash
 };
 
 /// A drawn key: its number, and its place in the order in which its distribution draws.

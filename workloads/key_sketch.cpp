@@ -15,7 +15,7 @@ void KeySketch::add(std::uint64_t hash, std::string_view text) {
   const auto differs =
       std::mismatch(text.begin(), text.begin() + std::min(prefix_, length), first_.begin());
   prefix_ = static_cast<std::size_t>(differs.first - text.begin());
-  if (hash > largest_) return;
+  if (hash > max_hash_) return;
   Entry entry{.hash = hash};
   std::memcpy(entry.text.data(), text.data(), length);
   entries_.push_back(entry);
@@ -28,17 +28,17 @@ void KeySketch::keep_smallest() const {
   std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
     return a.hash != b.hash ? a.hash < b.hash : a.text < b.text;
   });
-  const auto repeats = std::ranges::unique(entries_, {}, &Entry::hash);
-  entries_.erase(repeats.begin(), repeats.end());
+  const auto duplicates = std::ranges::unique(entries_, {}, &Entry::hash);
+  entries_.erase(duplicates.begin(), duplicates.end());
   if (entries_.size() <= kKept) return;
   entries_.resize(kKept);
-  largest_ = entries_.back().hash;
+  max_hash_ = entries_.back().hash;
 }
 
 double KeySketch::distinct() const {
   keep_smallest();
-  if (largest_ == UINT64_MAX) return static_cast<double>(entries_.size());
-  return (static_cast<double>(kKept) - 1) / (static_cast<double>(largest_) * 0x1p-64);
+  if (max_hash_ == UINT64_MAX) return static_cast<double>(entries_.size());
+  return (static_cast<double>(kKept) - 1) / (static_cast<double>(max_hash_) * 0x1p-64);
 }
 
 std::uint64_t KeySketch::position_of(std::string_view text, std::size_t prefix) {
@@ -57,8 +57,8 @@ std::vector<std::uint64_t> KeySketch::sorted_positions() const {
     positions.push_back(position_of({e.text.data(), e.text.size()}, prefix_));
   }
   std::ranges::sort(positions);
-  const auto repeats = std::ranges::unique(positions);
-  positions.erase(repeats.begin(), repeats.end());
+  const auto duplicates = std::ranges::unique(positions);
+  positions.erase(duplicates.begin(), duplicates.end());
   return positions;
 }
 

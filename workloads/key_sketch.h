@@ -35,7 +35,7 @@ class KeySketch {
   };
   void keep_smallest() const;
   mutable std::vector<Entry> entries_;  ///< may hold a key several times, until keep_smallest()
-  mutable std::uint64_t largest_{UINT64_MAX};  ///< keys with larger hashes are not in the sample
+  mutable std::uint64_t max_hash_{UINT64_MAX};  ///< keys with larger hashes are not in the sample
   std::array<char, kText> first_{};
   std::size_t prefix_{};
   bool any_{};

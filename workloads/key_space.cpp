@@ -29,14 +29,15 @@ std::uint64_t high_product(std::uint64_t a, std::uint64_t b) {
 
 }  // namespace
 
-KeySpace::KeySpace(std::uint64_t room, Locality locality, std::uint64_t seed, std::uint64_t mixed)
-    : room_(room),
-      mixed_(locality == Locality::scattered ? mixed : 0),
-      order_(mixed, seed),
+KeySpace::KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed,
+                   std::uint64_t permuted)
+    : capacity_(capacity),
+      permuted_(locality == Locality::scattered ? permuted : 0),
+      order_(permuted, seed),
       hash_seed_(RandomStream{seed, Purpose::identity}.bits({}).a) {
   const Wide all = (static_cast<Wide>(1) << 64);
-  step_ = room == 1 ? 0 : static_cast<std::uint64_t>(all / room);
-  fraction_ = room == 1 ? 0 : static_cast<std::uint64_t>(((all % room) << 64) / room);
+  step_ = capacity == 1 ? 0 : static_cast<std::uint64_t>(all / capacity);
+  fraction_ = capacity == 1 ? 0 : static_cast<std::uint64_t>(((all % capacity) << 64) / capacity);
 }
 
 std::uint64_t KeySpace::position(std::uint64_t number) const {
@@ -52,7 +53,8 @@ Key KeySpace::key(std::uint64_t number) const {
 }
 
 std::optional<std::uint64_t> KeySpace::number_of(const Key& k) const {
-  const std::uint64_t number = high_product(k.position, room_);  // since positions are rounded up
+  const std::uint64_t number =
+      high_product(k.position, capacity_);  // since positions are rounded up
   return key(number) == k ? std::optional{number} : std::nullopt;
 }
 

@@ -33,12 +33,12 @@ class Permutation {
   // The number is even, since the two halves swap after each round.
   static constexpr std::size_t kRounds = 6;
 
-  static std::uint64_t noise(std::uint64_t x, std::uint64_t key, std::uint64_t size) {
+  static std::uint64_t round_function(std::uint64_t x, std::uint64_t key, std::uint64_t size) {
     x = (x + key) * 0x9e3779b97f4a7c15u;
     x = (x ^ (x >> 32)) * 0xd6e8feb86659fd93u;
     return below(x ^ (x >> 32), size);
   }
-  static std::uint64_t plus(std::uint64_t x, std::uint64_t y, std::uint64_t size) {
+  static std::uint64_t add_mod(std::uint64_t x, std::uint64_t y, std::uint64_t size) {
     const std::uint64_t sum = x + y;
     return sum >= size ? sum - size : sum;
   }
@@ -46,8 +46,8 @@ class Permutation {
     std::uint64_t left = i / right_size_;
     std::uint64_t right = i - left * right_size_;
     for (std::size_t r = 0; r < kRounds; r += 2) {
-      left = plus(left, noise(right, keys_[r], left_size_), left_size_);
-      right = plus(right, noise(left, keys_[r + 1], right_size_), right_size_);
+      left = add_mod(left, round_function(right, keys_[r], left_size_), left_size_);
+      right = add_mod(right, round_function(left, keys_[r + 1], right_size_), right_size_);
     }
     return left * right_size_ + right;
   }
@@ -55,8 +55,10 @@ class Permutation {
     std::uint64_t left = i / right_size_;
     std::uint64_t right = i - left * right_size_;
     for (std::size_t r = kRounds; r > 0; r -= 2) {
-      right = plus(right, right_size_ - noise(left, keys_[r - 1], right_size_), right_size_);
-      left = plus(left, left_size_ - noise(right, keys_[r - 2], left_size_), left_size_);
+      right = add_mod(right, right_size_ - round_function(left, keys_[r - 1], right_size_),
+                      right_size_);
+      left =
+          add_mod(left, left_size_ - round_function(right, keys_[r - 2], left_size_), left_size_);
     }
     return left * right_size_ + right;
   }
@@ -76,23 +78,26 @@ class Permutation {
 /// room, rounded up, or one more.
 class KeySpace {
  public:
-  KeySpace(std::uint64_t room, Locality locality, std::uint64_t seed)
-      : KeySpace(room, locality, seed, room) {}
-  KeySpace(std::uint64_t room, Locality locality, std::uint64_t seed, std::uint64_t mixed);
+  KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed)
+      : KeySpace(capacity, locality, seed, capacity) {}
+  KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed, std::uint64_t permuted);
 
-  std::uint64_t room() const { return room_; }
+  std::uint64_t capacity() const { return capacity_; }
   /// Returns the number of the i-th key in order of popularity or insertion. Numbers follow key
   /// order.
-  std::uint64_t number(std::uint64_t i) const { return i < mixed_ ? order_(i) : i; }
+  std::uint64_t number(std::uint64_t i) const { return i < permuted_ ? order_(i) : i; }
   /// Returns the key with this number, which must be below room().
   Key key(std::uint64_t number) const;
   /// Returns the number of a key, or nullopt for a key of another key space.
   std::optional<std::uint64_t> number_of(const Key& key) const;
 
+  // Compatibility aliases.
+  std::uint64_t room() const { return capacity(); }
+
  private:
   std::uint64_t position(std::uint64_t number) const;
-  std::uint64_t room_;
-  std::uint64_t mixed_;  ///< how many keys are in the order of `order_`
+  std::uint64_t capacity_;
+  std::uint64_t permuted_;  ///< how many keys are in the order of `order_`
   Permutation order_;
   std::uint64_t hash_seed_;
   std::uint64_t step_{};      ///< whole part of 2^64 / room

@@ -20,15 +20,15 @@ KeyChanges::KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint
                        std::uint64_t seed)
     : flashes_(std::move(flashes)),
       keys_(keys),
-      flash_chance_(seed, Purpose::flash),
-      drift_chance_(seed, Purpose::drift) {
+      flash_stream_(seed, Purpose::flash),
+      drift_stream_(seed, Purpose::drift) {
   // With a drift of 1e-8 a minute, a rank changes once in 190 years. Below that, ranks never
   // change.
   if (drift > 1e-8) period_ = Duration{static_cast<std::int64_t>(60e9 / drift + 0.5)};
 }
 
 std::uint64_t KeyChanges::flash_key(std::size_t i) const {
-  const RandomBits bits = flash_chance_.bits({.request = i, .entity = 1});
+  const RandomBits bits = flash_stream_.bits({.request = i, .entity = 1});
   return below(bits.a, keys_);
 }
 
@@ -37,7 +37,7 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
     const FlashConfig& flash = flashes_[i];
     if (when - kStart < flash.at || when - kStart - flash.at >= flash.lasting) continue;
     const RandomBits bits =
-        flash_chance_.bits({.request = request.value, .replica = static_cast<std::uint16_t>(i)});
+        flash_stream_.bits({.request = request.value, .replica = static_cast<std::uint16_t>(i)});
     if (unit(bits.a) < flash.share) return flash_key(i);
   }
   return period_ > Duration{0} ? drifted(key, when) : key;
@@ -47,11 +47,12 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
 // over time, and the key of a rank can be computed without going through the rank's history.
 std::uint64_t KeyChanges::drifted(std::uint64_t key, Time when) const {
   const auto period = static_cast<std::uint64_t>(period_.count());
-  const std::uint64_t phase = below(drift_chance_.bits({.request = key}).a, period);
-  const std::uint64_t turn = (static_cast<std::uint64_t>((when - kStart).count()) + phase) / period;
-  if (turn == 0) return key;
+  const std::uint64_t phase = below(drift_stream_.bits({.request = key}).a, period);
+  const std::uint64_t generation =
+      (static_cast<std::uint64_t>((when - kStart).count()) + phase) / period;
+  if (generation == 0) return key;
   const RandomBits bits =
-      drift_chance_.bits({.request = key, .entity = static_cast<std::uint32_t>(turn)});
+      drift_stream_.bits({.request = key, .entity = static_cast<std::uint32_t>(generation)});
   return below(bits.a, keys_);
 }
 
@@ -106,11 +107,11 @@ void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& 
   switch (distribution) {
     case KeyDistribution::zipf:
       f.field("exponent", c.exponent, "Of the popularity's fall; 0 is uniform.",
-              {0, Zipf::kMostExponent});
+              {0, Zipf::kMaxExponent});
       break;
     case KeyDistribution::latest:
       f.field("exponent", c.latest_exponent, "Of the popularity's fall with a key's age.",
-              {0, Zipf::kMostExponent});
+              {0, Zipf::kMaxExponent});
       break;
     case KeyDistribution::hotspot:
       f.field("hot_keys", c.hot_keys, "Fraction of the keys that is hot.", {0, 1, true});
@@ -133,7 +134,7 @@ void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& 
           "exponent", c.tail_exponent,
           "All other keys share what is left: the popularity of the key of rank r falls as r to "
           "the minus this.",
-          {0, Zipf::kMostExponent});
+          {0, Zipf::kMaxExponent});
       check_hottest(c, f);
       break;
     case KeyDistribution::ycsb_scrambled:
@@ -144,7 +145,7 @@ void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& 
 
 void KeysConfig::describe(Fields& f) {
   f.field("count", count, "How many keys there are when the run begins.",
-          {1, KeysConfig::kMostKeys});
+          {1, KeysConfig::kMaxKeys});
   auto index = static_cast<std::size_t>(distribution);
   f.keyed_family("distribution", index, kDistributions, "How requests are spread over keys.",
                  [this](std::size_t chosen) -> Fields::Describe {

@@ -41,8 +41,8 @@ class KeyChanges {
   std::vector<FlashConfig> flashes_;
   Duration period_{};  ///< time between two changes of a rank; 0 if ranks never change
   std::uint64_t keys_;
-  RandomStream flash_chance_;
-  RandomStream drift_chance_;
+  RandomStream flash_stream_;
+  RandomStream drift_stream_;
 };
 
 enum class KeyDistribution : std::uint8_t {
@@ -70,7 +70,7 @@ struct HotKeyConfig {
 
 /// The `keys` section.
 struct KeysConfig {
-  static constexpr std::uint64_t kMostKeys = 10'000'000'000;
+  static constexpr std::uint64_t kMaxKeys = 10'000'000'000;
 
   std::uint64_t count{1'000'000};
   KeyDistribution distribution{KeyDistribution::zipf};
@@ -86,6 +86,9 @@ struct KeysConfig {
   std::vector<FlashConfig> flash{};
   double drift{0};  ///< fraction of the popularity ranks that pass to another key each minute
   void describe(Fields& f);
+
+  // Compatibility aliases.
+  static constexpr std::uint64_t kMostKeys = kMaxKeys;
 };
 
 /// Describes only the fields of one distribution.

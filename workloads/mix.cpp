@@ -18,23 +18,25 @@ std::string names_of(std::span<const Operation> operations) {
   return all;
 }
 
-template <class Is>
-std::optional<OperationId> find_first(std::span<const Operation> operations, const Is& is) {
-  const auto found = std::ranges::find_if(operations, is);
+template <class Predicate>
+std::optional<OperationId> find_first(std::span<const Operation> operations,
+                                      const Predicate& matches) {
+  const auto found = std::ranges::find_if(operations, matches);
   if (found == operations.end()) return {};
   return OperationId{static_cast<std::uint8_t>(found - operations.begin())};
 }
 }  // namespace
 
-std::optional<OperationId> find_inserting(std::span<const Operation> operations) {
+std::optional<OperationId> find_insert_operation(std::span<const Operation> operations) {
   return find_first(operations, [](const Operation& o) { return o.new_key; });
 }
 
-std::optional<OperationId> find_scanning(std::span<const Operation> operations) {
+std::optional<OperationId> find_scan_operation(std::span<const Operation> operations) {
   return find_first(operations, [](const Operation& o) { return o.access == Access::scan; });
 }
 
-std::vector<std::uint32_t> keys_of(std::span<const Operation> operations, std::uint32_t keys) {
+std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operations,
+                                              std::uint32_t keys) {
   std::vector<std::uint32_t> all;
   for (const Operation& o : operations) all.push_back(o.several ? keys : 1);
   return all;
@@ -45,8 +47,7 @@ std::optional<OperationId> find_operation(std::span<const Operation> operations,
   return find_first(operations, [&](const Operation& o) { return o.name == name; });
 }
 
-std::optional<std::string> objection_to(const MixConfig& mix,
-                                        std::span<const Operation> operations) {
+std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Operation> operations) {
   double sum = 0;
   for (const auto& [name, share] : mix) {
     if (!find_operation(operations, name)) {
@@ -76,17 +77,17 @@ MixConfig default_mix(std::span<const Operation> operations) {
 }
 
 Mix::Mix(const MixConfig& mix, std::span<const Operation> operations) {
-  SHARDSIM_CHECK(!objection_to(mix, operations), "a mix is checked before it is drawn from");
+  SHARDSIM_CHECK(!mix_error(mix, operations), "a mix is checked before it is drawn from");
   double sum = 0;
   for (const auto& [name, share] : mix) sum += share;
-  double up_to = 0;
+  double cumulative = 0;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     const auto found = mix.find(operations[i].name);
     const double share = found == mix.end() ? 0 : found->second / sum;
     shares_.push_back(share);
     if (share > 0) last_ = static_cast<std::uint8_t>(i);
-    up_to += share;
-    const double edge = up_to * 0x1p64;
+    cumulative += share;
+    const double edge = cumulative * 0x1p64;
     end_.push_back(edge >= 0x1p64 ? UINT64_MAX : static_cast<std::uint64_t>(edge));
   }
 }

@@ -20,8 +20,7 @@ namespace shardsim::workloads {
 using MixConfig = std::map<std::string, double, std::less<>>;
 
 /// Says in one sentence why a system with these operations cannot use the mix; nullopt if it can.
-std::optional<std::string> objection_to(const MixConfig& mix,
-                                        std::span<const Operation> operations);
+std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Operation> operations);
 
 /// The default mix: the shares that the system gives its operations, or equal shares if it gives
 /// none.
@@ -29,12 +28,13 @@ MixConfig default_mix(std::span<const Operation> operations);
 
 /// The index of the system's operation that inserts, and of the one that scans; nullopt if the
 /// system has none.
-std::optional<OperationId> find_inserting(std::span<const Operation> operations);
-std::optional<OperationId> find_scanning(std::span<const Operation> operations);
+std::optional<OperationId> find_insert_operation(std::span<const Operation> operations);
+std::optional<OperationId> find_scan_operation(std::span<const Operation> operations);
 
 /// How many records a request of each operation asks for, but for scans: `keys` where it asks for
 /// several keys, else 1.
-std::vector<std::uint32_t> keys_of(std::span<const Operation> operations, std::uint32_t keys);
+std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operations,
+                                              std::uint32_t keys);
 
 /// The index of the operation with this name; nullopt if there is none.
 std::optional<OperationId> find_operation(std::span<const Operation> operations,
@@ -43,7 +43,7 @@ std::optional<OperationId> find_operation(std::span<const Operation> operations,
 /// Draws operations by their shares. It compares integers, so that every machine draws the same.
 class Mix {
  public:
-  /// Aborts if objection_to() has something against the mix.
+  /// Aborts if mix_error() has something against the mix.
   Mix(const MixConfig& mix, std::span<const Operation> operations);
   OperationId draw(std::uint64_t bits) const {
     std::uint8_t i = 0;
@@ -84,5 +84,17 @@ struct ScanLength {
 
 /// Describes the section under `name`.
 void describe_scan_length(ScanLength& s, std::string_view name, Fields& f);
+
+// Compatibility aliases.
+inline std::optional<std::string> objection_to(const MixConfig& mix,
+                                               std::span<const Operation> operations) {
+  return mix_error(mix, operations);
+}
+inline std::vector<std::uint32_t> keys_of(std::span<const Operation> operations,
+                                          std::uint32_t keys) {
+  return keys_per_operation(operations, keys);
+}
+inline constexpr auto& find_inserting = find_insert_operation;
+inline constexpr auto& find_scanning = find_scan_operation;
 
 }  // namespace shardsim::workloads

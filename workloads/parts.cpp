@@ -18,7 +18,7 @@ struct Theory {
 };
 
 // What is known of each distribution of keys, in the order of the enum KeyDistribution.
-constexpr std::array<Theory, 7> kOfKeys{{
+constexpr std::array<Theory, 7> kKeyDistributionTheory{{
     {"p_1 = 1 / H(n, s): with exponent 0.99 the hottest key has 6.5% of the requests to 1e6 keys, "
      "4.2% to 1e9. Past 1 / p_1 nodes placement alone can't balance the load. Drawn exactly, in "
      "constant memory, for any exponent from 0 on.",
@@ -45,7 +45,7 @@ constexpr std::array<Theory, 7> kOfKeys{{
 }};
 
 // What is known of each arrival process, in the order of the enum ArrivalProcess.
-constexpr std::array<Theory, 5> kOfArrivals{{
+constexpr std::array<Theory, 5> kArrivalProcessTheory{{
     {"Exponential gaps: the arrivals that M/M/1 and M/G/1 have.", ""},
     {"Equal gaps: queues are shorter than with any random arrivals at the same rate.", ""},
     {"Interrupted Poisson process: the rate within bursts is rate (on + off) / (on + off_ratio "
@@ -65,13 +65,15 @@ constexpr std::array<Theory, 5> kOfArrivals{{
 std::vector<WorkloadPart> built_in_workload_parts() {
   using namespace workloads;
   std::vector<WorkloadPart> parts;
-  for (std::size_t i = 0; i < kOfKeys.size(); ++i) {
+  for (std::size_t i = 0; i < kKeyDistributionTheory.size(); ++i) {
     const Option& o = key_distributions()[i];
-    parts.push_back({o.name, "keys", o.meaning, kOfKeys[i].theory, kOfKeys[i].source});
+    parts.push_back({o.name, "keys", o.meaning, kKeyDistributionTheory[i].theory,
+                     kKeyDistributionTheory[i].source});
   }
-  for (std::size_t i = 0; i < kOfArrivals.size(); ++i) {
+  for (std::size_t i = 0; i < kArrivalProcessTheory.size(); ++i) {
     const Option& o = arrival_processes()[i];
-    parts.push_back({o.name, "arrivals", o.meaning, kOfArrivals[i].theory, kOfArrivals[i].source});
+    parts.push_back({o.name, "arrivals", o.meaning, kArrivalProcessTheory[i].theory,
+                     kArrivalProcessTheory[i].source});
   }
   parts.push_back(
       {"trace", "trace",

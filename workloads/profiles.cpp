@@ -12,7 +12,7 @@ namespace {
 constexpr double kNoExponent = -1;
 
 std::string summary_of(const Profile& p) {
-  const auto figure = [](std::string_view format, const std::optional<double>& value) {
+  const auto format_value = [](std::string_view format, const std::optional<double>& value) {
     return value ? fmt::format(fmt::runtime(format), *value) : std::string{"not published"};
   };
   std::string mix = "mix not published";
@@ -21,7 +21,7 @@ std::string summary_of(const Profile& p) {
     mix = fmt::format("{:.0f}% get", 100 * *p.get_percent / sum);
   }
   return fmt::format("{} cache: {}, Zipf {}, values {}, {}", p.category, mix,
-                     figure("{}", p.zipf_exponent), figure("{} B", p.value_bytes),
+                     format_value("{}", p.zipf_exponent), format_value("{} B", p.value_bytes),
                      p.rate_per_s ? fmt::format("{}/s", *p.rate_per_s) : "rate not published");
 }
 
@@ -58,25 +58,25 @@ void apply(const Profile& p, GeneratedConfig& c) {
   if (p.get_percent) c.mix = {{"get", *p.get_percent / 100}, {"put", *p.put_percent / 100}};
 }
 
-std::vector<MissingFigure> missing_figures(const Profile& p, const GeneratedConfig& c) {
-  std::vector<MissingFigure> missing;
-  const auto lacks = [&](std::string_view key, std::string_view what, std::string_view remedy) {
+std::vector<MissingValue> missing_values(const Profile& p, const GeneratedConfig& c) {
+  std::vector<MissingValue> missing;
+  const auto add_missing = [&](std::string_view key, std::string_view what, std::string_view hint) {
     missing.push_back(
-        {key, fmt::format("the profile {} has no published {}; {}", p.name, what, remedy)});
+        {key, fmt::format("the profile {} has no published {}; {}", p.name, what, hint)});
   };
   if (c.arrivals.process != ArrivalProcess::closed_loop && c.arrivals.rate.per_second <= 0) {
-    lacks("arrivals", "request rate", "give /workload/arrivals/rate");
+    add_missing("arrivals", "request rate", "give /workload/arrivals/rate");
   }
   if (c.keys.count == 0) {
-    lacks("keys", "number of keys", "give /workload/keys/count");
+    add_missing("keys", "number of keys", "give /workload/keys/count");
   }
   if (c.keys.distribution == KeyDistribution::zipf && c.keys.exponent < 0) {
-    lacks("keys", "Zipf exponent", "give /workload/keys/distribution");
+    add_missing("keys", "Zipf exponent", "give /workload/keys/distribution");
   }
-  if (c.mix.empty()) lacks("mix", "shares of operations", "give /workload/mix");
+  if (c.mix.empty()) add_missing("mix", "shares of operations", "give /workload/mix");
   if (c.value_size.bytes().kind() == Distribution::Kind::constant &&
       c.value_size.bytes().first() <= 0) {
-    lacks("value_size", "value size", "give /workload/value_size");
+    add_missing("value_size", "value size", "give /workload/value_size");
   }
   return missing;
 }

@@ -111,15 +111,19 @@ std::string_view profile_source();
 std::span<const Option> profile_options();
 
 /// Puts the profile's figures into `config`. The key count and figures that the profile lacks get
-/// impossible values, which missing_figures() finds unless a setting has replaced them.
+/// impossible values, which missing_values() finds unless a setting has replaced them.
 void apply(const Profile& profile, GeneratedConfig& config);
 
 /// A figure that the profile lacks and that no setting has supplied: the key of the workload
 /// section that supplies it, and a sentence for the user.
-struct MissingFigure {
+struct MissingValue {
   std::string_view key;
   std::string text;
 };
-std::vector<MissingFigure> missing_figures(const Profile& profile, const GeneratedConfig& config);
+std::vector<MissingValue> missing_values(const Profile& profile, const GeneratedConfig& config);
+
+// Compatibility aliases.
+using MissingFigure = MissingValue;
+inline constexpr auto& missing_figures = missing_values;
 
 }  // namespace shardsim::workloads

@@ -21,17 +21,17 @@ constexpr std::int64_t kDay = 24 * kHour;
 
 }  // namespace
 
-void RateProfile::find(std::int64_t window) {
-  last_ = window;
-  count_ = &windows_[window];
-  while (windows_.size() > kMostWindows) {
-    const std::int64_t times = kWidths[unit_ + 1] / kWidths[unit_];
+void RateProfile::select_window(std::int64_t window) {
+  last_window_ = window;
+  last_count_ = &windows_[window];
+  while (windows_.size() > kMaxWindows) {
+    const std::int64_t times = kWidths[width_index_ + 1] / kWidths[width_index_];
     std::map<std::int64_t, std::uint64_t> wider;
     for (const auto& [at, rows] : windows_) wider[at / times] += rows;
     windows_ = std::move(wider);
-    ++unit_;
-    last_ /= times;
-    count_ = &windows_[last_];
+    ++width_index_;
+    last_window_ /= times;
+    last_count_ = &windows_[last_window_];
   }
 }
 
@@ -39,7 +39,7 @@ std::int64_t RateProfile::rounded_to_ns() const {
   // One row in a hundred may have a finer time than the others.
   std::uint64_t finer = 0;
   for (std::size_t i = 0; i < kWidths.size(); ++i) {
-    finer += divided_[i];
+    finer += divisible_counts_[i];
     if (finer > rows_ / 100) return i == 0 ? 1 : kWidths[i - 1];
   }
   return kWidths.back();
@@ -55,7 +55,7 @@ std::int64_t RateProfile::part_ns() const {
   return std::max(part, rounded_to_ns());
 }
 
-std::vector<double> RateProfile::rows_by(std::int64_t length_ns) const {
+std::vector<double> RateProfile::rows_per_interval(std::int64_t length_ns) const {
   const std::int64_t first = first_ns_ / length_ns;
   std::vector<double> rows(static_cast<std::size_t>(last_ns_ / length_ns - first + 1));
   for (const auto& [window, n] : windows_) {
@@ -71,16 +71,16 @@ std::vector<RateProfile::Span> RateProfile::parts() const {
   const std::int64_t end = last_ns_ + rounded_to_ns();
   std::vector<Span> all;
   std::int64_t at = first_ns_ / length * length;
-  for (const double rows : rows_by(length)) {
+  for (const double rows : rows_per_interval(length)) {
     const std::int64_t from = std::max(at, first_ns_);
     at += length;
-    const std::int64_t lasts = std::max<std::int64_t>(std::min(at, end) - from, 1);
+    const std::int64_t duration = std::max<std::int64_t>(std::min(at, end) - from, 1);
     // A short rest tells no rate of its own.
-    if (!all.empty() && std::min(lasts, all.back().length_ns) < length / 10) {
-      all.back().length_ns += lasts;
+    if (!all.empty() && std::min(duration, all.back().length_ns) < length / 10) {
+      all.back().length_ns += duration;
       all.back().rows += rows;
     } else {
-      all.push_back({from, lasts, rows});
+      all.push_back({from, duration, rows});
     }
   }
   return all;
@@ -90,23 +90,23 @@ RateProfile::Span RateProfile::busiest() const {
   const std::vector<Span> all = parts();
   const std::int64_t whole = part_ns();
   const auto rate = [&](const Span& s) {
-    const bool short_one = s.length_ns < whole && all.size() > 2;
-    return short_one ? 0 : s.rows / static_cast<double>(s.length_ns);
+    const bool truncated = s.length_ns < whole && all.size() > 2;
+    return truncated ? 0 : s.rows / static_cast<double>(s.length_ns);
   };
   return *std::ranges::max_element(all, {}, rate);
 }
 
 std::int64_t RateProfile::busiest(std::int64_t length_ns) const {
   const std::int64_t windows = std::max<std::int64_t>(length_ns / width(), 1);
-  std::uint64_t most = 0;
+  std::uint64_t max_rows = 0;
   std::uint64_t rows = 0;
   std::int64_t best = first_ns_;
   auto first = windows_.begin();
   for (const auto& [window, n] : windows_) {
     rows += n;
     for (; first->first <= window - windows; ++first) rows -= first->second;
-    if (rows <= most) continue;
-    most = rows;
+    if (rows <= max_rows) continue;
+    max_rows = rows;
     best = first->first * width();
   }
   return std::max(best, first_ns_);
@@ -130,24 +130,25 @@ std::vector<RateStep> RateProfile::steps() const {
   };
   std::vector<RateStep> steps;
   if (last_ns_ - first_ns_ >= 3 * kDay && part_ns() == kHour) {
-    std::map<std::int64_t, double> of_day;
-    std::array<double, 24> of_hour{};
+    std::map<std::int64_t, double> day_rows;
+    std::array<double, 24> hour_rows{};
     std::array<double, 24> length{};
     const auto hour = [](const Span& s) { return static_cast<std::size_t>(s.at_ns / kHour % 24); };
     for (const Span& s : all) {
-      of_day[s.at_ns / kDay] += s.rows;
-      of_hour[hour(s)] += s.rows;
+      day_rows[s.at_ns / kDay] += s.rows;
+      hour_rows[hour(s)] += s.rows;
       length[hour(s)] += static_cast<double>(s.length_ns);
     }
     // The file may begin and end within a day, so a day has what is usual for the hours it has.
-    const auto usual = [&](const Span& s) {
-      return of_hour[hour(s)] / length[hour(s)] * static_cast<double>(s.length_ns);
+    const auto typical_rows = [&](const Span& s) {
+      return hour_rows[hour(s)] / length[hour(s)] * static_cast<double>(s.length_ns);
     };
-    std::map<std::int64_t, double> usual_of_day;
-    for (const Span& s : all) usual_of_day[s.at_ns / kDay] += usual(s);
+    std::map<std::int64_t, double> typical_day_rows;
+    for (const Span& s : all) typical_day_rows[s.at_ns / kDay] += typical_rows(s);
     for (const Span& s : all) {
       const std::int64_t day = s.at_ns / kDay;
-      const double rows = usual_of_day[day] > 0 ? of_day[day] * usual(s) / usual_of_day[day] : 0;
+      const double rows =
+          typical_day_rows[day] > 0 ? day_rows[day] * typical_rows(s) / typical_day_rows[day] : 0;
       steps.push_back(step(s.at_ns, rows, s.length_ns));
     }
     return steps;
@@ -180,44 +181,44 @@ std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
     // Rounded times tell nothing about shorter windows.
     if (window < width() || window < 2 * rounded_to_ns() || window > part / 10) continue;
     if (static_cast<double>(window) * rate < 0.5) continue;
-    const auto each = static_cast<std::size_t>(part / window);
-    const std::vector<double> rows = rows_by(window);
+    const auto windows_per_part = static_cast<std::size_t>(part / window);
+    const std::vector<double> rows = rows_per_interval(window);
     // The first and the last window are cut short.
     std::vector<double> indices;
-    const auto free = static_cast<double>(each - 1);
+    const auto dof = static_cast<double>(windows_per_part - 1);
     // Second and third cumulant of the rate over its mean, summed over the parts.
     double second = 0;
     double third = 0;
-    for (std::size_t from = 1; from + each < rows.size(); from += each) {
+    for (std::size_t from = 1; from + windows_per_part < rows.size(); from += windows_per_part) {
       double sum = 0;
-      for (std::size_t i = from; i < from + each; ++i) sum += rows[i];
-      const double mean = sum / static_cast<double>(each);
+      for (std::size_t i = from; i < from + windows_per_part; ++i) sum += rows[i];
+      const double mean = sum / static_cast<double>(windows_per_part);
       if (mean == 0) continue;
       double squares = 0;
       double cubes = 0;
-      for (std::size_t i = from; i < from + each; ++i) {
+      for (std::size_t i = from; i < from + windows_per_part; ++i) {
         const double off = rows[i] - mean;
         squares += off * off;
         cubes += off * off * off;
       }
-      indices.push_back(squares / (mean * free));
+      indices.push_back(squares / (mean * dof));
       // A Poisson number adds to the cumulants of its mean what is taken away here.
-      const double variance = squares / free;
-      cubes *= (free + 1) / (free * (free - 1));
+      const double variance = squares / dof;
+      cubes *= (dof + 1) / (dof * (dof - 1));
       second += (variance - mean) / (mean * mean);
       third += (cubes - 3 * variance + 2 * mean) / (mean * mean * mean);
     }
-    if (static_cast<double>(indices.size()) * free < 50) continue;
+    if (static_cast<double>(indices.size()) * dof < 50) continue;
     // The median leaves out the parts in which the rate changes for good. That of a chi-squared
     // number is a little below its mean (Wilson and Hilferty).
     const auto middle = indices.begin() + static_cast<std::ptrdiff_t>(indices.size() / 2);
     std::ranges::nth_element(indices, middle);
-    const double below_mean = std::pow(1 - 2 / (9 * free), 3);
+    const double below_mean = std::pow(1 - 2 / (9 * dof), 3);
     const auto parts = static_cast<double>(indices.size());
     second = std::max(second / parts, 1e-9);
     all.push_back({.window_ns = window,
                    .index = *middle / below_mean,
-                   .uncertainty = 1.25 * std::sqrt(2 / (free * parts)),
+                   .uncertainty = 1.25 * std::sqrt(2 / (dof * parts)),
                    .skew = third / parts / std::pow(second, 1.5)});
   }
   return all;
@@ -228,11 +229,11 @@ std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
 // is twice its variance times t over its mean (Fischer and Meier-Hellstern, The Markov-modulated
 // Poisson process cookbook, 1993).
 bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Bursts& bursts) {
-  const auto sure = [](const RateProfile::Dispersion& d) {
+  const auto significant = [](const RateProfile::Dispersion& d) {
     return d.index > 1.1 + 5 * d.uncertainty;
   };
-  if (std::ranges::none_of(all, sure)) return false;
-  double least = 1e300;
+  if (std::ranges::none_of(all, significant)) return false;
+  double min_error = 1e300;
   double best_t = 0;
   double best_a = 0;
   const auto shape = [](double w, double t) { return 1 + std::expm1(-w / t) / (w / t); };
@@ -253,8 +254,8 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
       const double off = 1 + a * shape(static_cast<double>(d.window_ns), t) - d.index;
       error += off * off / (d.index * d.index);
     }
-    if (error >= least) continue;
-    least = error;
+    if (error >= min_error) continue;
+    min_error = error;
     best_t = t;
     best_a = a;
   }
@@ -267,13 +268,13 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
     if (static_cast<double>(d.window_ns) < best_t / 2 || &d == &all.front()) skew = d.skew;
   }
   // Between bursts the rate can't be below 0.
-  const double most = 1 / (1 + variance);
-  const double part =
-      std::clamp((1 - skew / std::sqrt(4 + skew * skew)) / 2, std::min(0.01, most), most);
-  const double high = 1 + std::sqrt(variance * (1 - part) / part);
-  const double low = 1 - std::sqrt(variance * part / (1 - part));
-  bursts.on = Duration{static_cast<std::int64_t>(best_t / (1 - part)) + 1};
-  bursts.off = Duration{static_cast<std::int64_t>(best_t / part) + 1};
+  const double max_on_fraction = 1 / (1 + variance);
+  const double on_fraction = std::clamp((1 - skew / std::sqrt(4 + skew * skew)) / 2,
+                                        std::min(0.01, max_on_fraction), max_on_fraction);
+  const double high = 1 + std::sqrt(variance * (1 - on_fraction) / on_fraction);
+  const double low = 1 - std::sqrt(variance * on_fraction / (1 - on_fraction));
+  bursts.on = Duration{static_cast<std::int64_t>(best_t / (1 - on_fraction)) + 1};
+  bursts.off = Duration{static_cast<std::int64_t>(best_t / on_fraction) + 1};
   bursts.off_ratio = std::max(0.0, low / high);
   return true;
 }
@@ -285,10 +286,10 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
   std::vector<RateStep> steps;
   Duration first{};
   for (auto found = table.next(); found != TableReader::Found::end; found = table.next()) {
-    const auto refuse = [&](const std::string& what) {
+    const auto fail = [&](const std::string& what) {
       throw UsageError(fmt::format("{}:{}: {}", name, table.line(), what));
     };
-    if (found == TableReader::Found::bad_row) refuse(table.problem());
+    if (found == TableReader::Found::bad_row) fail(table.problem());
     const std::string time{trimmed_field(table.fields()[table.place(0)])};
     const std::string rate{trimmed_field(table.fields()[table.place(1)])};
     std::int64_t ns = 0;
@@ -296,8 +297,8 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
       const Parsed<Duration> span = parse_duration(JsonValue::of_string(time));
       const std::optional<DateText> clock = parse_date("1970-01-01 " + time);  // 09:00
       if (!span.value && !clock) {
-        refuse(fmt::format("\"{}\" is not a time, such as 2024-03-01 10:00, 09:00, 3600 or 1h",
-                           shown_field(time)));
+        fail(fmt::format("\"{}\" is not a time, such as 2024-03-01 10:00, 09:00, 3600 or 1h",
+                         shown_field(time)));
       }
       ns = span.value ? span.value->count() : clock->of_day_ns;
     }
@@ -305,15 +306,15 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
     double per_second = 0;
     if (table.read_field(rates, table.place(1), per_second) != NumberColumn::Outcome::number) {
       const Parsed<Rate> with_unit = parse_rate(JsonValue::of_string(rate));
-      if (!with_unit.value) refuse(with_unit.wrong.text());
+      if (!with_unit.value) fail(with_unit.wrong.text());
       per_second = with_unit.value->per_second;
     }
     if (!(per_second >= 0 && per_second <= 1e12)) {
-      refuse(fmt::format("the rate {} is out of range; 0/s to 1T/s", shown_field(rate)));
+      fail(fmt::format("the rate {} is out of range; 0/s to 1T/s", shown_field(rate)));
     }
     if (steps.empty()) first = at;
     if (!steps.empty() && at - first <= steps.back().at) {
-      refuse(fmt::format("{} is not later than the time of the row before", shown_field(time)));
+      fail(fmt::format("{} is not later than the time of the row before", shown_field(time)));
     }
     steps.push_back({at - first, Rate{per_second}});
   }

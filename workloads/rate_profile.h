@@ -16,10 +16,10 @@ namespace shardsim::workloads {
 class RateProfile {
  public:
   void add(std::int64_t time_ns) {
-    note_rounding(time_ns);
+    count_rounding(time_ns);
     const std::int64_t window = time_ns / width();
-    if (window != last_ || rows_ == 0) find(window);
-    ++*count_;
+    if (window != last_window_ || rows_ == 0) select_window(window);
+    ++*last_count_;
     ++rows_;
     first_ns_ = rows_ == 1 || time_ns < first_ns_ ? time_ns : first_ns_;
     last_ns_ = rows_ == 1 || time_ns > last_ns_ ? time_ns : last_ns_;
@@ -64,23 +64,23 @@ class RateProfile {
       3'600'000'000'000, 86'400'000'000'000, 8'640'000'000'000'000};
 
  private:
-  static constexpr std::size_t kMostWindows = 150'000;
-  std::int64_t width() const { return kWidths[unit_]; }
-  void find(std::int64_t window);
-  void note_rounding(std::int64_t time_ns) {
+  static constexpr std::size_t kMaxWindows = 150'000;
+  std::int64_t width() const { return kWidths[width_index_]; }
+  void select_window(std::int64_t window);
+  void count_rounding(std::int64_t time_ns) {
     std::size_t i = 0;
     while (i < kWidths.size() && time_ns % kWidths[i] == 0) ++i;
-    ++divided_[i];
+    ++divisible_counts_[i];
   }
   std::int64_t part_ns() const;
-  std::vector<double> rows_by(std::int64_t length_ns) const;
+  std::vector<double> rows_per_interval(std::int64_t length_ns) const;
 
   std::map<std::int64_t, std::uint64_t> windows_;
   std::array<std::uint64_t, kWidths.size() + 1>
-      divided_{};  ///< times by how many widths divide them
-  std::size_t unit_{};
-  std::int64_t last_{};     ///< the window of the last row
-  std::uint64_t* count_{};  ///< the number of its rows
+      divisible_counts_{};  ///< times by how many widths divide them
+  std::size_t width_index_{};
+  std::int64_t last_window_{};   ///< the window of the last row
+  std::uint64_t* last_count_{};  ///< the number of its rows
   std::uint64_t rows_{};
   std::int64_t first_ns_{};
   std::int64_t last_ns_{};

@@ -12,32 +12,32 @@
 namespace shardsim::workloads {
 
 RoundedTimes::RoundedTimes(const TraceReader& rows, std::int64_t resolution_ns, std::uint64_t seed)
-    : ahead_(rows), resolution_ns_(resolution_ns), stream_(seed, Purpose::arrival) {}
+    : lookahead_(rows), resolution_ns_(resolution_ns), stream_(seed, Purpose::arrival) {}
 
 std::int64_t RoundedTimes::next(RequestId request) {
-  if (left_ == 0) {
-    left_ = rows_of_next_time();
-    rest_ = 1;
+  if (rows_left_ == 0) {
+    rows_left_ = count_rows_at_next_time();
+    interval_left_ = 1;
   }
   // After the earliest of n uniform moments, the fraction of the interval that remains is
   // distributed as the n-th root of a uniform number.
   const double draw = portable::exponential(stream_.bits({.request = request.value}).a);
-  rest_ *= portable::exp(-draw / static_cast<double>(left_--));
-  return static_cast<std::int64_t>((1 - rest_) * static_cast<double>(resolution_ns_));
+  interval_left_ *= portable::exp(-draw / static_cast<double>(rows_left_--));
+  return static_cast<std::int64_t>((1 - interval_left_) * static_cast<double>(resolution_ns_));
 }
 
 void RoundedTimes::rewind() {
-  ahead_.rewind();
+  lookahead_.rewind();
   time_ns_ = -1;
-  left_ = 0;
+  rows_left_ = 0;
 }
 
-std::uint64_t RoundedTimes::rows_of_next_time() {
+std::uint64_t RoundedTimes::count_rows_at_next_time() {
   // The previous call has read the first row of this time already.
   std::uint64_t rows = time_ns_ < 0 ? 0 : 1;
   TraceRow row;
   for (;;) {
-    switch (ahead_.next(row)) {
+    switch (lookahead_.next(row)) {
       case TraceReader::Found::row: {
         const std::int64_t time_ns = rounded(row.time_ns);
         const bool another = rows > 0 && time_ns != time_ns_;
@@ -49,7 +49,7 @@ std::uint64_t RoundedTimes::rows_of_next_time() {
       case TraceReader::Found::bad_row:
         break;
       case TraceReader::Found::end:
-        ahead_.rewind();
+        lookahead_.rewind();
         time_ns_ = -1;
         // There is no valid row: the file has changed since it was summarised.
         return std::max<std::uint64_t>(rows, 1);
@@ -62,7 +62,7 @@ namespace {
 /// Turns a RunError of `f` into a UsageError. Before the run begins, an unreadable file is a
 /// mistake of the user, just like a mistake in the config.
 template <class F>
-auto as_usage(F&& f) {
+auto rethrow_as_usage_error(F&& f) {
   try {
     return f();
   } catch (const RunError& e) {
@@ -76,47 +76,47 @@ Replay::Replay(const ReplayConfig& config, const std::string& path, const Worklo
     : config_(config),
       run_(input.duration),
       hash_of_name_(input.hash_of_name),
-      reader_(as_usage([&] {
+      reader_(rethrow_as_usage_error([&] {
         return TraceReader{config.trace, path, input.operations};
       })),
-      summary_(as_usage([&] { return look_through(input); })),
-      scanning_(find_scanning(input.operations)),
-      keys_asked_(keys_of(input.operations, config.multi_keys)),
+      summary_(rethrow_as_usage_error([&] { return scan_and_sort(input); })),
+      scan_op_(find_scan_operation(input.operations)),
+      keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),
       zones_(std::max(input.zones, 1u)),
       operation_stream_(input.seed, Purpose::operation),
       size_stream_(input.seed, Purpose::value_size),
       scan_stream_(input.seed, Purpose::scan_length),
       zone_stream_(input.seed, Purpose::zone) {
   if (!reader_.has_operations()) mix_.emplace(config.mix, input.operations);
-  as_usage([&] {
+  rethrow_as_usage_error([&] {
     reader_.rewind();
     if (summary_.equal_times && config.trace.equal_times == EqualTimes::spread) {
       rounded_.emplace(reader_, summary_.resolution_ns, input.seed);
     }
   });
-  find_pace();
+  resolve_speed_and_start();
 }
 
-void Replay::find_pace() {
+void Replay::resolve_speed_and_start() {
   TraceConfig& trace = config_.trace;
-  given_speed_ = trace.speed;
+  configured_speed_ = trace.speed;
   if (trace.peak_rate.per_second > 0) {
     const RateProfile::Span peak = summary_.rate.busiest();
     trace.speed *=
         trace.peak_rate.per_second * static_cast<double>(peak.length_ns) * 1e-9 / peak.rows;
   }
-  from_ns_ = recorded(trace.from == TraceFrom::busiest ? summary_.rate.busiest(taken_ns())
-                                                       : summary_.first_ns);
+  from_ns_ = rounded_time(trace.from == TraceFrom::busiest ? summary_.rate.busiest(replayed_ns())
+                                                           : summary_.first_ns);
 }
 
-std::int64_t Replay::taken_ns() const {
+std::int64_t Replay::replayed_ns() const {
   const Duration part = repeats_part() ? std::min(run_, config_.trace.repeat_after) : run_;
   const double taken = static_cast<double>(part.count()) * config_.trace.speed;
   return static_cast<std::int64_t>(std::min(taken, 4e18));
 }
 
-std::string Replay::part_taken() const {
-  const std::int64_t end = std::min(from_ns_ + taken_ns(), summary_.last_ns);
+std::string Replay::describe_replayed_part() const {
+  const std::int64_t end = std::min(from_ns_ + replayed_ns(), summary_.last_ns);
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
   if (all || (config_.trace.loop && !repeats_part())) return "";
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
@@ -127,13 +127,13 @@ std::string Replay::part_taken() const {
                                        static_cast<double>(end) * 1e-9));
 }
 
-TraceSummary Replay::look_through(const WorkloadInput& input) {
-  TraceSummary summary = summarise(reader_, config_.trace, input);
+TraceSummary Replay::scan_and_sort(const WorkloadInput& input) {
+  TraceSummary summary = summarize_trace(reader_, config_.trace, input);
   if (reader_.in_order()) return summary;
   bad_rows_ = summary.bad_rows;
   sorted_ = true;
   reader_.sort();
-  summary = summarise(reader_, config_.trace, input);
+  summary = summarize_trace(reader_, config_.trace, input);
   summary.bad_rows = bad_rows_;
   return summary;
 }
@@ -154,11 +154,11 @@ std::vector<FileRead> Replay::files_read() const {
                        : "",
                    sorted_ ? "sorted by time" : "",
                    s.bad_rows > 0 ? counted(s.bad_rows, "row") + " left out" : "") +
-               part_taken()}};
+               describe_replayed_part()}};
 }
 
-std::int64_t Replay::lap_ns() const {
-  const std::int64_t span = recorded(summary_.last_ns) - recorded(summary_.first_ns);
+std::int64_t Replay::loop_period_ns() const {
+  const std::int64_t span = rounded_time(summary_.last_ns) - rounded_time(summary_.first_ns);
   const std::int64_t gap =
       summary_.rows > 1 ? span / static_cast<std::int64_t>(summary_.rows - 1) : 0;
   // The interval that was rounded to the last time belongs to the lap.
@@ -174,11 +174,11 @@ bool Replay::next_row(TraceRow& row) {
         return true;
       case TraceReader::Found::bad_row:
         if (config_.trace.bad_rows == BadRows::error) throw RunError(reader_.problem());
-        if (laps_ == 0) ++bad_rows_;
+        if (loops_ == 0) ++bad_rows_;
         break;
       case TraceReader::Found::end:
         if (!config_.trace.loop || repeats_part()) return false;
-        ++laps_;
+        ++loops_;
         reader_.rewind();
         break;
     }
@@ -186,34 +186,35 @@ bool Replay::next_row(TraceRow& row) {
 }
 
 bool Replay::next(Request& request) {
-  if (repeats_part()) return next_of_part(request);
+  if (repeats_part()) return next_in_repeated_part(request);
   TraceRow row;
-  std::int64_t cut_off = 0;
+  std::int64_t jitter_ns = 0;
   do {
     if (!next_row(row)) return false;
     request.id = RequestId{next_id_};
-    cut_off = rounded_ ? rounded_->next(request.id) : 0;
-  } while (laps_ == 0 && recorded(row.time_ns) < from_ns_);
-  const double laps = static_cast<double>(laps_) * static_cast<double>(lap_ns());
-  schedule(row, static_cast<double>(recorded(row.time_ns) - from_ns_ + cut_off) + laps, request);
+    jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
+  } while (loops_ == 0 && rounded_time(row.time_ns) < from_ns_);
+  const double loops_ns = static_cast<double>(loops_) * static_cast<double>(loop_period_ns());
+  schedule(row, static_cast<double>(rounded_time(row.time_ns) - from_ns_ + jitter_ns) + loops_ns,
+           request);
   return true;
 }
 
-bool Replay::next_of_part(Request& request) {
-  const std::int64_t part_ns = taken_ns();
+bool Replay::next_in_repeated_part(Request& request) {
+  const std::int64_t part_ns = replayed_ns();
   request.id = RequestId{next_id_};
   // A whole lap without a request means that the part is empty.
-  for (int lap = 0; lap < 2; ++lap) {
+  for (int pass = 0; pass < 2; ++pass) {
     for (TraceRow row; next_row(row);) {
-      const std::int64_t offset = recorded(row.time_ns) - from_ns_;
-      const std::int64_t cut_off = rounded_ ? rounded_->next(request.id) : 0;
+      const std::int64_t offset = rounded_time(row.time_ns) - from_ns_;
+      const std::int64_t jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
       if (offset < 0) continue;
-      if (offset + cut_off >= part_ns) break;
-      const double laps = static_cast<double>(laps_) * static_cast<double>(part_ns);
-      schedule(row, static_cast<double>(offset + cut_off) + laps, request);
+      if (offset + jitter_ns >= part_ns) break;
+      const double loops_ns = static_cast<double>(loops_) * static_cast<double>(part_ns);
+      schedule(row, static_cast<double>(offset + jitter_ns) + loops_ns, request);
       return true;
     }
-    ++laps_;
+    ++loops_;
     reader_.rewind();
     if (rounded_) rounded_->rewind();
   }
@@ -234,7 +235,7 @@ void Replay::draw(Request& request) {
 }
 
 void Replay::fill(const TraceRow& row, Request& request) {
-  const DrawKey of_request{.request = request.id.value};
+  const DrawKey draw_key{.request = request.id.value};
   last_hash_ = hash_of_name_(row.key);
   request.key = {.hash = last_hash_,
                  .position = KeySketch::position_of(row.key, summary_.common_prefix)};
@@ -245,20 +246,20 @@ void Replay::fill(const TraceRow& row, Request& request) {
                         .position = ~request.key.position};
   }
   request.operation =
-      row.operation ? *row.operation : mix_->draw(operation_stream_.bits(of_request).a);
-  request.rows = keys_asked_[request.operation.index()];
-  if (request.operation == scanning_) {
-    request.rows = config_.scan_length.draw(scan_stream_.bits(of_request).a);
-    request.last_key = last_of_scan(request.key, request.rows);
+      row.operation ? *row.operation : mix_->draw(operation_stream_.bits(draw_key).a);
+  request.rows = keys_per_request_[request.operation.index()];
+  if (request.operation == scan_op_) {
+    request.rows = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
+    request.last_key = scan_end_key(request.key, request.rows);
   }
   request.value_size =
-      row.value_size ? *row.value_size : config_.value_size.draw(size_stream_.bits(of_request).a);
-  const std::uint64_t where = row.client.empty() ? zone_stream_.bits(of_request).a
+      row.value_size ? *row.value_size : config_.value_size.draw(size_stream_.bits(draw_key).a);
+  const std::uint64_t where = row.client.empty() ? zone_stream_.bits(draw_key).a
                                                  : XXH64(row.client.data(), row.client.size(), 0);
   request.zone = ZoneId{static_cast<std::uint32_t>(below(where, zones_))};
 }
 
-Key Replay::last_of_scan(const Key& first, std::uint32_t rows) const {
+Key Replay::scan_end_key(const Key& first, std::uint32_t rows) const {
   const std::vector<std::uint64_t>& sample = summary_.sorted_positions;
   const double ahead =
       static_cast<double>(rows - 1) * static_cast<double>(sample.size()) / summary_.keys;
@@ -291,7 +292,7 @@ Bytes Replay::mean_value_size() const {
 
 std::optional<Duration> Replay::length() const {
   if (config_.trace.loop || repeats_part()) return {};
-  const std::int64_t left_ns = lap_ns() - (from_ns_ - recorded(summary_.first_ns));
+  const std::int64_t left_ns = loop_period_ns() - (from_ns_ - rounded_time(summary_.first_ns));
   const double left = std::min(static_cast<double>(left_ns) / config_.trace.speed, 9e18);
   const Duration length{static_cast<std::int64_t>(left)};
   // A run that begins at the busiest time is meant to take a part of the trace.
@@ -301,15 +302,15 @@ std::optional<Duration> Replay::length() const {
 Rate Replay::mean_rate() const {
   if (repeats_part()) {
     const Duration part = std::min(run_, config_.trace.repeat_after);
-    return Rate{summary_.rate.rows_in(from_ns_, taken_ns()) / seconds(part)};
+    return Rate{summary_.rate.rows_in(from_ns_, replayed_ns()) / seconds(part)};
   }
   if (config_.trace.from == TraceFrom::busiest && !config_.trace.loop) {
-    return Rate{summary_.rate.rows_in(from_ns_, taken_ns()) / seconds(run_)};
+    return Rate{summary_.rate.rows_in(from_ns_, replayed_ns()) / seconds(run_)};
   }
-  const double lap_s = static_cast<double>(lap_ns()) * 1e-9 / config_.trace.speed;
+  const double period_s = static_cast<double>(loop_period_ns()) * 1e-9 / config_.trace.speed;
   const double run_s = seconds(run_);
   const auto rows = static_cast<double>(summary_.rows);
-  return Rate{config_.trace.loop || run_s < lap_s ? rows / lap_s : rows / run_s};
+  return Rate{config_.trace.loop || run_s < period_s ? rows / period_s : rows / run_s};
 }
 
 std::vector<double> Replay::operation_shares() const {

@@ -35,14 +35,14 @@ class RoundedTimes {
   void rewind();
 
  private:
-  std::uint64_t rows_of_next_time();
+  std::uint64_t count_rows_at_next_time();
 
-  TraceReader ahead_;
+  TraceReader lookahead_;
   std::int64_t resolution_ns_;
   RandomStream stream_;
-  std::int64_t time_ns_{-1};  ///< time of the row that was read ahead last; -1 at the start
-  std::uint64_t left_{};      ///< rows with the current time that are still to come
-  double rest_{};             ///< fraction of the interval that is left for them
+  std::int64_t time_ns_{-1};   ///< time of the row that was read ahead last; -1 at the start
+  std::uint64_t rows_left_{};  ///< rows with the current time that are still to come
+  double interval_left_{};     ///< fraction of the interval that is left for them
 };
 
 /// A trace, and where requests get what the trace has no column for.
@@ -84,7 +84,7 @@ class Replay final : public Workload {
   double mean_keys() const override { return config_.multi_keys; }
   std::optional<Duration> length() const override;
   std::pair<std::string, double> pace() const override {
-    return {"/workload/trace/speed", given_speed_};
+    return {"/workload/trace/speed", configured_speed_};
   }
   std::uint64_t bad_rows() const override { return bad_rows_; }
   std::vector<FileRead> files_read() const override;
@@ -92,23 +92,23 @@ class Replay final : public Workload {
 
  private:
   /// Learns what is in the trace, and sorts its rows if they are not in order.
-  TraceSummary look_through(const WorkloadInput& input);
+  TraceSummary scan_and_sort(const WorkloadInput& input);
   /// Finds the speed that gives the trace its peak rate, and the busiest time.
-  void find_pace();
+  void resolve_speed_and_start();
   /// The time of the trace that the run takes.
-  std::int64_t taken_ns() const;
-  std::string part_taken() const;
+  std::int64_t replayed_ns() const;
+  std::string describe_replayed_part() const;
   bool next_row(TraceRow& row);
   bool repeats_part() const { return config_.trace.repeat_after > Duration{0}; }
   /// Replaces next() if the config repeats a part of the trace.
-  bool next_of_part(Request& request);
+  bool next_in_repeated_part(Request& request);
   void schedule(const TraceRow& row, double recorded_ns, Request& request);
-  std::int64_t lap_ns() const;
-  std::int64_t recorded(std::int64_t time_ns) const {
+  std::int64_t loop_period_ns() const;
+  std::int64_t rounded_time(std::int64_t time_ns) const {
     return rounded_ ? rounded_->rounded(time_ns) : time_ns;
   }
   void fill(const TraceRow& row, Request& request);
-  Key last_of_scan(const Key& first, std::uint32_t rows) const;
+  Key scan_end_key(const Key& first, std::uint32_t rows) const;
 
   ReplayConfig config_;
   Duration run_;
@@ -120,17 +120,17 @@ class Replay final : public Workload {
   std::optional<RoundedTimes>
       rounded_;             ///< absent if no rows share a time, or if the times are exact
   std::optional<Mix> mix_;  ///< absent if the trace has an operation column
-  std::optional<OperationId> scanning_;
-  std::vector<std::uint32_t> keys_asked_;  ///< by operation; see keys_of()
+  std::optional<OperationId> scan_op_;
+  std::vector<std::uint32_t> keys_per_request_;  ///< by operation; see keys_per_operation()
   std::uint32_t zones_;
   RandomStream operation_stream_;
   RandomStream size_stream_;
   RandomStream scan_stream_;
   RandomStream zone_stream_;
-  double given_speed_{};    ///< as the config says; a peak rate changes that of `config_`
-  std::int64_t from_ns_{};  ///< the recorded time at which the run begins
+  double configured_speed_{};  ///< as the config says; a peak rate changes that of `config_`
+  std::int64_t from_ns_{};     ///< the recorded time at which the run begins
   std::uint64_t next_id_{};
-  std::uint64_t laps_{};
+  std::uint64_t loops_{};
   std::uint64_t last_hash_{};
 };
 

@@ -21,9 +21,6 @@ struct TraceColumns {
 
 enum class TraceFormat : std::uint8_t { csv, common_log };
 
-// Programs that were written for version 0.1 find these names in this namespace.
-using shardsim::TimeUnit;
-using shardsim::unit_ns;
 enum class EqualTimes : std::uint8_t { spread, keep };
 enum class TraceFrom : std::uint8_t { start, busiest };
 enum class BadRows : std::uint8_t { error, skip };
@@ -46,5 +43,9 @@ struct TraceConfig {
   Duration repeat_after{};  ///< in simulated time; 0: never
   void describe(Fields& f);
 };
+
+// Compatibility aliases.
+using shardsim::TimeUnit;
+using shardsim::unit_ns;
 
 }  // namespace shardsim::workloads

@@ -21,17 +21,17 @@ constexpr std::array<std::string_view, 5> kUnitNames{"seconds", "milliseconds", 
 
 // A server writes a line after its answer, but with the time of the request: lines may come late by
 // as much as this.
-constexpr std::int64_t kLatestOfWebLog = 60'000'000'000;
-constexpr double kLargestValue = 0x1p40;
+constexpr std::int64_t kMaxWebLogDelayNs = 60'000'000'000;
+constexpr double kMaxTraceValueBytes = 0x1p40;
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
-bool same_word(std::string_view a, std::string_view b) {
+bool equals_ignoring_ascii_case(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](char x, char y) { return lower(x) == lower(y); });
 }
 
 /// What a sorted row has besides its time and its texts.
-struct RowHead {
+struct SortedRowHeader {
   std::int64_t value_size{-1};
   std::uint32_t key{};
   std::uint32_t client{};
@@ -51,7 +51,7 @@ std::vector<std::string> named_columns(const TraceColumns& c) {
 TraceReader::TraceReader(const TraceConfig& config, const std::string& path,
                          std::span<const Operation> operations)
     : config_(config), path_(path), times_(config.time_unit) {
-  learn_words(operations);
+  build_operation_aliases(operations);
   open();
 }
 
@@ -59,7 +59,7 @@ TraceReader::TraceReader(const TraceReader& other)
     : config_(other.config_),
       path_(other.path_),
       operation_names_(other.operation_names_),
-      words_(other.words_),
+      operation_aliases_(other.operation_aliases_),
       sorted_(other.sorted_),
       times_(other.times_),
       sizes_(other.sizes_) {
@@ -67,18 +67,19 @@ TraceReader::TraceReader(const TraceReader& other)
   if (sorted_) sorted_rows_ = std::make_unique<SortedRecords::Reader>(sorted_);
 }
 
-void TraceReader::learn_words(std::span<const Operation> operations) {
+void TraceReader::build_operation_aliases(std::span<const Operation> operations) {
   std::vector<std::string_view> names;
   for (const Operation& o : operations) {
     names.push_back(o.name);
-    words_.push_back({std::string{o.name}, *find_operation(operations, o.name)});
+    operation_aliases_.push_back({std::string{o.name}, *find_operation(operations, o.name)});
   }
   operation_names_ = fmt::format("{}", fmt::join(names, ", "));
   const auto translate = [&](std::string_view to, std::initializer_list<std::string_view> from) {
     const std::optional<OperationId> operation = find_operation(operations, to);
     if (!operation) return;
     for (const std::string_view word : from) {
-      if (!find_operation(operations, word)) words_.push_back({std::string{word}, *operation});
+      if (!find_operation(operations, word))
+        operation_aliases_.push_back({std::string{word}, *operation});
     }
   };
   translate("get", {"gets", "head"});
@@ -89,39 +90,40 @@ void TraceReader::learn_words(std::span<const Operation> operations) {
 void TraceReader::open() {
   if (!config_.has_columns && !web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
-    at_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
+    columns_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
     times_.learn("0");  // they are numbers, also those that look like the date 20240301
     return;
   }
   const std::vector<std::string> names = named_columns(config_.columns);
   std::size_t next = 0;
-  const std::vector<std::string> of_log{kWebLogColumns.begin(), kWebLogColumns.end()};
+  const std::vector<std::string> log_columns{kWebLogColumns.begin(), kWebLogColumns.end()};
   if (web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
   } else {
     table_ = std::make_unique<TableReader>(path_, config_.file, "trace", names);
   }
-  const auto place = [&](const std::string& column) -> std::optional<std::size_t> {
+  const auto column_index = [&](const std::string& column) -> std::optional<std::size_t> {
     if (column.empty()) return {};
     if (table_) return table_->place(next++);
-    const std::size_t found = place_of_column(of_log, column, config_.file);
-    if (found == of_log.size()) {
+    const std::size_t found = place_of_column(log_columns, column, config_.file);
+    if (found == log_columns.size()) {
       throw UsageError(fmt::format("{}: there is no column \"{}\" in a web log; it has {}",
-                                   config_.file, shown_field(column), fmt::join(of_log, ", ")));
+                                   config_.file, shown_field(column),
+                                   fmt::join(log_columns, ", ")));
     }
     return found;
   };
   const TraceColumns& c = config_.columns;
-  at_.time = *place(c.time);
+  columns_.time = *column_index(c.time);
   if (table_ && config_.time_unit == TimeUnit::s) {
-    times_ = TimeColumn{unit_in_name(table_->columns()[at_.time])};
+    times_ = TimeColumn{unit_in_name(table_->columns()[columns_.time])};
   }
-  at_.key = *place(c.key);
-  at_.operation = place(c.operation);
-  at_.value_size = place(c.value_size);
-  at_.client = place(c.client);
-  at_.page = place(c.page);
-  at_.order_id = place(c.order_id);
+  columns_.key = *column_index(c.key);
+  columns_.operation = column_index(c.operation);
+  columns_.value_size = column_index(c.value_size);
+  columns_.client = column_index(c.client);
+  columns_.page = column_index(c.page);
+  columns_.order_id = column_index(c.order_id);
 }
 
 void TraceReader::rewind() {
@@ -137,16 +139,16 @@ void TraceReader::rewind() {
   }
 }
 
-std::string_view TraceReader::name(std::size_t column) const {
+std::string_view TraceReader::column_name(std::size_t column) const {
   return table_      ? std::string_view{table_->columns()[column]}
          : web_log() ? kWebLogColumns[column]
                      : kTwitterColumns[column];
 }
 
-bool TraceReader::bad(std::size_t column, const std::string& what) {
-  return bad_line(fmt::format("column \"{}\": {}", name(column), what));
+bool TraceReader::reject_field(std::size_t column, const std::string& what) {
+  return reject_line(fmt::format("column \"{}\": {}", column_name(column), what));
 }
-bool TraceReader::bad_line(const std::string& what) {
+bool TraceReader::reject_line(const std::string& what) {
   problem_ = fmt::format("{}:{}: {}", config_.file, line_, what);
   return false;
 }
@@ -155,13 +157,13 @@ bool TraceReader::split_twitter(std::string_view rest) {
   for (std::size_t i = 6; i > 1; --i) {
     const std::size_t comma = rest.rfind(',');
     if (comma == rest.npos) return false;
-    own_fields_[i] = rest.substr(comma + 1);
+    headerless_fields_[i] = rest.substr(comma + 1);
     rest = rest.substr(0, comma);
   }
   const std::size_t comma = rest.find(',');
   if (comma == rest.npos) return false;
-  own_fields_[0] = rest.substr(0, comma);
-  own_fields_[1] = rest.substr(comma + 1);
+  headerless_fields_[0] = rest.substr(0, comma);
+  headerless_fields_[1] = rest.substr(comma + 1);
   return true;
 }
 
@@ -171,13 +173,13 @@ TraceReader::Found TraceReader::next(TraceRow& row) {
   for (; found == Found::row && continues_order(); found = next_fields()) ++merged_in_pass_;
   if (found == Found::end) merged_in_file_ = merged_in_pass_;
   if (found != Found::row) return found;
-  if (!understand(row)) return Found::bad_row;
-  if (at_.order_id) {
-    order_.id = field(at_.order_id);
+  if (!parse_row(row)) return Found::bad_row;
+  if (columns_.order_id) {
+    order_.id = field(columns_.order_id);
     order_.key = row.key;
-    order_.time = field(at_.time);
-    order_.operation = field(at_.operation);
-    order_.client = field(at_.client);
+    order_.time = field(columns_.time);
+    order_.operation = field(columns_.operation);
+    order_.client = field(columns_.client);
   }
   return Found::row;
 }
@@ -190,14 +192,15 @@ std::string_view TraceReader::field(std::optional<std::size_t> column) const {
 /// own fields in its first row only, so an empty field matches. Another operation at another time
 /// is a later event of the order, not a line item.
 bool TraceReader::continues_order() const {
-  if (order_.id.empty() || field(at_.order_id) != order_.id) return false;
+  if (order_.id.empty() || field(columns_.order_id) != order_.id) return false;
   const auto matches = [this](std::optional<std::size_t> column, const std::string& first) {
     return field(column).empty() || field(column) == first;
   };
   // `fit` reads a file's own operation names through the client column.
   const bool same_operation =
-      matches(at_.operation, order_.operation) && matches(at_.client, order_.client);
-  return matches(at_.key, order_.key) && (same_operation || matches(at_.time, order_.time));
+      matches(columns_.operation, order_.operation) && matches(columns_.client, order_.client);
+  return matches(columns_.key, order_.key) &&
+         (same_operation || matches(columns_.time, order_.time));
 }
 
 /// Reads the fields of the next row.
@@ -206,7 +209,7 @@ TraceReader::Found TraceReader::next_fields() {
     const Found found = table_->next();
     line_ = table_->line();
     fields_ = table_->fields();
-    if (found == Found::bad_row) bad_line(table_->problem());
+    if (found == Found::bad_row) reject_line(table_->problem());
     return found;
   }
   TextLine line;
@@ -214,17 +217,17 @@ TraceReader::Found TraceReader::next_fields() {
     if (!lines_->next(line)) return Found::end;
   } while (trimmed_field(line.text()).empty() && !line.too_long);
   line_ = line.number;
-  fields_ = own_fields_;
+  fields_ = headerless_fields_;
   if (line.too_long) {
-    bad_line("the row is longer than 1 MiB");
+    reject_line("the row is longer than 1 MiB");
   } else if (web_log()) {
-    if (split_web_log(line.text(), own_fields_)) return Found::row;
-    bad_line(
+    if (split_web_log(line.text(), headerless_fields_)) return Found::row;
+    reject_line(
         "the line is not in common log format, as this one is: 10.0.0.1 - - "
         "[05/Jan/2024:10:00:00 +0000] \"GET /page HTTP/1.1\" 200 1977");
   } else {
     if (split_twitter(line.text())) return Found::row;
-    bad_line(
+    reject_line(
         "the row has fewer than the 7 columns of Twitter's cache traces; for other traces "
         "name the columns (/workload/trace/columns), for web logs the format "
         "(/workload/trace/format)");
@@ -232,21 +235,23 @@ TraceReader::Found TraceReader::next_fields() {
   return Found::bad_row;
 }
 
-bool TraceReader::understand_time(std::int64_t& ns) {
-  const std::string_view text = trimmed_field(fields_[at_.time]);
+bool TraceReader::parse_time_field(std::int64_t& ns) {
+  const std::string_view text = trimmed_field(fields_[columns_.time]);
   if (web_log()) {
     const std::optional<std::int64_t> time = web_log_time(text);
     if (!time) {
-      return bad(at_.time, fmt::format("\"{}\" is not a time; one is 05/Jan/2024:10:00:00 +0000",
-                                       shown_field(text)));
+      return reject_field(columns_.time,
+                          fmt::format("\"{}\" is not a time; one is 05/Jan/2024:10:00:00 +0000",
+                                      shown_field(text)));
     }
-    const bool late = *time < last_time_ns_ && last_time_ns_ - *time <= kLatestOfWebLog;
+    const bool late = *time < last_time_ns_ && last_time_ns_ - *time <= kMaxWebLogDelayNs;
     ns = late && in_order_ ? last_time_ns_ : *time;
   } else {
-    const auto outcome = table_ ? table_->read_field(times_, at_.time, ns) : times_.read(text, ns);
+    const auto outcome =
+        table_ ? table_->read_field(times_, columns_.time, ns) : times_.read(text, ns);
     if (outcome != TimeColumn::Outcome::time) {
-      return bad(
-          at_.time,
+      return reject_field(
+          columns_.time,
           fmt::format("\"{}\" is not a time; one is 2024-03-01 10:00:00, or a number of {} "
                       "from 0 on",
                       shown_field(text), kUnitNames[static_cast<std::size_t>(times_.unit())]));
@@ -255,51 +260,54 @@ bool TraceReader::understand_time(std::int64_t& ns) {
   return true;
 }
 
-bool TraceReader::understand_size(double& size) {
-  const std::string_view text = trimmed_field(fields_[*at_.value_size]);
+bool TraceReader::parse_size_field(double& size) {
+  const std::string_view text = trimmed_field(fields_[*columns_.value_size]);
   const auto outcome =
-      table_ ? table_->read_field(sizes_, *at_.value_size, size) : sizes_.read(text, size);
-  return (outcome == NumberColumn::Outcome::number && size >= 0 && size <= kLargestValue) ||
-         bad(*at_.value_size,
+      table_ ? table_->read_field(sizes_, *columns_.value_size, size) : sizes_.read(text, size);
+  return (outcome == NumberColumn::Outcome::number && size >= 0 && size <= kMaxTraceValueBytes) ||
+         reject_field(
+             *columns_.value_size,
              fmt::format("\"{}\" is not a size; whole bytes from 0 to 2^40", shown_field(text)));
 }
 
-bool TraceReader::understand(TraceRow& row) {
-  if (!understand_time(row.time_ns)) return false;
-  row.key = trimmed_field(fields_[at_.key]);
-  if (row.key.empty()) return bad(at_.key, "the key is empty");
-  if (at_.operation) {
-    const std::string_view text = trimmed_field(fields_[*at_.operation]);
-    const auto word =
-        std::ranges::find_if(words_, [text](const Word& w) { return same_word(w.text, text); });
-    if (word == words_.end()) {
-      return bad(*at_.operation, fmt::format("\"{}\" is not an operation; the system has {}",
-                                             shown_field(text), operation_names_));
+bool TraceReader::parse_row(TraceRow& row) {
+  if (!parse_time_field(row.time_ns)) return false;
+  row.key = trimmed_field(fields_[columns_.key]);
+  if (row.key.empty()) return reject_field(columns_.key, "the key is empty");
+  if (columns_.operation) {
+    const std::string_view text = trimmed_field(fields_[*columns_.operation]);
+    const auto word = std::ranges::find_if(operation_aliases_, [text](const OperationAlias& w) {
+      return equals_ignoring_ascii_case(w.text, text);
+    });
+    if (word == operation_aliases_.end()) {
+      return reject_field(*columns_.operation,
+                          fmt::format("\"{}\" is not an operation; the system has {}",
+                                      shown_field(text), operation_names_));
     }
     row.operation = word->operation;
   }
-  if (at_.value_size) {
+  if (columns_.value_size) {
     double size = 0;
-    if (!understand_size(size)) return false;
+    if (!parse_size_field(size)) return false;
     row.value_size = Bytes{static_cast<std::int64_t>(size)};
   }
-  if (at_.client) row.client = trimmed_field(fields_[*at_.client]);
-  if (at_.page) row.page = trimmed_field(fields_[*at_.page]);
+  if (columns_.client) row.client = trimmed_field(fields_[*columns_.client]);
+  if (columns_.page) row.page = trimmed_field(fields_[*columns_.page]);
   in_order_ = in_order_ && row.time_ns >= last_time_ns_;
-  rises_ = rises_ || (last_time_ns_ > 0 && row.time_ns > last_time_ns_);
+  time_increased_ = time_increased_ || (last_time_ns_ > 0 && row.time_ns > last_time_ns_);
   last_time_ns_ = row.time_ns;
   return true;
 }
 
 void TraceReader::sort() {
-  auto sorted = std::make_shared<SortedRecords>(!rises_);
+  auto sorted = std::make_shared<SortedRecords>(!time_increased_);
   rewind();
   std::string bytes;
   TraceRow row;
   for (Found found = next(row); found != Found::end; found = next(row)) {
     if (found != Found::row) continue;
-    RowHead head{.key = static_cast<std::uint32_t>(row.key.size()),
-                 .client = static_cast<std::uint32_t>(row.client.size())};
+    SortedRowHeader head{.key = static_cast<std::uint32_t>(row.key.size()),
+                         .client = static_cast<std::uint32_t>(row.client.size())};
     if (row.value_size) head.value_size = row.value_size->count;
     if (row.operation) head.operation = static_cast<std::int16_t>(row.operation->index());
     bytes.assign(reinterpret_cast<const char*>(&head), sizeof head);
@@ -316,7 +324,7 @@ void TraceReader::sort() {
 TraceReader::Found TraceReader::next_sorted(TraceRow& row) {
   std::string_view bytes;
   if (!sorted_rows_->next(row.time_ns, bytes)) return Found::end;
-  RowHead head;
+  SortedRowHeader head;
   std::memcpy(&head, bytes.data(), sizeof head);
   bytes.remove_prefix(sizeof head);
   row.key = bytes.substr(0, head.key);

@@ -62,15 +62,15 @@ class TraceReader {
   /// the file has been read to its end.
   std::uint64_t merged_rows() const { return merged_in_file_; }
 
-  bool has_operations() const { return at_.operation.has_value(); }
-  bool has_value_sizes() const { return at_.value_size.has_value(); }
+  bool has_operations() const { return columns_.operation.has_value(); }
+  bool has_value_sizes() const { return columns_.value_size.has_value(); }
   /// Whether the times count from 1970.
   bool has_dates() const { return web_log() || times_.since_1970(); }
   /// How the file was read, for people: "UTF-16, semicolons".
   std::string layout() const;
 
  private:
-  struct Places {
+  struct ColumnIndices {
     std::size_t time{};
     std::size_t key{};
     std::optional<std::size_t> operation{};
@@ -87,44 +87,44 @@ class TraceReader {
     std::string operation;
     std::string client;
   };
-  struct Word {
+  struct OperationAlias {
     std::string text;
     OperationId operation{};
   };
 
-  void learn_words(std::span<const Operation> operations);
+  void build_operation_aliases(std::span<const Operation> operations);
   void open();
   Found next_fields();
   std::string_view field(std::optional<std::size_t> column) const;
   bool continues_order() const;
   Found next_sorted(TraceRow& row);
   bool split_twitter(std::string_view rest);
-  bool understand_time(std::int64_t& ns);
-  bool understand_size(double& size);
-  bool understand(TraceRow& row);
-  bool bad(std::size_t column, const std::string& what);
-  bool bad_line(const std::string& what);
-  std::string_view name(std::size_t column) const;
+  bool parse_time_field(std::int64_t& ns);
+  bool parse_size_field(double& size);
+  bool parse_row(TraceRow& row);
+  bool reject_field(std::size_t column, const std::string& what);
+  bool reject_line(const std::string& what);
+  std::string_view column_name(std::size_t column) const;
   bool web_log() const { return config_.format == TraceFormat::common_log; }
 
   TraceConfig config_;
   std::string path_;
   std::string operation_names_;
-  std::vector<Word> words_;
+  std::vector<OperationAlias> operation_aliases_;
   std::unique_ptr<TableReader> table_;  ///< absent if the trace has no header
   std::unique_ptr<LineReader> lines_;   ///< of a trace without a header
   std::shared_ptr<const SortedRecords> sorted_;
   std::unique_ptr<SortedRecords::Reader> sorted_rows_;  ///< absent as long as rows are not sorted
-  Places at_{};
+  ColumnIndices columns_{};
   TimeColumn times_;
   NumberColumn sizes_;
-  std::array<std::string_view, 7> own_fields_{};  ///< of a line without a header
+  std::array<std::string_view, 7> headerless_fields_{};  ///< of a line without a header
   std::span<const std::string_view> fields_{};
   std::uint64_t line_{};
   std::int64_t last_time_ns_{};
   bool in_order_{true};
-  bool rises_{};   ///< whether a row is later than the one before it
-  Order order_{};  ///< of the last valid row
+  bool time_increased_{};  ///< whether a row is later than the one before it
+  Order order_{};          ///< of the last valid row
   std::uint64_t merged_in_pass_{};
   std::uint64_t merged_in_file_{};
   std::string problem_;

@@ -14,7 +14,7 @@ namespace shardsim::workloads {
 
 namespace {
 
-constexpr std::size_t kMostMessages = 10;
+constexpr std::size_t kMaxBadRowMessages = 10;
 
 /// The units to which times are usually rounded, in ns.
 constexpr std::array<std::int64_t, 13> kResolutions{86'400'000'000'000,
@@ -32,30 +32,30 @@ constexpr std::array<std::int64_t, 13> kResolutions{86'400'000'000'000,
                                                     1};
 
 /// Finds the unit to which nearly all times are rounded.
-class Resolution {
+class ResolutionDetector {
  public:
   void add(std::int64_t time_ns) {
     // Each unit is a multiple of the next one, and most rows have the unit of the row before.
     while (time_ns % kResolutions[last_] != 0) ++last_;
     while (last_ > 0 && time_ns % kResolutions[last_ - 1] == 0) --last_;
     ++rows_[last_];
-    ++all_;
+    ++total_;
   }
   std::int64_t ns() const {
-    std::uint64_t finer = all_;
+    std::uint64_t finer = total_;
     for (std::size_t i = 0;; ++i) {
       finer -= rows_[i];
-      if (finer <= all_ / kMostOdd) return kResolutions[i];
+      if (finer <= total_ / kRowsPerOutlier) return kResolutions[i];
     }
   }
 
  private:
   /// One row in so many may have a finer time than the others. If times are exact, nine in ten do.
-  static constexpr std::uint64_t kMostOdd = 100;
+  static constexpr std::uint64_t kRowsPerOutlier = 100;
 
   std::array<std::uint64_t, kResolutions.size()>
       rows_{};  ///< by the longest unit that divides them
-  std::uint64_t all_{};
+  std::uint64_t total_{};
   std::size_t last_{};
 };
 
@@ -84,7 +84,8 @@ void rank_keys(TraceSummary& s) {
 
 }  // namespace
 
-TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const WorkloadInput& input) {
+TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
+                             const WorkloadInput& input) {
   TraceSummary s;
   s.operations.resize(input.operations.size());
   KeySketch sketch;
@@ -94,8 +95,8 @@ TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const Wor
   // found without a cache miss.
   NameNumbers numbers;
   std::vector<TraceSummary::Word> words;
-  bool all_words = true;
-  Resolution resolution;
+  bool all_keys_tracked = true;
+  ResolutionDetector resolution;
   const bool peak = config.peak_rate.per_second > 0 || config.from == TraceFrom::busiest ||
                     config.repeat_after > Duration{0};
   for (;;) {
@@ -103,7 +104,7 @@ TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const Wor
     if (found == TraceReader::Found::end) break;
     if (found == TraceReader::Found::bad_row) {
       ++s.bad_rows;
-      if (problems.size() < kMostMessages) problems.push_back(reader.problem());
+      if (problems.size() < kMaxBadRowMessages) problems.push_back(reader.problem());
       continue;
     }
     if (s.rows == 0) s.first_ns = row.time_ns;
@@ -118,11 +119,11 @@ TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const Wor
     const std::uint64_t hash = input.hash_of_name(row.key);
     if (const std::optional<std::uint32_t> number = numbers.find(hash)) {
       ++words[*number].count;
-    } else if (words.size() < TraceSummary::kMostWords) {
+    } else if (words.size() < TraceSummary::kMaxTrackedKeys) {
       numbers.add(hash);
       words.push_back({.text = std::string{row.key.substr(0, 64)}, .count = 1});
     } else {
-      all_words = false;
+      all_keys_tracked = false;
     }
   }
   if (config.bad_rows == BadRows::error && s.bad_rows > 0) {
@@ -144,7 +145,7 @@ TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const Wor
   s.common_prefix = sketch.common_prefix();
   s.sorted_positions = sketch.sorted_positions();
   for (std::uint32_t i = 0; i < words.size(); ++i) s.words[numbers.hash(i)] = std::move(words[i]);
-  if (all_words) rank_keys(s);
+  if (all_keys_tracked) rank_keys(s);
   return s;
 }
 

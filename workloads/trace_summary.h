@@ -16,7 +16,7 @@ namespace shardsim::workloads {
 /// trace is, and reads a few million rows a second.
 struct TraceSummary {
   /// The texts of this many keys, those that come first, are kept, cut at 64 characters.
-  static constexpr std::size_t kMostWords = 100'000;
+  static constexpr std::size_t kMaxTrackedKeys = 100'000;
   struct Word {
     std::string text;
     std::uint64_t count{};
@@ -40,12 +40,19 @@ struct TraceSummary {
   std::vector<std::uint64_t> operations{};          ///< number of rows, by operation
   double value_bytes{};                             ///< the sum of all value sizes
   std::unordered_map<std::uint64_t, Word> words{};  ///< the keys that come first, by Key::hash
-  /// The popularity of keys in the whole trace; empty if it has more than kMostWords keys.
+  /// The popularity of keys in the whole trace; empty if it has more than kMaxTrackedKeys keys.
   Popularity popularity{};
+
+  // Compatibility aliases.
+  static constexpr std::size_t kMostWords = kMaxTrackedKeys;
 };
 
 /// Reads `reader` to its end. Throws UsageError if the trace has no valid row, or if it has bad
 /// rows that the config does not skip; the message describes the first ten.
-TraceSummary summarise(TraceReader& reader, const TraceConfig& config, const WorkloadInput& input);
+TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
+                             const WorkloadInput& input);
+
+// Compatibility aliases.
+inline constexpr auto& summarise = summarize_trace;
 
 }  // namespace shardsim::workloads

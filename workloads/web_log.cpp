@@ -13,7 +13,7 @@ namespace {
 
 /// Moves the part of `text` before `end` to `taken`, and removes both and `end` from `text`.
 /// Returns false if `end` is missing.
-bool take(std::string_view& text, std::string_view end, std::string_view& taken) {
+bool take_until(std::string_view& text, std::string_view end, std::string_view& taken) {
   const std::size_t at = text.find(end);
   if (at == text.npos) return false;
   taken = text.substr(0, at);
@@ -72,7 +72,7 @@ std::string_view take_client(std::string_view& text) {
 bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
   std::string_view front;
   std::string_view time;
-  if (!take(line, " [", front) || !take(line, "] \"", time)) return false;
+  if (!take_until(line, " [", front) || !take_until(line, "] \"", time)) return false;
   const std::string_view host = take_client(front);
   const std::string_view identity = take_word(front);
   const std::string_view user = front;
@@ -90,11 +90,11 @@ bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
   std::string_view method;
   std::string_view status;
   line.remove_prefix(end + 1);
-  if (!take(request, " ", method)) method = "-";
+  if (!take_until(request, " ", method)) method = "-";
   const std::string_view path = request.substr(0, request.find_first_of(" ?"));
   if (!line.starts_with(' ')) return false;
   line.remove_prefix(1);
-  if (!take(line, " ", status)) return false;
+  if (!take_until(line, " ", status)) return false;
   const std::string_view size = first_word(line);
   std::ranges::copy(
       std::array<std::string_view, kWebLogColumns.size()>{host, user, time, method, path, status,
@@ -104,8 +104,8 @@ bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
 }
 
 std::optional<std::int64_t> web_log_time(std::string_view text) {
-  constexpr std::string_view kLike = "05/Jan/2024:10:00:00 +0000";
-  if (text.size() != kLike.size() || text[2] != '/' || text[11] != ':') return {};
+  constexpr std::string_view kExample = "05/Jan/2024:10:00:00 +0000";
+  if (text.size() != kExample.size() || text[2] != '/' || text[11] != ':') return {};
   const std::optional<DateText> date = parse_date(text);
   return date ? ns_since_1970(*date, false) : std::nullopt;
 }

@@ -25,9 +25,9 @@ double harmonic(double from, double to, double s);
 /// distributions, TOMACS 6(3), 1996.
 class Zipf {
  public:
-  static constexpr double kMostExponent = 10;
+  static constexpr double kMaxExponent = 10;
 
-  /// Requires n >= 1 and 0 <= s <= kMostExponent.
+  /// Requires n >= 1 and 0 <= s <= kMaxExponent.
   Zipf(std::uint64_t n, double s);
 
   std::uint64_t draw(const RandomStream& stream, RequestId request) const {
@@ -44,6 +44,9 @@ class Zipf {
 
   std::uint64_t size() const { return count_; }
   double exponent() const { return s_; }
+
+  // Compatibility aliases.
+  static constexpr double kMostExponent = kMaxExponent;
 
  private:
   bool accept(std::uint64_t bits, std::uint64_t& rank) const {

@@ -18,32 +18,35 @@ struct AdaptiveCapacitySettings {
 class AdaptiveCapacity final : public Mitigation, public CapacityRule {
  public:
   AdaptiveCapacity(const AdaptiveCapacitySettings&, const MitigationInput& input)
-      : Mitigation(input), most_(input.capacity->config()) {}
+      : Mitigation(input), limits_(input.capacity->config()) {}
 
   CapacityRule* rule() override { return this; }
   void round(std::vector<Budget>& budgets) override {
-    const bool reads = lend(budgets, &CapacityUnits::reads, most_.partition_read_units);
-    const bool writes = lend(budgets, &CapacityUnits::writes, most_.partition_write_units);
+    const bool reads =
+        lend_spare_units(budgets, &CapacityUnits::reads, limits_.partition_read_units);
+    const bool writes =
+        lend_spare_units(budgets, &CapacityUnits::writes, limits_.partition_write_units);
     counters_.acted += reads || writes ? 1 : 0;
   }
 
  private:
-  static bool lend(std::vector<Budget>& budgets, double CapacityUnits::*kind, Rate most) {
-    const auto lacking = [&](const Budget& b) {
-      return std::max(0.0, std::min(b.wanted.*kind, most.per_second) - b.quota.*kind);
+  static bool lend_spare_units(std::vector<Budget>& budgets, double CapacityUnits::*kind,
+                               Rate partition_limit) {
+    const auto deficit = [&](const Budget& b) {
+      return std::max(0.0, std::min(b.wanted.*kind, partition_limit.per_second) - b.quota.*kind);
     };
     double spare = 0;
-    double lacked = 0;
+    double total_deficit = 0;
     for (const Budget& b : budgets) {
       spare += std::max(0.0, b.quota.*kind - b.wanted.*kind);
-      lacked += lacking(b);
+      total_deficit += deficit(b);
     }
-    const double part = lacked > 0 ? std::min(1.0, spare / lacked) : 0;
-    for (Budget& b : budgets) b.boost.*kind = lacking(b) * part;
-    return part > 0;
+    const double granted = total_deficit > 0 ? std::min(1.0, spare / total_deficit) : 0;
+    for (Budget& b : budgets) b.boost.*kind = deficit(b) * granted;
+    return granted > 0;
   }
 
-  const CapacityConfig& most_;
+  const CapacityConfig& limits_;
 };
 
 }  // namespace

@@ -10,15 +10,15 @@ namespace shardsim {
 
 namespace {
 
-constexpr Duration kRound{1'000'000'000};
+constexpr Duration kCapacityRound{1'000'000'000};
 
-CapacityUnits least(const CapacityUnits& a, const CapacityUnits& b) {
+CapacityUnits min_units(const CapacityUnits& a, const CapacityUnits& b) {
   return {std::min(a.reads, b.reads), std::min(a.writes, b.writes)};
 }
-bool covers(const CapacityUnits& have, const CapacityUnits& cost) {
+bool has_units_for(const CapacityUnits& have, const CapacityUnits& cost) {
   return (cost.reads == 0 || have.reads > 0) && (cost.writes == 0 || have.writes > 0);
 }
-CapacityUnits rest(const CapacityUnits& have, const CapacityUnits& cost) {
+CapacityUnits subtract_units(const CapacityUnits& have, const CapacityUnits& cost) {
   return {have.reads - cost.reads, have.writes - cost.writes};
 }
 
@@ -49,7 +49,8 @@ void CapacityConfig::describe(Fields& f) {
   }
 }
 
-Capacity::Capacity(const CapacityConfig& config) : config_(config), second_ends_(kStart + kRound) {
+Capacity::Capacity(const CapacityConfig& config)
+    : config_(config), second_ends_(kStart + kCapacityRound) {
   const CapacityUnits quota =
       CapacityUnits{config.read_units.per_second, config.write_units.per_second} *
       (1.0 / config.partitions);
@@ -68,13 +69,13 @@ Budget& Capacity::budget_of(const Key& key) {
   return *(after - 1);
 }
 
-void Capacity::fill(Budget& b, Time now) const {
+void Capacity::refill(Budget& b, Time now) const {
   const double passed = seconds(now - b.filled);
   const CapacityUnits rate = b.quota + b.boost;
-  const CapacityUnits most{config_.partition_read_units.per_second,
-                           config_.partition_write_units.per_second};
-  b.saved = least(b.saved + rate * passed, b.quota * seconds(config_.burst) + b.boost);
-  b.ceiling = least(b.ceiling + most * passed, most);
+  const CapacityUnits partition_limit{config_.partition_read_units.per_second,
+                                      config_.partition_write_units.per_second};
+  b.saved = min_units(b.saved + rate * passed, b.quota * seconds(config_.burst) + b.boost);
+  b.ceiling = min_units(b.ceiling + partition_limit * passed, partition_limit);
   b.filled = now;
 }
 
@@ -96,13 +97,13 @@ bool Capacity::admit(const Key& key, const CapacityUnits& cost, Time now) {
 bool Capacity::would_admit(const Key& key, const CapacityUnits& cost, Time now) {
   if (now >= second_ends_) end_second(now);
   Budget& b = budget_of(key);
-  fill(b, now);
-  return covers(b.saved, cost) && covers(b.ceiling, cost);
+  refill(b, now);
+  return has_units_for(b.saved, cost) && has_units_for(b.ceiling, cost);
 }
 
 void Capacity::take(Budget& b, const CapacityUnits& cost) {
-  b.saved = rest(b.saved, cost);
-  b.ceiling = rest(b.ceiling, cost);
+  b.saved = subtract_units(b.saved, cost);
+  b.ceiling = subtract_units(b.ceiling, cost);
   b.taken = b.taken + cost;
   counters_.read_units += cost.reads;
   counters_.write_units += cost.writes;
@@ -112,7 +113,7 @@ void Capacity::end_second(Time now) {
   CapacityUnits taken;
   std::uint64_t throttled = 0;
   for (Budget& b : budgets_) {
-    fill(b, now);
+    refill(b, now);
     taken = taken + b.taken;
     throttled += b.throttled;
     b.single_item.end_second();
@@ -128,7 +129,7 @@ void Capacity::end_second(Time now) {
     b.taken = {};
     b.throttled = 0;
   }
-  second_ends_ += kRound * ((now - second_ends_) / kRound + 1);
+  second_ends_ += kCapacityRound * ((now - second_ends_) / kCapacityRound + 1);
 }
 
 void Capacity::begin_measurement() { counters_ = {}; }

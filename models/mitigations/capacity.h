@@ -38,7 +38,7 @@ struct CapacityUnits {
 /// Finds out whether more than half of a partition's requests ask for a single item. The majority
 /// vote of a second (Boyer and Moore, 1981) names the only item that it can be, and the next second
 /// counts that one.
-class SingleItem {
+class DominantKeyDetector {
  public:
   void add(std::uint64_t item) {
     ++requests_;
@@ -78,7 +78,7 @@ struct Budget {
   CapacityUnits wanted{};
   CapacityUnits taken{};
   std::uint64_t throttled{};
-  SingleItem single_item{};
+  DominantKeyDetector single_item{};
   std::uint32_t hot_rounds{};  ///< how many seconds in a row requests were throttled
 };
 
@@ -133,7 +133,7 @@ class Capacity {
   }
   Budget& budget_of(const Key& key);
   void take(Budget& b, const CapacityUnits& cost);
-  void fill(Budget& b, Time now) const;
+  void refill(Budget& b, Time now) const;
   void end_second(Time now);
 
   CapacityConfig config_;
@@ -142,5 +142,8 @@ class Capacity {
   Time second_ends_;
   CapacityCounters counters_{};
 };
+
+// Compatibility aliases.
+using SingleItem = DominantKeyDetector;
 
 }  // namespace shardsim

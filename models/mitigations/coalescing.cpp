@@ -32,25 +32,25 @@ class Coalescing final : public Mitigation {
       return;
     }
     ++counters_.reads;
-    Latest* latest = flights_[attempt.request.zone.index()].find(attempt.request.key);
-    if (latest == nullptr) {
-      lead(attempt, std::move(client));
+    KeyFlightState* state = flights_[attempt.request.zone.index()].find(attempt.request.key);
+    if (state == nullptr) {
+      lead_flight(attempt, std::move(client));
       return;
     }
-    if (latest->flight != nullptr && overdue(*latest->flight, attempt)) {
-      latest->failed = latest->flight->asked;
-      latest->flight = nullptr;
+    if (state->flight != nullptr && overdue(*state->flight, attempt)) {
+      state->failed = state->flight->asked;
+      state->flight = nullptr;
     }
     // A client that has waited for the read of another one does not know its node.
-    Attempt own = attempt;
-    if (own.number > 0 && own.failed == kNoNode) own.failed = latest->failed;
-    Flight* flight = latest->flight;
-    if (flight == nullptr || (own.number > 0 && at_failed_node(*flight, own))) {
-      lead(own, std::move(client));
+    Attempt routed = attempt;
+    if (routed.number > 0 && routed.failed == kNoNode) routed.failed = state->failed;
+    Flight* flight = state->flight;
+    if (flight == nullptr || (routed.number > 0 && at_failed_node(*flight, routed))) {
+      lead_flight(routed, std::move(client));
     } else {
       ++counters_.coalesced;
       asked_ = flight->asked;
-      follow(flight, attempt.request, std::move(client));
+      join_flight(flight, attempt.request, std::move(client));
     }
   }
   NodeId asked() const override { return asked_; }
@@ -70,11 +70,11 @@ class Coalescing final : public Mitigation {
     Follower** last{&first};
   };
   /// The latest reads of a key. This is kept while one is under way, or if one has failed.
-  struct Latest {
+  struct KeyFlightState {
     Flight* flight{};        ///< the read under way; null: none
     NodeId failed{kNoNode};  ///< the node at which one has failed last
   };
-  struct Landing {
+  struct FlightAwaiter {
     Flight* flight;
     Follower follower{};
     bool await_ready() const noexcept { return false; }
@@ -95,20 +95,20 @@ class Coalescing final : public Mitigation {
     return flight.asked != kNoNode && (flight.asked == retry.failed || flight.asked == retry.avoid);
   }
 
-  void landed(const Flight& flight, const Request& request) {
-    KeyMap<Latest>& flights = flights_[request.zone.index()];
-    Latest* latest = flights.find(request.key);
-    if (latest == nullptr) return;
+  void finish_flight(const Flight& flight, const Request& request) {
+    KeyMap<KeyFlightState>& flights = flights_[request.zone.index()];
+    KeyFlightState* state = flights.find(request.key);
+    if (state == nullptr) return;
     if (!flight.answered || !flight.reply.good()) {
-      latest->failed = flight.asked;
-    } else if (latest->failed == flight.asked) {
-      latest->failed = kNoNode;
+      state->failed = flight.asked;
+    } else if (state->failed == flight.asked) {
+      state->failed = kNoNode;
     }
-    if (latest->flight == &flight) latest->flight = nullptr;
-    if (latest->flight == nullptr && latest->failed == kNoNode) flights.erase(request.key);
+    if (state->flight == &flight) state->flight = nullptr;
+    if (state->flight == nullptr && state->failed == kNoNode) flights.erase(request.key);
   }
 
-  Process lead(Attempt attempt, Join<Reply>::Branch client) {
+  Process lead_flight(Attempt attempt, Join<Reply>::Branch client) {
     Flight flight{.begun = simulation_.now()};
     flights_[attempt.request.zone.index()].add(attempt.request.key).flight = &flight;
     Join<Reply> answer{simulation_, 1};
@@ -117,7 +117,7 @@ class Coalescing final : public Mitigation {
     const Joined how = co_await answer.first();
     flight.answered = how == Joined::reached;
     if (flight.answered) flight.reply = answer.answers()[0];
-    landed(flight, attempt.request);
+    finish_flight(flight, attempt.request);
     if (flight.answered) client.answer(flight.reply);
     for (Follower* f = flight.first; f != nullptr;) {
       // `f` is in the frame of a process, which may end when it is answered.
@@ -127,22 +127,22 @@ class Coalescing final : public Mitigation {
     }
   }
 
-  Process follow(Flight* flight, Request request, Join<Reply>::Branch client) {
+  Process join_flight(Flight* flight, Request request, Join<Reply>::Branch client) {
     const Time begun = simulation_.now();
     const Acknowledged newest = acknowledged(request.key);
-    co_await Landing{flight};
+    co_await FlightAwaiter{flight};
     if (!flight->answered) co_return;
     Reply reply = flight->reply;
     if (reply.failure == Failure::none) {
       saw_reads(1, request);
       count_if_stale(reply.version, newest);
     }
-    reply.parts = waited_through(reply.parts, simulation_.now() - begun);
+    reply.parts = latency_parts_during_wait(reply.parts, simulation_.now() - begun);
     client.answer(reply);
   }
 
   /// The parts of the first read's latency that fall into the last `wait` before its answer.
-  static Reply::Parts waited_through(Reply::Parts parts, Duration wait) {
+  static Reply::Parts latency_parts_during_wait(Reply::Parts parts, Duration wait) {
     // The parts of a failed request may not add up to its latency.
     Duration before = std::max(Duration{0}, parts.sum() - wait);
     for (Duration* part : {&parts.network, &parts.queue, &parts.service, &parts.straggler}) {
@@ -153,7 +153,7 @@ class Coalescing final : public Mitigation {
     return parts;
   }
 
-  std::vector<KeyMap<Latest>> flights_;  ///< by client zone and key
+  std::vector<KeyMap<KeyFlightState>> flights_;  ///< by client zone and key
   NodeId asked_{kNoNode};
 };
 

@@ -41,14 +41,14 @@ class FrontCache final : public Mitigation {
  public:
   FrontCache(const FrontCacheSettings& settings, const MitigationInput& input)
       : Mitigation(input), settings_(settings), hot_(settings.hot) {
-    const std::size_t entries = entries_of(settings, input.keys);
+    const std::size_t entries = effective_entries(settings, input.keys);
     for (std::uint32_t zone = 0; zone < input.zones; ++zone) caches_.emplace_back(entries);
   }
   static std::optional<Duration> effects_last(const FrontCacheSettings& settings) {
     return settings.keys == CachedKeys::all ? std::optional{settings.ttl} : std::nullopt;
   }
   static double memory(const FrontCacheSettings& settings, std::uint32_t zones, double keys) {
-    return zones * LruCache::memory(entries_of(settings, keys));
+    return zones * LruCache::memory(effective_entries(settings, keys));
   }
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
@@ -59,7 +59,7 @@ class FrontCache final : public Mitigation {
       write_through(attempt, std::move(client));
     } else {
       ++counters_.reads;
-      const bool kept = is_kept(attempt.request.key);
+      const bool cacheable = should_cache(attempt.request.key);
       const LruCache::Entry* entry = cache_of(attempt).use(attempt.request.key);
       if (entry != nullptr && simulation_.now() - entry->filled < settings_.ttl) {
         ++counters_.hits;
@@ -67,7 +67,7 @@ class FrontCache final : public Mitigation {
         count_if_stale(entry->version, acknowledged(attempt.request.key));
         answer_hit(entry->version, std::move(client));
       } else {
-        fetch(attempt, kept, std::move(client));
+        fetch(attempt, cacheable, std::move(client));
       }
     }
   }
@@ -79,12 +79,12 @@ class FrontCache final : public Mitigation {
   }
 
  private:
-  static std::size_t entries_of(const FrontCacheSettings& settings, double keys) {
+  static std::size_t effective_entries(const FrontCacheSettings& settings, double keys) {
     return static_cast<std::size_t>(std::clamp<double>(keys, 1, settings.entries));
   }
   LruCache& cache_of(const Attempt& attempt) { return caches_[attempt.request.zone.index()]; }
 
-  bool is_kept(const Key& key) {
+  bool should_cache(const Key& key) {
     if (settings_.keys == CachedKeys::all) return true;
     const std::uint64_t found = hot_.found();
     const bool hot = hot_.count(key, simulation_.now());
@@ -100,13 +100,13 @@ class FrontCache final : public Mitigation {
     client.answer(reply);
   }
 
-  Process fetch(Attempt attempt, bool kept, Join<Reply>::Branch client) {
+  Process fetch(Attempt attempt, bool cacheable, Join<Reply>::Branch client) {
     Join<Reply> answer{simulation_, 1};
     next_.serve(attempt, answer.branch());
     const Joined how = co_await answer.first();
     if (how != Joined::reached) co_return;
     const Reply& reply = answer.answers()[0];
-    if (kept && reply.failure == Failure::none) {
+    if (cacheable && reply.failure == Failure::none) {
       cache_of(attempt).put(attempt.request.key, {reply.version, simulation_.now()});
     }
     client.answer(reply);

@@ -7,7 +7,7 @@ namespace shardsim {
 namespace {
 
 // The sketch is large enough that a count is wrong by at most an eighth of what makes a key hot.
-std::size_t counters(double share) { return static_cast<std::size_t>(8 / share) + 1; }
+std::size_t hot_key_sketch_size(double share) { return static_cast<std::size_t>(8 / share) + 1; }
 
 }  // namespace
 
@@ -21,33 +21,36 @@ void HotConfig::describe(Fields& f) {
 }
 
 HotKeys::HotKeys(const HotConfig& config)
-    : config_(config), window_end_(kStart + config.window), sketch_(counters(config.share)) {
-  const auto most = static_cast<std::size_t>(2 / config.share) + 1;
+    : config_(config),
+      window_end_(kStart + config.window),
+      sketch_(hot_key_sketch_size(config.share)) {
+  const auto max_hot_keys = static_cast<std::size_t>(2 / config.share) + 1;
   heaviest_.reserve(sketch_.capacity());
-  keys_.reserve(most);
-  before_.reserve(most);
+  keys_.reserve(max_hot_keys);
+  previous_keys_.reserve(max_hot_keys);
 }
 
-void HotKeys::turn(Time now) {
+void HotKeys::rotate_window(Time now) {
   // A window without a single request has no hot keys.
   const bool quiet = now >= window_end_ + config_.window;
   window_end_ += config_.window * ((now - window_end_) / config_.window + 1);
-  keys_.swap(before_);
+  keys_.swap(previous_keys_);
   keys_.clear();
   if (!quiet) {
     sketch_.top(sketch_.capacity(), heaviest_);
-    const double enough = config_.share * static_cast<double>(sketch_.total());
+    const double threshold = config_.share * static_cast<double>(sketch_.total());
     for (const HeavyHitters::Hitter& h : heaviest_) {
-      const std::uint64_t certain = h.count - h.error;
+      const std::uint64_t min_count = h.count - h.error;
       const bool was_hot = hot_.find(h.key) != nullptr;
-      if (certain < kFewest || static_cast<double>(certain) < (was_hot ? enough / 2 : enough)) {
+      if (min_count < kMinRequests ||
+          static_cast<double>(min_count) < (was_hot ? threshold / 2 : threshold)) {
         continue;
       }
       keys_.push_back(h.key);
       found_ += was_hot ? 0 : 1;
     }
   }
-  for (const Key& key : before_) hot_.erase(key);
+  for (const Key& key : previous_keys_) hot_.erase(key);
   for (const Key& key : keys_) hot_.add(key);
   sketch_.clear();
 }

@@ -21,19 +21,19 @@ struct HotConfig {
 /// sketch (Space-Saving), and the heaviest keys of a window are hot during the next one.
 ///
 /// A key becomes hot when it has the configured share of a window's requests, and stays hot while
-/// it has half of that share. The sketch must also be certain of at least kFewest requests, so that
-/// a quiet window makes no key hot. A request takes O(1). Memory is allocated only while more keys
-/// are hot than ever before.
+/// it has half of that share. The sketch must also be certain of at least kMinRequests requests, so
+/// that a quiet window makes no key hot. A request takes O(1). Memory is allocated only while more
+/// keys are hot than ever before.
 class HotKeys {
  public:
-  static constexpr std::uint64_t kFewest = 10;
+  static constexpr std::uint64_t kMinRequests = 10;
 
   explicit HotKeys(const HotConfig& config);
 
   /// Counts a request for `key`, and returns whether the key is hot. `now` never decreases.
   bool count(const Key& key, Time now) {
     if (now >= window_end_) [[unlikely]]
-      turn(now);
+      rotate_window(now);
     sketch_.add(key);
     return hot_.find(key) != nullptr;
   }
@@ -43,15 +43,18 @@ class HotKeys {
   /// The keys that are hot in the current window.
   const std::vector<Key>& keys() const { return keys_; }
 
+  // Compatibility aliases.
+  static constexpr std::uint64_t kFewest = kMinRequests;
+
  private:
-  void turn(Time now);
+  void rotate_window(Time now);
 
   HotConfig config_;
   Time window_end_;
   HeavyHitters sketch_;
   std::vector<HeavyHitters::Hitter> heaviest_;
   std::vector<Key> keys_;
-  std::vector<Key> before_;
+  std::vector<Key> previous_keys_;
   KeyMap<char> hot_;
   std::uint64_t found_{};
 };

@@ -24,7 +24,7 @@ class KeyCopies final : public Salted {
     const auto writing = std::ranges::find(input.operations, Access::write, &Operation::access);
     SHARDSIM_CHECK(writing != input.operations.end(),
                    "copies are made by an operation that writes");
-    write_ = OperationId{static_cast<std::uint8_t>(writing - input.operations.begin())};
+    write_op_ = OperationId{static_cast<std::uint8_t>(writing - input.operations.begin())};
   }
   static std::optional<Duration> effects_last(const KeyCopiesSettings& settings) {
     return settings.keys == SaltedKeys::all ? std::optional{Duration{0}} : std::nullopt;
@@ -36,22 +36,22 @@ class KeyCopies final : public Salted {
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
     const Access access = this->access(attempt.request);
-    if (access == Access::scan || !is_copied(attempt)) {
+    if (access == Access::scan || !should_replicate(attempt)) {
       next_.serve(attempt, std::move(client));
       return;
     }
     if (access != Access::read) {
       counters_.extra_writes += settings_.salts - 1;
-      write(attempt, promotion_of(attempt.request.key), std::move(client));
+      write_all_copies(attempt, mark_written(attempt.request.key), std::move(client));
       return;
     }
-    if (readable(attempt.request.key)) {
-      next_.serve(at_random(attempt), std::move(client));
+    if (copies_ready(attempt.request.key)) {
+      next_.serve(with_random_salt(attempt), std::move(client));
       return;
     }
     if (Copies& c = *copies_.find(attempt.request.key); !c.filling) {
       c.filling = true;
-      fill(attempt, c.promotion, std::move(client));
+      read_and_fill_copies(attempt, c.promotion, std::move(client));
       return;
     }
     next_.serve(attempt, std::move(client));
@@ -61,14 +61,14 @@ class KeyCopies final : public Salted {
   /// written as they are, and a write makes the key begin again to become hot.
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
     Attempt one = attempt;
-    const std::size_t asked = keys.size();
-    for (std::size_t i = 0; i < asked; ++i) {
+    const std::size_t key_count = keys.size();
+    for (std::size_t i = 0; i < key_count; ++i) {
       one.request.key = keys[i];
-      if (!is_copied(one)) continue;
-      if (!readable(keys[i])) {
+      if (!should_replicate(one)) continue;
+      if (!copies_ready(keys[i])) {
         if (!reads) copies_.erase(keys[i]);
       } else if (reads) {
-        keys[i] = at_random(one, i).request.key;
+        keys[i] = with_random_salt(one, i).request.key;
       } else {
         counters_.extra_writes += settings_.salts - 1;
         saw_writes(1 - std::int64_t{settings_.salts}, attempt.request);
@@ -89,7 +89,7 @@ class KeyCopies final : public Salted {
     bool written{};  ///< a client's write has begun and will write the copies
   };
 
-  bool is_copied(const Attempt& attempt) {
+  bool should_replicate(const Attempt& attempt) {
     const bool hot = treat_as_hot(attempt);
     if (settings_.keys == SaltedKeys::all) return true;
     const Key& key = attempt.request.key;
@@ -101,10 +101,10 @@ class KeyCopies final : public Salted {
     }
     return hot;
   }
-  bool readable(const Key& key) const {
+  bool copies_ready(const Key& key) const {
     return settings_.keys == SaltedKeys::all || copies_.find(key)->ready;
   }
-  std::uint64_t promotion_of(const Key& key) {
+  std::uint64_t mark_written(const Key& key) {
     Copies* c = copies_.find(key);
     if (c == nullptr) return 0;
     c->written = true;
@@ -112,22 +112,23 @@ class KeyCopies final : public Salted {
   }
   /// The copies that were made when the key became hot for this `promotion`; null if it has cooled
   /// off since.
-  Copies* still(const Key& key, std::uint64_t promotion) {
+  Copies* copies_if_current(const Key& key, std::uint64_t promotion) {
     Copies* c = copies_.find(key);
     return c != nullptr && c->promotion == promotion ? c : nullptr;
   }
 
-  Process write(Attempt attempt, std::uint64_t promotion, Join<Reply>::Branch client) {
-    const Gathered all = co_await ask_all(attempt, 0);
-    const bool everywhere = all.stored == settings_.salts;
-    saw_writes((everywhere ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
-    counters_.partly_written += all.stored > 0 && !everywhere ? 1 : 0;
-    Copies* c = still(attempt.request.key, promotion);
-    if (c != nullptr && everywhere) c->ready = true;
+  Process write_all_copies(Attempt attempt, std::uint64_t promotion, Join<Reply>::Branch client) {
+    const Gathered all = co_await scatter_gather(attempt, 0);
+    const bool all_stored = all.stored == settings_.salts;
+    saw_writes((all_stored ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
+    counters_.partly_written += all.stored > 0 && !all_stored ? 1 : 0;
+    Copies* c = copies_if_current(attempt.request.key, promotion);
+    if (c != nullptr && all_stored) c->ready = true;
     if (all.answered) client.answer(all.reply);
   }
 
-  Process fill(Attempt attempt, std::uint64_t promotion, Join<Reply>::Branch client) {
+  Process read_and_fill_copies(Attempt attempt, std::uint64_t promotion,
+                               Join<Reply>::Branch client) {
     Join<Reply> answer{simulation_, 1};
     next_.serve(attempt, answer.branch());
     const Joined how = co_await answer.first();
@@ -136,21 +137,21 @@ class KeyCopies final : public Salted {
       found = answer.answers()[0].failure == Failure::none;
       client.answer(answer.answers()[0]);
     }
-    Copies* c = still(attempt.request.key, promotion);
+    Copies* c = copies_if_current(attempt.request.key, promotion);
     if (c == nullptr) co_return;
     if (found && !c->written) {
       counters_.extra_writes += settings_.salts - 1;
-      attempt.request.operation = write_;
-      const Gathered all = co_await ask_all(attempt, 1);
+      attempt.request.operation = write_op_;
+      const Gathered all = co_await scatter_gather(attempt, 1);
       saw_writes(-std::int64_t{all.stored}, attempt.request);
-      c = still(attempt.request.key, promotion);
+      c = copies_if_current(attempt.request.key, promotion);
       if (c == nullptr) co_return;
       if (all.stored == settings_.salts - 1) c->ready = true;
     }
     c->filling = false;
   }
 
-  OperationId write_{};
+  OperationId write_op_{};
   std::uint64_t promotions_{};
   KeyMap<Copies> copies_;
 };

@@ -26,35 +26,35 @@ class KeyMap {
 
   /// The key's value; null if the key is absent. Valid until the next add() or erase().
   Value* find(const Key& key) {
-    Slot& slot = slots_[place_of(key)];
-    return slot.taken ? &slot.value : nullptr;
+    Slot& slot = slots_[slot_index(key)];
+    return slot.occupied ? &slot.value : nullptr;
   }
   const Value* find(const Key& key) const {
-    const Slot& slot = slots_[place_of(key)];
-    return slot.taken ? &slot.value : nullptr;
+    const Slot& slot = slots_[slot_index(key)];
+    return slot.occupied ? &slot.value : nullptr;
   }
   /// The key's value. If the key is absent, it is added with a new value.
   Value& add(const Key& key) {
-    std::size_t at = place_of(key);
-    if (!slots_[at].taken) {
+    std::size_t at = slot_index(key);
+    if (!slots_[at].occupied) {
       if (2 * (size_ + 1) > slots_.size()) {
         grow();
-        at = place_of(key);
+        at = slot_index(key);
       }
-      slots_[at] = {.hash = key.hash, .value = {}, .taken = true};
+      slots_[at] = {.hash = key.hash, .value = {}, .occupied = true};
       ++size_;
     }
     return slots_[at].value;
   }
   /// Prefetches the memory that find() and add() will read.
-  void prefetch(const Key& key) const { prefetch_line(&slots_[home(key.hash)]); }
+  void prefetch(const Key& key) const { prefetch_line(&slots_[home_slot(key.hash)]); }
   // Erasing an entry leaves no tombstone: the entries that follow move up into the gap if they may
   // (Knuth, volume 3, 6.4, algorithm R).
   void erase(const Key& key) {
-    std::size_t hole = place_of(key);
-    if (!slots_[hole].taken) return;
-    for (std::size_t at = next(hole); slots_[at].taken; at = next(at)) {
-      if (((at - home(slots_[at].hash)) & mask_) >= ((at - hole) & mask_)) {
+    std::size_t hole = slot_index(key);
+    if (!slots_[hole].occupied) return;
+    for (std::size_t at = next(hole); slots_[at].occupied; at = next(at)) {
+      if (((at - home_slot(slots_[at].hash)) & mask_) >= ((at - hole) & mask_)) {
         slots_[hole] = slots_[at];
         hole = at;
       }
@@ -67,13 +67,13 @@ class KeyMap {
   template <class Visit>
   void each(const Visit& visit) const {
     for (const Slot& slot : slots_) {
-      if (slot.taken) visit(slot.hash, slot.value);
+      if (slot.occupied) visit(slot.hash, slot.value);
     }
   }
   template <class Visit>
   void each(const Visit& visit) {
     for (Slot& slot : slots_) {
-      if (slot.taken) visit(slot.hash, slot.value);
+      if (slot.occupied) visit(slot.hash, slot.value);
     }
   }
 
@@ -81,13 +81,13 @@ class KeyMap {
   struct Slot {
     std::uint64_t hash{};
     Value value{};
-    bool taken{};
+    bool occupied{};
   };
-  std::size_t home(std::uint64_t hash) const { return hash & mask_; }
+  std::size_t home_slot(std::uint64_t hash) const { return hash & mask_; }
   std::size_t next(std::size_t at) const { return (at + 1) & mask_; }
-  std::size_t place_of(const Key& key) const {
-    std::size_t at = home(key.hash);
-    while (slots_[at].taken && slots_[at].hash != key.hash) at = next(at);
+  std::size_t slot_index(const Key& key) const {
+    std::size_t at = home_slot(key.hash);
+    while (slots_[at].occupied && slots_[at].hash != key.hash) at = next(at);
     return at;
   }
   void grow() {
@@ -95,7 +95,7 @@ class KeyMap {
     old.swap(slots_);
     mask_ = slots_.size() - 1;
     for (const Slot& slot : old) {
-      if (slot.taken) slots_[place_of({.hash = slot.hash, .position = 0})] = slot;
+      if (slot.occupied) slots_[slot_index({.hash = slot.hash, .position = 0})] = slot;
     }
   }
 

@@ -30,7 +30,7 @@ class LruCache {
   const Entry* use(const Key& key) {
     const std::uint32_t* at = index_.find(key);
     if (at == nullptr) return nullptr;
-    to_front(*at);
+    move_to_front(*at);
     return &nodes_[*at].entry;
   }
   /// Keeps an entry, which counts as used now. If the cache is full, it replaces the entry that was
@@ -38,10 +38,10 @@ class LruCache {
   void put(const Key& key, const Entry& entry) {
     if (const std::uint32_t* at = index_.find(key); at != nullptr) {
       nodes_[*at].entry = entry;
-      to_front(*at);
+      move_to_front(*at);
       return;
     }
-    const std::uint32_t at = room();
+    const std::uint32_t at = allocate_or_evict();
     nodes_[at] = {.key = key, .entry = entry};
     link_front(at);
     index_.add(key) = at;
@@ -67,7 +67,7 @@ class LruCache {
     std::uint32_t previous{kNone};
   };
 
-  std::uint32_t room() {
+  std::uint32_t allocate_or_evict() {
     if (free_ != kNone) {
       const std::uint32_t at = free_;
       free_ = nodes_[at].next;
@@ -82,7 +82,7 @@ class LruCache {
     unlink(at);
     return at;
   }
-  void to_front(std::uint32_t at) {
+  void move_to_front(std::uint32_t at) {
     if (first_ == at) return;
     unlink(at);
     link_front(at);

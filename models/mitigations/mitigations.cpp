@@ -23,7 +23,7 @@ namespace {
 
 // Requests that are under way at the end of the warm-up may be counted by the store alone, or by
 // the mitigations alone, so the sum could be negative.
-std::uint64_t moved(std::uint64_t count, std::int64_t by) {
+std::uint64_t add_clamped_to_zero(std::uint64_t count, std::int64_t by) {
   const auto sum = static_cast<std::int64_t>(count) + by;
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, sum));
 }
@@ -40,20 +40,20 @@ void MitigationsConfig::describe(Fields& f) {
                     [this](Fields& inner) { inner.add(capacity_); });
   f.families("mitigations", "kind", chosen_, options_,
              "What is done against hot keys and partitions; requests meet the first one first.",
-             [this](std::size_t place, std::size_t kind) -> Fields::Describe {
-               if (place >= made_.size()) made_.resize(place + 1);
-               Made& made = made_[place];
+             [this](std::size_t index, std::size_t kind) -> Fields::Describe {
+               if (index >= factories_.size()) factories_.resize(index + 1);
+               KindAndFactory& entry = factories_[index];
                // The factories have the settings that were read, so a second visit must keep them.
-               if (made.kind != kind || !made.factory) {
-                 made = {kind, built_in_mitigations()[kind]->make()};
+               if (entry.kind != kind || !entry.factory) {
+                 entry = {kind, built_in_mitigations()[kind]->make()};
                }
-               return [factory = made.factory.get()](Fields& inner) { factory->describe(inner); };
+               return [factory = entry.factory.get()](Fields& inner) { factory->describe(inner); };
              });
-  made_.resize(chosen_.size());
-  object_to(f);
+  factories_.resize(chosen_.size());
+  validate(f);
 }
 
-void MitigationsConfig::object_to(Fields& f) const {
+void MitigationsConfig::validate(Fields& f) const {
   const auto at = [&](std::string_view name) {
     const auto found = std::ranges::find_if(
         chosen_, [&](std::size_t kind) { return options_[kind].name == name; });
@@ -61,16 +61,16 @@ void MitigationsConfig::object_to(Fields& f) const {
   };
   for (std::size_t i = 0; i < chosen_.size(); ++i) {
     const MitigationKind& kind = *built_in_mitigations()[chosen_[i]];
-    const std::string place = fmt::format("mitigations/{}", i);
+    const std::string pointer = fmt::format("mitigations/{}", i);
     if (at(kind.name) != i) {
-      f.objection(place, fmt::format("{} stands in the list already (./mitigations/{}); once is "
-                                     "enough",
-                                     kind.name, at(kind.name)));
+      f.objection(pointer, fmt::format("{} stands in the list already (./mitigations/{}); once is "
+                                       "enough",
+                                       kind.name, at(kind.name)));
     }
     if (kind.seam == MitigationSeam::capacity && !has_capacity_) {
-      f.objection(place, fmt::format("{} divides provisioned capacity, and there is none; give "
-                                     "./capacity",
-                                     kind.name));
+      f.objection(pointer, fmt::format("{} divides provisioned capacity, and there is none; give "
+                                       "./capacity",
+                                       kind.name));
     }
   }
   const std::size_t spread = at("salting");
@@ -85,7 +85,7 @@ void MitigationsConfig::object_to(Fields& f) const {
 std::optional<Duration> MitigationsConfig::effects_last() const {
   Duration longest{0};
   for (std::size_t i = 0; i < chosen_.size(); ++i) {
-    const std::optional<Duration> one = made_[i].factory->effects_last();
+    const std::optional<Duration> one = factories_[i].factory->effects_last();
     if (!one) return {};
     longest = std::max(longest, *one);
   }
@@ -94,14 +94,15 @@ std::optional<Duration> MitigationsConfig::effects_last() const {
 
 double MitigationsConfig::memory(std::uint32_t zones, double keys) const {
   double bytes = 0;
-  for (std::size_t i = 0; i < chosen_.size(); ++i) bytes += made_[i].factory->memory(zones, keys);
+  for (std::size_t i = 0; i < chosen_.size(); ++i)
+    bytes += factories_[i].factory->memory(zones, keys);
   return bytes;
 }
 
 Treatment MitigationsConfig::treatment(double share) const {
   Treatment all;
   for (std::size_t i = 0; i < chosen_.size(); ++i) {
-    const Treatment one = made_[i].factory->treatment(share);
+    const Treatment one = factories_[i].factory->treatment(share);
     all.names *= one.names;
     all.reads *= one.reads;
     all.writes *= one.writes;
@@ -119,14 +120,14 @@ Mitigations::Mitigations(const MitigationsConfig& config, Cluster& cluster, Rout
   RouterStep* next = &end;
   for (std::size_t i = config.chosen_.size(); i-- > 0;) {
     const MitigationKind& kind = *built_in_mitigations()[config.chosen_[i]];
-    steps_.push_back(config.made_[i].factory->build({.simulation = cluster.simulation(),
-                                                     .next = *next,
-                                                     .counters = cluster.counters(),
-                                                     .operations = operations,
-                                                     .zones = zones,
-                                                     .keys = keys,
-                                                     .seed = seed,
-                                                     .capacity = capacity_.get()}));
+    steps_.push_back(config.factories_[i].factory->build({.simulation = cluster.simulation(),
+                                                          .next = *next,
+                                                          .counters = cluster.counters(),
+                                                          .operations = operations,
+                                                          .zones = zones,
+                                                          .keys = keys,
+                                                          .seed = seed,
+                                                          .capacity = capacity_.get()}));
     kinds_.push_back(&kind);
     if (kind.seam == MitigationSeam::router) next = first_ = steps_.back().get();
   }
@@ -151,12 +152,12 @@ void Mitigations::report(SystemReport& report) const {
 }
 
 void Mitigations::correct(SystemReport& report, const ClientView& seen) {
-  report.reads = moved(report.reads, seen.reads);
-  report.acknowledged_writes = moved(report.acknowledged_writes, seen.writes);
+  report.reads = add_clamped_to_zero(report.reads, seen.reads);
+  report.acknowledged_writes = add_clamped_to_zero(report.acknowledged_writes, seen.writes);
   report.bytes_read = Bytes{std::max<std::int64_t>(0, report.bytes_read.count + seen.bytes_read)};
   report.bytes_written =
       Bytes{std::max<std::int64_t>(0, report.bytes_written.count + seen.bytes_written)};
-  report.stale_reads = moved(report.stale_reads, seen.stale_reads);
+  report.stale_reads = add_clamped_to_zero(report.stale_reads, seen.stale_reads);
   report.staleness = std::max(0ns, report.staleness + seen.staleness);
 }
 

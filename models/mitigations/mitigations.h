@@ -38,14 +38,14 @@ class MitigationsConfig {
 
  private:
   friend class Mitigations;
-  void object_to(Fields& f) const;
-  struct Made {
+  void validate(Fields& f) const;
+  struct KindAndFactory {
     std::size_t kind{};
     std::unique_ptr<MitigationFactory> factory{};
   };
   std::vector<Option> options_;
   std::vector<std::size_t> chosen_;
-  std::vector<Made> made_;
+  std::vector<KindAndFactory> factories_;
   bool has_capacity_{};
   CapacityConfig capacity_{};
 };

@@ -8,7 +8,7 @@ namespace shardsim {
 void SaltedSettings::describe(Fields& f) {
   static constexpr std::array<Option, 2> kKeys{
       {{"hot", "those that a sketch finds hot (./hot)"}, {"all", "every key, from the start on"}}};
-  f.field("salts", salts, "Under how many names a key is kept.", {2, Salted::kMostSalts});
+  f.field("salts", salts, "Under how many names a key is kept.", {2, Salted::kMaxSalts});
   f.choice("keys", keys, kKeys, "Which keys are kept under several names.");
   f.field("hot", hot, "What makes a key hot.");
   if (keys == SaltedKeys::all) f.without_effect("hot", "every key is salted (./keys)");
@@ -20,17 +20,17 @@ Key Salted::name(const Key& key, std::uint32_t i, std::uint32_t salts) {
           .position = key.position + UINT64_MAX / salts * i};
 }
 
-Attempt Salted::named(const Attempt& attempt, std::uint32_t i) const {
+Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t i) const {
   Attempt other = attempt;
   other.request.key = name(attempt.request.key, i, settings_.salts);
-  static_assert(kMostSalts <= Attempt::kMostParts);
+  static_assert(kMaxSalts <= Attempt::kMostParts);
   other.part = static_cast<std::uint8_t>(i);
   return other;
 }
 
-Attempt Salted::at_random(const Attempt& attempt, std::size_t i) const {
+Attempt Salted::with_random_salt(const Attempt& attempt, std::size_t i) const {
   const RandomBits bits =
-      chance_.bits(draw_for(attempt.draws(static_cast<std::uint16_t>(i)), DrawFor::choice));
+      salt_stream_.bits(draw_for(attempt.draws(static_cast<std::uint16_t>(i)), DrawFor::choice));
   Attempt other = attempt;
   other.request.key =
       name(attempt.request.key, static_cast<std::uint32_t>(below(bits.a, settings_.salts)),
@@ -45,41 +45,41 @@ bool Salted::treat_as_hot(const Attempt& attempt) {
   return hot;
 }
 
-NodeId Salted::waited_for(const Request& request, std::uint32_t i) {
-  const std::uint64_t part = part_of(request, i);
-  const Waited& waited = place_of(part);
-  return waited.part == part ? waited.node : kNoNode;
+NodeId Salted::pending_node(const Request& request, std::uint32_t i) {
+  const std::uint64_t part = part_id(request, i);
+  const PendingPart& pending = pending_slot(part);
+  return pending.part == part ? pending.node : kNoNode;
 }
 
-Process Salted::ask(Attempt part, Join<Reply>::Branch all) {
-  const std::uint64_t name = part_of(part.request, part.part);
+Process Salted::send_part(Attempt part, Join<Reply>::Branch all) {
+  const std::uint64_t id = part_id(part.request, part.part);
   if (part.number > 0) {
-    const NodeId node = waited_for(part.request, part.part);
+    const NodeId node = pending_node(part.request, part.part);
     if (node != kNoNode) part.failed = node;
   }
   Join<Reply> answer{simulation_, 1};
   next_.serve(part, answer.branch());
-  place_of(name) = {name, next_.asked()};
+  pending_slot(id) = {id, next_.asked()};
   const Joined how = co_await answer.first();
   if (how != Joined::reached) co_return;
   const Reply& reply = answer.answers()[0];
-  if (reply.good() && place_of(name).part == name) place_of(name) = {};
+  if (reply.good() && pending_slot(id).part == id) pending_slot(id) = {};
   all.answer(reply);
 }
 
-Task<Salted::Gathered> Salted::ask_all(Attempt attempt, std::uint32_t first) {
-  const std::uint32_t asked = settings_.salts - first;
+Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t first) {
+  const std::uint32_t part_count = settings_.salts - first;
   const bool reads = access(attempt.request) == Access::read;
-  Join<Reply> all{simulation_, asked};
+  Join<Reply> all{simulation_, part_count};
   const Time sent = simulation_.now();
   // No part of a retry is sent to a node that has failed any part of the attempt before.
   attempt.failed = kNoNode;
   for (std::uint32_t i = first; attempt.number > 0 && i < settings_.salts; ++i) {
-    const NodeId node = waited_for(attempt.request, i);
+    const NodeId node = pending_node(attempt.request, i);
     if (node != kNoNode) attempt.failed = node;
   }
   for (std::uint32_t i = first; i < settings_.salts; ++i) {
-    ask(named(attempt, i), all.branch());
+    send_part(with_salt(attempt, i), all.branch());
   }
   Gathered gathered;
   const Joined how = co_await all.first();

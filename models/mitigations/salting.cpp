@@ -29,10 +29,10 @@ class Salting final : public Salted {
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
     const Access access = this->access(attempt.request);
-    if (access == Access::scan || !is_spread(attempt)) {
+    if (access == Access::scan || !should_salt(attempt)) {
       next_.serve(attempt, std::move(client));
     } else if (access != Access::read) {
-      next_.serve(at_random(attempt), std::move(client));
+      next_.serve(with_random_salt(attempt), std::move(client));
     } else if (next_.reads_names()) {
       counters_.extra_reads += settings_.salts - 1;
       Attempt all = attempt;
@@ -40,18 +40,18 @@ class Salting final : public Salted {
       next_.serve(all, std::move(client));
     } else {
       counters_.extra_reads += settings_.salts - 1;
-      read(attempt, std::move(client));
+      read_all_salts(attempt, std::move(client));
     }
   }
 
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
     Attempt one = attempt;
-    const std::size_t asked = keys.size();
-    for (std::size_t i = 0; i < asked; ++i) {
+    const std::size_t key_count = keys.size();
+    for (std::size_t i = 0; i < key_count; ++i) {
       one.request.key = keys[i];
-      if (!is_spread(one)) continue;
+      if (!should_salt(one)) continue;
       if (!reads) {
-        keys[i] = at_random(one, i).request.key;
+        keys[i] = with_random_salt(one, i).request.key;
         continue;
       }
       counters_.extra_reads += settings_.salts - 1;
@@ -64,7 +64,7 @@ class Salting final : public Salted {
 
   Acknowledged acknowledged(const Key& key) const override {
     Acknowledged newest = next_.acknowledged(key);
-    if (settings_.keys == SaltedKeys::hot && spread_.find(key) == nullptr) return newest;
+    if (settings_.keys == SaltedKeys::hot && salted_keys_.find(key) == nullptr) return newest;
     for (std::uint32_t i = 1; i < settings_.salts; ++i) {
       const Acknowledged part = next_.acknowledged(name(key, i, settings_.salts));
       if (part.version > newest.version) newest = part;
@@ -73,27 +73,27 @@ class Salting final : public Salted {
   }
 
  private:
-  bool is_spread(const Attempt& attempt) {
+  bool should_salt(const Attempt& attempt) {
     const bool hot = treat_as_hot(attempt);
     if (settings_.keys == SaltedKeys::all) return true;
-    if (spread_.find(attempt.request.key) != nullptr) return true;
+    if (salted_keys_.find(attempt.request.key) != nullptr) return true;
     if (!hot) return false;
-    spread_.add(attempt.request.key);
+    salted_keys_.add(attempt.request.key);
     ++counters_.hot_keys;
     return true;
   }
 
-  Process read(Attempt attempt, Join<Reply>::Branch client) {
-    const Gathered all = co_await ask_all(attempt, 0);
-    const bool whole = all.stored == settings_.salts;
-    saw_reads((whole ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
+  Process read_all_salts(Attempt attempt, Join<Reply>::Branch client) {
+    const Gathered all = co_await scatter_gather(attempt, 0);
+    const bool complete = all.stored == settings_.salts;
+    saw_reads((complete ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
     // The whole read is stale if one of its parts is.
-    seen_.stale_reads += (whole && all.stale > 0 ? 1 : 0) - std::int64_t{all.stale};
-    seen_.staleness += (whole ? all.reply.stale : 0ns) - all.staleness;
+    seen_.stale_reads += (complete && all.stale > 0 ? 1 : 0) - std::int64_t{all.stale};
+    seen_.staleness += (complete ? all.reply.stale : 0ns) - all.staleness;
     if (all.answered) client.answer(all.reply);
   }
 
-  KeyMap<char> spread_;
+  KeyMap<char> salted_keys_;
 };
 
 }  // namespace

@@ -9,12 +9,12 @@ namespace {
 
 struct SplitForHeatSettings {
   std::uint32_t after{5};
-  std::uint32_t most{1024};
+  std::uint32_t max_partitions{1024};
 
   void describe(Fields& f) {
     f.field("after", after, "Seconds in a row in which a partition is throttled before it splits.",
             {1, 86'400});
-    f.field("most", most, "Partitions that there are at most.", {2, 1'000'000});
+    f.field("most", max_partitions, "Partitions that there are at most.", {2, 1'000'000});
   }
 };
 
@@ -34,7 +34,7 @@ class SplitForHeat final : public Mitigation, public CapacityRule {
 
   CapacityRule* rule() override { return this; }
   void round(std::vector<Budget>& budgets) override {
-    for (std::size_t i = budgets.size(); i-- > 0 && budgets.size() < settings_.most;) {
+    for (std::size_t i = budgets.size(); i-- > 0 && budgets.size() < settings_.max_partitions;) {
       const Budget& b = budgets[i];
       if (b.hot_rounds >= settings_.after && !b.single_item.found()) split(budgets, i);
     }

@@ -23,15 +23,16 @@ const std::vector<Key>& keys() {
 }
 
 // `percent` of the nodes removed.
-std::unique_ptr<Placement> shrunk(const PlacementFactory& factory, std::uint32_t percent) {
+std::unique_ptr<Placement> placement_after_removals(const PlacementFactory& factory,
+                                                    std::uint32_t percent) {
   PlacementInput input = cluster_of(kNodes);
   auto placement = factory.build(input);
   const RandomStream stream{5, Purpose::test};
   for (std::uint32_t epoch = 1; epoch <= kEpochs && percent > 0; ++epoch) {
     std::erase_if(input.membership.members, [&](const Member& m) {
       // Each node goes in an epoch of its own choice, or never.
-      const auto goes = below(stream.bits({.entity = m.node.value}).a, kEpochs * 100);
-      return goes < percent * kEpochs && goes % kEpochs == epoch - 1;
+      const auto removal_draw = below(stream.bits({.entity = m.node.value}).a, kEpochs * 100);
+      return removal_draw < percent * kEpochs && removal_draw % kEpochs == epoch - 1;
     });
     input.previous = placement.get();
     placement = factory.build(input);
@@ -40,7 +41,8 @@ std::unique_ptr<Placement> shrunk(const PlacementFactory& factory, std::uint32_t
 }
 
 void locate(benchmark::State& state, const PlacementFactory& factory) {
-  const auto placement = shrunk(factory, static_cast<std::uint32_t>(state.range(0)));
+  const auto placement =
+      placement_after_removals(factory, static_cast<std::uint32_t>(state.range(0)));
   const std::vector<Key>& all = keys();
   std::size_t next = 0;
   for (auto _ : state) {
@@ -57,7 +59,7 @@ void textbook_jump(benchmark::State& state) {
 }
 BENCHMARK(textbook_jump);
 
-std::shared_ptr<PlacementFactory> with_capacity_of_the_start(std::string_view name) {
+std::shared_ptr<PlacementFactory> with_initial_capacity(std::string_view name) {
   std::shared_ptr<PlacementFactory> factory = strategy(name);
   SetReal full{"capacity_factor", 1};
   factory->describe(full);
@@ -69,7 +71,7 @@ const bool registered = [] {
     for (const bool full : {true, false}) {
       if (name == "memento" && full) continue;  // it has no capacity
       const std::shared_ptr<PlacementFactory> factory =
-          full ? with_capacity_of_the_start(name) : strategy(name);
+          full ? with_initial_capacity(name) : strategy(name);
       benchmark::RegisterBenchmark((name + (full ? "/capacity_of_the_start" : "/default")).c_str(),
                                    [factory](benchmark::State& state) { locate(state, *factory); })
           ->ArgName("removed_percent")

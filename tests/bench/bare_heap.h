@@ -44,13 +44,13 @@ struct BareHeap {
     if (n == 0) return top;
     std::size_t i = 0;
     for (std::size_t c; (c = 4 * i + 1) < n;) {
-      std::size_t least = c;
+      std::size_t min_child = c;
       for (std::size_t k = c + 1; k < std::min(c + 4, n); ++k) {
-        if (a[k].before(a[least])) least = k;
+        if (a[k].before(a[min_child])) min_child = k;
       }
-      if (!a[least].before(e)) break;
-      a[i] = a[least];
-      i = least;
+      if (!a[min_child].before(e)) break;
+      a[i] = a[min_child];
+      i = min_child;
     }
     a[i] = e;
     return top;

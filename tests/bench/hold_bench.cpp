@@ -91,18 +91,18 @@ void coroutine(benchmark::State& state) {
 }
 
 /// A new coroutine for each event, as a request's replica is: frame, one wait, end.
-Process once(Simulation& simulation, Random& random, std::uint64_t& left) {
+Process one_shot_process(Simulation& simulation, Random& random, std::uint64_t& left) {
   co_await simulation.delay(Duration{random.gap()});
   if (--left == 0) simulation.stop();
   if (simulation.ending()) co_return;
-  once(simulation, random, left);
+  one_shot_process(simulation, random, left);
 }
 
 void coroutine_an_event(benchmark::State& state) {
   Simulation simulation;
   Random random;
   std::uint64_t left = 0;
-  for (std::int64_t i = 0; i < state.range(0); ++i) once(simulation, random, left);
+  for (std::int64_t i = 0; i < state.range(0); ++i) one_shot_process(simulation, random, left);
   for (auto _ : state) {
     left = kBatch;
     simulation.run();

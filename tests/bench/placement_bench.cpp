@@ -39,12 +39,12 @@ const std::vector<Key>& keys() {
 }
 
 /// Looks `count` keys up from the one numbered `first` on.
-using LookUps = std::function<void(std::size_t first, std::size_t count)>;
+using LookupLoop = std::function<void(std::size_t first, std::size_t count)>;
 
 volatile std::uint32_t sink = 0;
 
 template <class Of>
-LookUps look_ups(const Of& of) {
+LookupLoop lookup_loop(const Of& of) {
   return [&of](std::size_t first, std::size_t count) {
     const std::vector<Key>& all = keys();
     std::uint32_t sum = 0;
@@ -57,38 +57,39 @@ LookUps look_ups(const Of& of) {
 }
 
 /// The least nanoseconds a look-up of both, which take turns.
-std::pair<double, double> compared(const LookUps& ours, const LookUps& theirs, bool quick) {
-  const auto time_of = [](const LookUps& work, std::size_t first, std::size_t count) {
+std::pair<double, double> min_lookup_ns(const LookupLoop& ours, const LookupLoop& theirs,
+                                        bool quick) {
+  const auto time_of = [](const LookupLoop& work, std::size_t first, std::size_t count) {
     const Clock::time_point start = Clock::now();
     work(first, count);
     return nanoseconds_since(start) / static_cast<double>(count);
   };
   keys();  // drawn once, before any clock runs
   std::size_t count = 1;
-  const double aim = quick ? 1e4 : 5e6;
-  while (count < (1u << 18) && time_of(theirs, 0, count) * static_cast<double>(count) < aim) {
+  const double target_ns = quick ? 1e4 : 5e6;
+  while (count < (1u << 18) && time_of(theirs, 0, count) * static_cast<double>(count) < target_ns) {
     count *= 2;
   }
-  double least_ours = INFINITY;
-  double least_theirs = INFINITY;
+  double min_ours = INFINITY;
+  double min_theirs = INFINITY;
   for (std::size_t round = 0; round < (quick ? 2U : 15U); ++round) {
-    least_ours = std::min(least_ours, time_of(ours, round * count, count));
-    least_theirs = std::min(least_theirs, time_of(theirs, round * count, count));
+    min_ours = std::min(min_ours, time_of(ours, round * count, count));
+    min_theirs = std::min(min_theirs, time_of(theirs, round * count, count));
   }
-  return {least_ours, least_theirs};
+  return {min_ours, min_theirs};
 }
 
 /// Called as a Placement is, by a virtual function that gives the same back, so that the algorithms
 /// differ and nothing else.
-class Plain {
+class Baseline {
  public:
-  virtual ~Plain() = default;
+  virtual ~Baseline() = default;
   virtual Located locate(const Key& key) const = 0;
 };
 template <class Textbook>
-class PlainOf final : public Plain {
+class BaselineOf final : public Baseline {
  public:
-  explicit PlainOf(const Cluster& cluster) : textbook_(cluster) {}
+  explicit BaselineOf(const Cluster& cluster) : textbook_(cluster) {}
   Located locate(const Key& key) const override { return {{}, textbook_.locate(key)}; }
   std::size_t bytes() const { return textbook_.bytes(); }
 
@@ -97,8 +98,8 @@ class PlainOf final : public Plain {
 };
 
 template <class Textbook>
-std::pair<std::shared_ptr<const Plain>, std::size_t> twin(const Cluster& cluster) {
-  auto placement = std::make_shared<PlainOf<Textbook>>(cluster);
+std::pair<std::shared_ptr<const Baseline>, std::size_t> make_baseline(const Cluster& cluster) {
+  auto placement = std::make_shared<BaselineOf<Textbook>>(cluster);
   const std::size_t bytes = placement->bytes();
   return {std::move(placement), bytes};
 }
@@ -108,18 +109,22 @@ struct Contender {
   const char* name;
   const char* parts_setting;  ///< of how many parts; null where there are none
   std::size_t (*parts)(std::uint32_t nodes);
-  std::uint32_t most_nodes;
-  bool loses_nodes;  ///< measured with a fifth and nine tenths of the nodes removed too
-  std::pair<std::shared_ptr<const Plain>, std::size_t> (*twin)(const Cluster& cluster);
+  std::uint32_t max_nodes;
+  bool measure_removals;  ///< measured with a fifth and nine tenths of the nodes removed too
+  std::pair<std::shared_ptr<const Baseline>, std::size_t> (*make_baseline)(const Cluster& cluster);
 };
 
-std::size_t none(std::uint32_t) { return 0; }
-std::size_t hundred(std::uint32_t) { return 100; }
-std::size_t redis(std::uint32_t) { return 16384; }
-std::size_t sixteen_each(std::uint32_t nodes) { return std::max<std::size_t>(65536, 16 * nodes); }
+std::size_t no_partitions(std::uint32_t) { return 0; }
+std::size_t hundred_vnodes(std::uint32_t) { return 100; }
+std::size_t redis_slots(std::uint32_t) { return 16384; }
+std::size_t sixteen_per_node(std::uint32_t nodes) {
+  return std::max<std::size_t>(65536, 16 * nodes);
+}
 // Further copies of a range or of a directory's entry are elected among all nodes.
-std::size_t elected(std::uint32_t nodes) { return nodes <= 10'000 ? sixteen_each(nodes) : nodes; }
-std::size_t prime_of_hundred_each(std::uint32_t nodes) {
+std::size_t directory_partitions(std::uint32_t nodes) {
+  return nodes <= 10'000 ? sixteen_per_node(nodes) : nodes;
+}
+std::size_t maglev_table_size(std::uint32_t nodes) {
   auto size = std::max<std::uint32_t>(65537, 100 * nodes + 1);
   while (!is_prime(size)) ++size;
   return size;
@@ -128,25 +133,27 @@ std::size_t prime_of_hundred_each(std::uint32_t nodes) {
 // Ketama has 2^32 places, and Redis 16,384 slots. With a million nodes bounded loads were not built
 // after four minutes, and to elect them for a million partitions would take longer still.
 const Contender kContenders[] = {
-    {"modulo", nullptr, none, 1'000'000, false, twin<textbook::Modulo>},
-    {"ring", "virtual_nodes", hundred, 1'000'000, false, twin<textbook::Ring>},
-    {"ketama", nullptr, none, 10'000, false, twin<textbook::Ketama>},
-    {"jump", nullptr, none, 1'000'000, false, twin<textbook::Jump>},
-    {"rendezvous", nullptr, none, 1'000'000, false, twin<textbook::Rendezvous>},
-    {"multi_probe", nullptr, none, 1'000'000, false, twin<textbook::MultiProbe>},
-    {"maglev", "table_size", prime_of_hundred_each, 1'000'000, false, twin<textbook::Maglev>},
-    {"anchor", nullptr, none, 1'000'000, true, twin<textbook::Anchor>},
-    {"dx", nullptr, none, 1'000'000, true, twin<textbook::Dx>},
-    {"memento", nullptr, none, 1'000'000, true, twin<textbook::Memento>},
-    {"bounded_load", "partitions", sixteen_each, 100'000, false, twin<textbook::Slots>},
-    {"straw2", nullptr, none, 1'000'000, false, twin<textbook::Straw2>},
-    {"slots", "slots", redis, 10'000, false, twin<textbook::Slots>},
-    {"range", "partitions", elected, 100'000, false, twin<textbook::Range>},
-    {"directory", "partitions", elected, 100'000, false, twin<textbook::Slots>},
+    {"modulo", nullptr, no_partitions, 1'000'000, false, make_baseline<textbook::Modulo>},
+    {"ring", "virtual_nodes", hundred_vnodes, 1'000'000, false, make_baseline<textbook::Ring>},
+    {"ketama", nullptr, no_partitions, 10'000, false, make_baseline<textbook::Ketama>},
+    {"jump", nullptr, no_partitions, 1'000'000, false, make_baseline<textbook::Jump>},
+    {"rendezvous", nullptr, no_partitions, 1'000'000, false, make_baseline<textbook::Rendezvous>},
+    {"multi_probe", nullptr, no_partitions, 1'000'000, false, make_baseline<textbook::MultiProbe>},
+    {"maglev", "table_size", maglev_table_size, 1'000'000, false, make_baseline<textbook::Maglev>},
+    {"anchor", nullptr, no_partitions, 1'000'000, true, make_baseline<textbook::Anchor>},
+    {"dx", nullptr, no_partitions, 1'000'000, true, make_baseline<textbook::Dx>},
+    {"memento", nullptr, no_partitions, 1'000'000, true, make_baseline<textbook::Memento>},
+    {"bounded_load", "partitions", sixteen_per_node, 100'000, false,
+     make_baseline<textbook::Slots>},
+    {"straw2", nullptr, no_partitions, 1'000'000, false, make_baseline<textbook::Straw2>},
+    {"slots", "slots", redis_slots, 10'000, false, make_baseline<textbook::Slots>},
+    {"range", "partitions", directory_partitions, 100'000, false, make_baseline<textbook::Range>},
+    {"directory", "partitions", directory_partitions, 100'000, false,
+     make_baseline<textbook::Slots>},
 };
 
 /// Any `percent` of the nodes, but for node 0.
-std::vector<std::uint32_t> leavers(std::uint32_t nodes, std::uint32_t percent) {
+std::vector<std::uint32_t> nodes_to_remove(std::uint32_t nodes, std::uint32_t percent) {
   const RandomStream stream{5, Purpose::test};
   std::vector<std::uint32_t> all(nodes - 1);
   for (std::uint32_t i = 0; i + 1 < nodes; ++i) all[i] = i + 1;
@@ -159,7 +166,7 @@ std::vector<std::uint32_t> leavers(std::uint32_t nodes, std::uint32_t percent) {
 }
 
 /// The placement once the leavers are gone, some at a time, and what building one more epoch took.
-std::pair<std::unique_ptr<Placement>, double> after_leaving(
+std::pair<std::unique_ptr<Placement>, double> placement_after_removals(
     const PlacementFactory& factory, PlacementInput input, const std::vector<std::uint32_t>& gone) {
   std::unique_ptr<Placement> placement = factory.build(input);
   constexpr std::size_t kEpochs = 10;
@@ -186,7 +193,7 @@ std::string readable(double bytes) {
 
 void measure(const Contender& c, std::uint32_t nodes, std::uint32_t percent, bool quick) {
   std::string line = fmt::format("{:<13}{:>8}{:>6}%", c.name, nodes, percent);
-  const std::vector<std::uint32_t> gone = leavers(nodes, percent);
+  const std::vector<std::uint32_t> gone = nodes_to_remove(nodes, percent);
   for (const std::size_t copies : {1U, 3U}) {
     const std::unique_ptr<PlacementFactory> factory =
         c.parts_setting == nullptr
@@ -194,10 +201,11 @@ void measure(const Contender& c, std::uint32_t nodes, std::uint32_t percent, boo
             : strategy(c.name, c.parts_setting, static_cast<std::uint32_t>(c.parts(nodes)));
     const PlacementInput input =
         cluster_of(nodes, copies, copies > 1 ? Spread::rack : Spread::node);
-    const auto [placement, resize_ms] = after_leaving(*factory, input, gone);
+    const auto [placement, resize_ms] = placement_after_removals(*factory, input, gone);
     const auto [textbook, textbook_bytes] =
-        c.twin({.nodes = nodes, .copies = copies, .gone = gone, .parts = c.parts(nodes)});
-    const auto [ours, theirs] = compared(look_ups(*placement), look_ups(*textbook), quick);
+        c.make_baseline({.nodes = nodes, .copies = copies, .gone = gone, .parts = c.parts(nodes)});
+    const auto [ours, theirs] =
+        min_lookup_ns(lookup_loop(*placement), lookup_loop(*textbook), quick);
     line += fmt::format(" |{:>10.1f}{:>10.1f}{:>7.2f}", ours, theirs, ours / theirs);
     if (copies == 1) {
       line += fmt::format("{:>10}{:>10}{:>10.3g}",
@@ -237,9 +245,9 @@ int measure_all(int count, char** arguments) {
   for (const Contender& c : kContenders) {
     if (!names.empty() && std::ranges::find(names, c.name) == names.end()) continue;
     for (const std::uint32_t nodes : sizes) {
-      if (nodes > c.most_nodes) continue;
+      if (nodes > c.max_nodes) continue;
       measure(c, nodes, 0, quick);
-      if (!c.loses_nodes || nodes <= 10) continue;
+      if (!c.measure_removals || nodes <= 10) continue;
       measure(c, nodes, 20, quick);
       measure(c, nodes, 90, quick);
     }

@@ -37,16 +37,16 @@ std::uint64_t key_of(std::uint64_t request) { return bits(request, 3); }
 std::size_t node_of(std::uint64_t key) { return key % kNodes; }
 
 /// What a program did: must be the same of both.
-struct Done {
+struct RunTotals {
   std::uint64_t completed{};
   std::uint64_t latency_ns{};
-  bool operator==(const Done&) const = default;
+  bool operator==(const RunTotals&) const = default;
 };
 
-class Bare {
+class BaselineSimulator {
  public:
-  Done run() {
-    Done done;
+  RunTotals run() {
+    RunTotals done;
     std::vector<std::int64_t> free_at(kNodes);
     std::uint64_t request = 0;
     queue_.push({gap_before(request), sequence_++, -1});
@@ -145,7 +145,7 @@ Process tick(Simulation& simulation, Recorder& recorder, Queues& queues) {
   }
 }
 
-Done run_product() {
+RunTotals run_product() {
   Simulation simulation;
   Arrivals arrivals;
   Queues queues{simulation};
@@ -169,10 +169,10 @@ void queue(benchmark::State& state) {
   double requests = 0;
   for (auto _ : state) {
     double begun = floors::processor_s();
-    const Done product = run_product();
+    const RunTotals product = run_product();
     product_s += floors::processor_s() - begun;
     begun = floors::processor_s();
-    const Done bare = Bare{}.run();
+    const RunTotals bare = BaselineSimulator{}.run();
     bare_s += floors::processor_s() - begun;
     requests += static_cast<double>(bare.completed);
     if (product != bare) state.SkipWithError("the product and the floor differ in their latencies");

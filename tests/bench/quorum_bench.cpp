@@ -57,9 +57,9 @@ struct Work {
   double events_per_s() const { return events / s; }
 };
 
-void beside_floor(benchmark::State& state, const ConfigFile& config, bool same_events) {
+void compare_with_baseline(benchmark::State& state, const ConfigFile& config, bool same_events) {
   Work product;
-  Work bare;
+  Work baseline;
   for (auto _ : state) {
     double begun = floors::processor_s();
     const RunResult result = run_scenario(config.scenario(0));
@@ -70,23 +70,23 @@ void beside_floor(benchmark::State& state, const ConfigFile& config, bool same_e
     begun = floors::processor_s();
     floors::QuorumFloor floor{kNodes, kRate, kSeconds};
     floor.run();
-    bare.s += floors::processor_s() - begun;
-    bare.requests += static_cast<double>(floor.requests());
-    bare.events += static_cast<double>(floor.events());
+    baseline.s += floors::processor_s() - begun;
+    baseline.requests += static_cast<double>(floor.requests());
+    baseline.events += static_cast<double>(floor.events());
   }
   state.counters["product_per_s"] = product.per_s();
-  state.counters["floor_per_s"] = bare.per_s();
-  state.counters["ratio"] =
-      same_events ? product.per_s() / bare.per_s() : product.events_per_s() / bare.events_per_s();
+  state.counters["floor_per_s"] = baseline.per_s();
+  state.counters["ratio"] = same_events ? product.per_s() / baseline.per_s()
+                                        : product.events_per_s() / baseline.events_per_s();
   state.counters["product_events"] = product.events / product.requests;
-  state.counters["floor_events"] = bare.events / bare.requests;
+  state.counters["floor_events"] = baseline.events / baseline.requests;
 }
 
-void quorum(benchmark::State& state) { beside_floor(state, thousand_nodes(), true); }
+void quorum(benchmark::State& state) { compare_with_baseline(state, thousand_nodes(), true); }
 BENCHMARK(quorum)->Name("quorum/thousand_nodes")->Unit(benchmark::kSecond);
 
 void orders_beside_floor(benchmark::State& state) {
-  beside_floor(state, config_from_text(kOrders, "orders", {}, built_in()), false);
+  compare_with_baseline(state, config_from_text(kOrders, "orders", {}, built_in()), false);
 }
 BENCHMARK(orders_beside_floor)->Name("orders/thousand_nodes")->Unit(benchmark::kSecond);
 

@@ -15,7 +15,7 @@ namespace shardsim::floors {
 /// Allocates coroutine frames by size class, and reuses freed ones.
 struct FloorFrames {
   void* free_list[16]{};
-  void* take(std::size_t bytes) {
+  void* allocate(std::size_t bytes) {
     const std::size_t c = (bytes + 63) / 64;
     if (c >= 16) std::abort();
     if (void* p = free_list[c]) {
@@ -24,7 +24,7 @@ struct FloorFrames {
     }
     return std::malloc(c * 64);
   }
-  void give(void* p, std::size_t bytes) {
+  void release(void* p, std::size_t bytes) {
     const std::size_t c = (bytes + 63) / 64;
     *static_cast<void**>(p) = free_list[c];
     free_list[c] = p;
@@ -38,8 +38,8 @@ struct FloorProcess {
     std::suspend_never final_suspend() noexcept { return {}; }
     void return_void() {}
     void unhandled_exception() { std::abort(); }
-    static void* operator new(std::size_t n) { return frames.take(n); }
-    static void operator delete(void* p, std::size_t n) { frames.give(p, n); }
+    static void* operator new(std::size_t n) { return frames.allocate(n); }
+    static void operator delete(void* p, std::size_t n) { frames.release(p, n); }
   };
   static inline FloorFrames frames{};
 };

@@ -17,7 +17,7 @@
 namespace shardsim {
 namespace {
 
-struct FirstMoment {};  // thrown to end a run
+struct StopAtFirstProgress {};  // thrown to end a run
 
 const Registries& registries() {
   static const Registries all{.placements = built_in_placements(),
@@ -41,7 +41,7 @@ void measure(benchmark::State& state, const std::string& config, const ConfigOve
                                         overrides, registries());
     try {
       benchmark::DoNotOptimize(run_scenario(file.scenario(0), options));
-    } catch (const FirstMoment&) {
+    } catch (const StopAtFirstProgress&) {
     }
     state.SetIterationTime(floors::processor_s() - begun);
   }
@@ -53,7 +53,7 @@ void measure(benchmark::State& state, const std::string& config, const ConfigOve
 /// the start.
 void start_up(benchmark::State& state, const std::string& config) {
   RunOptions options;
-  options.progress = [](const RunProgress&) { throw FirstMoment{}; };
+  options.progress = [](const RunProgress&) { throw StopAtFirstProgress{}; };
   measure(state, config, {.set = {"duration=1us", "warmup=0s"}, .seed = {}}, options);
 }
 

@@ -25,7 +25,7 @@ namespace shardsim::textbook {
 inline constexpr std::uint32_t kRacks = 12;
 using Point = std::pair<std::uint64_t, std::uint32_t>;  ///< place, node
 
-struct Listed {
+struct NodeAndRack {
   NodeId node{};
   std::uint32_t rack{};
 };
@@ -39,9 +39,9 @@ struct Cluster {
 
 /// Goes through an endless sequence of indices of nodes, and takes the first nodes in distinct
 /// racks.
-class InRacks {
+class DistinctRackChooser {
  public:
-  explicit InRacks(const Cluster& c) : copies_(c.copies) {
+  explicit DistinctRackChooser(const Cluster& c) : copies_(c.copies) {
     for (std::uint32_t i = 0; i < c.nodes; ++i) list_.push_back({NodeId{i}, i % kRacks});
   }
   template <class Next>
@@ -49,7 +49,7 @@ class InRacks {
     ReplicaSet found;
     std::array<std::uint32_t, kMostReplicas> racks;
     while (found.size() < copies_) {
-      const Listed& at = list_[next()];
+      const NodeAndRack& at = list_[next()];
       bool taken = false;
       for (std::size_t i = 0; i < found.size(); ++i) taken |= racks[i] == at.rack;
       if (taken) continue;
@@ -58,11 +58,11 @@ class InRacks {
     }
     return found;
   }
-  std::size_t bytes() const { return list_.size() * sizeof(Listed); }
+  std::size_t bytes() const { return list_.size() * sizeof(NodeAndRack); }
 
  private:
   std::size_t copies_;
-  std::vector<Listed> list_;
+  std::vector<NodeAndRack> list_;
 };
 
 inline std::uint64_t mixed(std::uint64_t z) {
@@ -73,7 +73,8 @@ inline std::uint64_t mixed(std::uint64_t z) {
 
 /// Returns a new hash for each attempt to place a copy, beginning with the key's own.
 template <class NodeOf>
-ReplicaSet by_hashes(const InRacks& racks, std::uint64_t hash, const NodeOf& node_of) {
+ReplicaSet choose_by_rehashing(const DistinctRackChooser& racks, std::uint64_t hash,
+                               const NodeOf& node_of) {
   std::uint64_t attempt = 0;
   return racks.choose([&] {
     const std::uint64_t h = attempt == 0 ? hash : mixed(hash + 0x9e3779b97f4a7c15u * attempt);
@@ -92,7 +93,7 @@ class Modulo {
   std::size_t bytes() const { return racks_.bytes(); }
 
  private:
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::uint64_t nodes_;
 };
 
@@ -114,12 +115,12 @@ class Jump {
  public:
   explicit Jump(const Cluster& c) : racks_(c), nodes_(c.nodes) {}
   ReplicaSet locate(const Key& key) const {
-    return by_hashes(racks_, key.hash, [&](std::uint64_t h) { return jump(h, nodes_); });
+    return choose_by_rehashing(racks_, key.hash, [&](std::uint64_t h) { return jump(h, nodes_); });
   }
   std::size_t bytes() const { return racks_.bytes(); }
 
  private:
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::uint32_t nodes_;
 };
 
@@ -133,15 +134,15 @@ class Rendezvous {
     ReplicaSet found;
     std::array<std::uint32_t, kMostReplicas> racks;
     while (found.size() < copies_) {
-      std::uint64_t most = 0;
-      const Listed* best = nullptr;
-      for (const Listed& own : list_) {
+      std::uint64_t max_draw = 0;
+      const NodeAndRack* best = nullptr;
+      for (const NodeAndRack& own : list_) {
         const std::uint64_t draw = mixed(key.hash ^ (own.node.value + 1) * 0x9e3779b97f4a7c15u);
-        if (draw <= most) continue;
+        if (draw <= max_draw) continue;
         bool taken = false;
         for (std::size_t i = 0; i < found.size(); ++i) taken |= racks[i] == own.rack;
         if (taken) continue;
-        most = draw;
+        max_draw = draw;
         best = &own;
       }
       racks[found.size()] = best->rack;
@@ -149,11 +150,11 @@ class Rendezvous {
     }
     return found;
   }
-  std::size_t bytes() const { return list_.size() * sizeof(Listed); }
+  std::size_t bytes() const { return list_.size() * sizeof(NodeAndRack); }
 
  private:
   std::size_t copies_;
-  std::vector<Listed> list_;
+  std::vector<NodeAndRack> list_;
 };
 
 /// The paper's arrays A, K, L and W, with twice as many buckets as nodes.
@@ -169,7 +170,7 @@ class Anchor {
     for (const std::uint32_t b : c.gone) remove(b);
   }
   ReplicaSet locate(const Key& key) const {
-    return by_hashes(racks_, key.hash, [&](std::uint64_t h) { return find(h); });
+    return choose_by_rehashing(racks_, key.hash, [&](std::uint64_t h) { return find(h); });
   }
   std::size_t bytes() const { return racks_.bytes() + 4 * a_.size() * sizeof(std::uint32_t); }
 
@@ -191,7 +192,7 @@ class Anchor {
     k_[b] = w_[n];
   }
 
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::uint32_t working_;
   std::vector<std::uint32_t> a_, k_, l_, w_;
 };
@@ -200,21 +201,21 @@ class Anchor {
 class Dx {
  public:
   explicit Dx(const Cluster& c)
-      : racks_(c), works_(std::bit_ceil(std::size_t{2} * c.nodes), false) {
-    for (std::uint32_t b = 0; b < c.nodes; ++b) works_[b] = true;
-    for (const std::uint32_t b : c.gone) works_[b] = false;
+      : racks_(c), alive_(std::bit_ceil(std::size_t{2} * c.nodes), false) {
+    for (std::uint32_t b = 0; b < c.nodes; ++b) alive_[b] = true;
+    for (const std::uint32_t b : c.gone) alive_[b] = false;
   }
   ReplicaSet locate(const Key& key) const {
-    return by_hashes(racks_, key.hash, [&](std::uint64_t h) {
-      while (!works_[h % works_.size()]) h = mixed(h);
-      return static_cast<std::uint32_t>(h % works_.size());
+    return choose_by_rehashing(racks_, key.hash, [&](std::uint64_t h) {
+      while (!alive_[h % alive_.size()]) h = mixed(h);
+      return static_cast<std::uint32_t>(h % alive_.size());
     });
   }
-  std::size_t bytes() const { return racks_.bytes() + works_.size() / 8; }
+  std::size_t bytes() const { return racks_.bytes() + alive_.size() / 8; }
 
  private:
-  InRacks racks_;
-  std::vector<bool> works_;
+  DistinctRackChooser racks_;
+  std::vector<bool> alive_;
 };
 
 /// Jump, and a hash map of what was removed.
@@ -227,7 +228,7 @@ class Memento {
     }
   }
   ReplicaSet locate(const Key& key) const {
-    return by_hashes(racks_, key.hash, [&](std::uint64_t h) { return find(h); });
+    return choose_by_rehashing(racks_, key.hash, [&](std::uint64_t h) { return find(h); });
   }
   std::size_t bytes() const {
     return racks_.bytes() + left_.bucket_count() * sizeof(void*) + left_.size() * 3 * sizeof(void*);
@@ -248,16 +249,16 @@ class Memento {
     return b;
   }
 
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::uint32_t size_;
   std::unordered_map<std::uint32_t, std::uint32_t> left_;
 };
 
-inline std::vector<Point> random_points(std::uint32_t nodes, std::uint64_t of_each) {
+inline std::vector<Point> random_points(std::uint32_t nodes, std::uint64_t per_node) {
   const RandomStream stream{1, Purpose::placement};
   std::vector<Point> points;
   for (std::uint32_t node = 0; node < nodes; ++node) {
-    for (std::uint64_t i = 0; i < of_each; ++i) {
+    for (std::uint64_t i = 0; i < per_node; ++i) {
       points.emplace_back(stream.bits({.request = i, .entity = node}).a, node);
     }
   }
@@ -283,7 +284,7 @@ class Ring {
 
  private:
   std::vector<Point> points_;
-  InRacks racks_;
+  DistinctRackChooser racks_;
 };
 
 class Ketama : public Ring {
@@ -330,7 +331,7 @@ class MultiProbe {
   std::size_t bytes() const { return racks_.bytes() + points_.size() * sizeof(Point); }
 
  private:
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::vector<Point> points_;
 };
 
@@ -354,7 +355,7 @@ class Maglev {
   std::size_t bytes() const { return racks_.bytes() + table_.size() * sizeof(std::uint32_t); }
 
  private:
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::vector<std::uint32_t> table_;
 };
 
@@ -387,11 +388,11 @@ class Straw2 {
   template <class Length>
   static std::size_t longest(std::size_t count, const Length& length) {
     std::size_t best = 0;
-    double most = length(0);
+    double max_length = length(0);
     for (std::size_t i = 1; i < count; ++i) {
       const double own = length(i);
-      if (own <= most) continue;
-      most = own;
+      if (own <= max_length) continue;
+      max_length = own;
       best = i;
     }
     return best;
@@ -399,7 +400,7 @@ class Straw2 {
   static double straw(std::uint64_t x, std::uint64_t item, double weight) {
     return std::log(unit(mixed(x ^ (item + 1) * 0x9e3779b97f4a7c15u))) / weight;
   }
-  InRacks racks_;
+  DistinctRackChooser racks_;
   std::vector<std::vector<std::uint32_t>> by_rack_;
 };
 
@@ -409,7 +410,7 @@ class Slots {
  public:
   explicit Slots(const Cluster& c) : slots_(c.parts) {
     const RandomStream stream{1, Purpose::placement};
-    const InRacks racks{c};
+    const DistinctRackChooser racks{c};
     for (std::size_t slot = 0; slot < slots_.size(); ++slot) {
       std::uint64_t draw = 0;
       const ReplicaSet chosen = racks.choose([&] {

@@ -20,39 +20,41 @@ struct Demand {
 };
 
 /// The read units that were admitted in the last second, and when a request was first throttled.
-struct Taken {
+struct DemandOutcome {
   std::vector<int> last;  ///< by demand
   double first_throttled{-1};
 };
 
-Taken serve(Capacity& capacity, const std::vector<Demand>& demands, int seconds_in_all) {
+DemandOutcome offer_demand(Capacity& capacity, const std::vector<Demand>& demands,
+                           int total_seconds) {
   constexpr int kTicks = 10'000;  // a second
-  Taken served{.last = std::vector<int>(demands.size())};
-  for (int tick = 0; tick < seconds_in_all * kTicks; ++tick) {
+  DemandOutcome served{.last = std::vector<int>(demands.size())};
+  for (int tick = 0; tick < total_seconds * kTicks; ++tick) {
     const Time now = kStart + 100us * tick;
     for (std::size_t d = 0; d < demands.size(); ++d) {
       const int every = kTicks / demands[d].per_second;
       if (tick % every != 0) continue;
       const auto& keys = demands[d].keys;
       const Key key = key_at(keys[static_cast<std::size_t>(tick / every) % keys.size()]);
-      const bool taken = capacity.admit(key, {.reads = 1, .writes = 0}, now);
-      if (!taken && served.first_throttled < 0) served.first_throttled = seconds(now - kStart);
-      served.last[d] += taken && tick >= (seconds_in_all - 1) * kTicks ? 1 : 0;
+      const bool admitted = capacity.admit(key, {.reads = 1, .writes = 0}, now);
+      if (!admitted && served.first_throttled < 0) served.first_throttled = seconds(now - kStart);
+      served.last[d] += admitted && tick >= (total_seconds - 1) * kTicks ? 1 : 0;
     }
   }
   return served;
 }
 
 /// The next step that a mitigation of capacity is built with. No request reaches it.
-class NoPath final : public RouterStep {
+class UnusedRouterStep final : public RouterStep {
  public:
   void serve(const Attempt&, Join<Reply>::Branch) override {}
   Acknowledged acknowledged(const Key&) const override { return {}; }
 };
 
-class Ruled {
+class CapacityWithRules {
  public:
-  Ruled(const CapacityConfig& config, std::vector<const MitigationKind*> kinds) : capacity(config) {
+  CapacityWithRules(const CapacityConfig& config, std::vector<const MitigationKind*> kinds)
+      : capacity(config) {
     for (const MitigationKind* kind : kinds) {
       factories_.push_back(kind->make());
       rules_.push_back(factories_.back()->build({.simulation = simulation_,
@@ -70,12 +72,12 @@ class Ruled {
  private:
   Simulation simulation_;
   RunCounters counters_;
-  NoPath path_;
+  UnusedRouterStep path_;
   std::vector<std::unique_ptr<MitigationFactory>> factories_;
   std::vector<std::unique_ptr<Mitigation>> rules_;
 };
 
-CapacityConfig table(double units, std::uint32_t partitions) {
+CapacityConfig table_config(double units, std::uint32_t partitions) {
   return {.read_units = Rate{units},
           .write_units = Rate{100},
           .consistent_reads = true,
@@ -86,36 +88,36 @@ CapacityConfig table(double units, std::uint32_t partitions) {
           .partition_write_units = Rate{1e6}};
 }
 
-TEST(Capacity, UnusedUnitsOfFiveMinutesLastAsLongAsTheyMust) {
+TEST(Capacity, BurstCreditDrainsAtTheExcessRate) {
   // 300 s of 100 units a second, of which 400 a second are taken and 100 come: 100 s.
-  CapacityConfig config = table(100, 1);
+  CapacityConfig config = table_config(100, 1);
   config.burst = 300s;
   config.saved = 300s;
   Capacity capacity{config};
-  const Taken served = serve(capacity, {{{0.3}, 400}}, 120);
+  const DemandOutcome served = offer_demand(capacity, {{{0.3}, 400}}, 120);
   EXPECT_NEAR(served.first_throttled, 100, 0.01);
   EXPECT_NEAR(served.last[0], 100, 1) << "then what comes";
 }
 
-TEST(Capacity, NothingSavedNothingToBurst) {
-  Capacity capacity{table(100, 1)};
-  EXPECT_LT(serve(capacity, {{{0.3}, 400}}, 5).first_throttled, 0.01);
+TEST(Capacity, ThrottlesImmediatelyWithoutBurstCredit) {
+  Capacity capacity{table_config(100, 1)};
+  EXPECT_LT(offer_demand(capacity, {{{0.3}, 400}}, 5).first_throttled, 0.01);
 }
 
-TEST(Capacity, AStaticSplitHalvesWhatTheHotHalfMayTake) {
-  Capacity whole{table(1000, 1)};
-  Capacity halves{table(1000, 2)};
+TEST(Capacity, TwoPartitionsHalveAHotKeysQuota) {
+  Capacity whole{table_config(1000, 1)};
+  Capacity halves{table_config(1000, 2)};
   const std::vector<Demand> hot{{{0.1}, 625}};
-  EXPECT_NEAR(serve(whole, hot, 10).last[0], 625, 1);
-  EXPECT_NEAR(serve(halves, hot, 10).last[0], 500, 1);
+  EXPECT_NEAR(offer_demand(whole, hot, 10).last[0], 625, 1);
+  EXPECT_NEAR(offer_demand(halves, hot, 10).last[0], 500, 1);
   EXPECT_LE(whole.counters().throttled_while_underused, 1u) << "the first, when nothing is saved";
   // The table left 375 units unused in each whole second. The last second is not over, so it does
   // not count.
   EXPECT_NEAR(static_cast<double>(halves.counters().throttled_while_underused), 9 * 125, 10);
 }
 
-TEST(Capacity, WritesAndReadsAreBudgetsOfTheirOwn) {
-  Capacity capacity{table(1000, 1)};
+TEST(Capacity, ReadsAndWritesHaveSeparateBudgets) {
+  Capacity capacity{table_config(1000, 1)};
   int written = 0;
   for (int i = 0; i < 1000; ++i) {
     written += capacity.admit(key_at(0.5), {.reads = 0, .writes = 1}, kStart + 1ms * i) ? 1 : 0;
@@ -125,7 +127,7 @@ TEST(Capacity, WritesAndReadsAreBudgetsOfTheirOwn) {
   EXPECT_NEAR(written, 100, 1);
 }
 
-TEST(Capacity, UnitsAreWholePagesAndAtLeastOne) {
+TEST(Capacity, UnitsRoundUpToWholePages) {
   EXPECT_EQ(Capacity::read_units(Bytes{0}), 1);
   EXPECT_EQ(Capacity::read_units(Bytes{4096}), 1);
   EXPECT_EQ(Capacity::read_units(Bytes{4097}), 2);
@@ -135,54 +137,57 @@ TEST(Capacity, UnitsAreWholePagesAndAtLeastOne) {
   EXPECT_EQ(Capacity::write_units(Bytes{10'000}), 10);
 }
 
-TEST(AdaptiveCapacity, LendsWhatIsLeftAndNoMore) {
+TEST(AdaptiveCapacity, LendsOnlyUnusedQuota) {
   {
-    Ruled ruled{table(1000, 2), {&mitigation::adaptive_capacity}};
-    EXPECT_NEAR(serve(ruled.capacity, {{{0.1}, 625}}, 10).last[0], 625, 2) << "the table has it";
+    CapacityWithRules with_rules{table_config(1000, 2), {&mitigation::adaptive_capacity}};
+    EXPECT_NEAR(offer_demand(with_rules.capacity, {{{0.1}, 625}}, 10).last[0], 625, 2)
+        << "the table has it";
   }
   {
     // 1,000 and 250 wanted of 1,000: the hot half gets its 500 and the 250 that the other leaves.
-    Ruled ruled{table(1000, 2), {&mitigation::adaptive_capacity}};
-    const Taken served = serve(ruled.capacity, {{{0.1}, 1000}, {{0.9}, 250}}, 10);
+    CapacityWithRules with_rules{table_config(1000, 2), {&mitigation::adaptive_capacity}};
+    const DemandOutcome served =
+        offer_demand(with_rules.capacity, {{{0.1}, 1000}, {{0.9}, 250}}, 10);
     EXPECT_NEAR(served.last[0], 750, 2);
     EXPECT_NEAR(served.last[1], 250, 1);
   }
   {
-    CapacityConfig config = table(1000, 2);
+    CapacityConfig config = table_config(1000, 2);
     config.partition_read_units = Rate{600};
-    Ruled ruled{config, {&mitigation::adaptive_capacity}};
-    EXPECT_NEAR(serve(ruled.capacity, {{{0.1}, 1000}}, 10).last[0], 600, 1) << "its hardware";
+    CapacityWithRules with_rules{config, {&mitigation::adaptive_capacity}};
+    EXPECT_NEAR(offer_demand(with_rules.capacity, {{{0.1}, 1000}}, 10).last[0], 600, 1)
+        << "its hardware";
   }
 }
 
-TEST(SplitForHeat, DoublesTheHardwareOfManyHotKeysAndOfOneNothing) {
-  CapacityConfig config = table(4000, 1);
+TEST(SplitForHeat, HelpsSeveralHotKeysButNotASingleOne) {
+  CapacityConfig config = table_config(4000, 1);
   config.partition_read_units = Rate{550};
   const std::vector<Demand> many{{{0.1, 0.6}, 1000}};
   const std::vector<Demand> one{{{0.1}, 1000}};
   Capacity unsplit{config};
-  EXPECT_NEAR(serve(unsplit, many, 20).last[0], 550, 1);
-  Ruled of_many{config, {&mitigation::split_for_heat}};
-  EXPECT_NEAR(serve(of_many.capacity, many, 20).last[0], 1000, 1);
+  EXPECT_NEAR(offer_demand(unsplit, many, 20).last[0], 550, 1);
+  CapacityWithRules of_many{config, {&mitigation::split_for_heat}};
+  EXPECT_NEAR(offer_demand(of_many.capacity, many, 20).last[0], 1000, 1);
   EXPECT_EQ(of_many.capacity.budgets().size(), 2u);
-  Ruled of_one{config, {&mitigation::split_for_heat}};
-  EXPECT_NEAR(serve(of_one.capacity, one, 20).last[0], 550, 1);
+  CapacityWithRules of_one{config, {&mitigation::split_for_heat}};
+  EXPECT_NEAR(offer_demand(of_one.capacity, one, 20).last[0], 550, 1);
   EXPECT_EQ(of_one.capacity.budgets().size(), 1u) << "ATC 2022, section 4.4";
   // The same with 200 requests a second for other keys.
-  Ruled of_one_and_more{config, {&mitigation::split_for_heat}};
-  serve(of_one_and_more.capacity, {{{0.1}, 1000}, {{0.2, 0.4, 0.6, 0.8}, 200}}, 20);
+  CapacityWithRules of_one_and_more{config, {&mitigation::split_for_heat}};
+  offer_demand(of_one_and_more.capacity, {{{0.1}, 1000}, {{0.2, 0.4, 0.6, 0.8}, 200}}, 20);
   EXPECT_EQ(of_one_and_more.capacity.budgets().size(), 1u);
 }
 
 TEST(SplitForHeat, HalvesTheQuotaUnlessAdaptiveCapacityLendsIt) {
   // Two hot keys beside each other want all of the table's 1,000; their hardware gives 600.
-  CapacityConfig config = table(1000, 1);
+  CapacityConfig config = table_config(1000, 1);
   config.partition_read_units = Rate{600};
   const std::vector<Demand> hot{{{0.1, 0.11}, 1000}};
-  Ruled alone{config, {&mitigation::split_for_heat}};
-  EXPECT_LE(serve(alone.capacity, hot, 12).last[0], 501);
-  Ruled both{config, {&mitigation::adaptive_capacity, &mitigation::split_for_heat}};
-  EXPECT_GE(serve(both.capacity, hot, 12).last[0], 590);
+  CapacityWithRules alone{config, {&mitigation::split_for_heat}};
+  EXPECT_LE(offer_demand(alone.capacity, hot, 12).last[0], 501);
+  CapacityWithRules both{config, {&mitigation::adaptive_capacity, &mitigation::split_for_heat}};
+  EXPECT_GE(offer_demand(both.capacity, hot, 12).last[0], 590);
 }
 
 }  // namespace

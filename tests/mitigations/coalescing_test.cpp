@@ -21,7 +21,7 @@ constexpr const char* kOneKey = R"({
   "clients": { "timeout": "1s", "retries": 0 }
 })";
 
-TEST(Coalescing, JoinsTheReadsThatComeWhileOneIsUnderWay) {
+TEST(Coalescing, ConcurrentReadsJoinTheInFlightRead) {
   const double alone = run(kOneKey, {"store.mitigations=[]"})["/ops/get/latency_us/completed/mean"];
   EXPECT_NEAR(alone, 1000, 1) << "two ways and two jobs";
   const Metrics m = run(kOneKey);
@@ -46,7 +46,7 @@ TEST(Coalescing, AJoinedReadMayBeStaleAndIsCounted) {
   EXPECT_LT(m["/mitigations/coalescing/staleness_mean_us"], 376);
 }
 
-TEST(Coalescing, SharesItsFailure) {
+TEST(Coalescing, FollowersShareTheLeadersFailure) {
   // No place in the queue and one server, busy for 50 ms: reads of the key are refused together.
   const Metrics m = run(kOneKey, {"cluster.node.servers=1", "cluster.node.queue=1",
                                   "cluster.node.service.get=50ms", "workload.keys.count=100"});

@@ -22,7 +22,7 @@ constexpr const char* kReads = R"({
 /// Hit ratio of an LRU cache of `entries` for independent requests by Zipf's law (Che, Tung and
 /// Wang, JSAC 2002): key i is in the cache with probability 1 - exp(-p_i T), T such that the cache
 /// is full.
-double che(int keys, double exponent, double entries) {
+double che_hit_ratio(int keys, double exponent, double entries) {
   std::vector<double> p;
   double sum = 0;
   for (int i = 1; i <= keys; ++i) sum += p.emplace_back(std::exp(-exponent * std::log(i)));
@@ -40,19 +40,19 @@ double che(int keys, double exponent, double entries) {
   return hits;
 }
 
-TEST(FrontCache, HitsAsOftenAsChesApproximationSays) {
+TEST(FrontCache, HitRatioMatchesCheApproximation) {
   // Of 400,000 reads; a hit's standard deviation is below 0.5, so 4.9 errors are 0.004. The
   // approximation itself is within 0.002 for these sizes (Fricker, Robert and Roberts, ITC 2012),
   // and at most 20,000/s times 0.3 ms of misses come while the value is under way, seldom for a key
   // that was in the cache. First in first out would hit 0.02 less often.
   const Metrics m = run(kReads);
-  EXPECT_NEAR(m["/mitigations/front_cache/hit_ratio"], che(10'000, 0.99, 500), 0.006);
+  EXPECT_NEAR(m["/mitigations/front_cache/hit_ratio"], che_hit_ratio(10'000, 0.99, 500), 0.006);
   EXPECT_EQ(m["/mitigations/front_cache/hits"] + m["/mitigations/front_cache/misses"],
             m["/mitigations/front_cache/reads"]);
   EXPECT_EQ(m["/mitigations/front_cache/stale_reads"], 0) << "nothing is written";
 }
 
-TEST(FrontCache, OfTheHundredHottestKeysTakesTheirShareAndTheSkew) {
+TEST(FrontCache, CachingTheTop100KeysRemovesLoadImbalance) {
   // Of a million keys the hundred hottest have 34.4% of the requests, the hundredth 0.068%; without
   // them the fullest of 64 nodes has 1.19 times the mean (Monte Carlo over placements, whose
   // largest of 64 sums varies by some 5%). A window of 150,000 requests
@@ -67,7 +67,7 @@ TEST(FrontCache, OfTheHundredHottestKeysTakesTheirShareAndTheSkew) {
   EXPECT_NEAR(m["/hotspot/node_requests/max_over_mean"], 1.19, 0.12);
 }
 
-TEST(FrontCache, NodesSeeTheMissesOnly) {
+TEST(FrontCache, OnlyMissesReachTheNodes) {
   const Metrics cached = run(kReads, {"duration=8s", "warmup=2s"});
   const Metrics plain = run(kReads, {"duration=8s", "warmup=2s", "store.mitigations=[]"});
   EXPECT_NEAR(cached["/hotspot/node_requests/mean"] / plain["/hotspot/node_requests/mean"],
@@ -78,7 +78,7 @@ TEST(FrontCache, NodesSeeTheMissesOnly) {
       << "placement is not all that decides what nodes get";
 }
 
-TEST(FrontCache, AValueIsAsOldAsItsTtlAtMost) {
+TEST(FrontCache, EntriesExpireAfterTtl) {
   // One key, read every ms; its value is fetched once in 100 ms and 1 ms for the way.
   const Metrics m = run(kReads, {"duration=10s", "warmup=0s", "workload.keys.count=1",
                                  R"(workload.arrivals={"process":"constant","rate":1000})",
@@ -86,7 +86,7 @@ TEST(FrontCache, AValueIsAsOldAsItsTtlAtMost) {
   EXPECT_NEAR(m["/mitigations/front_cache/misses"], 100, 2);
 }
 
-TEST(FrontCache, CountsHitsThatOtherZonesHaveMadeStale) {
+TEST(FrontCache, CountsStaleHitsAfterWritesInOtherZones) {
   // One key; three zones, as many reads as writes at each. A zone's value is fresh until the next
   // write of another zone (twice as likely as one of its own, which drops it), then stale until one
   // of its own: a third of a read each of those hits is fresh, two thirds stale. A zone's reads hit

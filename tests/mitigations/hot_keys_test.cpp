@@ -11,41 +11,41 @@ Key key_of(std::uint64_t n) { return {.hash = n * 0x9e3779b97f4a7c15u, .position
 
 /// One window of 1,000 requests: `share` of them, evenly spread, for key 1, the others for
 /// strangers.
-void window(HotKeys& hot, int number, int share, std::uint64_t& stranger) {
+void feed_window(HotKeys& hot, int number, int share, std::uint64_t& cold_key) {
   for (int i = 0; i < 1000; ++i) {
     const Time now = kStart + 1s * number + 1ms * i;
-    const bool for_it = i % 1000 < share;
-    hot.count(for_it ? key_of(1) : key_of(1000 + ++stranger), now);
+    const bool for_key_one = i % 1000 < share;
+    hot.count(for_key_one ? key_of(1) : key_of(1000 + ++cold_key), now);
   }
 }
 
-TEST(HotKeys, AKeyIsHotInTheWindowAfterTheOneThatItWasHeavyIn) {
+TEST(HotKeys, HeavyKeyBecomesHotInTheNextWindow) {
   HotKeys hot{{.share = 0.02, .window = 1s}};
-  std::uint64_t stranger = 0;
-  window(hot, 0, 20, stranger);
+  std::uint64_t cold_key = 0;
+  feed_window(hot, 0, 20, cold_key);
   EXPECT_FALSE(hot.is_hot(key_of(1))) << "the window is not over";
   EXPECT_TRUE(hot.count(key_of(1), kStart + 1s));
   EXPECT_EQ(hot.found(), 1u);
   EXPECT_EQ(hot.keys().size(), 1u) << "no stranger is hot";
 }
 
-TEST(HotKeys, ItStaysHotDownToHalfTheShareAndNotBelow) {
+TEST(HotKeys, KeyStaysHotDownToHalfTheThreshold) {
   HotKeys hot{{.share = 0.04, .window = 1s}};
-  std::uint64_t stranger = 0;
-  window(hot, 0, 39, stranger);
-  window(hot, 1, 40, stranger);
+  std::uint64_t cold_key = 0;
+  feed_window(hot, 0, 39, cold_key);
+  feed_window(hot, 1, 40, cold_key);
   EXPECT_FALSE(hot.is_hot(key_of(1))) << "39 of 1,000 are not 0.04";
-  window(hot, 2, 20, stranger);
+  feed_window(hot, 2, 20, cold_key);
   EXPECT_TRUE(hot.is_hot(key_of(1)));
-  window(hot, 3, 19, stranger);
+  feed_window(hot, 3, 19, cold_key);
   EXPECT_TRUE(hot.is_hot(key_of(1))) << "20 of 1,000 are half of 0.04";
-  window(hot, 4, 40, stranger);
+  feed_window(hot, 4, 40, cold_key);
   EXPECT_FALSE(hot.is_hot(key_of(1)));
   EXPECT_TRUE(hot.count(key_of(1), kStart + 5s));
   EXPECT_EQ(hot.found(), 2u) << "it came back";
 }
 
-TEST(HotKeys, AQuietWindowHasNone) {
+TEST(HotKeys, NearlyIdleWindowHasNoHotKeys) {
   HotKeys hot{{.share = 0.5, .window = 1s}};
   for (int i = 0; i < 9; ++i) hot.count(key_of(1), kStart + 1ms * i);
   EXPECT_FALSE(hot.count(key_of(1), kStart + 1s)) << "nine requests say nothing";

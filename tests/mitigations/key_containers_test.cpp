@@ -14,16 +14,16 @@ namespace shardsim {
 namespace {
 
 // Few distinct hashes that share their low bits, so that keys collide and runs wrap around.
-Key crowded_key(std::uint64_t n) { return {.hash = (n % 5 + 62) | (n << 40), .position = n}; }
+Key colliding_key(std::uint64_t n) { return {.hash = (n % 5 + 62) | (n << 40), .position = n}; }
 
-RC_GTEST_PROP(KeyMap, HoldsWhatAMapHolds, ()) {
+RC_GTEST_PROP(KeyMap, MatchesStdMap, ()) {
   KeyMap<int> map{1};
   std::map<std::uint64_t, int> model;
   const auto steps = *rc::gen::container<std::vector<std::pair<int, int>>>(
       rc::gen::pair(rc::gen::inRange(0, 3), rc::gen::inRange(0, 40)));
   int value = 0;
   for (const auto& [what, n] : steps) {
-    const Key key = crowded_key(static_cast<std::uint64_t>(n));
+    const Key key = colliding_key(static_cast<std::uint64_t>(n));
     if (what == 0) {
       map.erase(key);
       model.erase(key.hash);
@@ -33,15 +33,15 @@ RC_GTEST_PROP(KeyMap, HoldsWhatAMapHolds, ()) {
     }
     RC_ASSERT(map.size() == model.size());
     for (std::uint64_t k = 0; k < 40; ++k) {
-      const int* found = map.find(crowded_key(k));
-      const auto expected = model.find(crowded_key(k).hash);
+      const int* found = map.find(colliding_key(k));
+      const auto expected = model.find(colliding_key(k).hash);
       RC_ASSERT((found != nullptr) == (expected != model.end()));
       if (found != nullptr) RC_ASSERT(*found == expected->second);
     }
   }
 }
 
-RC_GTEST_PROP(LruCache, KeepsTheKeysThatWereUsedLast, ()) {
+RC_GTEST_PROP(LruCache, MatchesReferenceLruList, ()) {
   constexpr std::size_t kEntries = 5;
   LruCache cache{kEntries};
   std::list<std::pair<std::uint64_t, std::uint64_t>> model;  // hash and version, used last first
@@ -53,7 +53,7 @@ RC_GTEST_PROP(LruCache, KeepsTheKeysThatWereUsedLast, ()) {
       rc::gen::pair(rc::gen::inRange(0, 4), rc::gen::inRange(0, 9)));
   std::uint64_t version = 0;
   for (const auto& [what, n] : steps) {
-    const Key key = crowded_key(static_cast<std::uint64_t>(n));
+    const Key key = colliding_key(static_cast<std::uint64_t>(n));
     const auto at = find(key);
     if (what == 0) {
       cache.erase(key);

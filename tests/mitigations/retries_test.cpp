@@ -6,7 +6,7 @@
 namespace shardsim::mitigation_tests {
 namespace {
 
-constexpr const char* kOneSilentNode = R"({
+constexpr const char* kOneUnresponsiveNode = R"({
   "duration": "4s", "warmup": "0s",
   "cluster": { "nodes": 3, "failure_detection": "1h",
                "topology": { "regions": 1, "zones": 1, "racks": 1 } },
@@ -29,20 +29,20 @@ INSTANTIATE_TEST_SUITE_P(
                     R"([ { "kind": "key_copies", "keys": "all", "salts": 3 } ])",
                     R"([ { "kind": "salting", "keys": "all", "salts": 3 }, "coalescing" ])"));
 
-TEST_P(Retries, GoToANodeThatHasNotJustFailed) {
-  const Metrics m = run(kOneSilentNode, {std::string{"store.mitigations="} + GetParam()});
+TEST_P(Retries, AvoidTheNodeThatJustFailed) {
+  const Metrics m = run(kOneUnresponsiveNode, {std::string{"store.mitigations="} + GetParam()});
   // Without the rule, a third of the second attempts would go to the silent node again.
   EXPECT_GT(m["/clients/retries"], 300);
   EXPECT_EQ(m["/requests/failed/total"], 0);
 }
 
-TEST(RetriesAfterHedges, GoToTheNodeThatNeitherOfTheTwoHasAsked) {
+TEST(RetriesAfterHedges, AvoidTheNodesOfBothEarlierAttempts) {
   // Both attempts are given up after 55 ms, and 5 ms later the retry asks the third node. At the
   // node of the hedge it would have to be hedged itself, 5 ms later.
-  const Metrics m =
-      run(kOneSilentNode, {R"(events=[{"at":"1s","pause":[0,1]}])", R"(workload.mix={"get":1})",
-                           "clients.backoff=5ms", "clients.jitter=none",
-                           R"(clients.hedge={"after":"5ms","at_most_extra":1,"cancel":false})"});
+  const Metrics m = run(
+      kOneUnresponsiveNode,
+      {R"(events=[{"at":"1s","pause":[0,1]}])", R"(workload.mix={"get":1})", "clients.backoff=5ms",
+       "clients.jitter=none", R"(clients.hedge={"after":"5ms","at_most_extra":1,"cancel":false})"});
   EXPECT_GT(m["/clients/retries"], 300);
   EXPECT_EQ(m["/requests/failed/total"], 0);
   EXPECT_GT(m["/ops/get/latency_us/max"], 60'000);

@@ -43,8 +43,8 @@ Skew salted_skew(int hot, int names) {
   }
   const RandomStream stream{1, Purpose::test};
   std::uint64_t draw = 0;
-  double of_max = 0;
-  double of_squares = 0;
+  double sum_of_max = 0;
+  double sum_of_squares = 0;
   for (int placement = 0; placement < kPlacements; ++placement) {
     std::vector<double> loads(kNodes, (sum - singles) / kNodes);
     for (int key = 0; key < kSingle; ++key) {
@@ -55,16 +55,18 @@ Skew salted_skew(int hot, int names) {
       }
     }
     const double max = *std::max_element(loads.begin(), loads.end()) * kNodes / sum;
-    of_max += max;
-    of_squares += max * max;
+    sum_of_max += max;
+    sum_of_squares += max * max;
   }
-  const double mean = of_max / kPlacements;
-  return {mean, std::sqrt(of_squares / kPlacements - mean * mean)};
+  const double mean = sum_of_max / kPlacements;
+  return {mean, std::sqrt(sum_of_squares / kPlacements - mean * mean)};
 }
 
-std::string with(const std::string& mitigation) { return "store.mitigations=[" + mitigation + "]"; }
+std::string mitigation_setting(const std::string& mitigation) {
+  return "store.mitigations=[" + mitigation + "]";
+}
 
-TEST(Salted, NamesAreApartAndTheFirstIsTheKey) {
+TEST(Salted, SaltedKeysAreFarApartAndSaltZeroIsTheKey) {
   const Key key{.hash = 12345, .position = UINT64_MAX / 3};
   EXPECT_EQ(Salted::name(key, 0, 8), key);
   std::set<std::uint64_t> hashes;
@@ -77,26 +79,27 @@ TEST(Salted, NamesAreApartAndTheFirstIsTheKey) {
   EXPECT_EQ(eighths.size(), 8u) << "ranges are left too";
 }
 
-TEST(KeyCopies, BringTheHottestNodeDownToTheKeysThatAreLeft) {
+TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
   // With no remedy the hottest node has at least 64 x 0.065 = 4.2 times the mean.
   const Metrics plain = run(kSkewed);
   EXPECT_GT(plain["/hotspot/node_requests/max_over_mean"], 4.1);
-  const Metrics copied =
-      run(kSkewed, {with(R"({"kind":"key_copies","salts":16,"hot":{"share":0.00068}})")});
+  const Metrics copied = run(
+      kSkewed, {mitigation_setting(R"({"kind":"key_copies","salts":16,"hot":{"share":0.00068}})")});
   const Skew expected = salted_skew(100, 16);
   EXPECT_NEAR(copied["/hotspot/node_requests/max_over_mean"], expected.mean,
               4.9 * expected.deviation);
   EXPECT_LT(expected.mean + 4.9 * expected.deviation, 4.1) << "no chance does as much";
   EXPECT_EQ(copied["/ops/get/offered"], plain["/ops/get/offered"]);
   // The hottest key alone has a remedy, so the second one becomes the hottest.
-  const Metrics one =
-      run(kSkewed, {with(R"({"kind":"key_copies","salts":16,"hot":{"share":0.05}})")});
+  const Metrics one = run(
+      kSkewed, {mitigation_setting(R"({"kind":"key_copies","salts":16,"hot":{"share":0.05}})")});
   EXPECT_NEAR(one["/hotspot/node_requests/max_over_mean"], 2.8, 0.4);
 }
 
 TEST(KeyCopies, WritesGoToEveryCopyAndReadsToOne) {
-  const Metrics m = run(kSkewed, {R"(workload.mix={"get":0.9,"put":0.1})",
-                                  with(R"({"kind":"key_copies","salts":4,"keys":"all"})")});
+  const Metrics m =
+      run(kSkewed, {R"(workload.mix={"get":0.9,"put":0.1})",
+                    mitigation_setting(R"({"kind":"key_copies","salts":4,"keys":"all"})")});
   const double gets = m["/ops/get/completed"];
   const double puts = m["/ops/put/completed"];
   EXPECT_NEAR(m["/hotspot/node_requests/mean"] * 64, gets + 4 * puts, 0.001 * gets);
@@ -105,11 +108,11 @@ TEST(KeyCopies, WritesGoToEveryCopyAndReadsToOne) {
   EXPECT_EQ(m["/replication/acknowledged_writes_lost"], 0);
 }
 
-TEST(KeyCopies, AreMadeByTheFirstReadAndAnswerFromThenOn) {
+TEST(KeyCopies, AreCreatedByTheFirstReadAndThenServeReads) {
   // Nothing is ever written by clients, so all copies are made by reads: one write of each name.
-  const Metrics m = run(
-      kSkewed, {"workload.keys.count=1", "workload.arrivals.rate=2000", "warmup=0s",
-                "workload.keys.distribution=uniform", with(R"({"kind":"key_copies","salts":8})")});
+  const Metrics m = run(kSkewed, {"workload.keys.count=1", "workload.arrivals.rate=2000",
+                                  "warmup=0s", "workload.keys.distribution=uniform",
+                                  mitigation_setting(R"({"kind":"key_copies","salts":8})")});
   EXPECT_EQ(m["/mitigations/key_copies/hot_keys"], 1);
   EXPECT_EQ(m["/mitigations/key_copies/extra_writes"], 7);
   // The key itself has all reads of the first second and an eighth of those after it: of 3,250, 4.9
@@ -117,8 +120,8 @@ TEST(KeyCopies, AreMadeByTheFirstReadAndAnswerFromThenOn) {
   EXPECT_NEAR(m["/hotspot/node_requests/max_over_mean"], 64 * (1 + 5.0 / 8) / 6, 1.5);
 }
 
-TEST(Salting, ReadsAskAllNamesAndWritesOne) {
-  const std::string spread = with(R"({"kind":"salting","salts":4,"keys":"all"})");
+TEST(Salting, ReadsFanOutToAllSaltsAndWritesGoToOne) {
+  const std::string spread = mitigation_setting(R"({"kind":"salting","salts":4,"keys":"all"})");
   const Metrics m = run(kSkewed, {R"(workload.mix={"get":0.1,"put":0.9})", spread});
   const double gets = m["/ops/get/completed"];
   const double puts = m["/ops/put/completed"];
@@ -132,7 +135,7 @@ TEST(Salting, ReadsAskAllNamesAndWritesOne) {
   EXPECT_GT(m["/ops/get/latency_us/p50"], m["/ops/put/latency_us/p50"]) << "the slowest of four";
 }
 
-TEST(Salting, AReadOfManyNamesIsStaleOnce) {
+TEST(Salting, FanOutReadCountsAsOneStaleRead) {
   // Writes come every 16 ms to each name and take 200 ms to other zones: two nodes of three lack
   // the newest of a name, so nearly every read meets one that does, and most meet several.
   const Metrics m = run(R"({
@@ -153,14 +156,15 @@ TEST(Salting, AReadOfManyNamesIsStaleOnce) {
 TEST(Salting, DividesTheWritesToAHotKey) {
   const std::vector<std::string> writes{R"(workload.mix={"put":1})"};
   EXPECT_GT(run(kSkewed, writes)["/hotspot/node_requests/max_over_mean"], 4.1);
-  const Metrics m =
-      run(kSkewed, {writes[0], with(R"({"kind":"salting","salts":16,"hot":{"share":0.00068}})")});
+  const Metrics m = run(
+      kSkewed,
+      {writes[0], mitigation_setting(R"({"kind":"salting","salts":16,"hot":{"share":0.00068}})")});
   const Skew expected = salted_skew(100, 16);
   EXPECT_NEAR(m["/hotspot/node_requests/max_over_mean"], expected.mean, 4.9 * expected.deviation);
   EXPECT_EQ(m["/mitigations/salting/extra_reads"], 0);
 }
 
-TEST(Salting, ACacheAboveItSeesTheNewestOfAllNames) {
+TEST(Salting, UpstreamCacheSeesNewestVersionOfAllSalts) {
   // One key, always salted: a write from another zone makes the cached sum stale, whatever name it
   // went to.
   const Metrics m = run(R"({

@@ -58,90 +58,90 @@ namespace shardsim::swarm {
 /// - quiet: at the end no process and no timer is left.
 class Audit final : public RunObserver {
  public:
-  explicit Audit(Promise promise) : promise_(std::move(promise)) {}
+  explicit Audit(Guarantees guarantees) : guarantees_(std::move(guarantees)) {}
 
   void offered(const Request& request) override;
   void finished(const Attempt& last, const Reply& reply, Time end) override;
   void begun(RunParts run) override;
   void ended(RunParts run, const std::string& metrics) override;
 
-  const Judgement& judgement() const { return judgement_; }
+  const Violation& violation() const { return violation_; }
   std::uint64_t requests() const { return requests_; }
 
  private:
-  struct KeyStory {
+  struct KeyHistory {
     Key key{};
     Request request{};                       ///< the first request for this key
     std::uint64_t acknowledged{};            ///< the newest acknowledged version
     std::uint64_t unknown_writes{};          ///< failed attempts whose write may have happened
     std::unordered_set<std::uint64_t> seen;  ///< versions that reads returned
   };
-  struct Books {
+  struct RequestCounts {
     std::uint64_t offered{};
     std::uint64_t completed{};
     std::uint64_t failed{};
   };
   /// A key of a request that has not ended.
-  struct Asked {
-    std::size_t story{};
+  struct RequestedKey {
+    std::size_t history{};
     /// Newest acknowledged version of the key when the request began.
     std::uint64_t acknowledged{};
   };
-  using Open = std::vector<Asked>;
+  using RequestedKeys = std::vector<RequestedKey>;
 
-  bool has_several(OperationId op) const { return promise_.operations[op.index()].several; }
+  bool is_multi_key(OperationId op) const { return guarantees_.operations[op.index()].several; }
   bool is_read(OperationId op) const {
-    return promise_.operations[op.index()].access == Access::read;
+    return guarantees_.operations[op.index()].access == Access::read;
   }
   bool is_write(OperationId op) const {
-    const Access access = promise_.operations[op.index()].access;
+    const Access access = guarantees_.operations[op.index()].access;
     return access == Access::write || access == Access::read_and_write;
   }
-  void broken(std::string_view invariant, std::string text) {
-    if (!judgement_.broken()) judgement_ = {std::string{invariant}, std::move(text)};
+  void report_violation(std::string_view invariant, std::string text) {
+    if (!violation_.broken()) violation_ = {std::string{invariant}, std::move(text)};
   }
-  std::size_t story_of(const Request& request);
+  std::size_t history_index_of(const Request& request);
   /// Names a request for people, with the time at which it ended.
-  std::string told(const Request& request, Time end) const;
-  void check_read(const Request& request, const Open& asked, const Reply& reply, Time end);
-  void check_write(const Attempt& last, const Open& asked, const Reply& reply, Time end);
-  void check_books(const std::string& metrics);
+  std::string describe_request(const Request& request, Time end) const;
+  void check_read(const Request& request, const RequestedKeys& asked, const Reply& reply, Time end);
+  void check_write(const Attempt& last, const RequestedKeys& asked, const Reply& reply, Time end);
+  void check_request_counts(const std::string& metrics);
   void check_videos(RunParts& run);
-  void mend_and_wait(RunParts& run);
-  void check_quiet(RunParts& run);
+  void restore_nodes_and_drain(RunParts& run);
+  void check_no_leaked_processes(RunParts& run);
   void check_reads();
-  void check_copies(RunParts& run);
-  void check_held(const KeyStory& story, const std::vector<HeldCopy>& copies, bool& lost);
-  void check_domains(RunParts& run, const Key& key, const std::vector<HeldCopy>& copies);
-  void check_moves(RunParts& run);
+  void check_replicas(RunParts& run);
+  void check_durability(const KeyHistory& history, const std::vector<HeldCopy>& copies, bool& lost);
+  void check_failure_domains(RunParts& run, const Key& key, const std::vector<HeldCopy>& copies);
+  void check_rebalancing(RunParts& run);
   void read_back(RunParts& run);
   void read_timelines(RunParts& run);
 
-  Promise promise_;
+  Guarantees guarantees_;
   std::optional<FeedAudit> feed_{};  ///< present if the system is the feed
-  Judgement judgement_{};
+  Violation violation_{};
   std::uint64_t requests_{};
-  std::vector<Books> books_;
+  std::vector<RequestCounts> counts_;
   std::optional<VideoAudit> videos_{};  ///< present if the system stores videos
-  std::vector<KeyStory> stories_;       ///< in the order of the first request for each key
+  std::vector<KeyHistory> histories_;   ///< in the order of the first request for each key
   std::unordered_map<std::uint64_t, std::size_t>
-      story_index_;                               ///< by hash of the key: index in stories_
-  std::unordered_map<std::uint64_t, Open> open_;  ///< by id of the request
-  /// By version: index in stories_, or kOneOfSeveral.
+      history_index_;  ///< by hash of the key: index in histories_
+  std::unordered_map<std::uint64_t, RequestedKeys> in_flight_;  ///< by id of the request
+  /// By version: index in histories_, or kMultiKeyWrite.
   std::unordered_map<std::uint64_t, std::size_t> written_;
-  static constexpr std::size_t kOneOfSeveral = SIZE_MAX;
+  static constexpr std::size_t kMultiKeyWrite = SIZE_MAX;
   /// The nodes with a copy of a record when it came into being: at the start, or with an insert.
-  struct FirstHolders {
+  struct InitialReplicas {
     Key key{};
     Time since{};
     std::vector<NodeId> nodes{};
   };
-  void note_first_holders(const Key& key, Time since);
+  void record_initial_replicas(const Key& key, Time since);
   const Workload* workload_{};
   const System* system_{};
   std::size_t frames_{};  ///< coroutine frames in use before the first request
   /// By hash of the key; empty if there are too many.
-  std::unordered_map<std::uint64_t, FirstHolders> first_holders_;
+  std::unordered_map<std::uint64_t, InitialReplicas> initial_replicas_;
 };
 
 }  // namespace shardsim::swarm

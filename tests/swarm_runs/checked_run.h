@@ -9,14 +9,14 @@
 namespace shardsim::swarm {
 
 struct CheckedRun {
-  Judgement judgement{};
+  Violation violation{};
   std::uint64_t requests{};
 };
 
 /// Runs the first point of a config as the command does, and audits it; Audit lists the invariants.
 /// With `again`, a second run without an observer must give the same bytes (invariant "same
 /// bytes"). A config that is refused breaks the invariant "accepted".
-CheckedRun checked_run(const std::string& config_text, const std::string& name, bool again,
+CheckedRun checked_run(const std::string& config_text, const std::string& name, bool run_twice,
                        const Registries& registries);
 
 }  // namespace shardsim::swarm

@@ -19,11 +19,11 @@ std::string one_of(Draws& d, const std::array<const char*, n>& words) {
 }  // namespace
 
 /// The system `orders`: orders are stored in up to three tables, with every way of finding them.
-bool orders(Plan& p, Draws& d) {
+bool use_orders_system(Plan& p, Draws& d) {
   constexpr std::array<const char*, 3> kBy{"customer", "order", "time"};
   constexpr std::array<const char*, 3> kIndex{"local", "global", "later"};
   p.set("/system", "\"orders\"");
-  p.own_system = true;
+  p.non_kv_system = true;
   p.several_tables = true;
   const std::size_t by = d.below(kBy.size());
   p.set("/orders/partition_by", fmt::format("\"{}\"", kBy[by]));
@@ -37,7 +37,7 @@ bool orders(Plan& p, Draws& d) {
     in_step = in_step || index == 1;
   }
   if (in_step && d.chance(50)) p.set("/orders/commit", "\"two_phase\"");
-  p.set_us("/orders/outbox_interval", p.part(d, 1, 100) + 1000);
+  p.set_us("/orders/outbox_interval", p.draw_duration_us(d, 1, 100) + 1000);
   const std::string ids =
       one_of(d, std::array<const char*, 3>{"random", "time_ordered", "with_shard"});
   if (kBy[by] != std::string_view{"order"} || !ids.starts_with("\"with")) {
@@ -47,10 +47,10 @@ bool orders(Plan& p, Draws& d) {
   p.set("/orders/lines", fmt::format("{}", d.below(3)));
   p.set("/orders/range_orders", fmt::format("{}", d.spread(1, 50)));
   if (d.chance(40)) {
-    p.set("/orders/split",
-          fmt::format("{{ \"customers\": {}, \"into\": {}, \"share\": 0.0{}, "
-                      "\"window\": \"{}us\" }}",
-                      d.between(1, 5), d.between(2, 8), d.between(1, 9), p.part(d, 10, 300)));
+    p.set("/orders/split", fmt::format("{{ \"customers\": {}, \"into\": {}, \"share\": 0.0{}, "
+                                       "\"window\": \"{}us\" }}",
+                                       d.between(1, 5), d.between(2, 8), d.between(1, 9),
+                                       p.draw_duration_us(d, 10, 300)));
   }
   p.mix("place", d.spread(8, 64));
   for (const char* other : {"get", "list", "update", "range"}) {
@@ -62,13 +62,13 @@ bool orders(Plan& p, Draws& d) {
   return true;
 }
 
-/// The system `time_series`. Each device has one partition and all points are in one window, so
-/// that the audits can treat a device as a key.
-bool time_series(Plan& p, Draws& d) {
-  if (p.own_system) return false;
+/// The system `use_time_series_system`. Each device has one partition and all points are in one
+/// window, so that the audits can treat a device as a key.
+bool use_time_series_system(Plan& p, Draws& d) {
+  if (p.non_kv_system) return false;
   constexpr std::array<const char*, 3> kBy{"device", "window", "device_and_window"};
   p.set("/system", "\"time_series\"");
-  p.own_system = true;
+  p.non_kv_system = true;
   p.set("/time_series/partition_by", one_of(d, kBy));
   // The last write of a device is all that is stored of it.
   for (const char* field : {"window", "retention", "interval", "resolution"}) {
@@ -85,14 +85,14 @@ bool time_series(Plan& p, Draws& d) {
 
 /// The system `video`, with every order of its lists. There are few tags, so that videos get tags
 /// again that they had lost.
-bool videos(Plan& p, Draws& d) {
-  if (p.own_system) return false;
+bool use_video_system(Plan& p, Draws& d) {
+  if (p.non_kv_system) return false;
   constexpr std::array<const char*, 3> kIndex{"local", "global", "later"};
   const auto number = [&](std::string_view name, std::uint64_t n) {
     p.set(fmt::format("/video/{}", name), fmt::format("{}", n));
   };
   p.set("/system", "\"video\"");
-  p.own_system = true;
+  p.non_kv_system = true;
   p.several_tables = true;
   const std::size_t by = d.below(3);
   p.set("/video/partition_by", fmt::format("\"{}\"", std::array{"video", "creator", "tag"}[by]));
@@ -101,13 +101,13 @@ bool videos(Plan& p, Draws& d) {
   }
   if (by != 1) p.set("/video/by_creator", one_of(d, kIndex));
   if (by != 2) p.set("/video/by_tag", one_of(d, kIndex));
-  p.set_us("/video/outbox_interval", p.part(d, 1, 100) + 1000);
+  p.set_us("/video/outbox_interval", p.draw_duration_us(d, 1, 100) + 1000);
   number("tags", d.between(4, 20));
   number("tags_per_video", d.between(2, 4));
   number("creator_salts", d.spread(1, 4));
   number("tag_salts", d.spread(1, 4));
   number("counter_shards", d.spread(1, 4));
-  if (d.chance(50)) p.set_us("/video/view_batch", p.part(d, 1, 100));
+  if (d.chance(50)) p.set_us("/video/view_batch", p.draw_duration_us(d, 1, 100));
   if (d.chance(50)) p.set("/video/rank_by_views", "true");
   if (d.chance(30)) p.set("/video/next_page", "0.5");
   for (const Operation& o : video_store.operations) {
@@ -121,12 +121,12 @@ bool videos(Plan& p, Draws& d) {
 }
 
 /// Systems whose own tests check each record. Here they run with all kinds of faults of a cluster.
-bool others(Plan& p, Draws& d) {
-  if (p.own_system) return false;
+bool use_feed_or_analytics(Plan& p, Draws& d) {
+  if (p.non_kv_system) return false;
   constexpr std::array<const SystemKind*, 2> kOthers{&feed, &analytics};
   const SystemKind& kind = *kOthers[d.below(kOthers.size())];
   p.set("/system", fmt::format("\"{}\"", kind.name));
-  p.own_system = true;
+  p.non_kv_system = true;
   p.several_tables = true;
   for (const Operation& o : kind.operations) {
     if (o.share > 0) p.mix(o.name, d.spread(1, 64));

@@ -5,9 +5,9 @@
 namespace shardsim::swarm {
 
 // Features that have a run simulate another system than the key-value store; see Feature::add().
-bool orders(Plan& plan, Draws& draws);
-bool time_series(Plan& plan, Draws& draws);
-bool videos(Plan& plan, Draws& draws);
-bool others(Plan& plan, Draws& draws);
+bool use_orders_system(Plan& plan, Draws& draws);
+bool use_time_series_system(Plan& plan, Draws& draws);
+bool use_video_system(Plan& plan, Draws& draws);
+bool use_feed_or_analytics(Plan& plan, Draws& draws);
 
 }  // namespace shardsim::swarm

@@ -19,15 +19,13 @@ class Draws {
   bool chance(std::uint32_t percent) { return shardsim::below(next(), 100) < percent; }
   std::uint64_t below(std::uint64_t n) { return shardsim::below(next(), n); }
   /// Returns a uniform number in [least, most].
-  std::uint64_t between(std::uint64_t least, std::uint64_t most) {
-    return least + below(most - least + 1);
-  }
+  std::uint64_t between(std::uint64_t min, std::uint64_t max) { return min + below(max - min + 1); }
   /// Returns a number in [least, most] whose logarithm is about uniform. Requires least > 0.
-  std::uint64_t spread(std::uint64_t least, std::uint64_t most) {
+  std::uint64_t spread(std::uint64_t min, std::uint64_t max) {
     std::uint64_t doublings = 1;
-    while (least << doublings <= most) ++doublings;
-    const std::uint64_t from = least << below(doublings);
-    return between(from, from * 2 - 1 < most ? from * 2 - 1 : most);
+    while (min << doublings <= max) ++doublings;
+    const std::uint64_t from = min << below(doublings);
+    return between(from, from * 2 - 1 < max ? from * 2 - 1 : max);
   }
 
  private:

@@ -9,22 +9,24 @@
 namespace shardsim::swarm {
 
 namespace {
-std::string_view what(const Request& r) { return feed.operations[r.operation.index()].name; }
+std::string_view feed_operation_name(const Request& r) {
+  return feed.operations[r.operation.index()].name;
+}
 }  // namespace
 
 void FeedAudit::offered(const Request& r) {
-  if (what(r) == "home") before_[r.id.value] = seen_[FeedStream::user(r)];
+  if (feed_operation_name(r) == "home") before_[r.id.value] = seen_[FeedStream::user(r)];
 }
 
 std::string FeedAudit::finished(const Request& r, const Reply& reply) {
   if (!reply.good()) return {};
   const std::uint64_t user = FeedStream::user(r);
-  if (what(r) == "post") {
+  if (feed_operation_name(r) == "post") {
     newest_[user] = std::max(newest_[user], reply.version);
     if (authors_.emplace(reply.version, user).second) return {};
     return fmt::format("two tweets are post {}; the second is of user {}", reply.version, user);
   }
-  if (what(r) != "home") return {};
+  if (feed_operation_name(r) != "home") return {};
   auto& seen = seen_[user];
   if (seen == 0) readers_.push_back(r);
   seen = std::max(seen, reply.version);
@@ -32,10 +34,10 @@ std::string FeedAudit::finished(const Request& r, const Reply& reply) {
     return fmt::format("user {} was shown post {} as the newest, after post {}", user,
                        reply.version, before_[r.id.value]);
   }
-  return foreign(user, reply.version);
+  return check_author_followed(user, reply.version);
 }
 
-std::string FeedAudit::shown(const Request& r, std::uint64_t newest) const {
+std::string FeedAudit::check_final_timeline(const Request& r, std::uint64_t newest) const {
   const std::uint64_t user = FeedStream::user(r);
   for (const auto& [author, post] : newest_) {
     if (post > newest && follows(user, author)) {
@@ -45,10 +47,10 @@ std::string FeedAudit::shown(const Request& r, std::uint64_t newest) const {
           user, newest, author, post);
     }
   }
-  return foreign(user, newest);
+  return check_author_followed(user, newest);
 }
 
-std::string FeedAudit::foreign(std::uint64_t reader, std::uint64_t newest) const {
+std::string FeedAudit::check_author_followed(std::uint64_t reader, std::uint64_t newest) const {
   // Some posts were stored, but never acknowledged. Their authors are unknown here.
   const auto author = authors_.find(newest);
   if (author == authors_.end() || follows(reader, author->second)) return {};

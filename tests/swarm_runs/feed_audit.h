@@ -22,13 +22,13 @@ class FeedAudit {
   std::string finished(const Request& request, const Reply& reply);
   /// Checks a timeline that was read after all faults were repaired: `newest` must be the newest
   /// acknowledged post of the authors whom the reader follows, or a newer one.
-  std::string shown(const Request& request, std::uint64_t newest) const;
+  std::string check_final_timeline(const Request& request, std::uint64_t newest) const;
   /// One request of each client who read his timeline.
   const std::vector<Request>& readers() const { return readers_; }
 
  private:
   bool follows(std::uint64_t reader, std::uint64_t author) const;
-  std::string foreign(std::uint64_t reader, std::uint64_t newest) const;
+  std::string check_author_followed(std::uint64_t reader, std::uint64_t newest) const;
 
   const SocialGraph& graph_;
   std::unordered_map<std::uint64_t, std::uint64_t> authors_;  ///< by number of the post

@@ -8,24 +8,25 @@
 namespace shardsim::swarm {
 namespace {
 
-struct Found {
+struct RegressionCase {
   const char* name;
   const char* config;
 };
-class FoundBySwarm : public testing::TestWithParam<Found> {};
+class FoundBySwarm : public testing::TestWithParam<RegressionCase> {};
 INSTANTIATE_TEST_SUITE_P(Every, FoundBySwarm,
-                         testing::Values(Found{"ThreeNodesLeaveWhileTheOthersAreGivenUp", R"({
+                         testing::Values(RegressionCase{"ThreeNodesLeaveWhileTheOthersAreGivenUp",
+                                                        R"({
           "name": "found", "seed": 6477, "duration": "20380us",
           "cluster": { "nodes": 6, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
           "events": [ { "remove": [0] }, { "remove": [4] }, { "remove": [2] }, { "crash": [5] },
                       { "crash": [1, 3] } ] })"},
-                                         Found{"AllWhoAreLeftWantToLeave", R"({
+                                         RegressionCase{"AllWhoAreLeftWantToLeave", R"({
           "name": "found", "seed": 1, "duration": "200ms",
           "cluster": { "nodes": 6, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
           "events": [ { "crash": [1, 3, 5] }, { "at": "190ms", "remove": [0, 2, 4] } ] })"},
-                                         Found{"NodesLeadThatAreNoMembersAnyMore", R"({
+                                         RegressionCase{"NodesLeadThatAreNoMembersAnyMore", R"({
           "name": "found", "seed": 5216, "duration": "160432us",
           "cluster": { "nodes": 11, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2, "spread": "node", "scheme": "primary_backup" },
@@ -38,8 +39,8 @@ INSTANTIATE_TEST_SUITE_P(Every, FoundBySwarm,
                       { "at": "67726us", "crash": [12] } ] })"}),
                          [](const auto& i) { return i.param.name; });
 
-TEST_P(FoundBySwarm, IsMended) {
-  const Judgement found = checked_run(GetParam().config, "found", false, built_in()).judgement;
+TEST_P(FoundBySwarm, PassesTheAudit) {
+  const Violation found = checked_run(GetParam().config, "found", false, built_in()).violation;
   EXPECT_FALSE(found.broken()) << found.invariant << ": " << found.text;
 }
 

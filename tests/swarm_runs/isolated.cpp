@@ -21,7 +21,8 @@ struct Child {
   std::string said{};
 };
 
-[[noreturn]] void be_child(int pipe, unsigned seconds, const std::function<std::string()>& work) {
+[[noreturn]] void run_in_child(int pipe, unsigned seconds,
+                               const std::function<std::string()>& work) {
   dup2(pipe, STDERR_FILENO);
   alarm(seconds);
   const std::string said = work();
@@ -33,8 +34,8 @@ struct Child {
   _exit(0);
 }
 
-Child start(std::size_t index, unsigned seconds,
-            const std::function<std::string(std::size_t)>& work) {
+Child spawn_child(std::size_t index, unsigned seconds,
+                  const std::function<std::string(std::size_t)>& work) {
   std::fflush(nullptr);
   int ends[2];
   if (pipe(ends) != 0) std::abort();
@@ -42,13 +43,13 @@ Child start(std::size_t index, unsigned seconds,
   if (pid < 0) std::abort();
   if (pid == 0) {
     close(ends[0]);
-    be_child(ends[1], seconds, [&] { return work(index); });
+    run_in_child(ends[1], seconds, [&] { return work(index); });
   }
   close(ends[1]);
   return {.index = index, .pid = pid, .pipe = ends[0]};
 }
 
-Ended end(Child& child) {
+Ended reap_child(Child& child) {
   close(child.pipe);
   int status = 0;
   waitpid(child.pid, &status, 0);
@@ -79,7 +80,7 @@ void isolated(std::size_t count, std::size_t jobs, unsigned seconds,
   bool more = true;
   while ((more && next < count) || !children.empty()) {
     while (more && next < count && children.size() < jobs) {
-      children.push_back(start(next++, seconds, work));
+      children.push_back(spawn_child(next++, seconds, work));
     }
     std::vector<pollfd> waiting;
     for (const Child& c : children)
@@ -88,7 +89,7 @@ void isolated(std::size_t count, std::size_t jobs, unsigned seconds,
     for (std::size_t i = children.size(); i-- > 0;) {
       if (waiting[i].revents == 0 || read_some(children[i])) continue;
       const std::size_t index = children[i].index;
-      const Ended how = end(children[i]);
+      const Ended how = reap_child(children[i]);
       children.erase(children.begin() + static_cast<std::ptrdiff_t>(i));
       more = ended(index, how) && more;
     }

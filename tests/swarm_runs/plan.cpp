@@ -10,16 +10,16 @@ Plan::Plan(std::uint64_t run_seed, std::uint64_t operations)
     : seed(run_seed), config(JsonValue::of_object()) {
   Draws d{seed, "sizes"};
   nodes = static_cast<std::uint32_t>(d.between(3, 12));
-  stays_.resize(nodes);
+  member_intervals_.resize(nodes);
   const std::uint64_t servers = d.between(1, 2);
   replicas = static_cast<std::uint32_t>(d.between(1, 5));
-  const std::uint64_t most = std::min(nodes, replicas);
-  std::uint64_t read = d.between(1, most);
-  std::uint64_t write = d.between(1, most);
+  const std::uint64_t max_quorum = std::min(nodes, replicas);
+  std::uint64_t read = d.between(1, max_quorum);
+  std::uint64_t write = d.between(1, max_quorum);
   // In most runs quorums overlap, since the audit can demand more of these.
   if (read + write <= replicas && d.chance(80)) {
-    read = std::min<std::uint64_t>(most, replicas + 1 - write);
-    write = std::min<std::uint64_t>(most, replicas + 1 - read);
+    read = std::min<std::uint64_t>(max_quorum, replicas + 1 - write);
+    write = std::min<std::uint64_t>(max_quorum, replicas + 1 - read);
   }
   keys = d.spread(50, 2000);
   // A put takes 300 us at each replica. The load is between nearly none and slightly too much.
@@ -38,8 +38,8 @@ Plan::Plan(std::uint64_t run_seed, std::uint64_t operations)
   set("/store/replication/write_quorum", fmt::format("{}", write));
   set("/workload/arrivals/rate", fmt::format("{}", rate));
   set("/workload/keys/count", fmt::format("{}", keys));
-  set_us("/clients/timeout", part(d, 5, 200));
-  set_us("/cluster/failure_detection", part(d, 5, 500));
+  set_us("/clients/timeout", draw_duration_us(d, 5, 200));
+  set_us("/cluster/failure_detection", draw_duration_us(d, 5, 500));
 }
 
 void Plan::set(std::string_view pointer, const std::string& json) {
@@ -70,25 +70,25 @@ void Plan::event(std::uint64_t at_us, const std::string& what) {
       parse_json(fmt::format("{{ \"at\": \"{}us\", {} }}", at_us, what), "swarm"));
 }
 
-std::uint32_t Plan::node_at(Draws& d, std::uint64_t at_us) const {
+std::uint32_t Plan::draw_member(Draws& d, std::uint64_t at_us) const {
   std::vector<std::uint32_t> candidates;
-  for (std::uint32_t i = 0; i < stays_.size(); ++i) {
-    if (there(i, at_us)) candidates.push_back(i);
+  for (std::uint32_t i = 0; i < member_intervals_.size(); ++i) {
+    if (is_member(i, at_us)) candidates.push_back(i);
   }
   return candidates[d.below(candidates.size())];
 }
 
 void Plan::join(std::uint64_t at_us, std::uint32_t count) {
   event(at_us, fmt::format("\"add_nodes\": {}", count));
-  stays_.resize(stays_.size() + count, {.from_us = at_us});
+  member_intervals_.resize(member_intervals_.size() + count, {.from_us = at_us});
 }
 
 std::optional<std::uint32_t> Plan::leave(Draws& d, std::uint64_t at_us) {
   if (nodes - leaving_ <= replicas) return {};
   for (;;) {
     const std::uint32_t node = static_cast<std::uint32_t>(d.below(nodes));
-    if (stays_[node].to_us != UINT64_MAX) continue;
-    stays_[node].to_us = at_us;
+    if (member_intervals_[node].to_us != UINT64_MAX) continue;
+    member_intervals_[node].to_us = at_us;
     ++leaving_;
     event(at_us, fmt::format("\"remove\": [{}]", node));
     return node;

@@ -27,7 +27,7 @@ class Plan {
   std::uint64_t duration_us{};
   std::string placement;
   JsonValue config;
-  bool own_system{};      ///< the system is not the key-value store and has other operations
+  bool non_kv_system{};   ///< the system is not the key-value store and has other operations
   bool several_tables{};  ///< the system has several tables, and each repairs its own copies
 
   /// Sets the setting at `pointer`, such as "/cluster/network/loss", to a JSON text.
@@ -42,16 +42,18 @@ class Plan {
   void event(std::uint64_t at_us, const std::string& what);
   /// Draws the time of an event. None happens in the last quarter of the run, so that it can
   /// recover.
-  std::uint64_t time(Draws& d) const { return d.between(duration_us / 20, duration_us * 3 / 4); }
+  std::uint64_t draw_event_time(Draws& d) const {
+    return d.between(duration_us / 20, duration_us * 3 / 4);
+  }
   /// Draws a span of `least` to `most` thousandths of the run's duration.
-  std::uint64_t part(Draws& d, std::uint64_t least, std::uint64_t most) const {
-    return duration_us * d.spread(least, most) / 1000 + 1;
+  std::uint64_t draw_duration_us(Draws& d, std::uint64_t min, std::uint64_t max) const {
+    return duration_us * d.spread(min, max) / 1000 + 1;
   }
 
   /// Draws one of the nodes that are members at `at_us`.
-  std::uint32_t node_at(Draws& d, std::uint64_t at_us) const;
-  bool there(std::uint32_t node, std::uint64_t at_us) const {
-    return stays_[node].from_us < at_us && at_us < stays_[node].to_us;
+  std::uint32_t draw_member(Draws& d, std::uint64_t at_us) const;
+  bool is_member(std::uint32_t node, std::uint64_t at_us) const {
+    return member_intervals_[node].from_us < at_us && at_us < member_intervals_[node].to_us;
   }
   /// Lets nodes join; they get the next free numbers. Call this in the order of time.
   void join(std::uint64_t at_us, std::uint32_t count);
@@ -61,11 +63,11 @@ class Plan {
   std::string text() const { return pretty(config); }
 
  private:
-  struct Stay {
+  struct MemberInterval {
     std::uint64_t from_us{};
     std::uint64_t to_us{UINT64_MAX};
   };
-  std::vector<Stay> stays_;  ///< by node: when it is a member
+  std::vector<MemberInterval> member_intervals_;  ///< by node: when it is a member
   std::uint32_t leaving_{};
 };
 

@@ -11,61 +11,61 @@ namespace shardsim::swarm {
 
 namespace {
 
-std::uint32_t number(const std::vector<ResolvedValue>& values, std::string_view pointer) {
+std::uint32_t setting_number(const std::vector<ResolvedValue>& values, std::string_view pointer) {
   const auto at = std::ranges::find(values, pointer, &ResolvedValue::pointer);
   SHARDSIM_CHECK(at != values.end(), "a kv_store has this setting");
   return static_cast<std::uint32_t>(std::stoul(at->value));
 }
 
-std::string word(const std::vector<ResolvedValue>& values, std::string_view pointer) {
+std::string setting_text(const std::vector<ResolvedValue>& values, std::string_view pointer) {
   const auto at = std::ranges::find(values, pointer, &ResolvedValue::pointer);
   if (at == values.end() || !at->value.starts_with('"')) return at == values.end() ? "" : at->value;
   return at->value.substr(1, at->value.size() - 2);
 }
 
-Promise::Orders orders_of(const std::vector<ResolvedValue>& values) {
-  const std::string by = word(values, "/orders/partition_by");
-  Promise::Orders orders{.tables = 1, .found_by_id = by == "order"};
+Guarantees::Orders orders_of(const std::vector<ResolvedValue>& values) {
+  const std::string by = setting_text(values, "/orders/partition_by");
+  Guarantees::Orders orders{.tables = 1, .found_by_id = by == "order"};
   for (const std::string index : {"customer", "order", "time"}) {
-    if (index == by || word(values, "/orders/by_" + index) == "local") continue;
+    if (index == by || setting_text(values, "/orders/by_" + index) == "local") continue;
     ++orders.tables;
     orders.found_by_id = orders.found_by_id || index == "order";
   }
-  if (word(values, "/orders/order_ids") == "with_shard") orders.found_by_id = true;
+  if (setting_text(values, "/orders/order_ids") == "with_shard") orders.found_by_id = true;
   return orders;
 }
 
 }  // namespace
 
-Promise promise_of(Scenario& scenario, const std::string& config) {
+Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
   const ReadReport report =
       read_fields(parse_json(config, "config"), "config", [&](Fields& f) { f.add(scenario); });
-  Promise p;
-  p.replicas = number(report.values, "/store/replication/replicas");
+  Guarantees p;
+  p.replicas = setting_number(report.values, "/store/replication/replicas");
   // A leader has every committed write. Reads from it are fresh; reads from followers promise
   // nothing.
-  const bool leader = word(report.values, "/store/replication/reads") != "follower";
-  if (word(report.values, "/store/replication/scheme") == "raft") {
+  const bool leader = setting_text(report.values, "/store/replication/reads") != "follower";
+  if (setting_text(report.values, "/store/replication/scheme") == "raft") {
     p.write_quorum = p.replicas / 2 + 1;
     p.read_quorum = leader ? p.replicas : 0;
-  } else if (word(report.values, "/store/replication/scheme") == "primary_backup") {
+  } else if (setting_text(report.values, "/store/replication/scheme") == "primary_backup") {
     // A primary does not wait for backups that it takes for dead, but one of them may become
     // primary later. So nothing is promised once a node stops.
-    const bool all_stay =
+    const bool no_node_stops =
         scenario.faults.empty() && std::ranges::all_of(scenario.events, [](const EventConfig& e) {
           return e.crash.empty() && e.outage.empty() && e.pause.empty();
         });
-    p.write_quorum = all_stay ? p.replicas : 0;
+    p.write_quorum = no_node_stops ? p.replicas : 0;
     p.read_quorum = leader ? p.write_quorum : 0;
   } else {
-    p.read_quorum = number(report.values, "/store/replication/read_quorum");
-    p.write_quorum = number(report.values, "/store/replication/write_quorum");
-    p.sloppy = word(report.values, "/store/replication/sloppy_quorum") == "true";
-    p.counts_writes = true;
+    p.read_quorum = setting_number(report.values, "/store/replication/read_quorum");
+    p.write_quorum = setting_number(report.values, "/store/replication/write_quorum");
+    p.sloppy = setting_text(report.values, "/store/replication/sloppy_quorum") == "true";
+    p.sequential_versions = true;
   }
   if (scenario.system().name == "orders") p.orders = orders_of(report.values);
-  const std::string spread = word(report.values, "/store/replication/spread");
-  p.anti_entropy = !word(report.values, "/store/replication/anti_entropy/interval").empty();
+  const std::string spread = setting_text(report.values, "/store/replication/spread");
+  p.anti_entropy = !setting_text(report.values, "/store/replication/anti_entropy/interval").empty();
   p.spread = spread == "zone" ? Spread::zone : spread == "rack" ? Spread::rack : Spread::node;
   for (std::uint32_t i = 0; i < scenario.cluster.nodes; ++i) p.members.insert(i);
   std::uint32_t next = scenario.cluster.nodes;
@@ -77,7 +77,7 @@ Promise promise_of(Scenario& scenario, const std::string& config) {
     for (const std::uint32_t node : e.remove) p.members.erase(node);
     if (e.disk == Disk::lost) p.lost_disks += static_cast<std::uint32_t>(e.crash.size());
   }
-  p.replaces = !word(report.values, "/store/rebalance/replace_after").empty();
+  p.replaces = !setting_text(report.values, "/store/rebalance/replace_after").empty();
   if (p.replaces) {
     // A new copy gets what the others have. So if two nodes are away at once, a write that only
     // they have is lost.
@@ -88,8 +88,9 @@ Promise promise_of(Scenario& scenario, const std::string& config) {
     if (away > 1) p.lost_disks += static_cast<std::uint32_t>(away);
   }
   p.operations = scenario.operations();
-  constexpr std::array<std::string_view, 3> kFollowed{"kv_store", "orders", "time_series"};
-  p.things = std::ranges::find(kFollowed, scenario.system().name) == kFollowed.end();
+  constexpr std::array<std::string_view, 3> kTrackedSystems{"kv_store", "orders", "time_series"};
+  p.composite_records =
+      std::ranges::find(kTrackedSystems, scenario.system().name) == kTrackedSystems.end();
   return p;
 }
 

@@ -14,7 +14,7 @@
 namespace shardsim::swarm {
 
 /// What a config promises to clients, so that the audit knows what to demand.
-struct Promise {
+struct Guarantees {
   std::uint32_t replicas{};
   std::uint32_t read_quorum{};
   std::uint32_t write_quorum{};
@@ -31,26 +31,26 @@ struct Promise {
   std::uint32_t tables() const { return orders ? orders->tables : 1; }
   /// Requests name things such as videos, each with records in several tables. The audit does not
   /// follow single records then.
-  bool things{};
+  bool composite_records{};
   /// Whether each write gets the next number as its version. All writes of a request for several
   /// keys begin at once then.
-  bool counts_writes{};
+  bool sequential_versions{};
   bool anti_entropy{};  ///< replicas are compared all the time, by processes that never end
   bool sloppy{};        ///< nodes that are not replicas count for quorums, too
   std::uint32_t lost_disks{};
   bool replaces{};  ///< nodes that stay away are replaced, which is a change that nobody asked for
 
   /// Whether a read must see every write that was acknowledged before it.
-  bool quorums_meet() const {
+  bool quorums_overlap() const {
     return read_quorum + write_quorum > replicas && !sloppy && lost_disks == 0;
   }
   /// How many of `copies` nodes must hold an acknowledged write after all faults are repaired.
-  std::size_t holders(std::size_t copies) const {
+  std::size_t min_durable_replicas(std::size_t copies) const {
     const std::size_t took_it = std::min<std::size_t>(write_quorum, copies);
     return sloppy || took_it < lost_disks ? 0 : took_it - lost_disks;
   }
 };
 /// Reads the text of a config into `scenario`, and returns what the config promises.
-Promise promise_of(Scenario& scenario, const std::string& config);
+Guarantees guarantees_of(Scenario& scenario, const std::string& config);
 
 }  // namespace shardsim::swarm

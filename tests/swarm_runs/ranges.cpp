@@ -18,17 +18,18 @@ using Json = nlohmann::ordered_json;
 /// Checks a number, all numbers of a list, or all numbers that the path `steps` leads to. In a
 /// path,
 /// "<operation>" and "<index>" match every member.
-std::string beyond(const Json& value, std::span<const std::string> steps, const MetricName& metric,
-                   const std::string& at) {
+std::string check_metric_range(const Json& value, std::span<const std::string> steps,
+                               const MetricName& metric, const std::string& at) {
   const bool all = !steps.empty() && steps.front().starts_with('<');
   if (!steps.empty() && !all) {
     if (!value.contains(steps.front())) return {};
-    return beyond(value.at(steps.front()), steps.subspan(1), metric, at + "/" + steps.front());
+    return check_metric_range(value.at(steps.front()), steps.subspan(1), metric,
+                              at + "/" + steps.front());
   }
   if (all || value.is_array()) {
     for (const auto& [name, member] : value.items()) {
       const std::string found =
-          beyond(member, all ? steps.subspan(1) : steps, metric, at + "/" + name);
+          check_metric_range(member, all ? steps.subspan(1) : steps, metric, at + "/" + name);
       if (!found.empty()) return found;
     }
     return {};
@@ -40,12 +41,13 @@ std::string beyond(const Json& value, std::span<const std::string> steps, const 
 
 }  // namespace
 
-std::string out_of_range(const std::string& metrics) {
+std::string find_metric_out_of_range(const std::string& metrics) {
   static const std::vector<MetricName> names = metric_names();
   const Json all = Json::parse(metrics);
   for (const MetricName& metric : names) {
     const std::vector<std::string> steps = pointer_steps(metric.pointer);
-    if (std::string found = beyond(all, steps, metric, ""); !found.empty()) return found;
+    if (std::string found = check_metric_range(all, steps, metric, ""); !found.empty())
+      return found;
   }
   return {};
 }

@@ -15,7 +15,7 @@ namespace {
 using Path = std::vector<std::size_t>;  // indices of members or elements, from the root on
 
 // Settings that every config needs.
-constexpr std::array<std::string_view, 4> kKept{"name", "system", "seed", "duration"};
+constexpr std::array<std::string_view, 4> kRequiredSettings{"name", "system", "seed", "duration"};
 
 JsonValue& at(JsonValue& root, const Path& path, std::size_t steps) {
   JsonValue* v = &root;
@@ -27,20 +27,21 @@ JsonValue& at(JsonValue& root, const Path& path, std::size_t steps) {
 JsonValue& at(JsonValue& root, const Path& path) { return at(root, path, path.size()); }
 
 /// The paths of all values below the root. A value comes before the values inside of it.
-void collect(const JsonValue& v, const Path& here, std::vector<Path>& all) {
+void collect_paths(const JsonValue& v, const Path& here, std::vector<Path>& all) {
   const std::size_t n = v.is_object() ? v.members.size() : v.elements.size();
   for (std::size_t i = 0; i < n; ++i) {
-    const bool fixed = here.empty() && std::ranges::find(kKept, v.members[i].first) != kKept.end();
+    const bool fixed = here.empty() && std::ranges::find(kRequiredSettings, v.members[i].first) !=
+                                           kRequiredSettings.end();
     if (fixed) continue;
     Path path = here;
     path.push_back(i);
     all.push_back(path);
-    collect(v.is_object() ? v.members[i].second : v.elements[i], path, all);
+    collect_paths(v.is_object() ? v.members[i].second : v.elements[i], path, all);
   }
 }
 std::vector<Path> paths(const JsonValue& root) {
   std::vector<Path> all;
-  collect(root, {}, all);
+  collect_paths(root, {}, all);
   return all;
 }
 
@@ -71,18 +72,18 @@ class Shrinker {
   Shrinker(JsonValue config, const std::function<bool(const JsonValue&)>& fails, std::size_t budget)
       : config_(std::move(config)), fails_(fails), budget_(budget) {}
 
-  Shrunk run() {
+  ShrinkResult run() {
     for (bool smaller = true; smaller && tried_ < budget_;) {
-      smaller = fewer_events();
-      smaller = fewer_parts() || smaller;
-      smaller = shorter() || smaller;
-      smaller = less() || smaller;
+      smaller = remove_events();
+      smaller = remove_settings() || smaller;
+      smaller = halve_duration() || smaller;
+      smaller = halve_numbers() || smaller;
     }
     return {std::move(config_), tried_};
   }
 
  private:
-  bool take(JsonValue candidate) {
+  bool accept_if_still_failing(JsonValue candidate) {
     if (tried_ >= budget_) return false;
     ++tried_;
     if (!fails_(candidate)) return false;
@@ -90,7 +91,7 @@ class Shrinker {
     return true;
   }
 
-  bool fewer_events() {
+  bool remove_events() {
     bool smaller = false;
     const JsonValue* events = config_.find("events");
     std::size_t size = events == nullptr ? 0 : (events->elements.size() + 1) / 2;
@@ -100,7 +101,7 @@ class Shrinker {
         auto& list = candidate.find("events")->elements;
         const auto first = list.begin() + static_cast<std::ptrdiff_t>(from);
         list.erase(first, first + static_cast<std::ptrdiff_t>(std::min(size, list.size() - from)));
-        if (take(std::move(candidate))) {
+        if (accept_if_still_failing(std::move(candidate))) {
           smaller = true;
         } else {
           from += size;
@@ -110,12 +111,12 @@ class Shrinker {
     return smaller;
   }
 
-  bool fewer_parts() {
+  bool remove_settings() {
     bool smaller = false;
     for (std::size_t i = 0; i < paths(config_).size();) {
       JsonValue candidate = config_;
       remove(candidate, paths(config_)[i]);
-      if (take(std::move(candidate))) {
+      if (accept_if_still_failing(std::move(candidate))) {
         smaller = true;
       } else {
         ++i;
@@ -125,7 +126,7 @@ class Shrinker {
   }
 
   /// Halves the duration of the run and the times of all events.
-  bool shorter() {
+  bool halve_duration() {
     bool smaller = false;
     for (;;) {
       JsonValue candidate = config_;
@@ -136,17 +137,19 @@ class Shrinker {
           if (JsonValue* at = e.find("at")) halve(*at);
         }
       }
-      if (!take(std::move(candidate)) && !take(std::move(alone))) return smaller;
+      if (!accept_if_still_failing(std::move(candidate)) &&
+          !accept_if_still_failing(std::move(alone)))
+        return smaller;
       smaller = true;
     }
   }
 
-  bool less() {
+  bool halve_numbers() {
     bool smaller = false;
     for (const Path& path : paths(config_)) {
       for (;;) {
         JsonValue candidate = config_;
-        if (!halve(at(candidate, path)) || !take(std::move(candidate))) break;
+        if (!halve(at(candidate, path)) || !accept_if_still_failing(std::move(candidate))) break;
         smaller = true;
       }
     }
@@ -161,8 +164,8 @@ class Shrinker {
 
 }  // namespace
 
-Shrunk shrink(JsonValue config, const std::function<bool(const JsonValue&)>& fails,
-              std::size_t budget) {
+ShrinkResult shrink(JsonValue config, const std::function<bool(const JsonValue&)>& fails,
+                    std::size_t budget) {
   return Shrinker{std::move(config), fails, budget}.run();
 }
 

@@ -7,7 +7,7 @@
 
 namespace shardsim::swarm {
 
-struct Shrunk {
+struct ShrinkResult {
   JsonValue config;
   std::size_t tried{};  ///< number of configs that were run
 };
@@ -16,7 +16,7 @@ struct Shrunk {
 /// It removes events (by delta debugging: Zeller and Hildebrandt, TSE 2002), then settings, entries
 /// of lists and operations, and then halves numbers. It repeats this until nothing more can be
 /// removed.
-Shrunk shrink(JsonValue config, const std::function<bool(const JsonValue&)>& fails,
-              std::size_t budget);
+ShrinkResult shrink(JsonValue config, const std::function<bool(const JsonValue&)>& fails,
+                    std::size_t budget);
 
 }  // namespace shardsim::swarm

@@ -42,93 +42,96 @@ struct Options {
 };
 
 // One in this many seeds runs twice, to check that the result is the same.
-constexpr std::uint64_t kAgain = 20;
+constexpr std::uint64_t kRunTwiceEvery = 20;
 // A run may take this long. The usual time is 20 ms.
-constexpr unsigned kSeconds = 120;
+constexpr unsigned kRunTimeoutS = 120;
 // While a config is shrunk, removing a setting may make a run long. Such a trial is soon given up.
-constexpr unsigned kSecondsOfATrial = 3;
-constexpr double kSecondsToShrink = 120;
+constexpr unsigned kTrialTimeoutS = 3;
+constexpr double kShrinkTimeoutS = 120;
 // Missing features are reported only after this many runs: a feature that 1% of the runs have then
 // occurs with a probability of 99%.
-constexpr std::uint64_t kRunsToCount = 460;
+constexpr std::uint64_t kMinRunsForCoverage = 460;
 
-double since(Clock::time_point begun) {
+double seconds_since(Clock::time_point begun) {
   return std::chrono::duration<double>(Clock::now() - begun).count();
 }
 
 /// Writes the judgement of a run as text, to send it from the process of the run to the main
 /// process.
-std::string written(const CheckedRun& run, const std::vector<std::string>& features) {
-  return fmt::format("{}\n{}\n{}\n{}", run.judgement.invariant, run.requests,
-                     fmt::join(features, "\t"), run.judgement.text);
+std::string serialize_report(const CheckedRun& run, const std::vector<std::string>& features) {
+  return fmt::format("{}\n{}\n{}\n{}", run.violation.invariant, run.requests,
+                     fmt::join(features, "\t"), run.violation.text);
 }
-struct Told {
+struct RunReport {
   CheckedRun run{};
   std::vector<std::string> features{};
 };
-Told told_by(const Ended& ended) {
-  Told told;
+RunReport parse_report(const Ended& ended) {
+  RunReport report;
   if (ended.died) {
     std::string line = ended.said;
     std::ranges::replace(line, '\n', ' ');
-    told.run.judgement = {"ends well", std::move(line)};
+    report.run.violation = {"ends well", std::move(line)};
   }
-  if (ended.late) told.run.judgement = {"ends in time", "it took too long"};
-  if (told.run.judgement.broken()) return told;
+  if (ended.late) report.run.violation = {"ends in time", "it took too long"};
+  if (report.run.violation.broken()) return report;
   std::string_view rest = ended.said;
-  const auto taken = [&rest](char until) {
+  const auto take_until = [&rest](char until) {
     const std::size_t end = std::min(rest.find(until), rest.size());
     const std::string word{rest.substr(0, end)};
     rest.remove_prefix(std::min(end + 1, rest.size()));
     return word;
   };
-  told.run.judgement.invariant = taken('\n');
-  told.run.requests = std::stoull(taken('\n'));
-  const std::string line = taken('\n');
+  report.run.violation.invariant = take_until('\n');
+  report.run.requests = std::stoull(take_until('\n'));
+  const std::string line = take_until('\n');
   std::string_view features = line;
   while (!features.empty()) {
     const std::size_t end = std::min(features.find('\t'), features.size());
-    told.features.emplace_back(features.substr(0, end));
+    report.features.emplace_back(features.substr(0, end));
     features.remove_prefix(std::min(end + 1, features.size()));
   }
-  told.run.judgement.text = std::string{rest};
-  return told;
+  report.run.violation.text = std::string{rest};
+  return report;
 }
 
 /// Runs one config in its own process and judges it.
-Judgement judge(const std::string& text, const std::string& name, bool again, unsigned seconds) {
-  Judgement judgement;
+Violation audit_in_child(const std::string& text, const std::string& name, bool run_twice,
+                         unsigned seconds) {
+  Violation violation;
   isolated(
       1, 1, seconds,
-      [&](std::size_t) { return written(checked_run(text, name, again, built_in()), {}); },
+      [&](std::size_t) {
+        return serialize_report(checked_run(text, name, run_twice, built_in()), {});
+      },
       [&](std::size_t, const Ended& ended) {
-        judgement = told_by(ended).run.judgement;
+        violation = parse_report(ended).run.violation;
         return true;
       });
-  return judgement;
+  return violation;
 }
 
 /// Searches for the smallest config that breaks the same invariant, and writes it to a file.
-void write_shrunk(const Options& o, std::uint64_t seed, const Judgement& broken) {
+void write_shrunk(const Options& o, std::uint64_t seed, const Violation& broken) {
   const auto begun = Clock::now();
-  const bool again = broken.invariant == "same bytes";
-  const Shrunk shrunk = shrink(
+  const bool run_twice = broken.invariant == "same bytes";
+  const ShrinkResult shrunk = shrink(
       draw_run(seed, o.operations).plan.config,
       [&](const JsonValue& config) {
-        return since(begun) < kSecondsToShrink &&
-               judge(pretty(config), "shrunk", again, kSecondsOfATrial).invariant ==
+        return seconds_since(begun) < kShrinkTimeoutS &&
+               audit_in_child(pretty(config), "shrunk", run_twice, kTrialTimeoutS).invariant ==
                    broken.invariant;
       },
       o.trials);
   std::filesystem::create_directories(o.out);
   const std::string file = fmt::format("{}/{}.json", o.out, seed);
-  const Judgement last = judge(pretty(shrunk.config), file, again, kSeconds);
+  const Violation last = audit_in_child(pretty(shrunk.config), file, run_twice, kRunTimeoutS);
   std::ofstream{file} << fmt::format(
       "// Breaks \"{}\": {}\n// From seed {} by {} smaller runs.\n{}\n", last.invariant, last.text,
       seed, shrunk.tried, pretty(shrunk.config));
   fmt::print(
       "  shrunk by {} runs in {:.1f} s to {}\n  there: {}\n  again: tests/swarm --config {}\n",
-      shrunk.tried, since(begun), file, last.text, file);
+      shrunk.tried, seconds_since(begun), file, last.text, file);
 }
 
 class Swarm {
@@ -138,58 +141,58 @@ class Swarm {
   }
 
   int run() {
-    begun_ = last_told_ = Clock::now();
+    begun_ = last_progress_ = Clock::now();
     isolated(
-        options_.seeds, options_.jobs, kSeconds, [this](std::size_t i) { return one(i); },
+        options_.seeds, options_.jobs, kRunTimeoutS, [this](std::size_t i) { return run_seed(i); },
         [this](std::size_t i, const Ended& ended) {
-          return note(options_.from + i, told_by(ended));
+          return record_result(options_.from + i, parse_report(ended));
         },
-        [this] { tell_progress(); });
-    const double took = since(begun_);
-    for (const auto& [seed, judgement] : broken_) {
+        [this] { print_progress(); });
+    const double took = seconds_since(begun_);
+    for (const auto& [seed, violation] : violations_) {
       fmt::print("seed {} breaks \"{}\": {}\n  again: tests/swarm --seeds 1 --from {}{}\n", seed,
-                 judgement.invariant, judgement.text, seed,
+                 violation.invariant, violation.text, seed,
                  options_.operations == Options{}.operations
                      ? ""
                      : fmt::format(" --operations {}", options_.operations));
       std::fflush(stdout);
-      if (options_.trials > 0) write_shrunk(options_, seed, judgement);
+      if (options_.trials > 0) write_shrunk(options_, seed, violation);
     }
-    const bool rare = tell_features();
+    const bool rare = print_feature_coverage();
     fmt::print("{} runs, {} requests, {:.1f} s: {} failed\n", runs_, requests_, took,
-               broken_.size());
-    return broken_.empty() && !rare ? 0 : 1;
+               violations_.size());
+    return violations_.empty() && !rare ? 0 : 1;
   }
 
  private:
-  std::string one(std::size_t i) const {
+  std::string run_seed(std::size_t i) const {
     const std::uint64_t seed = options_.from + i;
-    const Drawn drawn = draw_run(seed, options_.operations);
-    return written(checked_run(drawn.plan.text(), fmt::format("seed {}", seed), seed % kAgain == 0,
-                               built_in()),
-                   drawn.features);
+    const DrawnRun drawn = draw_run(seed, options_.operations);
+    return serialize_report(checked_run(drawn.plan.text(), fmt::format("seed {}", seed),
+                                        seed % kRunTwiceEvery == 0, built_in()),
+                            drawn.features);
   }
 
-  bool note(std::uint64_t seed, const Told& told) {
+  bool record_result(std::uint64_t seed, const RunReport& report) {
     ++runs_;
-    requests_ += told.run.requests;
-    for (const std::string& f : told.features) ++occurred_[f];
-    if (told.run.judgement.broken()) broken_.emplace(seed, told.run.judgement);
-    return broken_.size() < options_.failures;
+    requests_ += report.run.requests;
+    for (const std::string& f : report.features) ++occurred_[f];
+    if (report.run.violation.broken()) violations_.emplace(seed, report.run.violation);
+    return violations_.size() < options_.failures;
   }
 
-  void tell_progress() {
-    if (since(last_told_) < 2) return;
-    last_told_ = Clock::now();
+  void print_progress() {
+    if (seconds_since(last_progress_) < 2) return;
+    last_progress_ = Clock::now();
     fmt::print(stderr, "swarm: {} of {} runs, {} failed, {:.0f} s\n", runs_, options_.seeds,
-               broken_.size(), since(begun_));
+               violations_.size(), seconds_since(begun_));
   }
 
   /// Returns true if a feature occurred too rarely to count as tested.
-  bool tell_features() const {
+  bool print_feature_coverage() const {
     bool rare = false;
     for (const auto& [feature, runs] : occurred_) {
-      const bool too_few = runs_ >= kRunsToCount && runs * 100 < runs_;
+      const bool too_few = runs_ >= kMinRunsForCoverage && runs * 100 < runs_;
       fmt::print("  {:36} {:6} {:5.1f}%{}\n", feature, runs,
                  100.0 * static_cast<double>(runs) / static_cast<double>(runs_),
                  too_few ? "  too rare: at least 1% would be right" : "");
@@ -200,22 +203,22 @@ class Swarm {
 
   Options options_;
   Clock::time_point begun_{};
-  Clock::time_point last_told_{};
+  Clock::time_point last_progress_{};
   std::uint64_t runs_{};
   std::uint64_t requests_{};
   std::map<std::string, std::uint64_t> occurred_;
   /// Judgements of the runs that broke an invariant, by seed.
-  std::map<std::uint64_t, Judgement> broken_;
+  std::map<std::uint64_t, Violation> violations_;
 };
 
 int replay(const std::string& file) {
-  const Judgement judgement = judge(read_whole(file), file, true, kSeconds);
-  if (judgement.broken()) {
-    fmt::print("{} breaks \"{}\": {}\n", file, judgement.invariant, judgement.text);
+  const Violation violation = audit_in_child(read_whole(file), file, true, kRunTimeoutS);
+  if (violation.broken()) {
+    fmt::print("{} breaks \"{}\": {}\n", file, violation.invariant, violation.text);
   } else {
     fmt::print("{}: all invariants hold\n", file);
   }
-  return judgement.broken() ? 1 : 0;
+  return violation.broken() ? 1 : 0;
 }
 
 int main(int argc, char** argv) {

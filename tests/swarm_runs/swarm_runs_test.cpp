@@ -38,9 +38,9 @@ enum class Fault {
   foreign_reads,
   old_writes,
   waits_forever,
-  two_faces,
-  index_lacks_some,
-  answers_unasked,
+  nondeterministic,
+  missing_index_entries,
+  acknowledges_without_storing,
 };
 Fault fault = Fault::none;
 
@@ -53,11 +53,11 @@ class FaultyStore final : public System {
   void start() override { store_->start(); }
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override {
     if (fault == Fault::waits_forever && attempt.request.id.value == 100) wait();
-    if (fault == Fault::answers_unasked && attempt.request.id.value == 100) {
+    if (fault == Fault::acknowledges_without_storing && attempt.request.id.value == 100) {
       client.answer({});
       return kNoNode;
     }
-    pass_on(attempt, std::move(client));
+    forward(attempt, std::move(client));
     return kNoNode;
   }
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) override {
@@ -68,13 +68,13 @@ class FaultyStore final : public System {
   void report(SystemReport& report) const override {
     static std::uint64_t reported = 0;
     store_->report(report);
-    if (fault == Fault::two_faces) report.reads += ++reported;
+    if (fault == Fault::nondeterministic) report.reads += ++reported;
     if (fault == Fault::bytes_lost) drop_bytes(report.rebalances.front());
   }
   void describe_metrics(MetricSink& sink) const override { store_->describe_metrics(sink); }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     std::vector<HeldCopy> copies = store_->copies_of(request);
-    if (fault == Fault::index_lacks_some && request.detail().hash % 64 == 0) {
+    if (fault == Fault::missing_index_entries && request.detail().hash % 64 == 0) {
       for (HeldCopy& c : copies) c.version = c.table == 1 ? 0 : c.version;
     }
     if (fault == Fault::missing_copy) copies.pop_back();
@@ -91,16 +91,16 @@ class FaultyStore final : public System {
     r.bytes_moved = Bytes{r.bytes_moved.count - 1000};
   }
   Process wait() { co_await simulation_.until(kNever); }
-  Process pass_on(Attempt attempt, Join<Reply>::Branch client) {
+  Process forward(Attempt attempt, Join<Reply>::Branch client) {
     Join<Reply> inner{simulation_, 1};
     store_->serve(attempt, inner.branch());
     const Joined how = co_await inner.first();
     if (how != Joined::reached) co_return;
     Reply reply = inner.answers()[0];
-    if (reply.version != 0) distort(attempt.request, reply);
+    if (reply.version != 0) corrupt_reply(attempt.request, reply);
     client.answer(reply);
   }
-  static void distort(const Request& request, Reply& reply) {
+  static void corrupt_reply(const Request& request, Reply& reply) {
     const bool read = kv_store.operations[request.operation.index()].access == Access::read;
     if (read && fault == Fault::stale_reads) reply.version /= 2;
     if (read && fault == Fault::foreign_reads) reply.version += 1;
@@ -125,33 +125,33 @@ constexpr const char* kConfig = R"({
   "events": [ { "at": "100ms", "remove": [0] } ]
 })";
 
-std::string broken_by(Fault f, const char* config = kConfig) {
+std::string invariant_violated_by(Fault f, const char* config = kConfig) {
   fault = f;
   const CheckedRun run = checked_run(config, "judged", true, faulty());
   fault = Fault::none;
   EXPECT_GT(run.requests, 1000u);
-  return run.judgement.invariant;
+  return run.violation.invariant;
 }
 
-TEST(Audit, FindsNothingWhereNothingIsWrong) { EXPECT_EQ(broken_by(Fault::none), ""); }
-TEST(Audit, FindsWritesThatTooFewNodesHold) {
-  EXPECT_EQ(broken_by(Fault::stale_copies), "durable");
+TEST(Audit, PassesACorrectStore) { EXPECT_EQ(invariant_violated_by(Fault::none), ""); }
+TEST(Audit, FindsWritesOnTooFewReplicas) {
+  EXPECT_EQ(invariant_violated_by(Fault::stale_copies), "durable");
 }
-TEST(Audit, FindsKeysOnTooFewOrOnForeignNodes) {
-  EXPECT_EQ(broken_by(Fault::missing_copy), "placed");
-  EXPECT_EQ(broken_by(Fault::foreign_copy), "placed");
+TEST(Audit, FindsMissingReplicasAndReplicasOnRemovedNodes) {
+  EXPECT_EQ(invariant_violated_by(Fault::missing_copy), "placed");
+  EXPECT_EQ(invariant_violated_by(Fault::foreign_copy), "placed");
 }
-TEST(Audit, FindsDataThatLeftAndDidNotArrive) { EXPECT_EQ(broken_by(Fault::bytes_lost), "moved"); }
-TEST(Audit, FindsReadsOlderThanWhatWasAcknowledgedBefore) {
-  EXPECT_EQ(broken_by(Fault::stale_reads), "fresh");
+TEST(Audit, FindsBytesLostInRebalancing) {
+  EXPECT_EQ(invariant_violated_by(Fault::bytes_lost), "moved");
 }
+TEST(Audit, FindsStaleReads) { EXPECT_EQ(invariant_violated_by(Fault::stale_reads), "fresh"); }
 TEST(Audit, FindsReadsThatReturnTheValueOfAnotherKey) {
-  EXPECT_EQ(broken_by(Fault::foreign_reads), "true");
+  EXPECT_EQ(invariant_violated_by(Fault::foreign_reads), "true");
 }
 TEST(Audit, FindsWritesThatGetAnOlderVersion) {
-  EXPECT_EQ(broken_by(Fault::old_writes), "ordered");
+  EXPECT_EQ(invariant_violated_by(Fault::old_writes), "ordered");
 }
-TEST(Audit, FindsTheSameWhereRequestsAreForSeveralKeys) {
+TEST(Audit, FindsViolationsInMultiKeyRequests) {
   const auto broken = [](Fault f, const char* mix) {
     const std::string config = fmt::format(
         R"({{ "name": "judged", "duration": "500ms", "cluster": {{ "nodes": 5 }},
@@ -159,7 +159,7 @@ TEST(Audit, FindsTheSameWhereRequestsAreForSeveralKeys) {
                              "multi_keys": 5, "mix": {{ "multi_get": 1, {} }} }},
               "events": [ {{ "at": "100ms", "remove": [0] }} ] }})",
         mix);
-    return broken_by(f, config.c_str());
+    return invariant_violated_by(f, config.c_str());
   };
   EXPECT_EQ(broken(Fault::none, R"("multi_put": 1, "put": 1)"), "");
   EXPECT_EQ(broken(Fault::stale_copies, R"("multi_put": 1)"), "durable");
@@ -168,62 +168,67 @@ TEST(Audit, FindsTheSameWhereRequestsAreForSeveralKeys) {
   // Only who writes a single key learns which version that key has.
   EXPECT_EQ(broken(Fault::foreign_reads, R"("put": 1)"), "true");
 }
-TEST(Audit, FindsProcessesLeftBehind) { EXPECT_EQ(broken_by(Fault::waits_forever), "quiet"); }
-TEST(Audit, FindsASecondRunWithAnotherResult) {
-  EXPECT_EQ(broken_by(Fault::two_faces), "same bytes");
+TEST(Audit, FindsLeakedProcesses) {
+  EXPECT_EQ(invariant_violated_by(Fault::waits_forever), "quiet");
 }
-TEST(Audit, FindsOrdersThatAnIndexLacks) {
+TEST(Audit, FindsNondeterministicResults) {
+  EXPECT_EQ(invariant_violated_by(Fault::nondeterministic), "same bytes");
+}
+TEST(Audit, FindsOrdersMissingFromAnIndex) {
   constexpr const char* kOrders = R"({
     "name": "judged", "system": "orders", "duration": "500ms", "cluster": { "nodes": 5 },
     "orders": { "by_time": "later" },
     "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "place": 1 } } })";
   const Registries& wrapped = with_wrapped_store<wrap, orders>();
-  EXPECT_EQ(checked_run(kOrders, "judged", false, wrapped).judgement.text, "");
-  fault = Fault::index_lacks_some;
-  EXPECT_EQ(checked_run(kOrders, "judged", false, wrapped).judgement.invariant, "found");
+  EXPECT_EQ(checked_run(kOrders, "judged", false, wrapped).violation.text, "");
+  fault = Fault::missing_index_entries;
+  EXPECT_EQ(checked_run(kOrders, "judged", false, wrapped).violation.invariant, "found");
   fault = Fault::none;
 }
-TEST(Audit, FindsViewsThatNobodyCountedAndVideosThatAnIndexLacks) {
+TEST(Audit, FindsUncountedViewsAndVideosMissingFromAnIndex) {
   constexpr const char* kVideos = R"({
     "name": "judged", "system": "video", "duration": "500ms", "cluster": { "nodes": 5 },
     "video": { "by_tag": "later" },
     "workload": { "arrivals": { "rate": "1k/s" }, "mix": { "view": 1 } } })";
   const Registries& wrapped = with_wrapped_store<wrap, video_store>();
-  EXPECT_EQ(checked_run(kVideos, "judged", false, wrapped).judgement.text, "");
-  fault = Fault::answers_unasked;
-  EXPECT_EQ(checked_run(kVideos, "judged", false, wrapped).judgement.invariant, "caught up");
+  EXPECT_EQ(checked_run(kVideos, "judged", false, wrapped).violation.text, "");
+  fault = Fault::acknowledges_without_storing;
+  EXPECT_EQ(checked_run(kVideos, "judged", false, wrapped).violation.invariant, "caught up");
   fault = Fault::none;
 
-  Numbers told{{"/metrics/index_backlog", 0},
-               {"/metrics/without_entry", 0},
-               {"/metrics/left_over_entries", 0},
-               {"/metrics/views_counted", 0},
-               {"/metrics/views_lost", 0}};
-  EXPECT_EQ(VideoAudit{}.caught_up(told, false), "");
-  told["/metrics/without_entry"] = 2;
-  EXPECT_EQ(VideoAudit{}.caught_up(told, false), "long after the last request without_entry is 2");
+  Numbers metrics{{"/metrics/index_backlog", 0},
+                  {"/metrics/without_entry", 0},
+                  {"/metrics/left_over_entries", 0},
+                  {"/metrics/views_counted", 0},
+                  {"/metrics/views_lost", 0}};
+  EXPECT_EQ(VideoAudit{}.check_converged(metrics, false), "");
+  metrics["/metrics/without_entry"] = 2;
+  EXPECT_EQ(VideoAudit{}.check_converged(metrics, false),
+            "long after the last request without_entry is 2");
 }
 TEST(Audit, FindsARequestThatEndsTwice) {
   constexpr std::array<Operation, 1> kGet{{{{"get", ""}, Access::read}}};
   Audit audit{{.operations = kGet}};
   audit.offered({});
   audit.finished({}, {}, {});
-  EXPECT_FALSE(audit.judgement().broken());
+  EXPECT_FALSE(audit.violation().broken());
   audit.finished({}, {}, {});
-  EXPECT_EQ(audit.judgement().invariant, "books");
+  EXPECT_EQ(audit.violation().invariant, "books");
 }
 
 TEST(Ranges, AreCheckedForEveryMetricThatHasOne) {
-  EXPECT_EQ(out_of_range(R"({"replication":{"stale_fraction":1,"reads":5}})"), "");
-  EXPECT_EQ(out_of_range(R"({"replication":{"stale_fraction":null}})"), "");
-  EXPECT_EQ(out_of_range(R"({"replication":{"stale_fraction":1.98}})"),
+  EXPECT_EQ(find_metric_out_of_range(R"({"replication":{"stale_fraction":1,"reads":5}})"), "");
+  EXPECT_EQ(find_metric_out_of_range(R"({"replication":{"stale_fraction":null}})"), "");
+  EXPECT_EQ(find_metric_out_of_range(R"({"replication":{"stale_fraction":1.98}})"),
             "/replication/stale_fraction is 1.98, but it is in ratio, 0 to 1");
-  EXPECT_EQ(out_of_range(R"({"hotspot":{"key":{"max_over_mean":0.5}}})"),
+  EXPECT_EQ(find_metric_out_of_range(R"({"hotspot":{"key":{"max_over_mean":0.5}}})"),
             "/hotspot/key/max_over_mean is 0.5, but it is in ratio, at least 1");
-  EXPECT_EQ(out_of_range(R"({"ops":{"get":{"latency_us":{"p99":"Infinity"}}}})"), "");
-  EXPECT_NE(out_of_range(R"({"ops":{"get":{"service_time_us":{"p99":"Infinity"}}}})"), "");
-  EXPECT_NE(out_of_range(R"({"timeline":{"mean_utilisation":[0.5,null,1.5]}})"), "");
-  EXPECT_NE(out_of_range(R"({"rebalance":{"operations":[{},{"least_fraction":2}]}})"), "");
+  EXPECT_EQ(find_metric_out_of_range(R"({"ops":{"get":{"latency_us":{"p99":"Infinity"}}}})"), "");
+  EXPECT_NE(find_metric_out_of_range(R"({"ops":{"get":{"service_time_us":{"p99":"Infinity"}}}})"),
+            "");
+  EXPECT_NE(find_metric_out_of_range(R"({"timeline":{"mean_utilisation":[0.5,null,1.5]}})"), "");
+  EXPECT_NE(find_metric_out_of_range(R"({"rebalance":{"operations":[{},{"least_fraction":2}]}})"),
+            "");
 }
 
 // One acknowledgement is enough and a fifth of the messages is lost, so many writes are on only one
@@ -237,27 +242,27 @@ constexpr const char* kLosing = R"({
   "events": [ { "at": "1s", "remove": [0] } ]
 })";
 
-TEST(Audit, FindsAcknowledgedWritesLostWhereMoreCopiesGoThanTheQuorumAllowsAndTheResultSaysSo) {
+TEST(Audit, FindsAcknowledgedWriteLossThatTheResultAlsoReports) {
   const CheckedRun run = checked_run(kLosing, "loses", false, built_in());
-  EXPECT_EQ(run.judgement.invariant, "durable") << run.judgement.text;
-  EXPECT_NE(run.judgement.text.find(" 0 of its 1 nodes have it"), std::string::npos)
-      << run.judgement.text;
+  EXPECT_EQ(run.violation.invariant, "durable") << run.violation.text;
+  EXPECT_NE(run.violation.text.find(" 0 of its 1 nodes have it"), std::string::npos)
+      << run.violation.text;
   const ConfigFile file = config_from_text(kLosing, "loses", {}, built_in());
-  const Numbers told = numbers_of(run_scenario(file.scenario(0)).metrics);
-  EXPECT_GT(told.at("/metrics/replication/acknowledged_writes_lost"), 0);
+  const Numbers metrics = numbers_of(run_scenario(file.scenario(0)).metrics);
+  EXPECT_GT(metrics.at("/metrics/replication/acknowledged_writes_lost"), 0);
 }
 
 TEST(Audit, DoesNotChangeTheResultThatItObserves) {
   const ConfigFile file = config_from_text(kConfig, "judged", {}, built_in());
   Scenario scenario = file.scenario(0);
-  Audit audit{promise_of(scenario, kConfig)};
+  Audit audit{guarantees_of(scenario, kConfig)};
   EXPECT_EQ(run_scenario(scenario, {.observer = &audit}).metrics, run_scenario(scenario).metrics);
 }
 
-TEST(Vocabulary, DrawsTheSameRunForASeedAndAnAcceptedOne) {
+TEST(Vocabulary, DrawsTheSameRunForASeedAndItsConfigIsValid) {
   std::set<std::string> texts;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
-    const Drawn run = draw_run(seed, 5000);
+    const DrawnRun run = draw_run(seed, 5000);
     EXPECT_EQ(run.plan.text(), draw_run(seed, 5000).plan.text());
     EXPECT_NO_THROW(config_from_text(run.plan.text(), "drawn", {}, built_in())) << run.plan.text();
     texts.insert(run.plan.text());
@@ -265,7 +270,7 @@ TEST(Vocabulary, DrawsTheSameRunForASeedAndAnAcceptedOne) {
   EXPECT_EQ(texts.size(), 200u);
 }
 
-TEST(Shrink, LeavesTheEventAndTheSettingThatTheFailureNeedsAndNoMore) {
+TEST(Shrink, KeepsOnlyTheEventAndSettingThatCauseTheFailure) {
   const JsonValue config = draw_run(3, 5000).plan.config;
   JsonValue large = config;
   set_value(large, "/cluster/network/loss", JsonValue::of_number("0.01"));
@@ -291,7 +296,7 @@ TEST(Shrink, LeavesTheEventAndTheSettingThatTheFailureNeedsAndNoMore) {
     }
     return false;
   };
-  const Shrunk shrunk = shrink(large, fails, 1000);
+  const ShrinkResult shrunk = shrink(large, fails, 1000);
   ASSERT_TRUE(fails(shrunk.config));
   EXPECT_LT(shrunk.tried, 300u);
   EXPECT_EQ(compact(*shrunk.config.find("cluster")), R"({"network": {"loss": 0.01}})");

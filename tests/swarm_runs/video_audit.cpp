@@ -9,23 +9,23 @@ namespace shardsim::swarm {
 void VideoAudit::finished(const Attempt& last, const Reply& reply) {
   if (video_store.operations[last.request.operation.index()].name != "view") return;
   sent_ += last.attempts;
-  told_ += reply.good() ? 1 : 0;
+  acknowledged_ += reply.good() ? 1 : 0;
 }
 
-std::string VideoAudit::caught_up(const Numbers& told, bool crashed) const {
+std::string VideoAudit::check_converged(const Numbers& metrics, bool crashed) const {
   for (const char* name : {"index_backlog", "without_entry", "left_over_entries"}) {
-    const double left = told.at(fmt::format("/metrics/{}", name));
+    const double left = metrics.at(fmt::format("/metrics/{}", name));
     if (left != 0) return fmt::format("long after the last request {} is {}", name, left);
   }
-  const double counted = told.at("/metrics/views_counted");
-  const double lost = told.at("/metrics/views_lost");
+  const double counted = metrics.at("/metrics/views_counted");
+  const double lost = metrics.at("/metrics/views_lost");
   if (lost > 0 && !crashed) return fmt::format("{} views are lost, and no node crashed", lost);
-  if (counted + lost >= static_cast<double>(told_) &&
+  if (counted + lost >= static_cast<double>(acknowledged_) &&
       counted + lost <= static_cast<double>(sent_)) {
     return {};
   }
   return fmt::format("{} views are counted and {} lost; clients sent {} and were told of {}",
-                     counted, lost, sent_, told_);
+                     counted, lost, sent_, acknowledged_);
 }
 
 }  // namespace shardsim::swarm

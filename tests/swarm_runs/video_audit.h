@@ -15,11 +15,11 @@ class VideoAudit {
   /// Returns a description of a fault, or an empty text. The indexes must have each video at its
   /// place and nowhere else. The counters must include every acknowledged view, unless a node
   /// crashed (`crashed`), and no view that nobody sent.
-  std::string caught_up(const Numbers& told, bool crashed) const;
+  std::string check_converged(const Numbers& metrics, bool crashed) const;
 
  private:
-  std::uint64_t told_{};  ///< acknowledged views
-  std::uint64_t sent_{};  ///< views that were sent, counting each attempt
+  std::uint64_t acknowledged_{};  ///< acknowledged views
+  std::uint64_t sent_{};          ///< views that were sent, counting each attempt
 };
 
 }  // namespace shardsim::swarm

@@ -17,22 +17,22 @@ namespace shardsim::swarm {
 namespace {
 
 /// Adds up to `most` events, in the order of time.
-std::vector<std::uint64_t> times(const Plan& p, Draws& d, std::uint64_t most) {
-  std::vector<std::uint64_t> at(d.between(1, most));
-  for (std::uint64_t& t : at) t = p.time(d);
+std::vector<std::uint64_t> draw_event_times(const Plan& p, Draws& d, std::uint64_t max_events) {
+  std::vector<std::uint64_t> at(d.between(1, max_events));
+  for (std::uint64_t& t : at) t = p.draw_event_time(d);
   std::ranges::sort(at);
   return at;
 }
 
-bool operation(Plan& p, Draws& d, std::string_view name) {
-  if (p.own_system) return false;
+bool add_operation(Plan& p, Draws& d, std::string_view name) {
+  if (p.non_kv_system) return false;
   p.mix(name, d.spread(1, 64));
   return true;
 }
 
 /// A request for several keys is as many records to the nodes, so fewer requests come.
-bool for_several_keys(Plan& p, Draws& d, std::string_view name) {
-  if (!operation(p, d, name)) return false;
+bool add_multi_key_operation(Plan& p, Draws& d, std::string_view name) {
+  if (!add_operation(p, d, name)) return false;
   if (p.config.find("workload")->find("multi_keys") != nullptr) return true;
   const std::uint64_t keys = d.spread(2, 32);
   p.set("/workload/multi_keys", fmt::format("{}", keys));
@@ -41,45 +41,46 @@ bool for_several_keys(Plan& p, Draws& d, std::string_view name) {
   return true;
 }
 
-bool crash_for(Plan& p, Draws& d) {
-  for (const std::uint64_t at : times(p, d, 5)) {
-    p.event(at,
-            fmt::format("\"crash\": [{}], \"for\": \"{}us\"", p.node_at(d, at), p.part(d, 1, 300)));
+bool crash_temporarily(Plan& p, Draws& d) {
+  for (const std::uint64_t at : draw_event_times(p, d, 5)) {
+    p.event(at, fmt::format("\"crash\": [{}], \"for\": \"{}us\"", p.draw_member(d, at),
+                            p.draw_duration_us(d, 1, 300)));
   }
   return true;
 }
 
 bool crash_and_restore(Plan& p, Draws& d) {
-  for (const std::uint64_t at : times(p, d, 3)) {
-    const std::uint32_t node = p.node_at(d, at);
+  for (const std::uint64_t at : draw_event_times(p, d, 3)) {
+    const std::uint32_t node = p.draw_member(d, at);
     p.event(at, fmt::format("\"crash\": [{}]", node));
-    const std::uint64_t later = at + p.part(d, 1, 200);
-    if (p.there(node, later)) p.event(later, fmt::format("\"restore\": [{}]", node));
+    const std::uint64_t later = at + p.draw_duration_us(d, 1, 200);
+    if (p.is_member(node, later)) p.event(later, fmt::format("\"restore\": [{}]", node));
   }
   return true;
 }
 
 bool crash_together(Plan& p, Draws& d) {
-  const std::uint64_t at = p.time(d);
+  const std::uint64_t at = p.draw_event_time(d);
   std::vector<std::uint32_t> nodes;
-  for (std::uint64_t i = d.between(2, 6); i > 0; --i) nodes.push_back(p.node_at(d, at));
+  for (std::uint64_t i = d.between(2, 6); i > 0; --i) nodes.push_back(p.draw_member(d, at));
   std::ranges::sort(nodes);
   nodes.erase(std::ranges::unique(nodes).begin(), nodes.end());
   p.event(at, fmt::format("\"crash\": [{}], \"for\": \"{}us\"", fmt::join(nodes, ", "),
-                          p.part(d, 1, 200)));
+                          p.draw_duration_us(d, 1, 200)));
   return true;
 }
 
 bool slow_node(Plan& p, Draws& d) {
-  for (const std::uint64_t at : times(p, d, 3)) {
-    p.event(at, fmt::format("\"slow\": [{}], \"factor\": {}, \"for\": \"{}us\"", p.node_at(d, at),
-                            d.spread(2, 100), p.part(d, 10, 400)));
+  for (const std::uint64_t at : draw_event_times(p, d, 3)) {
+    p.event(at,
+            fmt::format("\"slow\": [{}], \"factor\": {}, \"for\": \"{}us\"", p.draw_member(d, at),
+                        d.spread(2, 100), p.draw_duration_us(d, 10, 400)));
   }
   return true;
 }
 
 bool nodes_join(Plan& p, Draws& d) {
-  for (const std::uint64_t at : times(p, d, 3)) {
+  for (const std::uint64_t at : draw_event_times(p, d, 3)) {
     p.join(at, static_cast<std::uint32_t>(d.between(1, 3)));
   }
   return true;
@@ -87,45 +88,46 @@ bool nodes_join(Plan& p, Draws& d) {
 
 bool nodes_leave(Plan& p, Draws& d) {
   bool any = false;
-  for (const std::uint64_t at : times(p, d, 3)) any = p.leave(d, at).has_value() || any;
+  for (const std::uint64_t at : draw_event_times(p, d, 3)) any = p.leave(d, at).has_value() || any;
   return any;
 }
 
 /// Adds a fault that a node has for a while, up to `most` times.
-bool strike(Plan& p, Draws& d, std::uint64_t most, std::string_view what, std::string_view more) {
-  for (const std::uint64_t at : times(p, d, most)) {
-    p.event(at, fmt::format("\"{}\": [{}], {}\"for\": \"{}us\"", what, p.node_at(d, at), more,
-                            p.part(d, 1, 300)));
+bool add_temporary_faults(Plan& p, Draws& d, std::uint64_t max_events, std::string_view what,
+                          std::string_view more) {
+  for (const std::uint64_t at : draw_event_times(p, d, max_events)) {
+    p.event(at, fmt::format("\"{}\": [{}], {}\"for\": \"{}us\"", what, p.draw_member(d, at), more,
+                            p.draw_duration_us(d, 1, 300)));
   }
   return true;
 }
 
-bool partition(Plan& p, Draws& d) {
-  const std::uint64_t at = p.time(d);
+bool partition_network(Plan& p, Draws& d) {
+  const std::uint64_t at = p.draw_event_time(d);
   std::vector<std::string> side;
   for (std::uint32_t i = 0; i < p.nodes; ++i) {
-    if (p.there(i, at) && d.chance(40)) side.push_back(fmt::format("\"{}\"", i));
+    if (p.is_member(i, at) && d.chance(40)) side.push_back(fmt::format("\"{}\"", i));
   }
   if (side.empty() || side.size() == p.nodes) return false;
   p.event(at, fmt::format("\"partition\": {{ \"from\": [{}], \"one_way\": {} }}, "
                           "\"for\": \"{}us\"",
-                          fmt::join(side, ", "), d.chance(40), p.part(d, 10, 300)));
+                          fmt::join(side, ", "), d.chance(40), p.draw_duration_us(d, 10, 300)));
   return true;
 }
 
 /// Nodes that are silent for longer than the others are replaced. So that some are, silence is
 /// noticed soon.
-bool replacement(Plan& p, Draws& d) {
-  const std::uint64_t noticed = p.part(d, 5, 30);
-  p.set_us("/cluster/failure_detection", noticed);
-  p.set_us("/store/rebalance/replace_after", 1000 + noticed + p.part(d, 1, 100));
+bool replace_failed_nodes(Plan& p, Draws& d) {
+  const std::uint64_t detection_us = p.draw_duration_us(d, 5, 30);
+  p.set_us("/cluster/failure_detection", detection_us);
+  p.set_us("/store/rebalance/replace_after", 1000 + detection_us + p.draw_duration_us(d, 1, 100));
   return true;
 }
 
-bool nodes_grow(Plan& p, Draws& d) {
-  for (const std::uint64_t at : times(p, d, 2)) {
+bool resize_nodes(Plan& p, Draws& d) {
+  for (const std::uint64_t at : draw_event_times(p, d, 2)) {
     p.event(at, fmt::format("\"resize\": [{}], \"servers\": {}, \"speed\": {}, \"weight\": {}",
-                            p.node_at(d, at), 4, d.between(1, 3), d.between(1, 4)));
+                            p.draw_member(d, at), 4, d.between(1, 3), d.between(1, 4)));
   }
   return true;
 }
@@ -142,7 +144,7 @@ bool new_windows(Plan& p, Draws& d) {
 }
 
 /// Turns on a setting of /store/replication that is off by default.
-bool switch_on(Plan& p, std::string_view name) {
+bool enable_replication_flag(Plan& p, std::string_view name) {
   p.set(fmt::format("/store/replication/{}", name), "true");
   return true;
 }
@@ -168,9 +170,10 @@ bool primary_backup(Plan& p, Draws& d) {
 }
 
 /// Limits the speed of moves, so that moving a tenth of the data takes a large part of the run.
-bool throttle(Plan& p, Draws& d) {
+bool throttle_rebalancing(Plan& p, Draws& d) {
   const std::uint64_t bytes = p.keys * p.value_bytes * p.replicas / 10 / p.nodes + 1;
-  p.set("/store/rebalance/throttle", fmt::format("{}", 1 + bytes * 1'000'000 / p.part(d, 50, 500)));
+  p.set("/store/rebalance/throttle",
+        fmt::format("{}", 1 + bytes * 1'000'000 / p.draw_duration_us(d, 50, 500)));
   p.set("/store/rebalance/chunk", fmt::format("{}", d.spread(1024, 8192)));
   return true;
 }
@@ -193,25 +196,26 @@ bool placement_sizes(Plan& p, Draws& d) {
 
 constexpr std::array kVocabulary{
     // The systems come first, since later features may fit only some of them.
-    Feature{"system", "orders", 15, orders},
-    Feature{"system", "time_series", 10, time_series},
-    Feature{"system", "video", 10, videos},
-    Feature{"system", "others", 15, others},
+    Feature{"system", "orders", 15, use_orders_system},
+    Feature{"system", "time_series", 10, use_time_series_system},
+    Feature{"system", "video", 10, use_video_system},
+    Feature{"system", "others", 15, use_feed_or_analytics},
 
     Feature{"workload", "new windows", 50, new_windows},
 
     // Each operation is drawn by itself. If none is drawn, one is added.
-    Feature{"operation", "get", 60, [](Plan& p, Draws& d) { return operation(p, d, "get"); }},
-    Feature{"operation", "put", 60, [](Plan& p, Draws& d) { return operation(p, d, "put"); }},
-    Feature{"operation", "insert", 40, [](Plan& p, Draws& d) { return operation(p, d, "insert"); }},
-    Feature{"operation", "scan", 25, [](Plan& p, Draws& d) { return operation(p, d, "scan"); }},
+    Feature{"operation", "get", 60, [](Plan& p, Draws& d) { return add_operation(p, d, "get"); }},
+    Feature{"operation", "put", 60, [](Plan& p, Draws& d) { return add_operation(p, d, "put"); }},
+    Feature{"operation", "insert", 40,
+            [](Plan& p, Draws& d) { return add_operation(p, d, "insert"); }},
+    Feature{"operation", "scan", 25, [](Plan& p, Draws& d) { return add_operation(p, d, "scan"); }},
     Feature{"operation", "read_modify_write", 40,
-            [](Plan& p, Draws& d) { return operation(p, d, "read_modify_write"); }},
+            [](Plan& p, Draws& d) { return add_operation(p, d, "read_modify_write"); }},
 
     Feature{"operation", "multi_get", 15,
-            [](Plan& p, Draws& d) { return for_several_keys(p, d, "multi_get"); }},
+            [](Plan& p, Draws& d) { return add_multi_key_operation(p, d, "multi_get"); }},
     Feature{"operation", "multi_put", 15,
-            [](Plan& p, Draws& d) { return for_several_keys(p, d, "multi_put"); }},
+            [](Plan& p, Draws& d) { return add_multi_key_operation(p, d, "multi_put"); }},
 
     // What clients request, and when.
     Feature{"workload", "closed loop", 25,
@@ -229,8 +233,8 @@ constexpr std::array kVocabulary{
                 return false;
               }
               p.set("/workload/arrivals/process", "\"on_off\"");
-              p.set_us("/workload/arrivals/on", p.part(d, 5, 100));
-              p.set_us("/workload/arrivals/off", p.part(d, 5, 100));
+              p.set_us("/workload/arrivals/on", p.draw_duration_us(d, 5, 100));
+              p.set_us("/workload/arrivals/off", p.draw_duration_us(d, 5, 100));
               return true;
             }},
     Feature{"workload", "hot keys", 40,
@@ -258,7 +262,7 @@ constexpr std::array kVocabulary{
     Feature{"client", "retries", 50,
             [](Plan& p, Draws& d) {
               p.set("/clients/retries", fmt::format("{}", d.between(0, 5)));
-              p.set_us("/clients/backoff", p.part(d, 1, 50));
+              p.set_us("/clients/backoff", p.draw_duration_us(d, 1, 50));
               return true;
             }},
 
@@ -344,7 +348,7 @@ constexpr std::array kVocabulary{
             }},
     Feature{"storage", "snapshots", 15,
             [](Plan& p, Draws& d) {
-              const std::uint64_t every = p.part(d, 10, 300);
+              const std::uint64_t every = p.draw_duration_us(d, 10, 300);
               p.set("/cluster/node/snapshot",
                     fmt::format("{{ \"every\": \"{}us\", \"work\": \"{}us\" }}", every,
                                 every / d.spread(2, 100)));
@@ -381,25 +385,27 @@ constexpr std::array kVocabulary{
             [](Plan& p, Draws& d) {
               const JsonValue* scheme = p.config.find("store")->find("replication")->find("scheme");
               if (scheme == nullptr) return false;
-              p.set_us("/store/replication/return_leaders_every", p.part(d, 10, 200) + 1000);
+              p.set_us("/store/replication/return_leaders_every",
+                       p.draw_duration_us(d, 10, 200) + 1000);
               return true;
             }},
     Feature{"scheme", "read repair", 30,
-            [](Plan& p, Draws&) { return switch_on(p, "read_repair"); }},
+            [](Plan& p, Draws&) { return enable_replication_flag(p, "read_repair"); }},
     Feature{"scheme", "hinted handoff", 30,
             [](Plan& p, Draws& d) {
-              p.set_us("/store/replication/hint_interval", p.part(d, 10, 200) + 1000);
-              return switch_on(p, "hinted_handoff");
+              p.set_us("/store/replication/hint_interval", p.draw_duration_us(d, 10, 200) + 1000);
+              return enable_replication_flag(p, "hinted_handoff");
             }},
     Feature{"scheme", "sloppy quorum", 40,
-            [](Plan& p, Draws&) { return switch_on(p, "sloppy_quorum"); }},
+            [](Plan& p, Draws&) { return enable_replication_flag(p, "sloppy_quorum"); }},
     Feature{"scheme", "anti-entropy", 20,
             [](Plan& p, Draws& d) {
               // With several tables, some round of anti-entropy is always running, so the audit
               // would wait forever.
               if (p.several_tables) return false;
               p.set("/store/replication/anti_entropy",
-                    fmt::format("{{ \"interval\": \"{}us\" }}", p.part(d, 50, 500) + 1000));
+                    fmt::format("{{ \"interval\": \"{}us\" }}",
+                                p.draw_duration_us(d, 50, 500) + 1000));
               return true;
             }},
     Feature{"scheme", "planner", 50,
@@ -408,13 +414,13 @@ constexpr std::array kVocabulary{
               return true;
             }},
     Feature{"scheme", "placement sizes", 70, placement_sizes},
-    Feature{"scheme", "throttled moves", 50, throttle},
-    Feature{"scheme", "replacement", 30, replacement},
+    Feature{"scheme", "throttled moves", 50, throttle_rebalancing},
+    Feature{"scheme", "replacement", 30, replace_failed_nodes},
 
     // Nodes that join and leave. They come before the faults, which only hit members.
     Feature{"membership", "join", 40, nodes_join},
     Feature{"membership", "leave", 30, nodes_leave},
-    Feature{"membership", "larger nodes", 20, nodes_grow},
+    Feature{"membership", "larger nodes", 20, resize_nodes},
 
     // Faults.
     Feature{"fault", "loss", 30,
@@ -422,21 +428,24 @@ constexpr std::array kVocabulary{
               p.set("/cluster/network/loss", fmt::format("0.{:04}", d.spread(1, 500)));
               return true;
             }},
-    Feature{"fault", "crash", 40, crash_for},
+    Feature{"fault", "crash", 40, crash_temporarily},
     Feature{"fault", "crash and restore", 25, crash_and_restore},
     Feature{"fault", "crash together", 20, crash_together},
     Feature{"fault", "slow node", 25, slow_node},
-    Feature{"fault", "pause", 25, [](Plan& p, Draws& d) { return strike(p, d, 3, "pause", ""); }},
+    Feature{"fault", "pause", 25,
+            [](Plan& p, Draws& d) { return add_temporary_faults(p, d, 3, "pause", ""); }},
     Feature{"fault", "cut off", 15,
-            [](Plan& p, Draws& d) { return strike(p, d, 2, "cut_off", ""); }},
-    Feature{"fault", "partition", 20, partition},
+            [](Plan& p, Draws& d) { return add_temporary_faults(p, d, 2, "cut_off", ""); }},
+    Feature{"fault", "partition", 20, partition_network},
     Feature{"fault", "lost disk", 12,
-            [](Plan& p, Draws& d) { return strike(p, d, 1, "crash", "\"disk\": \"lost\", "); }},
+            [](Plan& p, Draws& d) {
+              return add_temporary_faults(p, d, 1, "crash", "\"disk\": \"lost\", ");
+            }},
 };
 
 std::string name_of(const Feature& f) { return fmt::format("{}: {}", f.kind, f.name); }
 
-bool accepted(const Plan& plan) {
+bool config_is_valid(const Plan& plan) {
   try {
     config_from_text(plan.text(), "swarm", {}, built_in());
   } catch (const UsageError&) {
@@ -445,9 +454,9 @@ bool accepted(const Plan& plan) {
   return true;
 }
 
-Drawn with(std::uint64_t seed, std::uint64_t operations,
-           const std::vector<const Feature*>& chosen) {
-  Drawn run{Plan{seed, operations}, {}};
+DrawnRun draw_with_features(std::uint64_t seed, std::uint64_t operations,
+                            const std::vector<const Feature*>& chosen) {
+  DrawnRun run{Plan{seed, operations}, {}};
   Draws d{seed, "placement"};
   const std::vector<const PlacementStrategy*> placements = built_in_placements();
   run.plan.placement = placements[d.below(placements.size())]->name;
@@ -465,27 +474,27 @@ Drawn with(std::uint64_t seed, std::uint64_t operations,
 
 std::span<const Feature> vocabulary() { return kVocabulary; }
 
-Drawn draw_run(std::uint64_t seed, std::uint64_t operations) {
+DrawnRun draw_run(std::uint64_t seed, std::uint64_t operations) {
   std::vector<const Feature*> chosen;
-  bool operates = false;
+  bool has_operation = false;
   for (const Feature& f : kVocabulary) {
     if (!Draws{seed, f.name}.chance(f.percent)) continue;
     chosen.push_back(&f);
-    operates = operates || f.kind == "operation";
+    has_operation = has_operation || f.kind == "operation";
   }
-  if (!operates) {
+  if (!has_operation) {
     const Feature* first =
         std::ranges::find(kVocabulary, std::string_view{"operation"}, &Feature::kind);
     chosen.push_back(first + Draws{seed, "operation"}.below(3));
   }
-  Drawn run = with(seed, operations, chosen);
-  if (accepted(run.plan)) return run;
+  DrawnRun run = draw_with_features(seed, operations, chosen);
+  if (config_is_valid(run.plan)) return run;
   std::vector<const Feature*> kept;
   for (const Feature* f : chosen) {
     kept.push_back(f);
-    if (!accepted(with(seed, operations, kept).plan)) kept.pop_back();
+    if (!config_is_valid(draw_with_features(seed, operations, kept).plan)) kept.pop_back();
   }
-  return with(seed, operations, kept);
+  return draw_with_features(seed, operations, kept);
 }
 
 std::vector<std::string> all_features() {

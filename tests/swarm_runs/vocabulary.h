@@ -27,11 +27,11 @@ std::span<const Feature> vocabulary();
 /// The run of a seed, and the names of its features, such as "fault: crash". It has one placement
 /// and any number of other features. A feature is left out if the config would be refused with it,
 /// such as weights under a placement that ignores them.
-struct Drawn {
+struct DrawnRun {
   Plan plan;
   std::vector<std::string> features;
 };
-Drawn draw_run(std::uint64_t seed, std::uint64_t operations);
+DrawnRun draw_run(std::uint64_t seed, std::uint64_t operations);
 
 /// The names of all features that draw_run() can return.
 std::vector<std::string> all_features();

@@ -28,7 +28,7 @@ TEST(Allocations, NoneWhileAGeneratedWorkloadRuns) {
   }
 }
 
-TEST(Allocations, NoneWhileATraceIsReplayedAgainAndAgain) {
+TEST(Allocations, NoneWhileATraceLoops) {
   const Folder folder;
   std::string text;
   for (int i = 0; i < 500; ++i)

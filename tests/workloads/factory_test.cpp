@@ -19,7 +19,7 @@ using namespace workload_tests;
 
 using Lines = std::vector<std::string>;
 
-TEST(WorkloadSection, HasDefaultsThatRun) {
+TEST(WorkloadSection, DefaultsProduceRequests) {
   const Section section{"{}"};
   EXPECT_EQ(texts_of(section.report.errors), Lines{});
   EXPECT_EQ(texts_of(section.report.without_effect), Lines{});
@@ -42,7 +42,7 @@ TEST(WorkloadSection, ReadsACompleteExample) {
   EXPECT_TRUE(w->sorted_positions().empty());
 }
 
-TEST(WorkloadSection, ClosedLoopsHaveClientsThatThink) {
+TEST(WorkloadSection, ClosedLoopHasClientsAndThinkTime) {
   const auto w = make(R"({ "arrivals": { "process": "closed_loop", "clients": 7,
                                          "think_time": "3ms" } })");
   EXPECT_EQ(w->closed_loop_clients(), 7u);
@@ -50,7 +50,7 @@ TEST(WorkloadSection, ClosedLoopsHaveClientsThatThink) {
   EXPECT_EQ(w->mean_rate(), Rate{0});
 }
 
-TEST(Presets, AreYcsbsCoreWorkloads) {
+TEST(Presets, MatchYcsbCoreWorkloads) {
   struct Row {
     const char* name;
     std::vector<double> shares;  // get, put, insert, scan, read_modify_write
@@ -80,7 +80,7 @@ TEST(Presets, AreYcsbsCoreWorkloads) {
   EXPECT_EQ(workloads::presets().size(), 6u);
 }
 
-TEST(Presets, AreOverriddenByOtherKeysOfTheSection) {
+TEST(Presets, AreOverriddenByExplicitSettings) {
   const auto w = make(R"({ "preset": "ycsb_a", "mix": { "get": 1 }, "value_size": 77,
                            "keys": { "count": 5000, "distribution": { "zipf": 0 } } })");
   EXPECT_EQ(w->operation_shares()[0], 1);
@@ -98,7 +98,7 @@ TEST(Presets, StayTheSameWhenFieldsAreVisitedAgain) {
   for (const ResolvedValue& v : again.values) EXPECT_EQ(section.value(v.pointer), v.value);
 }
 
-TEST(Presets, AreRefusedIfTheSystemLacksTheirOperations) {
+TEST(Presets, AreRejectedIfTheSystemLacksTheirOperations) {
   constexpr std::array<Operation, 2> kFew{
       {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
   EXPECT_EQ(texts_of(Section(R"({ "preset": "ycsb_a" })", kFew).report.errors), Lines{});
@@ -106,7 +106,7 @@ TEST(Presets, AreRefusedIfTheSystemLacksTheirOperations) {
             Lines{"c.json:1: /preset: the system has no operation \"insert\"; it has get, put"});
 }
 
-TEST(Profiles, AreThePublishedFigures) {
+TEST(Profiles, MatchThePublishedStatistics) {
   // A spot check against the published table, and its medians worked out from the table.
   const auto w = make(R"({ "profile": "twitter/cluster12", "keys": { "count": "1M" } })");
   EXPECT_NEAR(w->operation_shares()[0], 0.2, 1e-12);
@@ -136,13 +136,13 @@ TEST(Profiles, AreThePublishedFigures) {
   EXPECT_NE(workloads::profile_source().find("CC BY 4.0"), std::string_view::npos);
 }
 
-TEST(Profiles, NormaliseShares) {
+TEST(Profiles, NormalizeOperationShares) {
   const auto w = make(R"({ "profile": "twitter/cluster20", "keys": { "count": 1000 } })");
   EXPECT_NEAR(w->operation_shares()[0], 96.0 / 99, 1e-12);
   EXPECT_NEAR(w->operation_shares()[1], 3.0 / 99, 1e-12);
 }
 
-TEST(Profiles, SayWhatTheyLackAndWhichSettingSuppliesIt) {
+TEST(Profiles, ReportUnpublishedValuesAndTheSettingToUse) {
   EXPECT_EQ(texts_of(Section{R"({ "profile": "twitter/cluster5" })"}.report.errors),
             (Lines{"c.json:1: /arrivals: the profile twitter/cluster5 has no published request "
                    "rate; give /workload/arrivals/rate",
@@ -223,7 +223,7 @@ TEST(WorkloadSection, ValuesOutOfRangeAreErrors) {
   }
 }
 
-TEST(WorkloadSection, SettingsWithoutEffectAreNamed) {
+TEST(WorkloadSection, ReportsSettingsWithoutEffect) {
   struct Row {
     const char* json;
     Lines unused;  // pointers
@@ -256,7 +256,7 @@ TEST(WorkloadSection, SettingsWithoutEffectAreNamed) {
   }
 }
 
-TEST(WorkloadParts, EveryPartHasANameAndASummaryOfItsOwn) {
+TEST(WorkloadParts, HaveUniqueNamesAndDescriptions) {
   std::set<std::string_view> names;
   for (const WorkloadPart& p : built_in_workload_parts()) {
     EXPECT_TRUE(names.insert(p.name).second) << p.name;

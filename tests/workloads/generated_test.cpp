@@ -16,13 +16,13 @@ using namespace workload_tests;
 
 constexpr double kSigmas = 5.5;  // a false alarm has a probability of 4e-8
 
-bool same(const Request& a, const Request& b) {
+bool same_content(const Request& a, const Request& b) {
   return a.id == b.id && a.key == b.key && a.last_key == b.last_key &&
          a.value_size == b.value_size && a.rows == b.rows && a.operation == b.operation &&
          a.zone == b.zone;
 }
 
-TEST(Generated, ARequestsContentDependsOnItsNumberAlone) {
+TEST(Generated, RequestContentDependsOnlyOnRequestId) {
   const std::string rest = R"("keys": { "count": "1M", "distribution": { "zipf": 1.1 } },
       "mix": { "get": 3, "put": 1, "scan": 1 },
       "value_size": { "lognormal": { "mean": "1KiB", "cv": 1 } })";
@@ -37,20 +37,20 @@ TEST(Generated, ARequestsContentDependsOnItsNumberAlone) {
   const std::vector<Request> a = requests(*poisson, 2000);
   const std::vector<Request> b = requests(*bursts, 2000);
   for (std::size_t i = 0; i < a.size(); ++i) {
-    ASSERT_TRUE(same(a[i], b[i])) << i;
+    ASSERT_TRUE(same_content(a[i], b[i])) << i;
   }
   // Requests are also drawn one by one and out of order, as in closed loops.
   for (const std::size_t i : {1999u, 3u, 700u, 0u}) {
     Request r{};
     r.id = RequestId{i};
     closed->draw(r);
-    ASSERT_TRUE(same(a[i], r)) << i;
+    ASSERT_TRUE(same_content(a[i], r)) << i;
   }
 }
 
 // 1,000 times a second in which some 3,000 requests are expected, after ten that are left out:
 // within 5.5 standard deviations of the sum.
-TEST(Generated, GoesOnAtTheRateOfTheTimeAfterOneThatIsLeftOut) {
+TEST(Generated, SkipToResumesAtTheCurrentRate) {
   for (const char* arrivals :
        {R"("process": "poisson", "rate": "3k/s")", R"("process": "constant", "rate": "3k/s")",
         R"("process": "diurnal", "rate": "3k/s", "period": "3h", "amplitude": 0.9)",
@@ -60,21 +60,21 @@ TEST(Generated, GoesOnAtTheRateOfTheTimeAfterOneThatIsLeftOut) {
              {.duration = std::chrono::hours{4}});
     ASSERT_EQ(workload->needs_every_request(), "");
     double expected = 0;
-    double came = 0;
+    double arrived = 0;
     for (Time from{}; from < Time{11'000s}; from += 11s) {
       workload->skip_to(from);
       expected += workload->expected_until(from + 1s) - workload->expected_until(from);
       Request r{};
       while (workload->next(r) && r.intended_start < from + 1s) {
         ASSERT_GE(r.intended_start, from);
-        ++came;
+        ++arrived;
       }
     }
-    EXPECT_NEAR(came, expected, kSigmas * std::sqrt(expected)) << arrivals;
+    EXPECT_NEAR(arrived, expected, kSigmas * std::sqrt(expected)) << arrivals;
   }
 }
 
-TEST(Generated, OneDrawDoesNotChangeWithAnotherSetting) {
+TEST(Generated, KeysAndTimesAreIndependentOfMixAndSizes) {
   // Other value sizes or another mix do not change keys and times.
   const auto plain = make(R"({ "keys": { "count": 1000 } })");
   const auto other = make(R"({ "keys": { "count": 1000 }, "mix": { "put": 1 },
@@ -87,7 +87,7 @@ TEST(Generated, OneDrawDoesNotChangeWithAnotherSetting) {
   }
 }
 
-TEST(Generated, OtherSeedsGiveOtherStreams) {
+TEST(Generated, DifferentSeedsGiveDifferentKeys) {
   const auto one = make("{}", {.seed = 1});
   const auto two = make("{}", {.seed = 2});
   const std::vector<Request> a = requests(*one, 100);
@@ -97,7 +97,7 @@ TEST(Generated, OtherSeedsGiveOtherStreams) {
   EXPECT_EQ(same_keys, 0);
 }
 
-TEST(Generated, OperationsComeInTheirShares) {
+TEST(Generated, OperationFrequenciesMatchTheMix) {
   const auto w = make(R"({ "mix": { "get": 6, "put": 3, "read_modify_write": 1 } })");
   const std::vector<double> expected{0.6, 0.3, 0, 0, 0.1};
   ASSERT_EQ(w->operation_shares().size(), expected.size());
@@ -111,13 +111,13 @@ TEST(Generated, OperationsComeInTheirShares) {
   }
 }
 
-TEST(Generated, WithoutAConfigOperationsComeInTheSharesOfTheSystem) {
+TEST(Generated, DefaultMixIsTheSystemsMix) {
   const auto w =
       built_in_workload()->build({.duration = World{}.duration, .operations = kOperations});
   EXPECT_EQ(w->operation_shares(), (std::vector<double>{0.95, 0.05, 0, 0, 0}));
 }
 
-TEST(Generated, ScansRunAlongTheKeyOrder) {
+TEST(Generated, ScansCoverConsecutiveKeys) {
   const auto w = make(R"({ "mix": { "scan": 1 }, "keys": { "count": 1000 } })");
   EXPECT_DOUBLE_EQ(w->mean_rows(), 50.5);
   double rows = 0;
@@ -136,8 +136,8 @@ TEST(Generated, ScansRunAlongTheKeyOrder) {
   EXPECT_GT(rows / 20'000, 50.5 - 10);
 }
 
-TEST(Generated, NewKeysFollowAllOthersUnlessTheyAreHashed) {
-  const auto below_old_ones = [](const char* json) {
+TEST(Generated, InsertedKeysSortLastUnlessHashed) {
+  const auto inserts_before_existing_keys = [](const char* json) {
     std::uint64_t last_old = 0;
     std::size_t below = 0;
     for (const Request& r : requests(*make(json), 20'000)) {
@@ -146,12 +146,13 @@ TEST(Generated, NewKeysFollowAllOthersUnlessTheyAreHashed) {
     }
     return below;
   };
-  EXPECT_EQ(below_old_ones(R"({ "mix": { "get": 1, "insert": 1 }, "keys": { "count": 1000 } })"),
+  EXPECT_EQ(inserts_before_existing_keys(
+                R"({ "mix": { "get": 1, "insert": 1 }, "keys": { "count": 1000 } })"),
             0U);
-  EXPECT_GT(below_old_ones(R"({ "mix": { "get": 1, "insert": 1 },
+  EXPECT_GT(inserts_before_existing_keys(R"({ "mix": { "get": 1, "insert": 1 },
                                 "keys": { "count": 1000, "new_keys": "anywhere" } })"),
             1000U);
-  EXPECT_GT(below_old_ones(R"({ "preset": "ycsb_e" })"), 100U);
+  EXPECT_GT(inserts_before_existing_keys(R"({ "preset": "ycsb_e" })"), 100U);
 }
 
 TEST(Generated, InsertsTakeNewKeysAndLatestFollowsThem) {
@@ -190,7 +191,7 @@ TEST(Generated, InsertsTakeNewKeysAndLatestFollowsThem) {
   EXPECT_EQ(number(Key{.position = positions.back()}), 999u);
 }
 
-TEST(Generated, InsertsStartAgainWhereTheyOutgrowTheirRoom) {
+TEST(Generated, InsertsWrapAroundWhenTheKeySpaceIsFull) {
   const auto w = make(R"({ "mix": { "insert": 1 }, "keys": { "count": 10 },
                            "arrivals": { "process": "closed_loop" } })");
   std::set<std::uint64_t> hashes;

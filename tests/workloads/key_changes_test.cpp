@@ -12,15 +12,16 @@ namespace {
 using workloads::FlashConfig;
 using workloads::KeyChanges;
 
-std::string stream(const std::string& more) {
+std::string workload_json(const std::string& more) {
   return R"({"arrivals": {"process": "poisson", "rate": 1000}, "mix": {"get": 0.9, "put": 0.1},
             "keys": {"count": 100000, "distribution": {"zipf": 0.99})" +
          more + "}}";
 }
 
-TEST(Flash, GivesAKeyItsShareForATimeAndChangesNoOtherRequest) {
-  const auto plain = make(stream(""));
-  const auto flashing = make(stream(R"(, "flash": [{"at": "20s", "for": "20s", "share": 0.2}])"));
+TEST(Flash, RedirectsItsShareToOneKeyOnlyWhileActive) {
+  const auto plain = make(workload_json(""));
+  const auto flashing =
+      make(workload_json(R"(, "flash": [{"at": "20s", "for": "20s", "share": 0.2}])"));
   const auto before = requests(*plain, 60'000);
   const auto after = requests(*flashing, 60'000);
   std::map<std::uint64_t, int> taken;
@@ -42,7 +43,7 @@ TEST(Flash, GivesAKeyItsShareForATimeAndChangesNoOtherRequest) {
   EXPECT_FALSE(flashing->last_rank().has_value());
 }
 
-TEST(Flash, EachSeedAndEachFlashHasAnotherKey) {
+TEST(Flash, HotKeyDiffersBySeedAndByFlash) {
   const KeyChanges one{{FlashConfig{}, FlashConfig{}}, 0, 1'000'000, 1};
   const KeyChanges other{{FlashConfig{}}, 0, 1'000'000, 2};
   EXPECT_NE(one.flash_key(0), one.flash_key(1));

@@ -13,7 +13,7 @@ namespace {
 
 __extension__ using Wide = unsigned __int128;
 
-RC_GTEST_PROP(KeySpace, PositionsAreTheNumbersScaledToAllOfTheKeySpace, ()) {
+RC_GTEST_PROP(KeySpace, PositionIsNumberScaledTo64Bits, ()) {
   const auto room = *rc::gen::inRange<std::uint64_t>(2, 10'000'000'001);
   const KeySpace space{room, Locality::adjacent, 1};
   const std::uint64_t number = *rc::gen::arbitrary<std::uint64_t>() % room;
@@ -25,14 +25,14 @@ RC_GTEST_PROP(KeySpace, PositionsAreTheNumbersScaledToAllOfTheKeySpace, ()) {
   if (number > 0) RC_ASSERT(space.key(number - 1).position < position);
 }
 
-RC_GTEST_PROP(KeySpace, AKeyLeadsBackToItsNumber, ()) {
+RC_GTEST_PROP(KeySpace, NumberOfInvertsKey, ()) {
   const auto room = *rc::gen::inRange<std::uint64_t>(1, 10'000'000'001);
   const KeySpace space{room, Locality::scattered, *rc::gen::arbitrary<std::uint64_t>()};
   const std::uint64_t number = space.number(*rc::gen::arbitrary<std::uint64_t>() % room);
   const Key key = space.key(number);
   RC_ASSERT(space.number_of(key) == number);
-  const Key stranger{.hash = key.hash + 1, .position = key.position};
-  RC_ASSERT(!space.number_of(stranger));
+  const Key unknown_key{.hash = key.hash + 1, .position = key.position};
+  RC_ASSERT(!space.number_of(unknown_key));
 }
 
 TEST(KeySpace, HashesAreXxh64OfTheNumberUnderTheRunsSeed) {

@@ -14,17 +14,17 @@ namespace {
 RC_GTEST_PROP(Permutation, IsABijection, ()) {
   const auto n = *rc::gen::inRange<std::uint64_t>(1, 2000);
   const Permutation order{n, *rc::gen::arbitrary<std::uint64_t>()};
-  std::vector<bool> met(n);
+  std::vector<bool> seen(n);
   for (std::uint64_t i = 0; i < n; ++i) {
     const std::uint64_t at = order(i);
     RC_ASSERT(at < n);
-    RC_ASSERT(!met[at]);
-    met[at] = true;
+    RC_ASSERT(!seen[at]);
+    seen[at] = true;
     RC_ASSERT(order.inverse(at) == i);
   }
 }
 
-RC_GTEST_PROP(Permutation, HasItsInverseAtAnySize, ()) {
+RC_GTEST_PROP(Permutation, InverseRoundTripsAtAnySize, ()) {
   const auto n = *rc::gen::inRange<std::uint64_t>(1, std::uint64_t{1} << 61);
   const Permutation order{n, *rc::gen::arbitrary<std::uint64_t>()};
   const std::uint64_t i = *rc::gen::arbitrary<std::uint64_t>() % n;
@@ -32,7 +32,7 @@ RC_GTEST_PROP(Permutation, HasItsInverseAtAnySize, ()) {
   RC_ASSERT(order.inverse(order(i)) == i);
 }
 
-TEST(Permutation, TakesAnElementAnywhereUnderOtherSeeds) {
+TEST(Permutation, IsUniformOverSeeds) {
   // Under 100,000 seeds, element 0 of 100 must come to each place equally often. So must each of
   // the 99 possible distances between the places of two neighbours.
   constexpr std::size_t kSize = 100;

@@ -11,10 +11,10 @@ namespace {
 
 using namespace workload_tests;
 
-constexpr double kFalseAlarms = 5.5;  // sigmas: a false alarm has a probability of 4e-8
+constexpr double kStepSigmas = 5.5;  // sigmas: a false alarm has a probability of 4e-8
 
 /// How many requests come in each second.
-std::vector<double> by_second(const std::string& json, std::size_t seconds_) {
+std::vector<double> requests_per_second(const std::string& json, std::size_t seconds_) {
   const auto workload = make(json, {.duration = Duration{10'000'000'000}});
   std::vector<double> all(seconds_);
   Request r{};
@@ -30,48 +30,50 @@ std::vector<double> by_second(const std::string& json, std::size_t seconds_) {
 TEST(RateSteps, EachStepHasItsRate) {
   const std::string steps = R"("rate": [["0s", "2k/s"], ["2s", 0], ["3s", "20k/s"]])";
   const std::vector<double> expected{2000, 2000, 0, 20000, 20000};
-  const auto poisson = by_second("{\"arrivals\": {" + steps + "}}", 5);
+  const auto poisson = requests_per_second("{\"arrivals\": {" + steps + "}}", 5);
   for (std::size_t i = 0; i < expected.size(); ++i) {
-    EXPECT_NEAR(poisson[i], expected[i], kFalseAlarms * std::sqrt(expected[i])) << i;
+    EXPECT_NEAR(poisson[i], expected[i], kStepSigmas * std::sqrt(expected[i])) << i;
   }
-  const auto even = by_second("{\"arrivals\": {\"process\": \"constant\", " + steps + "}}", 5);
+  const auto even =
+      requests_per_second("{\"arrivals\": {\"process\": \"constant\", " + steps + "}}", 5);
   for (std::size_t i = 0; i < expected.size(); ++i) EXPECT_NEAR(even[i], expected[i], 1) << i;
 }
 
-TEST(RateSteps, TheMeanCountsTheStepsOfTheRun) {
+TEST(RateSteps, MeanRateIsTimeWeighted) {
   const auto workload = make(R"({ "arrivals": { "rate": [["0s", "1k/s"], ["8s", "6k/s"]] } })",
                              {.duration = Duration{10'000'000'000}});
   EXPECT_DOUBLE_EQ(workload->mean_rate().per_second, 2000);
 }
 
-TEST(RateSteps, BurstsFollowThem) {
-  const auto rows = by_second(R"({ "arrivals": { "process": "on_off", "on": "1ms", "off": "3ms",
+TEST(RateSteps, ScaleOnOffBursts) {
+  const auto rows =
+      requests_per_second(R"({ "arrivals": { "process": "on_off", "on": "1ms", "off": "3ms",
                                  "rate": [["0s", "4k/s"], ["2s", "40k/s"]] } })",
-                              4);
+                          4);
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const double expected = i < 2 ? 4000 : 40000;
-    EXPECT_NEAR(rows[i], expected, kFalseAlarms * std::sqrt(expected)) << i;
+    EXPECT_NEAR(rows[i], expected, kStepSigmas * std::sqrt(expected)) << i;
   }
 }
 
-TEST(RateSteps, MayBeInAFile) {
+TEST(RateSteps, AreReadFromCsvFile) {
   const Folder folder;
   for (const char* name : {"day.csv", "day.csv.gz"}) {
     const std::string file = folder.file(name,
                                          "time,rate\n2024-03-01 10:00:00,2k/s\n"
                                          "2024-03-01 10:00:01,500\n");
-    const auto rows =
-        by_second("{\"arrivals\": {\"process\": \"constant\", \"rate\": \"" + file + "\"}}", 2);
+    const auto rows = requests_per_second(
+        "{\"arrivals\": {\"process\": \"constant\", \"rate\": \"" + file + "\"}}", 2);
     EXPECT_NEAR(rows[0], 2000, 1) << name;
     EXPECT_NEAR(rows[1], 500, 1) << name;
   }
 }
 
-TEST(RateSteps, OfAFileAreRefusedWithTheirLine) {
+TEST(RateSteps, FileErrorsNameTheLine) {
   const Folder folder;
   const auto error = [&](const std::string& rows) {
     folder.file("day.csv", "time,rate\n" + rows);
-    return refusal(R"({"arrivals": {"rate": "day.csv"}})", folder.path());
+    return build_error(R"({"arrivals": {"rate": "day.csv"}})", folder.path());
   };
   EXPECT_EQ(error("03/04/2024,5\n04/04/2024,6\n"),
             "/workload/arrivals/rate: day.csv:2: column \"time\": \"03/04/2024\" is 3 Apr 2024 or "
@@ -81,7 +83,7 @@ TEST(RateSteps, OfAFileAreRefusedWithTheirLine) {
             "/workload/arrivals/rate: day.csv:4: 30 is not later than the time of the row before");
 }
 
-TEST(RateSteps, AreRefusedWhereTheyMakeNoSense) {
+TEST(RateSteps, InvalidStepsAreRejected) {
   const auto error = [](const std::string& rate) {
     const Section section{"{\"arrivals\": {\"rate\": " + rate + "}}"};
     return section.report.errors.empty() ? "" : section.report.errors[0].text();
@@ -105,13 +107,13 @@ TEST(MeasuredKeys, AreDrawnWithTheirShares) {
   for (const Request& r : requests(*workload, std::size_t{200'000}))
     ++times[workload->name_of(r.key)];
   const auto near = [&](double n, double share) {
-    EXPECT_NEAR(n / kRequests, share, kFalseAlarms * std::sqrt(share / kRequests)) << share;
+    EXPECT_NEAR(n / kRequests, share, kStepSigmas * std::sqrt(share / kRequests)) << share;
   };
   near(times["ann"], 0.12);
   times.erase("ann");
-  double most = 0;
-  for (const auto& [name, n] : times) most = std::max(most, n);
-  near(most, 0.05);
+  double max_count = 0;
+  for (const auto& [name, n] : times) max_count = std::max(max_count, n);
+  near(max_count, 0.05);
   const Popularity& p = workload->popularity();
   EXPECT_DOUBLE_EQ(p.groups[0].share_each, 0.12);
   EXPECT_DOUBLE_EQ(p.groups[1].share_each, 0.05);
@@ -120,7 +122,7 @@ TEST(MeasuredKeys, AreDrawnWithTheirShares) {
   EXPECT_NEAR(p.groups[2].share_each / p.groups[9].share_each, std::pow(10.0 / 3, 0.7), 1e-6);
 }
 
-TEST(MeasuredKeys, MayBeAllThereAre) {
+TEST(MeasuredKeys, SharesAreNormalizedIfAllKeysAreListed) {
   const auto workload = make(R"({ "keys": { "count": 2, "distribution": { "measured": {
       "hottest": [{ "name": "a", "share": 0.6 }, { "name": "b", "share": 0.3 }] } } } })");
   EXPECT_DOUBLE_EQ(workload->popularity().groups[0].share_each, 2.0 / 3);

@@ -11,7 +11,7 @@ namespace {
 using namespace workload_tests;
 
 /// Two hours with a row a second, but from 01:00 to 01:10 there are ten.
-std::string rush() {
+std::string trace_with_peak() {
   std::string text = "time,key\n";
   int row = 0;
   for (int second = 0; second < 7200; ++second) {
@@ -23,19 +23,19 @@ std::string rush() {
   return text;
 }
 
-std::unique_ptr<Workload> replayed(const Folder& folder, const std::string& settings,
-                                   Duration run) {
-  const std::string file = folder.file("rush.csv", rush());
+std::unique_ptr<Workload> replay_peak_trace(const Folder& folder, const std::string& settings,
+                                            Duration run) {
+  const std::string file = folder.file("rush.csv", trace_with_peak());
   return make(R"({ "trace": { "file": ")" + file +
                   R"(", "columns": { "time": "time", "key": "key" }, "equal_times": "keep", )" +
                   settings + "} }",
               {.duration = run});
 }
 
-TEST(TracePace, ThePeakHasTheRateThatWasAskedFor) {
+TEST(TracePace, BusiestIntervalIsScaledToPeakRate) {
   const Folder folder;
-  const auto workload =
-      replayed(folder, R"("peak_rate": "1k/s", "from": "busiest")", Duration{2'000'000'000});
+  const auto workload = replay_peak_trace(folder, R"("peak_rate": "1k/s", "from": "busiest")",
+                                          Duration{2'000'000'000});
   // Ten rows a second become a thousand: a hundred times faster, so ten minutes last six seconds.
   EXPECT_NEAR(workload->mean_rate().per_second, 1000, 10);
   const std::vector<Request> all = requests(*workload, 2000);
@@ -46,11 +46,11 @@ TEST(TracePace, ThePeakHasTheRateThatWasAskedFor) {
   EXPECT_NEAR(seconds(all.back().intended_start - kStart), 2, 0.02);
 }
 
-TEST(TracePace, ARunSaysWhichPartItTook) {
+TEST(TracePace, ReportsTheReplayedInterval) {
   const Folder folder;
   const auto part = [&](const std::string& from, std::int64_t run_s) {
     const auto workload =
-        replayed(folder, "\"from\": \"" + from + "\"", Duration{run_s * 1'000'000'000});
+        replay_peak_trace(folder, "\"from\": \"" + from + "\"", Duration{run_s * 1'000'000'000});
     const std::string text = workload->files_read().at(0).text;
     const std::size_t at = text.find("; the run");
     return at == text.npos ? "" : text.substr(at + 2);

@@ -21,11 +21,11 @@ namespace {
 
 using namespace workload_tests;
 
-std::string replay(const std::string& file, const std::string& more = "") {
+std::string trace_section(const std::string& file, const std::string& more = "") {
   return R"({ "trace": { "file": ")" + file + "\"" + (more.empty() ? "" : ", ") + more + "} }";
 }
 
-const std::string kNamed = R"("columns": { "time": "t", "key": "k" })";
+const std::string kNamedColumns = R"("columns": { "time": "t", "key": "k" })";
 
 std::vector<double> times_s(const std::vector<Request>& all) {
   std::vector<double> times;
@@ -33,13 +33,13 @@ std::vector<double> times_s(const std::vector<Request>& all) {
   return times;
 }
 
-TEST(Trace, TakesTwittersColumnOrderByDefault) {
+TEST(Trace, UsesTwitterColumnOrderByDefault) {
   const Folder folder;
-  const auto w = make(replay(folder.file("t.csv",
-                                         "10,aa,2,100,c1,get,0\n"
-                                         "10,bb,2,7,c2,set,3600\n"
-                                         "12,with,commas,2,0,c1,gets,0\n"
-                                         "13,aa,2,50,c1,delete,0\n")));
+  const auto w = make(trace_section(folder.file("t.csv",
+                                                "10,aa,2,100,c1,get,0\n"
+                                                "10,bb,2,7,c2,set,3600\n"
+                                                "12,with,commas,2,0,c1,gets,0\n"
+                                                "13,aa,2,50,c1,delete,0\n")));
   const std::vector<Request> all = requests(*w, 100);
   ASSERT_EQ(all.size(), 4u);
   EXPECT_EQ(all[0].key.hash, XXH64("aa", 2, 0));
@@ -59,12 +59,12 @@ TEST(Trace, TakesTwittersColumnOrderByDefault) {
   EXPECT_FALSE(w->key(0));
 }
 
-TEST(Trace, HashesItsKeysAsThePlacementDoes) {
+TEST(Trace, UsesThePlacementsKeyHash) {
   const Folder folder;
-  const Section section{replay(folder.file("t.csv",
-                                           "1,aaa,3,1,c,get,0\n"
-                                           "1,b,1,1,c,get,0\n"
-                                           "1,b,1,1,c,get,0\n"))};
+  const Section section{trace_section(folder.file("t.csv",
+                                                  "1,aaa,3,1,c,get,0\n"
+                                                  "1,b,1,1,c,get,0\n"
+                                                  "1,b,1,1,c,get,0\n"))};
   const auto w = section.factory->build(
       {.seed = 1,
        .duration = Duration{60'000'000'000},
@@ -79,15 +79,16 @@ TEST(Trace, HashesItsKeysAsThePlacementDoes) {
   EXPECT_EQ(w->key_count(), 2);
 }
 
-TEST(Trace, TakesNamedColumnsInAnyOrderWithQuotesAndWindowsLineEnds) {
+TEST(Trace, ReadsNamedColumnsInAnyOrderWithQuotesAndCrlf) {
   const Folder folder;
-  const auto w = make(replay(folder.file("t.csv",
-                                         "\xef\xbb\xbf"
-                                         "k,note,\"the op\",t\r\n"
-                                         "\"a,\"\"b\"\"\",x,GET,1.5\r\n"
-                                         "\r\n"
-                                         "c,\"\",put,1.75"),
-                             R"("columns": { "time": "t", "key": "k", "operation": "the op" })"));
+  const auto w =
+      make(trace_section(folder.file("t.csv",
+                                     "\xef\xbb\xbf"
+                                     "k,note,\"the op\",t\r\n"
+                                     "\"a,\"\"b\"\"\",x,GET,1.5\r\n"
+                                     "\r\n"
+                                     "c,\"\",put,1.75"),
+                         R"("columns": { "time": "t", "key": "k", "operation": "the op" })"));
   const std::vector<Request> all = requests(*w, 100);
   ASSERT_EQ(all.size(), 2u);
   EXPECT_EQ(all[0].key.hash, XXH64("a,\"b\"", 5, 0));
@@ -96,11 +97,11 @@ TEST(Trace, TakesNamedColumnsInAnyOrderWithQuotesAndWindowsLineEnds) {
   EXPECT_EQ(times_s(all), (std::vector<double>{0, 0.25}));
 }
 
-TEST(Trace, ClientsOfOneNameComeFromOneZone) {
+TEST(Trace, EachClientStaysInOneZone) {
   const Folder folder;
   std::string text;
   for (int i = 0; i < 300; ++i) text += "1,k,1,1,client" + std::to_string(i % 30) + ",get,0\n";
-  const auto w = make(replay(folder.file("t.csv", text)), {.zones = 3});
+  const auto w = make(trace_section(folder.file("t.csv", text)), {.zones = 3});
   const std::vector<Request> all = requests(*w, 300);
   std::map<ZoneId, int> zones;
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -110,20 +111,22 @@ TEST(Trace, ClientsOfOneNameComeFromOneZone) {
   EXPECT_EQ(zones.size(), 3u);
 }
 
-TEST(Trace, SpeedDividesTimesAndTheUnitIsTheirs) {
+TEST(Trace, SpeedAndTimeUnitScaleTimestamps) {
   const Folder folder;
   const std::string text = "t,k\n1000,a\n1500,b\n3000,a\n";
   const std::string file = folder.file("t.csv", text);
-  EXPECT_EQ(times_s(requests(*make(replay(file, kNamed + R"(, "speed": 1000)")), 9)),
-            (std::vector<double>{0, 0.5, 2}));
-  EXPECT_EQ(times_s(requests(*make(replay(file, kNamed + R"(, "time_unit": "ms")")), 9)),
+  EXPECT_EQ(times_s(requests(*make(trace_section(file, kNamedColumns + R"(, "speed": 1000)")), 9)),
             (std::vector<double>{0, 0.5, 2}));
   EXPECT_EQ(
-      times_s(requests(*make(replay(file, kNamed + R"(, "time_unit": "ms", "speed": 0.5)")), 9)),
+      times_s(requests(*make(trace_section(file, kNamedColumns + R"(, "time_unit": "ms")")), 9)),
+      (std::vector<double>{0, 0.5, 2}));
+  EXPECT_EQ(
+      times_s(requests(
+          *make(trace_section(file, kNamedColumns + R"(, "time_unit": "ms", "speed": 0.5)")), 9)),
       (std::vector<double>{0, 1, 4}));
 }
 
-TEST(Trace, RowsWithTheSameRoundedTimeAreSpreadInTheirOrder) {
+TEST(Trace, EqualTimestampsAreJitteredInRowOrder) {
   const Folder folder;
   const std::string twitter =
       folder.file("t.csv", "10,a,1,1,c,get,0\n10,b,1,1,c,get,0\n12,c,1,1,c,get,0\n");
@@ -132,7 +135,7 @@ TEST(Trace, RowsWithTheSameRoundedTimeAreSpreadInTheirOrder) {
     for (const double t : times_s(all)) seconds.push_back(std::floor(t));
     return seconds;
   };
-  const auto w = make(replay(twitter, R"("loop": true)"));
+  const auto w = make(trace_section(twitter, R"("loop": true)"));
   const std::vector<Request> all = requests(*w, 7);
   EXPECT_EQ(w->spread_over(), 1s);
   // The trace covers the seconds 10, 11 and 12 before it starts again.
@@ -140,20 +143,21 @@ TEST(Trace, RowsWithTheSameRoundedTimeAreSpreadInTheirOrder) {
   EXPECT_LT(all[0].intended_start, all[1].intended_start);
   EXPECT_EQ(all[1].key.hash, XXH64("b", 1, 0));
   EXPECT_NE(all[3].intended_start - all[0].intended_start, 3s) << "each lap has its own moments";
-  const std::vector<Request> fast = requests(*make(replay(twitter, R"("speed": 4)")), 3);
+  const std::vector<Request> fast = requests(*make(trace_section(twitter, R"("speed": 4)")), 3);
   EXPECT_NEAR(times_s(fast)[1] * 4, times_s(all)[1], 1e-8);
 
-  const auto exact = make(replay(twitter, R"("equal_times": "keep")"));
+  const auto exact = make(trace_section(twitter, R"("equal_times": "keep")"));
   EXPECT_EQ(times_s(requests(*exact, 9)), (std::vector<double>{0, 0, 2}));
   EXPECT_EQ(exact->spread_over(), 0s);
 }
 
-TEST(Trace, FindsTheUnitToWhichTimesAreRounded) {
+TEST(Trace, DetectsTimestampResolution) {
   const Folder folder;
   const auto spread = [&](const std::string& times, const std::string& more = "") {
     std::string text = "t,k\n";
     for (const char c : times) text += c == ' ' ? std::string{",a\n"} : std::string{c};
-    return make(replay(folder.file("t.csv", text + ",a\n"), kNamed + more))->spread_over();
+    return make(trace_section(folder.file("t.csv", text + ",a\n"), kNamedColumns + more))
+        ->spread_over();
   };
   EXPECT_EQ(spread("1 2 3"), 0s) << "no two rows share a time: they are taken as they are";
   EXPECT_EQ(spread("5 5 5"), 1s);
@@ -167,11 +171,11 @@ TEST(Trace, FindsTheUnitToWhichTimesAreRounded) {
   EXPECT_EQ(spread("0 0", R"(, "time_unit": "ms")"), 1ms) << "all that is known is the unit";
 }
 
-TEST(Trace, RoundsAFewOddTimesAsAllOthersAre) {
+TEST(Trace, RoundsOutlierTimestampsToTheCommonResolution) {
   const Folder folder;
   std::string text = "t,k\n";
   for (int i = 0; i < 400; ++i) text += i == 299 ? "2.25,a\n" : fmt::format("{},a\n", i / 100);
-  const auto w = make(replay(folder.file("t.csv", text), kNamed));
+  const auto w = make(trace_section(folder.file("t.csv", text), kNamedColumns));
   EXPECT_EQ(w->spread_over(), 1s);
   const std::vector<double> times = times_s(requests(*w, 400));
   for (std::size_t i = 0; i < 400; ++i) EXPECT_EQ(std::floor(times[i]), i / 100) << i;
@@ -181,7 +185,7 @@ TEST(Trace, RoundsAFewOddTimesAsAllOthersAre) {
 // Poisson arrivals at a server with exponential service times that is 10% busy are an M/M/1 queue:
 // the time in the system is exponential with the rate mu - lambda. The trace records arrivals in
 // whole seconds.
-TEST(Trace, PoissonArrivalsInWholeSecondsHaveTheLatenciesOfTheRealOnes) {
+TEST(Trace, JitteredWholeSecondArrivalsReproduceMm1Latency) {
   constexpr int kSeconds = 1000;
   constexpr double kRate = 400;
   constexpr double kService = 4000;
@@ -194,7 +198,7 @@ TEST(Trace, PoissonArrivalsInWholeSecondsHaveTheLatenciesOfTheRealOnes) {
     text += fmt::format("{},a\n", static_cast<int>(at));
   }
   const Folder folder;
-  const auto w = make(replay(folder.file("t.csv", text), kNamed));
+  const auto w = make(trace_section(folder.file("t.csv", text), kNamedColumns));
   // The test ignores the last few of about 400,000 Poisson arrivals; the bound is 15 sigma.
   constexpr std::size_t kRequests = 390'000;
   const std::vector<double> starts = times_s(requests(*w, kRequests));
@@ -213,28 +217,29 @@ TEST(Trace, PoissonArrivalsInWholeSecondsHaveTheLatenciesOfTheRealOnes) {
     if (i % 10 == 0 && free_at - starts[i] > p99) ++later;
   }
   // 4.9 sigma of a binomial count: one false alarm in a million.
-  const double looked_at = kRequests / 10.0;
-  EXPECT_NEAR(later / looked_at, 0.01, 4.9 * std::sqrt(0.01 * 0.99 / looked_at));
+  const double sampled = kRequests / 10.0;
+  EXPECT_NEAR(later / sampled, 0.01, 4.9 * std::sqrt(0.01 * 0.99 / sampled));
   // The gaps must be exponential. The bound of Dvoretzky, Kiefer and Wolfowitz allows one false
   // alarm in a million.
   std::ranges::sort(gaps);
-  double furthest = 0;
+  double max_cdf_gap = 0;
   for (std::size_t i = 0; i < kRequests; ++i) {
     const double expected = 1 - std::exp(-gaps[i] * kRate);
-    furthest = std::max(furthest, std::abs(expected - (static_cast<double>(i) + 0.5) / kRequests));
+    max_cdf_gap =
+        std::max(max_cdf_gap, std::abs(expected - (static_cast<double>(i) + 0.5) / kRequests));
   }
-  EXPECT_LT(furthest, std::sqrt(std::log(2e6) / (2 * kRequests)));
+  EXPECT_LT(max_cdf_gap, std::sqrt(std::log(2e6) / (2 * kRequests)));
 }
 
-TEST(Trace, LoopsAtTheTimesThatFollow) {
+TEST(Trace, LoopRestartsAfterOneMeanGap) {
   const Folder folder;
   const std::string file = folder.file("t.csv", "t,k\n10,a\n12,b\n14,c\n");
-  const auto once = make(replay(file, kNamed));
+  const auto once = make(trace_section(file, kNamedColumns));
   EXPECT_EQ(requests(*once, 100).size(), 3u);
   Request r{};
   EXPECT_FALSE(once->next(r));
   // The trace starts again after its 4 s and one mean gap of 2 s.
-  const auto w = make(replay(file, kNamed + R"(, "loop": true, "speed": 2)"));
+  const auto w = make(trace_section(file, kNamedColumns + R"(, "loop": true, "speed": 2)"));
   const std::vector<Request> all = requests(*w, 7);
   EXPECT_EQ(times_s(all), (std::vector<double>{0, 1, 2, 3, 4, 5, 6}));
   EXPECT_EQ(all[3].key, all[0].key);
@@ -242,14 +247,16 @@ TEST(Trace, LoopsAtTheTimesThatFollow) {
   EXPECT_DOUBLE_EQ(w->mean_rate().per_second, 1);
 }
 
-TEST(Trace, MeanRateIsThatOfTheWholeRun) {
+TEST(Trace, MeanRateIsAveragedOverTheRun) {
   const Folder folder;
   const std::string file = folder.file("t.csv", "t,k\n10,a\n12,b\n14,c\n");
-  EXPECT_DOUBLE_EQ(make(replay(file, kNamed), {.duration = 60s})->mean_rate().per_second, 0.05);
-  EXPECT_DOUBLE_EQ(make(replay(file, kNamed), {.duration = 2s})->mean_rate().per_second, 0.5);
+  EXPECT_DOUBLE_EQ(
+      make(trace_section(file, kNamedColumns), {.duration = 60s})->mean_rate().per_second, 0.05);
+  EXPECT_DOUBLE_EQ(
+      make(trace_section(file, kNamedColumns), {.duration = 2s})->mean_rate().per_second, 0.5);
 }
 
-TEST(Trace, ReadsZstdAsIfItWerePlain) {
+TEST(Trace, ZstdAndPlainFilesGiveTheSameRequests) {
   const Folder folder;
   std::string text = "t,k\n";
   // The text is longer than a block of the decompressor and than a block of the reader.
@@ -258,11 +265,12 @@ TEST(Trace, ReadsZstdAsIfItWerePlain) {
             std::string(static_cast<std::size_t>(i % 23), 'x') + "\n";
   }
   const std::size_t half = text.find('\n', text.size() / 2) + 1;
-  const auto plain = make(replay(folder.file("a.csv", text), kNamed));
-  const auto packed = make(replay(folder.file("a.csv.zst", compressed(text)), kNamed));
-  const auto frames = make(
-      replay(folder.file("b.zst", compressed(text.substr(0, half)) + compressed(text.substr(half))),
-             kNamed));
+  const auto plain = make(trace_section(folder.file("a.csv", text), kNamedColumns));
+  const auto packed =
+      make(trace_section(folder.file("a.csv.zst", compressed(text)), kNamedColumns));
+  const auto frames = make(trace_section(
+      folder.file("b.zst", compressed(text.substr(0, half)) + compressed(text.substr(half))),
+      kNamedColumns));
   const std::vector<Request> a = requests(*plain, 200'000);
   const std::vector<Request> b = requests(*packed, 200'000);
   const std::vector<Request> c = requests(*frames, 200'000);
@@ -277,17 +285,19 @@ TEST(Trace, ReadsZstdAsIfItWerePlain) {
   EXPECT_EQ(plain->key_count(), packed->key_count());
 }
 
-TEST(Trace, DamagedAndCutCompressedDataIsRefused) {
+TEST(Trace, RejectsCorruptAndTruncatedCompressedData) {
   const Folder folder;
   std::string text = "t,k\n";
   for (int i = 0; i < 5'000; ++i) text += std::to_string(i) + "," + std::to_string(i * 7919) + "\n";
   std::string packed = compressed(text);
   const std::string cut = folder.file("cut.zst", packed.substr(0, packed.size() - 10));
-  EXPECT_NE(refusal(replay(cut, kNamed), "").find("the compressed data "), std::string::npos);
+  EXPECT_NE(build_error(trace_section(cut, kNamedColumns), "").find("the compressed data "),
+            std::string::npos);
   packed[packed.size() / 2] = static_cast<char>(~packed[packed.size() / 2]);
   packed.resize(packed.size() / 2 + 100);
   const std::string damaged = folder.file("damaged.zst", packed);
-  EXPECT_NE(refusal(replay(damaged, kNamed), "").find("the compressed data "), std::string::npos);
+  EXPECT_NE(build_error(trace_section(damaged, kNamedColumns), "").find("the compressed data "),
+            std::string::npos);
 }
 
 TEST(Trace, EveryBadRowIsNamedByLineAndColumn) {
@@ -305,7 +315,7 @@ TEST(Trace, EveryBadRowIsNamedByLineAndColumn) {
   const std::string columns =
       R"("columns": { "time": "t", "key": "k", "operation": "op", "value_size": "size" })";
   EXPECT_EQ(
-      refusal(replay("bad.csv", columns), folder.path()),
+      build_error(trace_section("bad.csv", columns), folder.path()),
       "bad.csv:3: column \"t\": \"x\" is not a time; one is 2024-03-01 10:00:00, or a number of "
       "seconds from 0 on\n"
       "bad.csv:4: column \"k\": the key is empty\n"
@@ -315,7 +325,7 @@ TEST(Trace, EveryBadRowIsNamedByLineAndColumn) {
       "bad.csv:7: the row has 3 columns, the header 4\n"
       "bad.csv:8: a quote is not closed "
       "(\"bad_rows\": \"skip\" leaves bad rows out and counts them)");
-  const auto w = make(replay(file, columns + R"(, "bad_rows": "skip", "loop": true)"));
+  const auto w = make(trace_section(file, columns + R"(, "bad_rows": "skip", "loop": true)"));
   EXPECT_EQ(w->bad_rows(), 0u);
   // The rows at 1 and 5 s are valid: the trace starts again after 4 s and the mean gap of 4 s.
   const std::vector<Request> all = requests(*w, 5);
@@ -326,7 +336,8 @@ TEST(Trace, EveryBadRowIsNamedByLineAndColumn) {
 TEST(Trace, SortsRowsThatAreNotInOrder) {
   const Folder folder;
   const std::string file = folder.file("t.csv", "t,k\n5,a\n1,b\n?,x\n5,c\n3.5,d\n");
-  const auto w = make(replay(file, kNamed + R"(, "equal_times": "keep", "bad_rows": "skip")"));
+  const auto w =
+      make(trace_section(file, kNamedColumns + R"(, "equal_times": "keep", "bad_rows": "skip")"));
   const std::vector<Request> all = requests(*w, 10);
   EXPECT_EQ(times_s(all), (std::vector<double>{0, 2.5, 4, 4}));
   std::string names;
@@ -353,37 +364,40 @@ TEST(Trace, SortsManyRowsThroughATemporaryFile) {
   EXPECT_FALSE(reader.next(number, bytes));
 }
 
-TEST(Trace, AsksOtherRowsWhatADateMeansAndRefusesToGuess) {
+TEST(Trace, InfersDateFormatFromOtherRowsAndRejectsAmbiguity) {
   const Folder folder;
   const auto span = [&](const std::string& rows) {
     const std::string file = folder.file("t.csv", "t,k\n" + rows);
-    return times_s(requests(*make(replay(file, kNamed)), 9)).back() / 86'400;
+    return times_s(requests(*make(trace_section(file, kNamedColumns)), 9)).back() / 86'400;
   };
   EXPECT_EQ(span("03/04/2024,a\n04/04/2024,b\n13/04/2024,c\n"), 10) << "the day comes first";
   EXPECT_EQ(span("03/04/2024,a\n03/05/2024,b\n03/14/2024,c\n"), 10) << "the month comes first";
   EXPECT_EQ(span("20240229,a\n20240301,b\n"), 1) << "all are dates";
   EXPECT_DOUBLE_EQ(span("20240229,a\n20240301,b\n20240399,c\n") * 86'400, 170) << "all are seconds";
   folder.file("t.csv", "t,k\n03/04/2024 10:00,a\n04/04/2024 10:00,b\n");
-  EXPECT_EQ(refusal(replay("t.csv", kNamed), folder.path()),
+  EXPECT_EQ(build_error(trace_section("t.csv", kNamedColumns), folder.path()),
             "t.csv:2: column \"t\": \"03/04/2024 10:00\" is 3 Apr 2024 or 4 Mar 2024, and no other "
             "row tells which; write dates as 2024-04-03, and numbers as "
             "1234.5");
   const std::string sizes = folder.file("s.csv", "t,k,s\n1,a,1.000\n2,a,999\n");
-  const auto w = make(replay(sizes, R"("columns": {"time": "t", "key": "k", "value_size": "s"})"));
+  const auto w =
+      make(trace_section(sizes, R"("columns": {"time": "t", "key": "k", "value_size": "s"})"));
   EXPECT_EQ(requests(*w, 1).at(0).value_size, Bytes{1000}) << "999 has no decimals";
   folder.file("t.csv", "t,k,s\n1,a,1.000\n2,a,2.000\n");
-  EXPECT_EQ(refusal(replay("t.csv", R"("columns": {"time": "t", "key": "k", "value_size": "s"})"),
-                    folder.path()),
+  EXPECT_EQ(build_error(trace_section("t.csv",
+                                      R"("columns": {"time": "t", "key": "k", "value_size": "s"})"),
+                        folder.path()),
             "t.csv:2: column \"s\": \"1.000\" is 1 or 1000, and no other row tells which; write "
             "numbers without marks between their thousands");
 }
 
-TEST(Trace, TakesALineWithinAQuotedNoteForNoRow) {
+TEST(Trace, NewlineInQuotedFieldDoesNotStartARow) {
   const Folder folder;
   const std::string file =
       folder.file("t.csv", "t,k,note\n1,a,x\n2,b,\"call\n3,gate,7\"\n4,c,\"5\"\" wide\"\n");
-  EXPECT_EQ(times_s(requests(*make(replay(file, kNamed + R"(, "bad_rows": "skip")")), 9)),
-            (std::vector<double>{0, 1, 3}));
+  EXPECT_EQ(
+      times_s(requests(*make(trace_section(file, kNamedColumns + R"(, "bad_rows": "skip")")), 9)),
+      (std::vector<double>{0, 1, 3}));
 }
 
 TEST(Trace, ManyBadRowsAreCountedInTheMessage) {
@@ -391,19 +405,21 @@ TEST(Trace, ManyBadRowsAreCountedInTheMessage) {
   std::string text = "t,k\n";
   for (int i = 0; i < 1000; ++i) text += "?,a\n";
   folder.file("bad.csv", text);
-  const std::string said = refusal(replay("bad.csv", kNamed), folder.path());
-  EXPECT_EQ(std::ranges::count(said, '\n'), 10);
-  EXPECT_NE(said.find("bad.csv: and 990 more bad rows (\"bad_rows\": \"skip\""), std::string::npos);
-  EXPECT_EQ(refusal(replay("bad.csv", kNamed + R"(, "bad_rows": "skip")"), folder.path()),
+  const std::string message = build_error(trace_section("bad.csv", kNamedColumns), folder.path());
+  EXPECT_EQ(std::ranges::count(message, '\n'), 10);
+  EXPECT_NE(message.find("bad.csv: and 990 more bad rows (\"bad_rows\": \"skip\""),
+            std::string::npos);
+  EXPECT_EQ(build_error(trace_section("bad.csv", kNamedColumns + R"(, "bad_rows": "skip")"),
+                        folder.path()),
             "bad.csv: none of the trace's 1000 rows can be read; the first: bad.csv:2: column "
             "\"t\": \"?\" is not a time; one is 2024-03-01 10:00:00, or a number of seconds from 0 "
             "on");
 }
 
-TEST(Trace, ARowThatGoesBadWhileItRunsEndsTheRun) {
+TEST(Trace, RowCorruptedDuringReplayThrowsRunError) {
   const Folder folder;
-  const auto w =
-      make(replay(folder.file("t.csv", "t,k\n1,a\n2,b\n"), kNamed + R"(, "loop": true)"));
+  const auto w = make(
+      trace_section(folder.file("t.csv", "t,k\n1,a\n2,b\n"), kNamedColumns + R"(, "loop": true)"));
   requests(*w, 2);
   folder.file("t.csv", "t,k\n1,a\n?,b\n");
   Request r{};
@@ -417,7 +433,7 @@ TEST(Trace, ARowThatGoesBadWhileItRunsEndsTheRun) {
   }
 }
 
-TEST(Trace, ReplaysWebLogsWithLateLines) {
+TEST(Trace, ReplaysWebLogsWithOutOfOrderLines) {
   const Folder folder;
   const std::string file = folder.file(
       "access.log",
@@ -425,7 +441,7 @@ TEST(Trace, ReplaysWebLogsWithLateLines) {
       "10.0.0.2 - ann b [01/Mar/2024:01:00:00 +0100] \"POST /b HTTP/1.1\" 302 -\n"
       "10.0.0.1 - - [29/Feb/2024:18:59:59 -0500] \"GET /a HTTP/1.1\" 200 5 \"-\" \"Mozilla\"\n"
       "10.0.0.3 - - [01/Mar/2024:00:00:04 +0000] \"\\x16\\\"\" 400 0\n");
-  const auto w = make(replay(file, R"("format": "common_log", "equal_times": "keep")"));
+  const auto w = make(trace_section(file, R"("format": "common_log", "equal_times": "keep")"));
   const std::vector<Request> all = requests(*w, 10);
   ASSERT_EQ(all.size(), 4u);
   EXPECT_EQ(times_s(all), (std::vector<double>{0, 2, 2, 6}));
@@ -435,7 +451,7 @@ TEST(Trace, ReplaysWebLogsWithLateLines) {
   EXPECT_EQ(all[0].value_size, Bytes{1977});
   EXPECT_EQ(all[1].value_size, Bytes{0});
 
-  const auto hosts = make(replay(file, R"("format": "common_log",
+  const auto hosts = make(trace_section(file, R"("format": "common_log",
                            "columns": { "key": "host", "page": "path", "operation": "method" },
                            "bad_rows": "skip")"));
   const std::vector<Request> by_host = requests(*hosts, 10);
@@ -447,13 +463,13 @@ TEST(Trace, ReplaysWebLogsWithLateLines) {
 
   const std::string front = folder.file(
       "front.log", "10.0.0.1 - - [01/Mar/2024:00:00:04 +0000] \"GET / HTTP/1.1\" 200 0\n");
-  const auto pages = make(
-      replay(front, R"("format": "common_log", "columns": { "key": "path", "page": "path" })"));
+  const auto pages = make(trace_section(
+      front, R"("format": "common_log", "columns": { "key": "path", "page": "path" })"));
   const Request page = requests(*pages, 1).at(0);
   EXPECT_NE(page.last_key, page.key) << "a page is told by that";
 }
 
-TEST(Trace, SaysWhatIsWrongInAWebLog) {
+TEST(Trace, ReportsMalformedWebLogLines) {
   const Folder folder;
   folder.file("access.log",
               "10.0.0.1 - - [05/Jan/2024:10:02:00 +0000] \"GET /a HTTP/1.1\" 200 1\n"
@@ -461,7 +477,7 @@ TEST(Trace, SaysWhatIsWrongInAWebLog) {
               "www.example.com:80 - - [05/Jan/2024:10:00:59 +0000] \"GET /a HTTP/1.1\" 200 1\n"
               "10.0.0.1 - - [31/Feb/2024:10:02:00 +0000] \"GET /a HTTP/1.1\" 200 1\n"
               "10.0.0.1 - - [05/Jan/2024:10:02:00 +0000] \"GET /a HTTP/1.1\" 200 one\n");
-  EXPECT_EQ(refusal(replay("access.log", R"("format": "common_log")"), folder.path()),
+  EXPECT_EQ(build_error(trace_section("access.log", R"("format": "common_log")"), folder.path()),
             "access.log:2: the line is not in common log format, as this one is: 10.0.0.1 - - "
             "[05/Jan/2024:10:00:00 +0000] \"GET /page HTTP/1.1\" 200 1977\n"
             "access.log:3: the line is not in common log format, as this one is: 10.0.0.1 - - "
@@ -471,30 +487,34 @@ TEST(Trace, SaysWhatIsWrongInAWebLog) {
             "access.log:5: column \"size\": \"one\" is not a size; whole bytes from 0 to 2^40 "
             "(\"bad_rows\": \"skip\" leaves bad rows out and counts them)");
   EXPECT_EQ(
-      refusal(replay("access.log", R"("format": "common_log", "columns": { "key": "site" })"),
-              folder.path()),
+      build_error(
+          trace_section("access.log", R"("format": "common_log", "columns": { "key": "site" })"),
+          folder.path()),
       "access.log: there is no column \"site\" in a web log; it has host, user, time, method, "
       "path, status, size");
 }
 
-TEST(Trace, FilesThatCannotBeReplayedAreRefused) {
+TEST(Trace, RejectsMissingEmptyAndMismatchedFiles) {
   const Folder folder;
   folder.file("empty.csv", "");
   folder.file("header.csv", "t,k\n");
   folder.file("blank.csv", "\n\n\n");
-  EXPECT_EQ(refusal(replay("nowhere.csv"), folder.path()), "nowhere.csv: there is no such file");
-  EXPECT_EQ(refusal(replay("."), folder.path()), ".: is a folder, not a file");
-  EXPECT_EQ(refusal(replay("empty.csv"), folder.path()), "empty.csv: the trace has no rows");
-  EXPECT_EQ(refusal(replay("blank.csv"), folder.path()), "blank.csv: the trace has no rows");
-  EXPECT_EQ(refusal(replay("empty.csv", kNamed), folder.path()),
+  EXPECT_EQ(build_error(trace_section("nowhere.csv"), folder.path()),
+            "nowhere.csv: there is no such file");
+  EXPECT_EQ(build_error(trace_section("."), folder.path()), ".: is a folder, not a file");
+  EXPECT_EQ(build_error(trace_section("empty.csv"), folder.path()),
+            "empty.csv: the trace has no rows");
+  EXPECT_EQ(build_error(trace_section("blank.csv"), folder.path()),
+            "blank.csv: the trace has no rows");
+  EXPECT_EQ(build_error(trace_section("empty.csv", kNamedColumns), folder.path()),
             "empty.csv: the trace is empty: not even a header");
-  EXPECT_EQ(refusal(replay("header.csv", kNamed), folder.path()),
+  EXPECT_EQ(build_error(trace_section("header.csv", kNamedColumns), folder.path()),
             "header.csv: the trace has no rows");
+  EXPECT_EQ(build_error(trace_section("header.csv", R"("columns": { "time": "time", "key": "k" })"),
+                        folder.path()),
+            "header.csv:1: there is no column \"time\" in the trace's header; it has t, k");
   EXPECT_EQ(
-      refusal(replay("header.csv", R"("columns": { "time": "time", "key": "k" })"), folder.path()),
-      "header.csv:1: there is no column \"time\" in the trace's header; it has t, k");
-  EXPECT_EQ(
-      refusal(replay("header.csv"), folder.path()),
+      build_error(trace_section("header.csv"), folder.path()),
       "header.csv:1: the row has fewer than the 7 columns of Twitter's cache traces; for other "
       "traces name the columns (/workload/trace/columns), for web logs the format "
       "(/workload/trace/format) (\"bad_rows\": \"skip\" leaves bad rows out and counts them)");
@@ -506,35 +526,36 @@ TEST(Trace, LinesOfAnyLengthTakeBoundedMemory) {
   const std::string file =
       folder.file("long.csv", "t,k\n1,a\n2," + longest + longest + longest + "\n3," +
                                   longest.substr(0, 900'000) + "\n4,b\n5," + longest + longest);
-  EXPECT_NE(refusal(replay("long.csv", kNamed), folder.path())
+  EXPECT_NE(build_error(trace_section("long.csv", kNamedColumns), folder.path())
                 .find("long.csv:3: the row is longer than 1 MiB\nlong.csv:6: the row is longer"),
             std::string::npos);
-  const auto w = make(replay(file, kNamed + R"(, "bad_rows": "skip")"));
+  const auto w = make(trace_section(file, kNamedColumns + R"(, "bad_rows": "skip")"));
   const std::vector<Request> all = requests(*w, 10);
   EXPECT_EQ(times_s(all), (std::vector<double>{0, 2, 3}));
   EXPECT_EQ(w->bad_rows(), 2u);
 }
 
 // Reading /dev/zero, or a pipe that nobody writes to, would never end.
-TEST(Trace, RefusesDevicesAndFilesWithEndlessLines) {
-  EXPECT_EQ(refusal(replay("/dev/zero"), ""),
+TEST(Trace, RejectsDevicesAndFilesWithEndlessLines) {
+  EXPECT_EQ(build_error(trace_section("/dev/zero"), ""),
             "/dev/zero: is a device, not a file: it may have no end");
   const Folder folder;
   const std::string endless(LineReader::kEndless + 2 * LineReader::kLongest, '\0');
   folder.file("zeros.csv", "t,k\n1,a\n" + endless);
   folder.file("zeros.csv.zst", compressed("t,k\n1,a\n" + endless));
   for (const std::string file : {"zeros.csv", "zeros.csv.zst"}) {
-    EXPECT_EQ(refusal(replay(file, kNamed + R"(, "bad_rows": "skip")"), folder.path()),
-              file + ":3: this line has no end within 16 MiB: it is not text");
+    EXPECT_EQ(
+        build_error(trace_section(file, kNamedColumns + R"(, "bad_rows": "skip")"), folder.path()),
+        file + ":3: this line has no end within 16 MiB: it is not text");
   }
 }
 
-TEST(Trace, CountsMoreKeysThanItKeeps) {
+TEST(Trace, EstimatesDistinctKeysBeyondSketchSize) {
   const Folder folder;
   constexpr int kKeys = 200'000;
   std::string text = "t,k\n";
   for (int i = 0; i < kKeys; ++i) text += "1,user:" + std::to_string(i) + "\n1,user:7\n";
-  const auto w = make(replay(folder.file("t.csv", text), kNamed));
+  const auto w = make(trace_section(folder.file("t.csv", text), kNamedColumns));
   // k minimum values: the relative standard error is 1 / sqrt(k - 2).
   EXPECT_NEAR(w->key_count() / kKeys, 1, 5.5 / std::sqrt(65534.0));
   EXPECT_TRUE(w->popularity().groups.empty());
@@ -543,11 +564,11 @@ TEST(Trace, CountsMoreKeysThanItKeeps) {
   EXPECT_TRUE(std::ranges::is_sorted(w->sorted_positions()));
 }
 
-TEST(Trace, PositionsKeepTheOrderOfKeysBehindTheirCommonPrefix) {
+TEST(Trace, PositionsPreserveKeyOrderAfterTheCommonPrefix) {
   const Folder folder;
-  const auto w = make(replay(
+  const auto w = make(trace_section(
       folder.file("t.csv", "t,k\n1,customer:0001\n1,customer:0002\n1,customer:1\n1,customer:\n"),
-      kNamed));
+      kNamedColumns));
   const std::vector<Request> all = requests(*w, 4);
   EXPECT_EQ(all[0].key.position, 0x3030303100000000u);  // "0001"
   EXPECT_LT(all[0].key.position, all[1].key.position);
@@ -555,9 +576,10 @@ TEST(Trace, PositionsKeepTheOrderOfKeysBehindTheirCommonPrefix) {
   EXPECT_EQ(all[3].key.position, 0u);
 }
 
-TEST(Trace, PopularityOfTheWholeTraceIsExactWhereAllKeysAreKnown) {
+TEST(Trace, PopularityIsExactWhenAllKeysAreTracked) {
   const Folder folder;
-  const auto w = make(replay(folder.file("t.csv", "t,k\n1,a\n1,b\n2,a\n3,c\n4,a\n"), kNamed));
+  const auto w =
+      make(trace_section(folder.file("t.csv", "t,k\n1,a\n1,b\n2,a\n3,c\n4,a\n"), kNamedColumns));
   EXPECT_DOUBLE_EQ(w->popularity().top(1), 0.6);
   EXPECT_DOUBLE_EQ(w->popularity().top(2), 0.8);
   EXPECT_DOUBLE_EQ(w->popularity().top(3), 1);
@@ -569,18 +591,18 @@ TEST(Trace, PopularityOfTheWholeTraceIsExactWhereAllKeysAreKnown) {
   EXPECT_EQ(ranks[1] + ranks[3], 3u);
 }
 
-TEST(Trace, AnotherContentGivesAnotherHash) {
+TEST(Trace, ContentHashIsXxh64OfTheFile) {
   const Folder folder;
   const std::string text = "t,k\n1,a\n";
-  Section section{replay(folder.file("t.csv", text), kNamed)};
+  Section section{trace_section(folder.file("t.csv", text), kNamedColumns)};
   EXPECT_EQ(section.factory->content_hash(),
             fmt::format("{:016x}", XXH64(text.data(), text.size(), 0)));
   EXPECT_EQ(Section{"{}"}.factory->content_hash(), "");
 }
 
-TEST(Trace, TheShippedFlightsReplay) {
-  const auto w = make(replay(SHARDSIM_SOURCE_DIR "/workloads/data/us_flights_2001q1.csv",
-                             R"("columns": { "time": "time_s", "key": "origin" })"));
+TEST(Trace, ReplaysTheBundledFlightsData) {
+  const auto w = make(trace_section(SHARDSIM_SOURCE_DIR "/workloads/data/us_flights_2001q1.csv",
+                                    R"("columns": { "time": "time_s", "key": "origin" })"));
   EXPECT_EQ(w->key_count(), 220);
   EXPECT_NEAR(w->popularity().top(1), 0.055, 5e-4);
   const std::vector<Request> all = requests(*w, 30'000);

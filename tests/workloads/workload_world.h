@@ -104,7 +104,7 @@ inline std::string compressed(std::string_view text) {
 }
 
 /// Builds the workload and returns the text of the UsageError that this must throw.
-inline std::string refusal(const std::string& json, const std::string& folder) {
+inline std::string build_error(const std::string& json, const std::string& folder) {
   Section section{json};
   for (const Problem& p : section.report.errors) ADD_FAILURE() << p.text();
   section.factory->set_base_folder(folder);

@@ -16,46 +16,47 @@ namespace shardsim::workloads {
 
 namespace {
 
-constexpr double kMostKeys = KeysConfig::kMostKeys;
-constexpr int kFew = 64;  ///< counts up to this are looked at one by one
+constexpr double kMaxKeys = KeysConfig::kMaxKeys;
+constexpr int kMaxExactCount = 64;  ///< counts up to this are looked at one by one
 
 /// The logarithm of n!, also for a number that is not whole.
 double log_factorial(double n) { return std::lgamma(n + 1); }
 
 /// The probability that a Poisson number of mean `mean` is at least `least`, by Wilson and
 /// Hilferty's formula, which is precise to 0.1% for a `least` above 10.
-double at_least(double least, double mean) {
-  const double z = 3 * std::sqrt(least) * (std::cbrt(mean / least) - 1 + 1 / (9 * least));
+double poisson_at_least(double k, double mean) {
+  const double z = 3 * std::sqrt(k) * (std::cbrt(mean / k) - 1 + 1 / (9 * k));
   return 0.5 * std::erfc(-z * 0.7071067811865476);
 }
 
 /// Keys whose counts are Poisson numbers, with means that follow Zipf's law.
-class Model {
+class ZipfCountModel {
  public:
-  Model(double rows, double before, double exponent, double keys)
-      : before_(before), exponent_(exponent), keys_(keys) {
-    const double scale = rows / harmonic(before, before + keys, exponent);
+  ZipfCountModel(double rows, double skipped_ranks, double exponent, double keys)
+      : skipped_ranks_(skipped_ranks), exponent_(exponent), keys_(keys) {
+    const double scale = rows / harmonic(skipped_ranks, skipped_ranks + keys, exponent);
     // The ranks are grouped as in a workload, but more coarsely.
-    for (double from = before; from < before + keys;) {
-      const double width = from < before + 256
-                               ? 1
-                               : std::min(std::floor((from - before) / 16), before + keys - from);
+    for (double from = skipped_ranks; from < skipped_ranks + keys;) {
+      const double width =
+          from < skipped_ranks + 256
+              ? 1
+              : std::min(std::floor((from - skipped_ranks) / 16), skipped_ranks + keys - from);
       groups_.push_back({scale * harmonic(from, from + width, exponent) / width, width});
       from += width;
     }
   }
   /// How many keys occur at all.
-  double occurring() const {
+  double expected_distinct_keys() const {
     double sum = 0;
     for (const Group& g : groups_) sum -= g.keys * std::expm1(-g.mean);
     return sum;
   }
   /// The sum of count times log rank, where keys are ranked by their counts.
-  double weighted_ranks() const {
+  double expected_log_rank_sum() const {
     double plain = 0;
     double sum = 0;
     for (; plain < std::min(keys_, 100.0); ++plain) {
-      const double rank = before_ + plain + 1;
+      const double rank = skipped_ranks_ + plain + 1;
       const double mean = groups_[static_cast<std::size_t>(plain)].mean;
       // As long as keys differ by far more than chance does, it does not change their order.
       if (std::sqrt(mean) * exponent_ < 4 * rank) break;
@@ -64,17 +65,17 @@ class Model {
     if (plain == keys_) return sum;
     // The sum over all keys of count times log rank is the sum over all c of the log ranks of the
     // keys that occur at least c times.
-    const double first = log_factorial(before_ + plain);
+    const double first = log_factorial(skipped_ranks_ + plain);
     const auto ranks = [&](double keys) {
-      return log_factorial(before_ + std::max(keys, plain)) - first;
+      return log_factorial(skipped_ranks_ + std::max(keys, plain)) - first;
     };
-    const std::vector<double> few = keys_with_few();
+    const std::vector<double> few = keys_by_min_count();
     for (const double keys : few) sum += ranks(keys);
-    double c = kFew + 0.5;
-    double last = ranks(keys_with(c));
+    double c = kMaxExactCount + 0.5;
+    double last = ranks(keys_with_min_count(c));
     while (last > 0) {
       const double next_c = c * 1.03;
-      const double next = ranks(keys_with(next_c));
+      const double next = ranks(keys_with_min_count(next_c));
       sum += (next_c - c) * (last + next) / 2;
       c = next_c;
       last = next;
@@ -98,22 +99,22 @@ class Model {
     double mean{};
     double keys{};
   };
-  /// How many keys occur at least c times, for each c from 1 to kFew.
-  std::vector<double> keys_with_few() const {
-    std::vector<double> all(kFew);
+  /// How many keys occur at least c times, for each c from 1 to kMinHotCount.
+  std::vector<double> keys_by_min_count() const {
+    std::vector<double> all(kMaxExactCount);
     for (const Group& g : groups_) {
       double exactly = std::exp(-g.mean);
       double more = 1 - exactly;
-      for (int c = 1; c <= kFew; ++c) {
+      for (int c = 1; c <= kMaxExactCount; ++c) {
         all[static_cast<std::size_t>(c - 1)] += g.keys * more;
-        if (g.mean > 4 * kFew) continue;
+        if (g.mean > 4 * kMaxExactCount) continue;
         exactly *= g.mean / c;
         more = std::max(0.0, more - exactly);
       }
     }
     return all;
   }
-  double keys_with(double c) const {
+  double keys_with_min_count(double c) const {
     double keys = 0;
     for (const Group& g : groups_) {
       if (g.mean > c + 8 * std::sqrt(c) + 8) {
@@ -121,40 +122,44 @@ class Model {
       } else if (g.mean < c - 8 * std::sqrt(c)) {
         break;
       } else {
-        keys += g.keys * at_least(c, g.mean);
+        keys += g.keys * poisson_at_least(c, g.mean);
       }
     }
     return keys;
   }
 
-  double before_;
+  double skipped_ranks_;
   double exponent_;
   double keys_;
   std::vector<Group> groups_;
 };
 
 /// The number of all keys that lets as many occur as did.
-double all_keys(double rows, double before, double exponent, double occurred) {
-  double low = occurred;
-  double high = kMostKeys;
-  if (Model{rows, before, exponent, high}.occurring() <= occurred) return high;
+double estimate_key_count(double rows, double skipped_ranks, double exponent,
+                          double observed_keys) {
+  double low = observed_keys;
+  double high = kMaxKeys;
+  if (ZipfCountModel{rows, skipped_ranks, exponent, high}.expected_distinct_keys() <= observed_keys)
+    return high;
   while (high / low > 1.0005) {
     const double middle = std::floor(std::sqrt(low * high));
     if (middle <= low) break;
-    (Model{rows, before, exponent, middle}.occurring() < occurred ? low : high) = middle;
+    (ZipfCountModel{rows, skipped_ranks, exponent, middle}.expected_distinct_keys() < observed_keys
+         ? low
+         : high) = middle;
   }
   return low;
 }
 
 }  // namespace
 
-double rows_of(const KeyCurve& curve) {
+double total_rows(const KeyCurve& curve) {
   double sum = 0;
   for (const KeyCount& k : curve) sum += k.count * k.keys;
   return sum;
 }
 
-double keys_of(const KeyCurve& curve) {
+double distinct_keys(const KeyCurve& curve) {
   double sum = 0;
   for (const KeyCount& k : curve) sum += k.keys;
   return sum;
@@ -181,31 +186,33 @@ KeyCurve without_top(const KeyCurve& curve, double n) {
   return rest;
 }
 
-ZipfFit fit_zipf(const KeyCurve& curve, double before) {
-  const double rows = rows_of(curve);
-  const double occurred = std::round(keys_of(curve));
-  if (occurred < 2) return {.exponent = 0, .keys = occurred};
+ZipfFit fit_zipf(const KeyCurve& curve, double skipped_ranks) {
+  const double rows = total_rows(curve);
+  const double observed_keys = std::round(distinct_keys(curve));
+  if (observed_keys < 2) return {.exponent = 0, .keys = observed_keys};
   double measured = 0;
-  double rank = before;
+  double rank = skipped_ranks;
   for (const KeyCount& k : curve) {
     measured += k.count * (log_factorial(rank + k.keys) - log_factorial(rank));
     rank += k.keys;
   }
   double low = 0;
-  double high = Zipf::kMostExponent;
+  double high = Zipf::kMaxExponent;
   while (high - low > 1e-4) {
     const double middle = (low + high) / 2;
-    const double keys = all_keys(rows, before, middle, occurred);
-    const bool too_even = Model{rows, before, middle, keys}.weighted_ranks() > measured;
-    (too_even ? low : high) = middle;
+    const double keys = estimate_key_count(rows, skipped_ranks, middle, observed_keys);
+    const bool too_uniform =
+        ZipfCountModel{rows, skipped_ranks, middle, keys}.expected_log_rank_sum() > measured;
+    (too_uniform ? low : high) = middle;
   }
   const double exponent = low < 1e-3 ? 0 : (low + high) / 2;
-  return {.exponent = exponent, .keys = all_keys(rows, before, exponent, occurred)};
+  return {.exponent = exponent,
+          .keys = estimate_key_count(rows, skipped_ranks, exponent, observed_keys)};
 }
 
-double largest_gap(const KeyCurve& curve, const ZipfFit& fit) {
-  const double rows = rows_of(curve);
-  const Model model{rows, 0, fit.exponent, fit.keys};
+double max_cdf_error(const KeyCurve& curve, const ZipfFit& fit) {
+  const double rows = total_rows(curve);
+  const ZipfCountModel model{rows, 0, fit.exponent, fit.keys};
   double largest = 0;
   for (double c = 1; c <= curve.front().count; c = std::floor(c * 1.1) + 1) {
     const KeyCount top = model.occurring_at_least(c);
@@ -214,25 +221,25 @@ double largest_gap(const KeyCurve& curve, const ZipfFit& fit) {
   return largest;
 }
 
-KeyCensus::KeyCensus() : entries_(1024), names_(kHottest) {}
+KeyCensus::KeyCensus() : entries_(1024), names_(kSketchCounters) {}
 
 // The low bits of a hash say where its place is, and the high bits whether the key is counted.
-KeyCensus::Entry& KeyCensus::place_of(std::uint64_t hash) {
+KeyCensus::Entry& KeyCensus::slot_for(std::uint64_t hash) {
   const std::size_t mask = entries_.size() - 1;
   std::size_t at = hash & mask;
   while (entries_[at].count != 0 && entries_[at].hash != hash) at = (at + 1) & mask;
   return entries_[at];
 }
 
-void KeyCensus::make_room() {
-  const bool grow = used_ < kMostCounted;
+void KeyCensus::grow_or_subsample() {
+  const bool grow = used_ < kMaxCounted;
   std::vector<Entry> all(grow ? 2 * entries_.size() : entries_.size());
   all.swap(entries_);
-  if (!grow) limit_ /= 2;
+  if (!grow) max_hash_ /= 2;
   used_ = 0;
   for (const Entry& e : all) {
-    if (e.count == 0 || e.hash > limit_) continue;
-    place_of(e.hash) = e;
+    if (e.count == 0 || e.hash > max_hash_) continue;
+    slot_for(e.hash) = e;
     ++used_;
   }
 }
@@ -251,35 +258,35 @@ void KeyCensus::add(std::string_view key) {
     name.size = static_cast<std::uint8_t>(size);
     std::memcpy(name.text.data(), key.data(), size);
   }
-  if (hash > limit_) return;
-  Entry& e = place_of(hash);
+  if (hash > max_hash_) return;
+  Entry& e = slot_for(hash);
   if (e.count != 0) {
     ++e.count;
     return;
   }
   e = {.hash = hash, .count = 1};
-  if (++used_ > entries_.size() / 2) make_room();
+  if (++used_ > entries_.size() / 2) grow_or_subsample();
 }
 
-double KeyCensus::each_stands_for() const {
-  return limit_ == UINT64_MAX ? 1 : 0x1p64 / static_cast<double>(limit_);
+double KeyCensus::sample_weight() const {
+  return max_hash_ == UINT64_MAX ? 1 : 0x1p64 / static_cast<double>(max_hash_);
 }
 
-double KeyCensus::keys() const { return static_cast<double>(used_) * each_stands_for(); }
+double KeyCensus::keys() const { return static_cast<double>(used_) * sample_weight(); }
 
 std::uint64_t KeyCensus::exact_count(std::uint64_t hash) const {
-  if (hash > limit_) return 0;
-  return const_cast<KeyCensus*>(this)->place_of(hash).count;
+  if (hash > max_hash_) return 0;
+  return const_cast<KeyCensus*>(this)->slot_for(hash).count;
 }
 
 KeyCurve KeyCensus::curve() const {
   std::map<double, double, std::greater<>> keys;  // by count
   // In a sample, the keys that are surely counted as hot count for themselves.
-  const double each = each_stands_for();
+  const double weight = sample_weight();
   double hot = 0;
-  if (each > 1) {
-    hot = 4 * static_cast<double>(rows()) / static_cast<double>(kHottest);
-    for (const HeavyHitters::Hitter& h : hottest_.top(kHottest)) {
+  if (weight > 1) {
+    hot = 4 * static_cast<double>(rows()) / static_cast<double>(kSketchCounters);
+    for (const HeavyHitters::Hitter& h : hottest_.top(kSketchCounters)) {
       const std::uint64_t exact = exact_count(h.key.hash);
       const double count = exact > 0
                                ? static_cast<double>(exact)
@@ -289,29 +296,29 @@ KeyCurve KeyCensus::curve() const {
   }
   for (const Entry& e : entries_) {
     const auto count = static_cast<double>(e.count);
-    if (e.count > 0 && (each == 1 || count <= hot)) keys[count] += each;
+    if (e.count > 0 && (weight == 1 || count <= hot)) keys[count] += weight;
   }
   KeyCurve curve;
   for (const auto& [count, n] : keys) curve.push_back({count, n});
   return curve;
 }
 
-std::vector<KeyCensus::HotKey> KeyCensus::hottest(std::size_t most) const {
+std::vector<KeyCensus::HotKey> KeyCensus::hottest(std::size_t max_keys) const {
   std::vector<HotKey> all;
   std::map<std::uint64_t, std::string> text;  // by hash
   for (const Name& n : names_) {
     if (n.size > 0) text[n.hash] = {n.text.data(), n.size};
   }
   std::vector<std::pair<std::uint64_t, std::uint64_t>> counts;  // with the hash
-  for (const HeavyHitters::Hitter& h : hottest_.top(kHottest)) {
+  for (const HeavyHitters::Hitter& h : hottest_.top(kSketchCounters)) {
     const std::uint64_t exact = exact_count(h.key.hash);
     if (exact == 0 && h.error * 20 > h.count) continue;
-    if (exact > 0 ? exact < kFew : h.count < kFew) continue;
+    if (exact > 0 ? exact < kMinHotCount : h.count < kMinHotCount) continue;
     counts.emplace_back(exact > 0 ? exact : h.count, h.key.hash);
   }
   std::ranges::sort(counts, std::greater<>{});
   for (const auto& [count, hash] : counts) {
-    if (all.size() == most) break;
+    if (all.size() == max_keys) break;
     all.push_back({text[hash], static_cast<double>(count) / static_cast<double>(rows())});
   }
   return all;

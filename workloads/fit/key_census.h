@@ -18,8 +18,8 @@ struct KeyCount {
 };
 using KeyCurve = std::vector<KeyCount>;
 
-double rows_of(const KeyCurve& curve);
-double keys_of(const KeyCurve& curve);
+double total_rows(const KeyCurve& curve);
+double distinct_keys(const KeyCurve& curve);
 /// The rows of the `n` most frequent keys.
 double top_rows(const KeyCurve& curve, double n);
 /// The curve without its `n` most frequent keys.
@@ -41,21 +41,21 @@ struct ZipfFit {
 /// ordered by how often they occurred, which chance decides for rare ones, and some never did. So
 /// the expected value is that of keys which are ordered in the same way, and the number of all keys
 /// is the one that lets as many occur as did.
-ZipfFit fit_zipf(const KeyCurve& curve, double before = 0);
+ZipfFit fit_zipf(const KeyCurve& curve, double skipped_ranks = 0);
 
 /// How far the fit is off: the largest difference, over all n, between the share of the rows that
 /// the n most frequent keys have and the share that they would have under the law.
-double largest_gap(const KeyCurve& curve, const ZipfFit& fit);
+double max_cdf_error(const KeyCurve& curve, const ZipfFit& fit);
 
 /// Counts how often each key of a file occurs. Takes at most some
 /// 70 MB, and twice as much for a moment, however many keys there are.
 ///
-/// Up to kMostCounted keys are all counted. If there are more, only those are whose hash is below a
+/// Up to kMaxCounted keys are all counted. If there are more, only those are whose hash is below a
 /// limit, from their first row on: a random sample. The hottest keys are counted beside it, by
 /// HeavyHitters.
 class KeyCensus {
  public:
-  static constexpr std::size_t kMostCounted = std::size_t{1} << 20;
+  static constexpr std::size_t kMaxCounted = std::size_t{1} << 20;
 
   KeyCensus();
   void add(std::string_view key);
@@ -72,26 +72,29 @@ class KeyCensus {
   };
   /// The hottest keys, the hottest first: at most `most`, only those whose count is certain to 5%,
   /// and none that came so rarely that this was chance.
-  std::vector<HotKey> hottest(std::size_t most) const;
+  std::vector<HotKey> hottest(std::size_t max_keys) const;
   /// The name of the first key.
   std::string any_name() const { return {names_[0].text.data(), names_[0].size}; }
+
+  // Compatibility aliases.
+  static constexpr std::size_t kMostCounted = kMaxCounted;
 
  private:
   struct Entry {
     std::uint64_t hash{};
     std::uint64_t count{};  ///< 0 for a free place
   };
-  static constexpr std::size_t kHottest = 8192;
-  static constexpr std::uint64_t kFew = 25;
-  Entry& place_of(std::uint64_t hash);
-  void make_room();
-  double each_stands_for() const;
+  static constexpr std::size_t kSketchCounters = 8192;
+  static constexpr std::uint64_t kMinHotCount = 25;
+  Entry& slot_for(std::uint64_t hash);
+  void grow_or_subsample();
+  double sample_weight() const;
   std::uint64_t exact_count(std::uint64_t hash) const;
 
   std::vector<Entry> entries_;  ///< a hash table with linear probing; its size is a power of two
   std::size_t used_{};
-  std::uint64_t limit_{UINT64_MAX};  ///< keys with larger hashes are not counted
-  HeavyHitters hottest_{kHottest};
+  std::uint64_t max_hash_{UINT64_MAX};  ///< keys with larger hashes are not counted
+  HeavyHitters hottest_{kSketchCounters};
   struct Name {
     std::uint64_t hash{};
     std::uint8_t size{};
@@ -99,5 +102,10 @@ class KeyCensus {
   };
   std::vector<Name> names_;  ///< by the counter that HeavyHitters has for the key
 };
+
+// Compatibility aliases.
+inline double rows_of(const KeyCurve& curve) { return total_rows(curve); }
+inline double keys_of(const KeyCurve& curve) { return distinct_keys(curve); }
+inline constexpr auto& largest_gap = max_cdf_error;
 
 }  // namespace shardsim::workloads

@@ -37,7 +37,7 @@ constexpr std::string_view kItemWords = "item lineitem product sku article stock
 
 /// Whether a column's whole name is `document`, alone or with a word for an id: "order", "OrderID",
 /// "order_no", "Order #", "sales_order_number". "order_date" and "order_status" are not.
-bool names_id_of(std::string_view column, const std::string& document) {
+bool is_id_column_of(std::string_view column, const std::string& document) {
   const std::vector<std::string> words = words_in(column);
   const std::string name = fmt::format("{}", fmt::join(words, ""));
   constexpr std::array kSuffixes{"id",   "no",  "nr",  "num",      "number",
@@ -48,9 +48,10 @@ bool names_id_of(std::string_view column, const std::string& document) {
 }
 
 /// Finds the columns that the question does not name.
-class Guess {
+class ColumnGuesser {
  public:
-  Guess(const FileQuestion& question, const TableLook& look) : question_(question), look_(look) {}
+  ColumnGuesser(const FileQuestion& question, const TableLook& look)
+      : question_(question), look_(look) {}
 
   std::string time() const {
     if (!question_.time.empty()) return question_.time;
@@ -113,13 +114,13 @@ class Guess {
     const bool shopify = look_.named("lineitem") < look_.columns.size();
     for (const char* document : {"order", "invoice", "receipt"}) {
       for (const ColumnLook& c : look_.columns) {
-        const bool id = names_id_of(c.name, document) || (shopify && c.name == "Name");
+        const bool id = is_id_column_of(c.name, document) || (shopify && c.name == "Name");
         if (id && c.name != key && c.values.size() > 1) return c.name;
       }
     }
     return "";
   }
-  [[noreturn]] void lacks(const char* what, const char* option) const {
+  [[noreturn]] void throw_missing_column(const char* what, const char* option) const {
     throw UsageError(
         fmt::format("{}: no column seems to have {}; it has {}. {} names the one that does",
                     question_.file, what, look_.names_text(), option));
@@ -131,11 +132,11 @@ class Guess {
 };
 
 void find_columns(const FileQuestion& question, const TableLook& look, TraceColumns& columns) {
-  const Guess guess{question, look};
+  const ColumnGuesser guess{question, look};
   columns.time = guess.time();
-  if (columns.time.empty()) guess.lacks("times", "--time");
+  if (columns.time.empty()) guess.throw_missing_column("times", "--time");
   columns.key = guess.key(columns.time);
-  if (columns.key.empty()) guess.lacks("keys, such as customers", "--key");
+  if (columns.key.empty()) guess.throw_missing_column("keys, such as customers", "--key");
   columns.value_size = guess.size();
   columns.client = guess.operation(columns.key);
   columns.order_id = guess.order_id(columns.key);
@@ -148,9 +149,9 @@ FileKind kind_of_table(const FileQuestion& question, const TableLook& look) {
   };
   if (!question.time.empty() || !question.key.empty()) return FileKind::table;
   if (has("video") && has("creator") && has("tags")) return FileKind::videos;
-  const bool timeless = Guess{question, look}.time().empty();
-  if (EdgeReader::has_users(look, !timeless)) return FileKind::followers;
-  const bool keys = timeless && look.header && look.columns.size() == 2;
+  const bool no_time_column = ColumnGuesser{question, look}.time().empty();
+  if (EdgeReader::has_users(look, !no_time_column)) return FileKind::followers;
+  const bool keys = no_time_column && look.header && look.columns.size() == 2;
   return keys || look.columns.size() == 1 ? FileKind::keys : FileKind::table;
 }
 
@@ -239,7 +240,7 @@ namespace workloads {
 namespace {
 
 /// What one pass over a file counts.
-struct Counts {
+struct FileCounts {
   KeyCensus keys{};
   RateProfile rate{};
   SizeProfile sizes{};
@@ -251,20 +252,20 @@ struct Counts {
   std::string layout{};
 };
 
-constexpr std::size_t kMostOperations = 100;
+constexpr std::size_t kMaxOperationNames = 100;
 /// So many keys are listed with their own shares.
-constexpr std::size_t kListed = 300;
+constexpr std::size_t kMaxListedKeys = 300;
 
-void count_operation(Counts& c, std::string_view word) {
+void count_operation(FileCounts& c, std::string_view word) {
   const auto found = c.operations.find(word);
   if (found != c.operations.end()) {
     ++found->second;
-  } else if (c.operations.size() < kMostOperations) {
+  } else if (c.operations.size() < kMaxOperationNames) {
     c.operations.emplace(word, 1);
   }
 }
 
-void note_bad_row(Counts& c, const std::string& problem) {
+void count_bad_row(FileCounts& c, const std::string& problem) {
   if (c.bad_rows++ == 0) c.first_bad = problem;
 }
 
@@ -272,7 +273,7 @@ void note_bad_row(Counts& c, const std::string& problem) {
 constexpr std::array<Operation, 2> kCacheOperations{
     {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
 
-void read_trace(const FileLayout& layout, Counts& c) {
+void read_trace(const FileLayout& layout, FileCounts& c) {
   const bool cache = layout.kind == FileKind::cache_trace;
   TraceReader reader{
       layout.trace, layout.trace.file,
@@ -280,7 +281,7 @@ void read_trace(const FileLayout& layout, Counts& c) {
   TraceRow row;
   for (auto found = reader.next(row); found != TraceReader::Found::end; found = reader.next(row)) {
     if (found == TraceReader::Found::bad_row) {
-      note_bad_row(c, reader.problem());
+      count_bad_row(c, reader.problem());
       continue;
     }
     c.rate.add(row.time_ns);
@@ -297,7 +298,7 @@ void read_trace(const FileLayout& layout, Counts& c) {
   c.layout = reader.layout();
 }
 
-void read_list(const FileLayout& layout, Counts& c) {
+void read_list(const FileLayout& layout, FileCounts& c) {
   const std::string& file = layout.trace.file;
   if (layout.kind == FileKind::keys) {
     double weight = 0;
@@ -308,10 +309,10 @@ void read_list(const FileLayout& layout, Counts& c) {
       whole = whole && weight == std::floor(weight);
     }
     // The census counts requests one by one, so there are at most a few million of them.
-    const double each = whole && requests <= 4e6 ? 1 : 1e6 / requests;
+    const double scale = whole && requests <= 4e6 ? 1 : 1e6 / requests;
     KeyReader keys{file, file};
     for (std::string_view key; keys.next(key, weight);) {
-      for (auto n = std::llround(weight * each); n > 0; --n) c.keys.add(key);
+      for (auto n = std::llround(weight * scale); n > 0; --n) c.keys.add(key);
     }
     c.layout = keys.how_read();
   } else if (layout.kind == FileKind::followers) {
@@ -328,21 +329,21 @@ void read_list(const FileLayout& layout, Counts& c) {
       if (!creator.empty()) {
         c.keys.add(creator);
       } else {
-        note_bad_row(c, fmt::format("{}:{}: the row has no creator", file, videos.line()));
+        count_bad_row(c, fmt::format("{}:{}: the row has no creator", file, videos.line()));
       }
     }
     c.layout = videos.layout();
   }
 }
 
-void describe_keys(const Counts& c, FileFacts& facts) {
+void describe_keys(const FileCounts& c, FileFacts& facts) {
   const KeyCurve curve = c.keys.curve();
-  const ZipfFit law = fit_zipf(curve);
+  const ZipfFit fit = fit_zipf(curve);
   facts.keys = c.keys.keys();
-  facts.exponent = law.exponent;
-  facts.keys_of_law = law.keys;
-  facts.gap = largest_gap(curve, law);
-  for (KeyCensus::HotKey& key : c.keys.hottest(kListed)) {
+  facts.exponent = fit.exponent;
+  facts.keys_of_law = fit.keys;
+  facts.gap = max_cdf_error(curve, fit);
+  for (KeyCensus::HotKey& key : c.keys.hottest(kMaxListedKeys)) {
     facts.hottest.push_back({std::move(key.name), key.share});
   }
   const auto listed = static_cast<double>(facts.hottest.size());
@@ -351,7 +352,7 @@ void describe_keys(const Counts& c, FileFacts& facts) {
   facts.keys_in_all = listed + std::max(0.0, tail.keys);
 }
 
-FileFacts::Times describe_times(const Counts& c) {
+FileFacts::Times describe_times(const FileCounts& c) {
   const RateProfile& rate = c.rate;
   FileFacts::Times t{.dates = c.dates,
                      .first_ns = rate.first_ns(),
@@ -363,14 +364,14 @@ FileFacts::Times describe_times(const Counts& c) {
   if (all.empty()) return t;
   // Of several windows, the one that tells most: the clearest bursts, or if there are none, the
   // most certain figure.
-  const auto tells = [](const RateProfile::Dispersion& d) {
+  const auto significance = [](const RateProfile::Dispersion& d) {
     const double sigmas = std::abs(d.index - 1) / d.uncertainty;
     return sigmas > 5 ? sigmas : -d.uncertainty;
   };
-  const RateProfile::Dispersion& most = *std::ranges::max_element(all, {}, tells);
-  t.window = Duration{most.window_ns};
-  t.dispersion = most.index;
-  t.dispersion_error = most.uncertainty;
+  const RateProfile::Dispersion& best = *std::ranges::max_element(all, {}, significance);
+  t.window = Duration{best.window_ns};
+  t.dispersion = best.index;
+  t.dispersion_error = best.uncertainty;
   Bursts bursts;
   if (fit_bursts(all, Rate{t.mean_rate()}, bursts)) {
     t.bursts = {bursts.on, bursts.off, bursts.off_ratio};
@@ -395,7 +396,7 @@ double FileFacts::Times::mean_rate() const {
 FileFacts look_at_file(const FileQuestion& question) {
   using namespace workloads;
   const FileLayout layout = find_layout(question);
-  Counts c;
+  FileCounts c;
   const bool times = !layout.trace.columns.time.empty();
   if (times) {
     read_trace(layout, c);

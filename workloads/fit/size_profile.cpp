@@ -12,55 +12,55 @@ void SizeProfile::add(std::int64_t size) {
   const auto n = static_cast<std::uint64_t>(std::max<std::int64_t>(size, 1));
   const auto octave = static_cast<std::size_t>(std::bit_width(n) - 1);
   const std::size_t eighth = octave < 3 ? (n << (3 - octave)) & 7 : (n >> (octave - 3)) & 7;
-  Class& c = classes_[octave * 8 + eighth];
+  Bucket& c = buckets_[octave * 8 + eighth];
   const auto whole = static_cast<std::int64_t>(n);
-  c.least = c.rows == 0 ? whole : std::min(c.least, whole);
-  c.most = std::max(c.most, whole);
+  c.min = c.rows == 0 ? whole : std::min(c.min, whole);
+  c.max = std::max(c.max, whole);
   c.rows += 1;
   c.bytes += static_cast<double>(n);
   ++rows_;
   bytes_ += static_cast<double>(n);
 }
 
-double SizeProfile::quantile(double part) const {
+double SizeProfile::quantile(double q) const {
   double rows = 0;
-  for (const Class& c : classes_) {
+  for (const Bucket& c : buckets_) {
     rows += c.rows;
-    if (c.rows > 0 && rows >= part * static_cast<double>(rows_)) return static_cast<double>(c.most);
+    if (c.rows > 0 && rows >= q * static_cast<double>(rows_)) return static_cast<double>(c.max);
   }
   return 0;
 }
 
 Sizes SizeProfile::measured() const {
   // A part ends when it has enough of the rows or of the bytes, so that rare large values count.
-  constexpr double kEnough = 0.1;
-  std::vector<Class> parts(1);
-  for (const Class& c : classes_) {
+  constexpr double kMinShare = 0.1;
+  std::vector<Bucket> parts(1);
+  for (const Bucket& c : buckets_) {
     if (c.rows == 0) continue;
-    Class& part = parts.back();
-    part.least = part.rows == 0 ? c.least : part.least;
-    part.most = c.most;
+    Bucket& part = parts.back();
+    part.min = part.rows == 0 ? c.min : part.min;
+    part.max = c.max;
     part.rows += c.rows;
     part.bytes += c.bytes;
-    if (part.rows >= kEnough * static_cast<double>(rows_) || part.bytes >= kEnough * bytes_) {
+    if (part.rows >= kMinShare * static_cast<double>(rows_) || part.bytes >= kMinShare * bytes_) {
       parts.emplace_back();
     }
   }
   if (parts.back().rows == 0) parts.pop_back();
-  const auto even = [](const Class& c) {
+  const auto as_uniform = [](const Bucket& c) {
     const double mean = c.bytes / c.rows;
     const double half =
-        std::min(mean - static_cast<double>(c.least), static_cast<double>(c.most) - mean);
+        std::min(mean - static_cast<double>(c.min), static_cast<double>(c.max) - mean);
     if (half < 0.5) return Distribution::constant(std::round(mean));
     return Distribution::uniform(std::round(mean - half), std::round(mean + half));
   };
-  if (parts.size() == 1) return Sizes{even(parts[0])};
+  if (parts.size() == 1) return Sizes{as_uniform(parts[0])};
   std::vector<MixturePart> mixture;
-  for (const Class& c : parts) {
+  for (const Bucket& c : parts) {
     // Six decimals are enough to read, and for the sum to be 1.
     const double share =
         std::max(1e-6, std::round(c.rows / static_cast<double>(rows_) * 1e6) / 1e6);
-    mixture.push_back({share, even(c)});
+    mixture.push_back({share, as_uniform(c)});
   }
   return Sizes{Distribution::mixture(std::move(mixture))};
 }
