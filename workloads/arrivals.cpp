@@ -19,16 +19,16 @@ constexpr std::array<Option, 5> kProcesses{{
     {"closed_loop", "each client waits for its answer, thinks, and sends the next request"},
 }};
 constexpr double kTwoPi = 6.283185307179586;
-// The DrawKey::entity of draws that decide how long bursts last.
+// DrawKey::entity of the draws for burst and pause lengths.
 constexpr std::uint32_t kPhases = 1;
-// The DrawKey::entity of draws for arrivals that thinning may drop.
+// DrawKey::entity of the draws for candidate arrivals, which thinning may reject.
 constexpr std::uint32_t kCandidates = 2;
 
-/// A moment, kept in units of 2^-32 ns.
+/// A point in time with a resolution of 2^-32 ns.
 class SubNanosecondClock {
  public:
   void advance(double nanoseconds) {
-    // 1e18 ns is long after the end of any run. Time stops there instead of overflowing.
+    // Saturate instead of overflowing; 1e18 ns is far beyond the end of any run.
     const double step = std::min(nanoseconds, 1e18);
     const double whole = std::floor(step);
     fraction_ += static_cast<std::uint64_t>((step - whole) * 0x1p32);
@@ -88,13 +88,13 @@ class Constant final : public Arrivals {
   double gap_ns_;
   Time now_{};
   bool skipped_{};
-  std::uint64_t first_{};  ///< the first request after the time that was left out last
-  double first_ns_{};      ///< when it comes
+  std::uint64_t first_{};  ///< id of the first request after the last skip_to()
+  double first_ns_{};      ///< arrival time of that request
 };
 
-/// Arrivals whose rate changes: in steps, by bursts, or both. Each request comes when the integral
-/// of the rate since the previous request has reached a number: 1 for equal gaps, and otherwise an
-/// exponential draw of mean 1.
+/// Arrivals with a piecewise constant rate: rate steps, on/off bursts, or both. A request arrives
+/// when the integral of the rate since the previous arrival reaches a target: 1 for the `constant`
+/// process, otherwise an exponential draw with mean 1.
 class PiecewiseRateArrivals final : public Arrivals {
  public:
   PiecewiseRateArrivals(const ArrivalsConfig& c, std::uint64_t seed)
@@ -140,12 +140,12 @@ class PiecewiseRateArrivals final : public Arrivals {
   }
 
  private:
-  /// Undoes the wait for a request that was drawn and is left out.
+  /// Undoes the wait for an arrival that was drawn and is now discarded.
   void step_back(double nanoseconds) {
     phase_left_ns_ += nanoseconds;
     step_left_ns_ += nanoseconds;
   }
-  /// Begins the next phase or step where one has ended.
+  /// Starts the next on/off phase or rate step if the current one has ended.
   void handle_boundary() {
     if (phase_left_ns_ <= 0) {
       bursting_ = !bursting_;
@@ -185,7 +185,7 @@ class PiecewiseRateArrivals final : public Arrivals {
   bool equal_gaps_;
   bool bursts_;
   RandomStream stream_;
-  double on_rate_{};  ///< requests in a nanosecond
+  double on_rate_{};  ///< requests per nanosecond
   double off_rate_{};
   bool bursting_{true};
   std::uint64_t phase_{};
@@ -195,8 +195,8 @@ class PiecewiseRateArrivals final : public Arrivals {
   SubNanosecondClock clock_;
 };
 
-/// Thinning (Lewis and Shedler 1979): arrivals are drawn at the highest rate. Each is kept with a
-/// probability that is the rate at its moment over the highest rate.
+/// Sinusoidal rate by thinning (Lewis and Shedler 1979): candidates are drawn at the peak rate, and
+/// each is accepted with probability rate(t) / peak rate.
 class Diurnal final : public Arrivals {
  public:
   Diurnal(const ArrivalsConfig& c, std::uint64_t seed)

@@ -12,15 +12,15 @@ namespace shardsim::workloads {
 
 enum class ArrivalProcess : std::uint8_t { poisson, constant, on_off, diurnal, closed_loop };
 
-/// The `arrivals` section. `rate` is the rate of all clients together, averaged over bursts and
-/// days.
+/// The `arrivals` section. `rate` is the total over all clients, averaged over bursts and diurnal
+/// periods.
 struct ArrivalsConfig {
   ArrivalProcess process{ArrivalProcess::poisson};
   Rate rate{1000};
-  RateSteps steps{};                           ///< if there are any, `rate` counts for nothing
+  RateSteps steps{};                           ///< if not empty, overrides `rate`
   Durations on{Distribution::constant(1e9)};   ///< on_off: how long a burst lasts
   Durations off{Distribution::constant(9e9)};  ///< on_off: time between two bursts
-  double off_ratio{0};    ///< on_off: rate between bursts, divided by the rate within
+  double off_ratio{0};                         ///< on_off: rate between bursts / rate within bursts
   double amplitude{0.5};  ///< diurnal: largest deviation from the mean rate, as a fraction of it
   Duration period{86'400'000'000'000};
   double phase{0};  ///< fraction of the period that has passed when the run begins
@@ -35,28 +35,28 @@ void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f);
 void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f);
 std::span<const Option> arrival_processes();
 
-/// The mean rate of an open-loop process over a run of this length. It is 0 for closed_loop, whose
-/// rate depends on the answers.
+/// The mean rate of an open-loop process over a run of this length. Returns 0 for closed_loop,
+/// whose rate depends on latency.
 Rate mean_rate(const ArrivalsConfig& c, Duration run);
 
-/// Draws the arrival times of an open loop, in order. It counts time in units of 2^-32 ns, so that
-/// rounding does not change a mean gap of a few nanoseconds. A gap depends only on the seed and the
-/// request.
+/// Generates open-loop arrival times in order. Time is kept in units of 2^-32 ns, so that rounding
+/// does not bias inter-arrival times of a few nanoseconds. An inter-arrival time depends only on
+/// the seed and the request id.
 class Arrivals {
  public:
   virtual ~Arrivals() = default;
   /// Call this once for each request, in the order of their ids, which begin at 0.
   virtual Time next(RequestId request) = 0;
-  // Only runs in samples need the next two. A workload of one's own that is never sampled can do
-  // without them.
+  // Only sampled runs need now() and skip_to(); a custom workload that is never sampled can omit
+  // them.
 
-  /// When the last request came; it was drawn, or left out.
+  /// The time of the last arrival, whether drawn or skipped.
   virtual Time now() const { return kStart; }
-  /// Leaves out the requests before `t`. It may also be just before the last one that was drawn.
+  /// Skips the arrivals before `t`. `t` may also be slightly before the last arrival drawn.
   virtual void skip_to(Time t) { static_cast<void>(t); }
 };
 
-/// Returns null for closed_loop, where the clients decide when requests come.
+/// Returns null for closed_loop, where clients schedule their own requests.
 std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& c, std::uint64_t seed);
 
 }  // namespace shardsim::workloads

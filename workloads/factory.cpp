@@ -67,9 +67,9 @@ void Factory::init_default_mix(std::span<const Operation> operations) {
   config_.mix = default_mix(operations);
 }
 
-// The preset and the profile come first, so that they set the defaults of the fields that follow.
-// When the fields are visited again, as the writer of resolved configs does, preset and profile are
-// unchanged and so nothing is set again.
+// The preset and the profile are read first, because they set the defaults of the later fields. On
+// a second visit, as by the writer of resolved configs, both are unchanged and are not applied
+// again.
 void Factory::describe(Fields& f, std::span<const Operation> operations) {
   init_default_mix(operations);
   const std::size_t preset_before = preset_;
@@ -116,7 +116,7 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
 void Factory::describe_keys(Fields& f, std::span<const Operation> operations) {
   f.add(config_.keys);
   if (has_trace_) return;
-  // Locality decides where inserted keys go, whatever the distribution of the old ones.
+  // Locality also determines the position of inserted keys, whatever the key distribution.
   const bool inserts = mix_includes(find_insert_operation(operations), operations);
   if (config_.keys.distribution == KeyDistribution::uniform && !inserts) {
     f.without_effect("locality", "all keys are equally popular");
@@ -146,7 +146,7 @@ void Factory::check_sources(Fields& f) const {
 
 void Factory::check_mix(Fields& f, std::span<const Operation> operations) const {
   if (replays_operations()) return;
-  // An empty mix means that the profile lacks this figure, which is reported elsewhere.
+  // An empty mix means that the profile has no published mix, which check_sources() reports.
   if (profile_ != 0 && config_.mix.empty()) return;
   if (const std::optional<std::string> error = mix_error(config_.mix, operations)) {
     f.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *error);
@@ -203,12 +203,12 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
   if (const std::string& file = config.arrivals.steps.file; !file.empty()) {
     try {
       config.arrivals.steps.steps = read_rate_steps(path_from(base_folder_, file), file);
-    } catch (const std::runtime_error& e) {  // the file's rows are wrong, or it can't be read
+    } catch (const std::runtime_error& e) {  // the file is malformed or unreadable
       throw UsageError("/workload/arrivals/rate", e.what());
     }
   }
   if (config.arrivals.process == ArrivalProcess::on_off) {
-    // Each burst is simulated, even if it is too short for a request.
+    // Every burst costs simulation time, even one too short to contain a request.
     constexpr double kMaxBursts = 1e8;
     const double cycle_ns =
         config.arrivals.on.nanoseconds().mean() + config.arrivals.off.nanoseconds().mean();

@@ -8,9 +8,10 @@
 
 namespace shardsim {
 
-/// The `workload` section: generated from distributions, a YCSB preset or a measured profile, or
-/// replayed from a trace. A preset or profile sets defaults, which other keys of the section
-/// override.
+/// Creates the factory for the `workload` section. A workload is the request stream of a run:
+/// arrival times, operations, keys and value sizes. It is either generated from distributions
+/// (generated.h) or replayed from a trace (trace.h). A YCSB preset or a production profile sets
+/// defaults for the generator, which other settings of the section override.
 std::unique_ptr<WorkloadFactory> built_in_workload();
 
 /// What `list workloads` and `explain` show: key distributions, arrival processes, presets and

@@ -11,7 +11,7 @@ namespace shardsim::workloads {
 
 namespace {
 
-/// The largest number of keys that the run may have, including inserted ones.
+/// The max number of keys in the run, including inserted ones.
 std::uint64_t key_capacity(const GeneratedConfig& c, double insert_share, Rate rate, Duration run) {
   if (insert_share <= 0) return c.keys.count;
   if (c.arrivals.process == ArrivalProcess::closed_loop) return 2 * c.keys.count;
@@ -106,7 +106,7 @@ void Generated::skip_to(Time t) {
     const auto whole = static_cast<std::uint64_t>(std::max(skipped_inserts_, 0.0));
     skipped_inserts_ -= static_cast<double>(whole);
     newest_ += whole;
-    // As in insert(): new keys begin again with the first one where there is no more room.
+    // As in next_insert_index(): wrap around to the first inserted key when the key space is full.
     const std::uint64_t old = config_.keys.count;
     if (newest_ >= space_.capacity()) {
       newest_ = old + (newest_ - old) % (space_.capacity() - old);
@@ -147,7 +147,7 @@ void Generated::draw(Request& request) {
   request.key = space_.key(number);
   request.detail() = request.key;
   request.rows = keys_per_request_[request.operation.index()];
-  // further_key() draws the other keys among those that there are now.
+  // further_key() draws the remaining keys from those that exist now, so pass it `newest_`.
   if (request.rows > 1) request.detail() = {.hash = newest_, .position = newest_};
   if (request.operation == scan_op_) {
     const std::uint32_t length = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
@@ -166,7 +166,7 @@ void Generated::draw(Request& request) {
 }
 
 Key Generated::further_key(const Request& request, std::uint32_t i) const {
-  // These draws are those of a request that never comes.
+  // Draw with a synthetic request id that no real request reaches.
   constexpr unsigned kRequestIdBits = 44;
   const RequestId synthetic_id{request.id.value + (std::uint64_t{i} << kRequestIdBits)};
   std::uint64_t index = keys_->draw(synthetic_id, request.detail().hash).index;
@@ -186,7 +186,7 @@ bool Generated::new_keys_last() const {
 }
 
 std::vector<std::uint64_t> Generated::sorted_positions() const {
-  // If inserted keys come after all others, there is nothing to balance yet where they will lie.
+  // Inserted keys sort after all others, so range boundaries must cover only the initial keys.
   if (!new_keys_last()) return {};
   const std::uint64_t sample = std::min<std::uint64_t>(config_.keys.count, 65'536);
   std::vector<std::uint64_t> positions;
@@ -206,8 +206,8 @@ std::string Generated::name_of(const Key& key) const {
 }
 
 Bytes Generated::mean_value_size() const {
-  // A Pareto distribution with a heavy tail has no finite mean, but a store needs a number to plan
-  // with.
+  // A heavy-tailed Pareto distribution has no finite mean, but the store needs a finite size
+  // estimate.
   const double mean = std::min(config_.value_size.bytes().mean(), 1e15);
   return Bytes{std::max<std::int64_t>(1, static_cast<std::int64_t>(mean + 0.5))};
 }

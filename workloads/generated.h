@@ -16,7 +16,7 @@
 
 namespace shardsim::workloads {
 
-/// The parts of a generated workload.
+/// The settings of a generated workload.
 struct GeneratedConfig {
   ArrivalsConfig arrivals{};
   KeysConfig keys{};
@@ -27,15 +27,15 @@ struct GeneratedConfig {
   std::uint32_t multi_keys{24};
 };
 
-/// Draws requests from distributions. What request i asks for depends only on the seed and i, with
-/// one exception: inserts take the next new key, and the distribution `latest` prefers keys that
-/// were inserted last. Costs about 160 ns a request, no allocation, and constant memory.
+/// Generates requests from distributions. The content of request i depends only on the seed and i,
+/// with one exception: inserts take the next new key, and the `latest` distribution prefers
+/// recently inserted keys. Costs about 160 ns per request, with no allocation and constant memory.
 ///
-/// Inserts take new keys in the order of requests; in a closed loop, in the order in which clients
-/// send them. A scan asks for scan_length records from its key on. The key space has room for 1.1
-/// times the expected number of inserts plus six standard deviations; in a closed loop, for as many
-/// inserts as there are keys at the start. When this room is full, inserts start again with the
-/// first inserted key.
+/// Inserts take new keys in request order; in a closed loop, in the order in which clients send
+/// them. A scan reads scan_length records starting at its key. The key space reserves 1.1 times the
+/// expected number of inserts plus six standard deviations; in a closed loop, as many inserts as
+/// there are initial keys. When the reserve is exhausted, inserts wrap around to the first inserted
+/// key.
 class Generated final : public Workload {
  public:
   Generated(const GeneratedConfig& config, const WorkloadInput& input);
@@ -85,16 +85,16 @@ class Generated final : public Workload {
   std::uint32_t zones_;
   bool constant_size_;
   std::vector<std::uint32_t> keys_per_request_;  ///< by operation; see keys_per_operation()
-  std::vector<float> written_share_;             ///< part of a value that is written, by operation
+  std::vector<float> written_share_;  ///< fraction of a value that is written, by operation
   RandomStream operation_stream_;
   RandomStream size_stream_;
   RandomStream scan_stream_;
   RandomStream zone_stream_;
   RandomStream think_stream_;
   std::uint64_t next_id_{};
-  double skipped_inserts_{};  ///< the part of an insert that skip_to() has left over
-  std::uint64_t newest_;      ///< number of the key that was inserted last, in order of insertion
-  bool wrapped_{};            ///< whether inserts have begun again with the first inserted key
+  double skipped_inserts_{};  ///< fractional insert carried over by skip_to()
+  std::uint64_t newest_;      ///< index of the newest key, in insertion order
+  bool wrapped_{};            ///< whether inserts have wrapped around to the first inserted key
   std::unordered_map<std::uint64_t, std::string> names_;  ///< by KeySpace::number(); may be empty
   DrawnKey drawn_{};                                      ///< the key of the last request
   bool inserted_{};  ///< whether the last request was an insert

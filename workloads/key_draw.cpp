@@ -97,8 +97,8 @@ std::uint64_t YcsbZipfian::rank(std::uint64_t item, std::uint64_t key) const {
 Popularity YcsbZipfian::popularity() const {
   const auto keys = static_cast<double>(keys_);
   const auto ranked = static_cast<double>(head_.size());
-  // Of the items after the head, the first ones are taken as one for each remaining key, and the
-  // others as spread over all keys.
+  // Approximation: the first items after the head map one-to-one to the remaining keys, and the
+  // rest are uniform over all keys.
   const double alone = head_items_ + std::max(0.0, keys - ranked);
   const double spread = (1 - below_item(alone)) / keys;
   std::vector<double> shares(head_.size());
@@ -174,7 +174,7 @@ class Hotspot final : public SingleDrawDistribution {
     const double keys = std::floor(c.hot_keys * count() + 0.5);
     hot_ = std::clamp<std::uint64_t>(static_cast<std::uint64_t>(keys), 1, count_);
     hot_requests_ = hot_ == count_ ? 1 : c.hot_requests;
-    // The draw compares integers; a fraction of 1 stands for every request.
+    // The draw compares integers; UINT64_MAX stands for probability 1.
     threshold_ =
         hot_requests_ >= 1 ? UINT64_MAX : static_cast<std::uint64_t>(hot_requests_ * 0x1p64);
   }
@@ -240,8 +240,8 @@ class YcsbScrambled final : public SingleDrawDistribution {
   YcsbZipfian zipfian_;
 };
 
-/// The hottest keys have the shares that the config lists, and the others follow Zipf's law. A key
-/// is drawn from the same groups that popularity() describes.
+/// The hottest keys have the shares listed in the config, and the tail follows Zipf's law. Keys are
+/// drawn from the same groups that popularity() reports.
 class Measured final : public SingleDrawDistribution {
  public:
   Measured(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
@@ -249,7 +249,7 @@ class Measured final : public SingleDrawDistribution {
     std::vector<double> top{0};
     for (const HotKeyConfig& key : c.hottest) top.push_back(top.back() + key.share);
     const double of_listed = top[static_cast<std::size_t>(listed)];
-    // Without other keys, or without requests for them, the listed ones have all requests.
+    // If there is no tail, or no share left for it, the listed keys are normalized to sum to 1.
     const bool others = listed < count() && of_listed < 1;
     const double total = others ? 1 : of_listed;
     const double others_total = others ? harmonic(listed, count(), c.tail_exponent) : 1;

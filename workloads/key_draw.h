@@ -10,11 +10,11 @@
 
 namespace shardsim::workloads {
 
-/// Draws the same keys as YCSB's ScrambledZipfianGenerator, to compare with papers that used YCSB.
-/// Gray's approximate Zipf generator of exponent 0.99 draws one of 1e10 items. The key is FNV-64 of
-/// the item modulo the key count. Therefore the hottest key has 3.78% of the requests whatever the
-/// key count (6.5% with an exact Zipf 0.99 over 1e6 keys), and popular keys are scattered over key
-/// order.
+/// Draws the same keys as YCSB's ScrambledZipfianGenerator, for comparison with papers that used
+/// YCSB. Gray's approximate Zipf generator with exponent 0.99 draws one of 1e10 items, and the key
+/// is the item's FNV-64 hash modulo the key count. So the hottest key gets 3.78% of the requests
+/// for any key count (an exact Zipf 0.99 over 1e6 keys gives 6.5%), and popular keys are scattered
+/// in key order.
 ///
 /// Sources: github.com/brianfrankcooper/YCSB at d9faaac8, ScrambledZipfianGenerator.java (some
 /// older copies draw from 1e16 items) and ZipfianGenerator.java; Gray et al., Quickly generating
@@ -23,21 +23,21 @@ class YcsbZipfian {
  public:
   static constexpr double kTheta = 0.99;
   static constexpr double kZeta = 26.46902820178302;
-  static constexpr double kItems = 1e10 + 1;  // from 0 to ITEM_COUNT, both among them
+  static constexpr double kItems = 1e10 + 1;  // 0 to ITEM_COUNT, inclusive
 
   explicit YcsbZipfian(std::uint64_t keys);
 
-  /// Returns the item that 64 random bits draw; item 0 is the most popular.
+  /// Maps 64 random bits to an item; item 0 is the most popular.
   std::uint64_t item(std::uint64_t bits) const;
   std::uint64_t key(std::uint64_t item) const { return fnv(item) % keys_; }
   /// The probability that a drawn item is below `item`.
   double below_item(double item) const;
 
-  /// The popularity rank of `key`, which `item` was drawn for. It is exact for the keys of the
-  /// 65,536 most popular items; for others it is the number of the item.
+  /// The popularity rank of `key`, given the `item` that was drawn for it. Exact for the keys of
+  /// the 65,536 most popular items; otherwise approximated by the item number.
   std::uint64_t rank(std::uint64_t item, std::uint64_t key) const;
-  /// The popularity of all keys. The shares that come from the 65,536 most popular items are exact;
-  /// the share of all other items is taken as spread evenly.
+  /// The popularity of all keys. The contribution of the 65,536 most popular items is exact; that
+  /// of the other items is assumed uniform.
   Popularity popularity() const;
 
   /// FNV-1a over the eight bytes in little-endian order, then Java's Math.abs.
@@ -63,11 +63,10 @@ class YcsbZipfian {
   std::vector<Head> head_;  ///< the keys of the most popular items, ordered by key
   /// Popularity rank of the key of each of the most popular items.
   std::vector<std::uint32_t> item_rank_;
-  std::vector<std::uint64_t>
-      head_filter_;  ///< a filter of the keys in head_: one bit for each hash
+  std::vector<std::uint64_t> head_filter_;  ///< one-hash Bloom filter of the keys in head_
 };
 
-/// A drawn key: its number, and its place in the order in which its distribution draws.
+/// A drawn key: its index, and its position in the distribution's own order (rank, age or item).
 struct DrawnKey {
   std::uint64_t index{};
   std::uint64_t order{};

@@ -23,8 +23,8 @@ void KeySketch::add(std::uint64_t hash, std::string_view text) {
 }
 
 void KeySketch::keep_smallest() const {
-  // Two keys with the same hash are nearly always the same key, so it hardly matters which is kept.
-  // But the choice must not depend on how the library sorts, so the text decides.
+  // Entries with equal hashes are nearly always the same key. Break ties by text, so that the
+  // result does not depend on the sort implementation.
   std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
     return a.hash != b.hash ? a.hash < b.hash : a.text < b.text;
   });

@@ -15,17 +15,17 @@ namespace shardsim::workloads {
 class KeySketch {
  public:
   static constexpr std::size_t kKept = 65'536;
-  static constexpr std::size_t kText = 64;  ///< characters of a key that are kept
+  static constexpr std::size_t kText = 64;  ///< characters stored per key
 
   void add(std::uint64_t hash, std::string_view text);
   double distinct() const;
-  /// The number of characters that all keys have in common at their beginning, at most kText - 8.
+  /// The length of the prefix common to all keys, at most kText - 8.
   std::size_t common_prefix() const { return prefix_; }
   /// The distinct positions (see position_of) of the keys in the sample, in ascending order.
   std::vector<std::uint64_t> sorted_positions() const;
 
-  /// A number that sorts as the key does: its eight bytes after a prefix of this length, most
-  /// significant byte first, filled up with zeros.
+  /// An order-preserving integer for a key: the eight bytes after the first `prefix`, big-endian,
+  /// padded with zeros.
   static std::uint64_t position_of(std::string_view text, std::size_t prefix);
 
  private:

@@ -41,8 +41,8 @@ KeySpace::KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed
 }
 
 std::uint64_t KeySpace::position(std::uint64_t number) const {
-  // Rounded up. A key whose number is p/n of `room` must lie in the p-th of n equal ranges, and not
-  // just below its first position.
+  // Round up, so that the key with number p/n * capacity falls into the p-th of n equal ranges
+  // rather than just below its start.
   return number * step_ + high_product(number, fraction_) + (number > 0 ? 1 : 0);
 }
 

@@ -10,10 +10,10 @@
 
 namespace shardsim::workloads {
 
-/// A seeded bijection of [0, n) and its inverse, in constant memory. It is a Feistel network over a
-/// rectangle of about sqrt(n) by sqrt(n). A result outside of [0, n) is permuted again; this is
-/// rare, since the rectangle has at most sqrt(n) places too many. A call takes about 20 ns. Source:
-/// Black and Rogaway, Ciphers with arbitrary finite domains, CT-RSA 2002.
+/// A seeded bijection of [0, n) and its inverse, in constant memory: a Feistel network over a
+/// rectangle of about sqrt(n) by sqrt(n). A result outside [0, n) is permuted again (cycle
+/// walking); this is rare, since the rectangle has at most sqrt(n) extra cells. A call takes about
+/// 20 ns. Source: Black and Rogaway, Ciphers with arbitrary finite domains, CT-RSA 2002.
 class Permutation {
  public:
   Permutation(std::uint64_t n, std::uint64_t seed);
@@ -30,7 +30,7 @@ class Permutation {
   }
 
  private:
-  // The number is even, since the two halves swap after each round.
+  // Must be even, since the rounds alternate between the two halves.
   static constexpr std::size_t kRounds = 6;
 
   static std::uint64_t round_function(std::uint64_t x, std::uint64_t key, std::uint64_t size) {
@@ -69,13 +69,13 @@ class Permutation {
   std::array<std::uint64_t, kRounds> keys_{};
 };
 
-/// Gives each key of a generated workload its hash and its position in key order, from the key's
-/// number. Takes constant memory. `room` is the largest number of keys, including inserted ones. If
-/// keys are scattered, the first `mixed` of them are, and the others follow in their order.
+/// Maps the number of a generated key to its hash and its position in key order, in constant
+/// memory. `capacity` is the max number of keys, including inserted ones. With scattered locality,
+/// the first `permuted` keys are shuffled and the rest follow in order.
 ///
-/// A key's hash is XXH64 of its number (8 bytes, little-endian). The hash's seed comes from the
-/// run's, so that each replication places the keys differently. A key's position is number * 2^64 /
-/// room, rounded up, or one more.
+/// A key's hash is XXH64 of its number (8 bytes, little-endian). The hash seed derives from the
+/// run's seed, so that each replication places the keys differently. A key's position is
+/// ceil(number * 2^64 / capacity), or one more.
 class KeySpace {
  public:
   KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed)
@@ -86,7 +86,7 @@ class KeySpace {
   /// Returns the number of the i-th key in order of popularity or insertion. Numbers follow key
   /// order.
   std::uint64_t number(std::uint64_t i) const { return i < permuted_ ? order_(i) : i; }
-  /// Returns the key with this number, which must be below room().
+  /// Returns the key with this number, which must be below capacity().
   Key key(std::uint64_t number) const;
   /// Returns the number of a key, or nullopt for a key of another key space.
   std::optional<std::uint64_t> number_of(const Key& key) const;
@@ -97,11 +97,11 @@ class KeySpace {
  private:
   std::uint64_t position(std::uint64_t number) const;
   std::uint64_t capacity_;
-  std::uint64_t permuted_;  ///< how many keys are in the order of `order_`
+  std::uint64_t permuted_;  ///< number of keys that `order_` permutes
   Permutation order_;
   std::uint64_t hash_seed_;
-  std::uint64_t step_{};      ///< whole part of 2^64 / room
-  std::uint64_t fraction_{};  ///< fractional part of 2^64 / room, in units of 2^-64
+  std::uint64_t step_{};      ///< integer part of 2^64 / capacity
+  std::uint64_t fraction_{};  ///< fractional part of 2^64 / capacity, in units of 2^-64
 };
 
 }  // namespace shardsim::workloads

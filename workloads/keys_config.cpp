@@ -22,8 +22,7 @@ KeyChanges::KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint
       keys_(keys),
       flash_stream_(seed, Purpose::flash),
       drift_stream_(seed, Purpose::drift) {
-  // With a drift of 1e-8 a minute, a rank changes once in 190 years. Below that, ranks never
-  // change.
+  // At a drift of 1e-8 per minute, a rank changes once in 190 years; treat less as no drift.
   if (drift > 1e-8) period_ = Duration{static_cast<std::int64_t>(60e9 / drift + 0.5)};
 }
 
@@ -43,8 +42,8 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
   return period_ > Duration{0} ? drifted(key, when) : key;
 }
 
-// Each rank passes to another key once in a period, at its own phase. So drift is spread evenly
-// over time, and the key of a rank can be computed without going through the rank's history.
+// Each rank is reassigned once per period, at its own random phase. So drift is uniform over time,
+// and a rank's current key can be computed without replaying its history.
 std::uint64_t KeyChanges::drifted(std::uint64_t key, Time when) const {
   const auto period = static_cast<std::uint64_t>(period_.count());
   const std::uint64_t phase = below(drift_stream_.bits({.request = key}).a, period);

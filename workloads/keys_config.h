@@ -11,7 +11,7 @@
 
 namespace shardsim::workloads {
 
-/// A flash: for some time, a share of all requests suddenly asks for one key.
+/// A flash crowd: for a limited time, a share of all requests goes to one key.
 struct FlashConfig {
   Duration at{0};
   Duration lasting{30'000'000'000};  ///< how long the flash lasts; the config calls this `for`
@@ -19,18 +19,17 @@ struct FlashConfig {
   void describe(Fields& f);
 };
 
-/// How the popularity of keys changes during a run. The key of a request depends only on the
-/// request and its time. A request that no change affects asks for the same key as in a run without
-/// changes.
+/// Changes of key popularity during a run: flash crowds and drift. A request's key depends only on
+/// the request and its time. An unaffected request has the same key as in a run without changes.
 class KeyChanges {
  public:
-  /// `drift` is the fraction of popularity ranks that pass to another key each minute.
+  /// `drift` is the fraction of popularity ranks that are reassigned to another key per minute.
   KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint64_t keys,
              std::uint64_t seed);
 
   bool any() const { return !flashes_.empty() || period_ > Duration{0}; }
-  /// Returns the number of the key that a request asks for at `when`, if the distribution drew
-  /// `key`.
+  /// Returns the index of the key that a request accesses at `when`, given that the distribution
+  /// drew `key`.
   std::uint64_t key_at(std::uint64_t key, RequestId request, Time when) const;
   /// Returns the key that the i-th flash makes hot.
   std::uint64_t flash_key(std::size_t i) const;
@@ -39,7 +38,7 @@ class KeyChanges {
   std::uint64_t drifted(std::uint64_t key, Time when) const;
 
   std::vector<FlashConfig> flashes_;
-  Duration period_{};  ///< time between two changes of a rank; 0 if ranks never change
+  Duration period_{};  ///< time between two reassignments of a rank; 0 without drift
   std::uint64_t keys_;
   RandomStream flash_stream_;
   RandomStream drift_stream_;
@@ -55,7 +54,7 @@ enum class KeyDistribution : std::uint8_t {
   measured,
 };
 
-/// Where the popular keys are in key order. If they are adjacent, a range partition gets them all.
+/// Where the popular keys are in key order. Adjacent ones all fall into the same range partition.
 enum class Locality : std::uint8_t { adjacent, scattered };
 
 /// Where inserted keys are in key order.
@@ -84,7 +83,7 @@ struct KeysConfig {
   Locality locality{Locality::scattered};
   NewKeys new_keys{NewKeys::last};
   std::vector<FlashConfig> flash{};
-  double drift{0};  ///< fraction of the popularity ranks that pass to another key each minute
+  double drift{0};  ///< fraction of the popularity ranks reassigned per minute
   void describe(Fields& f);
 
   // Compatibility aliases.

@@ -19,20 +19,19 @@ namespace shardsim::workloads {
 /// The `mix` section: relative frequencies of the operations, by name.
 using MixConfig = std::map<std::string, double, std::less<>>;
 
-/// Says in one sentence why a system with these operations cannot use the mix; nullopt if it can.
+/// Returns why the mix is invalid for a system with these operations; nullopt if it is valid.
 std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Operation> operations);
 
 /// The default mix: the shares that the system gives its operations, or equal shares if it gives
 /// none.
 MixConfig default_mix(std::span<const Operation> operations);
 
-/// The index of the system's operation that inserts, and of the one that scans; nullopt if the
-/// system has none.
+/// The index of the system's insert operation, and of its scan operation; nullopt if there is none.
 std::optional<OperationId> find_insert_operation(std::span<const Operation> operations);
 std::optional<OperationId> find_scan_operation(std::span<const Operation> operations);
 
-/// How many records a request of each operation asks for, but for scans: `keys` where it asks for
-/// several keys, else 1.
+/// The number of keys per request, by operation: `keys` for multi-key operations, otherwise 1. Scan
+/// lengths are drawn separately.
 std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operations,
                                               std::uint32_t keys);
 
@@ -40,10 +39,11 @@ std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operati
 std::optional<OperationId> find_operation(std::span<const Operation> operations,
                                           std::string_view name);
 
-/// Draws operations by their shares. It compares integers, so that every machine draws the same.
+/// Draws operations according to their shares. Compares integers, so that draws are identical on
+/// every machine.
 class Mix {
  public:
-  /// Aborts if mix_error() has something against the mix.
+  /// Aborts if mix_error() rejects the mix.
   Mix(const MixConfig& mix, std::span<const Operation> operations);
   OperationId draw(std::uint64_t bits) const {
     std::uint8_t i = 0;
@@ -51,27 +51,27 @@ class Mix {
     return OperationId{i};
   }
   const std::vector<double>& shares() const { return shares_; }
-  /// The share of the operation with this name; 0 if the system has none.
+  /// The share of `operation`; 0 for nullopt.
   double share(std::optional<OperationId> operation) const {
     return operation ? shares_[operation->index()] : 0;
   }
 
  private:
   std::vector<double> shares_;  ///< by operation; they add up to 1
-  std::vector<std::uint64_t>
-      end_;              ///< random bits below end_[i] draw operation i or an earlier one
+  /// Cumulative thresholds: random bits below end_[i] select an operation <= i.
+  std::vector<std::uint64_t> end_;
   std::uint8_t last_{};  ///< index of the last operation whose share is above 0
 };
 
 enum class ScanLengthKind : std::uint8_t { constant, uniform };
 
-/// The `scan_length` section: how many records a scan asks for. The default is uniform from 1 to
-/// 100, as in YCSB's workload E.
+/// The `scan_length` section: the number of records per scan. The default is uniform from 1 to 100,
+/// as in YCSB's workload E.
 struct ScanLength {
   ScanLengthKind kind{ScanLengthKind::uniform};
   std::uint32_t rows{100};  ///< length if `kind` is constant
-  std::uint32_t least{1};   ///< shortest length if `kind` is uniform
-  std::uint32_t most{100};
+  std::uint32_t least{1};   ///< min length if `kind` is uniform
+  std::uint32_t most{100};  ///< max length if `kind` is uniform
 
   std::uint32_t draw(std::uint64_t bits) const {
     if (kind == ScanLengthKind::constant) return rows;

@@ -17,7 +17,7 @@ struct Theory {
   std::string_view source;
 };
 
-// What is known of each distribution of keys, in the order of the enum KeyDistribution.
+// Theory and source of each key distribution, in the order of KeyDistribution.
 constexpr std::array<Theory, 7> kKeyDistributionTheory{{
     {"p_1 = 1 / H(n, s): with exponent 0.99 the hottest key has 6.5% of the requests to 1e6 keys, "
      "4.2% to 1e9. Past 1 / p_1 nodes placement alone can't balance the load. Drawn exactly, in "
@@ -44,7 +44,7 @@ constexpr std::array<Theory, 7> kKeyDistributionTheory{{
      ""},
 }};
 
-// What is known of each arrival process, in the order of the enum ArrivalProcess.
+// Theory and source of each arrival process, in the order of ArrivalProcess.
 constexpr std::array<Theory, 5> kArrivalProcessTheory{{
     {"Exponential gaps: the arrivals that M/M/1 and M/G/1 have.", ""},
     {"Equal gaps: queues are shorter than with any random arrivals at the same rate.", ""},

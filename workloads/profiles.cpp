@@ -8,7 +8,7 @@ namespace shardsim::workloads {
 
 namespace {
 
-/// These values mark missing figures: no real exponent is below 0, and no size, rate or count is 0.
+/// Sentinel for an unpublished exponent. Sizes, rates and counts use 0 instead.
 constexpr double kNoExponent = -1;
 
 std::string summary_of(const Profile& p) {

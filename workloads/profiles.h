@@ -11,15 +11,14 @@
 
 namespace shardsim::workloads {
 
-/// The published figures of one production system, as a workload. A figure is absent if it was not
-/// published.
+/// The published statistics of one production system, as a workload. Unpublished values are
+/// nullopt.
 ///
-/// Its operations are mapped to those of a key-value store: get and gets are get; set, add, cas,
-/// incr, prepend and delete are put, since each writes a copy of the record. Their published shares
-/// are rounded to a percent and leave out the rarest operations, so they count relative to each
-/// other. All values have the mean size. The popularity of keys is exactly Zipf with the published
-/// exponent. Arrivals are Poisson at the rate of one traced instance. The number of keys was not
-/// published: the user sets it.
+/// Operations are mapped to those of a key-value store: get and gets become get; set, add, cas,
+/// incr, prepend and delete become put, since each writes the record. The published shares are
+/// rounded to a percent and omit the rarest operations, so they are normalized. All values have the
+/// mean size. Key popularity is exactly Zipf with the published exponent. Arrivals are Poisson at
+/// the rate of one traced instance. The key count was not published: the user sets it.
 struct Profile {
   std::string_view name;  ///< the name in configs, such as "twitter/cluster12"
   std::string_view category;
@@ -32,17 +31,18 @@ struct Profile {
   std::optional<double> put_percent{};
 };
 
-/// Figures by Juncheng Yang, Yao Yue and K. V. Rashmi, under Creative Commons Attribution 4.0
-/// International (https://creativecommons.org/licenses/by/4.0/). Changed: units, operations added
-/// up into get and put, one profile of medians. The attribution stays with the figures.
+/// Data by Juncheng Yang, Yao Yue and K. V. Rashmi, under Creative Commons Attribution 4.0
+/// International (https://creativecommons.org/licenses/by/4.0/). Changes: units converted,
+/// operations summed into get and put, one profile of medians added. Keep this attribution with the
+/// data.
 inline constexpr std::string_view kTwitterSource =
     "Yang, Yue, Rashmi, A large scale analysis of hundreds of in-memory cache clusters at Twitter, "
     "OSDI 2020, and the statistics table published with its traces (March 2020), CC BY 4.0";
 
 inline constexpr std::nullopt_t kNone = std::nullopt;
 
-/// Name, category, key bytes, value bytes, requests a second, Zipf exponent, miss ratio, percent
-/// get (get + gets), percent put (set + add + cas + delete + incr + prepend).
+/// Name, category, key bytes, value bytes, requests/s, Zipf exponent, miss ratio, percent get (get
+/// + gets), percent put (set + add + cas + delete + incr + prepend).
 inline constexpr std::array<Profile, 55> kTwitterProfiles{{
     {"twitter/cluster1", "computation", 80, 267, 11400, 2.6774, 0.0043, 99, 0},
     {"twitter/cluster2", "computation", 21, 68, 12150, 1.4908, 0.0017, 100, 0},
@@ -98,7 +98,7 @@ inline constexpr std::array<Profile, 55> kTwitterProfiles{{
     {"twitter/cluster52", "storage", 20, 273, 24250, 1.2117, 0.0189, 93, 6},
     {"twitter/cluster53", "storage", 36, 9213, 1380, 1.2061, 0.0788, 89, 12},
     {"twitter/cluster54", "computation", 19, 246, 650, 1.611, 0.0253, 97, 3},
-    // Medians over the clusters that have the figure. The share of gets is a median of normalised
+    // Medians over the clusters that publish the value. The get share is a median of normalized
     // shares.
     {"twitter/median", "median", 36, 224, 5260, 1.2117, 0.0375, 87, 13},
 }};
@@ -110,12 +110,12 @@ std::string_view profile_source();
 /// The profiles as the options of a config field, after a first option "none".
 std::span<const Option> profile_options();
 
-/// Puts the profile's figures into `config`. The key count and figures that the profile lacks get
-/// impossible values, which missing_values() finds unless a setting has replaced them.
+/// Copies the profile's values into `config`. The key count and unpublished values are set to
+/// sentinels, which missing_values() reports unless a setting overrides them.
 void apply(const Profile& profile, GeneratedConfig& config);
 
-/// A figure that the profile lacks and that no setting has supplied: the key of the workload
-/// section that supplies it, and a sentence for the user.
+/// A value that neither the profile nor the config supplies: the workload setting that would supply
+/// it, and an error message.
 struct MissingValue {
   std::string_view key;
   std::string text;

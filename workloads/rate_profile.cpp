@@ -36,7 +36,7 @@ void RateProfile::select_window(std::int64_t window) {
 }
 
 std::int64_t RateProfile::rounded_to_ns() const {
-  // One row in a hundred may have a finer time than the others.
+  // Up to 1% of the rows may have a finer timestamp than the rest.
   std::uint64_t finer = 0;
   for (std::size_t i = 0; i < kWidths.size(); ++i) {
     finer += divisible_counts_[i];
@@ -47,7 +47,7 @@ std::int64_t RateProfile::rounded_to_ns() const {
 
 std::int64_t RateProfile::part_ns() const {
   const std::int64_t span = last_ns_ - first_ns_;
-  // At least five parts, but no finer ones than were counted.
+  // At least five parts, but none narrower than a window.
   std::int64_t part = width();
   for (const std::int64_t length : kWidths) {
     if (length > part && length <= kHour && length <= span / 5) part = length;
@@ -59,7 +59,7 @@ std::vector<double> RateProfile::rows_per_interval(std::int64_t length_ns) const
   const std::int64_t first = first_ns_ / length_ns;
   std::vector<double> rows(static_cast<std::size_t>(last_ns_ / length_ns - first + 1));
   for (const auto& [window, n] : windows_) {
-    // A window that begins before the first row belongs to its part.
+    // A window that starts before the first row belongs to the first interval.
     const std::int64_t at = std::max(window * width() / length_ns, first);
     rows[static_cast<std::size_t>(at - first)] += static_cast<double>(n);
   }
@@ -75,7 +75,7 @@ std::vector<RateProfile::Span> RateProfile::parts() const {
     const std::int64_t from = std::max(at, first_ns_);
     at += length;
     const std::int64_t duration = std::max<std::int64_t>(std::min(at, end) - from, 1);
-    // A short rest tells no rate of its own.
+    // A short remainder has too few rows to estimate a rate, so merge it with its neighbor.
     if (!all.empty() && std::min(duration, all.back().length_ns) < length / 10) {
       all.back().length_ns += duration;
       all.back().rows += rows;
@@ -139,7 +139,8 @@ std::vector<RateStep> RateProfile::steps() const {
       hour_rows[hour(s)] += s.rows;
       length[hour(s)] += static_cast<double>(s.length_ns);
     }
-    // The file may begin and end within a day, so a day has what is usual for the hours it has.
+    // The first and last day may be partial, so compare each day with the typical rows of the hours
+    // that it covers.
     const auto typical_rows = [&](const Span& s) {
       return hour_rows[hour(s)] / length[hour(s)] * static_cast<double>(s.length_ns);
     };
@@ -153,7 +154,7 @@ std::vector<RateStep> RateProfile::steps() const {
     }
     return steps;
   }
-  // Parts that differ by no more than chance and bursts explain are one step.
+  // Merge parts whose difference is explained by Poisson noise and burstiness.
   double index = 1;
   for (const Dispersion& d : dispersions()) index = std::max(index, d.index);
   Span now = all.front();
@@ -178,15 +179,15 @@ std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
   const std::int64_t part = part_ns();
   const double rate = static_cast<double>(rows_) / static_cast<double>(last_ns_ - first_ns_ + 1);
   for (const std::int64_t window : kWidths) {
-    // Rounded times tell nothing about shorter windows.
+    // Windows near or below the timestamp resolution carry no information.
     if (window < width() || window < 2 * rounded_to_ns() || window > part / 10) continue;
     if (static_cast<double>(window) * rate < 0.5) continue;
     const auto windows_per_part = static_cast<std::size_t>(part / window);
     const std::vector<double> rows = rows_per_interval(window);
-    // The first and the last window are cut short.
+    // The first and last window are truncated, so they are skipped.
     std::vector<double> indices;
     const auto dof = static_cast<double>(windows_per_part - 1);
-    // Second and third cumulant of the rate over its mean, summed over the parts.
+    // Second and third cumulant of rate / mean, summed over the parts.
     double second = 0;
     double third = 0;
     for (std::size_t from = 1; from + windows_per_part < rows.size(); from += windows_per_part) {
@@ -202,15 +203,15 @@ std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
         cubes += off * off * off;
       }
       indices.push_back(squares / (mean * dof));
-      // A Poisson number adds to the cumulants of its mean what is taken away here.
+      // Subtract the Poisson contribution to get the cumulants of the underlying rate.
       const double variance = squares / dof;
       cubes *= (dof + 1) / (dof * (dof - 1));
       second += (variance - mean) / (mean * mean);
       third += (cubes - 3 * variance + 2 * mean) / (mean * mean * mean);
     }
     if (static_cast<double>(indices.size()) * dof < 50) continue;
-    // The median leaves out the parts in which the rate changes for good. That of a chi-squared
-    // number is a little below its mean (Wilson and Hilferty).
+    // The median ignores parts that contain a lasting rate change. The median of a chi-squared
+    // variable is slightly below its mean (Wilson and Hilferty), which is corrected for.
     const auto middle = indices.begin() + static_cast<std::ptrdiff_t>(indices.size() / 2);
     std::ranges::nth_element(indices, middle);
     const double below_mean = std::pow(1 - 2 / (9 * dof), 3);
@@ -224,10 +225,10 @@ std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
   return all;
 }
 
-// With bursts whose lengths are exponential, the index of windows of length w is 1 + a (1 - (1 -
-// exp(-w / t)) / (w / t)). Here t is the time after which the rate has forgotten what it was, and a
-// is twice its variance times t over its mean (Fischer and Meier-Hellstern, The Markov-modulated
-// Poisson process cookbook, 1993).
+// With exponential phase lengths, the index of dispersion for windows of length w is
+// 1 + a (1 - (1 - exp(-w / t)) / (w / t)), where t is the correlation time of the rate and
+// a = 2 t variance / mean of the rate (Fischer and Meier-Hellstern, The Markov-modulated Poisson
+// process cookbook, 1993).
 bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Bursts& bursts) {
   const auto significant = [](const RateProfile::Dispersion& d) {
     return d.index > 1.1 + 5 * d.uncertainty;
@@ -243,7 +244,7 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
     double above = 0;
     double below = 0;
     for (const auto& d : all) {
-      // Relative errors count, so that wide windows do not outweigh the others.
+      // Minimize the relative error, so that wide windows do not dominate.
       const double g = shape(static_cast<double>(d.window_ns), t) / d.index;
       above += g * (d.index - 1) / d.index;
       below += g * g;
@@ -260,9 +261,10 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
     best_a = a;
   }
   if (!(best_a > 0)) return false;
-  const double variance = best_a / (2 * rate.per_second * 1e-9 * best_t);  // over the mean squared
-  // The skewness says which part of the time has bursts. It is seen in windows that are shorter
-  // than these, and the widest of them have the least noise.
+  // Relative to the squared mean.
+  const double variance = best_a / (2 * rate.per_second * 1e-9 * best_t);
+  // The skewness determines the fraction of time spent in bursts. It is visible only in windows
+  // shorter than a burst, and the widest of those is the least noisy.
   double skew = 0;
   for (const RateProfile::Dispersion& d : all) {
     if (static_cast<double>(d.window_ns) < best_t / 2 || &d == &all.front()) skew = d.skew;

@@ -11,8 +11,8 @@
 
 namespace shardsim::workloads {
 
-/// Counts the rows of a file by their times, in any order and in constant memory: in windows of a
-/// width that grows with the file.
+/// A histogram of a file's rows over time. Accepts rows in any order and uses constant memory, by
+/// widening its windows as the file grows.
 class RateProfile {
  public:
   void add(std::int64_t time_ns) {
@@ -27,35 +27,37 @@ class RateProfile {
   std::uint64_t rows() const { return rows_; }
   std::int64_t first_ns() const { return first_ns_; }
   std::int64_t last_ns() const { return last_ns_; }
-  /// The unit to which nearly all times are rounded.
+  /// The timestamp resolution: the unit of which nearly all timestamps are multiples.
   std::int64_t rounded_to_ns() const;
 
-  /// A part of the time with its rows.
+  /// A time interval and its row count.
   using Span = FileFacts::Part;
-  /// Cuts the time into parts: hours, or shorter ones if the file is short. The first and the last
-  /// part end with the file.
+  /// Splits the file's time span into intervals ("parts"): hours, or shorter ones for a short file.
+  /// The first and last are truncated to the span.
   std::vector<Span> parts() const;
-  /// The part with the highest rate, of those that are not cut short.
+  /// The interval with the highest rate, ignoring truncated ones.
   Span busiest() const;
 
-  /// When the most rows come of all times that are so long: its first window.
+  /// The start of the interval of this length that contains the most rows.
   std::int64_t busiest(std::int64_t length_ns) const;
-  /// How many rows come in this time, to a window.
+  /// The number of rows in this interval, to the precision of one window.
   double rows_in(std::int64_t from_ns, std::int64_t length_ns) const;
 
-  /// The rate in steps: one for all parts() that follow each other and differ by chance alone. If
-  /// the file covers days, each hour is a step. It has the rate of its day, times what this hour
-  /// usually has of a day: single hours have too few rows to tell theirs from chance.
+  /// The rate as a step function. Consecutive parts() with no significant difference are merged. If
+  /// the file covers three days or more, each hour is a step whose rate is the day's rate times the
+  /// typical share of that hour of day, because single hours have too few rows for a reliable
+  /// estimate.
   std::vector<RateStep> steps() const;
 
-  /// How much the number of rows in a window varies.
+  /// The burstiness of the row counts at one window width.
   struct Dispersion {
     std::int64_t window_ns{};
-    double index{};        ///< variance over mean within a part, the median of all; Poisson has 1
-    double uncertainty{};  ///< its standard error, if rows come independently
-    double skew{};         ///< the skewness of the rate behind the numbers of rows
+    /// Index of dispersion (variance / mean), median over all parts; 1 for Poisson.
+    double index{};
+    double uncertainty{};  ///< standard error of `index` under Poisson arrivals
+    double skew{};         ///< skewness of the underlying rate
   };
-  /// For windows of several widths, from some ten rows a window up to a tenth of a part.
+  /// One entry per window width, from half a row per window up to a tenth of a part.
   std::vector<Dispersion> dispersions() const;
 
   static constexpr std::array<std::int64_t, 11> kWidths{
@@ -76,30 +78,30 @@ class RateProfile {
   std::vector<double> rows_per_interval(std::int64_t length_ns) const;
 
   std::map<std::int64_t, std::uint64_t> windows_;
-  std::array<std::uint64_t, kWidths.size() + 1>
-      divisible_counts_{};  ///< times by how many widths divide them
+  /// Timestamps by the number of kWidths that divide them.
+  std::array<std::uint64_t, kWidths.size() + 1> divisible_counts_{};
   std::size_t width_index_{};
   std::int64_t last_window_{};   ///< the window of the last row
-  std::uint64_t* last_count_{};  ///< the number of its rows
+  std::uint64_t* last_count_{};  ///< row count of that window
   std::uint64_t rows_{};
   std::int64_t first_ns_{};
   std::int64_t last_ns_{};
 };
 
-/// Bursts that vary the number of rows in a window as they vary in a file.
+/// Parameters of an on/off process that reproduces the burstiness of a file.
 struct Bursts {
-  Duration on{};       ///< the mean length of a burst
-  Duration off{};      ///< and that of the time between two
-  double off_ratio{};  ///< the rate between bursts over the rate within
+  Duration on{};       ///< mean burst length
+  Duration off{};      ///< mean pause between two bursts
+  double off_ratio{};  ///< rate between bursts / rate within bursts
 };
-/// Fits the process `on_off` with exponential lengths to the dispersions. Returns false if rows
-/// come as independently as one can tell. `rate` is the rate at which the file has them.
+/// Fits the `on_off` process with exponential phase lengths to the dispersions. Returns false if
+/// the arrivals do not differ significantly from Poisson. `rate` is the file's mean rate.
 bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Bursts& bursts);
 
-/// Reads the steps of a rate from a table with the columns `time` and `rate`. Its times count from
-/// the first row, which is the start of the run: they are dates, numbers of seconds, or durations
-/// such as 90min. `path` locates the file that messages call `name`. Throws UsageError, or
-/// RunError if the file can't be read.
+/// Reads rate steps from a table with the columns `time` and `rate`. Times are dates, seconds, or
+/// durations such as 90min, and count from the first row, which is the start of the run. `path`
+/// locates the file; messages call it `name`. Throws UsageError, or RunError if the file can't be
+/// read.
 std::vector<RateStep> read_rate_steps(const std::string& path, const std::string& name);
 
 }  // namespace shardsim::workloads

@@ -19,8 +19,8 @@ std::int64_t RoundedTimes::next(RequestId request) {
     rows_left_ = count_rows_at_next_time();
     interval_left_ = 1;
   }
-  // After the earliest of n uniform moments, the fraction of the interval that remains is
-  // distributed as the n-th root of a uniform number.
+  // After the earliest of n uniform arrivals, the remaining fraction of the interval is distributed
+  // as the n-th root of a uniform variable.
   const double draw = portable::exponential(stream_.bits({.request = request.value}).a);
   interval_left_ *= portable::exp(-draw / static_cast<double>(rows_left_--));
   return static_cast<std::int64_t>((1 - interval_left_) * static_cast<double>(resolution_ns_));
@@ -33,7 +33,7 @@ void RoundedTimes::rewind() {
 }
 
 std::uint64_t RoundedTimes::count_rows_at_next_time() {
-  // The previous call has read the first row of this time already.
+  // The previous call has already read the first row with this timestamp.
   std::uint64_t rows = time_ns_ < 0 ? 0 : 1;
   TraceRow row;
   for (;;) {
@@ -51,7 +51,7 @@ std::uint64_t RoundedTimes::count_rows_at_next_time() {
       case TraceReader::Found::end:
         lookahead_.rewind();
         time_ns_ = -1;
-        // There is no valid row: the file has changed since it was summarised.
+        // `rows` is 0 only if the file has changed since it was summarized.
         return std::max<std::uint64_t>(rows, 1);
     }
   }
@@ -59,8 +59,8 @@ std::uint64_t RoundedTimes::count_rows_at_next_time() {
 
 namespace {
 
-/// Turns a RunError of `f` into a UsageError. Before the run begins, an unreadable file is a
-/// mistake of the user, just like a mistake in the config.
+/// Converts a RunError thrown by `f` to a UsageError: before the run starts, an unreadable file is
+/// a user error like a config error.
 template <class F>
 auto rethrow_as_usage_error(F&& f) {
   try {
@@ -161,7 +161,7 @@ std::int64_t Replay::loop_period_ns() const {
   const std::int64_t span = rounded_time(summary_.last_ns) - rounded_time(summary_.first_ns);
   const std::int64_t gap =
       summary_.rows > 1 ? span / static_cast<std::int64_t>(summary_.rows - 1) : 0;
-  // The interval that was rounded to the last time belongs to the lap.
+  // The period includes the interval that the last timestamp stands for.
   if (rounded_) return span + std::max(gap, summary_.resolution_ns);
   // If all rows have the same time, the trace repeats every second.
   return span > 0 ? span + gap : 1'000'000'000;
@@ -203,7 +203,7 @@ bool Replay::next(Request& request) {
 bool Replay::next_in_repeated_part(Request& request) {
   const std::int64_t part_ns = replayed_ns();
   request.id = RequestId{next_id_};
-  // A whole lap without a request means that the part is empty.
+  // A whole pass without a request means that the repeated part is empty.
   for (int pass = 0; pass < 2; ++pass) {
     for (TraceRow row; next_row(row);) {
       const std::int64_t offset = rounded_time(row.time_ns) - from_ns_;
@@ -221,7 +221,8 @@ bool Replay::next_in_repeated_part(Request& request) {
   return false;
 }
 
-/// Makes `row` the next request, `recorded_ns` of the trace's time after the start of the run.
+/// Turns `row` into the next request. `recorded_ns` is its offset from the run's start, in trace
+/// time.
 void Replay::schedule(const TraceRow& row, double recorded_ns, Request& request) {
   ++next_id_;
   const double start = std::min(recorded_ns / config_.trace.speed, 4e18);
@@ -241,7 +242,7 @@ void Replay::fill(const TraceRow& row, Request& request) {
                  .position = KeySketch::position_of(row.key, summary_.common_prefix)};
   request.detail() = request.key;
   if (!row.page.empty()) {
-    // The page must be another key than the row's own, even if both have the same text.
+    // The page key must differ from the row's key, even if both have the same text.
     request.detail() = {.hash = XXH64(row.page.data(), row.page.size(), 0),
                         .position = ~request.key.position};
   }
@@ -295,7 +296,7 @@ std::optional<Duration> Replay::length() const {
   const std::int64_t left_ns = loop_period_ns() - (from_ns_ - rounded_time(summary_.first_ns));
   const double left = std::min(static_cast<double>(left_ns) / config_.trace.speed, 9e18);
   const Duration length{static_cast<std::int64_t>(left)};
-  // A run that begins at the busiest time is meant to take a part of the trace.
+  // A run that starts at the busiest interval is meant to replay only part of the trace.
   return config_.trace.from == TraceFrom::busiest ? std::min(length, run_) : length;
 }
 

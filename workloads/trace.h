@@ -12,24 +12,22 @@
 
 namespace shardsim::workloads {
 
-/// Spreads the requests of a trace whose times were rounded. If k rows share a time, their requests
-/// come at k independent, uniformly random moments of the interval that was rounded to this time,
-/// in the order of the rows. Poisson arrivals behave so when only their number in each interval is
-/// known. Even gaps would hide the queues that independent clients cause.
+/// Jitters the requests of a trace with coarse timestamps. If k rows share a timestamp, their
+/// requests arrive, in row order, at k independent uniform times within the interval that the
+/// timestamp stands for. This is the distribution of Poisson arrivals given their count per
+/// interval. Even spacing would hide the queueing that independent clients cause.
 ///
-/// A second reader reads ahead to count the rows with the same time, so that memory is constant
-/// however many there are.
+/// A second reader looks ahead to count the rows with the same timestamp, so memory is constant.
 class RoundedTimes {
  public:
   /// `resolution_ns` is the length of the interval.
   RoundedTimes(const TraceReader& rows, std::int64_t resolution_ns, std::uint64_t seed);
 
-  /// The start of the interval that a recorded time stands for. The few rows with a finer time than
-  /// the others are rounded as these are.
+  /// Rounds a timestamp down to the start of its interval. This also rounds the few rows with a
+  /// finer timestamp than the rest.
   std::int64_t rounded(std::int64_t time_ns) const { return time_ns - time_ns % resolution_ns_; }
-  /// Returns how long after its rounded() time the request comes: 0 to `resolution_ns`. Call it for
-  /// every valid row, in order, from the start of the trace. After the end of the trace it starts
-  /// again.
+  /// Returns the request's offset from its rounded() time: 0 to `resolution_ns`. Call it for every
+  /// valid row, in order, from the start of the trace. Wraps around at the end of the trace.
   std::int64_t next(RequestId request);
   /// Starts again with the first row.
   void rewind();
@@ -40,30 +38,30 @@ class RoundedTimes {
   TraceReader lookahead_;
   std::int64_t resolution_ns_;
   RandomStream stream_;
-  std::int64_t time_ns_{-1};   ///< time of the row that was read ahead last; -1 at the start
-  std::uint64_t rows_left_{};  ///< rows with the current time that are still to come
-  double interval_left_{};     ///< fraction of the interval that is left for them
+  std::int64_t time_ns_{-1};   ///< timestamp of the last lookahead row; -1 at the start
+  std::uint64_t rows_left_{};  ///< remaining rows with the current timestamp
+  double interval_left_{};     ///< fraction of the interval that remains for those rows
 };
 
-/// A trace, and where requests get what the trace has no column for.
+/// A trace, and the distributions that stand in for its missing columns.
 struct ReplayConfig {
   TraceConfig trace{};
   MixConfig mix{};              ///< operations, if the trace has no column for them
   Sizes value_size{};           ///< value sizes, if the trace has no column for them
   ScanLength scan_length{};     ///< lengths of scans; no trace has a column for them
-  std::uint32_t multi_keys{1};  ///< keys of a request for several; only the first is in the trace
+  std::uint32_t multi_keys{1};  ///< keys per multi-key request; only the first is in the trace
 };
 
-/// Replays a trace as an open loop. The time from the start of the run to a request is the time
-/// from the first row of the trace to the request's row, divided by `speed`. If rows share a time,
-/// RoundedTimes spreads them. With `loop`, the trace starts again one mean gap after its end. A run
-/// may also begin at the busiest time, and pass over all rows before it. The constructor reads the
-/// file to learn its keys, and sorts its rows if they are not in order; then the run replays them.
+/// Replays a trace as an open loop. A request starts at its row's offset from the first row,
+/// divided by `speed`. RoundedTimes jitters rows that share a timestamp. With `loop`, the trace
+/// restarts one mean inter-arrival time after its end. A run may also start at the busiest interval
+/// and skip all earlier rows. The constructor scans the file to collect its keys, and sorts the
+/// rows if necessary.
 ///
-/// The placement strategy's hash function makes a key's hash from its text. A key's position in key
-/// order is made of the eight bytes after the prefix that all keys share. The last key of a scan is
-/// estimated from a sample of positions. Memory is constant, and requests cause no allocation. The
-/// constructor throws UsageError for faults in the file.
+/// A key's hash is the placement strategy's hash of its text. Its position in key order is the
+/// eight bytes after the prefix common to all keys. The last key of a scan is estimated from a
+/// sample of positions. Memory is constant, and requests do not allocate. The constructor throws
+/// UsageError for a malformed file.
 class Replay final : public Workload {
  public:
   /// `path` locates the file; messages use the name that the config gives it.
@@ -91,11 +89,11 @@ class Replay final : public Workload {
   Duration spread_over() const override { return Duration{rounded_ ? summary_.resolution_ns : 0}; }
 
  private:
-  /// Learns what is in the trace, and sorts its rows if they are not in order.
+  /// Summarizes the trace, and sorts its rows if they are not in time order.
   TraceSummary scan_and_sort(const WorkloadInput& input);
-  /// Finds the speed that gives the trace its peak rate, and the busiest time.
+  /// Derives the replay speed from `peak_rate`, and the start time from `from`.
   void resolve_speed_and_start();
-  /// The time of the trace that the run takes.
+  /// The length of trace time that the run, or its repeated part, covers.
   std::int64_t replayed_ns() const;
   std::string describe_replayed_part() const;
   bool next_row(TraceRow& row);
@@ -127,7 +125,7 @@ class Replay final : public Workload {
   RandomStream size_stream_;
   RandomStream scan_stream_;
   RandomStream zone_stream_;
-  double configured_speed_{};  ///< as the config says; a peak rate changes that of `config_`
+  double configured_speed_{};  ///< `speed` before scaling to `peak_rate`
   std::int64_t from_ns_{};     ///< the recorded time at which the run begins
   std::uint64_t next_id_{};
   std::uint64_t loops_{};

@@ -29,14 +29,14 @@ enum class BadRows : std::uint8_t { error, skip };
 struct TraceConfig {
   std::string file{};
   TraceFormat format{TraceFormat::csv};
-  /// Whether the config names columns; if not, the trace has no header, and the columns of
+  /// Whether the config names columns. If not, the trace has no header and uses the column order of
   /// Twitter's cache traces.
   bool has_columns{false};
   TraceColumns columns{};
   TimeUnit time_unit{TimeUnit::s};
   EqualTimes equal_times{EqualTimes::spread};
   double speed{1};
-  Rate peak_rate{0};  ///< requests a second in the trace's busiest time; 0: `speed` counts
+  Rate peak_rate{0};  ///< target rate in the trace's busiest interval; 0: use `speed` alone
   TraceFrom from{TraceFrom::start};
   bool loop{false};
   BadRows bad_rows{BadRows::error};

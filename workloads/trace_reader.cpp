@@ -19,8 +19,8 @@ constexpr std::array<std::string_view, 7> kTwitterColumns{
 constexpr std::array<std::string_view, 5> kUnitNames{"seconds", "milliseconds", "microseconds",
                                                      "nanoseconds", "days"};
 
-// A server writes a line after its answer, but with the time of the request: lines may come late by
-// as much as this.
+// A web server logs a request after replying, but with the arrival time, so lines may be out of
+// order by up to this much.
 constexpr std::int64_t kMaxWebLogDelayNs = 60'000'000'000;
 constexpr double kMaxTraceValueBytes = 0x1p40;
 
@@ -30,7 +30,7 @@ bool equals_ignoring_ascii_case(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](char x, char y) { return lower(x) == lower(y); });
 }
 
-/// What a sorted row has besides its time and its texts.
+/// The fixed-size header of a serialized row; the key, client and page strings follow it.
 struct SortedRowHeader {
   std::int64_t value_size{-1};
   std::uint32_t key{};
@@ -91,7 +91,7 @@ void TraceReader::open() {
   if (!config_.has_columns && !web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
     columns_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
-    times_.learn("0");  // they are numbers, also those that look like the date 20240301
+    times_.learn("0");  // force numeric timestamps, even for values like 20240301
     return;
   }
   const std::vector<std::string> names = named_columns(config_.columns);

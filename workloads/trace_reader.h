@@ -19,9 +19,9 @@
 
 namespace shardsim::workloads {
 
-/// A valid row. Its texts are valid until the next row is read.
+/// A parsed row. Its string views are valid until the next row is read.
 struct TraceRow {
-  /// The time in the trace; whether it counts from 1970 or from elsewhere depends on the trace.
+  /// The row's timestamp; the epoch depends on the trace.
   std::int64_t time_ns{};
   std::string_view key{};
   std::string_view client{};               ///< empty if the trace has no client column
@@ -34,15 +34,15 @@ struct TraceRow {
 /// allocates. Blank lines are skipped. Traces in Twitter's column order have no quotes, and their
 /// keys may contain commas.
 ///
-/// Operations have the system's own names, or memcached's: get and gets are get; set, add, replace,
-/// append, prepend, cas, incr, decr and delete are put. Case does not matter.
-/// Throws RunError if the file can't be read, and UsageError if its header lacks a configured
-/// column, or if nothing in a column tells which of two meanings a time or a size has.
+/// Operation names are the system's own or memcached's, case-insensitive: get and gets map to get;
+/// set, add, replace, append, prepend, cas, incr, decr and delete map to put. Throws RunError if
+/// the file can't be read, and UsageError if the header lacks a configured column or if the format
+/// of a time or size column is ambiguous.
 class TraceReader {
  public:
   TraceReader(const TraceConfig& config, const std::string& path,
               std::span<const Operation> operations);
-  /// Another reader of the same rows, from the first one on.
+  /// Opens an independent reader of the same rows, positioned at the first row.
   TraceReader(const TraceReader& other);
   TraceReader& operator=(const TraceReader&) = delete;
 
@@ -52,10 +52,10 @@ class TraceReader {
   const std::string& problem() const { return problem_; }
   void rewind();
 
-  /// Whether the rows that were read stand in order of time.
+  /// Whether the rows read so far are in time order.
   bool in_order() const { return in_order_; }
-  /// Sorts the rows by time, and leaves out the bad ones from then on. If all times went down, rows
-  /// of one time are reversed, too.
+  /// Sorts the rows by time and drops the bad ones. If the timestamps never increased, rows with
+  /// equal timestamps are reversed too.
   void sort();
 
   /// How many line items were merged into the row before them (TraceColumns::order_id). Valid once
@@ -66,7 +66,7 @@ class TraceReader {
   bool has_value_sizes() const { return columns_.value_size.has_value(); }
   /// Whether the times count from 1970.
   bool has_dates() const { return web_log() || times_.since_1970(); }
-  /// How the file was read, for people: "UTF-16, semicolons".
+  /// A human-readable description of the file format: "UTF-16, semicolons".
   std::string layout() const;
 
  private:
@@ -112,19 +112,20 @@ class TraceReader {
   std::string operation_names_;
   std::vector<OperationAlias> operation_aliases_;
   std::unique_ptr<TableReader> table_;  ///< absent if the trace has no header
-  std::unique_ptr<LineReader> lines_;   ///< of a trace without a header
+  std::unique_ptr<LineReader> lines_;   ///< used if the trace has no header
   std::shared_ptr<const SortedRecords> sorted_;
-  std::unique_ptr<SortedRecords::Reader> sorted_rows_;  ///< absent as long as rows are not sorted
+  std::unique_ptr<SortedRecords::Reader> sorted_rows_;  ///< null until sort() is called
   ColumnIndices columns_{};
   TimeColumn times_;
   NumberColumn sizes_;
-  std::array<std::string_view, 7> headerless_fields_{};  ///< of a line without a header
+  /// Fields of the current line if there is no header.
+  std::array<std::string_view, 7> headerless_fields_{};
   std::span<const std::string_view> fields_{};
   std::uint64_t line_{};
   std::int64_t last_time_ns_{};
   bool in_order_{true};
-  bool time_increased_{};  ///< whether a row is later than the one before it
-  Order order_{};          ///< of the last valid row
+  bool time_increased_{};  ///< whether any row was later than its predecessor
+  Order order_{};          ///< the order of the last valid row
   std::uint64_t merged_in_pass_{};
   std::uint64_t merged_in_file_{};
   std::string problem_;

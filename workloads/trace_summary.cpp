@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kMaxBadRowMessages = 10;
 
-/// The units to which times are usually rounded, in ns.
+/// Common timestamp resolutions, in ns.
 constexpr std::array<std::int64_t, 13> kResolutions{86'400'000'000'000,
                                                     3'600'000'000'000,
                                                     60'000'000'000,
@@ -31,11 +31,11 @@ constexpr std::array<std::int64_t, 13> kResolutions{86'400'000'000'000,
                                                     10,
                                                     1};
 
-/// Finds the unit to which nearly all times are rounded.
+/// Finds the coarsest resolution that divides nearly all timestamps.
 class ResolutionDetector {
  public:
   void add(std::int64_t time_ns) {
-    // Each unit is a multiple of the next one, and most rows have the unit of the row before.
+    // Each resolution is a multiple of the next, and most rows have that of the previous row.
     while (time_ns % kResolutions[last_] != 0) ++last_;
     while (last_ > 0 && time_ns % kResolutions[last_ - 1] == 0) --last_;
     ++rows_[last_];
@@ -50,11 +50,12 @@ class ResolutionDetector {
   }
 
  private:
-  /// One row in so many may have a finer time than the others. If times are exact, nine in ten do.
+  /// One row in this many may have a finer timestamp than the rest. With exact timestamps, nine in
+  /// ten do.
   static constexpr std::uint64_t kRowsPerOutlier = 100;
 
-  std::array<std::uint64_t, kResolutions.size()>
-      rows_{};  ///< by the longest unit that divides them
+  /// Row counts by the coarsest resolution that divides the timestamp.
+  std::array<std::uint64_t, kResolutions.size()> rows_{};
   std::uint64_t total_{};
   std::size_t last_{};
 };
@@ -66,7 +67,7 @@ void rank_keys(TraceSummary& s) {
   };
   std::vector<Count> counts;
   for (const auto& [hash, word] : s.words) counts.push_back({word.count, hash});
-  // The order of the map, which differs between libraries, must not decide anything.
+  // Break ties by hash, so that ranks do not depend on the map's iteration order.
   std::ranges::sort(counts, [](const Count& a, const Count& b) {
     return a.count != b.count ? a.count > b.count : a.hash < b.hash;
   });
@@ -91,8 +92,8 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
   KeySketch sketch;
   std::vector<std::string> problems;
   TraceRow row;
-  // Most keys of a long trace are not among the first. These tables are small, so that this is
-  // found without a cache miss.
+  // Most keys of a long trace are not tracked. These tables are compact, so that a failed lookup
+  // causes no cache miss.
   NameNumbers numbers;
   std::vector<TraceSummary::Word> words;
   bool all_keys_tracked = true;

@@ -12,11 +12,13 @@
 
 namespace shardsim::workloads {
 
-/// What the first pass over a whole trace finds. It takes at most about 30 MB, however long the
-/// trace is, and reads a few million rows a second.
+/// Statistics from the first pass over a trace. The pass uses at most about 30 MB for any trace
+/// length, and reads a few million rows per second.
 struct TraceSummary {
-  /// The texts of this many keys, those that come first, are kept, cut at 64 characters.
+  /// Names (truncated to 64 characters) and counts are kept for this many keys, in order of first
+  /// appearance.
   static constexpr std::size_t kMaxTrackedKeys = 100'000;
+  /// A tracked key: its name and number of rows.
   struct Word {
     std::string text;
     std::uint64_t count{};
@@ -28,19 +30,19 @@ struct TraceSummary {
   std::int64_t first_ns{};
   std::int64_t last_ns{};
   bool equal_times{};  ///< whether some rows share a time
-  /// The unit to which the trace seems to round its times: a day, an hour, a minute, a second, or a
-  /// decimal fraction of a second. The longest one counts of which at least 99 in 100 times are
-  /// multiples, so that an odd row changes nothing. If all times are 0, this is the column's unit.
+  /// The apparent timestamp resolution: the largest of a day, an hour, a minute, a second or a
+  /// decimal fraction of a second that divides at least 99% of the timestamps, so that outliers do
+  /// not matter. If all timestamps are 0, this is the column's unit.
   std::int64_t resolution_ns{};
-  RateProfile rate{};  ///< only for `peak_rate`, `repeat_after` and the busiest time
+  RateProfile rate{};  ///< filled only for `peak_rate`, `repeat_after` and `from: busiest`
   double keys{};
   /// Length of the prefix that all keys share; see KeySketch::position_of.
   std::size_t common_prefix{};
   std::vector<std::uint64_t> sorted_positions{};
   std::vector<std::uint64_t> operations{};          ///< number of rows, by operation
   double value_bytes{};                             ///< the sum of all value sizes
-  std::unordered_map<std::uint64_t, Word> words{};  ///< the keys that come first, by Key::hash
-  /// The popularity of keys in the whole trace; empty if it has more than kMaxTrackedKeys keys.
+  std::unordered_map<std::uint64_t, Word> words{};  ///< the tracked keys, by Key::hash
+  /// Key popularity over the whole trace; empty if there are more than kMaxTrackedKeys keys.
   Popularity popularity{};
 
   // Compatibility aliases.

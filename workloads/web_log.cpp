@@ -38,22 +38,22 @@ bool is_address(std::string_view word) {
          inet_pton(AF_INET6, text.data(), &address) == 1;
 }
 
-/// Whether a word is a host with its port. Apache writes the virtual host so in front of the
-/// client: www.example.com:80 10.0.0.1.
+/// Whether a word has the form host:port, as the virtual host that Apache logs before the client:
+/// www.example.com:80 10.0.0.1.
 bool has_port(std::string_view word) {
   const std::size_t colon = word.rfind(':');
   return colon != word.npos && colon + 1 < word.size() &&
          word.find_first_not_of("0123456789", colon + 1) == word.npos && !is_address(word);
 }
 
-/// Finds the client in what stands before the time, and leaves what follows it: the identity and
-/// the user. Returns an empty word where that is not clear.
+/// Extracts the client from the text before the timestamp, and leaves the identity and the user in
+/// `text`. Returns an empty string if the client is ambiguous.
 std::string_view take_client(std::string_view& text) {
   const std::string_view first = take_word(text);
   if (first.ends_with(',')) {
     while (take_word(text).ends_with(',')) {
     }
-    if (is_address(first_word(text))) take_word(text);  // the last proxy, once more
+    if (is_address(first_word(text))) take_word(text);  // the last proxy, repeated
     return first.substr(0, first.size() - 1);
   }
   const std::string_view second = first_word(text);
@@ -61,8 +61,7 @@ std::string_view take_client(std::string_view& text) {
   if (second == "-") return virtual_host ? "" : first;
   const bool address = is_address(second);
   if (virtual_host || address) return address && is_address(first) ? "" : take_word(text);
-  // Four names may be a virtual host and its client, or a client whose user has a blank in his
-  // name.
+  // Four words are ambiguous: a virtual host and a client, or a user name that contains a space.
   const bool more = std::ranges::count(text, ' ') > 1;
   return more && !is_address(first) ? "" : first;
 }
@@ -78,7 +77,7 @@ bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
   const std::string_view user = front;
   if (host.empty() || identity.empty() || user.empty()) return false;
   std::size_t end = line.find('"');
-  // A quote is escaped by one backslash, but not by two, which are one.
+  // A quote is escaped if an odd number of backslashes precedes it.
   const auto escaped = [&] {
     std::size_t first = end;
     while (first > 0 && line[first - 1] == '\\') --first;

@@ -14,10 +14,10 @@ namespace shardsim::workloads {
 inline constexpr std::array<std::string_view, 7> kWebLogColumns{"host", "user",   "time", "method",
                                                                 "path", "status", "size"};
 
-/// Splits a line into these columns. The path ends before a question mark, and a missing size is 0.
-/// The host is the client, also behind a virtual host (www.example.com:80 10.0.0.1 - - [...) and at
-/// the front of the proxies that have passed the request on (10.0.0.1, 192.0.2.7 - - [...).
-/// Returns false if the line has another format, or if it doesn't tell who the client is.
+/// Splits a line into these columns. The path excludes the query string, and a missing size is 0.
+/// The host is the client, also after a virtual host (www.example.com:80 10.0.0.1 - - [...) and at
+/// the head of a proxy list (10.0.0.1, 192.0.2.7 - - [...). Returns false if the line has another
+/// format or the client is ambiguous.
 bool split_web_log(std::string_view line, std::span<std::string_view> fields);
 
 /// Converts a time such as "05/Jan/2024:10:00:00 +0000" to ns since 1970; nullopt if the text is

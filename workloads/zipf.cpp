@@ -17,8 +17,8 @@ double harmonic(double from, double to, double s) {
   // Adding the small terms first would be more precise, but by less than the promised error.
   for (; k <= to && k <= kDirect; k += 1) sum += weight(k, s);
   if (k > to) return sum;
-  // The sum from k to `to` by Euler and Maclaurin: the integral, half of both end terms, and two
-  // corrections by derivatives.
+  // Euler-Maclaurin for the sum from k to `to`: the integral, half of both end terms, and two
+  // derivative corrections.
   const double a = weight(k, s);
   const double b = weight(to, s);
   const double log_ratio = portable::log(to / k);

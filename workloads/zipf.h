@@ -9,14 +9,14 @@
 
 namespace shardsim::workloads {
 
-/// The sum of k^-s over k in (from, to], which is H(to, s) - H(from, s). Requires whole numbers
-/// from <= to, and s <= 10. The relative error is below 1e-9. It adds at most 64 terms and takes
-/// the rest from Euler and Maclaurin's formula.
+/// The sum of k^-s over k in (from, to], which is H(to, s) - H(from, s). Requires integers from <=
+/// to, and s <= 10. The relative error is below 1e-9. Sums at most 64 terms directly and the rest
+/// by the Euler-Maclaurin formula.
 double harmonic(double from, double to, double s);
 
-/// Draws ranks by Zipf's law, exactly: rank r of [0, n) has probability (r + 1)^-s / H(n, s). Takes
-/// any s >= 0 and n up to 1e10, and constant memory. A draw takes about 45 ns and, on average, at
-/// most 1.02 numbers of random bits.
+/// An exact Zipf sampler: rank r of [0, n) has probability (r + 1)^-s / H(n, s). Supports s >= 0
+/// and n up to 1e10 in constant memory. A draw takes about 45 ns and on average at most 1.02 random
+/// numbers.
 ///
 /// The method is rejection-inversion: it inverts the integral of x^-s and accepts the result by
 /// area. A cheap test (the squeeze) accepts most results at once. After a rejection it takes
@@ -38,7 +38,7 @@ class Zipf {
       if (accept(bits.a, rank) || accept(bits.b, rank)) return rank;
     }
   }
-  /// The exact probability of a rank, and that of all ranks below `ranks` together.
+  /// The exact probability of one rank, and the total probability of the first `ranks` ranks.
   double share(std::uint64_t rank) const;
   double top(double ranks) const { return harmonic(0, std::min(ranks, n_), s_) / total_; }
 
@@ -63,7 +63,7 @@ class Zipf {
     return log_x * portable::expm1_over((1 - s_) * log_x);
   }
   double inverse(double y) const {
-    // Rounding may make the argument 0; the answer is then larger than every rank.
+    // Rounding may make the argument 0; the result is then larger than every rank.
     const double w = std::max(1 + y * (1 - s_), 0x1p-53);
     // Unless s is close to 1, the plain formula is precise to 1e-13.
     const double log_x =

@@ -11,10 +11,9 @@ struct AdaptiveCapacitySettings {
   void describe(Fields&) {}
 };
 
-/// Lends the unused quota of some partitions to those that were throttled. It does so anew each
-/// second, in proportion to the units that each lacked in the last second. It never lends more than
-/// was unused, so the table stays within its own quota, and each partition within the limit of its
-/// hardware.
+/// Lends unused quota to throttled partitions. Boosts are recomputed every second, in proportion to
+/// each partition's deficit in the last second. It never lends more than was unused, so the table
+/// stays within its quota and each partition within its hardware limit.
 class AdaptiveCapacity final : public Mitigation, public CapacityRule {
  public:
   AdaptiveCapacity(const AdaptiveCapacitySettings&, const MitigationInput& input)

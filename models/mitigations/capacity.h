@@ -12,7 +12,7 @@
 
 namespace shardsim {
 
-/// Provisioned capacity of a table (DynamoDB): units a second, divided among its partitions.
+/// Provisioned capacity of a table (DynamoDB): units per second, divided among its partitions.
 struct CapacityConfig {
   Rate read_units{3000};
   Rate write_units{1000};
@@ -35,9 +35,9 @@ struct CapacityUnits {
   CapacityUnits operator*(double x) const { return {reads * x, writes * x}; }
 };
 
-/// Finds out whether more than half of a partition's requests ask for a single item. The majority
-/// vote of a second (Boyer and Moore, 1981) names the only item that it can be, and the next second
-/// counts that one.
+/// Detects whether one item gets more than half of a partition's requests. A majority vote (Boyer
+/// and Moore, 1981) over one second yields the only candidate, and the next second counts that
+/// candidate's requests.
 class DominantKeyDetector {
  public:
   void add(std::uint64_t item) {
@@ -47,12 +47,12 @@ class DominantKeyDetector {
     votes_ += item == candidate_ ? 1 : -1;
   }
   void end_second() {
-    // In the first second there is only the vote, which ends below the number of such requests.
+    // A new candidate has no count yet, but its votes are a lower bound on its requests.
     found_ = 2 * std::max(watched_requests_, votes_) > requests_;
     watched_ = candidate_;
     requests_ = watched_requests_ = votes_ = 0;
   }
-  /// Whether the last second had such an item.
+  /// Whether one item got the majority of the last second's requests.
   bool found() const { return found_; }
 
  private:
@@ -64,54 +64,53 @@ class DominantKeyDetector {
   bool found_{};
 };
 
-/// How much capacity one partition (an interval of the hash space) may use.
+/// The token buckets and usage of one partition (an interval of the hash space).
 struct Budget {
   /// The smallest hash of the partition, which ends where the next one begins.
   std::uint64_t first{};
-  CapacityUnits quota{};  ///< the partition's part of the table's quota, in units a second
-  CapacityUnits boost{};  ///< units a second that adaptive capacity lends to this partition
-  /// Units that requests may take now, including the unused ones of the last `burst`.
+  CapacityUnits quota{};  ///< the partition's share of the table's quota, in units/s
+  CapacityUnits boost{};  ///< units/s that adaptive capacity lends to this partition
+  /// Tokens available now, including unused ones from the last `burst`.
   CapacityUnits saved{};
-  CapacityUnits ceiling{};  ///< the units that the partition's hardware allows now
-  Time filled{};            ///< when `saved` and `ceiling` were last brought up to date
-  // The members below count what happens in the current second.
-  CapacityUnits wanted{};
-  CapacityUnits taken{};
+  CapacityUnits ceiling{};  ///< tokens of the bucket that models the hardware limit
+  Time filled{};            ///< when `saved` and `ceiling` were last refilled
+  // Usage in the current second.
+  CapacityUnits wanted{};  ///< units requested, admitted or not
+  CapacityUnits taken{};   ///< units consumed
   std::uint64_t throttled{};
   DominantKeyDetector single_item{};
-  std::uint32_t hot_rounds{};  ///< how many seconds in a row requests were throttled
+  std::uint32_t hot_rounds{};  ///< consecutive seconds with throttled requests
 };
 
-/// A rule that shifts capacity between partitions, once a second while requests come.
+/// A policy that shifts capacity between partitions. Runs once per second while requests arrive.
 class CapacityRule {
  public:
   virtual ~CapacityRule() = default;
-  /// The table calls this at the end of each second. `budgets` say how many units were wanted and
-  /// taken in that second, and how many requests were throttled.
+  /// Called at the end of each second. `budgets` hold the units requested and consumed in that
+  /// second, and the number of throttled requests.
   virtual void round(std::vector<Budget>& budgets) = 0;
 };
 
-/// Admits requests by token buckets (Elhemali et al., DynamoDB, USENIX ATC 2022, sections 4.1 to
-/// 4.3). A partition takes a request while it has units left: those of its quota, and the unused
-/// ones of the last `burst`. It never gives more than its hardware allows. The last request may
-/// take more units than are left, so that a request larger than a bucket passes; the debt is paid
-/// before the next one. The partitions of capacity are equal intervals of the hash space. They are
-/// independent of the placement's partitions: splitting one moves budget, but no data.
+/// Token-bucket admission control (Elhemali et al., DynamoDB, USENIX ATC 2022, sections 4.1 to
+/// 4.3). A partition admits requests while it has units left: its quota plus the unused units of
+/// the last `burst`, capped by its hardware limit. A request may overdraw the bucket, so that one
+/// larger than the bucket can pass; the debt is repaid before the next admission. Capacity
+/// partitions are equal intervals of the hash space, independent of the placement's partitions:
+/// splitting one moves budget, but no data.
 ///
-/// For each 4 KiB, a read takes half a read unit, or a whole one if it is strongly consistent,
-/// which it is not by default. For each 1 KiB, a write takes a write unit; an update counts with
-/// the whole item
+/// A read costs half a read unit per 4 KiB, or a whole unit if strongly consistent (not the
+/// default). A write costs one write unit per 1 KiB; an update is charged for the whole item
 /// (docs.aws.amazon.com/amazondynamodb/latest/developerguide/read-write-operations.html).
 class Capacity {
  public:
   explicit Capacity(const CapacityConfig& config);
 
-  /// Takes the units of a request and returns true. If too few are left, it takes none and returns
-  /// false: the request is throttled. `now` never decreases. A call takes O(log partitions), and
-  /// O(partitions) once a second.
+  /// Consumes the request's units and returns true, or consumes nothing and returns false if the
+  /// request is throttled. `now` must not decrease. Takes O(log partitions), plus O(partitions)
+  /// once per second.
   bool admit(const Key& key, const CapacityUnits& cost, Time now);
-  /// For requests that need capacity of several tables: whether admit() would return true, and
-  /// the part of it that takes the units.
+  /// The two halves of admit(), for requests that need capacity in several tables: the check, and
+  /// the consumption of the units.
   bool would_admit(const Key& key, const CapacityUnits& cost, Time now);
   void take(const Key& key, const CapacityUnits& cost) { take(budget_of(key), cost); }
   static double read_units(Bytes size, bool consistent = true) {
@@ -119,8 +118,7 @@ class Capacity {
   }
   static double write_units(Bytes size) { return units(size, 1024); }
 
-  /// Adds a rule, which acts after those that were added before. The rule must live as long as
-  /// requests come.
+  /// Adds a rule, which runs after those added earlier. The rule must outlive the last request.
   void add(CapacityRule& rule) { rules_.push_back(&rule); }
   const CapacityConfig& config() const { return config_; }
   const std::vector<Budget>& budgets() const { return budgets_; }
@@ -137,7 +135,7 @@ class Capacity {
   void end_second(Time now);
 
   CapacityConfig config_;
-  std::vector<Budget> budgets_;  ///< in ascending order of their first hashes
+  std::vector<Budget> budgets_;  ///< sorted by Budget::first
   std::vector<CapacityRule*> rules_;
   Time second_ends_;
   CapacityCounters counters_{};

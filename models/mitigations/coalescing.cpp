@@ -13,12 +13,12 @@ struct CoalescingSettings {
   void describe(Fields&) {}
 };
 
-/// Turns reads of the same key that are under way at the same time from one client zone into one
-/// read (single-flight). The first read goes on, and the others wait for its answer, even if that
-/// is a failure. A read that begins after a write was acknowledged may join a read that began
-/// before it; such stale answers are counted. If no answer ever comes, the waiting clients notice
-/// by their own time-outs. When they try again, they don't join a read at the node that has just
-/// failed: the first of them begins a new read at another node, which the others join.
+/// Merges concurrent reads of one key from one client zone into a single read (single-flight). The
+/// first read is forwarded, and the others wait for its reply, even if that is a failure. A read
+/// that starts after a write was acknowledged may join a read that started before the write; such
+/// stale reads are counted. If no reply arrives, the waiting clients time out on their own. Their
+/// retries do not join a read at the node that just failed: the first retry starts a new read at
+/// another node, and the others join that one.
 class Coalescing final : public Mitigation {
  public:
   Coalescing(const CoalescingSettings&, const MitigationInput& input)
@@ -41,7 +41,7 @@ class Coalescing final : public Mitigation {
       state->failed = state->flight->asked;
       state->flight = nullptr;
     }
-    // A client that has waited for the read of another one does not know its node.
+    // A client that waited on another client's read does not know which node failed.
     Attempt routed = attempt;
     if (routed.number > 0 && routed.failed == kNoNode) routed.failed = state->failed;
     Flight* flight = state->flight;
@@ -60,7 +60,7 @@ class Coalescing final : public Mitigation {
     std::coroutine_handle<> process{};
     Follower* next{};
   };
-  /// A read under way, and who else waits for it, in the order in which they came.
+  /// An in-flight read and its followers, in arrival order.
   struct Flight {
     Time begun{};
     NodeId asked{kNoNode};
@@ -69,10 +69,10 @@ class Coalescing final : public Mitigation {
     Follower* first{};
     Follower** last{&first};
   };
-  /// The latest reads of a key. This is kept while one is under way, or if one has failed.
+  /// Per-key state, kept while a read is in flight or after one has failed.
   struct KeyFlightState {
-    Flight* flight{};        ///< the read under way; null: none
-    NodeId failed{kNoNode};  ///< the node at which one has failed last
+    Flight* flight{};        ///< the in-flight read, or null
+    NodeId failed{kNoNode};  ///< the node at which a read last failed
   };
   struct FlightAwaiter {
     Flight* flight;
@@ -86,7 +86,7 @@ class Coalescing final : public Mitigation {
     void await_resume() const noexcept {}
   };
 
-  /// Whether a read has been under way for longer than clients wait.
+  /// Whether a read has been in flight for longer than the client timeout.
   bool overdue(const Flight& flight, const Attempt& attempt) const {
     return simulation_.now() - flight.begun >= attempt.context.deadline - attempt.sent;
   }
@@ -120,7 +120,7 @@ class Coalescing final : public Mitigation {
     finish_flight(flight, attempt.request);
     if (flight.answered) client.answer(flight.reply);
     for (Follower* f = flight.first; f != nullptr;) {
-      // `f` is in the frame of a process, which may end when it is answered.
+      // `f` lives in a coroutine frame that resume() may destroy.
       Follower* const next = f->next;
       f->process.resume();
       f = next;
@@ -141,7 +141,7 @@ class Coalescing final : public Mitigation {
     client.answer(reply);
   }
 
-  /// The parts of the first read's latency that fall into the last `wait` before its answer.
+  /// The components of the leading read's latency that fall into the last `wait` before its reply.
   static Reply::Parts latency_parts_during_wait(Reply::Parts parts, Duration wait) {
     // The parts of a failed request may not add up to its latency.
     Duration before = std::max(Duration{0}, parts.sum() - wait);

@@ -33,10 +33,9 @@ void FrontCacheSettings::describe(Fields& f) {
   if (keys == CachedKeys::all) f.without_effect("hot", "every key is kept (./keys)");
 }
 
-/// Gives the router of each client zone a cache of values, which drops the least recently used
-/// value when it is full. A read that misses fills the cache. When a write returns, its value is
-/// dropped from the cache of the writer's own zone only, so other zones may answer with an older
-/// value until the ttl ends. Such stale hits are counted.
+/// An LRU cache at the router of each client zone. A read miss fills the cache. A finished write
+/// invalidates its key only in the writer's zone, so other zones may serve a stale value until the
+/// TTL expires. Stale hits are counted.
 class FrontCache final : public Mitigation {
  public:
   FrontCache(const FrontCacheSettings& settings, const MitigationInput& input)
@@ -72,7 +71,7 @@ class FrontCache final : public Mitigation {
     }
   }
 
-  /// Reads of several keys pass the cache; writes drop what it has of them.
+  /// Multi-key reads bypass the cache; multi-key writes invalidate their keys.
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
     if (reads) return;
     for (const Key& key : keys) cache_of(attempt).erase(key);
@@ -116,7 +115,7 @@ class FrontCache final : public Mitigation {
     Join<Reply> answer{simulation_, 1};
     next_.serve(attempt, answer.branch());
     const Joined how = co_await answer.first();
-    // The value is dropped even if the write failed, since a failed write may have been stored.
+    // Invalidate even if the write failed, since a failed write may have been stored.
     cache_of(attempt).erase(attempt.request.key);
     if (how != Joined::reached) co_return;
     client.answer(answer.answers()[0]);

@@ -6,7 +6,7 @@ namespace shardsim {
 
 namespace {
 
-// The sketch is large enough that a count is wrong by at most an eighth of what makes a key hot.
+// Sized so that the count error is at most an eighth of the hot-key threshold.
 std::size_t hot_key_sketch_size(double share) { return static_cast<std::size_t>(8 / share) + 1; }
 
 }  // namespace

@@ -10,20 +10,20 @@
 
 namespace shardsim {
 
-/// What makes a key hot: its share of the requests of a window.
+/// The hot-key threshold: a min share of the requests in a time window.
 struct HotConfig {
   double share{0.01};
   Duration window{1'000'000'000};
   void describe(Fields& f);
 };
 
-/// Finds the keys that routers treat as hot, in the way of production systems. All routers feed one
-/// sketch (Space-Saving), and the heaviest keys of a window are hot during the next one.
+/// Online hot-key detection, as production systems do it. All routers feed one Space-Saving sketch,
+/// and the heavy hitters of one window are hot during the next.
 ///
-/// A key becomes hot when it has the configured share of a window's requests, and stays hot while
-/// it has half of that share. The sketch must also be certain of at least kMinRequests requests, so
-/// that a quiet window makes no key hot. A request takes O(1). Memory is allocated only while more
-/// keys are hot than ever before.
+/// A key becomes hot at the configured share of a window's requests, and stays hot down to half of
+/// that share. The sketch's lower bound on its count must also reach kMinRequests, so that a nearly
+/// idle window makes no key hot. A request takes O(1). Allocates only when the number of hot keys
+/// reaches a new maximum.
 class HotKeys {
  public:
   static constexpr std::uint64_t kMinRequests = 10;
@@ -38,7 +38,7 @@ class HotKeys {
     return hot_.find(key) != nullptr;
   }
   bool is_hot(const Key& key) const { return hot_.find(key) != nullptr; }
-  /// How many keys have become hot so far; one that cools off and comes back counts again.
+  /// How many times a key has become hot; a key that cools off and returns counts again.
   std::uint64_t found() const { return found_; }
   /// The keys that are hot in the current window.
   const std::vector<Key>& keys() const { return keys_; }

@@ -10,13 +10,14 @@ namespace {
 
 struct KeyCopiesSettings : SaltedSettings {};
 
-/// Keeps copies of a hot key's value under several names. A read asks one of the names at random; a
-/// write goes to all names, and returns when all have it.
+/// Hot-key replication: stores a hot key's value under several salted keys. A read goes to one of
+/// them at random; a write goes to all and completes when all have acknowledged it.
 ///
-/// When a key becomes hot, the next answer to a read is written to the other names. If a client's
-/// write has begun by then, it makes the copies itself, and is never overwritten. Until the copies
-/// are there, reads ask the key itself. When the key cools off, its copies are forgotten. Scans
-/// find only the key itself. A write counts as acknowledged when the key itself has it.
+/// When a key becomes hot, the value returned by the next read is written to the other salted keys.
+/// If a client write has started by then, that write creates the copies instead and is never
+/// overwritten. Until the copies exist, reads go to the original key. When the key cools off, its
+/// copies are dropped. Scans find only the original key. A write counts as acknowledged once the
+/// original key has it.
 class KeyCopies final : public Salted {
  public:
   KeyCopies(const KeyCopiesSettings& settings, const MitigationInput& input)
@@ -57,8 +58,8 @@ class KeyCopies final : public Salted {
     next_.serve(attempt, std::move(client));
   }
 
-  /// Copies are made by requests for a single key. Until they are there, several keys are read and
-  /// written as they are, and a write makes the key begin again to become hot.
+  /// Only single-key requests create copies. Until the copies exist, multi-key requests use the
+  /// original key, and a multi-key write restarts the key's promotion.
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
     Attempt one = attempt;
     const std::size_t key_count = keys.size();
@@ -80,8 +81,8 @@ class KeyCopies final : public Salted {
   }
 
  private:
-  /// The copies of a hot key. `promotion` numbers the times that keys became hot, to tell this one
-  /// from earlier ones.
+  /// The replication state of a hot key. `promotion` is a sequence number that distinguishes this
+  /// hot period from earlier ones.
   struct Copies {
     std::uint64_t promotion{};
     bool ready{};
@@ -110,8 +111,7 @@ class KeyCopies final : public Salted {
     c->written = true;
     return c->promotion;
   }
-  /// The copies that were made when the key became hot for this `promotion`; null if it has cooled
-  /// off since.
+  /// The key's state if it still belongs to `promotion`; null if the key has cooled off since.
   Copies* copies_if_current(const Key& key, std::uint64_t promotion) {
     Copies* c = copies_.find(key);
     return c != nullptr && c->promotion == promotion ? c : nullptr;

@@ -10,16 +10,16 @@
 
 namespace shardsim {
 
-/// A hash table with open addressing, of which at most half is full. A Value is small and default
-/// constructible. The table grows with the number of entries that it has at the same time, not with
-/// all that it ever had, so it allocates nothing in the steady state.
+/// An open-addressing hash table with a load factor of at most 1/2. Value must be small and default
+/// constructible. The table grows with the peak number of live entries, so it does not allocate in
+/// the steady state.
 template <class Value>
 class KeyMap {
  public:
   explicit KeyMap(std::size_t expected = 32)
       : slots_(std::bit_ceil(2 * expected + 2)), mask_(slots_.size() - 1) {}
 
-  /// How many bytes a map takes that was made for `expected` keys.
+  /// The size in bytes of a map constructed for `expected` keys.
   static double memory(std::size_t expected) {
     return static_cast<double>(std::bit_ceil(2 * expected + 2) * sizeof(Slot));
   }
@@ -48,8 +48,7 @@ class KeyMap {
   }
   /// Prefetches the memory that find() and add() will read.
   void prefetch(const Key& key) const { prefetch_line(&slots_[home_slot(key.hash)]); }
-  // Erasing an entry leaves no tombstone: the entries that follow move up into the gap if they may
-  // (Knuth, volume 3, 6.4, algorithm R).
+  // Backward-shift deletion, which leaves no tombstone (Knuth, volume 3, 6.4, algorithm R).
   void erase(const Key& key) {
     std::size_t hole = slot_index(key);
     if (!slots_[hole].occupied) return;

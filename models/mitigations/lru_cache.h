@@ -8,8 +8,7 @@
 
 namespace shardsim {
 
-/// A cache that keeps the `entries` keys that were used last. O(1) a call; allocates nothing after
-/// its construction.
+/// An LRU cache of `entries` keys. Every call takes O(1), and none allocates after construction.
 class LruCache {
  public:
   struct Entry {
@@ -26,15 +25,15 @@ class LruCache {
     return static_cast<double>(entries * sizeof(Node)) + KeyMap<std::uint32_t>::memory(entries);
   }
 
-  /// The key's entry, which counts as used now; null if the key is not in the cache.
+  /// Returns the key's entry and marks it most recently used; null on a miss.
   const Entry* use(const Key& key) {
     const std::uint32_t* at = index_.find(key);
     if (at == nullptr) return nullptr;
     move_to_front(*at);
     return &nodes_[*at].entry;
   }
-  /// Keeps an entry, which counts as used now. If the cache is full, it replaces the entry that was
-  /// unused for longest.
+  /// Inserts or updates an entry and marks it most recently used. If the cache is full, evicts the
+  /// least recently used entry.
   void put(const Key& key, const Entry& entry) {
     if (const std::uint32_t* at = index_.find(key); at != nullptr) {
       nodes_[*at].entry = entry;
@@ -62,7 +61,7 @@ class LruCache {
   struct Node {
     Key key{};
     Entry entry{};
-    /// The key used just before this one; for a free node, the next free node.
+    /// The next less recently used node; for a free node, the next free node.
     std::uint32_t next{kNone};
     std::uint32_t previous{kNone};
   };
@@ -102,8 +101,8 @@ class LruCache {
   std::size_t capacity_;
   KeyMap<std::uint32_t> index_;
   std::vector<Node> nodes_;
-  std::uint32_t first_{kNone};  ///< the key used last
-  std::uint32_t last_{kNone};   ///< the key that was unused for longest
+  std::uint32_t first_{kNone};  ///< most recently used
+  std::uint32_t last_{kNone};   ///< least recently used
   std::uint32_t free_{kNone};
 };
 

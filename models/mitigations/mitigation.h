@@ -22,30 +22,30 @@ namespace shardsim {
 class Capacity;
 class CapacityRule;
 
-/// The newest version of a key that a client was told is stored, and when the client was told.
-/// Version 0 means that no write was acknowledged.
+/// The newest version of a key that was acknowledged to a client, and the time of the
+/// acknowledgment. Version 0 means that no write was acknowledged.
 struct Acknowledged {
   std::uint64_t version{};
   Time at{};
 };
 
-/// A step on the way of an attempt from its client to the nodes, and of the answer back to the
-/// client. The last step is the system itself.
+/// One stage of the middleware chain between clients and nodes: attempts pass down the chain and
+/// replies pass back. The last stage is the system itself.
 class RouterStep {
  public:
   virtual ~RouterStep() = default;
   /// Begins to serve an attempt, as System::serve() does. `attempt` is copied if it is kept.
   virtual void serve(const Attempt& attempt, Join<Reply>::Branch client) = 0;
-  /// The node that was asked for the last attempt that came by; of several nodes, the last one.
+  /// The node that the most recent attempt was sent to; the last one if there were several.
   virtual NodeId asked() const { return kNoNode; }
-  /// Whether this step reads a salted key under all of its names if Request::names asks for it.
+  /// Whether this stage can read all salted variants of a key in one request (Request::names).
   virtual bool reads_names() const { return false; }
-  /// The newest acknowledged version of a key, by the name that clients use.
+  /// The newest acknowledged version of a key, given in its unsalted form.
   virtual Acknowledged acknowledged(const Key& key) const = 0;
 };
 
-/// The difference between the answers that clients got and those that the store counted. Clients
-/// get more answers if a cache has hits, and fewer if one request was sent in several parts.
+/// Corrections that turn the store's counters into what clients observed. Clients see more replies
+/// than the store if a cache has hits, and fewer if a request fans out into several.
 struct ClientView {
   std::int64_t reads{};
   std::int64_t writes{};
@@ -55,7 +55,7 @@ struct ClientView {
   Duration staleness{};
 };
 
-/// What a mitigation is built from, besides its own settings.
+/// The dependencies of a mitigation, besides its own settings.
 struct MitigationInput {
   Simulation& simulation;
   RouterStep& next;
@@ -68,9 +68,11 @@ struct MitigationInput {
   Capacity* capacity{};
 };
 
-/// A remedy against hot keys or hot partitions, in one run. It is either a step at the clients'
-/// routers or a rule of the table's capacity. One object serves all routers, and keeps what a
-/// router knows by itself for each client zone. By default, a mitigation lets all requests pass.
+/// A mitigation of hot keys or hot partitions, such as caching, request coalescing, salting or
+/// adaptive capacity. It acts either as a RouterStep, which may answer, rewrite or fan out requests
+/// before they reach the store, or as a CapacityRule, which shifts provisioned capacity between
+/// partitions. One object serves all routers of a run and keeps router-local state per client zone.
+/// The default implementation forwards every request.
 class Mitigation : public RouterStep {
  public:
   explicit Mitigation(const MitigationInput& input)
@@ -86,8 +88,8 @@ class Mitigation : public RouterStep {
   }
   NodeId asked() const override { return next_.asked(); }
   Acknowledged acknowledged(const Key& key) const override { return next_.acknowledged(key); }
-  /// Requests for several keys pass serve(), and their coordinator calls this. It replaces the keys
-  /// by the names that must be read or written instead.
+  /// Multi-key requests pass through serve() unchanged, and their coordinator calls this instead.
+  /// Replaces `keys` with the salted keys that must be read or written.
   virtual void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) {
     static_cast<void>(keys);
     static_cast<void>(attempt);
@@ -99,11 +101,12 @@ class Mitigation : public RouterStep {
   const ClientView& seen() const { return seen_; }
 
  protected:
-  /// What a request does to its key. One for several keys counts as a scan, which passes.
+  /// The request's access type. Multi-key requests count as scans, which mitigations forward.
   Access access(const Request& request) const {
     const Operation& operation = operations_[request.operation.index()];
     return operation.several ? Access::scan : operation.access;
   }
+  /// Adjusts the number of reads (or, below, writes) that clients observed by `n`; see ClientView.
   void saw_reads(std::int64_t n, const Request& request) {
     seen_.reads += n;
     seen_.bytes_read += n * request.value_size.count;
@@ -112,8 +115,8 @@ class Mitigation : public RouterStep {
     seen_.writes += n;
     seen_.bytes_written += n * request.written_size().count;
   }
-  /// Counts a read that was answered with `version` though `newest` was acknowledged before it
-  /// began.
+  /// Counts a stale read if `version` is older than `newest`, the version acknowledged before the
+  /// read began.
   void count_if_stale(std::uint64_t version, const Acknowledged& newest) {
     if (version >= newest.version) return;
     ++counters_.stale_reads;
@@ -127,11 +130,11 @@ class Mitigation : public RouterStep {
   std::span<const Operation> operations_;
 };
 
-/// What a mitigation does with the requests for a key, as far as its settings say it before a run.
+/// A static estimate, from the settings alone, of how a mitigation spreads one key's requests.
 struct Treatment {
-  double names{1};   ///< how many keys share the requests; infinite where routers answer some
-  double reads{1};   ///< how many keys a read asks
-  double writes{1};  ///< how many keys a write writes
+  double names{1};   ///< salted keys that share the load; infinite if routers answer some requests
+  double reads{1};   ///< keys accessed per read
+  double writes{1};  ///< keys written per write
 };
 
 /// One element of /store/mitigations in a config: a mitigation's settings, from which it is built.
@@ -140,26 +143,26 @@ class MitigationFactory {
   virtual ~MitigationFactory() = default;
   virtual void describe(Fields& fields) = 0;
   virtual std::unique_ptr<Mitigation> build(const MitigationInput& input) const = 0;
-  /// About how many bytes the mitigation will take, if that grows with its settings.
+  /// Estimated memory use in bytes, if it grows with the settings.
   virtual double memory(std::uint32_t zones, double keys) const {
     static_cast<void>(zones);
     static_cast<void>(keys);
     return 0;
   }
-  /// For how long a request decides what becomes of later ones; nullopt where a run can't leave out
-  /// time, since the mitigation learns from all requests. See SampleRules.
+  /// How long a request can affect later ones. nullopt if the mitigation's state depends on all
+  /// requests, so that the run can't be sampled. See SampleRules.
   virtual std::optional<Duration> effects_last() const { return {}; }
-  /// What becomes of the requests for a key that has this share of all requests.
+  /// How the requests for a key with this share of the traffic are spread.
   virtual Treatment treatment(double share) const {
     static_cast<void>(share);
     return {.names = std::numeric_limits<double>::infinity()};
   }
 };
 
-/// What a mitigation works on: where requests go, or what a partition may take.
+/// Where a mitigation hooks in: request routing, or the capacity of partitions.
 enum class MitigationSeam : std::uint8_t { router, capacity };
 
-/// A mitigation as the config knows it.
+/// The registry entry of a mitigation.
 struct MitigationKind {
   std::string_view name;     ///< the name in configs, e.g. "front_cache"
   std::string_view summary;  ///< one line that says what the mitigation does

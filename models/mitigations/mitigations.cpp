@@ -21,8 +21,8 @@ std::span<const MitigationKind* const> built_in_mitigations() {
 
 namespace {
 
-// Requests that are under way at the end of the warm-up may be counted by the store alone, or by
-// the mitigations alone, so the sum could be negative.
+// A request in flight at the end of the warm-up may be counted by only the store or only the
+// mitigations, so the sum can be negative.
 std::uint64_t add_clamped_to_zero(std::uint64_t count, std::int64_t by) {
   const auto sum = static_cast<std::int64_t>(count) + by;
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, sum));
@@ -43,7 +43,7 @@ void MitigationsConfig::describe(Fields& f) {
              [this](std::size_t index, std::size_t kind) -> Fields::Describe {
                if (index >= factories_.size()) factories_.resize(index + 1);
                KindAndFactory& entry = factories_[index];
-               // The factories have the settings that were read, so a second visit must keep them.
+               // The factories hold the parsed settings, so a second visit must keep them.
                if (entry.kind != kind || !entry.factory) {
                  entry = {kind, built_in_mitigations()[kind]->make()};
                }

@@ -14,14 +14,14 @@ namespace shardsim {
 
 class Cluster;
 
-/// The mitigations that come with the simulator, in the order of kinds.inc.
+/// The built-in mitigations, in the order of kinds.inc.
 ///
 /// To add a mitigation `foo`, define `const MitigationKind mitigation::foo` in foo.cpp beside this
 /// file, and add the line `MITIGATION(foo)` to kinds.inc.
 std::span<const MitigationKind* const> built_in_mitigations();
 
-/// The settings `/store/mitigations` and `/store/capacity`. Requests pass the mitigations in the
-/// order of the list; capacity limits the requests that a partition takes.
+/// The settings `/store/mitigations` and `/store/capacity`. Requests pass through the mitigations
+/// in list order; capacity limits the requests that a partition admits.
 class MitigationsConfig {
  public:
   MitigationsConfig();
@@ -29,11 +29,11 @@ class MitigationsConfig {
   bool any() const { return !chosen_.empty(); }
   bool limits_capacity() const { return has_capacity_; }
   const CapacityConfig& capacity() const { return capacity_; }
-  /// The longest of MitigationFactory::effects_last(); nullopt where one has none.
+  /// The maximum of MitigationFactory::effects_last(); nullopt if any mitigation returns nullopt.
   std::optional<Duration> effects_last() const;
-  /// About how many bytes all mitigations will take together.
+  /// Estimated memory use of all mitigations, in bytes.
   double memory(std::uint32_t zones, double keys) const;
-  /// What all mitigations together do with the requests for a key that has this share of them.
+  /// The combined Treatment of a key with this share of the traffic.
   Treatment treatment(double share) const;
 
  private:
@@ -53,18 +53,18 @@ class MitigationsConfig {
 /// The configured mitigations in one run.
 class Mitigations : public CountedByCluster {
  public:
-  /// `end` is the last step of an attempt's way: the system itself.
+  /// `end` is the last stage of the chain: the system itself.
   Mitigations(const MitigationsConfig& config, Cluster& cluster, RouterStep& end,
               std::span<const Operation> operations, double keys, std::uint64_t seed);
 
-  /// The first step of an attempt; null if there is no mitigation at the routers.
+  /// The first stage of the chain; null if no mitigation acts at the routers.
   RouterStep* first() { return first_; }
   /// The capacity of the table; null if there is no limit.
   Capacity* capacity() { return capacity_.get(); }
   void report(SystemReport& report) const;
-  /// Adds to the store's counters what clients saw differently.
+  /// Applies the ClientView corrections to the store's counters.
   static void correct(SystemReport& report, const ClientView& seen);
-  /// Replaces the keys of a request for several; see Mitigation::spread().
+  /// Rewrites the keys of a multi-key request; see Mitigation::spread().
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) {
     for (const auto& step : steps_) step->spread(keys, attempt, reads);
   }

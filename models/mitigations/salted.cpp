@@ -72,7 +72,7 @@ Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t fir
   const bool reads = access(attempt.request) == Access::read;
   Join<Reply> all{simulation_, part_count};
   const Time sent = simulation_.now();
-  // No part of a retry is sent to a node that has failed any part of the attempt before.
+  // All parts of a retry avoid a node that failed a part of the previous attempt.
   attempt.failed = kNoNode;
   for (std::uint32_t i = first; attempt.number > 0 && i < settings_.salts; ++i) {
     const NodeId node = pending_node(attempt.request, i);

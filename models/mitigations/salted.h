@@ -16,14 +16,14 @@ struct SaltedSettings {
   SaltedKeys keys{SaltedKeys::hot};
   HotConfig hot{};
   void describe(Fields& f);
-  /// Under how many names a key is kept that has this share of the requests.
+  /// The number of salted variants of a key with this share of the traffic; 1 if it is not salted.
   double names(double share) const {
     return keys == SaltedKeys::all || share >= hot.share ? salts : 1;
   }
 };
 
-/// The base of mitigations that keep a key under several names. It makes the names, finds hot keys,
-/// and sends a request under all names of a key.
+/// Base class of mitigations that store a key under several salted keys ("names"). Derives the
+/// salted keys, detects hot keys, and fans a request out to all salted keys.
 class Salted : public Mitigation {
  public:
   static constexpr std::uint32_t kMaxSalts = 64;
@@ -34,18 +34,18 @@ class Salted : public Mitigation {
         hot_(settings.hot),
         salt_stream_(input.seed, Purpose::salt) {}
 
-  /// The i-th name of a key; name 0 is the key itself. A salt goes in front of the key, so the
-  /// names are far apart both by hash and in key order.
+  /// The i-th salted key; salt 0 gives the key itself. The salt acts as a prefix, so salted keys
+  /// are far apart both by hash and in key order.
   static Key name(const Key& key, std::uint32_t i, std::uint32_t salts);
 
   // Compatibility aliases.
   static constexpr std::uint32_t kMostSalts = kMaxSalts;
 
  protected:
-  /// The attempt with the key's i-th name, and with random draws of its own.
+  /// A copy of the attempt for the i-th salted key, with its own random draws.
   Attempt with_salt(const Attempt& attempt, std::uint32_t i) const;
-  /// The attempt with one of the key's names, chosen at random. It keeps its random draws. `i` is
-  /// the number of the key in a request for several.
+  /// A copy of the attempt for a random salted key, with the same random draws. `i` is the key's
+  /// index in a multi-key request.
   Attempt with_random_salt(const Attempt& attempt, std::size_t i = 0) const;
   /// Counts the request, and returns whether its key is treated as hot.
   bool treat_as_hot(const Attempt& attempt);
@@ -53,13 +53,14 @@ class Salted : public Mitigation {
   struct Gathered {
     Reply reply{};
     bool answered{};
-    std::uint32_t stored{};  ///< how many answers were no failures
-    std::uint32_t stale{};   ///< how many of these answers were stale
-    /// The sum of the staleness of these answers; `reply` has the greatest one.
+    std::uint32_t stored{};  ///< number of successful replies
+    std::uint32_t stale{};   ///< number of successful replies that were stale
+    /// Total staleness of those replies; `reply` has the maximum.
     Duration staleness{};
   };
-  /// Sends the attempt under the names from `first` on and waits for all answers. The version is
-  /// the newest of a read, the oldest of a write, so that a copy is never older than its write.
+  /// Sends the attempt to the salted keys from `first` on and waits for all replies. The resulting
+  /// version is the newest for a read and the oldest for a write, so that no copy is older than the
+  /// acknowledged version.
   Task<Gathered> scatter_gather(Attempt attempt, std::uint32_t first);
 
   const SaltedSettings settings_;
@@ -70,10 +71,10 @@ class Salted : public Mitigation {
   Task<Gathered> ask_all(Attempt a, std::uint32_t first) { return scatter_gather(a, first); }
 
  private:
-  /// Sends one part of an attempt. If the same part of an earlier attempt has failed, or has got no
-  /// answer yet, another node is asked.
+  /// Sends one part (one salted key) of an attempt. Avoids the node at which the same part of an
+  /// earlier attempt failed or is still pending.
   Process send_part(Attempt part, Join<Reply>::Branch all);
-  /// The node that has not served a part of a request yet, as far as that is known.
+  /// A part of a request that has not succeeded yet, and the node it was sent to.
   struct PendingPart {
     std::uint64_t part{};
     NodeId node{kNoNode};
@@ -82,12 +83,12 @@ class Salted : public Mitigation {
     return request.id.value * settings_.salts + i + 1;
   }
   PendingPart& pending_slot(std::uint64_t part) { return pending_parts_[part % kMaxPendingParts]; }
-  /// kNoNode if the part was served, or if a later one has taken its place.
+  /// kNoNode if the part succeeded, or if a later part has overwritten its slot.
   NodeId pending_node(const Request& request, std::uint32_t i);
 
   HotKeys hot_;
-  /// A much later part takes the place of one that nobody has served, so that requests that fail
-  /// for good cost no memory.
+  /// Pending parts live in a fixed table in which later parts overwrite older ones, so that
+  /// permanently failed requests do not leak memory.
   static constexpr std::size_t kMaxPendingParts = std::size_t{1} << 18;
   std::vector<PendingPart> pending_parts_ = std::vector<PendingPart>(kMaxPendingParts);
   RandomStream salt_stream_;

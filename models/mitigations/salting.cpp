@@ -10,11 +10,11 @@ namespace {
 
 struct SaltingSettings : SaltedSettings {};
 
-/// Spreads a salted key's value over several names. A write, such as a counter's increment or a
-/// log's entry, goes to one of them at random, so a read must ask all of them. A key that was
-/// salted once stays salted, since its names hold parts of its value. If no other mitigation comes
-/// after this one, a coordinator asks for all names at once, in one message to each node. Scans do
-/// not find what lies under the other names.
+/// Write sharding: splits a key's value across several salted keys. A write, such as a counter
+/// increment or a log append, goes to one of them at random, so a read must scatter-gather over
+/// all. A key stays salted once it is, since each salted key holds part of its value. If this is
+/// the last mitigation in the chain, the coordinator reads all salted keys with one message per
+/// node. Scans find only the original key.
 class Salting final : public Salted {
  public:
   Salting(const SaltingSettings& settings, const MitigationInput& input)

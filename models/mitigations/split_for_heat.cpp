@@ -18,14 +18,13 @@ struct SplitForHeatSettings {
   }
 };
 
-/// When a partition has been throttled for long, this splits its hash interval in the middle. Each
-/// half has the hardware of a whole partition, but half of its quota, since the table's quota stays
-/// the same. So the hot half gains if hardware was short (or with adaptive_capacity), and loses if
-/// the quota was short.
+/// Splits the hash range of a persistently throttled partition in the middle. Each half has the
+/// hardware limit of a whole partition but half of the quota, since the table's quota is unchanged.
+/// So the hot half gains if the hardware limit was the bottleneck (or with adaptive_capacity), and
+/// loses if the quota was.
 ///
-/// A single hot key would gain nothing, since it always falls into one of the halves. So a
-/// partition is left as it is while more than half of its requests ask for one key. DynamoDB
-/// detects such partitions too and does not split them
+/// Splitting can't help a single hot key, which always falls into one half. So a partition is not
+/// split while one key gets more than half of its requests. DynamoDB does the same
 /// (www.usenix.org/conference/atc22/presentation/elhemali, section 4.4).
 class SplitForHeat final : public Mitigation, public CapacityRule {
  public:
@@ -38,7 +37,7 @@ class SplitForHeat final : public Mitigation, public CapacityRule {
       const Budget& b = budgets[i];
       if (b.hot_rounds >= settings_.after && !b.single_item.found()) split(budgets, i);
     }
-    counters_.acted = splits_;  // a split lasts, so those of the warm-up count, too
+    counters_.acted = splits_;  // splits persist, so those of the warm-up count too
   }
 
  private:

@@ -1,5 +1,5 @@
-// Look-ups of one copy among 100,000 nodes where any node can leave, with none and with a fifth of
-// the nodes removed at random, 20 epochs long, beside the loop of jump hash as in its paper.
+// Single-replica lookups among 100,000 nodes for strategies that can remove any node. 0%, 20% or
+// 90% of the nodes are removed at random over 20 epochs. The baseline is jump hash as in its paper.
 #include <benchmark/benchmark.h>
 
 #include <memory>
@@ -22,7 +22,7 @@ const std::vector<Key>& keys() {
   return all;
 }
 
-// `percent` of the nodes removed.
+// The placement after `percent` of the nodes have been removed.
 std::unique_ptr<Placement> placement_after_removals(const PlacementFactory& factory,
                                                     std::uint32_t percent) {
   PlacementInput input = cluster_of(kNodes);
@@ -30,7 +30,7 @@ std::unique_ptr<Placement> placement_after_removals(const PlacementFactory& fact
   const RandomStream stream{5, Purpose::test};
   for (std::uint32_t epoch = 1; epoch <= kEpochs && percent > 0; ++epoch) {
     std::erase_if(input.membership.members, [&](const Member& m) {
-      // Each node goes in an epoch of its own choice, or never.
+      // Each node is removed in a random epoch, or never.
       const auto removal_draw = below(stream.bits({.entity = m.node.value}).a, kEpochs * 100);
       return removal_draw < percent * kEpochs && removal_draw % kEpochs == epoch - 1;
     });

@@ -8,11 +8,11 @@
 #include <ctime>
 #include <vector>
 
-/// Parts of the reference programs that benchmarks compare the simulator with. These are written by
-/// hand, and process the same events with only a heap and a histogram.
+/// Building blocks of the baseline ("floor") programs that benchmarks compare the simulator with. A
+/// baseline processes the same events with only a heap and a histogram.
 namespace shardsim::floors {
 
-/// A textbook 4-ary heap. Events of the same time stay in their order.
+/// A textbook 4-ary heap. Events with equal times are popped in FIFO order.
 template <class Payload>
 struct BareHeap {
   struct Entry {
@@ -57,7 +57,7 @@ struct BareHeap {
   }
 };
 
-/// 128 buckets for each power of two of nanoseconds.
+/// A log-linear histogram with 128 buckets per power of two of nanoseconds.
 struct LogBuckets {
   std::vector<std::uint32_t> bins = std::vector<std::uint32_t>(64 * 128);
   void add(std::int64_t ns) {
@@ -85,8 +85,7 @@ inline std::int64_t exponential_ns(std::uint64_t bits, double mean_ns) {
   return static_cast<std::int64_t>(-mean_ns * std::log(unit_of(bits)));
 }
 
-/// Processor time of this thread in seconds: two programs that run in turn on a busy machine are
-/// compared by what they used.
+/// CPU time of this thread in seconds. Unlike wall time, it stays comparable on a busy machine.
 inline double processor_s() {
   timespec t{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);

@@ -1,7 +1,8 @@
-// Hold model: n events pend; each that fires schedules one more. Compare items_per_second of the
-// same run: plain/n and coroutine/n with floor/n, plain_spread/n with floor_spread/n. The engine is
-// as fast as the heap, or faster, at any n. Delays are up to a millisecond; those of `spread` lie
-// between a microsecond and a second, as network, work and time-outs do together.
+// The hold model: n events are pending, and each schedules one more when it fires. Compare
+// items_per_second within one run: plain/n and coroutine/n with the baseline floor/n, and
+// plain_spread/n with floor_spread/n. The engine should be at least as fast as the bare heap at any
+// n. Delays are up to 1 ms; with `spread` they range from 1 us to 1 s, like a mix of network
+// delays, service times and timeouts.
 #include <benchmark/benchmark.h>
 
 #include <cstdint>
@@ -20,7 +21,7 @@ struct Random {
   std::uint64_t state = 1;
   std::int64_t gap() {
     const std::uint64_t bits = floors::mixed(state += 0x9e3779b97f4a7c15u);
-    // As many delays between 1 and 2 us as between 500 ms and 1 s.
+    // Log-uniform: as many delays between 1 and 2 us as between 500 ms and 1 s.
     if (spread) return static_cast<std::int64_t>(1000 + (bits >> 54)) << (bits % 20);
     return static_cast<std::int64_t>(bits >> 44);  // up to about a millisecond
   }
@@ -90,7 +91,7 @@ void coroutine(benchmark::State& state) {
   state.SetItemsProcessed(state.iterations() * kBatch);
 }
 
-/// A new coroutine for each event, as a request's replica is: frame, one wait, end.
+/// Starts a new coroutine per event, like a replica request: allocate a frame, wait once, end.
 Process one_shot_process(Simulation& simulation, Random& random, std::uint64_t& left) {
   co_await simulation.delay(Duration{random.gap()});
   if (--left == 0) simulation.stop();

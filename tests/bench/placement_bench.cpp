@@ -1,7 +1,7 @@
-// Look-ups in every placement beside a plain loop of the same algorithm (textbook_placements.h), as
-// one table: nanoseconds of a look-up of one copy and of three in distinct racks, both sides in
-// turn and the best of some rounds each; bytes of the look-up structures; the time that a node's
-// leaving or joining takes to build the next epoch.
+// Compares lookups in every placement with a textbook implementation of the same algorithm
+// (textbook_placements.h). Prints one table: ns per lookup of one replica and of three in distinct
+// racks (best of several alternating rounds), the memory of the lookup structures, and the time to
+// build the next epoch after a node leaves.
 //   placement_bench [--nodes=10,1000] [STRATEGY ...]
 #include <fmt/format.h>
 
@@ -38,7 +38,7 @@ const std::vector<Key>& keys() {
   return all;
 }
 
-/// Looks `count` keys up from the one numbered `first` on.
+/// Looks up `count` keys, starting at index `first`.
 using LookupLoop = std::function<void(std::size_t first, std::size_t count)>;
 
 volatile std::uint32_t sink = 0;
@@ -56,7 +56,7 @@ LookupLoop lookup_loop(const Of& of) {
   };
 }
 
-/// The least nanoseconds a look-up of both, which take turns.
+/// The min ns per lookup of each implementation, over alternating rounds.
 std::pair<double, double> min_lookup_ns(const LookupLoop& ours, const LookupLoop& theirs,
                                         bool quick) {
   const auto time_of = [](const LookupLoop& work, std::size_t first, std::size_t count) {
@@ -64,7 +64,7 @@ std::pair<double, double> min_lookup_ns(const LookupLoop& ours, const LookupLoop
     work(first, count);
     return nanoseconds_since(start) / static_cast<double>(count);
   };
-  keys();  // drawn once, before any clock runs
+  keys();  // generate the keys before timing starts
   std::size_t count = 1;
   const double target_ns = quick ? 1e4 : 5e6;
   while (count < (1u << 18) && time_of(theirs, 0, count) * static_cast<double>(count) < target_ns) {
@@ -79,8 +79,8 @@ std::pair<double, double> min_lookup_ns(const LookupLoop& ours, const LookupLoop
   return {min_ours, min_theirs};
 }
 
-/// Called as a Placement is, by a virtual function that gives the same back, so that the algorithms
-/// differ and nothing else.
+/// Gives textbook implementations the same virtual call and return type as Placement, so that only
+/// the algorithms differ.
 class Baseline {
  public:
   virtual ~Baseline() = default;
@@ -104,13 +104,13 @@ std::pair<std::shared_ptr<const Baseline>, std::size_t> make_baseline(const Clus
   return {std::move(placement), bytes};
 }
 
-/// A strategy with its textbook twin.
+/// A strategy and its textbook baseline.
 struct Contender {
   const char* name;
-  const char* parts_setting;  ///< of how many parts; null where there are none
+  const char* parts_setting;  ///< the setting for the number of partitions or vnodes; may be null
   std::size_t (*parts)(std::uint32_t nodes);
   std::uint32_t max_nodes;
-  bool measure_removals;  ///< measured with a fifth and nine tenths of the nodes removed too
+  bool measure_removals;  ///< also measured with 20% and 90% of the nodes removed
   std::pair<std::shared_ptr<const Baseline>, std::size_t> (*make_baseline)(const Cluster& cluster);
 };
 
@@ -120,7 +120,8 @@ std::size_t redis_slots(std::uint32_t) { return 16384; }
 std::size_t sixteen_per_node(std::uint32_t nodes) {
   return std::max<std::size_t>(65536, 16 * nodes);
 }
-// Further copies of a range or of a directory's entry are elected among all nodes.
+// `range` and `directory` choose each partition's other replicas among all nodes, which is slow in
+// large clusters.
 std::size_t directory_partitions(std::uint32_t nodes) {
   return nodes <= 10'000 ? sixteen_per_node(nodes) : nodes;
 }
@@ -130,8 +131,9 @@ std::size_t maglev_table_size(std::uint32_t nodes) {
   return size;
 }
 
-// Ketama has 2^32 places, and Redis 16,384 slots. With a million nodes bounded loads were not built
-// after four minutes, and to elect them for a million partitions would take longer still.
+// Ketama has 2^32 ring positions, and Redis 16,384 slots. With a million nodes, building
+// bounded_load did not finish in four minutes, and choosing replicas for a million partitions would
+// take longer still.
 const Contender kContenders[] = {
     {"modulo", nullptr, no_partitions, 1'000'000, false, make_baseline<textbook::Modulo>},
     {"ring", "virtual_nodes", hundred_vnodes, 1'000'000, false, make_baseline<textbook::Ring>},
@@ -152,7 +154,7 @@ const Contender kContenders[] = {
      make_baseline<textbook::Slots>},
 };
 
-/// Any `percent` of the nodes, but for node 0.
+/// A random `percent` of the nodes, excluding node 0.
 std::vector<std::uint32_t> nodes_to_remove(std::uint32_t nodes, std::uint32_t percent) {
   const RandomStream stream{5, Purpose::test};
   std::vector<std::uint32_t> all(nodes - 1);
@@ -165,7 +167,7 @@ std::vector<std::uint32_t> nodes_to_remove(std::uint32_t nodes, std::uint32_t pe
   return all;
 }
 
-/// The placement once the leavers are gone, some at a time, and what building one more epoch took.
+/// The placement after removing `gone` over several epochs, and the ms to build one more epoch.
 std::pair<std::unique_ptr<Placement>, double> placement_after_removals(
     const PlacementFactory& factory, PlacementInput input, const std::vector<std::uint32_t>& gone) {
   std::unique_ptr<Placement> placement = factory.build(input);
@@ -223,7 +225,7 @@ int measure_all(int count, char** arguments) {
   bool quick = false;
   for (int i = 1; i < count; ++i) {
     const std::string_view text = arguments[i];
-    if (text.starts_with("--benchmark_min_time=")) {  // only to see that it works
+    if (text.starts_with("--benchmark_min_time=")) {  // smoke test only
       quick = true;
       sizes = {10, 1000};
     } else if (text.starts_with("--nodes=")) {

@@ -1,7 +1,7 @@
-// A thousand M/M/1 nodes under uniformly random routing: the product's clients, nodes and recorder
-// against a loop with a heap and a histogram, in turn, over the same arrivals and services; both
-// must end with the same sum of latencies. Compare ratio with 1: requests a second of processor
-// time, of the product over the floor's; at least 0.5 of it.
+// A thousand M/M/1 nodes with uniformly random routing. Runs the simulator's clients, nodes and
+// recorder alternately with a baseline loop (a heap and a histogram) on the same arrivals and
+// service times; both must give the same sum of latencies. `ratio` is requests per CPU second of
+// the simulator over the baseline; the target is at least 0.5.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -20,10 +20,10 @@ namespace {
 
 constexpr std::uint32_t kNodes = 1000;
 constexpr double kServiceNs = 100'000;
-constexpr double kGapNs = kServiceNs / kNodes / 0.8;  // each node is busy 0.8 of the time
+constexpr double kGapNs = kServiceNs / kNodes / 0.8;  // 80% utilization per node
 constexpr Duration kLength = 100ms;
 
-// The draws of a request, the same for both.
+// A request's random draws, shared by the simulator and the baseline.
 std::uint64_t bits(std::uint64_t request, std::uint64_t purpose) {
   return floors::mixed(0x9e3779b97f4a7c15u * (4 * request + purpose));
 }
@@ -36,7 +36,7 @@ std::int64_t service_of(std::uint64_t request) {
 std::uint64_t key_of(std::uint64_t request) { return bits(request, 3); }
 std::size_t node_of(std::uint64_t key) { return key % kNodes; }
 
-/// What a program did: must be the same of both.
+/// Totals that must be equal for the simulator and the baseline.
 struct RunTotals {
   std::uint64_t completed{};
   std::uint64_t latency_ns{};
@@ -67,7 +67,8 @@ class BaselineSimulator {
   }
 
  private:
-  floors::BareHeap<std::int64_t> queue_;  // payload: when the request came, or -1 for an arrival
+  // Payload: arrival time of a completing request, or -1 for an arrival.
+  floors::BareHeap<std::int64_t> queue_;
   std::uint64_t sequence_{};
   floors::LogBuckets latencies_;
 };
@@ -96,7 +97,7 @@ class Arrivals final : public Workload {
   Time at_{};
 };
 
-/// Serves each request at the node that it names.
+/// Serves each request at the node that its key hashes to.
 class Queues final : public System {
  public:
   explicit Queues(Simulation& simulation) : simulation_(simulation) {

@@ -1,11 +1,11 @@
-// thousand_nodes as `run` runs it with all its metrics, beside the floor of its events
-// (quorum_floor.h), in turn. Compare ratio with 1: requests a second of processor time, of the
-// product over the floor's; at least 0.6 of it. Orders on as many nodes take other numbers of
-// events, so theirs is the ratio of events a second.
+// Runs thousand_nodes with all metrics, as `run` does, alternately with a minimal baseline of the
+// same events (quorum_floor.h). `ratio` is requests per CPU second of the simulator over the
+// baseline; the target is at least 0.6. Orders have a different number of events per request, so
+// their ratio is of events per second.
 //
-// jobs/*: jobs of nodes (docs/model.md) that other systems simulate a second of processor time,
-// over those of thousand_nodes in the same run. Each has eight million or some more, so that
-// building the cluster weighs the same.
+// jobs/*: node jobs (docs/model.md) simulated per CPU second for other systems, relative to
+// thousand_nodes in the same run. Each config has eight million jobs or slightly more, so that
+// cluster setup has the same weight.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
@@ -39,7 +39,7 @@ ConfigFile thousand_nodes(const char* duration = "duration=1500ms") {
                      {.set = {"warmup=0s", duration}, .seed = {}}, built_in());
 }
 
-// Found by their ids, kept by customer and by time.
+// Orders are looked up by id, partitioned by customer, and indexed by time.
 constexpr const char* kOrders = R"({
   "system": "orders", "duration": "1500ms", "cluster": { "nodes": 1000 },
   "orders": { "order_ids": "with_shard", "by_time": "later", "time_shards": 64 },
@@ -48,7 +48,7 @@ constexpr const char* kOrders = R"({
                 "mix": { "place": 0.05, "get": 0.9, "update": 0.05 } }
 })";
 
-/// Requests and events, and the processor time that they took.
+/// Requests and events, and the CPU time that they took.
 struct Work {
   double requests{};
   double events{};
@@ -90,7 +90,7 @@ void orders_beside_floor(benchmark::State& state) {
 }
 BENCHMARK(orders_beside_floor)->Name("orders/thousand_nodes")->Unit(benchmark::kSecond);
 
-/// What nodes did, and the processor time that it took.
+/// Node jobs, and the CPU time that they took.
 struct Jobs {
   double count{};
   double s{};
@@ -105,14 +105,14 @@ struct Jobs {
   double per_s() const { return count / s; }
 };
 
-// Posts to 28 followers on average, and to a fifth of all users at most.
+// A post fans out to 28 followers on average, and to at most a fifth of all users.
 constexpr const char* kDeliveries = R"({
   "system": "feed", "cluster": { "nodes": 1000 }, "duration": "2s", "warmup": "0s",
   "feed": { "fan_out": "write" },
   "workload": { "arrivals": { "rate": "40k/s" },
                 "keys": { "count": "10M", "distribution": "uniform" }, "mix": { "post": 1 } }
 })";
-// Each is appended to a log, and counted once with the others of its client and second.
+// Each event is appended to a log and counted in one batch per client and second.
 constexpr const char* kEvents = R"({
   "system": "analytics", "cluster": { "nodes": 1000 }, "duration": "4s", "warmup": "0s",
   "analytics": { "salts": 8 },

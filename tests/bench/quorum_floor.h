@@ -44,16 +44,17 @@ struct FloorProcess {
   static inline FloorFrames frames{};
 };
 
-/// The bare events of a quorum store with N = 3 and R = W = 2, all replicas asked: client to
-/// coordinator, a job of 20 us there, to three replicas, a job at each, back, the second answer,
-/// back to the client. 11 events a request, as in the product; nothing else: no failures, no
-/// time-outs, no versions, no metrics by node. A coroutine a request and a replica.
+/// A minimal simulation of a quorum store with N = 3 and R = W = 2 that contacts all replicas:
+/// client to coordinator, a 20 us job there, fan-out to three replicas, a job at each, and the
+/// reply to the client after the second replica answers. It has 11 events per request, like the
+/// simulator, but no failures, timeouts, versions or per-node metrics. Each request and each
+/// replica request is one coroutine.
 ///
-/// Nodes have 4 servers and 128 tokens on a ring; gets take 200 us and 5% puts 300 us
-/// (exponential); keys are Zipf-like with exponent 0.8 over 1e9.
+/// Nodes have 4 cores and 128 vnodes on a ring. Gets take 200 us and the 5% puts 300 us
+/// (exponential). Keys are approximately Zipf with exponent 0.8 over 1e9 keys.
 class QuorumFloor {
  public:
-  /// `rate` is the number of requests a second of all nodes; `seconds` is simulated time.
+  /// `rate` is the cluster's total requests/s; `seconds` is simulated time.
   QuorumFloor(std::uint32_t nodes, double rate, double seconds)
       : nodes_(nodes), gap_ns_(1e9 / rate), end_(static_cast<std::int64_t>(seconds * 1e9)) {
     for (std::uint64_t token = 0; token < nodes * 128u; ++token) {
@@ -100,8 +101,7 @@ class QuorumFloor {
     void await_suspend(std::coroutine_handle<> h) const { floor.schedule(floor.now_ + ns, h); }
     void await_resume() const {}
   };
-  /// Serves in the order of arrival, so that the end of a job is known when it arrives. `after` is
-  /// the time that the answer travels.
+  /// FIFO service, so a job's end time is known on arrival. `after` is the reply's network delay.
   struct Serve {
     QuorumFloor& floor;
     Machine& machine;

@@ -1,5 +1,5 @@
-// What the recorder costs a request: offered() and finished() together, over keys that are all
-// distinct (each replaces a counter of the sketch), few, or Zipf-like; and its parts alone.
+// The recorder's cost per request (offered() plus finished()) with distinct keys (each evicts a
+// sketch counter), few keys, or Zipf-like keys; and the cost of its components alone.
 #include <benchmark/benchmark.h>
 
 #include <cmath>

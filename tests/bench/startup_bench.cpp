@@ -1,6 +1,6 @@
-// What a run costs before its first event, and in memory: time until the first simulated moment,
-// and the process's peak resident memory so far. At most 3 s and 2 GiB for billion_keys (ten
-// thousand nodes), 0.1 s for a thousand nodes. Run one at a time, since the peak is the process's:
+// Startup cost of a run: time until the first simulated event, and peak resident memory. The
+// targets are 3 s and 2 GiB for billion_keys (10,000 nodes), and 0.1 s for 1,000 nodes. Run one
+// benchmark at a time, since peak memory is per process:
 //   startup_bench --benchmark_filter=billion_keys
 #include <benchmark/benchmark.h>
 #include <sys/resource.h>
@@ -49,8 +49,8 @@ void measure(benchmark::State& state, const std::string& config, const ConfigOve
       benchmark::Counter(peak_bytes(), benchmark::Counter::kDefaults, benchmark::Counter::kIs1024);
 }
 
-/// Reads the config, builds its run, and ends it at the first moment that is told of: 5 ns after
-/// the start.
+/// Reads the config, builds the run, and stops it at the first progress report, 5 ns after the
+/// start.
 void start_up(benchmark::State& state, const std::string& config) {
   RunOptions options;
   options.progress = [](const RunProgress&) { throw StopAtFirstProgress{}; };

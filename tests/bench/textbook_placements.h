@@ -16,14 +16,13 @@
 #include "sim/cluster/types.h"
 #include "sim/engine/random.h"
 
-/// Simple implementations of placements, to compare the speed of look-ups in models/placement with.
-/// Nodes have equal weights, and copies are in distinct racks, of which there are enough. Nodes may
-/// have any numbers and be in any rack, so an algorithm that counts nodes from 0 looks them up in a
-/// list.
+/// Simple placement implementations, as baselines for the lookup speed of models/placement. Nodes
+/// have equal weights, and replicas go to distinct racks, of which there are enough. Node ids and
+/// racks may be arbitrary, so an algorithm that numbers nodes from 0 looks them up in a list.
 namespace shardsim::textbook {
 
 inline constexpr std::uint32_t kRacks = 12;
-using Point = std::pair<std::uint64_t, std::uint32_t>;  ///< place, node
+using Point = std::pair<std::uint64_t, std::uint32_t>;  ///< ring position, node
 
 struct NodeAndRack {
   NodeId node{};
@@ -37,8 +36,7 @@ struct Cluster {
   std::size_t parts{};                ///< number of virtual nodes, slots or partitions
 };
 
-/// Goes through an endless sequence of indices of nodes, and takes the first nodes in distinct
-/// racks.
+/// Takes the first nodes in distinct racks from an endless sequence of node indices.
 class DistinctRackChooser {
  public:
   explicit DistinctRackChooser(const Cluster& c) : copies_(c.copies) {
@@ -71,7 +69,7 @@ inline std::uint64_t mixed(std::uint64_t z) {
   return z ^ (z >> 33);
 }
 
-/// Returns a new hash for each attempt to place a copy, beginning with the key's own.
+/// Chooses replicas by rehashing: the first attempt uses the key's hash, each later one a new hash.
 template <class NodeOf>
 ReplicaSet choose_by_rehashing(const DistinctRackChooser& racks, std::uint64_t hash,
                                const NodeOf& node_of) {
@@ -124,7 +122,7 @@ class Jump {
   std::uint32_t nodes_;
 };
 
-/// All nodes for each copy: the highest draw in a rack that has none yet.
+/// For each replica, scans all nodes for the highest score in a rack that has no replica yet.
 class Rendezvous {
  public:
   explicit Rendezvous(const Cluster& c) : copies_(c.copies) {
@@ -157,7 +155,7 @@ class Rendezvous {
   std::vector<NodeAndRack> list_;
 };
 
-/// The paper's arrays A, K, L and W, with twice as many buckets as nodes.
+/// AnchorHash with the paper's arrays A, K, L and W, and twice as many buckets as nodes.
 class Anchor {
  public:
   explicit Anchor(const Cluster& c) : racks_(c), working_(2 * c.nodes) {
@@ -197,7 +195,7 @@ class Anchor {
   std::vector<std::uint32_t> a_, k_, l_, w_;
 };
 
-/// Probes until a bucket of a power of two works, a bit each.
+/// DxHash: rehashes until it hits a live bucket in a bitmap whose size is a power of two.
 class Dx {
  public:
   explicit Dx(const Cluster& c)
@@ -218,7 +216,7 @@ class Dx {
   std::vector<bool> alive_;
 };
 
-/// Jump, and a hash map of what was removed.
+/// MementoHash: jump hash plus a hash map of the removed buckets.
 class Memento {
  public:
   explicit Memento(const Cluster& c) : racks_(c), size_(c.nodes) {
@@ -266,7 +264,7 @@ inline std::vector<Point> random_points(std::uint32_t nodes, std::uint64_t per_n
   return points;
 }
 
-/// A walk along sorted points from a binary search on.
+/// A consistent-hash ring: binary search, then a clockwise walk over the sorted points.
 class Ring {
  public:
   explicit Ring(const Cluster& c) : Ring(random_points(c.nodes, c.parts), c) {}
@@ -303,7 +301,7 @@ class Ketama : public Ring {
   }
 };
 
-/// A binary search a probe, then the nearest of what the probes come to, one after the other.
+/// One binary search per probe; replicas are the successors nearest to any probe, in order.
 class MultiProbe {
  public:
   explicit MultiProbe(const Cluster& c) : racks_(c), points_(random_points(c.nodes, 1)) {}
@@ -335,7 +333,7 @@ class MultiProbe {
   std::vector<Point> points_;
 };
 
-/// The paper's table, then the slots that follow.
+/// Maglev's lookup table; further replicas come from the following slots.
 class Maglev {
  public:
   explicit Maglev(const Cluster& c) : racks_(c) {
@@ -359,8 +357,8 @@ class Maglev {
   std::vector<std::uint32_t> table_;
 };
 
-/// CRUSH: the longest straw of all nodes; and where copies are spread, chooseleaf: for each copy a
-/// rack, again where it is taken, then a node in it.
+/// CRUSH straw2: the node with the longest straw wins. With several replicas, chooseleaf: pick a
+/// rack (retrying if it is already used), then a node in that rack.
 class Straw2 {
  public:
   explicit Straw2(const Cluster& c) : racks_(c), by_rack_(c.copies > 1 ? kRacks : 1) {
@@ -404,8 +402,7 @@ class Straw2 {
   std::vector<std::vector<std::uint32_t>> by_rack_;
 };
 
-/// A list of nodes for each slot or partition, whoever chose them: slots, a directory, bounded
-/// loads.
+/// A table of replicas per slot or partition; the baseline for slots, directory and bounded_load.
 class Slots {
  public:
   explicit Slots(const Cluster& c) : slots_(c.parts) {
@@ -437,7 +434,7 @@ class Slots {
   std::vector<std::vector<std::uint32_t>> slots_;
 };
 
-/// A binary search of the ranges' ends.
+/// Binary search over the range boundaries.
 class Range : public Slots {
  public:
   explicit Range(const Cluster& c) : Slots(c) {

@@ -1,5 +1,5 @@
-// Goal: mitigations allocate nothing for a request once all keys have been met: cache, coalescing
-// and copies together. Method: that of store/allocation_test.cpp.
+// Goal: once every key has been seen, caching, coalescing and hot-key replication together do not
+// allocate per request. Method: as in store/allocation_test.cpp.
 #include <gtest/gtest.h>
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// Goal: provisioned capacity throttles when, and only when, token buckets of the configured sizes
-// would. Method: demand of known rates, a request a tick, against closed forms.
+// Goal: provisioned capacity throttles exactly when token buckets of the configured sizes would.
+// Method: offer evenly spaced requests at known rates and compare with closed forms.
 #include "models/mitigations/capacity.h"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,7 @@ Key key_at(double fraction) {
   return {.hash = static_cast<std::uint64_t>(fraction * 0x1p64), .position = 0};
 }
 
-/// A demand of read units a second for keys at some places of the hash space, in turn.
+/// A stream of one-unit reads that cycles through `keys`, given as fractions of the hash space.
 struct Demand {
   std::vector<double> keys;
   int per_second{};
@@ -44,7 +44,7 @@ DemandOutcome offer_demand(Capacity& capacity, const std::vector<Demand>& demand
   return served;
 }
 
-/// The next step that a mitigation of capacity is built with. No request reaches it.
+/// A placeholder for MitigationInput::next; capacity rules never forward requests.
 class UnusedRouterStep final : public RouterStep {
  public:
   void serve(const Attempt&, Join<Reply>::Branch) override {}
@@ -89,7 +89,8 @@ CapacityConfig table_config(double units, std::uint32_t partitions) {
 }
 
 TEST(Capacity, BurstCreditDrainsAtTheExcessRate) {
-  // 300 s of 100 units a second, of which 400 a second are taken and 100 come: 100 s.
+  // The credit is 300 s * 100 units/s. Consuming 400/s against a refill of 100/s drains it in 100
+  // s.
   CapacityConfig config = table_config(100, 1);
   config.burst = 300s;
   config.saved = 300s;
@@ -144,7 +145,8 @@ TEST(AdaptiveCapacity, LendsOnlyUnusedQuota) {
         << "the table has it";
   }
   {
-    // 1,000 and 250 wanted of 1,000: the hot half gets its 500 and the 250 that the other leaves.
+    // Demand is 1,000 and 250 against a quota of 1,000: the hot half gets its own 500 plus the
+    // other half's unused 250.
     CapacityWithRules with_rules{table_config(1000, 2), {&mitigation::adaptive_capacity}};
     const DemandOutcome served =
         offer_demand(with_rules.capacity, {{{0.1}, 1000}, {{0.9}, 250}}, 10);
@@ -180,7 +182,7 @@ TEST(SplitForHeat, HelpsSeveralHotKeysButNotASingleOne) {
 }
 
 TEST(SplitForHeat, HalvesTheQuotaUnlessAdaptiveCapacityLendsIt) {
-  // Two hot keys beside each other want all of the table's 1,000; their hardware gives 600.
+  // Two adjacent hot keys request the table's whole quota of 1,000; the partition limit is 600.
   CapacityConfig config = table_config(1000, 1);
   config.partition_read_units = Rate{600};
   const std::vector<Demand> hot{{{0.1, 0.11}, 1000}};

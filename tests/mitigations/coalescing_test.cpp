@@ -1,5 +1,5 @@
-// Goal: reads that are under way at once are one read, with the latency, the staleness and the
-// failure that this brings. Method: one key, all times constant, against the closed form.
+// Goal: concurrent reads of a key are merged into one and share its latency, staleness and failure.
+// Method: one key and constant service times, compared with the closed form.
 #include <cmath>
 
 #include "tests/mitigations/mitigated_run.h"
@@ -25,13 +25,13 @@ TEST(Coalescing, ConcurrentReadsJoinTheInFlightRead) {
   const double alone = run(kOneKey, {"store.mitigations=[]"})["/ops/get/latency_us/completed/mean"];
   EXPECT_NEAR(alone, 1000, 1) << "two ways and two jobs";
   const Metrics m = run(kOneKey);
-  // While one is under way, 2 more come on average: 2 of 3 are joined. Of 120,000 in cycles of 3,
-  // 4.9 errors are 4.9 sqrt(2/9 * 3 / 120000) = 0.012.
+  // On average 2 more reads arrive while one is in flight, so 2 of 3 are coalesced. For 120,000
+  // reads in cycles of 3, 4.9 sigma is 4.9 sqrt(2/9 * 3 / 120000) = 0.012.
   const double joined = m["/mitigations/coalescing/coalesced"] / m["/mitigations/coalescing/reads"];
   EXPECT_NEAR(joined, 2.0 / 3, 0.012);
   EXPECT_EQ(m["/hotspot/node_requests/mean"], m["/mitigations/coalescing/misses"]);
-  // A read joins at a random moment of the first one, so it waits half as long on average, within
-  // 1%.
+  // A follower joins at a uniformly random time during the leading read, so it waits half as long
+  // on average, within 1%.
   EXPECT_NEAR(m["/ops/get/latency_us/completed/mean"], 1000 * (1 - joined) + 500 * joined, 7);
   EXPECT_EQ(m["/ops/get/completed"], m["/mitigations/coalescing/reads"]);
 }
@@ -42,12 +42,12 @@ TEST(Coalescing, AJoinedReadMayBeStaleAndIsCounted) {
   const Metrics m = run(kOneKey, mixed);
   EXPECT_GT(m["/mitigations/coalescing/stale_reads"], 100);
   EXPECT_EQ(m["/replication/stale_reads"], m["/mitigations/coalescing/stale_reads"]);
-  // A value is at most as old as its way from the store takes, so no answer is staler than that.
+  // Staleness is bounded by the one-way network delay from the store.
   EXPECT_LT(m["/mitigations/coalescing/staleness_mean_us"], 376);
 }
 
 TEST(Coalescing, FollowersShareTheLeadersFailure) {
-  // No place in the queue and one server, busy for 50 ms: reads of the key are refused together.
+  // One core, a 50 ms service time and a queue of 1: coalesced reads are rejected together.
   const Metrics m = run(kOneKey, {"cluster.node.servers=1", "cluster.node.queue=1",
                                   "cluster.node.service.get=50ms", "workload.keys.count=100"});
   EXPECT_GT(m["/mitigations/coalescing/coalesced"], 1000);
@@ -57,7 +57,7 @@ TEST(Coalescing, FollowersShareTheLeadersFailure) {
 }
 
 TEST(Coalescing, BehindACacheOnlyTheFirstMissIsFetched) {
-  // The value lives for 10 ms; the 2 reads or so that come while it is fetched need no fetch.
+  // The TTL is 10 ms; the roughly 2 reads that arrive during a fetch need no fetch of their own.
   const std::string cache = R"({"kind":"front_cache","ttl":"10ms"})";
   const Metrics alone = run(kOneKey, {"store.mitigations=[" + cache + "]"});
   const Metrics both = run(kOneKey, {"store.mitigations=[" + cache + R"(,"coalescing"])"});

@@ -1,6 +1,5 @@
-// Goal: the front cache hits as often as theory says, and what it answers too late is counted as
-// stale. Method: whole runs against Che's approximation and against the competition of reads and
-// writes for one key.
+// Goal: the front cache's hit ratio matches theory, and stale hits are counted. Method: compare
+// whole runs with Che's approximation, and with a closed form for reads and writes of one key.
 #include <cmath>
 
 #include "tests/mitigations/mitigated_run.h"
@@ -41,10 +40,10 @@ double che_hit_ratio(int keys, double exponent, double entries) {
 }
 
 TEST(FrontCache, HitRatioMatchesCheApproximation) {
-  // Of 400,000 reads; a hit's standard deviation is below 0.5, so 4.9 errors are 0.004. The
-  // approximation itself is within 0.002 for these sizes (Fricker, Robert and Roberts, ITC 2012),
-  // and at most 20,000/s times 0.3 ms of misses come while the value is under way, seldom for a key
-  // that was in the cache. First in first out would hit 0.02 less often.
+  // Over 400,000 reads with a per-read standard deviation below 0.5, 4.9 sigma is 0.004. The
+  // approximation is within 0.002 at these sizes (Fricker, Robert and Roberts, ITC 2012). At most
+  // 20,000/s * 0.3 ms misses arrive during a fetch, rarely for a key that was cached. FIFO eviction
+  // would lower the hit ratio by 0.02.
   const Metrics m = run(kReads);
   EXPECT_NEAR(m["/mitigations/front_cache/hit_ratio"], che_hit_ratio(10'000, 0.99, 500), 0.006);
   EXPECT_EQ(m["/mitigations/front_cache/hits"] + m["/mitigations/front_cache/misses"],
@@ -53,11 +52,10 @@ TEST(FrontCache, HitRatioMatchesCheApproximation) {
 }
 
 TEST(FrontCache, CachingTheTop100KeysRemovesLoadImbalance) {
-  // Of a million keys the hundred hottest have 34.4% of the requests, the hundredth 0.068%; without
-  // them the fullest of 64 nodes has 1.19 times the mean (Monte Carlo over placements, whose
-  // largest of 64 sums varies by some 5%). A window of 150,000 requests
-  // counts the hundredth 102 times, give or take 10, so that the last dozen of keys (0.07% each)
-  // may be in or out: 1.5% with the first fetches of new ones.
+  // The 100 hottest of a million keys get 34.4% of the requests, the 100th 0.068%. Without them,
+  // the load imbalance (max/mean) of 64 nodes is 1.19 (Monte Carlo over placements; it varies by
+  // about 5%). A window of 150,000 requests counts the 100th key 102 +- 10 times, so the last dozen
+  // keys (0.07% each) may or may not be cached: a tolerance of 1.5%, including their first fetches.
   const Metrics m = run(
       kReads, {"cluster.nodes=64", "store.placement.strategy=modulo", "workload.keys.count=1000000",
                "workload.arrivals.rate=50000", "duration=8s", "warmup=4s",
@@ -79,7 +77,7 @@ TEST(FrontCache, OnlyMissesReachTheNodes) {
 }
 
 TEST(FrontCache, EntriesExpireAfterTtl) {
-  // One key, read every ms; its value is fetched once in 100 ms and 1 ms for the way.
+  // One key, read every 1 ms, is refetched every 100 ms: the TTL plus the fetch latency.
   const Metrics m = run(kReads, {"duration=10s", "warmup=0s", "workload.keys.count=1",
                                  R"(workload.arrivals={"process":"constant","rate":1000})",
                                  R"(store.mitigations=[{"kind":"front_cache","ttl":"99500us"}])"});
@@ -87,11 +85,11 @@ TEST(FrontCache, EntriesExpireAfterTtl) {
 }
 
 TEST(FrontCache, CountsStaleHitsAfterWritesInOtherZones) {
-  // One key; three zones, as many reads as writes at each. A zone's value is fresh until the next
-  // write of another zone (twice as likely as one of its own, which drops it), then stale until one
-  // of its own: a third of a read each of those hits is fresh, two thirds stale. A zone's reads hit
-  // half of the time. Requests are 100 ms apart, their ways 1 ms: 0.02 are ample for what overlaps.
-  // Of 15,000 hits in runs of two on average, 4.9 errors are 4.9 sqrt(2/9 * 3 / 15000) = 0.033.
+  // One key and three zones, each with equal read and write rates. A cached value is fresh until a
+  // write in another zone (twice as likely as a local write, which invalidates it), and then stale
+  // until a local write. So half of the reads hit, and two thirds of the hits are stale. Requests
+  // are 100 ms apart and take 1 ms, so 0.02 covers overlaps. For 15,000 hits in runs of two on
+  // average, 4.9 sigma is 4.9 sqrt(2/9 * 3 / 15000) = 0.033.
   const Metrics m = run(R"({
     "duration": "6000s", "warmup": "0s",
     "cluster": { "nodes": 3, "topology": { "zones": 3, "racks": 1 } },
@@ -105,8 +103,8 @@ TEST(FrontCache, CountsStaleHitsAfterWritesInOtherZones) {
   EXPECT_NEAR(m["/mitigations/front_cache/stale_reads"] / hits, 2.0 / 3, 0.053);
   EXPECT_EQ(m["/replication/stale_reads"], m["/mitigations/front_cache/stale_reads"])
       << "quorums overlap: no other read is stale";
-  // How long the newest has been there: since the last write of any zone, of which 5 come a second;
-  // of 10,000 stale hits in runs of two, 4.9 errors are 4.9 sqrt(3 / 10000) = 8.5% of it.
+  // Staleness is the time since the last write in any zone, at 5 writes/s. For 10,000 stale hits in
+  // runs of two, 4.9 sigma is 4.9 sqrt(3 / 10000) = 8.5% of the mean.
   EXPECT_NEAR(m["/mitigations/front_cache/staleness_mean_us"], 2e5, 1.7e4);
 }
 

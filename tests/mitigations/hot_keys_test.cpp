@@ -1,5 +1,5 @@
-// Goal: keys are held to be hot by what they had of the last window, found without knowing the
-// workload. Method: streams whose shares are known exactly.
+// Goal: keys are detected as hot from their share of the last window, without knowledge of the
+// workload. Method: streams with exactly known shares.
 #include "models/mitigations/hot_keys.h"
 
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@ namespace {
 
 Key key_of(std::uint64_t n) { return {.hash = n * 0x9e3779b97f4a7c15u, .position = n}; }
 
-/// One window of 1,000 requests: `share` of them, evenly spread, for key 1, the others for
-/// strangers.
+/// Feeds one window of 1,000 requests: the first `share` go to key 1, the rest to distinct cold
+/// keys.
 void feed_window(HotKeys& hot, int number, int share, std::uint64_t& cold_key) {
   for (int i = 0; i < 1000; ++i) {
     const Time now = kStart + 1s * number + 1ms * i;

@@ -1,5 +1,5 @@
-// Goal: the containers of mitigations hold what they should. Method: random histories against the
-// standard library's.
+// Goal: KeyMap and LruCache behave like reference models. Method: random operation sequences,
+// compared with standard containers.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -13,7 +13,7 @@
 namespace shardsim {
 namespace {
 
-// Few distinct hashes that share their low bits, so that keys collide and runs wrap around.
+// Hashes share their low bits, so that keys collide and probe sequences wrap around.
 Key colliding_key(std::uint64_t n) { return {.hash = (n % 5 + 62) | (n << 40), .position = n}; }
 
 RC_GTEST_PROP(KeyMap, MatchesStdMap, ()) {
@@ -44,7 +44,7 @@ RC_GTEST_PROP(KeyMap, MatchesStdMap, ()) {
 RC_GTEST_PROP(LruCache, MatchesReferenceLruList, ()) {
   constexpr std::size_t kEntries = 5;
   LruCache cache{kEntries};
-  std::list<std::pair<std::uint64_t, std::uint64_t>> model;  // hash and version, used last first
+  std::list<std::pair<std::uint64_t, std::uint64_t>> model;  // (hash, version), most recent first
   const auto find = [&](const Key& k) {
     return std::find_if(model.begin(), model.end(),
                         [&](const auto& e) { return e.first == k.hash; });

@@ -18,7 +18,7 @@ namespace shardsim::mitigation_tests {
 class Metrics {
  public:
   explicit Metrics(const std::string& json) : root_(parse_json(json, "metrics")) {}
-  /// NaN where it is null, and a failure where there is no such metric.
+  /// Returns NaN for a null metric; a missing metric also fails the test.
   double operator[](const std::string& pointer) const {
     const JsonValue* at = &root_;
     for (std::size_t from = 1; from <= pointer.size();) {

@@ -1,6 +1,6 @@
-// Goal: a client that tries again does not ask the node that has just failed while there is another
-// one, also if a mitigation or a hedge has decided which node was asked. Method: nodes stay silent,
-// and nobody notices. Each request has as many attempts as there are silent nodes, and one more.
+// Goal: a retry avoids the node that just failed if another is available, also when a mitigation or
+// a hedged read chose that node. Method: nodes are unresponsive but never marked down. Each request
+// gets one more attempt than there are unresponsive nodes.
 #include "tests/mitigations/mitigated_run.h"
 
 namespace shardsim::mitigation_tests {
@@ -31,14 +31,14 @@ INSTANTIATE_TEST_SUITE_P(
 
 TEST_P(Retries, AvoidTheNodeThatJustFailed) {
   const Metrics m = run(kOneUnresponsiveNode, {std::string{"store.mitigations="} + GetParam()});
-  // Without the rule, a third of the second attempts would go to the silent node again.
+  // Otherwise a third of the retries would go to the unresponsive node again.
   EXPECT_GT(m["/clients/retries"], 300);
   EXPECT_EQ(m["/requests/failed/total"], 0);
 }
 
 TEST(RetriesAfterHedges, AvoidTheNodesOfBothEarlierAttempts) {
-  // Both attempts are given up after 55 ms, and 5 ms later the retry asks the third node. At the
-  // node of the hedge it would have to be hedged itself, 5 ms later.
+  // Both attempts have timed out after 55 ms, and 5 ms later the retry goes to the third node. At
+  // the hedge's node it would need a hedge of its own, another 5 ms later.
   const Metrics m = run(
       kOneUnresponsiveNode,
       {R"(events=[{"at":"1s","pause":[0,1]}])", R"(workload.mix={"get":1})", "clients.backoff=5ms",

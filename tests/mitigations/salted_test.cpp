@@ -1,5 +1,6 @@
-// Goal: salting and copies divide the load of a hot key by the number of its names, at the cost
-// that they have, and lose nothing. Method: whole runs; loads against shares that are known.
+// Goal: salting and hot-key replication divide a hot key's load by the number of salts, at the
+// expected read or write amplification, and lose no data. Method: compare node loads of whole runs
+// with known key shares.
 #include "models/mitigations/salted.h"
 
 #include <cmath>
@@ -11,7 +12,7 @@
 namespace shardsim::mitigation_tests {
 namespace {
 
-// 64 partitions on as many nodes, one copy; the hottest of a million keys has 6.5%.
+// 64 partitions on 64 nodes, RF 1; the hottest of a million keys gets 6.5% of the requests.
 constexpr const char* kSkewed = R"({
   "duration": "6s", "warmup": "2500ms",
   "cluster": { "nodes": 64 },
@@ -26,13 +27,13 @@ struct Skew {
   double deviation{};
 };
 
-/// The largest of 64 nodes' loads over their mean, over random placements, where the `hot` hottest
-/// of a million keys stand under `names` names each: on one node at times, as hashes fall, so above
-/// the 1.25 of names on distinct nodes.
+/// Load imbalance (max/mean) of 64 nodes over random placements, with the `hot` hottest of a
+/// million keys split into `names` salted keys each. Salted keys may hash to the same node, so the
+/// result is above the 1.25 of distinct nodes.
 Skew salted_skew(int hot, int names) {
   constexpr int kNodes = 64;
   constexpr int kPlacements = 300;
-  constexpr int kSingle = 5'000;  // beyond them keys of less than 0.1% of a node: spread evenly
+  constexpr int kSingle = 5'000;  // later keys are below 0.1% of a node's load; spread evenly
   std::vector<double> share;
   double sum = 0;
   double singles = 0;
@@ -80,7 +81,7 @@ TEST(Salted, SaltedKeysAreFarApartAndSaltZeroIsTheKey) {
 }
 
 TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
-  // With no remedy the hottest node has at least 64 x 0.065 = 4.2 times the mean.
+  // Without mitigation, the load imbalance is at least 64 x 0.065 = 4.2.
   const Metrics plain = run(kSkewed);
   EXPECT_GT(plain["/hotspot/node_requests/max_over_mean"], 4.1);
   const Metrics copied = run(
@@ -90,7 +91,7 @@ TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
               4.9 * expected.deviation);
   EXPECT_LT(expected.mean + 4.9 * expected.deviation, 4.1) << "no chance does as much";
   EXPECT_EQ(copied["/ops/get/offered"], plain["/ops/get/offered"]);
-  // The hottest key alone has a remedy, so the second one becomes the hottest.
+  // Only the hottest key is replicated, so the second hottest dominates.
   const Metrics one = run(
       kSkewed, {mitigation_setting(R"({"kind":"key_copies","salts":16,"hot":{"share":0.05}})")});
   EXPECT_NEAR(one["/hotspot/node_requests/max_over_mean"], 2.8, 0.4);
@@ -109,14 +110,14 @@ TEST(KeyCopies, WritesGoToEveryCopyAndReadsToOne) {
 }
 
 TEST(KeyCopies, AreCreatedByTheFirstReadAndThenServeReads) {
-  // Nothing is ever written by clients, so all copies are made by reads: one write of each name.
+  // Clients never write, so a read creates the copies: one write per additional salted key.
   const Metrics m = run(kSkewed, {"workload.keys.count=1", "workload.arrivals.rate=2000",
                                   "warmup=0s", "workload.keys.distribution=uniform",
                                   mitigation_setting(R"({"kind":"key_copies","salts":8})")});
   EXPECT_EQ(m["/mitigations/key_copies/hot_keys"], 1);
   EXPECT_EQ(m["/mitigations/key_copies/extra_writes"], 7);
-  // The key itself has all reads of the first second and an eighth of those after it: of 3,250, 4.9
-  // errors are 4.9 sqrt(3250) 64 / 12000 = 1.5.
+  // The original key gets all reads of the first second and an eighth of the later ones. For these
+  // 3,250 reads, 4.9 sigma is 4.9 sqrt(3250) 64 / 12000 = 1.5.
   EXPECT_NEAR(m["/hotspot/node_requests/max_over_mean"], 64 * (1 + 5.0 / 8) / 6, 1.5);
 }
 
@@ -125,8 +126,8 @@ TEST(Salting, ReadsFanOutToAllSaltsAndWritesGoToOne) {
   const Metrics m = run(kSkewed, {R"(workload.mix={"get":0.1,"put":0.9})", spread});
   const double gets = m["/ops/get/completed"];
   const double puts = m["/ops/put/completed"];
-  // Names on one node share a message. Four names are on 64 (1 - (63/64)^4) = 3.91 nodes on
-  // average; since some keys are popular, that varies by 0.024, and 4.9 times as much is 0.12.
+  // Salted keys on one node share a message. Four of them are on 64 (1 - (63/64)^4) = 3.91 nodes on
+  // average. With skewed keys the standard deviation is 0.024, so 4.9 sigma is 0.12.
   const double nodes = m["/ops/get/partitions_touched"];
   EXPECT_NEAR(nodes, 3.91, 0.12);
   EXPECT_NEAR(m["/hotspot/node_requests/mean"] * 64, nodes * gets + puts, 0.001 * puts);
@@ -136,8 +137,8 @@ TEST(Salting, ReadsFanOutToAllSaltsAndWritesGoToOne) {
 }
 
 TEST(Salting, FanOutReadCountsAsOneStaleRead) {
-  // Writes come every 16 ms to each name and take 200 ms to other zones: two nodes of three lack
-  // the newest of a name, so nearly every read meets one that does, and most meet several.
+  // Each salted key is written every 16 ms, and replication across zones takes 200 ms. So two of
+  // three nodes lack its newest version: nearly every read has a stale part, and most have several.
   const Metrics m = run(R"({
     "duration": "20s", "warmup": "1s",
     "cluster": { "nodes": 3, "topology": { "zones": 3, "racks": 1 },
@@ -165,8 +166,8 @@ TEST(Salting, DividesTheWritesToAHotKey) {
 }
 
 TEST(Salting, UpstreamCacheSeesNewestVersionOfAllSalts) {
-  // One key, always salted: a write from another zone makes the cached sum stale, whatever name it
-  // went to.
+  // One key, always salted: a write from another zone makes the cached value stale, whichever salt
+  // it went to.
   const Metrics m = run(R"({
     "duration": "3000s", "warmup": "0s",
     "cluster": { "nodes": 3, "topology": { "zones": 3, "racks": 1 } },
@@ -176,7 +177,7 @@ TEST(Salting, UpstreamCacheSeesNewestVersionOfAllSalts) {
     "workload": { "arrivals": { "process": "poisson", "rate": 10 },
                   "keys": { "count": 1, "distribution": "uniform" },
                   "mix": { "get": 0.5, "put": 0.5 } } })");
-  // Two thirds, as without salting (front_cache_test.cpp); of 7,500 hits 4.9 errors are 0.046.
+  // Two thirds, as without salting (front_cache_test.cpp); for 7,500 hits, 4.9 sigma is 0.046.
   EXPECT_NEAR(m["/mitigations/front_cache/stale_reads"] / m["/mitigations/front_cache/hits"],
               2.0 / 3, 0.066);
 }

@@ -19,16 +19,15 @@ namespace shardsim::swarm {
 
 namespace {
 
-// This many keys are read back at the end, enough to ask each node many times.
+// Number of keys read back at the end; enough to reach each node many times.
 constexpr std::size_t kKeysReadBack = 200;
-// With more keys than this, the audit does not compare the nodes of each key at the start and at
-// the end.
+// Above this key count, the audit does not compare each key's initial and final replicas.
 constexpr double kMaxKeysForMoveCheck = 100'000;
-// If a run is not over after this time, something waits forever.
+// A run that has not drained after this much simulated time is considered stuck.
 constexpr Duration kDrainTimeout = 3600s;
 
-/// Reads keys as a persistent client that waits between attempts. A node with a short queue may
-/// refuse many attempts in a row while anti-entropy keeps it busy.
+/// A client that retries reads with backoff. A node with a short queue may reject many attempts in
+/// a row while anti-entropy keeps it busy.
 class Reader {
  public:
   Reader(RunParts& run, OperationId get) : run_(run), get_(get) {}
@@ -39,7 +38,7 @@ class Reader {
     bool answered{};
     std::uint64_t version{};
   };
-  /// Reads the record that the request `asked` was about.
+  /// Reads the record that the request `asked` accessed.
   Process read(Request asked, std::uint64_t number, Answer* answer) {
     Attempt attempt;
     attempt.request.id = RequestId{(std::uint64_t{1} << 62) | number};
@@ -98,8 +97,8 @@ void Audit::begun(RunParts run) {
   system_ = &run.system;
   if (const auto* feed = dynamic_cast<const FeedStream*>(&run.workload))
     feed_.emplace(feed->graph());
-  // With anti-entropy, one process for each table waits for the next round. No client has begun
-  // yet, so the frames in use now may already belong to the first round.
+  // With anti-entropy, one process per table waits for the next round. The frames in use now may
+  // already include those of the first round, so they are no baseline.
   frames_ = guarantees_.anti_entropy ? guarantees_.tables() : run.simulation.frames().in_use();
   if (run.workload.name_of({}).starts_with("video")) videos_.emplace();
   if (guarantees_.orders || guarantees_.composite_records ||
@@ -225,7 +224,7 @@ void Audit::check_write(const Attempt& last, const RequestedKeys& asked, const R
   }
   for (const RequestedKey& key : asked) {
     KeyHistory& history = histories_[key.history];
-    // Of the versions of several keys, the client learns only the newest.
+    // A multi-key write reports only the newest of its versions to the client.
     history.unknown_writes += several ? last.attempts : last.attempts - 1;
     const std::uint64_t at_least = guarantees_.sequential_versions || !several
                                        ? reply.version - (asked.size() - 1)
@@ -267,8 +266,7 @@ void Audit::check_request_counts(const std::string& metrics) {
     same("in_flight", seen.offered - seen.completed - seen.failed);
   }
   if (!guarantees_.orders) return;
-  // An order counts once, however many attempts its client made. Some answers never reach their
-  // clients.
+  // An order counts once regardless of retries. Some stored orders are never acknowledged.
   const RequestCounts& placed = counts_[0];
   const double counted = reported.at("/metrics/orders/placed");
   if (counted >= static_cast<double>(placed.completed) &&
@@ -285,8 +283,8 @@ void Audit::restore_nodes_and_drain(RunParts& run) {
   for (std::uint32_t i = 0; i < run.cluster.size(); ++i) {
     if (run.cluster.left_at(NodeId{i}) == kNever) run.cluster.restore(NodeId{i});
   }
-  // If rounds of anti-entropy last longer than their interval, only gaps of up to 100 ms are quiet.
-  // Small steps find such a gap.
+  // If anti-entropy rounds outlast their interval, the cluster is idle only for gaps of up to 100
+  // ms. Small steps find such a gap.
   const Time back_off_after = run.simulation.now() + 60s;
   const Time until = run.simulation.now() + kDrainTimeout;
   Duration step = 10ms;
@@ -446,10 +444,10 @@ void Audit::check_rebalancing(RunParts& run) {
     }
   }
   if (guarantees_.changes != 1 || guarantees_.replaces || initial_replicas_.empty()) return;
-  // After a single change of membership, the copies on new nodes show what had to move: of all
-  // records that there were when it began. The planned amount is a share of the hash space, so the
-  // number of keys in it varies by chance. Each key has 0 to N copies that move. The sum is farther
-  // from its mean than this in one of 10^9 runs (Hoeffding, JASA 1963).
+  // After a single membership change, the replicas on new nodes show how much had to move, among
+  // the records that existed when it began. The planned amount is a share of the hash space, so its
+  // key count is random. Each key moves 0 to RF replicas, so the sum exceeds `max_deviation` with
+  // probability 1e-9 (Hoeffding, JASA 1963).
   std::uint64_t moved_replicas = 0;
   std::uint64_t keys = 0;
   for (const auto& [hash, first] : initial_replicas_) {

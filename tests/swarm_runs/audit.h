@@ -20,42 +20,32 @@
 
 namespace shardsim::swarm {
 
-/// Judges a run by the requests and answers of its clients, and by what its nodes hold after all
-/// faults are repaired and all work is done. It checks these invariants:
+/// Checks a run against the requests and replies that its clients saw, and against the data on its
+/// nodes after all faults are repaired and all work has drained. The invariants are:
 ///
-/// - durable: an acknowledged write is on at least min(W, copies) nodes, less the number of lost
-/// disks,
-///   in its own version or a newer one, and can be read back. Sloppy quorums promise no number of
-///   nodes. The result reports acknowledged writes that are lost.
-/// - fresh: if strict quorums overlap and no disk is lost, a read returns the newest version that
-/// was
-///   acknowledged before the read began, or a newer one. Writes that timed out may have happened or
-///   not.
-/// - ordered: if a write begins after another write of its key was acknowledged, it gets a newer
-/// version.
-///   No version is used twice.
-/// - true: a read returns the initial value, or one that a client wrote to the same key.
-/// - several keys: a reply has the newest version of all its keys. So a read returns one that is at
-///   least as new as what had been acknowledged of any of them, and was written to one of them.
-///   After a write, each of them has a newer version than before.
-/// - placed: each key is on min(N, members) nodes, all of them members, in as many different racks
-/// or
-///   zones as possible.
-/// - moved: after a change of membership, the data that had to move have arrived. If nodes are
-/// replaced, there are further changes.
-/// - books: each request ends once, and the metrics count as many requests of each kind as the
-/// audit saw.
-/// - in range: each metric is within the range that its description gives.
-/// - caught up: the indexes and counters of videos agree with the videos and with what clients
-/// sent.
-/// - found: an acknowledged order is in every table of orders, and a read finds it by its id. The
-/// result
+/// - durable: an acknowledged write, or a newer version, is on at least min(W, RF) nodes minus the
+///   number of lost disks, and can be read back. Sloppy quorums guarantee no node count. The result
+///   reports lost acknowledged writes.
+/// - fresh: if strict quorums overlap and no disk is lost, a read returns at least the newest
+///   version acknowledged before it began. Writes that timed out may or may not have happened.
+/// - ordered: a write that begins after another write of its key was acknowledged gets a newer
+///   version. No version is used twice.
+/// - valid read: a read returns the initial value or one that a client wrote to the same key.
+/// - multi-key requests: a reply carries the newest version among its keys. So a read returns a
+///   version that was written to one of its keys and is at least the newest acknowledged one of any
+///   of them. After a write, each key has a newer version than before.
+/// - placed: each key is on min(RF, members) nodes, all members, in as many distinct racks or zones
+///   as possible.
+/// - moved: after a membership change, all data that had to move has arrived. Node replacement adds
+///   further changes.
+/// - accounting: each request ends exactly once, and the metrics match the audit's request counts.
+/// - in range: each metric is within its documented range.
+/// - caught up: the video indexes and counters agree with the videos and with what clients sent.
+/// - found: an acknowledged order is in every orders table, and a read finds it by id. The result
 ///   counts as many orders as clients sent.
-/// - seen: each post is stored once. A home timeline shows only posts of authors whom the reader
-/// follows,
-///   and never an older newest post than before. After repair it shows the newest acknowledged
-///   post.
-/// - quiet: at the end no process and no timer is left.
+/// - seen: each post is stored once. A home timeline shows only posts of followed authors, and its
+///   newest post never goes back. After repair it shows the newest acknowledged post.
+/// - quiet: no process or timer is left at the end.
 class Audit final : public RunObserver {
  public:
   explicit Audit(Guarantees guarantees) : guarantees_(std::move(guarantees)) {}
@@ -81,7 +71,7 @@ class Audit final : public RunObserver {
     std::uint64_t completed{};
     std::uint64_t failed{};
   };
-  /// A key of a request that has not ended.
+  /// One key of an in-flight request.
   struct RequestedKey {
     std::size_t history{};
     /// Newest acknowledged version of the key when the request began.
@@ -101,7 +91,7 @@ class Audit final : public RunObserver {
     if (!violation_.broken()) violation_ = {std::string{invariant}, std::move(text)};
   }
   std::size_t history_index_of(const Request& request);
-  /// Names a request for people, with the time at which it ended.
+  /// Describes a request and its end time, as the prefix of a violation message.
   std::string describe_request(const Request& request, Time end) const;
   void check_read(const Request& request, const RequestedKeys& asked, const Reply& reply, Time end);
   void check_write(const Attempt& last, const RequestedKeys& asked, const Reply& reply, Time end);
@@ -124,13 +114,13 @@ class Audit final : public RunObserver {
   std::vector<RequestCounts> counts_;
   std::optional<VideoAudit> videos_{};  ///< present if the system stores videos
   std::vector<KeyHistory> histories_;   ///< in the order of the first request for each key
-  std::unordered_map<std::uint64_t, std::size_t>
-      history_index_;  ///< by hash of the key: index in histories_
-  std::unordered_map<std::uint64_t, RequestedKeys> in_flight_;  ///< by id of the request
-  /// By version: index in histories_, or kMultiKeyWrite.
+  /// Key hash to index in histories_.
+  std::unordered_map<std::uint64_t, std::size_t> history_index_;
+  std::unordered_map<std::uint64_t, RequestedKeys> in_flight_;  ///< by request id
+  /// Maps a version to the written key's index in histories_, or to kMultiKeyWrite.
   std::unordered_map<std::uint64_t, std::size_t> written_;
   static constexpr std::size_t kMultiKeyWrite = SIZE_MAX;
-  /// The nodes with a copy of a record when it came into being: at the start, or with an insert.
+  /// The replicas of a record at its creation: at the start of the run, or at its insert.
   struct InitialReplicas {
     Key key{};
     Time since{};
@@ -140,7 +130,7 @@ class Audit final : public RunObserver {
   const Workload* workload_{};
   const System* system_{};
   std::size_t frames_{};  ///< coroutine frames in use before the first request
-  /// By hash of the key; empty if there are too many.
+  /// By key hash; empty if the workload has too many keys.
   std::unordered_map<std::uint64_t, InitialReplicas> initial_replicas_;
 };
 

@@ -13,9 +13,9 @@ struct CheckedRun {
   std::uint64_t requests{};
 };
 
-/// Runs the first point of a config as the command does, and audits it; Audit lists the invariants.
-/// With `again`, a second run without an observer must give the same bytes (invariant "same
-/// bytes"). A config that is refused breaks the invariant "accepted".
+/// Runs the first point of a config as the CLI does, and audits it; Audit lists the invariants.
+/// With `run_twice`, a second run without an observer must be bit-identical (invariant
+/// "deterministic"). A rejected config violates the invariant "accepted".
 CheckedRun checked_run(const std::string& config_text, const std::string& name, bool run_twice,
                        const Registries& registries);
 

@@ -18,7 +18,7 @@ std::string one_of(Draws& d, const std::array<const char*, n>& words) {
 
 }  // namespace
 
-/// The system `orders`: orders are stored in up to three tables, with every way of finding them.
+/// Selects `orders`: up to three tables, with any partition key and index type.
 bool use_orders_system(Plan& p, Draws& d) {
   constexpr std::array<const char*, 3> kBy{"customer", "order", "time"};
   constexpr std::array<const char*, 3> kIndex{"local", "global", "later"};
@@ -56,7 +56,7 @@ bool use_orders_system(Plan& p, Draws& d) {
   for (const char* other : {"get", "list", "update", "range"}) {
     if (d.chance(60)) p.mix(other, d.spread(1, 32));
   }
-  // Each further table costs work, so the rate must be lower.
+  // Each additional table adds work, so lower the rate.
   p.rate = std::max<std::uint64_t>(100, p.rate / tables);
   p.set("/workload/arrivals/rate", fmt::format("{}", p.rate));
   return true;
@@ -83,8 +83,8 @@ bool use_time_series_system(Plan& p, Draws& d) {
   return true;
 }
 
-/// The system `video`, with every order of its lists. There are few tags, so that videos get tags
-/// again that they had lost.
+/// Selects `video`, with any partition key and index type. There are few tags, so that edits give
+/// videos back tags that they had lost.
 bool use_video_system(Plan& p, Draws& d) {
   if (p.non_kv_system) return false;
   constexpr std::array<const char*, 3> kIndex{"local", "global", "later"};
@@ -114,13 +114,14 @@ bool use_video_system(Plan& p, Draws& d) {
     if (d.chance(60)) p.mix(o.name, d.spread(1, 64));
   }
   p.mix("edit", d.spread(8, 64));
-  // Each request is several to the nodes.
+  // Each request fans out into several node requests.
   p.rate = std::max<std::uint64_t>(100, p.rate / 4);
   p.set("/workload/arrivals/rate", fmt::format("{}", p.rate));
   return true;
 }
 
-/// Systems whose own tests check each record. Here they run with all kinds of faults of a cluster.
+/// Selects `feed` or `analytics`. Their own tests check individual records; here they run under all
+/// kinds of cluster faults.
 bool use_feed_or_analytics(Plan& p, Draws& d) {
   if (p.non_kv_system) return false;
   constexpr std::array<const SystemKind*, 2> kOthers{&feed, &analytics};
@@ -131,7 +132,7 @@ bool use_feed_or_analytics(Plan& p, Draws& d) {
   for (const Operation& o : kind.operations) {
     if (o.share > 0) p.mix(o.name, d.spread(1, 64));
   }
-  // Each request is several to the nodes.
+  // Each request fans out into several node requests.
   p.rate = std::max<std::uint64_t>(100, p.rate / 4);
   p.set("/workload/arrivals/rate", fmt::format("{}", p.rate));
   return true;

@@ -4,7 +4,7 @@
 
 namespace shardsim::swarm {
 
-// Features that have a run simulate another system than the key-value store; see Feature::add().
+// Features that select a system other than the key-value store; see Feature::add().
 bool use_orders_system(Plan& plan, Draws& draws);
 bool use_time_series_system(Plan& plan, Draws& draws);
 bool use_video_system(Plan& plan, Draws& draws);

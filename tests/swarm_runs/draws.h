@@ -7,9 +7,9 @@
 
 namespace shardsim::swarm {
 
-/// Random numbers for one feature of a run. A draw depends only on the seed, the name of the
-/// feature, and the number of its earlier draws, so that adding a feature does not change what
-/// others draw. All numbers are whole, so that every machine draws the same run.
+/// Random numbers for one feature of a run. A draw depends only on the seed, the feature's name and
+/// the draw's index, so that adding a feature does not change the draws of others. Uses only
+/// integers, so that every machine draws the same run.
 class Draws {
  public:
   Draws(std::uint64_t seed, std::string_view feature)
@@ -18,9 +18,9 @@ class Draws {
   /// Returns true with a probability of `percent` / 100.
   bool chance(std::uint32_t percent) { return shardsim::below(next(), 100) < percent; }
   std::uint64_t below(std::uint64_t n) { return shardsim::below(next(), n); }
-  /// Returns a uniform number in [least, most].
+  /// Returns a uniform integer in [min, max].
   std::uint64_t between(std::uint64_t min, std::uint64_t max) { return min + below(max - min + 1); }
-  /// Returns a number in [least, most] whose logarithm is about uniform. Requires least > 0.
+  /// Returns a roughly log-uniform integer in [min, max]. Requires min > 0.
   std::uint64_t spread(std::uint64_t min, std::uint64_t max) {
     std::uint64_t doublings = 1;
     while (min << doublings <= max) ++doublings;

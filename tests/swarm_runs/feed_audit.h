@@ -10,20 +10,20 @@
 
 namespace shardsim::swarm {
 
-/// Judges the home timelines that readers see. Posts are numbered in the order in which the feed
-/// stored them. Each call returns a description of a fault, or an empty text.
+/// Checks the home timelines that readers see. Posts are numbered in the order in which the feed
+/// stored them. Each check returns a description of the violation, or an empty string.
 class FeedAudit {
  public:
   explicit FeedAudit(const SocialGraph& graph) : graph_(graph) {}
 
   void offered(const Request& request);
-  /// Checks that a post has one number, however often its client sent it. A reader must only see
-  /// posts of authors whom he follows, and no older newest post than the last time.
+  /// Checks that no two posts share a number. A reader must see only posts of followed authors, and
+  /// the newest post shown must never go back.
   std::string finished(const Request& request, const Reply& reply);
   /// Checks a timeline that was read after all faults were repaired: `newest` must be the newest
   /// acknowledged post of the authors whom the reader follows, or a newer one.
   std::string check_final_timeline(const Request& request, std::uint64_t newest) const;
-  /// One request of each client who read his timeline.
+  /// One request per user who has read a home timeline.
   const std::vector<Request>& readers() const { return readers_; }
 
  private:
@@ -31,12 +31,12 @@ class FeedAudit {
   std::string check_author_followed(std::uint64_t reader, std::uint64_t newest) const;
 
   const SocialGraph& graph_;
-  std::unordered_map<std::uint64_t, std::uint64_t> authors_;  ///< by number of the post
+  std::unordered_map<std::uint64_t, std::uint64_t> authors_;  ///< by post number
   /// By author: number of the newest acknowledged post.
   std::unordered_map<std::uint64_t, std::uint64_t> newest_;
-  /// By reader: the newest post that he has seen.
+  /// By reader: the newest post seen so far.
   std::unordered_map<std::uint64_t, std::uint64_t> seen_;
-  /// By request: the value of seen_ when it began.
+  /// By request id: the reader's entry in seen_ when the request began.
   std::unordered_map<std::uint64_t, std::uint64_t> before_;
   std::vector<Request> readers_;
 };

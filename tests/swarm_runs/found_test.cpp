@@ -1,5 +1,5 @@
-// Goal: faults that random simulations have found stay mended. Method: each config here is the
-// smallest that showed one; the audit must find nothing in its run.
+// Goal: regression tests for bugs that swarm testing has found. Method: each config is the shrunk
+// reproducer of one bug, and its run must pass the audit.
 #include <gtest/gtest.h>
 
 #include "tests/support/built_in.h"

@@ -61,7 +61,7 @@ Ended reap_child(Child& child) {
   return ended;
 }
 
-/// Reads what the pipe holds; returns false at its end.
+/// Reads the available bytes from the child's pipe; returns false at EOF.
 bool read_some(Child& child) {
   char text[4096];
   const ssize_t n = read(child.pipe, text, sizeof text);

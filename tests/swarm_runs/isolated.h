@@ -6,17 +6,17 @@
 
 namespace shardsim::swarm {
 
-/// How a piece of work ended that ran in its own process.
+/// The outcome of a task that ran in a child process.
 struct Ended {
-  std::string said;  ///< its result, or, if it died, its output on stderr
-  bool died{};       ///< it ended by a failed check, a bad memory access, or a sanitizer
-  bool late{};       ///< it took too long and was killed
+  std::string said;  ///< the task's return value or, if it crashed, its stderr
+  bool died{};       ///< crashed: a failed check, a bad memory access, or a sanitizer report
+  bool late{};       ///< exceeded the time limit and was killed
 };
 
-/// Runs work(0) to work(count - 1), each in its own process and `jobs` at a time, so that the
-/// caller survives work that aborts or never ends. Calls ended(i, ...) in the caller's process
-/// whenever one has ended, and stops when this returns false. Calls `tick` now and then. Work may
-/// take `seconds` at most.
+/// Runs work(0) to work(count - 1), each in its own child process and `jobs` at a time, so that the
+/// caller survives crashes and hangs. Calls ended(i, ...) in the caller's process as each one
+/// finishes, and starts no more once that returns false. Calls `tick` periodically. Each task is
+/// killed after `seconds`.
 void isolated(std::size_t count, std::size_t jobs, unsigned seconds,
               const std::function<std::string(std::size_t)>& work,
               const std::function<bool(std::size_t, const Ended&)>& ended,

@@ -4,10 +4,10 @@
 
 namespace shardsim::swarm {
 
-/// The first invariant that a run broke. `invariant` is empty if it broke none.
+/// The first invariant that a run violated. `invariant` is empty if there is none.
 struct Violation {
-  std::string invariant{};  ///< its name; a smaller config must break the same one
-  std::string text{};       ///< what happened, for people
+  std::string invariant{};  ///< its name; a shrunk config must violate the same invariant
+  std::string text{};       ///< human-readable details
   bool broken() const { return !invariant.empty(); }
 };
 

@@ -16,13 +16,13 @@ Plan::Plan(std::uint64_t run_seed, std::uint64_t operations)
   const std::uint64_t max_quorum = std::min(nodes, replicas);
   std::uint64_t read = d.between(1, max_quorum);
   std::uint64_t write = d.between(1, max_quorum);
-  // In most runs quorums overlap, since the audit can demand more of these.
+  // Make quorums overlap in most runs, since the audit can then check more.
   if (read + write <= replicas && d.chance(80)) {
     read = std::min<std::uint64_t>(max_quorum, replicas + 1 - write);
     write = std::min<std::uint64_t>(max_quorum, replicas + 1 - read);
   }
   keys = d.spread(50, 2000);
-  // A put takes 300 us at each replica. The load is between nearly none and slightly too much.
+  // A put takes 300 us at each replica. The load ranges from 5% to 110% of capacity.
   const std::uint64_t capacity = nodes * servers * 1'000'000 / (300 * replicas);
   rate = std::max<std::uint64_t>(100, capacity * d.between(5, 110) / 100);
   duration_us = std::max<std::uint64_t>(1000, operations * 1'000'000 / rate);

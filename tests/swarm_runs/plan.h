@@ -11,7 +11,7 @@
 
 namespace shardsim::swarm {
 
-/// A random run while it is drawn: its config, and what later features must know of earlier ones.
+/// A random run under construction: its config, and the state that later features depend on.
 class Plan {
  public:
   /// Draws the sizes of the cluster and of the run. Features are added afterwards.
@@ -19,16 +19,16 @@ class Plan {
 
   std::uint64_t seed;
   std::uint32_t nodes{};     ///< number of nodes at the start
-  std::uint32_t replicas{};  ///< copies of each key; may be more than there are nodes
+  std::uint32_t replicas{};  ///< replication factor; may exceed the node count
   std::uint64_t keys{};
   std::uint64_t value_bytes{1000};
-  std::uint64_t rate{};  ///< requests a second
+  std::uint64_t rate{};  ///< requests/s
   /// Chosen so that the run has about the requested number of operations.
   std::uint64_t duration_us{};
   std::string placement;
   JsonValue config;
   bool non_kv_system{};   ///< the system is not the key-value store and has other operations
-  bool several_tables{};  ///< the system has several tables, and each repairs its own copies
+  bool several_tables{};  ///< the system has several tables, each with its own replica repair
 
   /// Sets the setting at `pointer`, such as "/cluster/network/loss", to a JSON text.
   void set(std::string_view pointer, const std::string& json);
@@ -38,14 +38,14 @@ class Plan {
   /// Adds an operation with its weight in the mix.
   void mix(std::string_view operation, std::uint64_t weight);
 
-  /// Adds an event. `what` has its members except for "at", such as `"crash": [1]`.
+  /// Adds an event. `what` is its JSON members other than "at", such as `"crash": [1]`.
   void event(std::uint64_t at_us, const std::string& what);
-  /// Draws the time of an event. None happens in the last quarter of the run, so that it can
+  /// Draws the time of an event. The last quarter of the run has none, so that the cluster can
   /// recover.
   std::uint64_t draw_event_time(Draws& d) const {
     return d.between(duration_us / 20, duration_us * 3 / 4);
   }
-  /// Draws a span of `least` to `most` thousandths of the run's duration.
+  /// Draws a duration in us of `min` to `max` thousandths of the run's duration.
   std::uint64_t draw_duration_us(Draws& d, std::uint64_t min, std::uint64_t max) const {
     return duration_us * d.spread(min, max) / 1000 + 1;
   }
@@ -55,9 +55,9 @@ class Plan {
   bool is_member(std::uint32_t node, std::uint64_t at_us) const {
     return member_intervals_[node].from_us < at_us && at_us < member_intervals_[node].to_us;
   }
-  /// Lets nodes join; they get the next free numbers. Call this in the order of time.
+  /// Adds an event in which nodes join with the next free ids. Call this in time order.
   void join(std::uint64_t at_us, std::uint32_t count);
-  /// Lets a node leave. Returns nullopt if too few nodes would remain for all copies.
+  /// Adds an event that removes a random node. Returns nullopt if fewer than RF nodes would remain.
   std::optional<std::uint32_t> leave(Draws& d, std::uint64_t at_us);
 
   std::string text() const { return pretty(config); }
@@ -67,7 +67,7 @@ class Plan {
     std::uint64_t from_us{};
     std::uint64_t to_us{UINT64_MAX};
   };
-  std::vector<MemberInterval> member_intervals_;  ///< by node: when it is a member
+  std::vector<MemberInterval> member_intervals_;  ///< membership interval of each node
   std::uint32_t leaving_{};
 };
 

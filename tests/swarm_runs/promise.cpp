@@ -42,15 +42,15 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
       read_fields(parse_json(config, "config"), "config", [&](Fields& f) { f.add(scenario); });
   Guarantees p;
   p.replicas = setting_number(report.values, "/store/replication/replicas");
-  // A leader has every committed write. Reads from it are fresh; reads from followers promise
+  // A leader has every committed write, so leader reads are fresh; follower reads guarantee
   // nothing.
   const bool leader = setting_text(report.values, "/store/replication/reads") != "follower";
   if (setting_text(report.values, "/store/replication/scheme") == "raft") {
     p.write_quorum = p.replicas / 2 + 1;
     p.read_quorum = leader ? p.replicas : 0;
   } else if (setting_text(report.values, "/store/replication/scheme") == "primary_backup") {
-    // A primary does not wait for backups that it takes for dead, but one of them may become
-    // primary later. So nothing is promised once a node stops.
+    // A primary does not wait for backups that are marked down, but one of them may become primary
+    // later. So nothing is guaranteed once a node stops.
     const bool no_node_stops =
         scenario.faults.empty() && std::ranges::all_of(scenario.events, [](const EventConfig& e) {
           return e.crash.empty() && e.outage.empty() && e.pause.empty();
@@ -79,8 +79,8 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
   }
   p.replaces = !setting_text(report.values, "/store/rebalance/replace_after").empty();
   if (p.replaces) {
-    // A new copy gets what the others have. So if two nodes are away at once, a write that only
-    // they have is lost.
+    // A replacement copies from the remaining replicas. So if two nodes are down at once, a write
+    // that only they have is lost.
     std::size_t away = 0;
     for (const EventConfig& e : scenario.events) {
       away += e.crash.size() + e.pause.size() + e.cut_off.size();

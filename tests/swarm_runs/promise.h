@@ -13,7 +13,7 @@
 
 namespace shardsim::swarm {
 
-/// What a config promises to clients, so that the audit knows what to demand.
+/// The guarantees that a config gives to clients, which determine what the audit checks.
 struct Guarantees {
   std::uint32_t replicas{};
   std::uint32_t read_quorum{};
@@ -29,16 +29,16 @@ struct Guarantees {
   };
   std::optional<Orders> orders{};
   std::uint32_t tables() const { return orders ? orders->tables : 1; }
-  /// Requests name things such as videos, each with records in several tables. The audit does not
-  /// follow single records then.
+  /// Requests access entities such as videos, each with records in several tables. The audit does
+  /// not track individual records then.
   bool composite_records{};
-  /// Whether each write gets the next number as its version. All writes of a request for several
-  /// keys begin at once then.
+  /// Whether versions are consecutive integers. All writes of a multi-key request then start
+  /// together.
   bool sequential_versions{};
-  bool anti_entropy{};  ///< replicas are compared all the time, by processes that never end
+  bool anti_entropy{};  ///< background processes compare replicas and never end
   bool sloppy{};        ///< nodes that are not replicas count for quorums, too
   std::uint32_t lost_disks{};
-  bool replaces{};  ///< nodes that stay away are replaced, which is a change that nobody asked for
+  bool replaces{};  ///< nodes that stay down are replaced, which adds unplanned membership changes
 
   /// Whether a read must see every write that was acknowledged before it.
   bool quorums_overlap() const {

@@ -15,8 +15,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// Checks a number, all numbers of a list, or all numbers that the path `steps` leads to. In a
-/// path,
+/// Checks a number, an array of numbers, or all numbers under the path `steps`. In a path,
 /// "<operation>" and "<index>" match every member.
 std::string check_metric_range(const Json& value, std::span<const std::string> steps,
                                const MetricName& metric, const std::string& at) {

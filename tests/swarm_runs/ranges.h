@@ -4,8 +4,7 @@
 
 namespace shardsim::swarm {
 
-/// Finds a metric outside of the range that its description gives. Returns the first one with its
-/// value and range, or an empty text.
+/// Describes the first metric outside its documented range, or returns an empty string.
 std::string find_metric_out_of_range(const std::string& metrics);
 
 }  // namespace shardsim::swarm

@@ -26,7 +26,7 @@ JsonValue& at(JsonValue& root, const Path& path, std::size_t steps) {
 }
 JsonValue& at(JsonValue& root, const Path& path) { return at(root, path, path.size()); }
 
-/// The paths of all values below the root. A value comes before the values inside of it.
+/// Collects the paths of all values below the root, in pre-order.
 void collect_paths(const JsonValue& v, const Path& here, std::vector<Path>& all) {
   const std::size_t n = v.is_object() ? v.members.size() : v.elements.size();
   for (std::size_t i = 0; i < n; ++i) {

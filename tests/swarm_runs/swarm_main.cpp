@@ -1,5 +1,4 @@
-// The program that tests/swarm runs: random simulations, each of them audited. --help has the
-// options.
+// The program behind tests/swarm: runs and audits random simulations. See --help for options.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -41,23 +40,22 @@ struct Options {
   bool commands{};
 };
 
-// One in this many seeds runs twice, to check that the result is the same.
+// One in this many seeds runs twice, to check determinism.
 constexpr std::uint64_t kRunTwiceEvery = 20;
-// A run may take this long. The usual time is 20 ms.
+// Time limit of one run; a typical run takes 20 ms.
 constexpr unsigned kRunTimeoutS = 120;
-// While a config is shrunk, removing a setting may make a run long. Such a trial is soon given up.
+// Removing a setting during shrinking may make a run very long, so trials have a short limit.
 constexpr unsigned kTrialTimeoutS = 3;
 constexpr double kShrinkTimeoutS = 120;
-// Missing features are reported only after this many runs: a feature that 1% of the runs have then
-// occurs with a probability of 99%.
+// Rare features are reported only from this many runs on: a feature with a frequency of 1% then
+// occurs at least once with probability 99%.
 constexpr std::uint64_t kMinRunsForCoverage = 460;
 
 double seconds_since(Clock::time_point begun) {
   return std::chrono::duration<double>(Clock::now() - begun).count();
 }
 
-/// Writes the judgement of a run as text, to send it from the process of the run to the main
-/// process.
+/// Serializes a run's outcome, to send it from the child process to the parent.
 std::string serialize_report(const CheckedRun& run, const std::vector<std::string>& features) {
   return fmt::format("{}\n{}\n{}\n{}", run.violation.invariant, run.requests,
                      fmt::join(features, "\t"), run.violation.text);
@@ -95,7 +93,7 @@ RunReport parse_report(const Ended& ended) {
   return report;
 }
 
-/// Runs one config in its own process and judges it.
+/// Runs and audits one config in a child process.
 Violation audit_in_child(const std::string& text, const std::string& name, bool run_twice,
                          unsigned seconds) {
   Violation violation;
@@ -207,7 +205,7 @@ class Swarm {
   std::uint64_t runs_{};
   std::uint64_t requests_{};
   std::map<std::string, std::uint64_t> occurred_;
-  /// Judgements of the runs that broke an invariant, by seed.
+  /// Violations by seed.
   std::map<std::uint64_t, Violation> violations_;
 };
 

@@ -1,7 +1,6 @@
-// Goal: the swarm finds runs that break an invariant, names the invariant, and shrinks the config.
-// A seed always draws the same config, and the simulator accepts it. Method: the tests run stores
-// that each have one fault, and a store without a fault. They shrink configs for conditions whose
-// smallest config is known.
+// Goal: the swarm detects invariant violations, names the invariant, and shrinks the config. A seed
+// always draws the same valid config. Method: run stores with one injected bug each, and one
+// without. Shrink configs under predicates whose minimal config is known.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -44,7 +43,7 @@ enum class Fault {
 };
 Fault fault = Fault::none;
 
-/// A kv_store with one fault, which the audit must find.
+/// Wraps a store and injects one bug, which the audit must detect.
 class FaultyStore final : public System {
  public:
   FaultyStore(std::unique_ptr<System> store, Simulation& simulation)
@@ -165,7 +164,7 @@ TEST(Audit, FindsViolationsInMultiKeyRequests) {
   EXPECT_EQ(broken(Fault::stale_copies, R"("multi_put": 1)"), "durable");
   EXPECT_EQ(broken(Fault::stale_reads, R"("multi_put": 1)"), "fresh");
   EXPECT_EQ(broken(Fault::old_writes, R"("multi_put": 1)"), "ordered");
-  // Only who writes a single key learns which version that key has.
+  // Only a single-key write reveals which version its key has.
   EXPECT_EQ(broken(Fault::foreign_reads, R"("put": 1)"), "true");
 }
 TEST(Audit, FindsLeakedProcesses) {
@@ -231,8 +230,8 @@ TEST(Ranges, AreCheckedForEveryMetricThatHasOne) {
             "");
 }
 
-// One acknowledgement is enough and a fifth of the messages is lost, so many writes are on only one
-// of two nodes. Then one node leaves, and no other node takes over its data.
+// With W = 1 and 20% message loss, many writes reach only one of the two nodes. Then one node
+// leaves, and no other node takes over its data.
 constexpr const char* kLosing = R"({
   "name": "loses", "duration": "2s",
   "cluster": { "nodes": 2, "network": { "loss": 0.2 } },

@@ -8,13 +8,13 @@
 
 namespace shardsim::swarm {
 
-/// Judges a video store after all faults are repaired and all work is done.
+/// Checks a video store after all faults are repaired and all work has drained.
 class VideoAudit {
  public:
   void finished(const Attempt& last, const Reply& reply);
-  /// Returns a description of a fault, or an empty text. The indexes must have each video at its
-  /// place and nowhere else. The counters must include every acknowledged view, unless a node
-  /// crashed (`crashed`), and no view that nobody sent.
+  /// Returns a description of the violation, or an empty string. The indexes must have exactly the
+  /// entries that the videos imply. The counters must include every acknowledged view, unless a
+  /// node crashed, and no view that was never sent.
   std::string check_converged(const Numbers& metrics, bool crashed) const;
 
  private:

@@ -16,7 +16,7 @@ namespace shardsim::swarm {
 
 namespace {
 
-/// Adds up to `most` events, in the order of time.
+/// Draws 1 to `max_events` event times, in ascending order.
 std::vector<std::uint64_t> draw_event_times(const Plan& p, Draws& d, std::uint64_t max_events) {
   std::vector<std::uint64_t> at(d.between(1, max_events));
   for (std::uint64_t& t : at) t = p.draw_event_time(d);
@@ -30,7 +30,7 @@ bool add_operation(Plan& p, Draws& d, std::string_view name) {
   return true;
 }
 
-/// A request for several keys is as many records to the nodes, so fewer requests come.
+/// A multi-key request accesses many records, so the rate is lowered accordingly.
 bool add_multi_key_operation(Plan& p, Draws& d, std::string_view name) {
   if (!add_operation(p, d, name)) return false;
   if (p.config.find("workload")->find("multi_keys") != nullptr) return true;
@@ -92,7 +92,7 @@ bool nodes_leave(Plan& p, Draws& d) {
   return any;
 }
 
-/// Adds a fault that a node has for a while, up to `most` times.
+/// Adds 1 to `max_events` temporary faults of the kind `what`, each on a random node.
 bool add_temporary_faults(Plan& p, Draws& d, std::uint64_t max_events, std::string_view what,
                           std::string_view more) {
   for (const std::uint64_t at : draw_event_times(p, d, max_events)) {
@@ -115,8 +115,8 @@ bool partition_network(Plan& p, Draws& d) {
   return true;
 }
 
-/// Nodes that are silent for longer than the others are replaced. So that some are, silence is
-/// noticed soon.
+/// Enables the replacement of unresponsive nodes, with a short failure detection time so that
+/// replacements actually happen.
 bool replace_failed_nodes(Plan& p, Draws& d) {
   const std::uint64_t detection_us = p.draw_duration_us(d, 5, 30);
   p.set_us("/cluster/failure_detection", detection_us);
@@ -132,8 +132,8 @@ bool resize_nodes(Plan& p, Draws& d) {
   return true;
 }
 
-/// The places of a window are created where there is room. All devices share them, so each still
-/// has one place.
+/// Places each new time window on the least loaded nodes. All devices share a window's partitions,
+/// so each device still has a single partition.
 bool new_windows(Plan& p, Draws& d) {
   const JsonValue* series = p.config.find("time_series");
   if (series == nullptr) return false;
@@ -169,7 +169,7 @@ bool primary_backup(Plan& p, Draws& d) {
   return true;
 }
 
-/// Limits the speed of moves, so that moving a tenth of the data takes a large part of the run.
+/// Throttles rebalancing, so that moving a tenth of the data takes a large part of the run.
 bool throttle_rebalancing(Plan& p, Draws& d) {
   const std::uint64_t bytes = p.keys * p.value_bytes * p.replicas / 10 / p.nodes + 1;
   p.set("/store/rebalance/throttle",
@@ -178,8 +178,8 @@ bool throttle_rebalancing(Plan& p, Draws& d) {
   return true;
 }
 
-/// Chooses few partitions, so that keys at their edges occur, and small tables, which are quickly
-/// built.
+/// Chooses few partitions, so that keys on partition boundaries occur, and small lookup tables,
+/// which build quickly.
 bool placement_sizes(Plan& p, Draws& d) {
   const auto size = [&](std::string_view name, std::uint64_t n) {
     p.set(fmt::format("/store/placement/{}", name), fmt::format("{}", n));
@@ -203,7 +203,7 @@ constexpr std::array kVocabulary{
 
     Feature{"workload", "new windows", 50, new_windows},
 
-    // Each operation is drawn by itself. If none is drawn, one is added.
+    // Operations are drawn independently. If none is drawn, draw_run() adds one.
     Feature{"operation", "get", 60, [](Plan& p, Draws& d) { return add_operation(p, d, "get"); }},
     Feature{"operation", "put", 60, [](Plan& p, Draws& d) { return add_operation(p, d, "put"); }},
     Feature{"operation", "insert", 40,
@@ -217,7 +217,7 @@ constexpr std::array kVocabulary{
     Feature{"operation", "multi_put", 15,
             [](Plan& p, Draws& d) { return add_multi_key_operation(p, d, "multi_put"); }},
 
-    // What clients request, and when.
+    // Arrival process, keys and client behavior.
     Feature{"workload", "closed loop", 25,
             [](Plan& p, Draws& d) {
               const std::uint64_t clients = d.spread(1, 64);
@@ -323,7 +323,7 @@ constexpr std::array kVocabulary{
               return true;
             }},
 
-    // What nodes need besides servers.
+    // Storage: log, disk, compaction and snapshots.
     Feature{"storage", "log", 25,
             [](Plan& p, Draws& d) {
               p.set("/cluster/node/log",

@@ -18,15 +18,15 @@ namespace shardsim::swarm {
 struct Feature {
   std::string_view kind;
   std::string_view name;
-  std::uint32_t percent;  ///< how many of 100 runs have the feature
+  std::uint32_t percent;  ///< probability that a run has the feature, in percent
   /// Adds the feature to the plan. Returns false if it does not fit this plan.
   bool (*add)(Plan& plan, Draws& d);
 };
 std::span<const Feature> vocabulary();
 
-/// The run of a seed, and the names of its features, such as "fault: crash". It has one placement
-/// and any number of other features. A feature is left out if the config would be refused with it,
-/// such as weights under a placement that ignores them.
+/// The run for a seed, and the names of its features, such as "fault: crash". It has one placement
+/// and any number of other features. A feature is dropped if it would make the config invalid, such
+/// as weights with a placement that ignores them.
 struct DrawnRun {
   Plan plan;
   std::vector<std::string> features;

@@ -1,5 +1,4 @@
-// Goal: once a workload runs, its requests cause no allocation. Method: operator new counts its
-// calls.
+// Goal: a running workload does not allocate per request. Method: count calls of operator new.
 #include <gtest/gtest.h>
 
 #include "tests/support/allocations.h"

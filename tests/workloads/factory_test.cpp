@@ -1,5 +1,5 @@
-// Goal: the `workload` section works as users expect: presets and profiles set defaults, which
-// other keys override, and the user hears of contradictions and of settings without effect.
+// Goal: in the `workload` section, presets and profiles set defaults that other settings override,
+// and conflicting or ineffective settings are reported.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -107,7 +107,7 @@ TEST(Presets, AreRejectedIfTheSystemLacksTheirOperations) {
 }
 
 TEST(Profiles, MatchThePublishedStatistics) {
-  // A spot check against the published table, and its medians worked out from the table.
+  // Spot-checks the published table, and recomputes a median from it.
   const auto w = make(R"({ "profile": "twitter/cluster12", "keys": { "count": "1M" } })");
   EXPECT_NEAR(w->operation_shares()[0], 0.2, 1e-12);
   EXPECT_NEAR(w->operation_shares()[1], 0.8, 1e-12);

@@ -14,7 +14,7 @@ namespace {
 
 using namespace workload_tests;
 
-constexpr double kSigmas = 5.5;  // a false alarm has a probability of 4e-8
+constexpr double kSigmas = 5.5;  // false-positive probability 4e-8
 
 bool same_content(const Request& a, const Request& b) {
   return a.id == b.id && a.key == b.key && a.last_key == b.last_key &&
@@ -48,8 +48,8 @@ TEST(Generated, RequestContentDependsOnlyOnRequestId) {
   }
 }
 
-// 1,000 times a second in which some 3,000 requests are expected, after ten that are left out:
-// within 5.5 standard deviations of the sum.
+// Simulates 1 s (about 3,000 requests) out of every 11 s, 1,000 times. The total must be within 5.5
+// standard deviations of its expected value.
 TEST(Generated, SkipToResumesAtTheCurrentRate) {
   for (const char* arrivals :
        {R"("process": "poisson", "rate": "3k/s")", R"("process": "constant", "rate": "3k/s")",
@@ -125,13 +125,14 @@ TEST(Generated, ScansCoverConsecutiveKeys) {
   for (const Request& r : all) {
     ASSERT_GE(r.rows, 1u);
     ASSERT_LE(r.rows, 100u);
-    // The last key of a scan is rows - 1 places after its first.
+    // The last key of a scan is rows - 1 keys after the first.
     const double places = static_cast<double>(r.last_key.position - r.key.position) * 1000 / 0x1p64;
     ASSERT_NEAR(places, r.rows - 1.0, 1e-6);
     rows += r.rows;
   }
-  // Uniform on 1..100: sd 28.9. Scans from one of the last 99 keys are cut short, at most 99 rows
-  // off: the keys are scattered, so about a tenth of them, by 33 on average where uniform.
+  // Uniform on 1..100 has a standard deviation of 28.9. Scans that start at one of the last 99 keys
+  // are truncated. Keys are scattered, so this affects about a tenth of the scans and lowers the
+  // mean.
   EXPECT_LT(rows / 20'000, 50.5 + kSigmas * 28.9 / std::sqrt(20'000.0));
   EXPECT_GT(rows / 20'000, 50.5 - 10);
 }
@@ -183,8 +184,7 @@ TEST(Generated, InsertsTakeNewKeysAndLatestFollowsThem) {
   EXPECT_NEAR(p, 0.1293, 5e-4);
   EXPECT_NEAR(static_cast<double>(newest_read) / static_cast<double>(reads), p,
               kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(reads)));
-  // Adjacent keys leave room for inserts after them, so their positions do not fill the whole key
-  // order.
+  // The key space reserves room for inserts, so the initial keys do not span the whole key order.
   const std::vector<std::uint64_t> positions = w->sorted_positions();
   ASSERT_EQ(positions.size(), 1000u);
   EXPECT_TRUE(std::ranges::is_sorted(positions));

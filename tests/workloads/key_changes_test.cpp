@@ -1,5 +1,6 @@
-// Goal: popularity changes when and as much as the config says, and nothing else changes. Method:
-// compare each request of a stream without a change with the same request of a stream with one.
+// Goal: flash crowds and drift change key popularity at the configured times and by the configured
+// amounts, and change nothing else. Method: compare streams with and without the change, request by
+// request.
 #include <cmath>
 #include <map>
 
@@ -37,7 +38,7 @@ TEST(Flash, RedirectsItsShareToOneKeyOnlyWhileActive) {
     ++taken[after[i].key.hash];
   }
   ASSERT_EQ(taken.size(), 1u) << "one key";
-  // Some 20,000 requests: 4.9 sqrt(0.2 * 0.8 / 20000) = 0.014.
+  // About 20,000 requests, so 4.9 sigma is 4.9 sqrt(0.2 * 0.8 / 20000) = 0.014.
   EXPECT_NEAR(static_cast<double>(taken.begin()->second) / inside, 0.2, 0.014);
   EXPECT_TRUE(flashing->popularity().groups.empty()) << "no share is known of the whole run";
   EXPECT_FALSE(flashing->last_rank().has_value());
@@ -60,7 +61,7 @@ TEST(Drift, ChangesTheConfiguredShareOfRanksEachMinute) {
       EXPECT_LT(now, kKeys);
       changed += now == key ? 0 : 1;
     }
-    // Each rank passes to another key once in 100 minutes, at its own phase.
+    // Each rank is reassigned once per 100 minutes, at its own phase.
     const double expected = std::min(1.0, minutes / 100.0);
     const double error = 4.9 * std::sqrt(expected * (1 - expected) / kKeys);
     EXPECT_NEAR(changed / static_cast<double>(kKeys), expected, error + 2e-4) << minutes;

@@ -1,5 +1,5 @@
-// Goal: a permutation is a bijection with an inverse for every size and seed, and maps an element
-// to each place with the same probability.
+// Goal: for every size and seed, a permutation is a bijection with an inverse, and maps an element
+// to each position with equal probability.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -33,8 +33,8 @@ RC_GTEST_PROP(Permutation, InverseRoundTripsAtAnySize, ()) {
 }
 
 TEST(Permutation, IsUniformOverSeeds) {
-  // Under 100,000 seeds, element 0 of 100 must come to each place equally often. So must each of
-  // the 99 possible distances between the places of two neighbours.
+  // Over 100,000 seeds, the image of element 0 must be uniform on the 100 positions, and the
+  // distance between the images of two neighbors uniform on its 99 possible values.
   constexpr std::size_t kSize = 100;
   constexpr int kSeeds = 100'000;
   std::vector<double> image(kSize);

@@ -1,4 +1,5 @@
-// Goal: a rate may change in steps, and keys may have the shares that were measured.
+// Goal: the arrival rate follows the configured steps, and the `measured` distribution draws keys
+// with the listed shares.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -11,9 +12,9 @@ namespace {
 
 using namespace workload_tests;
 
-constexpr double kStepSigmas = 5.5;  // sigmas: a false alarm has a probability of 4e-8
+constexpr double kStepSigmas = 5.5;  // false-positive probability 4e-8
 
-/// How many requests come in each second.
+/// The number of arrivals in each second.
 std::vector<double> requests_per_second(const std::string& json, std::size_t seconds_) {
   const auto workload = make(json, {.duration = Duration{10'000'000'000}});
   std::vector<double> all(seconds_);
@@ -118,7 +119,7 @@ TEST(MeasuredKeys, AreDrawnWithTheirShares) {
   EXPECT_DOUBLE_EQ(p.groups[0].share_each, 0.12);
   EXPECT_DOUBLE_EQ(p.groups[1].share_each, 0.05);
   EXPECT_NEAR(p.top(100'000), 1, 1e-9);
-  // The others follow Zipf's law as if the two were there.
+  // The tail follows Zipf's law, with ranks that continue after the two listed keys.
   EXPECT_NEAR(p.groups[2].share_each / p.groups[9].share_each, std::pow(10.0 / 3, 0.7), 1e-6);
 }
 

@@ -1,4 +1,4 @@
-// Goal: a trace may be replayed at a chosen rate, and from its busiest time.
+// Goal: a trace can be replayed at a target peak rate and from its busiest interval.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -10,7 +10,7 @@ namespace {
 
 using namespace workload_tests;
 
-/// Two hours with a row a second, but from 01:00 to 01:10 there are ten.
+/// Two hours at 1 row/s, with a peak of 10 rows/s from 01:00 to 01:10.
 std::string trace_with_peak() {
   std::string text = "time,key\n";
   int row = 0;
@@ -36,7 +36,7 @@ TEST(TracePace, BusiestIntervalIsScaledToPeakRate) {
   const Folder folder;
   const auto workload = replay_peak_trace(folder, R"("peak_rate": "1k/s", "from": "busiest")",
                                           Duration{2'000'000'000});
-  // Ten rows a second become a thousand: a hundred times faster, so ten minutes last six seconds.
+  // 10 rows/s become 1,000 requests/s: a speedup of 100, so ten minutes last six seconds.
   EXPECT_NEAR(workload->mean_rate().per_second, 1000, 10);
   const std::vector<Request> all = requests(*workload, 2000);
   ASSERT_EQ(all.size(), 2000u);

@@ -182,8 +182,8 @@ TEST(Trace, RoundsOutlierTimestampsToTheCommonResolution) {
   EXPECT_TRUE(std::ranges::is_sorted(times));
 }
 
-// Poisson arrivals at a server with exponential service times that is 10% busy are an M/M/1 queue:
-// the time in the system is exponential with the rate mu - lambda. The trace records arrivals in
+// Poisson arrivals at a server with exponential service times and 10% utilization form an M/M/1
+// queue: the response time is exponential with rate mu - lambda. The trace records arrivals in
 // whole seconds.
 TEST(Trace, JitteredWholeSecondArrivalsReproduceMm1Latency) {
   constexpr int kSeconds = 1000;
@@ -213,14 +213,14 @@ TEST(Trace, JitteredWholeSecondArrivalsReproduceMm1Latency) {
     gaps.push_back(starts[i] - before);
     before = starts[i];
     free_at = std::max(free_at, starts[i]) + exponential(stream.bits({.request = i}).b) / kService;
-    // Take every tenth request: at this load, these do not influence each other.
+    // Sample every tenth request; at this load, those are practically independent.
     if (i % 10 == 0 && free_at - starts[i] > p99) ++later;
   }
-  // 4.9 sigma of a binomial count: one false alarm in a million.
+  // 4.9 sigma of a binomial count: false-positive probability 1e-6.
   const double sampled = kRequests / 10.0;
   EXPECT_NEAR(later / sampled, 0.01, 4.9 * std::sqrt(0.01 * 0.99 / sampled));
-  // The gaps must be exponential. The bound of Dvoretzky, Kiefer and Wolfowitz allows one false
-  // alarm in a million.
+  // Inter-arrival times must be exponential. The Dvoretzky-Kiefer-Wolfowitz bound has a
+  // false-positive probability of 1e-6.
   std::ranges::sort(gaps);
   double max_cdf_gap = 0;
   for (std::size_t i = 0; i < kRequests; ++i) {

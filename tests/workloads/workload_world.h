@@ -33,7 +33,7 @@ inline constexpr OperationId kInsert{2};
 inline constexpr OperationId kScan{3};
 inline constexpr OperationId kReadModifyWrite{4};
 
-/// A workload section that is read in the same way as in a config.
+/// A `workload` section, parsed as in a config file.
 struct Section {
   std::unique_ptr<WorkloadFactory> factory = built_in_workload();
   ReadReport report;

@@ -17,19 +17,19 @@ namespace shardsim::workloads {
 namespace {
 
 constexpr double kMaxKeys = KeysConfig::kMaxKeys;
-constexpr int kMaxExactCount = 64;  ///< counts up to this are looked at one by one
+constexpr int kMaxExactCount = 64;  ///< counts up to this are summed exactly
 
-/// The logarithm of n!, also for a number that is not whole.
+/// log(n!), also for non-integer n.
 double log_factorial(double n) { return std::lgamma(n + 1); }
 
-/// The probability that a Poisson number of mean `mean` is at least `least`, by Wilson and
-/// Hilferty's formula, which is precise to 0.1% for a `least` above 10.
+/// P(X >= k) for a Poisson variable X with the given mean, by the Wilson-Hilferty approximation,
+/// which is accurate to 0.1% for k > 10.
 double poisson_at_least(double k, double mean) {
   const double z = 3 * std::sqrt(k) * (std::cbrt(mean / k) - 1 + 1 / (9 * k));
   return 0.5 * std::erfc(-z * 0.7071067811865476);
 }
 
-/// Keys whose counts are Poisson numbers, with means that follow Zipf's law.
+/// Models key counts as Poisson variables whose means follow Zipf's law.
 class ZipfCountModel {
  public:
   ZipfCountModel(double rows, double skipped_ranks, double exponent, double keys)
@@ -45,20 +45,20 @@ class ZipfCountModel {
       from += width;
     }
   }
-  /// How many keys occur at all.
+  /// The expected number of keys that occur at least once.
   double expected_distinct_keys() const {
     double sum = 0;
     for (const Group& g : groups_) sum -= g.keys * std::expm1(-g.mean);
     return sum;
   }
-  /// The sum of count times log rank, where keys are ranked by their counts.
+  /// The expected sum of count * log(rank), with keys ranked by observed count.
   double expected_log_rank_sum() const {
     double plain = 0;
     double sum = 0;
     for (; plain < std::min(keys_, 100.0); ++plain) {
       const double rank = skipped_ranks_ + plain + 1;
       const double mean = groups_[static_cast<std::size_t>(plain)].mean;
-      // As long as keys differ by far more than chance does, it does not change their order.
+      // While adjacent means differ by far more than the noise, observed rank equals true rank.
       if (std::sqrt(mean) * exponent_ < 4 * rank) break;
       sum += mean * std::log(rank);
     }
@@ -82,7 +82,7 @@ class ZipfCountModel {
     }
     return sum;
   }
-  /// The keys that occur at least c times, for a whole c, and all their rows.
+  /// The expected number of keys that occur at least c times (c an integer), and their total rows.
   KeyCount occurring_at_least(double c) const {
     KeyCount sum;
     for (const Group& g : groups_) {
@@ -99,7 +99,7 @@ class ZipfCountModel {
     double mean{};
     double keys{};
   };
-  /// How many keys occur at least c times, for each c from 1 to kMinHotCount.
+  /// The expected number of keys that occur at least c times, for c = 1 to kMaxExactCount.
   std::vector<double> keys_by_min_count() const {
     std::vector<double> all(kMaxExactCount);
     for (const Group& g : groups_) {
@@ -134,7 +134,7 @@ class ZipfCountModel {
   std::vector<Group> groups_;
 };
 
-/// The number of all keys that lets as many occur as did.
+/// The key count at which the expected number of distinct keys equals `observed_keys`.
 double estimate_key_count(double rows, double skipped_ranks, double exponent,
                           double observed_keys) {
   double low = observed_keys;
@@ -223,7 +223,7 @@ double max_cdf_error(const KeyCurve& curve, const ZipfFit& fit) {
 
 KeyCensus::KeyCensus() : entries_(1024), names_(kSketchCounters) {}
 
-// The low bits of a hash say where its place is, and the high bits whether the key is counted.
+// The low bits of a hash select the slot; the high bits decide whether the key is sampled.
 KeyCensus::Entry& KeyCensus::slot_for(std::uint64_t hash) {
   const std::size_t mask = entries_.size() - 1;
   std::size_t at = hash & mask;
@@ -248,7 +248,7 @@ void KeyCensus::add(std::string_view key) {
   const std::uint64_t hash = XXH3_64bits(key.data(), key.size());
   Name& name = names_[hottest_.add({.hash = hash, .position = 0})];
   if (name.size == 0 || name.hash != hash) {
-    // A character of several bytes is kept whole or not at all.
+    // Truncate at a UTF-8 character boundary.
     std::size_t size = std::min(key.size(), name.text.size());
     while (size < key.size() && size > 0 &&
            (static_cast<unsigned char>(key[size]) & 0xc0) == 0x80) {
@@ -281,7 +281,7 @@ std::uint64_t KeyCensus::exact_count(std::uint64_t hash) const {
 
 KeyCurve KeyCensus::curve() const {
   std::map<double, double, std::greater<>> keys;  // by count
-  // In a sample, the keys that are surely counted as hot count for themselves.
+  // When sampling, heavy hitters come from the sketch with weight 1 and are not scaled up.
   const double weight = sample_weight();
   double hot = 0;
   if (weight > 1) {
@@ -309,7 +309,7 @@ std::vector<KeyCensus::HotKey> KeyCensus::hottest(std::size_t max_keys) const {
   for (const Name& n : names_) {
     if (n.size > 0) text[n.hash] = {n.text.data(), n.size};
   }
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> counts;  // with the hash
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> counts;  // (count, hash)
   for (const HeavyHitters::Hitter& h : hottest_.top(kSketchCounters)) {
     const std::uint64_t exact = exact_count(h.key.hash);
     if (exact == 0 && h.error * 20 > h.count) continue;

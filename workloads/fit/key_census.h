@@ -10,8 +10,8 @@
 
 namespace shardsim::workloads {
 
-/// How often the keys of a file occur, the most frequent first: each of `keys` keys occurred
-/// `count` times. Where only a sample of the keys was counted, each stands for several.
+/// A key frequency histogram, most frequent first: each of `keys` keys occurred `count` times. If
+/// the keys were sampled, `keys` is scaled up to the whole file.
 struct KeyCount {
   double count{};
   double keys{};
@@ -20,39 +20,39 @@ using KeyCurve = std::vector<KeyCount>;
 
 double total_rows(const KeyCurve& curve);
 double distinct_keys(const KeyCurve& curve);
-/// The rows of the `n` most frequent keys.
+/// The total number of rows of the `n` most frequent keys.
 double top_rows(const KeyCurve& curve, double n);
 /// The curve without its `n` most frequent keys.
 KeyCurve without_top(const KeyCurve& curve, double n);
 
-/// Zipf's law for a curve: of `keys` keys, that of rank r has a popularity of r to the minus
-/// `exponent`.
+/// A fitted Zipf distribution over `keys` keys: the popularity of rank r is proportional to
+/// r^-exponent.
 struct ZipfFit {
   double exponent{};
-  /// All keys, those that did not occur among them.
+  /// Estimated size of the key space, including keys that never occurred.
   double keys{};
 };
 
-/// Fits Zipf's law to the counts of all keys by maximum likelihood. `before` keys that are more
-/// popular were taken away from the curve.
+/// Fits a Zipf distribution to the key counts by maximum likelihood. `skipped_ranks` is the number
+/// of more popular keys that were removed from the curve.
 ///
-/// The likelihood of an exponent depends on the counts only through the sum of count times log
-/// rank, and is highest where that sum has its expected value. But nobody knows the ranks: keys are
-/// ordered by how often they occurred, which chance decides for rare ones, and some never did. So
-/// the expected value is that of keys which are ordered in the same way, and the number of all keys
-/// is the one that lets as many occur as did.
+/// The likelihood of an exponent depends on the counts only through the sum of count * log(rank),
+/// and is maximal where that sum equals its expected value. The true ranks are unknown: keys are
+/// ranked by observed count, which is noisy for rare keys, and some keys never occur. So the
+/// expectation is taken over keys that are also ranked by observed count, and the key count is
+/// chosen so that the expected number of distinct keys matches the observed one.
 ZipfFit fit_zipf(const KeyCurve& curve, double skipped_ranks = 0);
 
-/// How far the fit is off: the largest difference, over all n, between the share of the rows that
-/// the n most frequent keys have and the share that they would have under the law.
+/// The largest error of the fitted CDF: the maximum over n of the difference between the observed
+/// and the fitted share of the n most frequent keys.
 double max_cdf_error(const KeyCurve& curve, const ZipfFit& fit);
 
-/// Counts how often each key of a file occurs. Takes at most some
-/// 70 MB, and twice as much for a moment, however many keys there are.
+/// Counts the occurrences of each key in a file. Uses at most about 70 MB for any number of keys,
+/// and briefly twice that while rehashing.
 ///
-/// Up to kMaxCounted keys are all counted. If there are more, only those are whose hash is below a
-/// limit, from their first row on: a random sample. The hottest keys are counted beside it, by
-/// HeavyHitters.
+/// Counts are exact for up to kMaxCounted keys. Beyond that, only keys whose hash is below a
+/// threshold are counted, from their first row on, which gives a uniform sample. A HeavyHitters
+/// sketch counts the hottest keys separately.
 class KeyCensus {
  public:
   static constexpr std::size_t kMaxCounted = std::size_t{1} << 20;
@@ -61,8 +61,7 @@ class KeyCensus {
   void add(std::string_view key);
 
   std::uint64_t rows() const { return hottest_.total(); }
-  /// The number of distinct keys. It is exact if all were counted; if not, its standard error is
-  /// 0.15%.
+  /// The number of distinct keys: exact without sampling, otherwise with a standard error of 0.15%.
   double keys() const;
   KeyCurve curve() const;
 
@@ -70,10 +69,10 @@ class KeyCensus {
     std::string name{};
     double share{};
   };
-  /// The hottest keys, the hottest first: at most `most`, only those whose count is certain to 5%,
-  /// and none that came so rarely that this was chance.
+  /// Up to `max_keys` keys, hottest first. Omits keys whose count is uncertain by more than 5% or
+  /// too small to be significant.
   std::vector<HotKey> hottest(std::size_t max_keys) const;
-  /// The name of the first key.
+  /// The name of one of the counted keys.
   std::string any_name() const { return {names_[0].text.data(), names_[0].size}; }
 
   // Compatibility aliases.
@@ -82,7 +81,7 @@ class KeyCensus {
  private:
   struct Entry {
     std::uint64_t hash{};
-    std::uint64_t count{};  ///< 0 for a free place
+    std::uint64_t count{};  ///< 0 for an empty slot
   };
   static constexpr std::size_t kSketchCounters = 8192;
   static constexpr std::uint64_t kMinHotCount = 25;
@@ -100,7 +99,7 @@ class KeyCensus {
     std::uint8_t size{};
     std::array<char, 55> text{};
   };
-  std::vector<Name> names_;  ///< by the counter that HeavyHitters has for the key
+  std::vector<Name> names_;  ///< indexed by the key's counter in the HeavyHitters sketch
 };
 
 // Compatibility aliases.

@@ -30,13 +30,13 @@ constexpr std::string_view kTimeWords =
 constexpr std::string_view kSizeWords = "size byte length";
 constexpr std::string_view kOperationWords =
     "operation op method action command verb event type kind";
-// How a parcel is sent or paid is no operation: "Shipping Method".
+// Columns such as "Shipping Method" are not operation columns.
 constexpr std::string_view kShopWords = "shipping payment delivery";
 constexpr std::string_view kIdWords = "id key code name no number nr";
 constexpr std::string_view kItemWords = "item lineitem product sku article stock";
 
-/// Whether a column's whole name is `document`, alone or with a word for an id: "order", "OrderID",
-/// "order_no", "Order #", "sales_order_number". "order_date" and "order_status" are not.
+/// Whether a column name is `document`, alone or with an id suffix: "order", "OrderID", "order_no",
+/// "Order #", "sales_order_number", but not "order_date" or "order_status".
 bool is_id_column_of(std::string_view column, const std::string& document) {
   const std::vector<std::string> words = words_in(column);
   const std::string name = fmt::format("{}", fmt::join(words, ""));
@@ -47,7 +47,7 @@ bool is_id_column_of(std::string_view column, const std::string& document) {
          });
 }
 
-/// Finds the columns that the question does not name.
+/// Guesses the columns that the user did not name.
 class ColumnGuesser {
  public:
   ColumnGuesser(const FileQuestion& question, const TableLook& look)
@@ -57,7 +57,7 @@ class ColumnGuesser {
     if (!question_.time.empty()) return question_.time;
     const auto named = [](const ColumnLook& c) { return c.has_word(kTimeWords); };
     for (const bool by_name : {true, false}) {
-      const ColumnLook* best = nullptr;  // the one that most rows have
+      const ColumnLook* best = nullptr;  // the column that is filled in the most rows
       for (const ColumnLook& c : look_.columns) {
         const bool more = best == nullptr || c.filled > best->filled;
         if (c.filled > 0 && c.dates && named(c) == by_name && more) best = &c;
@@ -84,7 +84,7 @@ class ColumnGuesser {
       const bool name = !c.numbers || (c.whole && c.has_word(kIdWords));
       if (c.name != time && name && !c.dates && c.comes_again()) return c.name;
     }
-    // Of very many keys, few come twice in the first rows.
+    // With very many keys, the first rows may contain no repeated key.
     for (const ColumnLook& c : look_.columns) {
       if (c.name != time && !c.numbers && !c.dates) return c.name;
     }
@@ -142,7 +142,7 @@ void find_columns(const FileQuestion& question, const TableLook& look, TraceColu
   columns.order_id = guess.order_id(columns.key);
 }
 
-/// What a table with a header is about.
+/// Classifies a table that has a header.
 FileKind kind_of_table(const FileQuestion& question, const TableLook& look) {
   const auto has = [&](std::string_view name) {
     return std::ranges::count(look.columns, name, &ColumnLook::name) > 0;
@@ -155,7 +155,7 @@ FileKind kind_of_table(const FileQuestion& question, const TableLook& look) {
   return keys || look.columns.size() == 1 ? FileKind::keys : FileKind::table;
 }
 
-/// What a list without a header is, if that is certain.
+/// Classifies a list without a header. Throws UsageError if its kind is ambiguous.
 FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
   const std::vector<ColumnLook>& columns = look.columns;
   const auto is_name = [](const ColumnLook& c) { return !c.numbers && !c.dates; };
@@ -165,7 +165,7 @@ FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
     if (words && !columns[0].dates) return FileKind::keys;
   }
   if (columns.size() == 2) {
-    // `sort | uniq -c` writes each key once, behind its number.
+    // `sort | uniq -c` prints each key once, after its count.
     const std::size_t key = columns[0].numbers ? 1 : 0;
     const bool counted = columns[1 - key].numbers && is_name(columns[key]);
     const bool once = columns[key].values.size() == columns[key].filled;
@@ -239,7 +239,7 @@ namespace workloads {
 
 namespace {
 
-/// What one pass over a file counts.
+/// Statistics collected in one pass over a file.
 struct FileCounts {
   KeyCensus keys{};
   RateProfile rate{};
@@ -253,7 +253,7 @@ struct FileCounts {
 };
 
 constexpr std::size_t kMaxOperationNames = 100;
-/// So many keys are listed with their own shares.
+/// Max number of hot keys that are listed with their own share.
 constexpr std::size_t kMaxListedKeys = 300;
 
 void count_operation(FileCounts& c, std::string_view word) {
@@ -269,7 +269,7 @@ void count_bad_row(FileCounts& c, const std::string& problem) {
   if (c.bad_rows++ == 0) c.first_bad = problem;
 }
 
-/// A cache trace has operations of its own, which a reader has to know.
+/// The operations that TraceReader needs to parse the operation column of a cache trace.
 constexpr std::array<Operation, 2> kCacheOperations{
     {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
 
@@ -308,7 +308,7 @@ void read_list(const FileLayout& layout, FileCounts& c) {
     for (std::string_view key; first.next(key, weight); requests += weight) {
       whole = whole && weight == std::floor(weight);
     }
-    // The census counts requests one by one, so there are at most a few million of them.
+    // The census counts requests one by one, so large totals are scaled down to a million.
     const double scale = whole && requests <= 4e6 ? 1 : 1e6 / requests;
     KeyReader keys{file, file};
     for (std::string_view key; keys.next(key, weight);) {
@@ -362,8 +362,8 @@ FileFacts::Times describe_times(const FileCounts& c) {
                      .steps = rate.steps()};
   const std::vector<RateProfile::Dispersion> all = rate.dispersions();
   if (all.empty()) return t;
-  // Of several windows, the one that tells most: the clearest bursts, or if there are none, the
-  // most certain figure.
+  // Report the most informative window: the one with the most significant burstiness or, if there
+  // is none, the one with the smallest standard error.
   const auto significance = [](const RateProfile::Dispersion& d) {
     const double sigmas = std::abs(d.index - 1) / d.uncertainty;
     return sigmas > 5 ? sigmas : -d.uncertainty;

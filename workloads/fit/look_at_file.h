@@ -8,26 +8,25 @@
 
 namespace shardsim::workloads {
 
-/// How a user's file is to be read.
+/// How to parse a user's file.
 struct FileLayout {
   FileKind kind{};
   std::vector<std::string> columns{};  ///< empty if there is no header
-  /// For files with times. The words of the operation column are read as `columns.client`, since a
-  /// trace's own operations must be those of a system. Where several lines are one order,
-  /// `columns.page` has its number.
+  /// For files with timestamps. The operation column is read as `columns.client`, because a trace's
+  /// operation column accepts only the operations of a system. If an order spans several rows,
+  /// `columns.order_id` names its id column.
   TraceConfig trace{};
 };
 
-/// Finds out from the first rows of a file what it is, and which of its columns have what the
-/// question does not name. Throws UsageError, which says what is missing, or which two things the
-/// file may be.
+/// Detects the kind of a file from its first rows, and guesses the columns that `question` does not
+/// name. Throws UsageError if a column is missing or the kind is ambiguous.
 FileLayout find_layout(const FileQuestion& question);
 
 }  // namespace shardsim::workloads
 
 namespace shardsim {
 
-/// Reads a file once and says what is in it; see Registries::look_at_file. Takes constant memory.
+/// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
 FileFacts look_at_file(const FileQuestion& question);
 
 }  // namespace shardsim

@@ -32,7 +32,8 @@ double SizeProfile::quantile(double q) const {
 }
 
 Sizes SizeProfile::measured() const {
-  // A part ends when it has enough of the rows or of the bytes, so that rare large values count.
+  // A mixture component ends at this share of the rows or of the bytes, so that rare large values
+  // get their own component.
   constexpr double kMinShare = 0.1;
   std::vector<Bucket> parts(1);
   for (const Bucket& c : buckets_) {
@@ -57,7 +58,7 @@ Sizes SizeProfile::measured() const {
   if (parts.size() == 1) return Sizes{as_uniform(parts[0])};
   std::vector<MixturePart> mixture;
   for (const Bucket& c : parts) {
-    // Six decimals are enough to read, and for the sum to be 1.
+    // Six decimals keep the weights readable and their sum close to 1.
     const double share =
         std::max(1e-6, std::round(c.rows / static_cast<double>(rows_) * 1e6) / 1e6);
     mixture.push_back({share, as_uniform(c)});

@@ -7,19 +7,19 @@
 
 namespace shardsim::workloads {
 
-/// The sizes of a file's rows, in constant memory.
+/// A histogram of a file's value sizes, in constant memory.
 class SizeProfile {
  public:
   void add(std::int64_t size);
   std::uint64_t rows() const { return rows_; }
   double mean() const { return rows_ == 0 ? 0 : bytes_ / static_cast<double>(rows_); }
-  /// The size that this part of the rows does not exceed; at most an eighth too large.
+  /// The q-quantile of the sizes, overestimated by at most an eighth.
   double quantile(double q) const;
-  /// The sizes as a distribution of the same mean: a mixture of at most some 20 even ones.
+  /// The sizes as a mixture of at most about 20 uniform distributions, with the same mean.
   Sizes measured() const;
 
  private:
-  /// Sizes that differ by less than a ninth.
+  /// A histogram bucket; its sizes differ by less than a ninth.
   struct Bucket {
     double rows{};
     double bytes{};
