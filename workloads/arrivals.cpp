@@ -12,11 +12,12 @@ namespace shardsim::workloads {
 namespace {
 
 constexpr std::array<Option, 5> kProcesses{{
-    {"poisson", "independent arrivals: exponential gaps"},
-    {"constant", "equal gaps"},
-    {"on_off", "bursts: Poisson arrivals at a high rate, then at a low one or none, in turn"},
-    {"diurnal", "Poisson arrivals whose rate is a sine of time"},
-    {"closed_loop", "each client waits for its answer, thinks, and sends the next request"},
+    {"poisson", "independent arrivals: exponential inter-arrival times"},
+    {"constant", "fixed inter-arrival time"},
+    {"on_off",
+     "bursts: Poisson arrivals that alternate between a high rate and a low or zero rate"},
+    {"diurnal", "Poisson arrivals with a sinusoidal rate"},
+    {"closed_loop", "each client sends its next request after the reply and a think time"},
 }};
 constexpr double kTwoPi = 6.283185307179586;
 // DrawKey::entity of the draws for burst and pause lengths.
@@ -235,35 +236,36 @@ std::span<const Option> arrival_processes() { return kProcesses; }
 
 void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
   if (process == ArrivalProcess::closed_loop) {
-    f.field("clients", c.clients, "How many clients there are.", {1, 10'000'000});
-    f.field("think_time", c.think_time, "Between an answer and the client's next request.");
+    f.field("clients", c.clients, "Number of concurrent clients.", {1, 10'000'000});
+    f.field("think_time", c.think_time, "Delay between a reply and the client's next request.");
     return;
   }
   if (process == ArrivalProcess::diurnal) {
-    f.field("rate", c.rate, "Requests a second of all clients together, on average.");
+    f.field("rate", c.rate, "Mean request rate, summed over all clients.");
   } else {
     f.field("rate", c.rate, c.steps,
-            "Requests a second of all clients together, on average. It may change: [[\"0s\", "
-            "\"10k/s\"], [\"1h\", \"30k/s\"]], or a CSV file with the columns time and rate.");
+            "Mean request rate, summed over all clients. Also accepts steps: [[\"0s\", \"10k/s\"], "
+            "[\"1h\", \"30k/s\"]], or a CSV file with the columns time and rate.");
   }
   if (process == ArrivalProcess::on_off) {
     f.field("on", c.on, "Length of a burst; the run begins with one.");
-    f.field("off", c.off, "Length of the time between two bursts.");
+    f.field("off", c.off, "Length of the pause between two bursts.");
     f.field("off_ratio", c.off_ratio, "Rate between bursts, as a ratio of the rate within them.",
             {0, 1});
     const double on_ns = c.on.nanoseconds().mean();
-    if (!(on_ns > 0)) f.objection("on", "bursts must last; more than 0 on average");
+    if (!(on_ns > 0)) f.objection("on", "the mean burst length must be above 0");
     for (const auto& [name, mean] :
          {std::pair{"on", on_ns}, std::pair{"off", c.off.nanoseconds().mean()}}) {
       if (std::isinf(mean)) {
         f.objection(name,
-                    "this distribution has no mean, so there is no mean rate; for a pareto, "
-                    "a shape above 1");
+                    "this distribution has no finite mean, so the mean rate is undefined; a pareto "
+                    "needs a shape above 1");
       }
     }
   } else if (process == ArrivalProcess::diurnal) {
-    f.field("amplitude", c.amplitude, "Of the sine, as a ratio of the mean rate.", {0, 1});
-    f.field("period", c.period, "Of the sine.", {Duration{1'000'000}, Duration::max()});
+    f.field("amplitude", c.amplitude, "Amplitude of the sine, as a fraction of the mean rate.",
+            {0, 1});
+    f.field("period", c.period, "Period of the sine.", {Duration{1'000'000}, Duration::max()});
     f.field("phase", c.phase,
             "Fraction of the period that has passed when the run begins; at 0 the rate is the mean "
             "and rises.",
@@ -273,7 +275,7 @@ void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
 
 void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f) {
   auto index = static_cast<std::size_t>(c.process);
-  f.family(name, "process", index, kProcesses, "When requests come.",
+  f.family(name, "process", index, kProcesses, "Arrival process of requests.",
            [&c](std::size_t chosen) -> Fields::Describe {
              const auto process = static_cast<ArrivalProcess>(chosen);
              return [&c, process](Fields& inner) { describe_process(c, process, inner); };

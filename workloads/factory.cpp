@@ -75,38 +75,36 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
   const std::size_t preset_before = preset_;
   const std::size_t profile_before = profile_;
   f.choice("preset", preset_, preset_options(),
-           "One of YCSB's core workloads; keys beside it replace what it sets.");
+           "One of YCSB's core workloads; other settings of this section override its values.");
   f.choice("profile", profile_, profile_options(),
-           "Published figures of a production system; keys beside it replace what it sets, and "
-           "supply what was not published: the key count always.");
+           "Published statistics of a production system. Other settings of this section override "
+           "them and supply unpublished values; the key count is always required.");
   if (preset_ != preset_before && preset_ != 0) presets()[preset_ - 1].apply(config_);
   if (profile_ != profile_before && profile_ != 0) apply(*profile(), config_);
 
   f.optional_object("trace", has_trace_, "Requests replayed from a file.", [this](Fields& inner) {
     inner.add(trace_);
     if (has_trace_ && trace_.file.empty()) {
-      inner.objection("file", "name the file that has the trace");
+      inner.objection("file", "give the path of the trace file");
     }
   });
   describe_arrivals(config_.arrivals, "arrivals", f);
   const std::vector<Option> names{operations.begin(), operations.end()};
-  f.shares(
-      "mix", config_.mix, names,
-      "How often each operation comes, relative to the others. Each system has a usual mix, which "
-      "`explain` shows with it.");
-  f.object("keys", "Which keys there are and how popular they are.",
+  f.shares("mix", config_.mix, names,
+           "Relative frequency of each operation. Each system has a default mix, which `explain` "
+           "shows.");
+  f.object("keys", "Number of keys and their popularity distribution.",
            [this, operations](Fields& inner) { describe_keys(inner, operations); });
-  f.field("value_size", config_.value_size, "Of the values written and read.");
+  f.field("value_size", config_.value_size, "Size of the values written and read.");
   f.field("update_share", config_.update_share,
-          "The part of a value that is written where a record is there already, as if one field of "
-          "ten were set.",
+          "Fraction of a value that an update of an existing record writes; 0.1 models one field "
+          "of ten.",
           {1e-6, 1});
   describe_scan_length(config_.scan_length, "scan_length", f);
-  f.field(
-      "multi_keys", config_.multi_keys,
-      "Keys that a multi_get or a multi_put asks for, drawn one by one. Of a trace's requests, the "
-      "first is in the trace, and the others are spread evenly.",
-      {1, 1000});
+  f.field("multi_keys", config_.multi_keys,
+          "Number of keys per multi_get or multi_put, drawn independently. With a trace, the first "
+          "key comes from the trace and the others are uniform.",
+          {1, 1000});
 
   check_sources(f);
   check_mix(f, operations);
@@ -121,7 +119,7 @@ void Factory::describe_keys(Fields& f, std::span<const Operation> operations) {
   if (config_.keys.distribution == KeyDistribution::uniform && !inserts) {
     f.without_effect("locality", "all keys are equally popular");
   } else if (config_.keys.distribution == KeyDistribution::ycsb_scrambled && !inserts) {
-    f.without_effect("locality", "ycsb_scrambled scatters its keys by itself");
+    f.without_effect("locality", "ycsb_scrambled already scatters its keys");
   }
 }
 
@@ -132,8 +130,8 @@ bool Factory::mix_includes(std::string_view operation) const {
 
 void Factory::check_sources(Fields& f) const {
   const auto report_conflict = [&f](std::string_view field, std::string_view other) {
-    f.objection(field, fmt::format("there is a {} as well (./{}); a workload has one of them",
-                                   other, other));
+    f.objection(field,
+                fmt::format("conflicts with the {} (./{}); use only one of them", other, other));
   };
   if (preset_ != 0 && profile_ != 0) report_conflict("preset", "profile");
   if (preset_ != 0 && has_trace_) report_conflict("preset", "trace");
@@ -155,7 +153,7 @@ void Factory::check_mix(Fields& f, std::span<const Operation> operations) const 
 
 void Factory::report_unused_settings(Fields& f, std::span<const Operation> operations) const {
   if (has_trace_) {
-    f.without_effect("arrivals", "requests come when the trace says (./trace)");
+    f.without_effect("arrivals", "the trace has its own arrival times (./trace)");
     f.without_effect("keys", "the trace has its own keys (./trace)");
     if (replays_operations()) {
       f.without_effect("mix", "the trace has its own operations (./trace)");
@@ -165,7 +163,7 @@ void Factory::report_unused_settings(Fields& f, std::span<const Operation> opera
     }
   }
   if (has_trace_) {
-    f.without_effect("update_share", "writes of a trace have whole values (./trace)");
+    f.without_effect("update_share", "trace writes always write the whole value (./trace)");
   } else if (std::ranges::none_of(operations, [this](const Operation& o) {
                return o.updates && mix_includes(o.name);
              })) {
@@ -177,7 +175,7 @@ void Factory::report_unused_settings(Fields& f, std::span<const Operation> opera
   if (!replays_operations() && std::ranges::none_of(operations, [this](const Operation& o) {
         return o.several && mix_includes(o.name);
       })) {
-    f.without_effect("multi_keys", "no operation of the mix asks for several keys (./mix)");
+    f.without_effect("multi_keys", "no operation of the mix is a multi-key operation (./mix)");
   }
 }
 
@@ -216,7 +214,7 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
       throw UsageError("/workload/arrivals/on",
                        fmt::format("the run would have {:.2g} bursts",
                                    static_cast<double>(input.duration.count()) / cycle_ns),
-                       fmt::format("longer ones, at least {} with /off",
+                       fmt::format("use longer bursts, at least {} together with /off",
                                    readable_us(static_cast<double>(input.duration.count()) /
                                                kMaxBursts * 1e-3)));
     }

@@ -83,11 +83,11 @@ bool Generated::next(Request& request) {
 }
 
 std::string_view Generated::needs_every_request() const {
-  if (!arrivals_) return "clients wait for each answer (/workload/arrivals/process)";
+  if (!arrivals_) return "clients run in a closed loop (/workload/arrivals/process)";
   if (config_.arrivals.process == ArrivalProcess::on_off) {
     return "requests come in bursts (/workload/arrivals/process)";
   }
-  if (!config_.keys.flash.empty()) return "a key is suddenly popular (/workload/keys/flash)";
+  if (!config_.keys.flash.empty()) return "a flash crowd makes a key hot (/workload/keys/flash)";
   if (config_.keys.distribution == KeyDistribution::latest && mix_.share(insert_op_) > 0) {
     return "keys are popular only while they are new (/workload/keys/distribution)";
   }
@@ -258,7 +258,7 @@ std::span<const Preset> presets() { return kPresets; }
 
 std::span<const Option> preset_options() {
   static const std::vector<Option> options = [] {
-    std::vector<Option> all{{"none", "no preset: all as the other keys say"}};
+    std::vector<Option> all{{"none", "no preset: only the other settings apply"}};
     for (const Preset& p : kPresets) all.push_back({p.name, p.summary});
     return all;
   }();

@@ -11,8 +11,9 @@ namespace shardsim::workloads {
 
 void FlashConfig::describe(Fields& f) {
   f.field("at", at, "When the key becomes hot.");
-  f.field("for", lasting, "How long it is.", {Duration{1}, Duration::max()});
-  f.field("share", share, "Of all requests but inserts, those that ask for it meanwhile.",
+  f.field("for", lasting, "How long the key stays hot.", {Duration{1}, Duration::max()});
+  f.field("share", share,
+          "Share of the requests, excluding inserts, that go to the key while it is hot.",
           {0, 1, true});
 }
 
@@ -58,22 +59,23 @@ std::uint64_t KeyChanges::drifted(std::uint64_t key, Time when) const {
 namespace {
 
 constexpr std::array<Option, 7> kDistributions{{
-    {"zipf", "exact Zipf: the key of rank r has a share that falls as r^-exponent"},
-    {"ycsb_scrambled", "YCSB's default generator as it is: hottest key 3.78% whatever the count"},
-    {"uniform", "all keys alike"},
-    {"hotspot", "a fraction of the keys has a fraction of the requests"},
-    {"latest", "Zipf back from the newest inserted key"},
-    {"lognormal", "keys' popularities are lognormal, as views of videos are"},
-    {"measured", "the hottest keys have the shares that were measured, and the others follow Zipf"},
+    {"zipf", "exact Zipf: the key of rank r has a share proportional to r^-exponent"},
+    {"ycsb_scrambled",
+     "YCSB's default generator, reproduced exactly: hottest key 3.78% for any key count"},
+    {"uniform", "all keys are equally popular"},
+    {"hotspot", "a fixed fraction of the keys gets a fixed fraction of the requests"},
+    {"latest", "Zipf by recency: the newest inserted key is the hottest"},
+    {"lognormal", "lognormal key popularity, typical of video views"},
+    {"measured", "the hottest keys have measured shares, and the tail follows Zipf"},
 }};
 
 constexpr std::array<Option, 2> kLocalities{{
-    {"adjacent", "key order is popularity order: popular keys are neighbours"},
+    {"adjacent", "key order is popularity order: popular keys are neighbors"},
     {"scattered", "popular keys lie anywhere in key order"},
 }};
 
 constexpr std::array<Option, 2> kNewKeys{{
-    {"last", "after all others, like numbers and times that count up"},
+    {"last", "after all others, like auto-increment ids and timestamps"},
     {"anywhere", "between the others, like hashes and random ids; YCSB hashes its keys"},
 }};
 
@@ -83,7 +85,7 @@ void check_hottest(const KeysConfig& c, Fields& f) {
     sum += c.hottest[i].share;
     if (i > 0 && c.hottest[i].share > c.hottest[i - 1].share) {
       f.objection(fmt::format("hottest/{}", i),
-                  "it has a larger share than the key before it; the hottest comes first");
+                  "its share is larger than the previous key's; list the hottest key first");
       return;
     }
   }
@@ -96,8 +98,9 @@ void check_hottest(const KeysConfig& c, Fields& f) {
 }  // namespace
 
 void HotKeyConfig::describe(Fields& f) {
-  f.field("name", name, "What results call it.");
-  f.field("share", share, "Of all requests but inserts, those that ask for it.", {0, 1, true});
+  f.field("name", name, "Name of the key in results.");
+  f.field("share", share, "Share of the requests, excluding inserts, that go to this key.",
+          {0, 1, true});
 }
 
 std::span<const Option> key_distributions() { return kDistributions; }
@@ -105,16 +108,16 @@ std::span<const Option> key_distributions() { return kDistributions; }
 void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& f) {
   switch (distribution) {
     case KeyDistribution::zipf:
-      f.field("exponent", c.exponent, "Of the popularity's fall; 0 is uniform.",
+      f.field("exponent", c.exponent, "Zipf exponent (skew); 0 is uniform.",
               {0, Zipf::kMaxExponent});
       break;
     case KeyDistribution::latest:
-      f.field("exponent", c.latest_exponent, "Of the popularity's fall with a key's age.",
+      f.field("exponent", c.latest_exponent, "Zipf exponent of popularity by key age.",
               {0, Zipf::kMaxExponent});
       break;
     case KeyDistribution::hotspot:
       f.field("hot_keys", c.hot_keys, "Fraction of the keys that is hot.", {0, 1, true});
-      f.field("hot_requests", c.hot_requests, "Fraction of the requests that hot keys have.",
+      f.field("hot_requests", c.hot_requests, "Fraction of the requests that go to hot keys.",
               {0, 1, true});
       if (c.hot_requests < c.hot_keys) {
         f.objection("hot_requests",
@@ -129,11 +132,10 @@ void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& 
       break;
     case KeyDistribution::measured:
       f.field("hottest", c.hottest, "The hottest keys with their shares, the hottest first.");
-      f.field(
-          "exponent", c.tail_exponent,
-          "All other keys share what is left: the popularity of the key of rank r falls as r to "
-          "the minus this.",
-          {0, Zipf::kMaxExponent});
+      f.field("exponent", c.tail_exponent,
+              "Zipf exponent of the unlisted keys, which share the remaining requests: rank r has "
+              "a share proportional to r^-exponent.",
+              {0, Zipf::kMaxExponent});
       check_hottest(c, f);
       break;
     case KeyDistribution::ycsb_scrambled:
@@ -143,10 +145,9 @@ void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& 
 }
 
 void KeysConfig::describe(Fields& f) {
-  f.field("count", count, "How many keys there are when the run begins.",
-          {1, KeysConfig::kMaxKeys});
+  f.field("count", count, "Number of keys at the start of the run.", {1, KeysConfig::kMaxKeys});
   auto index = static_cast<std::size_t>(distribution);
-  f.keyed_family("distribution", index, kDistributions, "How requests are spread over keys.",
+  f.keyed_family("distribution", index, kDistributions, "Popularity distribution of the keys.",
                  [this](std::size_t chosen) -> Fields::Describe {
                    const auto member = static_cast<KeyDistribution>(chosen);
                    return [this, member](Fields& inner) {
@@ -156,15 +157,14 @@ void KeysConfig::describe(Fields& f) {
   distribution = static_cast<KeyDistribution>(index);
   f.choice("locality", locality, kLocalities, "Where popular keys lie in key order.");
   f.choice("new_keys", new_keys, kNewKeys,
-           "Where the keys of inserted records lie in key order. If they come last, a placement by "
-           "ranges has all of them on one node.");
+           "Where the keys of inserted records lie in key order. If they come last, range "
+           "partitioning puts all of them on one node.");
   if (locality == Locality::adjacent) {
     f.without_effect("new_keys", "new keys always follow adjacent ones (./locality)");
   }
-  f.field("flash", flash, "Keys, each any one of all, that are hot for a while.");
+  f.field("flash", flash, "Flash crowds: each makes one random key hot for a limited time.");
   f.field("drift", drift,
-          "Fraction of the popularity ranks that another key, any one of all, takes over each "
-          "minute.",
+          "Fraction of the popularity ranks that are reassigned to a random key per minute.",
           {0, 60});
   if (distribution == KeyDistribution::uniform) {
     f.without_effect("drift", "all keys are equally popular (./distribution)");

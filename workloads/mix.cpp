@@ -77,7 +77,7 @@ MixConfig default_mix(std::span<const Operation> operations) {
 }
 
 Mix::Mix(const MixConfig& mix, std::span<const Operation> operations) {
-  SHARDSIM_CHECK(!mix_error(mix, operations), "a mix is checked before it is drawn from");
+  SHARDSIM_CHECK(!mix_error(mix, operations), "the mix must be validated before use");
   double sum = 0;
   for (const auto& [name, share] : mix) sum += share;
   double cumulative = 0;
@@ -94,27 +94,29 @@ Mix::Mix(const MixConfig& mix, std::span<const Operation> operations) {
 
 void describe_scan_length(ScanLength& s, std::string_view name, Fields& f) {
   static constexpr std::array<Option, 2> kKinds{{
-      {"constant", "every scan asks for as many"},
-      {"uniform", "any number from least to most, all alike"},
+      {"constant", "every scan has the same length"},
+      {"uniform", "uniform between `least` and `most`"},
   }};
   constexpr Range<std::uint32_t> kRows{1, 10'000'000};
   auto index = static_cast<std::size_t>(s.kind);
-  f.keyed_family(
-      name, index, kKinds, "Records that a scan asks for, in key order.",
-      [&s, kRows](std::size_t chosen) -> Fields::Describe {
-        if (static_cast<ScanLengthKind>(chosen) == ScanLengthKind::constant) {
-          return [&s, kRows](Fields& inner) { inner.field("rows", s.rows, "How many.", kRows); };
-        }
-        return [&s, kRows](Fields& inner) {
-          inner.field("least", s.least, "The shortest scan.", kRows);
-          inner.field("most", s.most, "The longest scan.", kRows);
-          if (s.least > s.most) {
-            inner.objection("least", fmt::format("the shortest scan ({}) is longer than the "
-                                                 "longest ({}); at most {}",
-                                                 s.least, s.most, s.most));
-          }
-        };
-      });
+  f.keyed_family(name, index, kKinds, "Number of consecutive records that a scan reads.",
+                 [&s, kRows](std::size_t chosen) -> Fields::Describe {
+                   if (static_cast<ScanLengthKind>(chosen) == ScanLengthKind::constant) {
+                     return [&s, kRows](Fields& inner) {
+                       inner.field("rows", s.rows, "Records per scan.", kRows);
+                     };
+                   }
+                   return [&s, kRows](Fields& inner) {
+                     inner.field("least", s.least, "Min scan length.", kRows);
+                     inner.field("most", s.most, "Max scan length.", kRows);
+                     if (s.least > s.most) {
+                       inner.objection("least",
+                                       fmt::format("the shortest scan ({}) is longer than the "
+                                                   "longest ({}); at most {}",
+                                                   s.least, s.most, s.most));
+                     }
+                   };
+                 });
   s.kind = static_cast<ScanLengthKind>(index);
 }
 

@@ -20,15 +20,17 @@ struct Theory {
 // Theory and source of each key distribution, in the order of KeyDistribution.
 constexpr std::array<Theory, 7> kKeyDistributionTheory{{
     {"p_1 = 1 / H(n, s): with exponent 0.99 the hottest key has 6.5% of the requests to 1e6 keys, "
-     "4.2% to 1e9. Past 1 / p_1 nodes placement alone can't balance the load. Drawn exactly, in "
-     "constant memory, for any exponent from 0 on.",
+     "4.2% to 1e9. Beyond 1 / p_1 nodes, placement alone can't balance the load. Drawn exactly, in "
+     "constant memory, for any exponent >= 0.",
      "Hörmann and Derflinger, Rejection-inversion to generate variates from monotone discrete "
      "distributions, TOMACS 1996"},
-    {"Gray's approximation over 1e10 items, hashed onto the "
-     "keys: the hottest key has 3.78%, the two hottest 5.7%, whatever the key count. To repeat "
-     "papers that used YCSB; for new work take zipf.",
+    {"Gray's approximation over 1e10 items, hashed onto the keys: the hottest key has 3.78%, the "
+     "two hottest 5.7%, for any key count. Use it to reproduce papers that used YCSB; otherwise "
+     "prefer zipf.",
      "YCSB, ScrambledZipfianGenerator; Gray et al., SIGMOD 1994; Cooper et al., SoCC 2010"},
-    {"Each of n keys has 1 / n of the requests: any placement's imbalance is chance alone.", ""},
+    {"Each of n keys has 1 / n of the requests: any load imbalance comes from the placement or "
+     "from sampling noise.",
+     ""},
     {"The hot fraction q of the keys has the fraction r of the requests: a hot key is "
      "r (1 - q) / (q (1 - r)) times as popular as another.",
      "YCSB, HotspotIntegerGenerator"},
@@ -36,25 +38,26 @@ constexpr std::array<Theory, 7> kKeyDistributionTheory{{
      "inserts.",
      "YCSB, SkewedLatestGenerator"},
     {"The most popular fraction q of the keys has the share Phi(sigma - z), where z is the normal "
-     "quantile of 1 - q. Sigma 3.1 is near views of randomly sampled videos: there 3.7% of them "
-     "have 94%, here 91%.",
+     "quantile of 1 - q. Sigma 3.1 approximates a random sample of videos, in which the top 3.7% "
+     "have 94% of the views (91% in this model).",
      "Aitchison and Brown, The Lognormal Distribution, 1957; McGrady et al. 2023 for the fit"},
-    {"What `shardsim fit` writes: real data rarely follows one law, and the hottest keys decide "
-     "how even the load can be. So these are listed, and only the many others follow a law.",
+    {"Written by `shardsim fit`. Real data rarely follows one distribution, and the hottest keys "
+     "bound the load balance, so they are listed explicitly and only the tail follows Zipf.",
      ""},
 }};
 
 // Theory and source of each arrival process, in the order of ArrivalProcess.
 constexpr std::array<Theory, 5> kArrivalProcessTheory{{
-    {"Exponential gaps: the arrivals that M/M/1 and M/G/1 have.", ""},
-    {"Equal gaps: queues are shorter than with any random arrivals at the same rate.", ""},
+    {"Exponential inter-arrival times, as in M/M/1 and M/G/1 queues.", ""},
+    {"Fixed inter-arrival time: queues are shorter than with any random arrivals at the same rate.",
+     ""},
     {"Interrupted Poisson process: the rate within bursts is rate (on + off) / (on + off_ratio "
-     "off), so a burst may saturate what the mean does not.",
+     "off), so a burst may saturate nodes that the mean rate does not.",
      ""},
     {"rate (1 + amplitude sin(2 pi (t / period + phase))), drawn by thinning.",
      "Lewis and Shedler, Naval Research Logistics Quarterly 1979"},
-    {"At most as many requests wait as there are clients, so a slow system is asked less: "
-     "throughput is clients / (latency + think time).",
+    {"Each client has at most one outstanding request, so a slow system gets less load: throughput "
+     "is clients / (latency + think time).",
      "Schroeder, Wierman, Harchol-Balter, Open versus closed, NSDI 2006"},
 }};
 
@@ -78,8 +81,8 @@ std::vector<WorkloadPart> built_in_workload_parts() {
   parts.push_back(
       {"trace", "trace",
        "requests replayed from a table such as CSV or from a web log, plain or compressed",
-       "Real keys, skew and times; a request starts when its row says, divided by "
-       "speed. Without named columns: the order of Twitter's cache traces.",
+       "Real keys, skew and times; a request starts at its recorded time divided by speed. Without "
+       "named columns: the column order of Twitter's cache traces.",
        ""});
   for (const Preset& p : presets()) {
     parts.push_back({p.name, "preset", p.summary,

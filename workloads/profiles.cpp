@@ -38,7 +38,7 @@ std::span<const Option> profile_options() {
     return all;
   }();
   static const std::vector<Option> options = [] {
-    std::vector<Option> all{{"none", "no profile: all as the other keys say"}};
+    std::vector<Option> all{{"none", "no profile: only the other settings apply"}};
     for (std::size_t i = 0; i < summaries.size(); ++i) {
       all.push_back({profiles()[i].name, summaries[i]});
     }

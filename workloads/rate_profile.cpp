@@ -316,7 +316,7 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
     }
     if (steps.empty()) first = at;
     if (!steps.empty() && at - first <= steps.back().at) {
-      fail(fmt::format("{} is not later than the time of the row before", shown_field(time)));
+      fail(fmt::format("{} is not later than the previous row's time", shown_field(time)));
     }
     steps.push_back({at - first, Rate{per_second}});
   }

@@ -120,7 +120,7 @@ std::string Replay::describe_replayed_part() const {
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
   if (all || (config_.trace.loop && !repeats_part())) return "";
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
-  return fmt::format("; the run is about its {}, {}", which,
+  return fmt::format("; the run replays its {}, {}", which,
                      reader_.has_dates()
                          ? shown_span(from_ns_, end)
                          : fmt::format("{:.6g} to {:.6g} s", static_cast<double>(from_ns_) * 1e-9,

@@ -223,8 +223,8 @@ TraceReader::Found TraceReader::next_fields() {
   } else if (web_log()) {
     if (split_web_log(line.text(), headerless_fields_)) return Found::row;
     reject_line(
-        "the line is not in common log format, as this one is: 10.0.0.1 - - "
-        "[05/Jan/2024:10:00:00 +0000] \"GET /page HTTP/1.1\" 200 1977");
+        "the line is not in common log format; example: 10.0.0.1 - - [05/Jan/2024:10:00:00 +0000] "
+        "\"GET /page HTTP/1.1\" 200 1977");
   } else {
     if (split_twitter(line.text())) return Found::row;
     reject_line(
@@ -240,9 +240,10 @@ bool TraceReader::parse_time_field(std::int64_t& ns) {
   if (web_log()) {
     const std::optional<std::int64_t> time = web_log_time(text);
     if (!time) {
-      return reject_field(columns_.time,
-                          fmt::format("\"{}\" is not a time; one is 05/Jan/2024:10:00:00 +0000",
-                                      shown_field(text)));
+      return reject_field(
+          columns_.time,
+          fmt::format("\"{}\" is not a time; expected a time like 05/Jan/2024:10:00:00 +0000",
+                      shown_field(text)));
     }
     const bool late = *time < last_time_ns_ && last_time_ns_ - *time <= kMaxWebLogDelayNs;
     ns = late && in_order_ ? last_time_ns_ : *time;
@@ -252,8 +253,8 @@ bool TraceReader::parse_time_field(std::int64_t& ns) {
     if (outcome != TimeColumn::Outcome::time) {
       return reject_field(
           columns_.time,
-          fmt::format("\"{}\" is not a time; one is 2024-03-01 10:00:00, or a number of {} "
-                      "from 0 on",
+          fmt::format("\"{}\" is not a time; expected a date like 2024-03-01 10:00:00 or a "
+                      "non-negative number of {}",
                       shown_field(text), kUnitNames[static_cast<std::size_t>(times_.unit())]));
     }
   }
@@ -267,7 +268,7 @@ bool TraceReader::parse_size_field(double& size) {
   return (outcome == NumberColumn::Outcome::number && size >= 0 && size <= kMaxTraceValueBytes) ||
          reject_field(
              *columns_.value_size,
-             fmt::format("\"{}\" is not a size; whole bytes from 0 to 2^40", shown_field(text)));
+             fmt::format("\"{}\" is not a size; expected bytes from 0 to 2^40", shown_field(text)));
 }
 
 bool TraceReader::parse_row(TraceRow& row) {

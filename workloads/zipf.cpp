@@ -34,7 +34,8 @@ Zipf::Zipf(std::uint64_t n, double s)
       s_(s),
       near_one_(s > 1 - 1e-3 && s < 1 + 1e-3),
       total_(harmonic(0, n_, s)) {
-  SHARDSIM_CHECK(n >= 1 && s >= 0 && s <= kMaxExponent, "a Zipf distribution has ranks and s >= 0");
+  SHARDSIM_CHECK(n >= 1 && s >= 0 && s <= kMaxExponent,
+                 "a Zipf distribution needs n >= 1 and an exponent from 0 to 10");
   if (!near_one_) inverse_slope_ = 1 / (1 - s);
   low_ = integral(1.5) - 1;
   high_ = integral(n_ + 0.5);

@@ -52,7 +52,7 @@ class AdaptiveCapacity final : public Mitigation, public CapacityRule {
 
 const MitigationKind adaptive_capacity{
     .name = "adaptive_capacity",
-    .summary = "partitions that are throttled use what the table's others leave of their quotas",
+    .summary = "throttled partitions borrow the unused quota of the table's other partitions",
     .source = "Elhemali et al., Amazon DynamoDB, USENIX ATC 2022, section 4.2",
     .seam = MitigationSeam::capacity,
     .make = &MitigationFactoryOf<AdaptiveCapacitySettings, AdaptiveCapacity>::make,

@@ -26,26 +26,27 @@ CapacityUnits subtract_units(const CapacityUnits& have, const CapacityUnits& cos
 
 void CapacityConfig::describe(Fields& f) {
   f.field("read_units", read_units,
-          "Read units a second of the whole table; for each 4 KiB a read takes half of one, or one "
-          "with ./consistent_reads.");
-  f.field("write_units", write_units,
-          "Write units a second of the whole table; a write takes one for each 1 KiB.");
+          "Provisioned read units per second for the whole table; a read costs half a unit per 4 "
+          "KiB, or one with ./consistent_reads.");
+  f.field(
+      "write_units", write_units,
+      "Provisioned write units per second for the whole table; a write costs one unit per 1 KiB.");
   f.field("consistent_reads", consistent_reads,
-          "Reads ask for strong consistency, and take twice the units.");
+          "Reads are strongly consistent and cost twice the units.");
   f.field("partitions", partitions,
-          "Equal intervals of the hash space, each with its part of the table's units.",
-          {1, 1'000'000});
-  f.field("burst", burst, "A partition keeps what it did not use for so long.",
+          "Number of equal hash ranges among which the table's units are divided.", {1, 1'000'000});
+  f.field("burst", burst, "Burst capacity: how long a partition retains unused units.",
           {Duration{1'000'000'000}, Duration{std::int64_t{86'400} * 1'000'000'000}});
-  f.field("saved", saved, "For how long no partition had used anything when the run begins.");
+  f.field("saved", saved, "Burst capacity at the start of the run, as time spent idle.");
   f.field("partition_read_units", partition_read_units,
-          "Read units a second that one partition can give whatever its quota.");
+          "Max read units per second of one partition, regardless of its quota.");
   f.field("partition_write_units", partition_write_units,
-          "Write units a second that one partition can give whatever its quota.");
+          "Max write units per second of one partition, regardless of its quota.");
   if (saved > burst) {
-    f.objection("saved", fmt::format("a partition keeps what it did not use in {}s (./burst); at "
-                                     "most that",
-                                     seconds(burst)));
+    f.objection(
+        "saved",
+        fmt::format("a partition retains unused units for only {}s (./burst); use at most that",
+                    seconds(burst)));
   }
 }
 

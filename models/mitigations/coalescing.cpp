@@ -161,7 +161,8 @@ class Coalescing final : public Mitigation {
 
 const MitigationKind coalescing{
     .name = "coalescing",
-    .summary = "reads of one key at once from one client zone wait for the first one's answer",
+    .summary =
+        "concurrent reads of one key from one client zone share a single read (single-flight)",
     .source = "Nishtala et al., Scaling Memcache at Facebook, NSDI 2013 (leases)",
     .seam = MitigationSeam::router,
     .make = &MitigationFactoryOf<CoalescingSettings, Coalescing>::make,

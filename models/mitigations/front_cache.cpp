@@ -22,15 +22,15 @@ struct FrontCacheSettings {
 };
 void FrontCacheSettings::describe(Fields& f) {
   static constexpr std::array<Option, 2> kKeys{
-      {{"all", "every key that is read"}, {"hot", "those that a sketch finds hot (./hot)"}}};
-  f.field("entries", entries, "Values that the router of each client zone keeps at most.",
+      {{"all", "every key that is read"}, {"hot", "only keys detected as hot (./hot)"}}};
+  f.field("entries", entries, "Max number of entries in the cache of each client zone.",
           {1, 10'000'000});
-  f.field("ttl", ttl, "How long a value may be answered from the cache: the bound on staleness.",
+  f.field("ttl", ttl, "Time to live of a cached value, which bounds staleness.",
           {Duration{1}, Duration::max()});
-  f.field("hit_time", hit_time, "From a client's question to the cache's answer.");
-  f.choice("keys", keys, kKeys, "Which values are kept.");
-  f.field("hot", hot, "What makes a key hot.");
-  if (keys == CachedKeys::all) f.without_effect("hot", "every key is kept (./keys)");
+  f.field("hit_time", hit_time, "Latency of a cache hit.");
+  f.choice("keys", keys, kKeys, "Which keys are cached.");
+  f.field("hot", hot, "Hot-key detection.");
+  if (keys == CachedKeys::all) f.without_effect("hot", "every key is cached (./keys)");
 }
 
 /// An LRU cache at the router of each client zone. A read miss fills the cache. A finished write
@@ -130,7 +130,8 @@ class FrontCache final : public Mitigation {
 
 const MitigationKind front_cache{
     .name = "front_cache",
-    .summary = "a small cache at the router of each client zone; answers may be stale up to a ttl",
+    .summary =
+        "a small cache at the router of each client zone; reads may be stale for up to the TTL",
     .source =
         "Fan et al., Small cache, big effect, SoCC 2011; Che et al., Hierarchical web "
         "caching systems, JSAC 2002, for its hit ratio",

@@ -13,10 +13,10 @@ std::size_t hot_key_sketch_size(double share) { return static_cast<std::size_t>(
 
 void HotConfig::describe(Fields& f) {
   f.field("share", share,
-          "Of a window's requests, at least 10 of them: a key that has it is hot in the next one, "
-          "and stays hot down to half of it.",
+          "A key with this share of a window's requests (and at least 10 requests) is hot in the "
+          "next window, and stays hot down to half of this share.",
           {1e-4, 1});
-  f.field("window", window, "How long requests are counted before the hottest are looked up.",
+  f.field("window", window, "Length of the window in which requests are counted.",
           {Duration{1'000'000}, Duration::max()});
 }
 

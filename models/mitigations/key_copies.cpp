@@ -23,8 +23,7 @@ class KeyCopies final : public Salted {
   KeyCopies(const KeyCopiesSettings& settings, const MitigationInput& input)
       : Salted(settings, input) {
     const auto writing = std::ranges::find(input.operations, Access::write, &Operation::access);
-    SHARDSIM_CHECK(writing != input.operations.end(),
-                   "copies are made by an operation that writes");
+    SHARDSIM_CHECK(writing != input.operations.end(), "key_copies needs a write operation");
     write_op_ = OperationId{static_cast<std::uint8_t>(writing - input.operations.begin())};
   }
   static std::optional<Duration> effects_last(const KeyCopiesSettings& settings) {
@@ -160,7 +159,7 @@ class KeyCopies final : public Salted {
 
 const MitigationKind key_copies{
     .name = "key_copies",
-    .summary = "a hot key is copied to several names: read one of them, write all",
+    .summary = "hot-key replication under several salted keys: read one, write all",
     .source =
         "AWS, DynamoDB developer guide: calculated suffixes; Hong and Thottethodi, "
         "Understanding and mitigating the impact of load imbalance in the memory caching "

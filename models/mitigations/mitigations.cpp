@@ -36,19 +36,20 @@ MitigationsConfig::MitigationsConfig() {
 
 void MitigationsConfig::describe(Fields& f) {
   f.optional_object("capacity", has_capacity_,
-                    "Provisioned units a second; requests beyond them are throttled.",
+                    "Provisioned capacity in units per second; excess requests are throttled.",
                     [this](Fields& inner) { inner.add(capacity_); });
-  f.families("mitigations", "kind", chosen_, options_,
-             "What is done against hot keys and partitions; requests meet the first one first.",
-             [this](std::size_t index, std::size_t kind) -> Fields::Describe {
-               if (index >= factories_.size()) factories_.resize(index + 1);
-               KindAndFactory& entry = factories_[index];
-               // The factories hold the parsed settings, so a second visit must keep them.
-               if (entry.kind != kind || !entry.factory) {
-                 entry = {kind, built_in_mitigations()[kind]->make()};
-               }
-               return [factory = entry.factory.get()](Fields& inner) { factory->describe(inner); };
-             });
+  f.families(
+      "mitigations", "kind", chosen_, options_,
+      "Mitigations of hot keys and hot partitions; requests pass through them in list order.",
+      [this](std::size_t index, std::size_t kind) -> Fields::Describe {
+        if (index >= factories_.size()) factories_.resize(index + 1);
+        KindAndFactory& entry = factories_[index];
+        // The factories hold the parsed settings, so a second visit must keep them.
+        if (entry.kind != kind || !entry.factory) {
+          entry = {kind, built_in_mitigations()[kind]->make()};
+        }
+        return [factory = entry.factory.get()](Fields& inner) { factory->describe(inner); };
+      });
   factories_.resize(chosen_.size());
   validate(f);
 }
@@ -63,9 +64,9 @@ void MitigationsConfig::validate(Fields& f) const {
     const MitigationKind& kind = *built_in_mitigations()[chosen_[i]];
     const std::string pointer = fmt::format("mitigations/{}", i);
     if (at(kind.name) != i) {
-      f.objection(pointer, fmt::format("{} stands in the list already (./mitigations/{}); once is "
-                                       "enough",
-                                       kind.name, at(kind.name)));
+      f.objection(pointer,
+                  fmt::format("{} is already in the list (./mitigations/{}); remove the duplicate",
+                              kind.name, at(kind.name)));
     }
     if (kind.seam == MitigationSeam::capacity && !has_capacity_) {
       f.objection(pointer, fmt::format("{} divides provisioned capacity, and there is none; give "
@@ -77,8 +78,7 @@ void MitigationsConfig::validate(Fields& f) const {
   const std::size_t copied = at("key_copies");
   if (spread < chosen_.size() && copied < chosen_.size()) {
     f.objection(fmt::format("mitigations/{}", std::max(spread, copied)),
-                "a hot key is either spread over its names (salting) or copied to them "
-                "(key_copies); one of them");
+                "salting and key_copies can't be combined; use only one of them");
   }
 }
 

@@ -6,11 +6,11 @@
 namespace shardsim {
 
 void SaltedSettings::describe(Fields& f) {
-  static constexpr std::array<Option, 2> kKeys{
-      {{"hot", "those that a sketch finds hot (./hot)"}, {"all", "every key, from the start on"}}};
-  f.field("salts", salts, "Under how many names a key is kept.", {2, Salted::kMaxSalts});
-  f.choice("keys", keys, kKeys, "Which keys are kept under several names.");
-  f.field("hot", hot, "What makes a key hot.");
+  static constexpr std::array<Option, 2> kKeys{{{"hot", "only keys detected as hot (./hot)"},
+                                                {"all", "every key, from the start of the run"}}};
+  f.field("salts", salts, "Number of salted keys per key.", {2, Salted::kMaxSalts});
+  f.choice("keys", keys, kKeys, "Which keys are salted.");
+  f.field("hot", hot, "Hot-key detection.");
   if (keys == SaltedKeys::all) f.without_effect("hot", "every key is salted (./keys)");
 }
 

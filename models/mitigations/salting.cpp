@@ -100,7 +100,7 @@ class Salting final : public Salted {
 
 const MitigationKind salting{
     .name = "salting",
-    .summary = "a hot key is spread over several names: write one of them, read all",
+    .summary = "a hot key is split across several salted keys: write one, read all",
     .source = "AWS, DynamoDB developer guide: write sharding",
     .seam = MitigationSeam::router,
     .make = &MitigationFactoryOf<SaltingSettings, Salting>::make,

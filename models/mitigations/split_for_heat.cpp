@@ -12,9 +12,9 @@ struct SplitForHeatSettings {
   std::uint32_t max_partitions{1024};
 
   void describe(Fields& f) {
-    f.field("after", after, "Seconds in a row in which a partition is throttled before it splits.",
+    f.field("after", after, "Consecutive seconds of throttling after which a partition splits.",
             {1, 86'400});
-    f.field("most", max_partitions, "Partitions that there are at most.", {2, 1'000'000});
+    f.field("most", max_partitions, "Max number of partitions.", {2, 1'000'000});
   }
 };
 
@@ -64,7 +64,7 @@ class SplitForHeat final : public Mitigation, public CapacityRule {
 
 const MitigationKind split_for_heat{
     .name = "split_for_heat",
-    .summary = "a partition that is throttled for long is split in two halves of its hash range",
+    .summary = "a persistently throttled partition is split into two halves of its hash range",
     .source = "Elhemali et al., Amazon DynamoDB, USENIX ATC 2022, section 4.4",
     .seam = MitigationSeam::capacity,
     .make = &MitigationFactoryOf<SplitForHeatSettings, SplitForHeat>::make,

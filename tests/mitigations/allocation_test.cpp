@@ -33,7 +33,7 @@ TEST(MitigationAllocation, NoneInHalfAMillionRequestsOnceEveryKeyIsWritten) {
   const ConfigFile config = config_from_text(kSteady, "steady", {}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 31s);
   EXPECT_GE(counted.requests, 500'000u);
-  EXPECT_GT(counted.before, 1'000u) << "the counter counts";
+  EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
 }
 

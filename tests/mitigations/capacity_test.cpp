@@ -97,7 +97,7 @@ TEST(Capacity, BurstCreditDrainsAtTheExcessRate) {
   Capacity capacity{config};
   const DemandOutcome served = offer_demand(capacity, {{{0.3}, 400}}, 120);
   EXPECT_NEAR(served.first_throttled, 100, 0.01);
-  EXPECT_NEAR(served.last[0], 100, 1) << "then what comes";
+  EXPECT_NEAR(served.last[0], 100, 1) << "then only the refill rate";
 }
 
 TEST(Capacity, ThrottlesImmediatelyWithoutBurstCredit) {
@@ -111,7 +111,8 @@ TEST(Capacity, TwoPartitionsHalveAHotKeysQuota) {
   const std::vector<Demand> hot{{{0.1}, 625}};
   EXPECT_NEAR(offer_demand(whole, hot, 10).last[0], 625, 1);
   EXPECT_NEAR(offer_demand(halves, hot, 10).last[0], 500, 1);
-  EXPECT_LE(whole.counters().throttled_while_underused, 1u) << "the first, when nothing is saved";
+  EXPECT_LE(whole.counters().throttled_while_underused, 1u)
+      << "only the first request, at an empty bucket";
   // The table left 375 units unused in each whole second. The last second is not over, so it does
   // not count.
   EXPECT_NEAR(static_cast<double>(halves.counters().throttled_while_underused), 9 * 125, 10);
@@ -142,7 +143,7 @@ TEST(AdaptiveCapacity, LendsOnlyUnusedQuota) {
   {
     CapacityWithRules with_rules{table_config(1000, 2), {&mitigation::adaptive_capacity}};
     EXPECT_NEAR(offer_demand(with_rules.capacity, {{{0.1}, 625}}, 10).last[0], 625, 2)
-        << "the table has it";
+        << "the table has spare quota";
   }
   {
     // Demand is 1,000 and 250 against a quota of 1,000: the hot half gets its own 500 plus the
@@ -158,7 +159,7 @@ TEST(AdaptiveCapacity, LendsOnlyUnusedQuota) {
     config.partition_read_units = Rate{600};
     CapacityWithRules with_rules{config, {&mitigation::adaptive_capacity}};
     EXPECT_NEAR(offer_demand(with_rules.capacity, {{{0.1}, 1000}}, 10).last[0], 600, 1)
-        << "its hardware";
+        << "capped by the partition limit";
   }
 }
 

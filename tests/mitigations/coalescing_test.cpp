@@ -23,7 +23,7 @@ constexpr const char* kOneKey = R"({
 
 TEST(Coalescing, ConcurrentReadsJoinTheInFlightRead) {
   const double alone = run(kOneKey, {"store.mitigations=[]"})["/ops/get/latency_us/completed/mean"];
-  EXPECT_NEAR(alone, 1000, 1) << "two ways and two jobs";
+  EXPECT_NEAR(alone, 1000, 1) << "two network hops and two jobs";
   const Metrics m = run(kOneKey);
   // On average 2 more reads arrive while one is in flight, so 2 of 3 are coalesced. For 120,000
   // reads in cycles of 3, 4.9 sigma is 4.9 sqrt(2/9 * 3 / 120000) = 0.012.

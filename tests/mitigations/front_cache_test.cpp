@@ -73,7 +73,7 @@ TEST(FrontCache, OnlyMissesReachTheNodes) {
   EXPECT_EQ(cached["/ops/get/offered"], plain["/ops/get/offered"]);
   EXPECT_LT(cached["/ops/get/latency_us/p50"], 11) << "a hit takes hit_time";
   EXPECT_TRUE(std::isnan(cached["/hotspot/node_requests/best"]))
-      << "placement is not all that decides what nodes get";
+      << "with a cache, placement alone gives no lower bound";
 }
 
 TEST(FrontCache, EntriesExpireAfterTtl) {

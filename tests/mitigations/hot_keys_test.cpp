@@ -26,7 +26,7 @@ TEST(HotKeys, HeavyKeyBecomesHotInTheNextWindow) {
   EXPECT_FALSE(hot.is_hot(key_of(1))) << "the window is not over";
   EXPECT_TRUE(hot.count(key_of(1), kStart + 1s));
   EXPECT_EQ(hot.found(), 1u);
-  EXPECT_EQ(hot.keys().size(), 1u) << "no stranger is hot";
+  EXPECT_EQ(hot.keys().size(), 1u) << "no cold key is hot";
 }
 
 TEST(HotKeys, KeyStaysHotDownToHalfTheThreshold) {
@@ -48,11 +48,11 @@ TEST(HotKeys, KeyStaysHotDownToHalfTheThreshold) {
 TEST(HotKeys, NearlyIdleWindowHasNoHotKeys) {
   HotKeys hot{{.share = 0.5, .window = 1s}};
   for (int i = 0; i < 9; ++i) hot.count(key_of(1), kStart + 1ms * i);
-  EXPECT_FALSE(hot.count(key_of(1), kStart + 1s)) << "nine requests say nothing";
+  EXPECT_FALSE(hot.count(key_of(1), kStart + 1s)) << "nine requests are below the minimum";
   for (int i = 0; i < 10; ++i) hot.count(key_of(1), kStart + 1001ms + 1ms * i);
   EXPECT_TRUE(hot.count(key_of(1), kStart + 2s));
-  EXPECT_FALSE(hot.count(key_of(1), kStart + 4s)) << "nobody asked in the third second but once";
-  EXPECT_FALSE(hot.count(key_of(1), kStart + 9s)) << "nor at all in the last one";
+  EXPECT_FALSE(hot.count(key_of(1), kStart + 4s)) << "only one request in the third second";
+  EXPECT_FALSE(hot.count(key_of(1), kStart + 9s)) << "no request in the last window";
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ TEST(Salted, SaltedKeysAreFarApartAndSaltZeroIsTheKey) {
     eighths.insert(Salted::name(key, i, 8).position >> 61);
   }
   EXPECT_EQ(hashes.size(), 8u);
-  EXPECT_EQ(eighths.size(), 8u) << "ranges are left too";
+  EXPECT_EQ(eighths.size(), 8u) << "salted keys fall into different ranges too";
 }
 
 TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
@@ -89,7 +89,7 @@ TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
   const Skew expected = salted_skew(100, 16);
   EXPECT_NEAR(copied["/hotspot/node_requests/max_over_mean"], expected.mean,
               4.9 * expected.deviation);
-  EXPECT_LT(expected.mean + 4.9 * expected.deviation, 4.1) << "no chance does as much";
+  EXPECT_LT(expected.mean + 4.9 * expected.deviation, 4.1) << "the improvement is significant";
   EXPECT_EQ(copied["/ops/get/offered"], plain["/ops/get/offered"]);
   // Only the hottest key is replicated, so the second hottest dominates.
   const Metrics one = run(

@@ -133,7 +133,7 @@ void Audit::offered(const Request& request) {
   }
   const bool inserted = in_flight_.try_emplace(request.id.value, std::move(asked)).second;
   if (!inserted)
-    report_violation("books", fmt::format("request {} was sent twice", request.id.value));
+    report_violation("accounting", fmt::format("request {} was sent twice", request.id.value));
 }
 
 std::string Audit::describe_request(const Request& request, Time end) const {
@@ -147,7 +147,7 @@ void Audit::finished(const Attempt& last, const Reply& reply, Time end) {
   const Request& request = last.request;
   const auto at = in_flight_.find(request.id.value);
   if (at == in_flight_.end()) {
-    report_violation("books",
+    report_violation("accounting",
                      fmt::format("request {} ended twice, or never began", request.id.value));
     return;
   }
@@ -184,8 +184,8 @@ void Audit::check_read(const Request& request, const RequestedKeys& asked, const
   if (guarantees_.quorums_overlap() && (reply.version < newest || reply.stale > Duration{0})) {
     report_violation("fresh",
                      describe_request(request, end) +
-                         fmt::format("gave version {}, but {} had been acknowledged before it "
-                                     "began; the store says that an answer was {} ns old",
+                         fmt::format("returned version {}, but {} had been acknowledged before it "
+                                     "began; the store reports a staleness of {} ns",
                                      reply.version, newest, reply.stale.count()));
   }
   if (reply.version == 0) return;
@@ -198,11 +198,11 @@ void Audit::check_read(const Request& request, const RequestedKeys& asked, const
       std::ranges::find(asked, writer->second, &RequestedKey::history) != asked.end()) {
     return;
   }
-  report_violation("true",
-                   describe_request(request, end) +
-                       fmt::format("gave version {}, which was written to key {:016x}; it did not "
-                                   "ask for that",
-                                   reply.version, histories_[writer->second].key.hash));
+  report_violation(
+      "valid read",
+      describe_request(request, end) +
+          fmt::format("returned version {}, which was written to key {:016x}, not one of its keys",
+                      reply.version, histories_[writer->second].key.hash));
 }
 
 void Audit::check_write(const Attempt& last, const RequestedKeys& asked, const Reply& reply,
@@ -258,7 +258,8 @@ void Audit::check_request_counts(const std::string& metrics) {
       const auto at = reported.find(fmt::format("{}/{}", name, metric));
       const double value = at == reported.end() ? 0 : at->second;
       if (value == static_cast<double>(n)) return;
-      report_violation("books", fmt::format("{}/{} is {}; clients saw {}", name, metric, value, n));
+      report_violation("accounting",
+                       fmt::format("{}/{} is {}; clients saw {}", name, metric, value, n));
     };
     same("offered", seen.offered);
     same("completed", seen.completed);
@@ -273,10 +274,11 @@ void Audit::check_request_counts(const std::string& metrics) {
       counted <= static_cast<double>(placed.offered)) {
     return;
   }
-  report_violation("found",
-                   fmt::format("the result tells of {} orders placed; clients placed {} and were "
-                               "told of {}",
-                               counted, placed.offered, placed.completed));
+  report_violation(
+      "found",
+      fmt::format(
+          "the result reports {} orders placed; clients sent {}, of which {} were acknowledged",
+          counted, placed.offered, placed.completed));
 }
 
 void Audit::restore_nodes_and_drain(RunParts& run) {
@@ -296,14 +298,15 @@ void Audit::restore_nodes_and_drain(RunParts& run) {
 
 void Audit::check_no_leaked_processes(RunParts& run) {
   if (!in_flight_.empty()) {
-    report_violation("books", fmt::format("{} requests never ended", in_flight_.size()));
+    report_violation("accounting", fmt::format("{} requests never ended", in_flight_.size()));
   }
   const std::size_t left = run.simulation.frames().in_use();
   if (left == frames_) return;
-  report_violation("quiet",
-                   fmt::format("{} processes or waits are there long after the last request; "
-                               "before the first there were {}",
-                               left, frames_));
+  report_violation(
+      "quiet",
+      fmt::format(
+          "{} coroutine frames remain long after the last request; before the first there were {}",
+          left, frames_));
 }
 
 void Audit::check_videos(RunParts& run) {
@@ -327,15 +330,16 @@ void Audit::check_reads() {
         ++unknown;
       } else if (writer->second != i) {
         report_violation(
-            "true", fmt::format("a read of key {:016x} gave version {}, which was written to "
-                                "key {:016x}",
-                                history.key.hash, version, histories_[writer->second].key.hash));
+            "valid read",
+            fmt::format("a read of key {:016x} gave version {}, which was written to "
+                        "key {:016x}",
+                        history.key.hash, version, histories_[writer->second].key.hash));
       }
     }
     if (unknown > history.unknown_writes) {
-      report_violation("true",
-                       fmt::format("reads of key {:016x} gave {} versions that nobody was told of; "
-                                   "{} writes of it may have happened so",
+      report_violation("valid read",
+                       fmt::format("reads of key {:016x} returned {} unacknowledged versions, but "
+                                   "only {} writes had an unknown outcome",
                                    history.key.hash, unknown, history.unknown_writes));
     }
   }
@@ -394,7 +398,7 @@ void Audit::check_failure_domains(RunParts& run, const Key& key,
     nodes.insert(c.node.value);
     domains.insert(domain(c.node));
     if (!guarantees_.members.contains(c.node.value)) {
-      report_violation("placed", fmt::format("key {:016x} is on node {}, which is no member",
+      report_violation("placed", fmt::format("key {:016x} is on node {}, which is not a member",
                                              key.hash, c.node.value));
     }
   }
@@ -403,10 +407,10 @@ void Audit::check_failure_domains(RunParts& run, const Key& key,
   const std::size_t need = std::min<std::size_t>(guarantees_.replicas, guarantees_.members.size());
   const std::size_t spread = std::min<std::size_t>(need, all.size());
   if (nodes.size() == need && copies.size() == need && domains.size() == spread) return;
-  report_violation("placed",
-                   fmt::format("key {:016x} is on {} nodes in {} racks or zones; on {} in {} "
-                               "would be right",
-                               key.hash, nodes.size(), domains.size(), need, spread));
+  report_violation(
+      "placed",
+      fmt::format("key {:016x} is on {} nodes in {} racks or zones; expected {} nodes in {}",
+                  key.hash, nodes.size(), domains.size(), need, spread));
 }
 
 void Audit::check_rebalancing(RunParts& run) {
@@ -418,9 +422,8 @@ void Audit::check_rebalancing(RunParts& run) {
           : guarantees_.tables();
   const std::size_t asked = guarantees_.changes * tables;
   if (guarantees_.replaces ? report.rebalances.size() < asked : report.rebalances.size() != asked) {
-    report_violation("moved",
-                     fmt::format("{} changes of the membership were asked for, {} are told of",
-                                 guarantees_.changes, report.rebalances.size()));
+    report_violation("moved", fmt::format("{} membership changes were configured, {} are reported",
+                                          guarantees_.changes, report.rebalances.size()));
   }
   double planned = 0;
   double rounding = 0;
@@ -439,8 +442,8 @@ void Audit::check_rebalancing(RunParts& run) {
   for (std::uint32_t i = 0; i < run.cluster.size(); ++i) {
     const bool left = run.cluster.left_at(NodeId{i}) != kNever;
     if (left == guarantees_.members.contains(i)) {
-      report_violation("moved",
-                       fmt::format("node {} {}", i, left ? "left, unasked" : "should have left"));
+      report_violation(
+          "moved", fmt::format("node {} {}", i, left ? "left unexpectedly" : "should have left"));
     }
   }
   if (guarantees_.changes != 1 || guarantees_.replaces || initial_replicas_.empty()) return;
@@ -462,9 +465,9 @@ void Audit::check_rebalancing(RunParts& run) {
   const double size = static_cast<double>(run.workload.mean_value_size().count);
   const double bytes = static_cast<double>(moved_replicas) * size;
   if (std::abs(bytes - planned) <= max_deviation * size + rounding) return;
-  report_violation(
-      "moved", fmt::format("{} copies of keys are at new nodes, {:.0f} bytes; {:.0f} were moved",
-                           moved_replicas, bytes, planned));
+  report_violation("moved",
+                   fmt::format("{} replicas are on new nodes, {:.0f} bytes; {:.0f} were moved",
+                               moved_replicas, bytes, planned));
 }
 
 void Audit::read_back(RunParts& run) {

@@ -19,12 +19,12 @@ CheckedRun checked_run(const std::string& config_text, const std::string& name, 
     result.violation = audit.violation();
     if (!run_twice || result.violation.broken()) return result;
     if (run_scenario(file.scenario(0)).metrics != metrics) {
-      result.violation = {"same bytes", "a second run of the config gave other metrics"};
+      result.violation = {"deterministic", "a second run of the config gave different metrics"};
     }
   } catch (const UsageError& e) {
-    result.violation = {"accepted", std::string{"the config is refused: "} + e.what()};
+    result.violation = {"accepted", std::string{"the config is rejected: "} + e.what()};
   } catch (const std::exception& e) {
-    result.violation = {"ends well", e.what()};
+    result.violation = {"no crash", e.what()};
   }
   return result;
 }

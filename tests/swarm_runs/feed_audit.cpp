@@ -24,7 +24,8 @@ std::string FeedAudit::finished(const Request& r, const Reply& reply) {
   if (feed_operation_name(r) == "post") {
     newest_[user] = std::max(newest_[user], reply.version);
     if (authors_.emplace(reply.version, user).second) return {};
-    return fmt::format("two tweets are post {}; the second is of user {}", reply.version, user);
+    return fmt::format("two posts have the number {}; the second is by user {}", reply.version,
+                       user);
   }
   if (feed_operation_name(r) != "home") return {};
   auto& seen = seen_[user];
@@ -42,9 +43,8 @@ std::string FeedAudit::check_final_timeline(const Request& r, std::uint64_t newe
   for (const auto& [author, post] : newest_) {
     if (post > newest && follows(user, author)) {
       return fmt::format(
-          "user {} is shown post {} as the newest; he follows user {}, who has "
-          "written post {}",
-          user, newest, author, post);
+          "user {} is shown post {} as the newest; followed user {} has written post {}", user,
+          newest, author, post);
     }
   }
   return check_author_followed(user, newest);
@@ -54,7 +54,7 @@ std::string FeedAudit::check_author_followed(std::uint64_t reader, std::uint64_t
   // Some posts were stored, but never acknowledged. Their authors are unknown here.
   const auto author = authors_.find(newest);
   if (author == authors_.end() || follows(reader, author->second)) return {};
-  return fmt::format("user {} was shown post {} of user {}, whom he doesn't follow", reader, newest,
+  return fmt::format("user {} was shown post {} of user {}, who is not followed", reader, newest,
                      author->second);
 }
 

@@ -14,19 +14,19 @@ struct RegressionCase {
 };
 class FoundBySwarm : public testing::TestWithParam<RegressionCase> {};
 INSTANTIATE_TEST_SUITE_P(Every, FoundBySwarm,
-                         testing::Values(RegressionCase{"ThreeNodesLeaveWhileTheOthersAreGivenUp",
+                         testing::Values(RegressionCase{"ThreeNodesLeaveWhileTheRestAreReplaced",
                                                         R"({
           "name": "found", "seed": 6477, "duration": "20380us",
           "cluster": { "nodes": 6, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
           "events": [ { "remove": [0] }, { "remove": [4] }, { "remove": [2] }, { "crash": [5] },
                       { "crash": [1, 3] } ] })"},
-                                         RegressionCase{"AllWhoAreLeftWantToLeave", R"({
+                                         RegressionCase{"AllSurvivorsAreRemoved", R"({
           "name": "found", "seed": 1, "duration": "200ms",
           "cluster": { "nodes": 6, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
           "events": [ { "crash": [1, 3, 5] }, { "at": "190ms", "remove": [0, 2, 4] } ] })"},
-                                         RegressionCase{"NodesLeadThatAreNoMembersAnyMore", R"({
+                                         RegressionCase{"RemovedNodesAreStillLeaders", R"({
           "name": "found", "seed": 5216, "duration": "160432us",
           "cluster": { "nodes": 11, "failure_detection": "1us" },
           "store": { "replication": { "replicas": 2, "spread": "node", "scheme": "primary_backup" },

@@ -57,7 +57,7 @@ Ended reap_child(Child& child) {
   ended.late = WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM;
   ended.died =
       !ended.late && status != 0;  // a sanitizer ends the process with an exit status, not a signal
-  if (ended.died && ended.said.empty()) ended.said = "it died without a word";
+  if (ended.died && ended.said.empty()) ended.said = "the process died without output";
   return ended;
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 std::uint32_t setting_number(const std::vector<ResolvedValue>& values, std::string_view pointer) {
   const auto at = std::ranges::find(values, pointer, &ResolvedValue::pointer);
-  SHARDSIM_CHECK(at != values.end(), "a kv_store has this setting");
+  SHARDSIM_CHECK(at != values.end(), "the store must have this setting");
   return static_cast<std::uint32_t>(std::stoul(at->value));
 }
 

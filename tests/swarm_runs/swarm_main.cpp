@@ -69,9 +69,9 @@ RunReport parse_report(const Ended& ended) {
   if (ended.died) {
     std::string line = ended.said;
     std::ranges::replace(line, '\n', ' ');
-    report.run.violation = {"ends well", std::move(line)};
+    report.run.violation = {"no crash", std::move(line)};
   }
-  if (ended.late) report.run.violation = {"ends in time", "it took too long"};
+  if (ended.late) report.run.violation = {"no timeout", "it took too long"};
   if (report.run.violation.broken()) return report;
   std::string_view rest = ended.said;
   const auto take_until = [&rest](char until) {
@@ -112,7 +112,7 @@ Violation audit_in_child(const std::string& text, const std::string& name, bool 
 /// Searches for the smallest config that breaks the same invariant, and writes it to a file.
 void write_shrunk(const Options& o, std::uint64_t seed, const Violation& broken) {
   const auto begun = Clock::now();
-  const bool run_twice = broken.invariant == "same bytes";
+  const bool run_twice = broken.invariant == "deterministic";
   const ShrinkResult shrunk = shrink(
       draw_run(seed, o.operations).plan.config,
       [&](const JsonValue& config) {
@@ -193,7 +193,7 @@ class Swarm {
       const bool too_few = runs_ >= kMinRunsForCoverage && runs * 100 < runs_;
       fmt::print("  {:36} {:6} {:5.1f}%{}\n", feature, runs,
                  100.0 * static_cast<double>(runs) / static_cast<double>(runs_),
-                 too_few ? "  too rare: at least 1% would be right" : "");
+                 too_few ? "  too rare: expected at least 1%" : "");
       rare = rare || too_few;
     }
     return rare;
@@ -222,30 +222,30 @@ int replay(const std::string& file) {
 int main(int argc, char** argv) {
   Options o;
   CLI::App app{
-      "Random simulations: each seed draws a cluster, a placement, a workload and what goes wrong, "
-      "runs it, and judges it by what clients saw and nodes hold. Says how often each thing "
-      "occurred (from 460 runs on each in at least 1% of them); what fails is shrunk to the "
-      "smallest config that fails the same way, and written. Exit status: 0 good, 1 something "
-      "failed, 2 bad usage."};
+      "Swarm testing: each seed draws a cluster, a placement, a workload and faults, runs the "
+      "simulation, and checks invariants on client replies and stored data. Prints how often each "
+      "feature occurred (from 460 runs on, each must occur in at least 1%). A failing config is "
+      "shrunk to a minimal reproducer and written to a file. Exit status: 0 success, 1 failure, 2 "
+      "usage error."};
   app.name("tests/swarm");
-  app.add_option("--seeds", o.seeds, "How many runs")
+  app.add_option("--seeds", o.seeds, "Number of runs")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
-  app.add_option("--from", o.from, "The first one's seed")->capture_default_str();
+  app.add_option("--from", o.from, "First seed")->capture_default_str();
   app.add_option("--operations", o.operations,
-                 "Requests of a run, about; closed loops have fewer where the cluster is slow")
+                 "Approximate requests per run; closed loops send fewer if the cluster is slow")
       ->check(CLI::Range(10, 100'000'000))
       ->capture_default_str();
-  app.add_option("-j,--jobs", o.jobs, "Runs at once")
+  app.add_option("-j,--jobs", o.jobs, "Parallel runs")
       ->check(CLI::Range(1, 4096))
       ->capture_default_str();
-  app.add_option("--failures", o.failures, "Stop after so many failed")
+  app.add_option("--failures", o.failures, "Stop after this many failures")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
-  app.add_option("--trials", o.trials, "Runs to shrink a failed one with; 0 does not shrink")
+  app.add_option("--trials", o.trials, "Max runs spent shrinking a failure; 0 disables shrinking")
       ->capture_default_str();
   app.add_option("--out", o.out, "Folder for the configs that fail")->capture_default_str();
-  app.add_option("--config", o.config, "Judge the run of this config instead")
+  app.add_option("--config", o.config, "Run and audit this config instead")
       ->check(CLI::ExistingFile);
   app.add_flag(
       "--commands", o.commands,

@@ -145,7 +145,7 @@ TEST(Audit, FindsBytesLostInRebalancing) {
 }
 TEST(Audit, FindsStaleReads) { EXPECT_EQ(invariant_violated_by(Fault::stale_reads), "fresh"); }
 TEST(Audit, FindsReadsThatReturnTheValueOfAnotherKey) {
-  EXPECT_EQ(invariant_violated_by(Fault::foreign_reads), "true");
+  EXPECT_EQ(invariant_violated_by(Fault::foreign_reads), "valid read");
 }
 TEST(Audit, FindsWritesThatGetAnOlderVersion) {
   EXPECT_EQ(invariant_violated_by(Fault::old_writes), "ordered");
@@ -165,13 +165,13 @@ TEST(Audit, FindsViolationsInMultiKeyRequests) {
   EXPECT_EQ(broken(Fault::stale_reads, R"("multi_put": 1)"), "fresh");
   EXPECT_EQ(broken(Fault::old_writes, R"("multi_put": 1)"), "ordered");
   // Only a single-key write reveals which version its key has.
-  EXPECT_EQ(broken(Fault::foreign_reads, R"("put": 1)"), "true");
+  EXPECT_EQ(broken(Fault::foreign_reads, R"("put": 1)"), "valid read");
 }
 TEST(Audit, FindsLeakedProcesses) {
   EXPECT_EQ(invariant_violated_by(Fault::waits_forever), "quiet");
 }
 TEST(Audit, FindsNondeterministicResults) {
-  EXPECT_EQ(invariant_violated_by(Fault::nondeterministic), "same bytes");
+  EXPECT_EQ(invariant_violated_by(Fault::nondeterministic), "deterministic");
 }
 TEST(Audit, FindsOrdersMissingFromAnIndex) {
   constexpr const char* kOrders = R"({
@@ -212,7 +212,7 @@ TEST(Audit, FindsARequestThatEndsTwice) {
   audit.finished({}, {}, {});
   EXPECT_FALSE(audit.violation().broken());
   audit.finished({}, {}, {});
-  EXPECT_EQ(audit.violation().invariant, "books");
+  EXPECT_EQ(audit.violation().invariant, "accounting");
 }
 
 TEST(Ranges, AreCheckedForEveryMetricThatHasOne) {

@@ -24,8 +24,9 @@ std::string VideoAudit::check_converged(const Numbers& metrics, bool crashed) co
       counted + lost <= static_cast<double>(sent_)) {
     return {};
   }
-  return fmt::format("{} views are counted and {} lost; clients sent {} and were told of {}",
-                     counted, lost, sent_, acknowledged_);
+  return fmt::format(
+      "{} views are counted and {} lost; clients sent {}, of which {} were acknowledged", counted,
+      lost, sent_, acknowledged_);
 }
 
 }  // namespace shardsim::swarm

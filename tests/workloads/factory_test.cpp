@@ -179,16 +179,15 @@ TEST(WorkloadSection, ContradictionsAreErrors) {
            {"c.json:1: /mix: all shares of the mix are 0; give at least one operation a share "
             "above 0, out of get, put, insert, scan, read_modify_write"}},
           {R"({ "preset": "ycsb_a", "profile": "twitter/cluster1", "keys": { "count": 1 } })",
-           {"c.json:1: /preset: there is a profile as well (/profile); a workload has one of "
-            "them"}},
+           {"c.json:1: /preset: conflicts with the profile (/profile); use only one of them"}},
           {R"({ "preset": "ycsb_a", "trace": { "file": "t.csv" } })",
-           {"c.json:1: /preset: there is a trace as well (/trace); a workload has one of them"}},
+           {"c.json:1: /preset: conflicts with the trace (/trace); use only one of them"}},
           {R"({ "profile": "twitter/cluster1", "trace": { "file": "t.csv" } })",
-           {"c.json:1: /profile: there is a trace as well (/trace); a workload has one of them"}},
-          {R"({ "trace": {} })", {"c.json:1: /trace/file: name the file that has the trace"}},
+           {"c.json:1: /profile: conflicts with the trace (/trace); use only one of them"}},
+          {R"({ "trace": {} })", {"c.json:1: /trace/file: give the path of the trace file"}},
           {R"({ "trace": { "file": "t.csv", "columns": {} } })",
-           {"c.json:1: /trace/columns/time: name the column that has the times",
-            "c.json:1: /trace/columns/key: name the column that has the keys"}},
+           {"c.json:1: /trace/columns/time: name the timestamp column",
+            "c.json:1: /trace/columns/key: name the key column"}},
           {R"({ "keys": { "distribution": { "hotspot": { "hot_keys": 0.5, "hot_requests": 0.4 } } } })",
            {"c.json:1: /keys/distribution/hotspot/hot_requests: the hot 0.5 of the keys would "
             "have only 0.4 of the requests and be colder than the others; at least hot_keys "
@@ -197,7 +196,7 @@ TEST(WorkloadSection, ContradictionsAreErrors) {
            {"c.json:1: /scan_length/uniform/least: the shortest scan (9) is longer than the "
             "longest (3); at most 3"}},
           {R"({ "arrivals": { "process": "on_off", "on": 0 } })",
-           {"c.json:1: /arrivals/on: bursts must last; more than 0 on average"}},
+           {"c.json:1: /arrivals/on: the mean burst length must be above 0"}},
       }) {
     EXPECT_EQ(texts_of(Section{row.json}.report.errors), row.errors) << row.json;
   }

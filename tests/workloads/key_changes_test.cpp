@@ -40,7 +40,7 @@ TEST(Flash, RedirectsItsShareToOneKeyOnlyWhileActive) {
   ASSERT_EQ(taken.size(), 1u) << "one key";
   // About 20,000 requests, so 4.9 sigma is 4.9 sqrt(0.2 * 0.8 / 20000) = 0.014.
   EXPECT_NEAR(static_cast<double>(taken.begin()->second) / inside, 0.2, 0.014);
-  EXPECT_TRUE(flashing->popularity().groups.empty()) << "no share is known of the whole run";
+  EXPECT_TRUE(flashing->popularity().groups.empty()) << "whole-run popularity is unknown";
   EXPECT_FALSE(flashing->last_rank().has_value());
 }
 

@@ -81,7 +81,7 @@ TEST(RateSteps, FileErrorsNameTheLine) {
             "4 Mar 2024, and no other row tells which; write dates as 2024-04-03, and numbers as "
             "1234.5");
   EXPECT_EQ(error("0,5\n60,6\n30,7\n"),
-            "/workload/arrivals/rate: day.csv:4: 30 is not later than the time of the row before");
+            "/workload/arrivals/rate: day.csv:4: 30 is not later than the previous row's time");
 }
 
 TEST(RateSteps, InvalidStepsAreRejected) {

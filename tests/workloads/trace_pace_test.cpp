@@ -55,8 +55,8 @@ TEST(TracePace, ReportsTheReplayedInterval) {
     const std::size_t at = text.find("; the run");
     return at == text.npos ? "" : text.substr(at + 2);
   };
-  EXPECT_EQ(part("start", 60), "the run is about its start, 0 to 60 s");
-  EXPECT_EQ(part("busiest", 600), "the run is about its busiest time, 3600 to 4200 s");
+  EXPECT_EQ(part("start", 60), "the run replays its start, 0 to 60 s");
+  EXPECT_EQ(part("busiest", 600), "the run replays its busiest time, 3600 to 4200 s");
   EXPECT_EQ(part("start", 7300), "");
 }
 

@@ -142,7 +142,7 @@ TEST(Trace, EqualTimestampsAreJitteredInRowOrder) {
   EXPECT_EQ(whole_seconds(all), (std::vector<double>{0, 0, 2, 3, 3, 5, 6}));
   EXPECT_LT(all[0].intended_start, all[1].intended_start);
   EXPECT_EQ(all[1].key.hash, XXH64("b", 1, 0));
-  EXPECT_NE(all[3].intended_start - all[0].intended_start, 3s) << "each lap has its own moments";
+  EXPECT_NE(all[3].intended_start - all[0].intended_start, 3s) << "each loop has its own jitter";
   const std::vector<Request> fast = requests(*make(trace_section(twitter, R"("speed": 4)")), 3);
   EXPECT_NEAR(times_s(fast)[1] * 4, times_s(all)[1], 1e-8);
 
@@ -314,17 +314,16 @@ TEST(Trace, EveryBadRowIsNamedByLineAndColumn) {
                                        "5,a,get,5\n");
   const std::string columns =
       R"("columns": { "time": "t", "key": "k", "operation": "op", "value_size": "size" })";
-  EXPECT_EQ(
-      build_error(trace_section("bad.csv", columns), folder.path()),
-      "bad.csv:3: column \"t\": \"x\" is not a time; one is 2024-03-01 10:00:00, or a number of "
-      "seconds from 0 on\n"
-      "bad.csv:4: column \"k\": the key is empty\n"
-      "bad.csv:5: column \"op\": \"jump\" is not an operation; the system has get, put, insert, "
-      "scan, read_modify_write\n"
-      "bad.csv:6: column \"size\": \"-5\" is not a size; whole bytes from 0 to 2^40\n"
-      "bad.csv:7: the row has 3 columns, the header 4\n"
-      "bad.csv:8: a quote is not closed "
-      "(\"bad_rows\": \"skip\" leaves bad rows out and counts them)");
+  EXPECT_EQ(build_error(trace_section("bad.csv", columns), folder.path()),
+            "bad.csv:3: column \"t\": \"x\" is not a time; expected a date like 2024-03-01 "
+            "10:00:00 or a non-negative number of seconds\n"
+            "bad.csv:4: column \"k\": the key is empty\n"
+            "bad.csv:5: column \"op\": \"jump\" is not an operation; the system has get, put, "
+            "insert, scan, read_modify_write\n"
+            "bad.csv:6: column \"size\": \"-5\" is not a size; expected bytes from 0 to 2^40\n"
+            "bad.csv:7: the row has 3 columns, the header 4\n"
+            "bad.csv:8: a quote is not closed (\"bad_rows\": \"skip\" leaves bad rows out and "
+            "counts them)");
   const auto w = make(trace_section(file, columns + R"(, "bad_rows": "skip", "loop": true)"));
   EXPECT_EQ(w->bad_rows(), 0u);
   // The rows at 1 and 5 s are valid: the trace starts again after 4 s and the mean gap of 4 s.
@@ -412,8 +411,8 @@ TEST(Trace, ManyBadRowsAreCountedInTheMessage) {
   EXPECT_EQ(build_error(trace_section("bad.csv", kNamedColumns + R"(, "bad_rows": "skip")"),
                         folder.path()),
             "bad.csv: none of the trace's 1000 rows can be read; the first: bad.csv:2: column "
-            "\"t\": \"?\" is not a time; one is 2024-03-01 10:00:00, or a number of seconds from 0 "
-            "on");
+            "\"t\": \"?\" is not a time; expected a date like 2024-03-01 10:00:00 or a "
+            "non-negative number of seconds");
 }
 
 TEST(Trace, RowCorruptedDuringReplayThrowsRunError) {
@@ -466,7 +465,7 @@ TEST(Trace, ReplaysWebLogsWithOutOfOrderLines) {
   const auto pages = make(trace_section(
       front, R"("format": "common_log", "columns": { "key": "path", "page": "path" })"));
   const Request page = requests(*pages, 1).at(0);
-  EXPECT_NE(page.last_key, page.key) << "a page is told by that";
+  EXPECT_NE(page.last_key, page.key) << "a page key must differ from the row's key";
 }
 
 TEST(Trace, ReportsMalformedWebLogLines) {
@@ -478,13 +477,13 @@ TEST(Trace, ReportsMalformedWebLogLines) {
               "10.0.0.1 - - [31/Feb/2024:10:02:00 +0000] \"GET /a HTTP/1.1\" 200 1\n"
               "10.0.0.1 - - [05/Jan/2024:10:02:00 +0000] \"GET /a HTTP/1.1\" 200 one\n");
   EXPECT_EQ(build_error(trace_section("access.log", R"("format": "common_log")"), folder.path()),
-            "access.log:2: the line is not in common log format, as this one is: 10.0.0.1 - - "
+            "access.log:2: the line is not in common log format; example: 10.0.0.1 - - "
             "[05/Jan/2024:10:00:00 +0000] \"GET /page HTTP/1.1\" 200 1977\n"
-            "access.log:3: the line is not in common log format, as this one is: 10.0.0.1 - - "
+            "access.log:3: the line is not in common log format; example: 10.0.0.1 - - "
             "[05/Jan/2024:10:00:00 +0000] \"GET /page HTTP/1.1\" 200 1977\n"
-            "access.log:4: column \"time\": \"31/Feb/2024:10:02:00 +0000\" is not a time; one is "
-            "05/Jan/2024:10:00:00 +0000\n"
-            "access.log:5: column \"size\": \"one\" is not a size; whole bytes from 0 to 2^40 "
+            "access.log:4: column \"time\": \"31/Feb/2024:10:02:00 +0000\" is not a time; expected "
+            "a time like 05/Jan/2024:10:00:00 +0000\n"
+            "access.log:5: column \"size\": \"one\" is not a size; expected bytes from 0 to 2^40 "
             "(\"bad_rows\": \"skip\" leaves bad rows out and counts them)");
   EXPECT_EQ(
       build_error(

@@ -114,7 +114,7 @@ inline std::string build_error(const std::string& json, const std::string& folde
   } catch (const UsageError& e) {
     return e.what();
   }
-  return "no refusal";
+  return "no error";
 }
 
 }  // namespace shardsim::workload_tests

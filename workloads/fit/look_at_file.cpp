@@ -122,7 +122,7 @@ class ColumnGuesser {
   }
   [[noreturn]] void throw_missing_column(const char* what, const char* option) const {
     throw UsageError(
-        fmt::format("{}: no column seems to have {}; it has {}. {} names the one that does",
+        fmt::format("{}: no column seems to have {}; it has {}. Name the column with {}",
                     question_.file, what, look_.names_text(), option));
   }
 
@@ -179,8 +179,8 @@ FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
     }
   }
   throw UsageError(fmt::format(
-      "{}: the first line is no header, and this is no list that fit knows. Write the names of the "
-      "columns there, such as time{}customer, key{}requests or follower{}followed",
+      "{}: the first line is not a header, and fit does not recognize the format. Add a header "
+      "with the column names, such as time{}customer, key{}requests or follower{}followed",
       question.file, look.separator, look.separator, look.separator));
 }
 
@@ -413,11 +413,11 @@ FileFacts look_at_file(const FileQuestion& question) {
                     c.keys.rows() == 1 ? "there is one row only" : "all rows have the same time"));
   }
   if (c.keys.keys() < 2) {
-    throw UsageError(fmt::format(
-        "{}: all rows have the same key, {}, so there is nothing to spread "
-        "over nodes. --key names another column; if these are measurements of a database, "
-        "--costs learns from them what requests cost",
-        question.file, c.keys.any_name()));
+    throw UsageError(
+        fmt::format("{}: all rows have the same key, {}, so there is nothing to spread over nodes. "
+                    "--key names another column; if these are measurements of a database, --costs "
+                    "calibrates service times from them",
+                    question.file, c.keys.any_name()));
   }
   FileFacts facts{.kind = layout.kind,
                   .columns = layout.columns,
