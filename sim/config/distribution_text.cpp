@@ -30,7 +30,7 @@ Parsed<Distribution> distribution_error(std::string text) {
   return {.wrong = {.what = std::move(text)}};
 }
 
-/// Reads a mixture of distributions; the function `one` reads the distribution of each part.
+/// Parses a mixture distribution; `one` parses each component.
 Parsed<Distribution> parse_mixture(
     const JsonValue& list, const std::function<Parsed<Distribution>(const JsonValue&)>& one) {
   if (!list.is_array() || list.elements.size() < 2) {
@@ -61,17 +61,17 @@ Parsed<Distribution> parse_mixture(
     sum += *share.value;
     parts.push_back({*share.value, *std::move(of.value)});
   }
-  // Users round shares to five digits or so, and then the sum is off by less than this.
+  // The tolerance allows for shares rounded to about five digits.
   if (std::abs(sum - 1) > 1e-4) {
     return distribution_error(fmt::format("the shares of a mixture must add up to 1, not {}", sum));
   }
   return {.value = Distribution::mixture(std::move(parts))};
 }
 
-/// How a value of a distribution is read: as a time or as a size.
+/// Parses a distribution parameter that has a unit: a duration or a size.
 using QuantityParser = Parsed<double> (*)(const JsonValue&);
 
-/// Reads the parameter `name` of a distribution of this kind, which must be above 0.
+/// Parses the parameter `name` of the distribution `kind`, which must be positive.
 Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view kind,
                                         std::string_view name, QuantityParser value) {
   Parsed<double> p = value(v);
@@ -96,13 +96,13 @@ Parsed<Distribution> parse_uniform(const JsonValue& v, QuantityParser value) {
   return {.value = Distribution::uniform(*min.value, *max.value)};
 }
 
-/// A kind of distribution with two parameters: a time or a size, and a plain number that says how
-/// widely the values are spread.
+/// A distribution with two parameters: a duration or size, and a dimensionless spread (coefficient
+/// of variation or shape).
 struct TwoParameterKind {
   std::string_view name;
-  std::string_view value;   ///< the key in the config under which the time or size stands
-  std::string_view spread;  ///< the key in the config under which the plain number stands
-  double min;               ///< the smallest plain number that is allowed; 0 itself never is
+  std::string_view value;   ///< config key of the duration or size
+  std::string_view spread;  ///< config key of the spread
+  double min;               ///< minimum spread; 0 is always excluded
   double max;
   Distribution (*make)(double value, double spread);
 };

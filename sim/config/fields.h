@@ -1,5 +1,10 @@
 #pragma once
 
+// The config subsystem. Each setting is declared once, in a struct's describe() function, through
+// the visitor interface Fields. Different visitors derive everything else from those declarations:
+// the config reader with its error messages and value origins (reader.h), the JSON Schema
+// (schema.h), and `explain`, shell completion and resolved configs (outline.h, explain.h).
+
 #include <cstdint>
 #include <functional>
 #include <limits>
@@ -20,7 +25,8 @@ namespace shardsim {
 
 struct JsonValue;
 
-/// The values that a number may have. Both ends are allowed; with `above`, `least` itself is not.
+/// The allowed range of a number: `least` (minimum) to `most` (maximum), both inclusive. If `above`
+/// is set, the minimum is exclusive.
 template <class T>
 struct Range {
   T least{};
@@ -28,57 +34,56 @@ struct Range {
   bool above{false};
 };
 
-/// An allowed word, with its meaning. It is a value of an enumeration, or the name of one of
-/// several alternatives, such as a placement strategy.
+/// An enum value or the name of an alternative (such as a placement strategy), with its
+/// description.
 struct Option {
   std::string_view name;
   std::string_view meaning;
 };
 
-/// Describes a setting whose JSON is read by its owner and not by the reader of configs. All texts
-/// are string literals.
+/// Describes a setting whose JSON is parsed by its owner instead of the config reader. All strings
+/// must be literals.
 struct JsonForm {
-  std::string_view type;             ///< the form in words, as `explain` prints it: "list of texts"
-  std::string_view schema;           ///< its JSON Schema, without the fields inside of it
-  std::string_view default_value{};  ///< the default as JSON; empty if the value may be left out
-  std::string_view range{};          ///< the allowed values, in words
-  /// A JSON pointer into `schema`, to the object that gets the fields.
+  std::string_view type;             ///< type name that `explain` prints: "list of texts"
+  std::string_view schema;           ///< JSON Schema, without the nested fields
+  std::string_view default_value{};  ///< default as JSON; empty if there is none
+  std::string_view range{};          ///< allowed range as text
+  /// JSON pointer to the object in `schema` that receives the nested fields.
   std::string_view fields_at{};
 };
 
 class Fields;
 
-/// A struct that describes its fields. Programs written for earlier versions of shardsim may do
-/// that in a free function `fields_of(Struct&, Fields&)` instead.
+/// A struct that declares its fields in a member describe(), or, for compatibility, in a free
+/// function `fields_of(Struct&, Fields&)`.
 template <class Struct>
 concept DescribesFields = requires(Struct& s, Fields& f) { s.describe(f); } ||
                           requires(Struct& s, Fields& f) { fields_of(s, f); };
 
-/// Receives what a struct's check finds wrong with values that are each allowed but don't fit
-/// together. Only the reader of configs reports it to the user; other visitors ignore it.
+/// Receives the results of cross-field validation: values that are valid individually but conflict
+/// with each other. Only the config reader reports them; other visitors ignore them.
 class Objections {
  public:
   virtual ~Objections() = default;
 
-  /// Reports an error: `field` contradicts another setting, e.g. "a read_quorum of 4 is larger than
-  /// the 3 replicas; at most 3". `field` may also be "object/field", for a field further down.
+  /// Reports an error: `field` conflicts with another setting, e.g. a read_quorum of 4 with 3
+  /// replicas. `field` may be a relative path, "object/field".
   virtual void objection(std::string_view field, const std::string& text) {
     static_cast<void>(field);
     static_cast<void>(text);
   }
 
-  /// Reports that `field` changes nothing in this config, and why. The user gets a warning at every
-  /// run, and an error from `check --strict`, but only if the config sets the field.
+  /// Reports that `field` has no effect in this config, and why. If the config sets the field,
+  /// every run prints a warning and `check --strict` fails.
   virtual void without_effect(std::string_view field, const std::string& why) {
     static_cast<void>(field);
     static_cast<void>(why);
   }
 };
 
-/// Visits the settings of a config. Each struct of settings describes itself in up to two
-/// functions: `describe` names every field once, with its meaning and range, and the values in the
-/// struct are the defaults; `check`, which may be missing, then objects to values that contradict
-/// each other.
+/// A visitor over the settings of a config. Each settings struct has up to two functions.
+/// `describe` declares every field once, with its description and range; the struct's initial
+/// values are the defaults. The optional `check` then reports conflicts between fields.
 ///
 ///   struct RingParameters {
 ///     std::uint32_t virtual_nodes = 128;
@@ -92,13 +97,10 @@ class Objections {
 ///       if (partitions < virtual_nodes) o.objection("partitions", "…");
 ///     }
 ///   };
-///
-/// All else is made from that: the reader of configs with all its errors, the JSON Schema,
-/// `explain`, the resolved config that says where each value came from, and completion.
 class Fields : public Objections {
  public:
-  // Plain values. Configs have numbers as they are, or text with a unit: "60s", "4KiB", "10Gbit/s",
-  // "200k/s", "1G".
+  // Scalar values. A config gives a bare number, or a string with a unit: "60s", "4KiB",
+  // "10Gbit/s", "200k/s", "1G".
   virtual void field(std::string_view name, bool& value, std::string_view meaning) = 0;
   virtual void field(std::string_view name, std::uint32_t& value, std::string_view meaning,
                      Range<std::uint32_t> range = {}) = 0;
@@ -117,15 +119,15 @@ class Fields : public Objections {
                      Range<Bandwidth> range = {Bandwidth{0}, Bandwidth{1e15}}) = 0;
   virtual void field(std::string_view name, Durations& value, std::string_view meaning) = 0;
   virtual void field(std::string_view name, Sizes& value, std::string_view meaning) = 0;
-  /// A rate that may change in steps: `[["0s", "10k/s"], ["1h", "30k/s"]]`, or the name of a CSV
-  /// file that has them. Then `value` keeps its default.
+  /// A constant rate (`value`) or a piecewise-constant one (`steps`): `[["0s", "10k/s"], ["1h",
+  /// "30k/s"]]`, or the name of a CSV file with the steps. With steps, `value` keeps its default.
   virtual void field(std::string_view name, Rate& value, RateSteps& steps,
                      std::string_view meaning) {
     static_cast<void>(steps);
     field(name, value, meaning);
   }
 
-  /// A whole number, or a word: "all" sets `value` to kAll, and "auto" to kAuto.
+  /// An integer or a keyword: "all" sets `value` to kAll, and "auto" to kAuto.
   virtual void count_or_all(std::string_view name, std::uint64_t& value, std::string_view meaning,
                             Range<std::uint64_t> range) {
     field(name, value, meaning, range);
@@ -133,7 +135,7 @@ class Fields : public Objections {
   static constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
   static constexpr std::uint64_t kAuto = 0;
 
-  /// One of the words in `options`; `index` is the place of the chosen one.
+  /// One of the names in `options`; `index` is the position of the selected one.
   virtual void choice(std::string_view name, std::size_t& index, std::span<const Option> options,
                       std::string_view meaning) = 0;
 
@@ -146,7 +148,7 @@ class Fields : public Objections {
     value = static_cast<E>(index);
   }
 
-  /// A nested object, whose fields `describe` names.
+  /// A nested object whose fields `describe` declares.
   using Describe = std::function<void(Fields&)>;
   virtual void object(std::string_view name, std::string_view meaning,
                       const Describe& describe) = 0;
@@ -155,8 +157,8 @@ class Fields : public Objections {
     object(name, meaning, [&value](Fields& f) { f.add(value); });
   }
 
-  /// Adds the fields of `settings` to the present object rather than to an object of their own, and
-  /// then runs the check of `settings`.
+  /// Adds the fields of `settings` to the current object, without nesting, then calls
+  /// `settings.check()` if it exists.
   template <DescribesFields Struct>
   void add(Struct& settings) {
     if constexpr (requires { settings.describe(*this); }) {
@@ -169,7 +171,7 @@ class Fields : public Objections {
     }
   }
 
-  /// An object that may be missing. The reader sets `present` before it reads the fields.
+  /// An optional object. The reader sets `present` before it reads the fields.
   virtual void optional_object(std::string_view name, bool& present, std::string_view meaning,
                                const Describe& describe) = 0;
 
@@ -182,16 +184,15 @@ class Fields : public Objections {
   void field(std::string_view name, std::vector<Struct>& values, std::string_view meaning) {
     list(
         name, values.size(), meaning, [&values](std::size_t n) { values.resize(n); },
-        // The schema describes an element even if the list is empty, so an element with default
-        // values stands in.
+        // The schema needs an element even if the list is empty, so use a default-constructed one.
         [&values](std::size_t i, Fields& f) {
           Struct blank{};
           f.add(i < values.size() ? values[i] : blank);
         });
   }
 
-  /// A list of node numbers, such as `[3, 17]`. The other functions here take an optional value,
-  /// which is absent by default.
+  /// A list of node ids, such as `[3, 17]`, followed by the overloads for optional values, which
+  /// are absent by default.
   virtual void field(std::string_view name, std::vector<std::uint32_t>& values,
                      std::string_view meaning, Range<std::uint32_t> range = {}) = 0;
   virtual void field(std::string_view name, std::optional<std::uint32_t>& value,
@@ -202,42 +203,42 @@ class Fields : public Objections {
                      std::string_view meaning,
                      Range<Duration> range = {Duration{0}, Duration::max()}) = 0;
 
-  /// A list of names, `["region0/zone1", 7]`: whole numbers may stand without quotes.
+  /// A list of names, `["region0/zone1", 7]`; integers need no quotes.
   virtual void field(std::string_view name, std::vector<std::string>& values,
                      std::string_view meaning) = 0;
 
-  /// Shares by name, `{ "get": 0.95, "put": 0.05 }`. All names must be in `allowed`.
+  /// Weights by name, `{ "get": 0.95, "put": 0.05 }`. All names must be in `allowed`.
   virtual void shares(std::string_view name, std::map<std::string, double, std::less<>>& values,
                       std::span<const Option> allowed, std::string_view meaning) = 0;
 
-  /// A choice among alternatives (a family and its members), such as the placement strategies. The
-  /// config names the chosen member under the key `tag`, with the member's settings beside it:
+  /// A tagged union: a "family" is a set of alternatives ("members"), such as the placement
+  /// strategies. The key `tag` selects the member, and the member's settings are its siblings:
   /// `"placement": { "strategy": "ring", "virtual_nodes": 256 }`. The reader calls `select(index)`,
   /// which creates that member with its defaults and returns the description of its fields. A
-  /// setting that only another member has gives a warning rather than an error, since another point
-  /// of a sweep may choose that member.
+  /// setting of an unselected member is a warning, not an error, because another point of a sweep
+  /// may select that member.
   virtual void family(std::string_view name, std::string_view tag, std::size_t& index,
                       std::span<const Option> members, std::string_view meaning,
                       const std::function<Describe(std::size_t)>& select) = 0;
 
-  /// A list of choices as in family(). Each is an object with the key `tag`, or the member's name
-  /// alone: `[ "modulo", { "strategy": "ring", "virtual_nodes": 256 } ]`. The reader sets `indices`
-  /// to the members in the list, and calls `select(place, member)` for each.
+  /// A list of tagged unions as in family(). Each element is an object with the key `tag`, or just
+  /// the member's name: `[ "modulo", { "strategy": "ring", "virtual_nodes": 256 } ]`. The reader
+  /// sets `indices` to the selected members and calls `select(position, member)` for each.
   virtual void families(std::string_view name, std::string_view tag,
                         std::vector<std::size_t>& indices, std::span<const Option> members,
                         std::string_view meaning,
                         const std::function<Describe(std::size_t, std::size_t)>& select) = 0;
 
-  /// A choice as in family(), but the name of the chosen member is the only key of an object: `{
-  /// "zipf": 0.99 }`, `{ "hotspot": {…} }`, `{ "uniform": {} }`. Where the member has a single
-  /// field, its value may stand in place of the inner object.
+  /// A tagged union as in family(), but the member's name is the object's only key: `{"zipf":
+  /// 0.99}`, `{"hotspot": {…}}`, `{"uniform": {}}`. If the member has a single field, that field's
+  /// value may replace the inner object.
   virtual void keyed_family(std::string_view name, std::size_t& index,
                             std::span<const Option> members, std::string_view meaning,
                             const std::function<Describe(std::size_t)>& select) = 0;
 
-  /// A value whose form no other function describes, such as the lists of a sweep. Readers set
-  /// `value` to the JSON as it stands, or to null where there is none, and check nothing. `inside`
-  /// names the fields of the value, or of the elements of its list, for `explain` and the schema.
+  /// Raw JSON, such as the lists of a sweep. The reader sets `value` to the unvalidated JSON, or to
+  /// null if the key is absent. `inside` declares the fields of the value, or of its list elements,
+  /// for `explain` and the schema.
   virtual void json(std::string_view name, const JsonValue*& value, const JsonForm& form,
                     std::string_view meaning, const Describe& inside = {}) {
     static_cast<void>(name);
@@ -247,24 +248,24 @@ class Fields : public Objections {
     static_cast<void>(inside);
   }
 
-  /// Whether the config that is being read has the field, so that defaults of other fields can
-  /// follow from it. Visitors that read no config say false.
+  /// Whether the config being read sets the field explicitly, so that other defaults can depend on
+  /// it. False for visitors that read no config.
   virtual bool sets(std::string_view name) const {
     static_cast<void>(name);
     return false;
   }
 
-  /// Describes fields that exist only if `here` is true. Otherwise they belong to the alternative
-  /// `whose`, which the config has not chosen. The reader then warns that they have no effect,
-  /// rather than call them unknown.
+  /// Declares fields that exist only if `here` is true. Otherwise they belong to the unselected
+  /// alternative `whose`, and the reader warns that they have no effect instead of rejecting them
+  /// as unknown.
   virtual void only_where(bool here, std::string_view whose, const Describe& describe) {
     static_cast<void>(whose);
     if (here) describe(*this);
   }
 };
 
-/// The same as `settings.describe(fields)`. Programs written for earlier versions of shardsim call
-/// this function, and define it for structs of their own.
+/// Calls `settings.describe(fields)`. Kept for compatibility with programs that call this function
+/// or overload it for their own structs.
 template <class Struct>
   requires requires(Struct& s, Fields& f) { s.describe(f); }
 void fields_of(Struct& settings, Fields& fields) {

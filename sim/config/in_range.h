@@ -14,8 +14,8 @@
 
 namespace shardsim {
 
-/// The largest value of a type that a config can have. Where a range ends there, it has no upper
-/// limit in practice, so messages name none.
+/// The largest value of type T that a config can express. A range that ends there is effectively
+/// unbounded, so messages omit its upper limit.
 template <class T>
 constexpr T max_config_value() {
   if constexpr (std::is_same_v<T, Duration>) return Duration::max();
@@ -25,8 +25,7 @@ constexpr T max_config_value() {
   if constexpr (std::is_arithmetic_v<T>) return std::numeric_limits<T>::max();
 }
 
-/// The allowed values in words, for a value that is none of them: "1ns to 1d". `text` turns an end
-/// of the range into words.
+/// The allowed range as text for an out-of-range error: "1ns to 1d". `text` formats a limit.
 template <class T, class Text>
 std::string allowed_range_text(const Range<T>& range, bool too_large, const Text& text) {
   const std::string min_text = text(range.least);
@@ -50,8 +49,8 @@ Parsed<T> in_range(const JsonValue& j, Parsed<T> parsed, const Range<T>& range, 
                     .instead = allowed_range_text(range, too_large, text)}};
 }
 
-/// Reads the whole number `j`. Gives an error where it is no whole number or outside of `range`.
-/// `others` names what the setting takes besides numbers: ", \"all\"".
+/// Parses `j` as an unsigned integer within `range`, or returns an error. `others` is appended to
+/// the error and lists the accepted keywords: ", \"all\"".
 template <std::unsigned_integral T>
 Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range, std::string_view others = {}) {
   if (range.above) range = {range.least + 1, range.most};
@@ -60,7 +59,7 @@ Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range, std::string_vi
     return {.value = static_cast<T>(*p.value)};
   }
   if (p.value) p.wrong.what = fmt::format("{} is out of range", compact(j));
-  // Some errors suggest a value ("did you mean …?"). The range would only distract from that.
+  // Omit the range if the error already has a suggestion ("did you mean …?").
   if (p.wrong.instead.empty()) {
     const bool too_large = parse_real(j).value.value_or(0) >= static_cast<double>(range.most);
     p.wrong.instead =

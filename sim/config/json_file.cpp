@@ -26,7 +26,8 @@ bool is_unquoted_token_char(char c) {
 }
 bool is_utf8_continuation_byte(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
 
-/// A part of a JSON text. A word is a number, a name, or whatever else people write without quotes.
+/// A lexical token. `text` is a quoted string, and `word` is any unquoted run such as a number or a
+/// keyword.
 struct Token {
   enum class Kind : std::uint8_t { end, text, word, character, open_comment };
   Kind kind{Kind::end};
@@ -34,8 +35,8 @@ struct Token {
   std::size_t end{};
 };
 
-/// The token that follows the offset `at`, behind blanks and comments. A text ends with its line,
-/// if not earlier.
+/// The first token at or after offset `at`, skipping whitespace and comments. An unterminated
+/// string ends at the end of its line.
 Token token_after(std::string_view text, std::size_t at) {
   for (; at < text.size(); ++at) {
     const std::string_view rest = text.substr(at);
@@ -63,19 +64,19 @@ Token token_after(std::string_view text, std::size_t at) {
   return t;
 }
 
-/// What is wrong with a JSON text, and the offset at which that begins.
+/// A syntax error: its byte offset and message.
 struct JsonSyntaxError {
   std::size_t at{};
   std::string what;
 };
 
-/// Finds out why the parser has stopped at an offset of a text. Up to there the text is JSON, so
-/// its brackets and the last token say what should stand there.
+/// Explains why the parser stopped at an offset. The prefix before that offset is valid, so the
+/// open brackets and the previous token determine what was expected.
 class SyntaxErrorDiagnoser {
  public:
   SyntaxErrorDiagnoser(std::string_view text, std::size_t stop_offset)
       : text_(text), stop_offset_(stop_offset) {
-    // A byte order mark may stand at the front.
+    // Skip a UTF-8 byte order mark.
     std::size_t at = text.starts_with("\xEF\xBB\xBF") ? 3 : 0;
     for (token_ = token_after(text, at); token_.end <= stop_offset && token_is_valid_json();
          token_ = token_after(text, at)) {
@@ -101,7 +102,7 @@ class SyntaxErrorDiagnoser {
   }
 
  private:
-  /// What the text has before the token.
+  /// The kind of the previous token.
   enum class Previous : std::uint8_t { nothing, opening, comma, key, colon, value };
 
   void consume_token(char first) {
@@ -122,8 +123,8 @@ class SyntaxErrorDiagnoser {
     }
   }
 
-  /// Whether the token can stand in a JSON text at all. If it can't, the parser has stopped at the
-  /// character behind it.
+  /// Whether the token is lexically valid JSON. If not, the parser stopped at the character after
+  /// it.
   bool token_is_valid_json() const {
     if (token_.kind == Token::Kind::end || token_.kind == Token::Kind::open_comment) return false;
     const bool mark = token_.kind == Token::Kind::character;
@@ -158,7 +159,7 @@ class SyntaxErrorDiagnoser {
             "of a character's number"};
   }
 
-  /// Says what is wrong with a token that can't stand where it does.
+  /// The error message for a token that is not allowed at its position.
   std::string unexpected_token_message() const {
     const char first = text_[token_.begin];
     const bool closing = first == '}' || first == ']';
@@ -188,8 +189,8 @@ class SyntaxErrorDiagnoser {
                : invalid_value_message(shown);
   }
 
-  /// Says what to correct where `rest` begins with the notation of another language, such as a
-  /// comment with #. Empty for any other text.
+  /// The error message if `rest` starts with another language's syntax, such as a # comment;
+  /// otherwise empty.
   static std::string foreign_syntax_message(std::string_view rest) {
     if (rest.starts_with('\'')) return "text stands in double quotes, not in single ones";
     if (rest.starts_with('#')) return "a comment begins with // or /*, not with #";
@@ -203,7 +204,7 @@ class SyntaxErrorDiagnoser {
     return {};
   }
 
-  /// Says what is wrong with a word where a value should stand.
+  /// The error message for an unquoted word where a value is expected.
   std::string invalid_value_message(std::string_view shown) const {
     const char first = shown.front();
     if (is_letter(first) || first == '_' || first == '$') {
@@ -215,7 +216,7 @@ class SyntaxErrorDiagnoser {
         shown.find_first_of("0123456789") != shown.npos) {
       return fmt::format("{} is too large for a number; at most 1.8e308", shown);
     }
-    // A value with a unit, such as 10k/s, may go on behind the word.
+    // A value with a unit, such as 10k/s, may extend past the token.
     const std::string_view rest = text_.substr(token_.begin);
     const std::string_view all = rest.substr(0, rest.find_first_of(",]} \t\r\n"));
     if (is_json_digit(first) && all.size() < 20 && !is_json_digit(all.back()) &&
@@ -227,14 +228,13 @@ class SyntaxErrorDiagnoser {
 
   std::string_view text_;
   std::size_t stop_offset_;
-  Token token_;                 ///< the one at which the parser has stopped
-  std::size_t previous_end_{};  ///< where the token before it ends
+  Token token_;                 ///< the token at which the parser stopped
+  std::size_t previous_end_{};  ///< end offset of the previous token
   Previous previous_{Previous::nothing};
-  std::vector<std::size_t> open_;  ///< where the objects and lists begin that are still open
+  std::vector<std::size_t> open_;  ///< offsets of the unclosed brackets
 };
 
-/// Makes a text safe to print in a message: replaces bytes that are not UTF-8, and turns control
-/// characters into spaces.
+/// Sanitizes text for a message: replaces invalid UTF-8, and turns control characters into spaces.
 std::string printable(std::string_view text) {
   std::string plain =
       nlohmann::ordered_json::parse(json_text(nlohmann::ordered_json(text))).get<std::string>();
@@ -242,8 +242,8 @@ std::string printable(std::string_view text) {
   return plain;
 }
 
-/// Shows the place `at` in the text, as two lines that each follow a line break: the line of the
-/// text, cut on both sides where it is long, and a caret below the character.
+/// The source line around offset `at`, truncated on both sides if long, and a line with a caret
+/// under that offset. Each of the two lines is preceded by a newline.
 std::string caret_lines(std::string_view text, std::size_t at) {
   constexpr std::size_t kBefore = 60;
   constexpr std::size_t kAfter = 40;
@@ -261,14 +261,14 @@ std::string caret_lines(std::string_view text, std::size_t at) {
   return fmt::format("\n  {}{}\n  {:{}}^", before, after, "", columns);
 }
 
-/// How far the parser has read: the number of the current line, and the last character.
+/// The parser's position: the current line number and the last character read.
 struct JsonParseProgress {
   int line{1};
   char last{};
 };
 
-/// An iterator over the text that counts the lines that the parser has read, since the JSON library
-/// does not tell its callbacks the line.
+/// An input iterator that counts lines, because the JSON library does not pass line numbers to its
+/// SAX callbacks.
 class LineCountingIterator {
  public:
   using iterator_category = std::input_iterator_tag;
@@ -298,8 +298,8 @@ class LineCountingIterator {
   JsonParseProgress* progress_;
 };
 
-/// More keys than any object of a config or a result has. Each key is compared with all before it,
-/// so a larger object would take long to refuse.
+/// Larger than any object in a config or result. Duplicate detection is quadratic, so a larger
+/// object would take long to reject.
 constexpr std::size_t kMaxObjectKeys = 2000;
 
 class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
@@ -366,8 +366,8 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
     add(std::move(v), progress_.line);
     return true;
   }
-  /// Adds a number. The parser finds the end of a number only at the next character. If that was a
-  /// line break, the count of lines is already one too high.
+  /// Adds a number. The parser reads one character past a number; if that is a newline, the line
+  /// count is already one too high.
   bool put_number(std::string text) {
     add(JsonValue::of_number(std::move(text)), progress_.line - (progress_.last == '\n' ? 1 : 0));
     return true;
@@ -391,8 +391,8 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
   std::string_view text_;
   const std::string& file_;
   const JsonParseProgress& progress_;
-  // The objects and lists that are still open. Each is the last value in its parent, so it does not
-  // move in memory.
+  // The unclosed objects and lists. Each is the last child of its parent, so the pointers stay
+  // valid.
   std::vector<JsonValue*> stack_;
   std::string key_;
   std::vector<Problem> errors_;

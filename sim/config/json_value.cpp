@@ -62,7 +62,7 @@ void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
   }
 }
 
-/// The key that a step of a JSON pointer names: "a/b" for "a~1b".
+/// Unescapes a JSON pointer segment: "a~1b" becomes "a/b".
 std::string unescape_pointer_step(std::string_view step) {
   std::string key;
   for (std::size_t i = 0; i < step.size(); ++i) {
@@ -76,7 +76,7 @@ std::string unescape_pointer_step(std::string_view step) {
   return key;
 }
 
-/// The element of `list` whose index is the text `step`; null where there is none.
+/// The element of `list` at the decimal index `step`, or nullptr.
 const JsonValue* array_element_at(const JsonValue& list, std::string_view step) {
   const bool digits = !step.empty() && step.size() < 9 &&
                       step.find_first_not_of("0123456789") == std::string_view::npos;
@@ -85,14 +85,14 @@ const JsonValue* array_element_at(const JsonValue& list, std::string_view step) 
   return i < list.elements.size() ? &list.elements[i] : nullptr;
 }
 
-/// The value under the key or index `step` of `at`, which is created where it is missing. `here` is
-/// the JSON pointer to `at`, for messages.
+/// The child of `at` with the key or index `step`, created if missing. `here` is the JSON pointer
+/// of `at`, for error messages.
 JsonValue& find_or_create_child(JsonValue& at, std::string_view step, const std::string& here,
                                 const std::string& origin) {
   if (at.is_null()) at.kind = step == "0" ? JsonValue::Kind::array : JsonValue::Kind::object;
   if (at.is_array()) {
     if (const JsonValue* e = array_element_at(at, step)) return const_cast<JsonValue&>(*e);
-    // An index one beyond the last element appends an element.
+    // An index equal to the size appends an element.
     if (step == fmt::format("{}", at.elements.size())) {
       JsonValue& made = at.elements.emplace_back();
       made.origin = origin;

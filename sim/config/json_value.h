@@ -9,8 +9,8 @@
 
 namespace shardsim {
 
-/// A JSON value that knows from which line or option it came. A number keeps its text, so that
-/// nothing is rounded before its range is checked.
+/// A JSON value with its source location (line or command-line option). Numbers are stored as text,
+/// so that nothing is rounded before the range check.
 struct JsonValue {
   enum class Kind : std::uint8_t { null, boolean, number, string, array, object };
   Kind kind{Kind::null};
@@ -20,9 +20,8 @@ struct JsonValue {
   /// The members of an object, in the order of the file.
   std::vector<std::pair<std::string, JsonValue>> members{};
   std::vector<JsonValue> elements{};  ///< the elements of an array
-  int line{};  ///< the line in its file, from 1; 0 for a value that came from no file
-  std::string
-      origin{};  ///< the option that gave the value, such as "--set"; empty for a value from a file
+  int line{};                         ///< 1-based source line; 0 if not from a file
+  std::string origin{};  ///< the option that set the value, such as "--set"; empty if from a file
 
   static JsonValue of_string(std::string text);
   static JsonValue of_number(std::string text);
@@ -35,14 +34,13 @@ struct JsonValue {
   bool is_string() const { return kind == Kind::string; }
   bool is_array() const { return kind == Kind::array; }
   bool is_object() const { return kind == Kind::object; }
-  /// The number, rounded to a double; infinite where it is too large for one.
+  /// The number, rounded to a double; infinite on overflow.
   double number() const;
   const JsonValue* find(std::string_view name) const;
   JsonValue* find(std::string_view name);
 };
 
-/// How deep objects and lists may be nested. Deeper values are refused, so that no text can exhaust
-/// the stack.
+/// Maximum nesting depth. Deeper input is rejected to prevent a stack overflow.
 inline constexpr std::size_t kMaxJsonDepth = 100;
 
 /// The value as JSON on one line.
@@ -50,30 +48,30 @@ std::string compact(const JsonValue& value);
 /// The value as JSON on several lines, indented by two.
 std::string pretty(const JsonValue& value);
 
-/// The kind of a value in words for messages: "a number", "text", "an object" …
+/// The value's JSON type for use in messages: "a number", "text", "an object" …
 std::string_view json_type_name(const JsonValue& value);
 
-/// Sets the value at a JSON pointer ("/a/b/0", RFC 6901) or at a dotted path ("a.b.0"). Missing
-/// objects and lists on the way are created, with the origin of the value. An index one beyond the
-/// last element of a list appends an element. Throws UsageError where the path leads through a
-/// number, text, true, false or null.
+/// Sets the value at a JSON pointer ("/a/b/0", RFC 6901) or a dotted path ("a.b.0"). Missing
+/// parents are created with the origin of `value`. An index equal to a list's size appends an
+/// element. Throws UsageError if the path passes through a scalar or an index is out of range.
 void set_value(JsonValue& root, std::string_view path, JsonValue value);
 
-/// The value at a JSON pointer; null where there is none.
+/// The value at a JSON pointer, or nullptr.
 const JsonValue* value_at(const JsonValue& root, std::string_view pointer);
 
 /// The origin of a value for messages: "file:line", or the option that gave it.
 std::string source_of(const JsonValue& value, const std::string& file);
 
-/// Turns the dotted path "a.b" into the JSON pointer "/a/b". Pointers stay as they are.
+/// Converts the dotted path "a.b" to the JSON pointer "/a/b"; also accepts a pointer. Deprecated
+/// setting names are mapped to the current ones.
 std::string as_pointer(std::string_view path);
 
-/// Turns a key into one step of a JSON pointer, which needs "/" and "~" escaped: "a~1b" for "a/b".
+/// Escapes "/" and "~" in a key for use as a JSON pointer segment: "a/b" becomes "a~1b".
 std::string pointer_step(std::string_view key);
 
-/// Parses JSON with comments. Throws UsageError, which says `file:line: …` and shows the line, for
-/// text that is not JSON and for keys that stand twice in one object. A syntax error ends the
-/// parsing, so double keys after it are not reported.
+/// Parses JSON with comments. Throws UsageError with `file:line: …` for a syntax error (showing the
+/// line) and for duplicate keys. Parsing stops at a syntax error, so later duplicates are not
+/// reported.
 JsonValue parse_json(std::string_view text, const std::string& file);
 
 // Compatibility aliases.

@@ -5,18 +5,18 @@
 
 namespace shardsim {
 
-/// The text without the blanks and tabs at its ends.
+/// The text without leading and trailing spaces and tabs.
 std::string_view trimmed(std::string_view text);
 
-/// The parts of a text such as "ops.get.p99 < 20ms".
+/// A threshold on a metric, such as "ops.get.p99 < 20ms", split into its parts.
 struct MetricBound {
   std::string_view metric;
   char sign{};  ///< '<', '>' or '='
   std::string_view bound;
-  bool or_equal{};  ///< the sign is "<=" or ">="; a bound on a mean takes these for "<" and ">"
+  bool or_equal{};  ///< "<=" or ">="; for a bound on a mean, the same as "<" or ">"
 };
 
-/// None if the text lacks a part or has another sign.
+/// Returns nullopt if a part is missing or the comparison operator is unknown.
 std::optional<MetricBound> split_metric_bound(std::string_view text);
 
 // Compatibility aliases.

@@ -9,8 +9,8 @@ namespace shardsim {
 
 namespace {
 
-// The edit distance of two words (optimal string alignment: a swap of neighbours costs 1). Of the
-// usual table, only the current row and the two before it are kept.
+// Optimal string alignment distance: Levenshtein plus adjacent transpositions at cost 1. Keeps only
+// the last three rows of the dynamic-programming table.
 std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before(b.size() + 1);
   std::vector<std::size_t> row(b.size() + 1);
@@ -31,8 +31,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return row[b.size()];
 }
 
-/// Writes a word as shardsim writes names: "virtual_nodes" for "Virtual-Nodes" and for "virtual
-/// nodes".
+/// Converts to lower snake_case: "Virtual-Nodes" and "virtual nodes" become "virtual_nodes".
 std::string normalized_name(std::string_view s) {
   std::string out{s};
   for (char& c : out) {
@@ -111,20 +110,19 @@ constexpr std::array<NameSynonym, 67> kNameSynonyms{{
     {"strategies", "placements"},
 }};
 
-/// The name that shardsim uses for what other systems call `word`; `word` itself if it is not in
-/// the list of their names.
+/// The shardsim name for the synonym `word`, or `word` itself if it is not a known synonym.
 std::string_view resolve_synonym(std::string_view word) {
   const auto found = std::ranges::find(kNameSynonyms, word, &NameSynonym::theirs);
   return found == kNameSynonyms.end() ? word : found->ours;
 }
 
-/// How large the edit distance between a word and a name may be for the name to be suggested.
+/// The maximum edit distance at which a name is suggested for `word`.
 std::size_t max_suggestion_distance(std::string_view word) {
   return std::max<std::size_t>(1, word.size() / 3);
 }
 
-/// The edit distance between `word` and a name. If the word is one part of the name, as "quorum" is
-/// of "read_quorum", the name is still suggested: the result is then at most reach(word).
+/// The edit distance between `word` and `name`, capped at max_suggestion_distance() if the word is
+/// a component of the name, as "quorum" is of "read_quorum".
 std::size_t distance_to_name(std::string_view word, std::string_view name) {
   const std::string normalized = normalized_name(name);
   const std::size_t d = edit_distance(word, normalized);
@@ -145,7 +143,7 @@ std::vector<std::string_view> path_segments(std::string_view pointer) {
   return steps;
 }
 
-/// Counts the `steps` above the last one that `path` lacks, or has in another order.
+/// Counts the parent segments in `steps` that are missing from `path` or out of order.
 std::size_t count_unmatched_segments(const std::vector<std::string_view>& steps,
                                      const std::vector<std::string_view>& path) {
   std::size_t count = 0;
@@ -196,12 +194,12 @@ std::optional<std::string_view> nearest_path(std::string_view written,
                                                              0};
   for (const std::string& p : paths) {
     const std::vector<std::string_view> path = path_segments(p);
-    // Settings within a list are suggested only to somebody who has written the name of a list.
+    // Suggest a setting inside a list only if the user's path has a list index too.
     const bool in_list = std::ranges::count(path, "#") > std::ranges::count(steps, "#");
     if (path.empty() || in_list) continue;
     const std::size_t d = path.back() == canonical ? 0 : distance_to_name(last, path.back());
     const std::size_t missing = count_unmatched_segments(steps, path);
-    // For a setting elsewhere in the config, the last step must be almost right: one edit at most.
+    // A setting under a different parent must match within one edit.
     if (d > 1 && (missing > 0 || path.size() != steps.size())) continue;
     const std::tuple cost{d, missing, path.size()};
     if (cost < min_cost && d < std::max(last.size(), path.back().size())) {

@@ -9,32 +9,30 @@
 
 namespace shardsim {
 
-/// A name that other systems or papers use, and the name of the same thing in shardsim.
+/// A term from other systems or papers (`theirs`) and its equivalent in shardsim (`ours`).
 struct NameSynonym {
   std::string_view theirs;
   std::string_view ours;
 };
 std::span<const NameSynonym> name_synonyms();
 
-/// The candidate that a user who wrote the wrong `word` most likely meant. If other systems use the
-/// word as a name, it is the name that shardsim has for the same thing. Otherwise it is the
-/// candidate with the least edit distance (insertions, deletions, changes, swaps of neighbours), if
-/// that distance is at most a third of the word's length, or 1 for short words.
+/// The best "did you mean" candidate for an unknown `word`. A known synonym wins. Otherwise the
+/// candidate with the smallest edit distance (insertions, deletions, substitutions, adjacent
+/// transpositions) is returned, if that distance is at most max(1, word length / 3).
 std::optional<std::string_view> nearest(std::string_view word,
                                         const std::vector<std::string_view>& candidates);
 
-/// The path that a user who wrote a wrong JSON pointer most likely meant: "/cluster/nodes" for
-/// "/nodes". The last step counts most and is compared as by nearest(). Among equals, the path wins
-/// that has most of the other steps, and then the shortest. A step "<…>" of a path matches any
-/// step.
+/// The best "did you mean" path for an unknown JSON pointer: "/cluster/nodes" for "/nodes". Paths
+/// are ranked by their last segment, compared as in nearest(), then by the number of matching
+/// parent segments, then by length. A segment "<…>" in `paths` is a wildcard.
 std::optional<std::string_view> nearest_path(std::string_view written,
                                              const std::vector<std::string>& paths);
 
-/// The text `; did you mean "/a/b"?`, or nothing where no path is similar enough.
+/// The suffix `; did you mean "/a/b"?`, or an empty string if no path is close enough.
 std::string did_you_mean_path(std::string_view written, const std::vector<std::string>& paths);
 
-/// The text `; did you mean "x"?`, or nothing where no candidate is similar enough. `candidates` is
-/// any range of strings or string views.
+/// The suffix `; did you mean "x"?`, or an empty string if no candidate is close enough.
+/// `candidates` is any range of strings or string views.
 template <class Range>
 std::string did_you_mean(std::string_view word, const Range& candidates) {
   std::vector<std::string_view> views;

@@ -13,30 +13,30 @@
 
 namespace shardsim {
 
-/// One setting of a config, with the settings inside it. The JSON Schema, `explain`, completion and
-/// resolved configs are made from this tree.
+/// A node in the tree of settings. The JSON Schema, `explain`, shell completion and resolved
+/// configs are generated from this tree.
 struct OutlineNode {
   enum class Kind : std::uint8_t {
     boolean,
     integer,
     real,
     text,
-    quantity,      ///< a number, or text with a unit; `type` names the quantity
-    distribution,  ///< a quantity, or a random one: { "exponential": … }
-    count_or_all,  ///< a whole number, "auto" or "all"
-    rate_steps,    ///< a rate, a list of steps, or the name of a file that has them
+    quantity,      ///< a number or a string with a unit; see `type`
+    distribution,  ///< a constant or a distribution: { "exponential": … }
+    count_or_all,  ///< an integer, "auto" or "all"
+    rate_steps,    ///< a rate, a list of rate steps, or a file name
     choice,
-    numbers,  ///< a list of whole numbers
-    names,    ///< a list of words or whole numbers
+    numbers,  ///< a list of integers
+    names,    ///< a list of names or integers
     shares,
     object,
-    list,    ///< a list of objects; `children` are the fields of one
-    family,  ///< a choice as in Fields::family(); `members` has the fields of each alternative
-    /// A list of such choices. In outline_as_chosen(), `members` has the fields of each element of
-    /// the list, beginning with the tag.
+    list,    ///< a list of objects; `children` are the fields of an element
+    family,  ///< a tagged union, see Fields::family(); `members` has each one's fields
+    /// A list of tagged unions. In outline_as_chosen(), `members` has the fields of each list
+    /// element, starting with the tag.
     families,
-    keyed,  ///< a choice whose name is the only key of an object: { "zipf": … }
-    json,   ///< any other JSON, which `form` describes; `children` are the fields inside
+    keyed,  ///< a tagged union whose tag is the only key: { "zipf": … }
+    json,   ///< raw JSON described by `form`; `children` are its nested fields
   };
   std::string name{};
   Kind kind{Kind::object};
@@ -44,33 +44,30 @@ struct OutlineNode {
   std::string
       unit{};  ///< the quantity of a value with a unit: "duration", "size", "rate" or "bandwidth"
   std::string meaning{};
-  std::optional<JsonValue>
-      value{};  ///< the value that the struct has now; nullopt for a setting that may be missing
-  std::string range{};  ///< the allowed values in words, e.g. "1 to 65536"
-  std::optional<double>
-      least{};  ///< the smallest number that is allowed, in the base unit of the quantity
+  std::optional<JsonValue> value{};  ///< current value; nullopt for an unset optional setting
+  std::string range{};               ///< allowed range as text, e.g. "1 to 65536"
+  std::optional<double> least{};     ///< minimum, in the base unit; `most` is the maximum
   std::optional<double> most{};
-  bool above{};  ///< `least` itself is not allowed
+  bool above{};  ///< the minimum is exclusive
   JsonForm form{};
   std::string tag{};
   std::size_t chosen{};
-  /// The allowed words, with their meanings.
+  /// The allowed enum values or alternatives, each with its description.
   std::vector<std::pair<std::string, std::string>> options{};
   std::vector<OutlineNode> children{};
-  std::vector<std::vector<OutlineNode>>
-      members{};  ///< for a choice among alternatives: the fields of each, ordered as `options`
+  /// The fields of each alternative, in the order of `options`.
+  std::vector<std::vector<OutlineNode>> members{};
 };
 
-/// The whole description, with the fields of every alternative. To get them, this selects each
-/// alternative in turn, which changes the described structs. So pass structs that are not needed
-/// afterwards.
+/// The full tree of settings, including the fields of every alternative. Selects each alternative
+/// in turn, which modifies the described structs, so pass scratch copies.
 OutlineNode outline(const Fields::Describe& describe);
 
-/// The names of the fields that `describe` names directly, without those inside them.
+/// The names of the top-level fields that `describe` declares.
 std::vector<std::string> top_names(const Fields::Describe& describe);
 
-/// The description with only those alternatives that the structs have chosen now. The described
-/// structs stay as they are.
+/// The tree of settings with only the currently selected alternatives. Does not modify the
+/// described structs.
 OutlineNode outline_as_chosen(const Fields::Describe& describe);
 
 }  // namespace shardsim

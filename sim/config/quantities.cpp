@@ -16,8 +16,8 @@ namespace {
 
 __extension__ using Digits = unsigned __int128;
 
-constexpr std::size_t kMaxDecimalDigits =
-    24;  // the product of 24 digits and a factor below 2^47 fits 128 bits
+// 24 digits times a factor below 2^47 fit in 128 bits
+constexpr std::size_t kMaxDecimalDigits = 24;
 constexpr std::int64_t kMaxDecimalExponent = 100'000;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
@@ -31,8 +31,8 @@ std::string_view take_digits(std::string_view& text) {
   return taken;
 }
 
-/// Removes an exponent such as "e-3" and returns it. An "e" without digits behind it belongs to the
-/// unit that follows.
+/// Consumes and returns an exponent such as "e-3". An "e" not followed by digits belongs to the
+/// unit.
 std::int64_t take_exponent(std::string_view& text) {
   if (!text.starts_with('e') && !text.starts_with('E')) return 0;
   std::string_view rest = text.substr(1);
@@ -78,7 +78,7 @@ constexpr std::array<Unit, 9> kBitUnits{{{"bit/s", 1},
 constexpr std::array<Unit, 5> kPerUnits{
     {{"/s", 1}, {"/min", 60}, {"/h", 3'600}, {"/d", 86'400}, {"/day", 86'400}}};
 
-/// Words that people write in place of a unit, in small letters, with the unit that they mean.
+/// Common spellings of units, in lowercase, each with the unit to suggest.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 29> kSpelledOut{
     {{"nanoseconds", "ns"}, {"usec", "us"},     {"microseconds", "us"},
      {"msec", "ms"},        {"millis", "ms"},   {"milliseconds", "ms"},
@@ -123,9 +123,9 @@ Problem size_too_large_error(const JsonValue& v) {
   return {.what = fmt::format("{} is too large", compact(v)), .instead = "at most 8388607TiB"};
 }
 
-/// Reads a number and its unit from `text`, which is the text of `v` or the front part of it. An
-/// error message adds `ending`, the part that was cut off. `bare` says whether a number without a
-/// unit is allowed; zero always is.
+/// Parses a number and its unit from `text`, which is `v.text` without the suffix `ending`;
+/// suggestions append that suffix again. `bare` allows a number without a unit; zero never needs
+/// one.
 Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Units& units,
                             bool bare, std::string_view what, std::string_view ending = {}) {
   const std::string_view all = text;
@@ -146,8 +146,7 @@ Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Uni
   return {.wrong = wrong_type_error(v, what)};
 }
 
-/// The amount in base units, as the nearest double. Gives an error where no double is that large or
-/// that small.
+/// The amount in base units as the nearest double, or an error on overflow or underflow.
 Parsed<double> amount_to_double(const JsonValue& v, const Amount& a) {
   const Scaled exact = scaled(a.number, a.unit->factor);
   double x = real(a.number) * static_cast<double>(a.unit->factor);
@@ -178,14 +177,14 @@ std::int64_t with_sign(std::uint64_t magnitude, bool negative) {
   return negative ? -n : n;
 }
 
-/// How hard a number with its unit is to read. Longer ones are harder, and digits before the
-/// decimal point count most.
+/// A heuristic cost for choosing a unit: the text length, plus a penalty for more than four digits
+/// before the decimal point.
 std::size_t readability_cost(std::string_view number, std::string_view unit) {
   const std::size_t whole = std::min(number.find_first_of(".e"), number.size());
   return number.size() + unit.size() + (whole > 4 ? 2 * (whole - 4) : 0);
 }
 
-/// Keeps the text that is easiest to read of all that are offered; among equals, the last one.
+/// Keeps the candidate with the lowest readability_cost(); the last one wins ties.
 class MostReadableText {
  public:
   void offer(const std::string& number, std::string_view unit, std::size_t penalty = 0) {
@@ -201,7 +200,7 @@ class MostReadableText {
   std::string text_;
 };
 
-/// Writes a whole number of base units in the unit that reads best, without rounding.
+/// Formats an integer count of base units exactly, in the most readable unit.
 std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   const bool negative = count < 0;
   const auto magnitude =
@@ -214,8 +213,8 @@ std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   return (negative ? "-" : "") + best.text();
 }
 
-/// Offers `best` the amount `base` in each unit. A text counts only if `parse` reads exactly the
-/// same amount from it.
+/// Offers `best` one candidate per unit for the value `base`, skipping candidates that do not
+/// round-trip through `parse`.
 template <class Parse>
 void offer_in_each_unit(double base, const Units& units, std::string_view per, std::size_t penalty,
                         const Parse& parse, MostReadableText& best) {
@@ -456,7 +455,7 @@ std::string text_of_byte_count(double bytes) {
 std::string text_of(Rate r) {
   MostReadableText best;
   best.offer(text_of_real(r.per_second), "/s", 1000);
-  // A rate is written per second, unless another unit is much easier to read.
+  // Prefer "/s" unless another denominator is much more readable.
   std::size_t penalty = 0;
   for (const Unit& per : kRateDenominators) {
     const double amount_per = r.per_second * static_cast<double>(per.factor);

@@ -15,32 +15,32 @@
 
 namespace shardsim {
 
-/// A number as it was written, `digits * 10^exponent`. Multiplying it by a unit rounds nothing:
-/// 1.1us is exactly 1100 ns, and 0.3ns is known to be no whole number.
+/// An exact decimal number, `digits * 10^exponent`. Scaling by a unit does not round: 1.1us is
+/// exactly 1100 ns, and 0.3ns is detected as fractional.
 struct Decimal {
   bool negative{};
   std::string digits{};  ///< the digits without leading and trailing zeros; empty for 0
   std::int64_t exponent{};
 };
 
-/// Reads the number at the front of `text` and removes it there. Nullopt where the text does not
-/// begin with a decimal number, as "nan", "inf" and "0x1" don't.
+/// Parses and consumes the decimal number at the start of `text`. Returns nullopt if there is none,
+/// as for "nan" and "inf".
 std::optional<Decimal> take_decimal(std::string_view& text);
 
 struct Scaled {
   enum class Kind : std::uint8_t { whole, fraction, too_large };
   Kind kind{Kind::whole};
-  std::uint64_t magnitude{};  ///< the result, where it is a whole number
+  std::uint64_t magnitude{};  ///< the result, if `kind` is `whole`
 };
 
-/// Computes |d| * factor exactly. The result is too large above 2^64 - 1. Precondition: 0 < factor
-/// < 2^47.
+/// Computes |d| * factor exactly; results above 2^64 - 1 are `too_large`. Requires 0 < factor <
+/// 2^47.
 Scaled scaled(const Decimal& d, std::uint64_t factor);
 
-/// The double that is nearest to the number; infinite where it is too large for one.
+/// The nearest double; infinite on overflow.
 double real(const Decimal& d);
 
-/// The quotient `count / factor` as text, or nullopt where it needs more than nine decimals.
+/// The exact quotient `count / factor` as text, or nullopt if it needs more than nine decimals.
 std::optional<std::string> exact_quotient_text(std::uint64_t count, std::uint64_t factor);
 
 /// A unit that configs may use, as a multiple of the base unit of its quantity.
@@ -49,8 +49,8 @@ struct Unit {
   std::uint64_t factor;
 };
 
-/// The units of a quantity. The base unit stands first, then the others in which values are
-/// printed, then those that configs may use but that are never printed.
+/// The units of a quantity, base unit first. The first `printed` units are used for output; the
+/// rest are accepted only as input.
 struct Units {
   std::span<const Unit> all;
   std::size_t printed;
@@ -59,54 +59,54 @@ struct Units {
 extern const Units kTimes;   ///< base: nanoseconds
 extern const Units kSizes;   ///< base: bytes
 extern const Units kCounts;  ///< base: one
-extern const Units kBits;    ///< base: bits a second
+extern const Units kBits;    ///< base: bit/s
 
-/// The second part of the unit of a rate: "/s", "/min" …; their factors are in seconds.
+/// The denominators of rate units ("/s", "/min" …), with factors in seconds.
 extern const std::span<const Unit> kRateDenominators;
 
-/// The unit with exactly this name; null where there is none.
+/// The unit with exactly this name, or nullptr.
 const Unit* find_unit(const Units& units, std::string_view name);
-/// The unit that a user meant who wrote `name`: one that differs only in capital letters, or whose
-/// name is spelled out, such as "minutes". Null where there is none.
+/// The "did you mean" unit for an unknown `name`: a case-insensitive match, or a spelled-out name
+/// such as "minutes". Returns nullptr if there is none.
 const Unit* suggested_unit(const Units& units, std::string_view name);
 
-/// A value that was read, or what is wrong with it: "\"5 parsecs\" is not a duration such as …".
+/// A parse result: the value, or else the error in `wrong`, such as "\"5 parsecs\" is not a
+/// duration …".
 template <class T>
 struct Parsed {
   std::optional<T> value{};
   Problem wrong{};
 };
 
-// Each of these reads text with a unit, or a number. Nothing is rounded or cut off: a value that
-// can't be stored exactly is an error.
+// These parse a number or a string with a unit. Integer quantities are never rounded or truncated:
+// a value that cannot be stored exactly is an error.
 Parsed<double> parse_real(const JsonValue& v);          ///< 0.99, "1.5k", "2M", "1G"
-Parsed<std::uint64_t> parse_count(const JsonValue& v);  ///< 1000, "10k", "1G"; whole, at least 0
+Parsed<std::uint64_t> parse_count(const JsonValue& v);  ///< 1000, "10k", "1G"; integer >= 0
 Parsed<Duration> parse_duration(const JsonValue& v);    ///< "60s", "200us", "1.5h", "2d"
 Parsed<Bytes> parse_bytes(const JsonValue& v);          ///< 1024, "4KiB", "100KB", "1GiB"
 Parsed<Rate> parse_rate(const JsonValue& v);            ///< 1000, "200k/s", "10/min", "5/h"
 Parsed<Bandwidth> parse_bandwidth(const JsonValue& v);  ///< "10Gbit/s", "100Mbit/s", "1GB/s"
 Parsed<Durations> parse_durations(const JsonValue& v);  ///< "200us", { "exponential": "200us" } …
 Parsed<Sizes> parse_sizes(const JsonValue& v);          ///< "1KiB", { "uniform": ["1KiB", "4KiB"] }
-/// [["0s", "10k/s"], ["1h", "30k/s"]], or the name of a table with such steps, "day.csv". A single
-/// rate has no steps.
+/// Parses [["0s", "10k/s"], ["1h", "30k/s"]], or the name of a file with such steps, "day.csv". A
+/// constant rate gives no steps.
 Parsed<RateSteps> parse_rate_steps(const JsonValue& v);
 
-// Read times and sizes as real numbers, for the parameters of distributions. Fractions of a
-// nanosecond are allowed there.
+// These parse durations and sizes as real numbers, for distribution parameters, where fractions of
+// a nanosecond are allowed.
 Parsed<double> parse_nanoseconds(const JsonValue& v);
 Parsed<double> parse_byte_count(const JsonValue& v);
 
-/// A quantity of any kind as a plain number: in seconds, bytes, 1/s or bit/s.
+/// A quantity of any type, converted to seconds, bytes, 1/s or bit/s.
 struct PlainNumber {
   double value{};
   bool time{};  ///< the quantity is a duration
 };
-/// Reads text of any quantity: its unit tells which, since no two quantities share one. Nullopt for
-/// other text.
+/// Parses a quantity of any type. The unit determines the type, since no two types share a unit.
+/// Returns nullopt for other text.
 std::optional<PlainNumber> plain_number(const JsonValue& v);
 
-// Write a value as text, in the unit that is easiest to read. Reading the text gives exactly the
-// same value again.
+// These format a value in its most readable unit. The text parses back to exactly the same value.
 std::string text_of(Duration d);
 std::string text_of(Bytes b);
 std::string text_of(Rate r);
@@ -118,8 +118,8 @@ JsonValue json_of(const Durations& d);
 JsonValue json_of(const Sizes& s);
 JsonValue json_of(const RateSteps& r);
 
-/// The regular expression by which a JSON Schema checks the text of a "duration", "size", "rate",
-/// "bandwidth" or "number".
+/// The JSON Schema `pattern` for the string form of a "duration", "size", "rate", "bandwidth" or
+/// "number".
 std::string text_pattern(std::string_view quantity);
 /// Whether a quantity may be written as a number without a unit. Zero always may.
 bool allows_bare_number(std::string_view quantity);

@@ -12,7 +12,7 @@ namespace shardsim {
 
 namespace {
 
-/// The endings by which the name of a table differs from a rate.
+/// File extensions that distinguish a file name from a rate.
 constexpr std::array<std::string_view, 5> kTableExtensions{".csv", ".tsv", ".txt", ".zst", ".gz"};
 
 bool is_table_file_name(const JsonValue& v) {

@@ -13,8 +13,8 @@ namespace shardsim {
 
 namespace {
 
-/// Writes a number with three significant digits, without an exponent between 1e-4 and 1e15; "-" if
-/// it is not a number.
+/// Formats with three significant digits, without an exponent between 1e-4 and 1e15. NaN becomes
+/// "-".
 std::string three_significant_digits(double value) {
   if (!std::isfinite(value)) return value > 0 ? "inf" : (value < 0 ? "-inf" : "-");
   if (value == 0) return "0";

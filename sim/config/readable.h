@@ -4,10 +4,10 @@
 
 namespace shardsim {
 
-// These functions write numbers with three significant digits, for the terminal and for sentences.
-// A value that is not a number becomes "-", and infinity "inf", both without a unit.
+// These format numbers with three significant digits for display. NaN becomes "-" and infinity
+// "inf", both without a unit.
 
-/// Writes a whole number as "37,400", rounded to a multiple of `step`.
+/// Formats with thousands separators ("37,400"), rounded to a multiple of `step`.
 std::string with_commas(double value, double step);
 
 std::string readable_us(double microseconds);  ///< "840us", "1.24ms", "3.10s"; infinite: "never"

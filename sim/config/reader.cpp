@@ -26,8 +26,8 @@ std::vector<std::string_view> option_names_of(std::span<const Option> options) {
   return names;
 }
 
-/// The error for a name that is none of `options`. It lists them and suggests the one that was
-/// meant. If they are too many to read, it names the `explain` command that lists them.
+/// The error message for a name that is not in `options`, with a suggestion. Lists the options, or,
+/// if there are too many, the `explain` command that does.
 std::string unknown_option_message(std::string_view name, std::span<const Option> options,
                                    std::string_view pointer) {
   constexpr std::size_t kMaxListedOptions = 20;
@@ -44,8 +44,7 @@ std::string not_a_list_message(const JsonValue& j) {
   return fmt::format("{} is not a list; did you mean [{}]?", compact(j), compact(j));
 }
 
-/// What all readers of one config share: the name of its file, the report to which they add, and
-/// the signposts, which suggest the right place for a misplaced key.
+/// State shared by the Readers of all objects in one config.
 struct ConfigReadContext {
   const std::string& file;
   ReadReport& report;
@@ -57,16 +56,15 @@ class Reader final : public Fields {
   Reader(const JsonValue& object, std::string pointer, const ConfigReadContext& context)
       : object_(object), pointer_(std::move(pointer)), context_(context), report_(context.report) {}
 
-  /// A setting that only the alternative `member` has, where the config has chosen another one.
+  /// A setting that belongs to the unselected alternative `member`.
   struct InactiveSetting {
     std::string name;
     std::string_view member;
   };
 
-  /// Reports the keys of the object that no field has. They are errors, except for settings of
-  /// `others`, which only get a warning that they have no effect. If the config's choice of a
-  /// member is itself an error, `chosen` is false. Those settings may then be right, so nothing is
-  /// said of them.
+  /// Reports the object's unknown keys as errors, and keys in `inactive` as no-effect warnings.
+  /// `chosen` is false if the selected alternative is itself invalid; the warnings are then
+  /// suppressed, since those keys may be correct.
   void finish(std::vector<InactiveSetting> inactive = {}, bool chosen = true) {
     inactive.insert(inactive.end(), inactive_.begin(), inactive_.end());
     for (const auto& [name, value] : object_.members) {
@@ -333,7 +331,7 @@ class Reader final : public Fields {
     std::string member;
     if (j != nullptr) {
       if (j->is_string()) {
-        member = j->text;  // As in "uniform": the member has no settings, or keeps their defaults.
+        member = j->text;  // Short form "uniform": the member's defaults apply.
       } else if (j->is_object() && j->members.size() == 1) {
         member = j->members.front().first;
         inner_value = &j->members.front().second;
@@ -369,7 +367,7 @@ class Reader final : public Fields {
                        fmt::format("\"{}\" has several settings: {{ \"{}\": {{ \"{}\": … }} }}",
                                    member, member, fmt::join(names, "\": …, \"")));
         } else {
-          // As in { "zipf": 0.99 }: the plain value is meant for the member's only setting.
+          // Short form { "zipf": 0.99 }: the scalar sets the member's only field.
           inner_object.line = inner_value->line;
           inner_object.origin = inner_value->origin;
           inner_object.members.emplace_back(names.front(), *inner_value);
@@ -389,13 +387,13 @@ class Reader final : public Fields {
       return;
     }
     const auto is_known = [this](const auto& member) { return is_described(member.first); };
-    if (std::ranges::all_of(object_.members, is_known)) return;  // to list the names takes long
+    if (std::ranges::all_of(object_.members, is_known)) return;  // top_names() is slow
     for (std::string& name : top_names(describe)) inactive_.push_back({std::move(name), whose});
   }
 
   void objection(std::string_view name, const std::string& text) override {
-    // If a field has an error, it keeps its default. The user did not choose that default, so no
-    // contradiction with it is reported.
+    // An invalid field keeps its default. The user did not choose that value, so suppress
+    // cross-field errors.
     if (has_field_error_) return;
     const JsonValue* j = find_nested(name);
     add(report_.errors, name, j == nullptr ? object_ : *j,
@@ -413,12 +411,12 @@ class Reader final : public Fields {
   std::string pointer_to(std::string_view name) const {
     return fmt::format("{}/{}", pointer_, name);
   }
-  /// The value at the path "a/b" below this object; null where there is none.
+  /// The value at the relative path "a/b", or nullptr.
   const JsonValue* find_nested(std::string_view path) const {
     return value_at(object_, fmt::format("/{}", path));
   }
-  /// Error texts name a neighbour of the setting in question in short, as "(./replicas)". Replaces
-  /// that by the whole JSON pointer.
+  /// Expands relative references to sibling settings in a message, such as "(./replicas)", to full
+  /// JSON pointers.
   std::string expand_relative_pointers(std::string text) const {
     for (const std::string_view before : {"(", " "}) {
       const std::string shortened = fmt::format("{}./", before);
@@ -458,7 +456,7 @@ class Reader final : public Fields {
     if (!is_described(name)) described_.emplace_back(name);
     return object_.find(name);
   }
-  /// Adds a problem with the field `name`, which has the value `at`.
+  /// Appends a problem for the field `name`, located at the value `at`.
   void add(std::vector<Problem>& list, std::string_view name, const JsonValue& at, Problem p) {
     p.setting = pointer_to(name);
     p.place = source_location_of(at);
@@ -483,13 +481,13 @@ class Reader final : public Fields {
         fmt::format("{} is not an object {{ … }}{}", compact(*j), scalar_value_hint(name, *j)));
     return nullptr;
   }
-  /// A suggestion for a user who gave a plain value where an object belongs; may be empty.
+  /// A "did you mean" hint for a scalar given where an object is expected; may be empty.
   std::string scalar_value_hint(std::string_view name, const JsonValue& value) const {
     return context_.hints == nullptr ? std::string{}
                                      : context_.hints->hint_for_value(pointer_to(name), value);
   }
-  /// An empty object that stands in for a missing one. It has the line of this object, so that
-  /// errors name a line.
+  /// A placeholder for a missing object. It has the parent's source location, so that errors have a
+  /// line number.
   JsonValue empty_object() const {
     JsonValue none = JsonValue::of_object();
     none.line = object_.line;
@@ -522,7 +520,7 @@ class Reader final : public Fields {
                           std::size_t& index, std::span<const Option> members,
                           const std::function<Describe(std::size_t)>& select) {
     JsonValue short_form;
-    // "arrivals": "5k/s" names no member. It is a value for one of the settings.
+    // In "arrivals": "5k/s" the string is a quantity, not the name of an alternative.
     const auto is_name = [&](const std::string& text) {
       const bool quantity = !text.empty() && text[0] >= '0' && text[0] <= '9';
       return !quantity || std::ranges::find(members, text, &Option::name) != members.end();
@@ -544,8 +542,7 @@ class Reader final : public Fields {
     if (j != nullptr && j->find(tag) != nullptr) {
       choice_is_valid = read_choice(fmt::format("{}/{}", name, tag), *j->find(tag), index, members);
     }
-    // Collects the settings of the members that are not chosen: they have no effect, but are no
-    // errors.
+    // Collect the settings of the unselected alternatives, which give warnings instead of errors.
     std::vector<InactiveSetting> inactive;
     if (j != nullptr && j->members.size() > 1) {
       const std::size_t chosen = index;
@@ -567,7 +564,7 @@ class Reader final : public Fields {
     inner.finish(inactive, choice_is_valid);
   }
 
-  /// Stores the value that was read from `j`, or reports what is wrong with it.
+  /// Stores the value parsed from `j`, or reports its error.
   template <class T>
   void store_or_report(std::string_view name, const JsonValue& j, T& v, const Parsed<T>& read) {
     if (read.value) {

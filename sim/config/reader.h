@@ -17,17 +17,17 @@ struct ResolvedValue {
   std::string origin;  ///< "default", "file:line" or "--set"
 };
 
-/// What reading a config found.
+/// The errors, warnings and resolved values from reading a config.
 struct ReadReport {
   std::vector<Problem> errors;  ///< in the order of the fields
-  /// Warnings about settings that the config has but that change nothing, each with the reason.
+  /// Warnings about settings that are set but have no effect, each with the reason.
   std::vector<Problem> without_effect;
   std::vector<ResolvedValue> values;
 };
 
-/// Reads the object `root` into the structs that `describe` names. Every error is collected, and a
-/// field with an error keeps its default. A key that no field has is an error, except "$schema" at
-/// the top. For a key at a wrong place, `signposts` suggest the right one; they may be null.
+/// Reads the object `root` into the structs that `describe` declares. Collects all errors; an
+/// invalid field keeps its default. Unknown keys are errors, except a top-level "$schema". `hints`,
+/// if not null, suggests the correct path for a misplaced key.
 ReadReport read_fields(const JsonValue& root, const std::string& file,
                        const Fields::Describe& describe, const SettingHints* hints = nullptr);
 

@@ -12,7 +12,7 @@ namespace shardsim {
 
 namespace {
 
-/// Removes the first step from a pointer and returns it: "a" for "/a/b".
+/// Consumes and returns the first segment of a pointer: "a" for "/a/b".
 std::string_view take_step(std::string_view& pointer) {
   const std::size_t end = pointer.find('/', 1);
   const std::string_view step = pointer.substr(1, end == std::string_view::npos ? end : end - 1);
@@ -22,8 +22,8 @@ std::string_view take_step(std::string_view& pointer) {
 
 bool is_placeholder_step(std::string_view step) { return step.starts_with('<'); }
 
-/// Replaces the earlier name in `pointer` by the present one. Nullopt where `pointer` is neither
-/// `name.before` nor below it.
+/// Applies one rename to `pointer`. Returns nullopt unless `pointer` is `name.before` or a
+/// descendant.
 std::optional<std::string> apply_rename(std::string_view pointer, const Renamed& name) {
   std::vector<std::string_view> captured;
   for (std::string_view before = name.before; !before.empty();) {
@@ -46,7 +46,7 @@ std::optional<std::string> apply_rename(std::string_view pointer, const Renamed&
   return result.append(pointer);
 }
 
-/// Finds all settings in `value` that stand under an earlier name. `at` is the JSON pointer to
+/// Collects the settings in `value` that use a deprecated name. `at` is the JSON pointer of
 /// `value`.
 void find_deprecated_names(const JsonValue& value, const std::string& at,
                            std::vector<Renamed>& found) {

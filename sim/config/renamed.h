@@ -9,23 +9,23 @@
 
 namespace shardsim {
 
-/// A name that users may still write, and the name that replaced it. Both are JSON pointers, and
-/// everything below `before` is renamed with it. A step in angle brackets, such as <operation>,
-/// stands for any step; `now` has the same ones in the same order.
+/// A deprecated name (`before`) and its replacement (`now`). Both are JSON pointers, and the rename
+/// applies to the whole subtree. A segment in angle brackets, such as <operation>, is a wildcard;
+/// `now` has the same wildcards in the same order.
 struct Renamed {
   std::string before;
   std::string now;
 };
 
-/// Replaces an earlier name in the pointer by the present one; other pointers stay as they are.
+/// Maps a pointer with a deprecated name to its current name; returns other pointers unchanged.
 std::string with_current_name(std::string pointer, std::span<const Renamed> names);
 
-/// The settings that were renamed since a release: as_pointer() and configs know them by both
-/// names. An outside program that renames a setting of its own system adds it before run_command().
+/// The settings renamed since a release; as_pointer() and configs accept both names. An embedding
+/// program adds its own renames before calling run_command().
 std::vector<Renamed>& renamed_settings();
 
-/// Moves each value that a config has under an earlier name to the present one. Throws UsageError
-/// where the config has both.
+/// Moves each value set under a deprecated name to the current name. Throws UsageError if the
+/// config sets both.
 void apply_setting_renames(JsonValue& config, const std::string& file);
 
 // Compatibility aliases.

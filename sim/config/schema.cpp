@@ -47,7 +47,7 @@ Json number_field_schema(const OutlineNode& n, std::string_view type) {
   return s;
 }
 
-/// The schema of a quantity: text with a unit, or a plain number where the quantity allows that.
+/// The schema of a quantity: a string with a unit, or a bare number if the quantity allows one.
 /// Zero needs no unit.
 Json quantity_schema(const OutlineNode& n) {
   Json text = Json::object();
@@ -104,8 +104,8 @@ Json distribution_schema(const OutlineNode& n) {
   kinds["gamma"] = pair_of("mean", "cv");
   kinds["weibull"] = pair_of("mean", "shape");
   kinds["poisson"] = value;
-  // A part of a mixture is again a distribution. To repeat the whole schema for it would double the
-  // size of the file, so only the reader of configs checks it.
+  // Each mixture component is itself a distribution. Repeating the schema for it would double the
+  // file size, so only the config reader validates it.
   Json part = Json::object();
   part["share"] = Json{{"type", "number"}, {"exclusiveMinimum", 0}, {"maximum", 1}};
   part["of"] = Json{{"type", Json::array({"number", "string", "object"})}};
@@ -122,7 +122,7 @@ Json distribution_schema(const OutlineNode& n) {
   return any_of_schema(Json::array({value, std::move(one)}));
 }
 
-/// The schema of a choice among words, each with its meaning.
+/// The schema of an enum, with a description for each value.
 Json enum_schema(const std::vector<std::pair<std::string, std::string>>& options) {
   Json all = Json::array();
   for (const auto& [name, meaning] : options) {
@@ -142,9 +142,9 @@ Json shares_schema(const OutlineNode& n) {
   return closed_object_schema(std::move(properties));
 }
 
-/// The schema of Fields::family(), a choice that is named under a tag with its settings beside it.
-/// A sweep may use the settings of several members, so the schema allows those of all members.
-/// Where two members have a setting with the same name, the values of either are allowed.
+/// The schema of a tagged union (Fields::family()). A sweep may use the settings of several
+/// alternatives, so all of them are allowed. A setting name that two alternatives share accepts the
+/// values of either.
 Json family_schema(const OutlineNode& n) {
   Json tag = enum_schema(n.options);
   if (n.kind == Kind::family) tag["default"] = n.options[n.chosen].first;
@@ -169,8 +169,8 @@ Json family_schema(const OutlineNode& n) {
       Json::array({closed_object_schema(std::move(properties)), enum_schema(n.options)}));
 }
 
-/// The schema of Fields::keyed_family(), where the name of the chosen member is the only key of an
-/// object. If the member has one setting, its value may take the place of the inner object.
+/// The schema of Fields::keyed_family(), where the alternative's name is the object's only key. If
+/// the alternative has one setting, that value may replace the inner object.
 Json keyed_family_schema(const OutlineNode& n) {
   Json all = Json::array();
   for (std::size_t i = 0; i < n.options.size(); ++i) {

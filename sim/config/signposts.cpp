@@ -11,8 +11,7 @@ namespace shardsim {
 
 namespace {
 
-/// Writes a pointer into a config as the descriptions of settings do, with "#" in place of an
-/// index.
+/// Replaces each list index in a pointer with "#", as in FieldRow::pointer.
 std::string with_index_wildcards(std::string_view pointer) {
   std::string all;
   while (!pointer.empty()) {
@@ -29,8 +28,8 @@ bool has_option(const FieldRow& row, std::string_view name) {
   return std::ranges::any_of(row.options, [&](const auto& o) { return o.first == name; });
 }
 
-/// Whether the setting at `row` is a choice that is written as the only key of an object, such as {
-/// "zipf": … }, and `name` is one of its alternatives.
+/// Whether the setting at `row` is a choice, such as { "zipf": … }, that has the alternative
+/// `name`.
 bool is_choice_with_member(const FieldRow* row, std::string_view name) {
   return row != nullptr && row->type.starts_with("one of") && has_option(*row, name);
 }
@@ -59,8 +58,8 @@ SettingHints::SettingHints(std::vector<FieldRow> rows) : rows_(std::move(rows)) 
 }
 
 std::string SettingHints::hint_for_key(std::string_view pointer) const {
-  // The user may have written an alternative one level too high or too low: { "ring": … } instead
-  // of { "strategy": "ring" }, or { "zipf": … } without the "distribution" around it.
+  // An alternative may be at the wrong nesting level: { "ring": … } instead of { "strategy": "ring"
+  // }, or { "zipf": … } without the enclosing "distribution".
   const std::string here = with_index_wildcards(pointer);
   const std::size_t slash = here.rfind('/');
   const JsonValue word = JsonValue::of_string(here.substr(slash + 1));
@@ -101,8 +100,8 @@ std::string SettingHints::hint_for_value(std::string_view pointer, const JsonVal
     const bool text = in_it && value.is_string() && r.type == "text";
     if (text && inner.find('/') == std::string_view::npos) below.push_back(inner);
   }
-  // A longer name beside this one is what was meant only where nothing inside takes the value:
-  // "keys": 1000 means their count, not "multi_keys".
+  // Suggest a much longer sibling only if no child accepts the value: "keys": 1000 means the key
+  // count, not "multi_keys".
   const auto sibling = nearest(name, siblings);
   constexpr std::size_t kMaxTypoLength = 2;
   if (sibling && (below.empty() || sibling->size() <= name.size() + kMaxTypoLength)) {
@@ -131,8 +130,7 @@ void SettingHints::expand_short_forms(JsonValue& config, std::string_view pointe
     const std::size_t slash = here.rfind('/');
     if (is_choice_with_member(find_row(here), next) ||
         (plain && is_choice_with_member(find_row(here.substr(0, slash)), here.substr(slash + 1)))) {
-      *at = empty_object_like(
-          *at);  // an object has one such key, so the new one replaces the key that was chosen
+      *at = empty_object_like(*at);  // a new alternative replaces the selected one
     } else if (const auto tags = settings_accepting(here, *at); at->is_string() && !tags.empty()) {
       JsonValue word = *at;
       *at = empty_object_like(*at);

@@ -8,21 +8,20 @@
 
 namespace shardsim {
 
-/// Suggests the right place for a setting that a user wrote at a wrong place of the config.
+/// Produces "did you mean" hints for settings that are at the wrong path or have the wrong shape.
 class SettingHints {
  public:
   explicit SettingHints(std::vector<FieldRow> rows);
 
-  /// For a key that does not exist at its place: `; did you mean "/cluster/nodes"?` for "/nodes",
-  /// or nothing.
+  /// The hint for an unknown key: `; did you mean "/cluster/nodes"?` for "/nodes". May be empty.
   std::string hint_for_key(std::string_view pointer) const;
 
-  /// For a plain value where an object belongs: `; did you mean { "count": 1000 }?`, or another
-  /// setting beside it that has nearly the same name and takes such a value, or nothing.
+  /// The hint for a scalar where an object is expected: `; did you mean { "count": 1000 }?`, or a
+  /// similarly named sibling that accepts the value. May be empty.
   std::string hint_for_value(std::string_view pointer, const JsonValue& value) const;
 
-  /// Replaces short forms on the way to `pointer` by objects, so that a value can be set there.
-  /// "ring" becomes { "strategy": "ring" }. "uniform" is replaced by an empty object, to which
+  /// Expands the short forms among the ancestors of `pointer` into objects, so that a value can be
+  /// set there. "ring" becomes { "strategy": "ring" }. "uniform" becomes an empty object, to which
   /// "zipf" can be added.
   void expand_short_forms(JsonValue& config, std::string_view pointer) const;
 

@@ -47,7 +47,7 @@ void make_folder(const std::filesystem::path& folder, const std::filesystem::pat
   if (error) throw_write_error(reported, error.value());
 }
 
-/// The files that the present command reads, by device and inode.
+/// The input files of the current command, by device and inode.
 struct InputFileSet {
   std::mutex mutex{};
   std::set<std::pair<dev_t, ino_t>> files{};
@@ -105,15 +105,15 @@ bool writer_may_be_alive(const std::filesystem::path& temp) {
   if (std::filesystem::file_time_type::clock::now() - std::chrono::hours{1} > written) return false;
   const std::string name = temp.filename().string();
   const std::size_t at = name.find('@');
-  if (at == name.npos) return false;  // written by release 0.1
+  if (at == name.npos) return false;  // the 0.1 name format has no PID
   pid_t process = 0;
   const char* const host = std::from_chars(&name[at + 1], &name[name.size()], process).ptr;
   if (process <= 0 || host != "@" + host_name()) return true;
   return ::kill(process, 0) == 0 || errno == EPERM;
 }
 
-/// The temporary file that later replaces the final one in the same folder. It is locked while it
-/// is written, and deleted with this object unless it was renamed.
+/// A temporary file that is renamed over the target in the same folder. It is locked while being
+/// written, and the destructor deletes it unless it was renamed.
 class TempOutputFile {
  public:
   /// Error messages name the final file, `reported`, rather than the temporary one.
@@ -152,8 +152,8 @@ class TempOutputFile {
   bool finished_{};
 };
 
-/// The path that last_written() returns. It is never destroyed, since somebody may interrupt
-/// the process while it ends.
+/// The path that last_written() returns. Intentionally leaked, because an interrupt may arrive
+/// during process exit.
 struct LastFile {
   std::mutex mutex;
   std::string path;
@@ -188,7 +188,7 @@ LockedFile::LockedFile(std::filesystem::path path, int flags) : path_(std::move(
     if (!locked_ && errno == EWOULDBLOCK) {
       error_ = EWOULDBLOCK;
     } else if (!path_refers_to_open_file(path_, file_)) {
-      // The process that had the lock has removed the file meanwhile, so open the path again.
+      // The previous lock holder removed the file in the meantime; reopen the path.
       ::close(file_);
       continue;
     }

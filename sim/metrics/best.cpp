@@ -21,8 +21,8 @@ ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes, std::s
 
 namespace {
 
-/// The total load of the m hottest keys, for any whole m. The keys of a group are equally popular,
-/// so the total grows linearly within each group.
+/// Prefix sums of key loads, hottest first. The keys of a group are equally popular, so the sum is
+/// linear within each group.
 class CumulativeKeyLoad {
  public:
   explicit CumulativeKeyLoad(const Popularity& popularity) {
@@ -49,7 +49,7 @@ class CumulativeKeyLoad {
   double load_of_coldest(double j, double m) const {
     return load_of_hottest(m) - load_of_hottest(m - j);
   }
-  /// For each group with more than one key: the number of keys in it and in all hotter groups.
+  /// The cumulative key count at the end of each group that has more than one key.
   std::vector<double> group_ends() const {
     std::vector<double> e;
     for (std::size_t g = 0; g < first_.size(); ++g) {
@@ -67,20 +67,20 @@ class CumulativeKeyLoad {
   double total_{};
 };
 
-/// Some racks or zones that are alike: their nodes have the same weights.
+/// A class of equivalent failure domains (racks or zones), whose nodes have the same weights.
 struct DomainClass {
   struct Nodes {
     double weight{};
     double count{};
   };
-  std::vector<Nodes> nodes{};  ///< the nodes of one such rack or zone, by weight, heaviest first
-  double count{};              ///< how many such racks or zones there are
-  double min_replicas{};       ///< how many copies of a key each of them holds at least
-  double max_replicas{};       ///< how many copies of a key each of them holds at most
+  std::vector<Nodes> nodes{};  ///< nodes of one domain, grouped by weight, heaviest first
+  double count{};              ///< number of domains in the class
+  double min_replicas{};       ///< per key and domain
+  double max_replicas{};       ///< per key and domain
 };
 
-// Rounds weights up until there are at most `max_distinct` different ones, which saves time.
-// Heavier nodes can take more load and so only lower the bound, which stays a lower bound.
+// Rounds weights up to at most `max_distinct` distinct values, for speed. Heavier nodes only lower
+// the bound, so it remains valid.
 std::vector<double> weights_rounded_up(std::span<const double> weights, std::size_t max_distinct) {
   std::vector<double> rounded(weights.begin(), weights.end());
   std::vector<double> distinct = rounded;
@@ -95,7 +95,7 @@ std::vector<double> weights_rounded_up(std::span<const double> weights, std::siz
   return rounded;
 }
 
-// Treats each node as a rack of its own, for configs that spread copies over nodes alone.
+// Treats each node as its own failure domain, for configs that only require distinct nodes.
 std::vector<DomainClass> one_domain_per_node(std::span<const double> weights) {
   std::vector<double> sorted(weights.begin(), weights.end());
   std::ranges::sort(sorted, std::greater{});
@@ -137,8 +137,8 @@ std::vector<DomainClass> domain_classes_of(std::span<const double> weights,
   return domains;
 }
 
-/// The smallest level, from `from` up, at which fits(level) is true. The result may be too low by a
-/// factor of 1e-12, so it stays a lower bound.
+/// Bisects for the smallest level >= `from` at which fits(level) is true. Errs low, by a relative
+/// 1e-12 at most, so the result remains a lower bound.
 template <class Fits>
 double min_feasible_level(double from, const Fits& fits) {
   if (fits(from)) return from;
@@ -152,16 +152,16 @@ double min_feasible_level(double from, const Fits& fits) {
   return low;
 }
 
-/// How a key's load is divided among its copies, in units of the mean load of a copy.
+/// The split of a key's load among its replicas, in units of the mean replica load.
 struct ReplicaLoadShares {
-  double each{};   ///< the load that every copy has
-  double first{};  ///< the load that the first copy has in addition
+  double each{};   ///< load of every replica
+  double first{};  ///< extra load of the first replica
 };
 
-// Whether all copies fit if keys could be divided and each node of weight w took a load of level ×
-// w. A node takes first copies until their load is as much as it can take. If it holds further
-// copies as well, each takes the place of some first ones. So the best case has as many copies as
-// possible on nodes with room for them as first copies.
+// Whether all replicas fit if keys are divisible and a node of weight w accepts a load of level ×
+// w. A node takes first replicas up to its capacity, and each other replica that it holds displaces
+// some of them. So the best case puts as many replicas as possible on nodes that have room for them
+// as first replicas.
 bool fractional_placement_fits(const std::vector<DomainClass>& domains, double replicas,
                                double total, const ReplicaLoadShares& shares, double level) {
   constexpr double kRounding = 1e-12;
@@ -187,8 +187,8 @@ bool fractional_placement_fits(const std::vector<DomainClass>& domains, double r
   return firsts - shares.each / shares.first * (replicas - firsts) >= 1 - kRounding;
 }
 
-/// The pigeonhole bound: some node must hold many copies of the m hottest keys, whatever the
-/// placement. The bound is computed for many m, and the largest counts.
+/// The pigeonhole bound: under any placement, some node holds many replicas of the m hottest keys.
+/// The result is the maximum over many m.
 class PigeonholeBound {
  public:
   PigeonholeBound(const CumulativeKeyLoad& loads, const std::vector<DomainClass>& domains,
@@ -207,7 +207,7 @@ class PigeonholeBound {
       for (const DomainClass::Nodes& n : p.nodes) nodes += p.count * n.count;
     }
     for (double m = 1; m <= 64; ++m) try_keys(m);
-    // With equal nodes, these are the smallest m for which some node holds more than j copies.
+    // With equal weights, these are the smallest m for which some node holds more than j replicas.
     for (double j = 1; j * nodes / replicas_ < loads_.keys();
          j = std::max(j + 1, std::floor(j * 1.05))) {
       try_keys(std::floor(j * nodes / replicas_) + 1);
@@ -217,7 +217,8 @@ class PigeonholeBound {
   }
 
  private:
-  // Whether the copies of the m hottest keys fit if a node of weight w takes a load of level × w.
+  // Whether the replicas of the m hottest keys fit if a node of weight w accepts a load of level ×
+  // w.
   bool fits(double m, double level) const {
     double held = 0;
     for (const DomainClass& p : domains_) {
@@ -231,8 +232,8 @@ class PigeonholeBound {
     }
     return held >= replicas_ * m;
   }
-  // How many of the m hottest keys a node can hold at most if it can take the load `bearable`. It
-  // holds the most keys if they are the least popular ones.
+  // The maximum number of the m hottest keys that fit within `max_load`, reached by taking the
+  // least popular ones.
   double max_keys_on_node(double m, double max_load) const {
     double low = 0;
     double high = m;

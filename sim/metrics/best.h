@@ -10,81 +10,75 @@
 
 namespace shardsim {
 
-/// What a config demands of the copies of a key, and how the copies share its load. Every placement
-/// has to obey these rules. The bounds with which loads are compared are computed under the same
-/// rules.
+/// The replica placement constraints of a config, and how replicas share a key's load. Every
+/// placement must satisfy them, and both imbalance baselines (lower bound and random hash) are
+/// computed under them.
 struct ReplicaConstraints {
-  /// How many copies a key has, each on a node of its own; fewer if there are fewer nodes.
+  /// Replication factor. Replicas are on distinct nodes, so it is capped at the node count.
   std::size_t copies{1};
-  /// For each node, the number of its rack or zone, if copies must be spread over racks or zones.
-  /// The numbers of copies in two of them then differ by one at most, unless one has too few nodes.
-  /// Empty if any distinct nodes will do.
+  /// The failure domain (rack or zone) of each node. The replica counts of two domains differ by at
+  /// most one, unless a domain has too few nodes. Empty if replicas only need distinct nodes.
   std::vector<std::uint32_t> places{};
-  /// The part of a key's load that falls on its first copy alone, because that copy is the leader,
-  /// for example. All copies share the rest evenly.
+  /// The fraction of a key's load that only the first replica (e.g. the leader) serves. The rest is
+  /// shared evenly by all replicas.
   double first_alone{0};
-  /// The copysets: the only sets of nodes that may hold the copies of a key. Sets with the same
-  /// first node are used equally often. Empty if any set is allowed.
+  /// The copysets: the only node sets that may hold a key's replicas. Sets with the same first node
+  /// are used equally often. Empty if any set is allowed.
   std::vector<ReplicaSet> sets{};
 };
 
-/// How many copies of a key each rack or zone holds: `whole`, or all its nodes if it has fewer. In
-/// addition, `more` of those that have further nodes hold one copy more.
+/// Each failure domain holds `whole` replicas of a key, capped at its node count. `more` of the
+/// domains with spare nodes hold one extra replica.
 struct ReplicasPerDomain {
   std::size_t whole{};
   std::size_t more{};
 };
 
-/// Spreads `copies` over racks or zones, whose numbers of nodes are `nodes`. Precondition: there
-/// are at most as many copies as nodes.
+/// Spreads `copies` replicas over failure domains whose node counts are `nodes`. Requires at least
+/// as many nodes as replicas.
 ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes, std::size_t copies);
 
-/// A lower bound for the largest load of a node over the mean load, each load over the node's
-/// weight: no placement that obeys the rules can be below it. (How many copies a request reads does
-/// not matter: it scales all loads alike.)
+/// A lower bound on the load imbalance (max/mean of load per unit of weight) of any placement that
+/// satisfies `rules`. The number of replicas that a request reads is irrelevant, since it scales
+/// all loads equally.
 ///
 /// The bound is the largest of three:
-/// - The optimum if keys could be divided. A node takes at most one copy of each key, a rack or
-/// zone
-///   takes as many copies as the rules say, and the load of a first copy goes where that copy is.
-/// - A pigeonhole argument over the copies of the m hottest keys, for many m. Some node must hold
-///   some number j of these copies, and its load is at least that of the j least popular ones.
-/// - The same argument over first copies alone.
+/// - The fractional optimum, in which keys are divisible. A node holds at most one replica of each
+///   key, failure domains obey `rules`, and the first replica's extra load stays with that replica.
+/// - A pigeonhole argument over the replicas of the m hottest keys, for many m. Some node must hold
+///   j of these replicas, so its load is at least that of the j least popular ones.
+/// - The same argument over first replicas only.
 ///
-/// The bound is never above the true optimum, and equal to it if loads divide evenly. If copies may
-/// only be on certain sets of nodes (copysets), the bound takes into account only the racks or
-/// zones that the sets are spread over. It is 1 if the popularity is unknown (no groups). Takes
-/// less than 0.1 s for 10,000 nodes.
+/// The bound never exceeds the true optimum, and equals it if loads divide evenly. With copysets,
+/// only the failure domain constraints are taken into account. Returns 1 if the popularity is
+/// unknown (no groups). Takes less than 0.1 s for 10,000 nodes.
 double imbalance_lower_bound(const Popularity& popularity, std::span<const double> weights,
                              const ReplicaConstraints& rules);
 
-/// The imbalance that remains by chance even if an ideal hash function places the keys.
+/// The load imbalance that an ideal random hash leaves.
 struct RandomHashImbalance {
-  /// The largest load over the mean load, each divided by the node's weight, on average over the
-  /// hashes.
+  /// Max/mean of the load per unit of weight, averaged over the sampled hash functions.
   double mean{};
-  double standard_deviation{};  ///< how much the ratio `mean` varies from hash to hash
-  std::size_t hashes{};         ///< how many hashes were drawn
+  double standard_deviation{};  ///< of max/mean across hash functions
+  std::size_t hashes{};         ///< number of hash functions sampled
   double standard_error() const;
 };
 
-/// The expected ratio of the largest load to the mean load if each key's copies are on random
-/// nodes. The copies are drawn one after the other from the nodes that the rules still allow, each
-/// node with a probability in proportion to its weight, as weighted rendezvous hashing does. With
-/// copysets, the first node is drawn by weight, and then one of the sets that begin with it.
+/// The expected load imbalance (max/mean) if each key's replicas are on random nodes. Replicas are
+/// drawn in sequence from the nodes that `rules` still allows, with probability proportional to
+/// `weights`, as in weighted rendezvous hashing. With copysets, the first node is drawn by weight,
+/// and then one of the sets that start with it. Loads are divided by `capacities`, which default to
+/// `weights`.
 ///
-/// This is a Monte Carlo estimate. The hottest keys are placed one by one. The others, none of
-/// which matters by itself, are replaced by fewer and larger keys whose loads vary as much. Takes
-/// some 10 ms, or 50 ms for 1,000 nodes. Each thread remembers its last answers.
-///
-/// Nodes are drawn by `weights`. Loads are divided by `capacities` if these are given, else by the
-/// weights.
+/// This is a Monte Carlo estimate. The hottest keys are placed individually; the long tail is
+/// replaced by fewer, larger keys with the same load variance. Takes about 10 ms, or 50 ms for
+/// 1,000 nodes. Recent results are cached per thread.
 RandomHashImbalance random_hash_imbalance(const Popularity& popularity,
                                           std::span<const double> weights,
                                           const ReplicaConstraints& rules, std::uint64_t seed,
                                           std::span<const double> capacities = {});
 
-/// The popularity of `keys` keys that are all asked for equally often.
+/// A uniform popularity distribution over `keys` keys.
 Popularity uniform_key_popularity(double keys);
 
 // Compatibility aliases.

@@ -12,8 +12,9 @@
 namespace shardsim {
 namespace {
 
-/// Places keys as an ideal hash does: copies are drawn one after the other by weight, from the
-/// nodes that the rules still allow. Nodes are numbered as in `weights`; one of weight 0 gets none.
+/// Simulates an ideal hash: a key's replicas are drawn in sequence, by weight, from the nodes that
+/// the constraints still allow. Nodes are indexed as in `weights`; a node of weight 0 gets no
+/// replica.
 class IdealHash {
  public:
   IdealHash(std::span<const double> weights, const ReplicaConstraints& rules, std::uint64_t seed)
@@ -46,10 +47,10 @@ class IdealHash {
     per_domain_ = replicas_per_domain(nodes_in_, replicas_);
   }
   std::size_t copies() const { return replicas_; }
-  /// The part of the first copies that a node has, on average.
+  /// The expected fraction of first replicas on a node.
   double first_replica_share(std::size_t node) const { return weights_[node] / total_; }
 
-  /// Places one more key, and returns the nodes that have its copies, the first copy first.
+  /// Places the next key and returns its replica nodes, first replica first.
   std::span<const std::uint32_t> place_key() {
     if (!sets_.empty()) {
       const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
@@ -60,7 +61,8 @@ class IdealHash {
     size_ = domains_with_extra_ = 0;
     for (int tries = 0; size_ < replicas_; ++tries) {
       std::uint32_t node = draw_node_by_weight();
-      // If the nodes that are left have hardly any weight, it would take forever until one comes.
+      // Rejection sampling stalls if the remaining nodes have tiny weights; fall back to a linear
+      // scan.
       while (tries > 1000 && !may_hold_replica(node)) {
         node = (node + 1) % static_cast<std::uint32_t>(weights_.size());
       }
@@ -72,8 +74,8 @@ class IdealHash {
     return {chosen_.data(), size_};
   }
 
-  /// How many copies of a key each node has on average, by the number of copies that it got when
-  /// `keys` keys were placed. Nodes of the same weight in like racks or zones have the same.
+  /// The expected number of replicas per key on each node, estimated from the replica counts after
+  /// placing `keys` keys. Pools nodes of equal weight in equivalent failure domains.
   std::vector<double> mean_replicas(const std::vector<double>& placed_replicas, double keys) const {
     std::vector<double> mean(weights_.size());
     if (!sets_.empty()) {
@@ -126,28 +128,28 @@ class IdealHash {
   std::vector<double> weights_;
   double total_{};
   double max_weight_{};
-  std::vector<std::uint32_t> domain_of_;              ///< by node: its rack or zone
-  std::vector<std::size_t> nodes_in_{};               ///< by rack or zone
-  std::vector<double> weight_of_{};                   ///< by rack or zone
-  std::vector<std::vector<const ReplicaSet*>> sets_;  ///< by node: the copysets that begin with it
+  std::vector<std::uint32_t> domain_of_;              ///< by node: its failure domain
+  std::vector<std::size_t> nodes_in_{};               ///< by failure domain
+  std::vector<double> weight_of_{};                   ///< by failure domain
+  std::vector<std::vector<const ReplicaSet*>> sets_;  ///< by node: the copysets that start with it
   std::size_t replicas_{};
   ReplicasPerDomain per_domain_{};
-  // The nodes of the present key.
+  // State of the key being placed.
   std::array<std::uint32_t, kMostReplicas> chosen_{};
   std::size_t size_{};
-  std::vector<std::size_t> replicas_in_{};  ///< by rack or zone
-  std::size_t domains_with_extra_{};        ///< how many of these have more than held_.whole
+  std::vector<std::size_t> replicas_in_{};  ///< by failure domain
+  std::size_t domains_with_extra_{};        ///< domains with more than per_domain_.whole replicas
 };
 
-/// The load of all keys, split for the simulation.
+/// The key loads, reduced to a number of keys that is fast to simulate.
 struct ReducedKeyLoads {
-  std::vector<double> keys{};  ///< the loads of the keys that are placed one by one
-  double even{};               ///< the rest, of which every node has its average part
+  std::vector<double> keys{};  ///< loads of the keys placed individually
+  double even{};               ///< remaining load, spread by each node's expected share
 };
 
-// Splits the load so that at most `most` keys have to be placed: the hottest ones, and equal
-// stand-ins for all others, some with a negative load. The stand-ins have the same variance and
-// skewness; what their sum lacks is spread evenly.
+// Reduces the load to at most `max_keys` keys: the hottest ones, plus equal-sized surrogates for
+// the tail, some with negative load. The surrogates match the tail's variance and skewness; the
+// remainder of its sum is spread evenly.
 ReducedKeyLoads reduce_key_loads(const Popularity& popularity, double max_keys) {
   std::vector<PopularityGroup> groups = popularity.groups;
   std::ranges::stable_sort(groups, std::greater{}, &PopularityGroup::share_each);
@@ -190,12 +192,12 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   for (const PopularityGroup& g : popularity.groups) total += g.share_each * std::round(g.keys);
   if (hash.copies() == 0 || !(total > 0)) return {.mean = 1, .hashes = 0};
 
-  // So many keys are placed one by one that each node holds about 32 of their copies or more. The
-  // load of all others on a node is then close to a normal distribution.
+  // Place enough keys individually that each node holds at least about 32 of their replicas. The
+  // remaining load on a node is then approximately normal.
   const auto n = static_cast<double>(weights.size());
   const auto copies = static_cast<double>(hash.copies());
   const ReducedKeyLoads parts = reduce_key_loads(popularity, 1000 + 64 * n / copies);
-  // All draws together take some 10 ms and 16 MB, or more for very many nodes.
+  // Budget: about 10 ms and 16 MB, or more for very large clusters.
   const auto keys = static_cast<double>(parts.keys.size());
   const double min_hashes = std::clamp(3.2e5 / n, 8.0, 64.0);
   const double max_hashes = std::clamp(2e6 / n, min_hashes, 1000.0);
@@ -250,8 +252,8 @@ RandomHashImbalance random_hash_imbalance(const Popularity& popularity,
                                           const ReplicaConstraints& rules, std::uint64_t seed,
                                           std::span<const double> capacities) {
   if (capacities.empty()) capacities = weights;
-  // The points of a sweep often ask the same question, so each thread remembers its last answers:
-  // room for the four of each of 16 runs.
+  // The points of a sweep often repeat the same arguments, so cache recent results per thread: four
+  // calls per run, for 16 runs.
   struct CacheEntry {
     std::vector<double> cache_key{};
     RandomHashImbalance chance{};

@@ -14,8 +14,8 @@ namespace shardsim {
 namespace {
 
 constexpr std::size_t kMaxListedLoads = 1000;
-// With more nodes or partitions than this, the metric `chance` is unknown: to simulate ideal hashes
-// would take too long.
+// Above this many nodes or partitions, the random-hash baseline (`chance`) is null, because
+// simulating it would take too long.
 constexpr std::size_t kMaxForRandomBaseline = 100'000;
 
 struct HottestEntry {
@@ -25,19 +25,19 @@ struct HottestEntry {
   double share{};
 };
 
-/// The words for nodes, partitions or keys in the titles and phrases of metrics about their load.
+/// Labels for the load metrics of nodes, partitions or keys; see MetricSink::called().
 struct HotspotLabels {
   std::string title{};
   std::string phrase{};
-  std::string hottest{};        ///< words for the load of the hottest one
-  std::string hottest_share{};  ///< words for the hottest one's share of all load
+  std::string hottest{};        ///< phrase for the maximum load
+  std::string hottest_share{};  ///< phrase for the maximum share of the total load
 };
 
 /// One kind of load, such as busy time, of all nodes or partitions.
 struct Hotspot {
   HotspotLabels labels{};
   const char* load_meaning{};
-  bool in_percent{};  ///< whether people read each load in percent
+  bool in_percent{};  ///< display loads as percentages
   std::vector<double> loads{};
   /// Each load is divided by its weight; all weights are 1 if this is empty.
   std::vector<double> weights{};
@@ -127,14 +127,13 @@ struct NodeLoads {
   std::vector<double> busy_s{};
   std::vector<double> capacity_s{};
   std::vector<double> requests{};
-  /// For each node: its weight, times the part of the measured time in which it was a member.
+  /// Each node's weight times the fraction of the measurement window in which it was a member.
   std::vector<double> weights{};
-  /// The longest time that a node's network interface was busy, over the time that the node was a
-  /// member. An interface sends and receives at the same time; the busier direction counts.
+  /// The highest utilization of any network interface while its node was a member. Interfaces are
+  /// full duplex; the busier direction counts.
   double max_interface_utilization{};
   double over_capacity_s{};
-  bool stable_membership{
-      true};  ///< whether the cluster had the same members throughout the measured time
+  bool stable_membership{true};  ///< membership was constant during the measurement window
 };
 
 NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
@@ -152,7 +151,7 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
     const Duration through =
         std::max(transmission(Bytes{c.bytes}, bandwidth), Duration{c.receiving_ns});
     if (member > 0) {
-      // Messages that still wait for their turn at the end are counted, but took none of the time.
+      // Messages still queued at the end are counted but were not transmitted, so clamp to 1.
       const double busy = std::min(seconds(through) / window / member, 1.0);
       n.max_interface_utilization = std::max(n.max_interface_utilization, busy);
     }
@@ -162,15 +161,15 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
   return n;
 }
 
-/// The part of the measured time for which the busiest consumer of a log worked; unknown if the
-/// system has no log.
+/// The highest utilization of any log consumer; NaN if the system has no log.
 double max_consumer_utilization(const MetricsInput& input) {
   const std::optional<Duration> work = input.system.busiest_consumer;
   return work ? seconds(*work) / seconds(input.recorder->window()) : kUnknown;
 }
 
-/// How many requests a second would leave the busiest node, network interface or consumer no time.
-/// `busiest` is the part of the measured time for which it worked in this run.
+/// The max throughput in requests/s: the offered rate, extrapolated linearly to the point at which
+/// the bottleneck (node, network interface, disk or consumer) saturates. NaN if the run does not
+/// support that extrapolation.
 double estimate_max_throughput(const MetricsInput& input, double bottleneck_utilization) {
   constexpr double kMinUtilization = 0.2;
   constexpr double kMaxUtilization = 0.8;
@@ -184,7 +183,7 @@ double estimate_max_throughput(const MetricsInput& input, double bottleneck_util
   return known ? offered / seconds(recorder.window()) / bottleneck_utilization : kUnknown;
 }
 
-/// A key of which the sketch is certain that its share of the requests lies from `least` to `most`.
+/// A hot key, with the bounds on its request share that the sketch guarantees.
 struct HotKey {
   Key key{};
   double min_share{};
@@ -192,8 +191,8 @@ struct HotKey {
   double max_share{};
 };
 
-/// The keys of which the most requests are certain, the hottest first. What the sketch leaves open
-/// is decided by the popularity: a key of this rank is expected to have that share.
+/// The ten keys with the highest guaranteed counts, hottest first. Each share is the expected share
+/// for the key's rank, clamped to the sketch's bounds.
 std::vector<HotKey> hottest_keys(const HeavyHitters& sketch, const Popularity& popularity) {
   constexpr std::size_t kListed = 10;
   const auto total = static_cast<double>(sketch.total());
@@ -228,8 +227,7 @@ void describe_keys(const MetricsInput& input, const Popularity& popularity, Metr
   const double hottest = top.empty() ? kUnknown : std::max(top[0].share, 1 / popularity.key_count);
   const HotspotLabels labels{
       .title = "key", .phrase = "key", .hottest_share = "the hottest key's share of the requests"};
-  // No placement changes how often a key is asked for. So the best possible value and the one by
-  // chance are both the expected value.
+  // Key popularity is independent of placement, so both baselines equal the expected value.
   describe_imbalance_and_baselines(hottest * popularity.key_count, expected, expected, labels,
                                    sink);
   double error = top.empty() ? kUnknown : 0;
@@ -247,17 +245,16 @@ void describe_keys(const MetricsInput& input, const Popularity& popularity, Metr
                    sink);
 }
 
-/// What the metrics `best` (a bound that no placement can beat) and `chance` (the imbalance of an
-/// ideal hash) are computed from.
+/// Input for the two imbalance baselines: the metrics `best` (lower bound) and `chance` (random
+/// hash).
 struct BaselineInput {
   ReplicaConstraints rules{};
-  double placed{1};  ///< the part of the load that goes to the nodes that hold its key
-  double failed{};   ///< the part of the requests that made less work, since they failed
-  bool stable_membership{
-      true};  ///< whether the cluster had the same members throughout the measured time
+  double placed{1};              ///< fraction of the load that depends on key placement
+  double failed{};               ///< fraction of requests that failed and so caused less work
+  bool stable_membership{true};  ///< membership was constant during the measurement window
 };
 
-/// What the config demands of the copies of each key.
+/// The replica placement constraints of the config.
 ReplicaConstraints replica_constraints_of(const MetricsInput& input) {
   const SystemReport& system = input.system;
   ReplicaConstraints rules{.copies = std::max<std::size_t>(1, system.replicas),
@@ -269,8 +266,8 @@ ReplicaConstraints replica_constraints_of(const MetricsInput& input) {
   return rules;
 }
 
-/// Completes `rules` for one kind of load. The part `unplaced` of the load does not depend on where
-/// keys are, and the part `leaders` falls on first copies alone.
+/// Builds the baseline input for one kind of load. `unplaced` is the load that is independent of
+/// key placement, and `leaders` is the load that only first replicas serve.
 BaselineInput baseline_input_of(ReplicaConstraints rules, const NodeLoads& nodes,
                                 const std::vector<double>& loads, double unplaced, double leaders,
                                 double failed) {
@@ -288,20 +285,19 @@ void set_imbalance_baselines(Hotspot& h, const Popularity& load, BaselineInput e
   if (load.groups.empty() || h.loads.empty()) return;
   const std::vector<double> over =
       h.weights.empty() ? std::vector<double>(h.loads.size(), 1.0) : h.weights;
-  // In the best case, load that depends on no key goes where other load is missing. On average it
-  // is spread evenly.
+  // Placement-independent load fills the gaps in the lower bound, and is spread evenly in the
+  // random-hash baseline.
   const double placed = expected.placed;
   if (input.chance && h.loads.size() <= kMaxForRandomBaseline) {
     const RandomHashImbalance chance = random_hash_imbalance(load, weights.empty() ? over : weights,
                                                              expected.rules, input.seed, over);
     h.chance = placed * chance.mean + (1 - placed);
   }
-  // If one node of a zone replaced another during the run, the zone had fewer nodes at any time
-  // than are counted here. The limits for zones are left out then, so that the bound stays a lower
-  // bound.
+  // If a node was replaced during the run, its zone never had as many nodes as are counted here.
+  // Drop the failure domain constraints, so that the lower bound remains valid.
   if (!expected.stable_membership) expected.rules.places.clear();
   const double lower_bound = placed * imbalance_lower_bound(load, over, expected.rules);
-  // All requests that failed may have been for the place that would be the hottest.
+  // Assume that all failed requests targeted the most loaded node or partition.
   const double all = std::accumulate(over.begin(), over.end(), 0.0);
   double lightest = all;
   for (const double w : over) lightest = w > 0 ? std::min(lightest, w) : lightest;
@@ -314,8 +310,8 @@ void set_imbalance_baselines(Hotspot& h, const Popularity& load, BaselineInput e
 
 Popularity popularity_of(const MetricsInput& input) {
   if (input.popularity != nullptr && !input.popularity->groups.empty()) return *input.popularity;
-  // The popularity is unknown, so take the hottest keys with the counts that are certain, and
-  // spread the other requests evenly over all other keys.
+  // The popularity is unknown: use the sketch's guaranteed counts for the hottest keys, and spread
+  // the remaining requests evenly over the other keys.
   const HeavyHitters& sketch = input.recorder->hitters();
   Popularity p;
   if (sketch.total() == 0) return p;
@@ -338,8 +334,8 @@ Popularity popularity_of(const MetricsInput& input) {
 
 void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   const Popularity popularity = popularity_of(input);
-  // Mitigations such as caches answer or divert requests. The load of nodes then does not follow
-  // from the popularity of their keys, so there is nothing to compare it with.
+  // Mitigations such as caches absorb or divert requests. Node load then does not follow from key
+  // popularity, so there are no baselines.
   const Popularity placed_load = input.system.diverted ? Popularity{} : popularity;
   const NodeLoads nodes = collect_node_loads(*input.recorder, input.bandwidth);
   const ReplicaConstraints rules = replica_constraints_of(input);
@@ -415,7 +411,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                                                      ? input.recorder->partitions()
                                                      : input.system.partition_requests;
   partitions.loads.assign(counted.begin(), counted.end());
-  // Each request that completed has asked the partition of its key, and maybe others.
+  // Each completed request touched its key's partition, and possibly others.
   const double asked = std::accumulate(partitions.loads.begin(), partitions.loads.end(), 0.0);
   const auto completed = static_cast<double>(all.completed());
   set_imbalance_baselines(partitions, placed_load,

@@ -5,13 +5,13 @@
 
 namespace shardsim {
 
-/// Gives `sink` every metric of a run with its name, value and meaning, in the order of the result
-/// file. The names do not depend on the values.
+/// Emits every metric of a run to `sink` with its name, value and description, in the order of the
+/// result file. The names do not depend on the values.
 void describe_metrics(const MetricsInput& input, MetricSink& sink);
 
 // The functions below each describe one part of the metrics, for describe_metrics().
 
-/// What an operation, such as get, is called in the phrases and titles of its metrics.
+/// Labels for an operation, such as get, in the phrases and titles of its metrics.
 struct OperationLabels {
   std::string_view title{"<operation>"};
   std::string_view one{"<operation>"};
@@ -21,7 +21,8 @@ struct OperationLabels {
 inline constexpr OperationLabels kAllOperations{
     .title = "all", .one = "request", .all = "requests", .several = "requests"};
 
-/// The latencies of all requests of a run that ended at `end`, in which failed ones are infinite.
+/// The latency distribution of a run that ended at `end`. Failed requests count as infinite, and
+/// in-flight requests as censored.
 KaplanMeier latencies(const OperationRecord& record, Time end);
 /// Describes the metrics of one operation of `run`, or of all of them together.
 void describe_operation(const OperationRecord& record, const Recorder& run, MetricSink& sink,
@@ -31,8 +32,8 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink);
 void describe_rebalance(const MetricsInput& input, MetricSink& sink);
 void describe_faults(const MetricsInput& input, MetricSink& sink);
 void describe_autoscaling(const AutoscalingTally& tally, MetricSink& sink);
-/// Describes the object `storage`, which only results of runs with a log, a disk or background work
-/// have.
+/// Describes the `storage` object, which is present only if nodes have a log, a disk or background
+/// work.
 void describe_storage(const StorageInput& input, MetricSink& sink);
 void describe_mitigations(const MetricsInput& input, MetricSink& sink);
 void describe_capacity(const MetricsInput& input, MetricSink& sink);
@@ -41,10 +42,10 @@ void describe_heatmap(const Heatmap& heatmap, MetricSink& sink);
 
 /// The records of all operations, added up.
 OperationRecord all_operations(const Recorder& recorder);
-/// For how many seconds of the measured window clients sent requests.
+/// The time in the measurement window during which clients sent requests, in seconds.
 double sending_s(const Recorder& recorder);
-/// The popularity of keys that the workload is expected to have. If it is unknown, the popularity
-/// that the sketch of hot keys has measured.
+/// The workload's expected key popularity or, if that is unknown, the popularity measured by the
+/// heavy-hitter sketch.
 Popularity popularity_of(const MetricsInput& input);
 
 // The functions below each describe one part of the `replication` object.

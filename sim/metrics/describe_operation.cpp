@@ -22,14 +22,14 @@ constexpr std::array kPercentiles{
     Percentile{0.999, "p999", "p99.9", "99.9%"}, Percentile{0.9999, "p9999", "p99.99", "99.99%"},
 };
 
-/// The words for one kind of times, in which "{}" stands for "p99", "mean" or "max".
+/// Label templates for a duration metric; "{}" is replaced by "p99", "mean" or "max".
 struct DurationLabels {
   std::string phrase{};
   std::string title{};
 };
 
-/// Describes the distribution of a time, such as the latency: of all requests, or of completed ones
-/// alone.
+/// Describes the mean, percentiles and maximum of a duration, over all requests (`all`) or only
+/// completed ones.
 void describe_duration_distribution(const KaplanMeier& times, bool all,
                                     const DurationLabels& labels, MetricSink& sink) {
   const auto called = [&](const char* which) {

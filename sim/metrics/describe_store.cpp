@@ -1,4 +1,4 @@
-// The metrics of what a store does: its consistency, its mitigations and its moves.
+// Store metrics: consistency, repair, hot-key mitigations, provisioned capacity and rebalancing.
 #include <algorithm>
 #include <vector>
 
@@ -9,9 +9,9 @@ namespace shardsim {
 
 namespace {
 
-/// The growing curve that fits the buckets best, by the algorithm "pool adjacent violators". The
-/// chance that a read sees a write should grow with the time since the write. Neighbouring buckets
-/// in which it does not are merged.
+/// Isotonic regression by the pool-adjacent-violators algorithm. The probability that a read sees a
+/// write should increase with the time since the write, so adjacent buckets that violate this are
+/// merged.
 std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucket>& buckets) {
   std::vector<Visibility::Bucket> pools;
   for (const Visibility::Bucket& b : buckets) {
@@ -19,7 +19,7 @@ std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucke
     while (pools.size() > 1) {
       const Visibility::Bucket& last = pools.back();
       Visibility::Bucket& before = pools[pools.size() - 2];
-      // Compares the shares saw / reads of both buckets, multiplied out to avoid a division by 0.
+      // Compare saw / reads of both buckets, cross-multiplied to avoid division by zero.
       if (static_cast<double>(before.saw) * static_cast<double>(last.reads) <
           static_cast<double>(last.saw) * static_cast<double>(before.reads)) {
         break;
@@ -48,15 +48,14 @@ double time_to_visibility(const std::vector<Visibility::Bucket>& pools, double p
   return kUnknown;
 }
 
-// How many flows of data a result explains for each rebalance operation: the largest ones.
+// A result lists only this many node-to-node flows per rebalance operation, the largest ones.
 constexpr std::size_t kMaxListedFlows = 100;
-// How many rebalance operations a result lists. Its sums are over all of them.
+// A result lists only this many rebalance operations; its totals cover all of them.
 constexpr std::size_t kMaxListedRebalances = 100;
 
 std::uint64_t count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
 
-/// Describes the fields that each rebalance operation in the result's list has, and also the sum
-/// over all of them.
+/// Describes the fields shared by each listed rebalance operation and by the total.
 void describe_rebalance_amounts(const RebalanceOperation& o, MetricSink& sink) {
   sink.number("keys_moved", o.keys, "Copies of keys that changed their node.");
   sink.integer("planned_bytes", count(o.bytes_planned), "Bytes that were to move.");
@@ -100,8 +99,8 @@ RebalanceOperation sum_of_rebalances(const std::vector<RebalanceOperation>& oper
 
 double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time now) {
   Duration all{};
-  Duration longest{};  // of those that finished
-  Duration oldest{};   // of the others
+  Duration longest{};  // among finished operations
+  Duration oldest{};   // among unfinished operations
   for (const RebalanceOperation& o : operations) {
     const Duration lasted = (o.finished ? o.end : now) - o.start;
     Duration& max_duration = o.finished ? longest : oldest;

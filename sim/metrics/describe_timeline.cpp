@@ -7,7 +7,7 @@
 namespace shardsim {
 namespace {
 
-/// Describes the timeline, summed over the operations with the numbers `first` to `last` - 1.
+/// Describes the timeline, summed over the operations with indices in [first, last).
 void describe_timeline_columns(const Timeline& t, std::size_t first, std::size_t last,
                                MetricSink& sink) {
   std::vector<std::uint64_t> offered;
@@ -88,8 +88,7 @@ void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {
     }
     return n;
   };
-  // Two neighbouring columns become one for as long as the heat map takes too much text, or has
-  // hardly any requests in its cells.
+  // Merge adjacent columns while the heat map is too large as text or too sparse.
   double requests = 0;
   for (std::size_t c = 0; c < map.columns(); ++c) {
     for (const std::uint32_t v : map.column(c)) requests += v;

@@ -29,8 +29,8 @@ void HeavyHitters::clear() {
   }
 }
 
-// The low bits of a key's hash say where its slot is. The high bits are stored in the slot as a
-// tag, which tells most other keys apart without a look at their counters.
+// The low bits of the hash select the slot. The high bits are stored as a tag, which rejects most
+// mismatches without loading the counter.
 std::size_t HeavyHitters::find(std::uint64_t hash) const {
   const auto tag = static_cast<std::uint32_t>(hash >> 32);
   std::size_t at = hash & mask_;
@@ -41,8 +41,8 @@ std::size_t HeavyHitters::find(std::uint64_t hash) const {
   return at;
 }
 
-// The table uses linear probing without marks for deleted entries. Instead, later slots move up to
-// fill the hole (Knuth, 6.4, algorithm R).
+// Linear probing without tombstones: later entries shift back to fill the hole (Knuth, 6.4,
+// algorithm R).
 void HeavyHitters::erase(std::uint64_t hash) {
   std::size_t hole = find(hash);
   for (std::size_t at = (hole + 1) & mask_; slots_[at].counter != kNone; at = (at + 1) & mask_) {
@@ -71,8 +71,8 @@ std::uint32_t HeavyHitters::add(const Key& key) {
       min_bucket_ = new_bucket(1, kNone);
     link(counter, min_bucket_);
   } else {
-    // No counter is free, so the new key takes over one with the smallest count. That count may
-    // belong to the earlier key, so it is the possible error of the new one.
+    // Evict a key with the minimum count. The new key inherits that count, which becomes its error
+    // bound.
     counter = buckets_[min_bucket_].first;
     erase(counters_[counter].key.hash);
     at = find(key.hash);
@@ -89,7 +89,7 @@ void HeavyHitters::increment(Index counter) {
   const std::uint64_t count = buckets_[from].count + 1;
   Index to = buckets_[from].next;
   if (to == kNone || buckets_[to].count != count) {
-    // A counter that is alone in its bucket stays there, and the bucket's count rises.
+    // If the counter is alone in its bucket, increment the bucket in place.
     const Index first = buckets_[from].first;
     if (first == counter && counters_[first].next == kNone) {
       buckets_[from].count = count;

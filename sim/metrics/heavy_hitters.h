@@ -18,9 +18,9 @@ class HeavyHitters {
  public:
   explicit HeavyHitters(std::size_t capacity);
 
-  /// Returns the number of the counter that the key has now: 0 to `capacity` - 1.
+  /// Counts one occurrence and returns the index of the key's counter, in [0, capacity).
   std::uint32_t add(const Key& key);
-  /// Starts anew with an empty stream. Allocates nothing.
+  /// Resets all counts. Allocates nothing.
   void clear();
   std::uint64_t total() const { return total_; }
   std::size_t capacity() const { return capacity_; }
@@ -32,7 +32,7 @@ class HeavyHitters {
   };
   /// The `k` keys with the largest counts, largest first; ties by hash.
   std::vector<Hitter> top(std::size_t k) const;
-  /// Writes the same keys to `into`, which allocates nothing if it has held as many before.
+  /// As top(k), but reuses the storage of `into` to avoid allocation.
   void top(std::size_t k, std::vector<Hitter>& into) const;
 
  private:
@@ -57,8 +57,8 @@ class HeavyHitters {
     Index counter{kNone};
   };
 
-  std::size_t find(
-      std::uint64_t hash) const;  ///< the slot that the key has, or the empty one that it would get
+  /// The key's slot, or the empty slot for inserting it.
+  std::size_t find(std::uint64_t hash) const;
   void erase(std::uint64_t hash);
   void increment(Index counter);
   void unlink(Index counter);
@@ -74,7 +74,7 @@ class HeavyHitters {
   std::size_t mask_;
   Index used_{};
   Index min_bucket_{kNone};    ///< the bucket with the smallest count
-  Index free_buckets_{kNone};  ///< the first unused bucket; each one's `next` leads to another
+  Index free_buckets_{kNone};  ///< head of the free list, linked through `next`
 };
 
 }  // namespace shardsim

@@ -15,7 +15,8 @@ void Histogram::merge(const Histogram& other) {
 
 namespace {
 
-/// Multiplies numbers one after the other, so that the sum of all is rounded only once.
+/// Scales a sequence of counts, rounding the running total so that rounding errors do not
+/// accumulate.
 class CumulativeScaler {
  public:
   explicit CumulativeScaler(double weight) : weight_(weight) {}
@@ -51,8 +52,7 @@ double Histogram::mean_ns() const {
 }
 
 std::uint64_t percentile_rank(double q, std::uint64_t all) {
-  // The product may be slightly above a whole number by rounding errors, which must not raise the
-  // rank.
+  // Floating-point error may put the product just above an integer, which must not raise the rank.
   const double exact = q * static_cast<double>(all);
   return static_cast<std::uint64_t>(std::max(1.0, std::ceil(exact - exact * 1e-14)));
 }

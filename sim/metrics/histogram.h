@@ -12,9 +12,9 @@
 
 namespace shardsim {
 
-/// Log-linear buckets of latencies: 128 buckets for each doubling, and one nanosecond wide below
-/// 256 ns. Two latencies of one bucket differ by less than 1/128 (0.79%) of the smaller one.
-/// Latencies from 2^44 ns (4.9 hours) on share the last bucket. O(1), without floating point.
+/// Log-linear latency buckets: 128 per octave (doubling), and 1 ns wide below 256 ns. Latencies in
+/// one bucket differ by less than 1/128 (0.79%) of the smaller one. Latencies of 2^44 ns (4.9
+/// hours) or more share the last bucket. O(1), without floating point.
 namespace latency_buckets {
 inline constexpr std::size_t kBucketsPerOctave = 128;
 inline constexpr int kOctaveBits = 7;
@@ -43,7 +43,7 @@ inline constexpr auto kAnOctave = kBucketsPerOctave;
 inline constexpr auto kMostBits = kMaxBits;
 }  // namespace latency_buckets
 
-/// The latency of a request that failed: its answer never came.
+/// Infinite latency, used for failed requests.
 inline constexpr Duration kForever = Duration::max();
 
 /// The rank, from 1, of the quantile `q` among `all` values in ascending order.
@@ -65,7 +65,8 @@ class Histogram {
     if (d > max_) max_ = d;
   }
   void merge(const Histogram& other);
-  /// Adds each latency of `other` so many times; the number of all is the nearest whole number.
+  /// Merges `other` with its counts scaled by `weight`; the total count is rounded to the nearest
+  /// integer.
   void merge(const Histogram& other, double weight);
 
   std::uint64_t count() const { return count_; }
@@ -75,12 +76,10 @@ class Histogram {
   /// The sum of all latencies modulo 2^64, with which the recorder checks Little's law.
   std::uint64_t sum_ns() const { return static_cast<std::uint64_t>(sum_ns_); }
 
-  /// The smallest latency that at least the share `q` of all requests do not exceed. `failed`
-  /// further requests count as infinitely slow, so the result is kForever if it falls on one of
-  /// them. nullopt if there are no requests.
+  /// The `q` quantile by nearest rank. `failed` additional requests count as infinitely slow, and
+  /// the result is kForever if the rank falls among them. Returns nullopt if there are no requests.
   std::optional<Duration> percentile(double q, std::uint64_t failed = 0) const;
-  /// How many latencies are at most `d`. Latencies in the same bucket as `d` can't be told apart
-  /// from it.
+  /// The number of latencies <= `d`, including the whole bucket of `d`.
   std::uint64_t at_most(Duration d) const;
 
   struct Bucket {
@@ -99,14 +98,14 @@ class Histogram {
   Duration max_{};
 };
 
-/// Sums of the six parts of a latency (see LatencyParts), kept apart by how long the latency was:
-/// in eight buckets for each doubling. So the parts are also known for the slowest requests alone.
-/// add() is O(1) and touches one cache line. Takes 19 KiB.
+/// The latency breakdown: sums of the six components in LatencyParts, bucketed by total latency
+/// (eight buckets per octave), so that the breakdown of tail latency is available too. add() is
+/// O(1) and touches one cache line. Takes 19 KiB.
 class PartsByLatency {
  public:
   PartsByLatency() : buckets_(latency_buckets::kCount / kMerged) {}
 
-  /// Adds the parts of one latency, whose bucket is `bucket` (see latency_buckets::of).
+  /// Adds the components of one request; `bucket` is latency_buckets::of() its total latency.
   void add(const LatencyParts& p, std::size_t bucket) {
     Sums& s = buckets_[bucket / kMerged];
     ++s.count;
@@ -118,16 +117,15 @@ class PartsByLatency {
     s.ns[5] += p.straggler.count();
   }
   void merge(const PartsByLatency& other);
-  /// Adds each latency of `other` so many times, as Histogram::merge() does.
+  /// Merges `other` scaled by `weight`, as Histogram::merge() does.
   void merge(const PartsByLatency& other, double weight);
   std::uint64_t count() const;
 
-  /// The means of the six parts in nanoseconds, in the order of LatencyParts; all 0 without
-  /// requests.
+  /// The means of the six components in nanoseconds, in the order of LatencyParts; all 0 if there
+  /// are no requests.
   using Means = std::array<double, 6>;
-  /// The mean parts of the slowest requests, which are a share of 1 - q of all. They come from the
-  /// buckets with the longest latencies. The last bucket that is needed has too many requests, so
-  /// only a part of its sums counts. mean_parts_above(0) is exact.
+  /// The mean breakdown of the requests above the `q` latency quantile. The bucket that contains
+  /// the quantile is counted pro rata. mean_parts_above(0) is exact.
   Means mean_parts_above(double q) const;
 
  private:

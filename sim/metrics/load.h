@@ -6,12 +6,11 @@
 
 namespace shardsim {
 
-/// How unevenly a load is spread over nodes. `x` is a node's load divided by its weight, e.g. its
-/// busy time over its capacity. The mean of x is the sum of loads over the sum of weights, and
-/// heavier nodes also count more in all other figures. All figures are ratios. They are not a
-/// number if there is no load; p99_over_p50 is not a number if the median is 0, either.
+/// Load imbalance statistics. `x` is a node's load divided by its weight, e.g. busy time over
+/// capacity. The mean of x is total load over total weight; cv, gini and jain are weighted too. The
+/// ratios are NaN if there is no load, and p99_over_p50 is also NaN if the median is 0.
 struct Imbalance {
-  double mean{};  ///< the mean of x, in the unit of the load over that of the weight
+  double mean{};  ///< weighted mean of x, in load per unit of weight
   double max_over_mean{};
   /// Coefficient of variation of x: the standard deviation (population form) over the mean.
   double cv{};
@@ -20,20 +19,19 @@ struct Imbalance {
   /// Jain's fairness index, 1 / (1 + cv^2): 1 if the load is even, close to 1/n if all is on one of
   /// n nodes.
   double jain{};
-  /// The ratio of two percentiles of x by nearest rank, in which all nodes count alike.
+  /// The p99 of x over its median, unweighted and by nearest rank.
   double p99_over_p50{};
   struct Hot {
     std::size_t index{};
     double x{};
-    double share{};  ///< the node's part of all load, from 0 to 1
+    double share{};  ///< fraction of the total load
   };
-  /// The nodes with the largest x, at most ten, the largest first; among equals, the lower index
-  /// first.
+  /// Up to ten nodes with the largest x, in descending order; ties go to the lower index.
   std::vector<Hot> hottest;
 };
 
-/// Computes how uneven the `loads` are, in O(n log n). `weights` is as long as `loads`, or empty if
-/// all weights are 1. A node of weight 0 is left out.
+/// Computes the imbalance of `loads` in O(n log n). `weights` has the same length, or is empty if
+/// all weights are 1. Nodes of weight 0 are ignored.
 Imbalance imbalance(std::span<const double> loads, std::span<const double> weights = {});
 
 }  // namespace shardsim

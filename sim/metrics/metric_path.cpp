@@ -87,8 +87,8 @@ std::optional<Difference> find_json_difference(const Json& a, const Json& b,
 
 namespace {
 
-/// Adds the steps that people leave out. "ops.get.p99" means the p99 latency, "p99" or
-/// "latency.p99" that of all requests, and "failed.timeout" counts all requests too.
+/// Expands shorthand: "ops.get.p99" is the p99 latency of get, and "p99", "latency.p99" and
+/// "failed.timeout" refer to all requests.
 std::string expand_metric_shorthand(std::string pointer) {
   constexpr std::array<std::string_view, 3> kOfRequests{"latency", "latency_us", "failed"};
   constexpr std::array<std::string_view, 8> kLatencies{"p50",  "p90",   "p95",  "p99",
@@ -98,14 +98,14 @@ std::string expand_metric_shorthand(std::string pointer) {
   };
   std::vector<std::string> steps = pointer_steps(pointer);
   if (steps.size() < 2 || steps[0] != "metrics") return pointer;
-  // Studies have metrics that are called just "max".
+  // A bare "max" or "mean" is not shorthand, because studies have metrics named "max".
   const bool alone = steps.size() == 2;
   if (alone ? steps[1].starts_with('p') && is_in(kLatencies, steps[1])
             : is_in(kOfRequests, steps[1])) {
     steps.insert(steps.begin() + 1, "requests");
   }
-  const std::size_t own =
-      steps[1] == "ops" ? 3 : 2;  // where the names of an operation's metrics are
+  // index of the first segment after the operation
+  const std::size_t own = steps[1] == "ops" ? 3 : 2;
   if ((steps[1] != "ops" && steps[1] != "requests") || steps.size() <= own) return pointer;
   if (steps[own] == "latency" && steps.size() > own + 1) steps[own] = "latency_us";
   if (steps.size() == own + 1 && is_in(kLatencies, steps[own])) {
@@ -127,8 +127,7 @@ std::string metric_pointer(std::string_view written) {
       continue;
     }
     first = false;
-    // In "p99.9" the dot is a decimal point and separates no steps. Results call this percentile
-    // p999.
+    // The dot in "p99.9" is a decimal point, not a separator. Results name this percentile p999.
     const std::size_t last = pointer.rfind('/');
     const std::string_view before = std::string_view{pointer}.substr(last + 1);
     const bool percentile =
@@ -179,7 +178,7 @@ Numbers metric_numbers(const Json& all, std::span<const std::string> also) {
   collect_numbers(all, "/metrics", numbers);
   for (const std::string& pointer : also) {
     if (pointer == kFailedShare && numbers.contains("/metrics/requests/offered")) {
-      // Results of earlier versions have the failed requests alone.
+      // Older results lack never_fraction; fall back to failed / offered.
       const auto never = numbers.find("/metrics/requests/latency_us/never_fraction");
       numbers[pointer] = never != numbers.end() ? never->second
                                                 : numbers.at("/metrics/requests/failed/total") /

@@ -12,8 +12,7 @@
 
 namespace shardsim {
 
-/// Stands for a number that is not known, or for which nothing was measured. Results have null in
-/// its place.
+/// An unknown or unmeasured value (NaN). Written as null in results.
 inline constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
 
 inline constexpr double kInfinite = std::numeric_limits<double>::infinity();
@@ -30,23 +29,21 @@ inline double microseconds(std::optional<Duration> d) {
   return *d == kForever ? kInfinite : microseconds(*d);
 }
 
-// Ranges for the values of metrics. A metric without a range is 0 or more. Any number may also be
-// unknown.
+// Value ranges of metrics. The default range is non-negative, and any number may also be kUnknown.
 inline constexpr Range<double> kFraction{.most = 1};
 inline constexpr Range<double> kAtLeastOne{.least = 1};
-/// The range of latencies, which are infinite for requests that never got an answer.
+/// The range of latencies, which are infinite for requests that never got a response.
 inline constexpr Range<double> kLatency{.most = std::numeric_limits<double>::infinity()};
 
-/// Receives the description of a result's metrics. describe_metrics() names each metric once, with
-/// its value and its meaning. Different sinks make the result's JSON, its schema, the list of
-/// names, or a row of a table out of it.
+/// A visitor for the metrics of a result. describe_metrics() emits each metric once, with its value
+/// and description; different sinks produce the result JSON, its schema, the list of metric names
+/// or a CSV row.
 class MetricSink {
  public:
   virtual ~MetricSink() = default;
 
   virtual void integer(std::string_view name, std::uint64_t value, std::string_view meaning) = 0;
-  /// Describes a number. In a result, a value that is not a number becomes null, and an infinite
-  /// one "Infinity".
+  /// Emits a number. In a result, NaN becomes null and infinity becomes "Infinity".
   virtual void number(std::string_view name, double value, std::string_view meaning,
                       Range<double> range = {}) = 0;
   virtual void text(std::string_view name, std::string_view value, std::string_view meaning) = 0;
@@ -55,33 +52,31 @@ class MetricSink {
                        std::string_view meaning, Range<double> range = {}) = 0;
   virtual void integers(std::string_view name, const std::vector<std::uint64_t>& values,
                         std::string_view meaning) = 0;
-  /// Describes a list of rows of numbers. The result has a line for each row, but rows of two
-  /// numbers all stand on one line.
+  /// Emits a matrix of numbers. The JSON has one line per row, except that a list of pairs is
+  /// written on a single line.
   virtual void rows(std::string_view name, const std::vector<std::vector<double>>& values,
                     std::string_view meaning) = 0;
 
-  /// Optional words for the metric that was described last, for tables, sentences and reports.
-  /// `phrase` says in a sentence what the metric is ("the goodput of <operation>"), and `title`
-  /// names a column in files ("<operation> goodput/s"). `heading` stands over that column on a
-  /// screen, where the title says too little. A placeholder such as <operation> is replaced by what
-  /// the metric's own name has in that place. For a metric within a list, words without "<index>"
-  /// are for the first entry alone. A metric without a phrase is called by its dotted name, one
-  /// without a title by the last part of its name.
+  /// Sets optional labels for the last emitted metric. `phrase` names it in a sentence ("the
+  /// goodput of <operation>"), `title` is its column name in files ("<operation> goodput/s"), and
+  /// `heading` overrides the title on screen. A placeholder such as <operation> is replaced by the
+  /// matching segment of the metric's path. For a metric inside a list, labels without "<index>"
+  /// apply only to the first element. The default phrase is the dotted name, and the default title
+  /// is the last path segment.
   virtual void called(std::string_view phrase, std::string_view title = {},
                       std::string_view heading = {}) {
     static_cast<void>(phrase);
     static_cast<void>(title);
     static_cast<void>(heading);
   }
-  /// Says that higher values of the metric described last are better. Of all others, lower ones
-  /// are.
+  /// Marks the last emitted metric as higher-is-better. The default is lower-is-better.
   virtual void more_is_better() {}
-  /// Says that people read the metric described last in percent, although it may exceed the whole,
-  /// as the error of an estimate may. Those with the range kFraction are read so anyway.
+  /// Displays the last emitted metric as a percentage even though it may exceed 100%, as a relative
+  /// error may. Metrics with the range kFraction are always displayed as percentages.
   virtual void in_percent() {}
-  /// Words for all metrics in the object that is open, if they are described after this call.
-  /// `title` begins the titles of those that have none of their own ("node" in "node gini"), and
-  /// `phrase` ends all phrases (" with the <index> strategy").
+  /// Sets labels for the metrics emitted later in the current object. `title` is the prefix of
+  /// default titles ("node" in "node gini"), and `phrase` is the suffix of all phrases (" with the
+  /// <index> strategy").
   virtual void members_called(std::string_view title, std::string_view phrase = {}) {
     static_cast<void>(title);
     static_cast<void>(phrase);
@@ -93,17 +88,17 @@ class MetricSink {
     body();
     close();
   }
-  /// Describes an object that a result has only if it is `there`, since it is about a setting that
-  /// few configs have.
+  /// Emits an optional object: results contain it only if `present`, but the schema always lists
+  /// it.
   template <class Body>
   void object_if(bool present, std::string_view name, std::string_view meaning, const Body& body) {
     if (!present && !one_sample()) return;
     object(name, meaning, body);
     may_be_missing();
   }
-  /// Describes an object with one member for each item, all with the same fields. `key_of(item)` is
-  /// the member's name, and `body(item)` describes its fields. In lists of metric names,
-  /// `placeholder` stands for all the members' names.
+  /// Emits an object with one member per item, all with the same fields. `key_of(item)` is the
+  /// member's name, and `body(item)` emits its fields. Lists of metric names show `placeholder`
+  /// instead of the member names.
   template <class T, class KeyOf, class Body>
   void map(std::string_view name, std::string_view placeholder, const std::vector<T>& items,
            std::string_view meaning, const KeyOf& key_of, const Body& body) {
@@ -133,10 +128,10 @@ class MetricSink {
   enum class Shape : std::uint8_t { object, map, list };
   virtual void open(Shape shape, std::string_view name, std::string_view meaning) = 0;
   virtual void close() = 0;
-  /// Says that a result may lack the object described last.
+  /// Marks the last emitted object as optional.
   virtual void may_be_missing() {}
-  /// Whether the sink needs only names, as for a schema. One item then stands for all items of a
-  /// list.
+  /// Whether the sink needs only the structure, as a schema does. Each list or map is then visited
+  /// with one representative item.
   virtual bool one_sample() const { return false; }
 
  private:
@@ -150,8 +145,8 @@ class MetricSink {
   }
 };
 
-/// Writes a number with six significant digits, the same on all machines; "null" if it is not a
-/// number, or "Infinity".
+/// Formats a number with six significant digits, identically on all machines; "null" for NaN and
+/// "Infinity" for infinity.
 std::string number_text(double value);
 
 }  // namespace shardsim

@@ -33,7 +33,7 @@ std::string json_number(double value) {
   return std::isinf(value) ? '"' + text + '"' : text;
 }
 
-// The text of a number in a table. Whole numbers keep all their digits.
+// Formats a table cell. Integers keep all their digits.
 std::string cell_text(double v) {
   if (std::isfinite(v) && v == std::floor(v) && std::abs(v) < 1e15) {
     return fmt::format("{}", static_cast<std::int64_t>(v));
@@ -49,7 +49,7 @@ constexpr Unit kUnits[] = {
     {"_fraction", "ratio"}, {"_per_s", "1/s"},   {"_us", "us"},     {"_s", "s"},
     {"_bytes", "bytes"},    {"_hours", "hours"}, {"bytes", "bytes"}};
 
-// Finds the unit of a metric by the suffix of its name, or else of the objects around it.
+// Infers a metric's unit from the suffix of its name, or else of its enclosing objects.
 std::string_view unit_of(const std::vector<std::string>& path, std::string_view otherwise) {
   for (auto part = path.rbegin(); part != path.rend(); ++part) {
     for (const Unit& u : kUnits) {
@@ -172,9 +172,9 @@ void NamesSink::members_called(std::string_view title, std::string_view phrase) 
       {.depth = path_.size(), .title = std::string(title), .phrase = std::string(phrase)});
 }
 
-/// The title of a metric that has none of its own. It begins with the words of the innermost object
-/// for which members_called() gave some, and all names below that object follow: "node hottest
-/// <index> load". Without such an object it is the metric's name alone.
+/// The default title of a metric: the prefix from the innermost members_called(), followed by the
+/// path below that object, as in "node hottest <index> load". Without a prefix, it is the metric's
+/// name.
 std::string NamesSink::default_title(std::string_view name) const {
   std::string title;
   if (!labels_.empty() && !labels_.back().title.empty()) {

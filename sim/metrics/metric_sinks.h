@@ -9,8 +9,8 @@
 
 namespace shardsim {
 
-/// Writes the metrics as JSON text. Each member of an object is on a line of its own, and lists of
-/// numbers are on one line. Aborts if an object has a key twice.
+/// Writes the metrics as JSON text, with one line per object member and each list of numbers on one
+/// line. Aborts on a duplicate key.
 class JsonSink final : public MetricSink {
  public:
   JsonSink() { open(Shape::object, "", ""); }
@@ -45,7 +45,7 @@ class JsonSink final : public MetricSink {
   std::vector<Level> levels_;
 };
 
-/// Lists the names of metrics, with their units, meanings and words.
+/// Collects the names of metrics, with their units, descriptions and labels.
 class NamesSink final : public MetricSink {
  public:
   std::vector<MetricName> take() { return std::move(names_); }
@@ -55,9 +55,8 @@ class NamesSink final : public MetricSink {
   }
   void number(std::string_view name, double, std::string_view meaning,
               Range<double> range) override {
-    const bool keys =
-        name == "keys" || name == "keys_moved";  // these numbers are counts that need not be whole:
-                                                 // they are counted over a sample, or estimated
+    // sampled or estimated counts, which may be fractional
+    const bool keys = name == "keys" || name == "keys_moved";
     add(name, keys ? "count" : "ratio", meaning, range);
   }
   void text(std::string_view name, std::string_view, std::string_view meaning) override {
@@ -90,18 +89,18 @@ class NamesSink final : public MetricSink {
   void add(std::string_view name, std::string_view default_unit, std::string_view meaning,
            Range<double> range = {});
   std::string default_title(std::string_view name) const;
-  /// The words that members_called() has set for an open object.
+  /// The labels that members_called() set for an open object.
   struct Labels {
-    std::size_t depth{};  ///< how many names path_ had when the words were set
+    std::size_t depth{};  ///< size of path_ when the labels were set
     std::string title{};
     std::string phrase{};
   };
   std::vector<std::string> path_;
-  std::vector<Labels> labels_;  ///< the words of all open objects, the innermost last
+  std::vector<Labels> labels_;  ///< one per labeled open object, innermost last
   std::vector<MetricName> names_;
 };
 
-/// Collects the plain values of one object as a row of a table. Names of nested objects are joined
+/// Flattens the scalar metrics of one object into a table row. Names of nested objects are joined
 /// by '_'.
 class RowSink final : public MetricSink {
  public:
@@ -122,7 +121,7 @@ class RowSink final : public MetricSink {
   void close() override;
   void add(std::string_view name, std::string cell);
   std::vector<std::string> path_;
-  /// How many lists and maps are open. A row has no columns for what is inside them.
+  /// Nesting depth inside lists and maps, whose contents are omitted from the row.
   std::size_t in_lists_{};
 };
 

@@ -17,7 +17,7 @@ void append_line(std::string& text, const std::vector<std::string>& cells) {
   text += '\n';
 }
 
-// Adds a row to the table: the values that `describe` gives to the sink.
+// Appends a row with the values that `describe` emits.
 template <class Describe>
 void add_row(CsvTable& table, const Describe& describe) {
   RowSink sink;
@@ -105,7 +105,7 @@ CsvTable histogram_csv(const Recorder& r) {
       sink.integer("count", b.count, "");
     });
   };
-  add("", {});  // This row makes the header, even if no request completed; then the row is removed.
+  add("", {});  // Dummy row, so that the header exists even if no request completed.
   table.rows.clear();
   for (std::size_t o = 0; o < r.operations(); ++o) {
     for (const Histogram::Bucket& b : r.operation(operation(o)).latency.buckets()) {
@@ -131,7 +131,7 @@ CsvTable rebalances_csv(const MetricsInput& input) {
       sink.integer("retries", o.retries, "");
     });
   };
-  add({});  // This row makes the header, even if nothing moved; then the row is removed.
+  add({});  // Dummy row, so that the header exists even if nothing moved.
   table.rows.clear();
   for (const RebalanceOperation& o : input.system.rebalances) add(o);
   return table;

@@ -1,5 +1,12 @@
 #pragma once
 
+// The metrics subsystem. During a run, the Recorder collects latency histograms, a timeline, a key
+// heat map, hot keys and node utilization in fixed memory. Latency is measured from a request's
+// intended start, which avoids coordinated omission. After the run, describe_metrics() turns a
+// MetricsInput into named metrics and emits them to a MetricSink, which produces the result JSON,
+// its schema or CSV tables. Load imbalance is reported with two baselines: a lower bound and a
+// random hash.
+
 #include <array>
 #include <cstdint>
 #include <functional>
@@ -21,7 +28,7 @@ namespace shardsim {
 
 class MetricSink;
 
-/// Which faults happened in the whole run, and how long it took to detect them.
+/// Fault counts and failure detection times for the whole run.
 struct FaultsInput {
   std::array<FaultTally, kNodeFaults> nodes{};  ///< how often each kind of NodeFault happened
   IncidentTally incidents{};
@@ -29,15 +36,15 @@ struct FaultsInput {
   std::uint64_t nodes_down_at_end{};
 };
 
-/// What is computed into the metrics of nodes' logs, memories and disks.
+/// Input for the storage metrics: write-ahead logs, memory and disks.
 struct StorageInput {
   StorageCounters counters{};
-  double busiest_disk{};  ///< the part of the time for which its places were taken
-  double server_s{};      ///< server time of all nodes in the window, in seconds
+  double busiest_disk{};  ///< highest utilization of any disk's queue slots
+  double server_s{};      ///< core-seconds available on all nodes in the window
 };
 
-/// Everything from which the `metrics` of a result are computed. Counters cover the measured
-/// window, which begins after the warm-up.
+/// Everything from which the `metrics` of a result are computed. Counters cover the measurement
+/// window, which starts after the warm-up.
 struct MetricsInput {
   const Recorder* recorder{};  ///< must have finished the run
   /// For each NodeId: the rack of the node, as in "region0/zone1/rack2".
@@ -47,7 +54,7 @@ struct MetricsInput {
   NetworkCounters network{};
   Bandwidth bandwidth{};  ///< of each node's network interface; 0: unlimited
   bool steady{true};      ///< see Scenario::steady()
-  bool has_rate{true};    ///< false if clients wait for each answer, so that there is no rate
+  bool has_rate{true};    ///< false for closed-loop clients, which have no offered rate
   FaultsInput faults{};
   std::optional<StorageInput> storage{};  ///< none: nodes have no log, disk or background work
   AutoscalingTally autoscaling{};
@@ -60,15 +67,15 @@ struct MetricsInput {
   Duration spread_over{};    ///< the precision of a trace's times; see Workload::spread_over()
   std::function<std::string(const Key&)> key_name{};
   double bytes_written{};  ///< bytes of values that clients wrote
-  /// Bytes that nodes wrote because of that: all copies, moves and repairs.
+  /// Bytes that nodes wrote, including replication, rebalancing and repair.
   double bytes_stored{};
   double bytes_read{};  ///< bytes of values that clients received
   /// Bytes that nodes read from their stores for the clients' reads.
   double bytes_fetched{};
   std::uint64_t seed{};            ///< the seed of the random draws in random_hash_imbalance()
-  bool chance{true};               ///< see RunOptions; without it, each `chance` is null
+  bool chance{true};               ///< compute the random-hash baselines; see RunOptions
   std::string_view system_name{};  ///< the name of the object that describe_own() fills
-  /// Describes the metrics that only this system has; may be empty.
+  /// Emits the system-specific metrics; may be empty.
   std::function<void(MetricSink&)> describe_own{};
 };
 

@@ -64,8 +64,8 @@ class SchemaSink final : public MetricSink {
     s["additionalProperties"] = false;
     return s;
   }
-  /// The schema of a number, which may also be null if it is unknown, and "Infinity" if the range
-  /// has no upper end.
+  /// The schema of a number. It also allows null (unknown) and, if the range includes infinity,
+  /// "Infinity".
   static Json number_schema(const Range<double>& range) {
     Json s = {{"type", {"number", "null"}}, {"minimum", range.least}};
     if (range.most < std::numeric_limits<double>::max()) s["maximum"] = range.most;
@@ -104,8 +104,8 @@ class SchemaSink final : public MetricSink {
   std::vector<Level> levels_;
 };
 
-// Describes a run in which nothing happened. That is enough for a schema, since the names and
-// meanings of metrics do not depend on their values.
+// Describes an empty run. That suffices for a schema, since metric names and descriptions do not
+// depend on the values.
 void describe_empty_run(MetricSink& sink) {
   Recorder recorder(
       {.operations = {"operation"}, .timeline_rows = 2, .heatmap_rows = 1, .heatmap_columns = 2});

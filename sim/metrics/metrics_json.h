@@ -10,17 +10,17 @@
 namespace shardsim {
 
 /// The `metrics` object of a result as JSON text, with keys in a fixed order. Integers are exact,
-/// other numbers have six significant digits; an unknown number is null. The same input gives the
-/// same bytes. The text has at most about a megabyte: lists of more than 1,000 nodes or partitions
-/// become 1,000 quantiles, and the heat map gets wider columns until it fits.
+/// other numbers have six significant digits, and unknown values are null. Equal input gives
+/// bit-identical output. The size is at most about 1 MB: lists of more than 1,000 nodes or
+/// partitions become 1,000 quantiles, and heat map columns are merged until the map fits.
 std::string metrics_json(const MetricsInput& input);
 
 /// The JSON Schema of the `metrics` object, as JSON text: every key with its meaning.
 std::string metrics_schema();
-/// The JSON Schema of the metrics that `describe` describes.
+/// The JSON Schema of the metrics that `describe` emits.
 std::string metrics_schema(const std::function<void(MetricSink&)>& describe);
 
-/// A metric as `list metrics` names it.
+/// The metadata of a metric, as shown by `list metrics`.
 struct MetricName {
   std::string pointer;  ///< "/ops/<operation>/latency_us/p99"
   std::string unit;     ///< "us", "bytes", "1/s", "ratio", "count", "text" …
@@ -29,7 +29,7 @@ struct MetricName {
   std::string phrase{};       ///< see MetricSink::called(); may be empty
   std::string phrase_end{};   ///< see MetricSink::members_called()
   std::string title{};        ///< see MetricSink::called(); may be empty
-  std::string usual_title{};  ///< the title of a metric without one of its own, made of its name
+  std::string usual_title{};  ///< default title, derived from the path
   bool more_is_better{};      ///< see MetricSink::more_is_better()
   bool in_percent{};          ///< see MetricSink::in_percent()
   std::string heading{};      ///< see MetricSink::called(); may be empty

@@ -12,16 +12,16 @@
 namespace shardsim {
 namespace {
 
-// In the estimate, a time that ended stands for itself and for a part of the open times that were
-// younger than it. Where it would stand for more than four times, most of them are still open, so
-// little is known, and the distribution ends. Otherwise an overload, in which each request waits
-// longer than the one before, would look as if all requests were answered within the longest wait
-// so far. The last few times are kept, since it may be by chance that so few are left.
+// Kaplan-Meier gives each completed duration the weight of the censored ones before it. Truncates
+// the distribution once that weight exceeds 4, since most requests are then still in flight and the
+// estimate is unreliable. Otherwise an overload, in which each request waits longer than the
+// previous one, would look as if all requests completed within the longest latency seen so far.
+// Does not truncate if fewer than 10 requests are at risk, since that may be sampling noise.
 template <class Steps>
 void truncate_heavily_censored_tail(Steps& steps, std::uint64_t all) {
   constexpr double kMaxWeight = 4 + 1e-9;
   constexpr std::uint64_t kMinAtRisk = 10;
-  double survival = 1;  // the share of all times that are longer than those of the steps so far
+  double survival = 1;  // survival function after the steps so far
   std::uint64_t at_risk = all;
   for (auto s = steps.begin(); s != steps.end(); ++s) {
     survival *= static_cast<double>(at_risk - s->ended) / static_cast<double>(at_risk);
@@ -35,7 +35,7 @@ void truncate_heavily_censored_tail(Steps& steps, std::uint64_t all) {
 
 }  // namespace
 
-// Spans 2i and 2i + 1 become span i.
+// Merges bins 2i and 2i + 1 into bin i.
 void InFlightStarts::double_spans() {
   for (std::size_t i = 0; i < kSpans / 2; ++i) counts_[i] = counts_[2 * i] + counts_[2 * i + 1];
   std::fill(counts_.begin() + kSpans / 2, counts_.end(), 0u);
@@ -82,11 +82,12 @@ KaplanMeier::KaplanMeier(const Histogram& ended, const std::vector<InFlightStart
 
 std::optional<Duration> KaplanMeier::percentile(double q) const {
   if (all_ == 0) return std::nullopt;
-  // After each step with open times, the question is asked anew of those that took longer.
+  // After each step with censored durations, continue with the conditional quantile among the
+  // longer ones.
   std::uint64_t at_risk = all_;
-  double share = q;          // of `left`, which must have ended
-  std::uint64_t seen = 0;    // of `left`, which have
-  std::uint64_t before = 0;  // ended before those
+  double share = q;          // target quantile among those at risk
+  std::uint64_t seen = 0;    // completed since the last censoring
+  std::uint64_t before = 0;  // completed up to the last censoring
   for (const Step& s : steps_) {
     const std::uint64_t rank = percentile_rank(share, at_risk);
     if (seen + s.ended >= rank) {
@@ -107,7 +108,7 @@ std::optional<Duration> KaplanMeier::percentile(double q) const {
 
 double KaplanMeier::never_fraction() const {
   if (all_ == 0) return NAN;
-  double survival = 1;  // the share of all times that are longer than those of the steps so far
+  double survival = 1;  // survival function after the steps so far
   std::uint64_t at_risk = all_;
   std::uint64_t seen = 0;
   const auto take_seen = [&] {
@@ -127,7 +128,7 @@ double KaplanMeier::never_fraction() const {
 
 double KaplanMeier::mean_ns() const {
   if (open_ == 0) return ended_->mean_ns();
-  double weight = 1 / static_cast<double>(all_);  // of each time that is left
+  double weight = 1 / static_cast<double>(all_);  // weight of each duration still at risk
   double weighted = 0;
   double plain = 0;
   std::uint64_t at_risk = all_;
@@ -141,7 +142,8 @@ double KaplanMeier::mean_ns() const {
     weight *= static_cast<double>(at_risk) / static_cast<double>(at_risk - s.open);
     at_risk -= s.open;
   }
-  // The mean of what ended is exact, but for the change that open times make.
+  // Scale the histogram's exact mean by the censoring correction, which is computed from bucket
+  // midpoints.
   return plain > 0 ? weighted * static_cast<double>(ended_->count()) / plain * ended_->mean_ns()
                    : ended_->mean_ns();
 }

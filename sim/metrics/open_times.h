@@ -12,15 +12,15 @@
 
 namespace shardsim {
 
-/// Counts what has begun and not ended, by the time of its beginning: in up to 2,048 equal spans,
-/// whose length doubles as a run goes on. begin() and end() are O(1), take about a nanosecond and
-/// allocate nothing. Takes 8 KiB.
+/// Counts in-flight (started but unfinished) work by start time, in 2,048 equal time bins whose
+/// width doubles as the run grows. begin() and end() are O(1), take about 1 ns and allocate
+/// nothing. Takes 8 KiB.
 class InFlightStarts {
  public:
   InFlightStarts() : counts_(kSpans) {}
 
   void begin(Time start) { ++count(start); }
-  /// `start` is as begin() got it.
+  /// `start` must be the value passed to begin().
   void end(Time start) { --count(start); }
   void merge(const InFlightStarts& other);
 
@@ -28,8 +28,8 @@ class InFlightStarts {
     Duration at_least{};
     std::uint64_t count{};
   };
-  /// The ages at `now` of what is open, in ascending order. They are rounded down, by at most a
-  /// thousandth of the run. What has begun since then is left out: nothing is known of it yet.
+  /// The ages of the in-flight work at `now`, ascending. Ages are rounded down by at most a
+  /// thousandth of the run length; work whose age rounds to zero is omitted.
   std::vector<Age> ages(Time now) const;
 
  private:
@@ -45,31 +45,32 @@ class InFlightStarts {
   }
   void double_spans();
 
-  int span_bits_{kFirstBits};  ///< a span is 2^span_bits_ ns long
+  int span_bits_{kFirstBits};  ///< a bin is 2^span_bits_ ns wide
   std::vector<std::uint32_t> counts_;
 };
 
-/// The distribution of times of which some had not ended when the run did. All that is known of
-/// these is that they took longer than their age. By the estimator of Kaplan and Meier
-/// (Nonparametric estimation from incomplete observations, JASA 1958,
-/// https://doi.org/10.1080/01621459.1958.10501452), they count like all that took longer. So the
-/// last few that are on their way change nothing. A percentile can't be reached if too many have
-/// been open for longer than nearly all others took.
+/// A distribution of durations with right censoring: for work still in flight ("open") when the run
+/// ends, only a lower bound, its age, is known. Uses the Kaplan-Meier estimator (Nonparametric
+/// estimation from incomplete observations, JASA 1958,
+/// https://doi.org/10.1080/01621459.1958.10501452), which redistributes each censored observation
+/// over the longer ones. A few recently started requests therefore do not bias the result. A
+/// percentile is infinite if too many in-flight requests are older than nearly all completed
+/// latencies.
 class KaplanMeier {
  public:
-  KaplanMeier() = default;  ///< without any times
-  /// `failed` further times are infinite. `ended` must outlive this.
+  KaplanMeier() = default;  ///< an empty distribution
+  /// `failed` additional durations count as infinite. `ended` must outlive this object.
   KaplanMeier(const Histogram& ended, const std::vector<InFlightStarts::Age>& open,
               std::uint64_t failed = 0);
 
-  /// As Histogram::percentile(); kForever if it can't be reached.
+  /// As Histogram::percentile(); kForever if the estimated CDF never reaches `q`.
   std::optional<Duration> percentile(double q) const;
-  /// kForever if something has been open for longer than all others took.
+  /// The maximum; kForever if some in-flight work is older than every completed duration.
   std::optional<Duration> longest() const { return percentile(1); }
-  /// The part of all times that no percentile covers: those that failed, and an estimate of how
-  /// many of the open ones will never end. Not a number if there are no times.
+  /// The fraction with infinite duration: failures plus the estimated fraction of in-flight work
+  /// that never completes. NaN if the distribution is empty.
   double never_fraction() const;
-  /// Has a meaning only if longest() is finite.
+  /// Valid only if longest() is finite.
   double mean_ns() const;
 
   // Compatibility aliases.
@@ -77,9 +78,9 @@ class KaplanMeier {
 
  private:
   struct Step {
-    std::size_t bucket{};   ///< of latency_buckets
-    std::uint64_t ended{};  ///< times in it
-    std::uint64_t open{};   ///< ages in it
+    std::size_t bucket{};   ///< index in latency_buckets
+    std::uint64_t ended{};  ///< completed durations in the bucket
+    std::uint64_t open{};   ///< censored durations in the bucket
   };
 
   const Histogram* ended_{};
@@ -88,22 +89,22 @@ class KaplanMeier {
   std::uint64_t all_{};
 };
 
-/// How long something takes that others wait for, such as the entry of an index: a histogram of the
-/// times that ended, and the beginnings of those that have not.
+/// The lag of asynchronous work, such as an index update: a histogram of completed durations plus
+/// the start times of in-flight work.
 class Lag {
  public:
   void begin(Time start) { open_.begin(start); }
-  /// Returns how long it took. `start` is as begin() got it.
+  /// Returns the duration. `start` must be the value passed to begin().
   Duration end(Time start, Time now) {
     open_.end(start);
     ended_.add(now - start);
     return now - start;
   }
-  /// Forgets all that has ended.
+  /// Discards the completed durations at the end of the warm-up.
   void begin_measurement() { ended_ = {}; }
 
   const Histogram& ended() const { return ended_; }
-  /// What is known of all of them at `now`.
+  /// The lag distribution at `now`, with in-flight work censored.
   KaplanMeier at(Time now) const { return {ended_, open_.ages(now)}; }
 
  private:
@@ -111,13 +112,13 @@ class Lag {
   InFlightStarts open_;
 };
 
-/// Describes how long some background work took: an object with p50, p99 and max, whose name ends
-/// in "_us". The three are unknown if there was no such work. They are infinite if so much had not
-/// ended when the run did that they can't be reached. `until` says in a sentence when the work is
-/// done: "all indexes have a change".
+/// Emits the lag of background work as an object with p50, p99, max and never_fraction; `name` must
+/// end in "_us". The values are unknown if there was no such work. A percentile is infinite if too
+/// much work was unfinished at the end of the run. `until` completes the phrase "the p99 time until
+/// …", e.g. "all indexes have a change".
 void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_view meaning,
                   MetricSink& sink, std::string_view until = {});
-/// The same of work that has all ended.
+/// Overload for work that has all completed.
 void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
                   MetricSink& sink, std::string_view until = {});
 

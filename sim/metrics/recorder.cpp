@@ -56,7 +56,7 @@ void Heatmap::halve() {
   }
   width_ *= 2;
   used_ = (used_ + 1) / 2;
-  first_ = end_ = Time{};  // the next event looks for its column again
+  first_ = end_ = Time{};  // invalidate the cached column
 }
 
 namespace {
@@ -66,8 +66,7 @@ constexpr double kOverCapacity = 0.95;
 std::uint64_t ns(Time t) { return static_cast<std::uint64_t>((t - kStart).count()); }
 std::uint64_t ns(Duration d) { return static_cast<std::uint64_t>(d.count()); }
 
-// The width of a column with which the columns just fill the heat map at the end of the run; at
-// least a millisecond.
+// The column width at which the run just fills the heat map; at least 1 ms.
 Duration heatmap_width(const RecorderSetup& s) {
   const auto columns = static_cast<std::int64_t>(s.heatmap_columns);
   const std::int64_t run = (s.measure_to - kStart).count();
@@ -102,15 +101,14 @@ void Recorder::resize_node(NodeId node, std::uint32_t servers, double weight) {
   n.node.weight = weight;
 }
 
-// Brings the integral of the number of requests in the system, which Little's law needs, up to time
-// `t`. Then counts a request that begins (`change` is 1) or ends (-1).
+// Advances the time integral of the number of requests in the system (for Little's law) to `t`,
+// then applies `change`: +1 for a request that starts, -1 for one that ends.
 inline void Recorder::update_in_system(Time t, int change) {
   if (t > area_until_) {
     area_ns_ += static_cast<Wide>(in_system_) * ns(t - area_until_);
     area_until_ = t;
   } else if (change > 0) {
-    // The client started this request late, but it counts from the time at which it should have
-    // started.
+    // The client sent this request late, but it counts from its intended start.
     area_ns_ += ns(area_until_ - t);
   }
   in_system_ += static_cast<std::uint64_t>(static_cast<std::int64_t>(change));
@@ -173,7 +171,7 @@ void Recorder::tick(Time now, std::span<const NodeCounters> nodes) {
     const Time to = std::min(now, n.node.left);
     if (to <= from) continue;
     const double available_ns = static_cast<double>((to - from).count()) * n.node.servers;
-    // A node that has left still does what is in its queue.
+    // A node that has left still drains its queue, so clamp to its available time.
     const double worked = std::min(busy_ns, available_ns);
     largest = std::max(largest, worked / available_ns);
     busy += worked;

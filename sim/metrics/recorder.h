@@ -19,16 +19,15 @@
 
 namespace shardsim {
 
-/// Counts requests by key and by time, as the key visualizers of production stores show them. A row
-/// is a range of keys: an equal part of the key positions [0, 2^64), or a range with as many
-/// positions of a sample as every other row. A column is a span of time, which doubles when a run
-/// has more columns than fit. add() is O(1), or O(log rows) with a sample. A cell takes 4 bytes;
-/// all are allocated at construction.
+/// Counts requests by key range and time, like the key visualizers of production stores. A row is a
+/// key range: an equal slice of the key positions [0, 2^64), or a quantile range of a key sample. A
+/// column is a time interval, whose width doubles when the run outgrows the columns. add() is O(1),
+/// or O(log rows) with a sample. A cell takes 4 bytes; all are allocated at construction.
 class Heatmap {
  public:
-  /// `sample` has positions of keys in ascending order. It is needed if keys are not spread evenly
-  /// over the positions, as texts never are. Each row then covers the same number of them, and
-  /// there are at most as many rows as positions.
+  /// `sample` holds key positions in ascending order. It is needed if keys are unevenly spread over
+  /// the positions, as string keys are. Each row then covers equally many sampled keys, and the row
+  /// count is capped at the sample size.
   Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
           std::span<const std::uint64_t> sample = {});
 
@@ -50,7 +49,7 @@ class Heatmap {
   std::span<const std::uint32_t> column(std::size_t c) const {
     return std::span{cells_}.subspan(c * rows_, rows_);
   }
-  /// Multiplies the counts of each column, where a run leaves out time.
+  /// Scales each column's counts up to the full interval, in a sampled run.
   void extrapolate(const SimulatedPartOf& part_of);
   /// Merges columns in pairs, so that each spans twice the time.
   void halve();
@@ -61,18 +60,17 @@ class Heatmap {
  private:
   void seek(Time t);
   std::size_t row_of(std::uint64_t position) const;
-  /// The positions at which rows 1, 2, … begin; empty if rows are equal parts.
+  /// The key positions at which rows 1, 2, … start; empty if rows are equal slices.
   std::vector<std::uint64_t> row_starts_;
   std::size_t rows_;
   std::size_t max_columns_;
   Duration width_;
   std::size_t used_{};
-  // The column of the last request, and the span of time that it covers. The next request is mostly
-  // in the same one.
+  // Cache of the last request's column and its time range; the next request usually hits it.
   std::size_t column_{};
   Time first_{};
   Time end_{};
-  /// The counts, by column and then by row, so that a column is in neighbouring cache lines.
+  /// The counts in column-major order, so that a column is contiguous in memory.
   std::vector<std::uint32_t> cells_;
 };
 
@@ -80,35 +78,35 @@ struct RecorderSetup {
   std::vector<std::string> operations{};  ///< names, in the order of OperationId
   Time measure_from{};                    ///< when the warm-up ends
   Time measure_to{};                      ///< when clients stop sending
-  /// The time that a row of the timeline covers at first; above 0.
+  /// The initial width of a timeline interval; must be positive.
   Duration interval{1'000'000'000};
   std::size_t timeline_rows{400};
   std::size_t heatmap_rows{250};
   std::size_t heatmap_columns{400};
-  /// Positions of keys that say how rows divide the keys; see Heatmap.
+  /// Sampled key positions that define the heat map's rows; see Heatmap.
   std::vector<std::uint64_t> heatmap_sample{};
-  std::size_t hitters{1024};  ///< how many counters the sketch of hot keys has
+  std::size_t hitters{1024};  ///< capacity of the heavy-hitter sketch
   /// How many keys there are, for the share of the most popular 1%.
   double key_count{};
-  /// Whether the run leaves out time, so that only the requests of samples count; see
+  /// Whether the run is sampled: it skips time, and only requests within samples count. See
   /// Recorder::begin_sample().
   bool sampled{};
 };
 
-/// What is recorded of one operation's requests. A request counts if its intended start is in the
-/// measured window, whenever it ends.
+/// The request statistics of one operation. A request counts if its intended start is in the
+/// measurement window, regardless of when it ends.
 struct OperationRecord {
   std::uint64_t offered{};
-  std::array<std::uint64_t, kFailures>
-      ended{};  ///< how many requests ended with each Failure; the completed ones at Failure::none
+  /// Finished requests by Failure; successes at Failure::none.
+  std::array<std::uint64_t, kFailures> ended{};
   std::uint64_t attempts{};  ///< attempts of all requests that ended
-  /// The sum, over the completed requests, of how many partitions each one needed.
+  /// Total fan-out: the partitions touched, summed over completed requests.
   std::uint64_t partitions_touched{};
-  std::uint64_t failed_ns{};  ///< sum of the failed requests' times from start to end, modulo 2^64
+  std::uint64_t failed_ns{};  ///< total latency of failed requests, modulo 2^64
   Histogram latency{};        ///< latencies of completed requests, from the intended start
-  /// Times of completed requests from the sending of their last attempt to the answer.
+  /// Response times of completed requests, measured from sending the last attempt.
   Histogram service_time{};
-  PartsByLatency parts{};  ///< the parts of the completed requests' latencies, such as queueing
+  PartsByLatency parts{};  ///< latency breakdown of completed requests
   InFlightStarts open{};   ///< the intended starts of requests in flight
 
   std::uint64_t completed() const { return ended[0]; }
@@ -116,7 +114,7 @@ struct OperationRecord {
   std::uint64_t in_flight() const { return offered - completed() - failed(); }
 };
 
-/// What the recorder needs to know of a node.
+/// A node's core count (`servers`), weight and membership interval.
 struct RecordedNode {
   std::uint32_t servers{1};
   double weight{1};
@@ -124,21 +122,20 @@ struct RecordedNode {
   Time left{kNever};
 };
 
-/// Records a run: requests as their clients see them, and the load of nodes by reading their
-/// counters at regular times (ticks). A request costs two calls, about 50 ns together, and no
-/// allocation.
-///
-/// Operations, hot keys and node counters cover the measured window. The timeline and the heat map
-/// Latencies before, during and after a rebalance operation. `during` covers the rows of the
-/// timeline that the operation touches, and the others cover as many rows before and after these.
-/// Values are as Timeline::percentile() gives them.
+/// Latencies before, during and after a rebalance operation. `during` covers the timeline rows that
+/// the operation overlaps; `before` and `after` cover equally many adjacent rows. Values are as
+/// returned by Timeline::percentile().
 struct LatencyAroundRebalance {
   std::optional<Duration> before{};
   std::optional<Duration> during{};
   std::optional<Duration> after{};
 };
 
-/// cover the whole run, so that they show whether the warm-up was long enough.
+/// Records a run: requests as their clients see them, and node load by polling the nodes' counters
+/// at regular ticks. A request costs two calls, about 50 ns in total, and no allocation.
+///
+/// Operations, hot keys and node counters cover the measurement window. The timeline and the heat
+/// map cover the whole run, so that they show whether the warm-up was long enough.
 class Recorder final : public RequestLog {
  public:
   explicit Recorder(const RecorderSetup& setup);
@@ -146,7 +143,7 @@ class Recorder final : public RequestLog {
   // Nodes must be added in the order of their NodeIds.
   void add_node(const RecordedNode& node);
   void remove_node(NodeId node, Time when);
-  /// Says that a node has become larger. Call tick() before.
+  /// Records that a node was scaled up. Call tick() first.
   void resize_node(NodeId node, std::uint32_t servers, double weight);
 
   // Requests must be reported when they begin and when they end, in order of time.
@@ -165,9 +162,9 @@ class Recorder final : public RequestLog {
     }
     ++partitions_[partition.index()];
   }
-  /// Counts how popular the key of a request is: `rank` is 0 for the most popular key. This gives
-  /// the shares of requests for the most popular key, for the top 10 and for the top 1%. If ranks
-  /// are unknown, the sketch of hot keys gives the first two shares, and the third is unknown.
+  /// Counts a request by its key's popularity rank (0 is the hottest key), for the request shares
+  /// of the top key, the top 10 and the top 1%. If ranks are unknown, the heavy-hitter sketch gives
+  /// the first two shares, and the third is unknown.
   void count_rank(std::uint64_t rank) {
     ++ranks_.drawn;
     ranks_.top_1 += rank < 1 ? 1 : 0;
@@ -178,23 +175,24 @@ class Recorder final : public RequestLog {
   /// The time at which tick() must be called next: the end of an interval of the timeline, or of
   /// the warm-up.
   Time next_tick(Time now) const;
-  /// Reads the counters of all nodes, by NodeId. Counters of the measured window begin with the
-  /// first tick at or after measure_from. O(nodes).
+  /// Polls the counters of all nodes, indexed by NodeId. The measurement window's counters start at
+  /// the first tick at or after measure_from. O(nodes).
   void tick(Time now, std::span<const NodeCounters> nodes);
-  /// Begins a sample of a run that leaves out time. Only requests with an intended start in
-  /// [from, to) count, up to the next sample. All earlier ones must have ended.
+  /// Starts a sample in a sampled run. Until the next sample, only requests with an intended start
+  /// in [from, to) count. All requests of earlier samples must have ended.
   void begin_sample(Time from, Time to);
-  /// Lets the present sample end at `to`, which is later than before.
+  /// Extends the current sample to the later time `to`.
   void prolong_sample(Time to) { to_ = to; }
-  /// How many requests of the present sample have not ended.
+  /// The number of unfinished requests in the current sample.
   std::uint64_t in_flight() const { return in_system_; }
   struct Sample {
     std::vector<OperationRecord> operations;
     double in_system_ns{};  ///< the integral of the number of requests in the system
   };
-  /// Ends a sample, checks its books as finish() does, and returns what was counted.
+  /// Ends a sample, checks the same invariants as finish(), and returns the sample's counts.
   Sample take_sample(Time now);
-  /// Replaces the requests of the last sample by those that all samples stand for, after finish().
+  /// After finish() in a sampled run: installs `all`, the weighted sum of all samples, and
+  /// extrapolates the timeline and the heat map.
   void set_extrapolated(Sample all, const SimulatedPartOf& part_of);
 
   /// Ends the run with a last tick at `end`. Aborts unless offered = completed + failed + in
@@ -204,7 +202,7 @@ class Recorder final : public RequestLog {
 
   const RecorderSetup& setup() const { return setup_; }
   Time end() const { return end_; }
-  /// The length of the measured window: from the end of the warm-up to the end of the run.
+  /// The length of the measurement window: from the end of the warm-up to the end of the run.
   Duration window() const { return end_ > setup_.measure_from ? end_ - setup_.measure_from : 0ns; }
   const OperationRecord& operation(OperationId id) const { return operations_[id.index()]; }
   std::size_t operations() const { return operations_.size(); }
@@ -212,23 +210,23 @@ class Recorder final : public RequestLog {
   const Heatmap& heatmap() const { return heatmap_; }
   const HeavyHitters& hitters() const { return hitters_; }
   std::span<const std::uint64_t> partitions() const { return partitions_; }
-  /// The mean number of requests in the system during the measured window. Only requests that began
-  /// in the window count.
+  /// The mean number of requests in the system during the measurement window. Only requests that
+  /// began in the window count.
   double mean_in_system() const;
 
   std::size_t nodes() const { return nodes_.size(); }
   const RecordedNode& node(NodeId id) const { return nodes_[id.index()].node; }
-  /// A node's counters for the measured window.
+  /// A node's counters for the measurement window.
   NodeCounters counters(NodeId id) const;
-  /// For how many seconds of the measured window a node was a member.
+  /// The seconds of the measurement window during which a node was a member.
   double member_s(NodeId id) const;
-  /// How much server time, in seconds, a node had in the measured window while it was a member.
+  /// The core-seconds that a node had available in the measurement window while it was a member.
   double capacity_s(NodeId id) const;
-  /// For how many seconds of the measured window a node's utilisation was at least 0.95. The
-  /// utilisation is known as a mean from one tick to the next.
+  /// The seconds of the measurement window during which a node's CPU utilization, averaged between
+  /// ticks, was at least 95%.
   double over_capacity_s(NodeId id) const;
 
-  /// How many requests asked for one of the most popular keys.
+  /// Request counts for the most popular keys; `drawn` is the total.
   struct Ranks {
     std::uint64_t drawn{};
     std::uint64_t top_1{};
@@ -252,7 +250,7 @@ class Recorder final : public RequestLog {
     NodeCounters before{};  ///< its counters when the window began
     NodeCounters now{};     ///< its counters at the last tick
     std::int64_t over_capacity_ns{};
-    double pre_resize_deficit_s{};  ///< server time that the node lacked before it became larger
+    double pre_resize_deficit_s{};  ///< core-seconds missing before a scale-up
   };
   bool measured(Time intended_start) const {
     return intended_start >= from_ && intended_start < to_;
@@ -261,7 +259,7 @@ class Recorder final : public RequestLog {
   void check_invariants() const;
 
   RecorderSetup setup_;
-  Time from_{};  ///< requests count that begin in [from_, to_)
+  Time from_{};  ///< only requests that start in [from_, to_) count
   Time to_{};
   std::vector<OperationRecord> operations_;
   Timeline timeline_;
@@ -273,8 +271,7 @@ class Recorder final : public RequestLog {
   Time last_tick_{};
   bool window_begun_{};
   Time end_{};
-  // These are for the check of Little's law and cover the requests of the measured window. Sums of
-  // times are modulo 2^64.
+  // State for checking Little's law over the measurement window. Sums of times are modulo 2^64.
   __extension__ using Wide = unsigned __int128;
   Wide area_ns_{};
   Time area_until_{};

@@ -33,8 +33,8 @@ std::string current_metric_name(std::string pointer) {
 }
 
 Numbers with_current_metric_names(Numbers numbers) {
-  // An earlier version had metrics named `with_failures`. Its latencies without that name were of
-  // completed requests alone, so they get the name that such latencies have now.
+  // In a result that has `with_failures` metrics, the plain latencies cover only completed
+  // requests, so they map to "/latency_us/completed".
   const bool completed_only = std::ranges::any_of(numbers, [](const auto& number) {
     return number.first.find(kFailuresStep) != std::string::npos;
   });

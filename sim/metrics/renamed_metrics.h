@@ -8,17 +8,14 @@
 
 namespace shardsim {
 
-/// The metrics that were renamed since a release, without "/metrics". metric_pointer() accepts both
-/// names. A program that adds a system of its own to shardsim, and renames a metric of it, adds
-/// that here before it calls run_command().
+/// The metrics renamed since a release, without the "/metrics" prefix; metric_pointer() accepts
+/// both names. An embedding program adds its own renames before calling run_command().
 std::vector<Renamed>& renamed_metrics();
 
-/// Replaces an earlier name in a metric's pointer by the present one. The pointer may begin with
-/// "/metrics" or leave that out.
+/// Maps a deprecated metric pointer to its current name. The "/metrics" prefix is optional.
 std::string current_metric_name(std::string pointer);
 
-/// Gives the metrics of a result file their present names, whichever version of shardsim wrote the
-/// file.
+/// Maps the metrics of a result file from any shardsim version to their current names.
 Numbers with_current_metric_names(Numbers numbers);
 
 // Compatibility aliases.

@@ -18,7 +18,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t kMaxLatencyBatches = 10;
 constexpr std::size_t kMinLatencyBatches = 5;
 
-/// The intervals of a timeline from number `first` to `last` - 1.
+/// The timeline intervals with indices in [first, last).
 struct TimelineRowRange {
   std::size_t first{};
   std::size_t last{};
@@ -63,9 +63,9 @@ TimelineRowRange measured_rows(const Json& metrics) {
           .last = row(to / interval + kRounding)};
 }
 
-/// Whether the means of the parts differ no more than by chance. After a crash, for example, one
-/// part may be a hundred times the others. Such a difference says nothing about how much other runs
-/// would vary.
+/// Whether the batch means look stationary: their coefficient of variation is below 1. After a
+/// crash, one batch may be a hundred times the others, which says nothing about the variance
+/// between runs.
 bool batches_look_stationary(const std::vector<double>& parts) {
   const auto n = static_cast<double>(parts.size());
   const double mean = std::accumulate(parts.begin(), parts.end(), 0.0) / n;
@@ -74,8 +74,8 @@ bool batches_look_stationary(const std::vector<double>& parts) {
   return std::sqrt(squares / (n - 1)) < mean;
 }
 
-/// Cuts the rows into parts of equal length, the last of which ends with the last row, and returns
-/// the mean of each. Empty where there are too few rows, or where an interval has no number.
+/// Splits the rows into equal batches, aligned to the last row, and returns the mean of each. Empty
+/// if there are too few rows, an interval has no finite value, or the batches are not stationary.
 std::vector<double> latency_batch_means(const Json& column, TimelineRowRange rows) {
   if (rows.last < rows.first + kMinLatencyBatches) return {};
   const std::size_t batches = std::min(kMaxLatencyBatches, rows.last - rows.first);

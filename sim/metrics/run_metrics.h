@@ -12,22 +12,21 @@
 
 namespace shardsim {
 
-/// Metrics in each of several parts of a run's measured time, by the metric's JSON pointer. How
-/// much the parts differ shows how uncertain a metric is of which there is only one run.
+/// Batch means: each metric's values in consecutive parts of the measurement window, by JSON
+/// pointer. Their variance gives a confidence interval from a single run.
 using Batches = std::map<std::string, std::vector<double>, std::less<>>;
 
-/// Cuts the measured time of a run into parts and returns the p50 and p99 latencies (us) of each
-/// part, of all requests and of each operation. There are ten parts of equal length, or five to
-/// nine if the timeline has only so many intervals.
+/// Splits the measurement window into equal batches and returns the p50 and p99 latencies (us) of
+/// each, overall and per operation. There are ten batches, or five to nine if the timeline has only
+/// that many intervals.
 ///
-/// These are batch means (Law, Simulation modeling and analysis, section 9.5.3). The method assumes
-/// that the parts are independent, which holds if a part is much longer than a queue lasts. A
-/// percentile is left out if it is infinite in some part, or if the parts differ as much as after a
-/// crash.
+/// This is the method of batch means (Law, Simulation modeling and analysis, section 9.5.3). It
+/// assumes independent batches, which holds if a batch is much longer than a queue's busy period. A
+/// percentile is omitted if it is infinite in any batch or clearly nonstationary, as after a crash.
 Batches latency_batches(const nlohmann::ordered_json& metrics);
 
-/// The metrics of a run: the JSON text, byte for byte as the run wrote it, and the parsed JSON. The
-/// text is parsed only once for all who read the metrics.
+/// The metrics of a run, both as the exact JSON text that the run wrote and as parsed JSON. The
+/// text is parsed once and the result is shared by all readers.
 class RunMetrics : public std::string {
  public:
   RunMetrics();
@@ -39,7 +38,7 @@ class RunMetrics : public std::string {
   const nlohmann::ordered_json& json() const { return *json_; }
   /// The numbers in these metrics by JSON pointer; see numbers_of().
   Numbers numbers(std::span<const std::string> also = {}) const;
-  /// The latencies in parts of the run's time; see latency_batches().
+  /// The latency batch means; see latency_batches().
   Batches batches() const { return latency_batches(*json_); }
 
  private:

@@ -8,12 +8,12 @@ namespace shardsim {
 
 namespace {
 
-/// How many standard errors a 95% interval reaches to either side.
+/// The half-width of a 95% confidence interval, in standard errors.
 constexpr double kZScore95 = 1.96;
-/// How far the busy time may be off even where all samples agree. Compared with whole runs, it was
-/// up to 0.4% off where samples alone said 0.15%.
+/// Floor on the relative error of busy time. Against full runs, the error was up to 0.4% where the
+/// samples alone indicated 0.15%.
 constexpr double kMinBusyTimeError = 0.005;
-/// Two latencies of one bucket can't be told apart.
+/// The relative resolution of a histogram bucket.
 constexpr double kBucketResolution = 1.0 / latency_buckets::kBucketsPerOctave;
 
 std::uint64_t weighted_count(std::uint64_t n, double times) {
@@ -46,7 +46,7 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
     requests_ += r.offered;
 
     OperationRecord& sum = all_.operations[i];
-    // Requests are in flight only at the end of the run, where they stand for themselves.
+    // Requests are in flight only at the end of the run, where their weight is 1.
     const std::uint64_t in_flight = sum.in_flight() + r.in_flight();
     sum.latency.merge(r.latency, weight);
     sum.service_time.merge(r.service_time, weight);
@@ -67,7 +67,7 @@ std::optional<double> Samples::standard_error(const Value& value_of) const {
   std::size_t differences = 0;
   std::optional<double> before;
   for (const WeightedSample& one : samples_) {
-    // A sample that stands for itself alone has no error.
+    // A fully simulated span has no sampling error.
     if (one.weight <= 1 || !one.snapshots.empty()) continue;
     const double finite_population_correction = std::sqrt(1 - 1 / one.weight);
     const double value = finite_population_correction * one.weight * value_of(one);
@@ -94,7 +94,8 @@ double Samples::variance_of_fully_simulated(const Value& value_of) const {
       const double before = value_of(one.snapshots[i - 1]) - value_of(one.snapshots[i - 2]);
       squares += (now - before) * (now - before);
     }
-    // Each square is twice the variance of a part, and this run and the whole one vary alike.
+    // Each squared difference estimates twice a segment's variance, which accounts for both this
+    // run and the full run.
     if (parts > 0) all += squares * static_cast<double>(parts) / static_cast<double>(parts - 1);
   }
   return all;
@@ -124,8 +125,8 @@ std::optional<double> Samples::percentile_error(Operations of, double q, ErrorSc
   const std::optional<double> error =
       standard_error([&](const WeightedSample& one) { return value_of(one.operations); });
   if (!error) return std::nullopt;
-  // Samples may agree by chance. But the requests that were seen are draws themselves, so their
-  // order statistics say how sure a percentile is at best.
+  // Samples may agree by coincidence, so use the binomial variance of the order statistic as a
+  // floor.
   double min_variance = 0;
   for (const WeightedSample& one : samples_) {
     double offered = 0;
@@ -171,7 +172,7 @@ std::optional<double> Samples::busy_error() const {
     offered += one.weight * requests_of(one);
   }
   if (!(busy > 0 && offered > 0)) return std::nullopt;
-  // The number of requests is known, so only the work for each can be off.
+  // The request count is known, so only the work per request is uncertain (a ratio estimator).
   const std::optional<double> error = standard_error(
       [&](const WeightedSample& one) { return one.busy_ns - busy / offered * requests_of(one); });
   if (!error) return std::nullopt;

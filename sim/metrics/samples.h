@@ -10,58 +10,58 @@
 
 namespace shardsim {
 
-/// Adds up what the samples of a run have counted, each as often as it stands for, and says how far
-/// the sums may be off.
+/// Combines the samples of a sampled run (the time spans that it simulates) into weighted totals,
+/// and estimates their sampling error.
 ///
-/// Samples lie at regular distances, and the load changes with the time. So the error follows from
-/// how much neighbouring samples differ, not from how much all of them do (Wolter, Introduction to
-/// variance estimation, section 8.2, estimator v2). That of a percentile is the one of the part of
-/// the requests below it (Woodruff, JASA 1952). All errors are half widths of 95% intervals over
-/// the value. Memory grows with the samples, by some KB for each.
+/// Samples are evenly spaced and the load varies over time, so the variance is estimated from
+/// successive differences instead of the overall spread (Wolter, Introduction to variance
+/// estimation, section 8.2, estimator v2). The error of a percentile is derived from the error of
+/// the CDF at that percentile (Woodruff, JASA 1952). All errors are relative half-widths of 95%
+/// confidence intervals. Each sample takes a few KB.
 ///
-/// A long sample that stands for itself leaves out nothing, but the whole run draws other requests
-/// for the same time. How much that matters follows from how much the sample's own parts differ.
+/// A fully simulated span (weight 1) skips no time, but a full run would draw different requests
+/// for it. That variance is estimated from the differences between the span's own segments.
 class Samples {
  public:
-  /// What one operation did in one sample.
+  /// The request counts of one operation in one sample.
   struct Counts {
     double offered{};
     double failed{};
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> latencies;  ///< bucket and requests
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> latencies;  ///< (bucket, count)
   };
   static Counts counts_of(const OperationRecord& r);
-  /// What each operation had done in a sample up to some time.
+  /// The cumulative counts of every operation at some time within a sample.
   using Snapshot = std::vector<Counts>;
 
   explicit Samples(std::size_t operations) : all_{.operations = empty_records(operations)} {}
 
-  /// Adds a sample whose requests each stand for `weight` requests. In it, nodes were busy for
-  /// `busy_ns`. `looks` were taken at equal distances.
+  /// Adds a sample in which each request represents `weight` requests of the full run. `busy_ns` is
+  /// the nodes' busy time in the sample. `snapshots` must be evenly spaced.
   void add(Recorder::Sample sample, double weight, double busy_ns,
            std::vector<Snapshot> snapshots = {});
 
   std::size_t count() const { return samples_.size(); }
-  /// How many requests of samples were counted.
+  /// The unweighted number of requests in all samples.
   std::uint64_t requests() const { return requests_; }
   const Recorder::Sample& all() const { return all_; }
 
-  /// The operations with the numbers `first` to `last` - 1.
+  /// The operations with indices in [first, last).
   struct Operations {
     std::size_t first{};
     std::size_t last{};
   };
   Operations every_operation() const { return {0, all_.operations.size()}; }
-  /// Overloads and short peaks are simulated from their beginning to their end, but their latencies
-  /// still depend on what this run has drawn. An error `of_all` includes that. One
-  /// `of_time_left_out` does not: it tells whether more samples would help.
+  /// Which variance an error includes. Overloads and short peaks are simulated in full, but their
+  /// latencies still depend on the random draws; `of_all` includes that variance.
+  /// `of_time_left_out` covers only the skipped time, so it shows whether more samples would help.
   enum class ErrorScope : bool { of_time_left_out, of_all };
-  /// The error of a percentile of the latency; nullopt where samples can't tell. Infinite where so
-  /// few requests were seen that slower ones may just be missing among them.
+  /// The relative error of a latency percentile; nullopt if it cannot be estimated. Infinite if
+  /// there are too few requests to bound the percentile from above.
   std::optional<double> percentile_error(Operations of, double q,
                                          ErrorScope scope = ErrorScope::of_all) const;
-  /// The error of the number of failed requests.
+  /// The relative error of the number of failed requests.
   std::optional<double> failures_error(Operations of) const;
-  /// The error of the time for which nodes were busy.
+  /// The relative error of the nodes' busy time.
   std::optional<double> busy_error() const;
 
   // Compatibility aliases.
@@ -82,8 +82,8 @@ class Samples {
   /// The standard error of a sum over samples of weight * value_of(sample).
   template <class Value>
   std::optional<double> standard_error(const Value& value_of) const;
-  /// The variance of the sum of value_of(operations) over samples that stand for themselves, here
-  /// and in the whole run together.
+  /// The variance of the sum of value_of(operations) over the fully simulated spans, for this run
+  /// and a full run combined.
   template <class Value>
   double variance_of_fully_simulated(const Value& value_of) const;
 

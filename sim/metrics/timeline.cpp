@@ -60,7 +60,7 @@ void Timeline::halve() {
   }
   interval_ *= 2;
   used_ = (used_ + 1) / 2;
-  row_first_ = row_end_ = Time{};  // the next event looks for its row again
+  row_first_ = row_end_ = Time{};  // invalidate the cached row
 }
 
 void Timeline::utilisation(Time from, Time to, double largest, double mean) {
@@ -134,8 +134,8 @@ std::optional<Duration> Timeline::percentile(std::size_t first, std::size_t last
       }
     }
   }
-  // Of a run in samples, the requests that completed or failed are those of the whole time, and the
-  // latencies those of the samples.
+  // In a sampled run the counts are extrapolated but the latencies are not, so scale the failures
+  // down to match.
   if (completed < all_completed) failed = failed * completed / all_completed;
   const auto longest =
       std::ranges::find_if(counts.rbegin(), counts.rend(), [](std::uint64_t n) { return n > 0; });
@@ -152,7 +152,7 @@ std::optional<Duration> Timeline::percentile(std::size_t first, std::size_t last
   std::uint64_t seen = 0;
   std::size_t b = 0;
   while (seen + counts[b] < rank) seen += counts[b++];
-  // Latencies within a bucket are not known exactly, so assume that they are spread evenly over it.
+  // Interpolate linearly within the bucket.
   const Duration low = latency_buckets::first(b * kMerged);
   const Duration width = latency_buckets::first((b + 1) * kMerged) - low;
   const double part = (static_cast<double>(rank - seen) - 0.5) / static_cast<double>(counts[b]);

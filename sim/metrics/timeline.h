@@ -12,23 +12,22 @@
 
 namespace shardsim {
 
-/// What was simulated of some time, in a run that leaves out time.
+/// How to extrapolate a time range of a sampled run.
 struct SimulatedPart {
-  double times{};     ///< how many times as many requests came; 0 where nothing was simulated
-  double requests{};  ///< the expected number of all requests
+  double times{};     ///< total / simulated requests; 0 if nothing was simulated
+  double requests{};  ///< expected total number of requests
 };
 using SimulatedPartOf = std::function<SimulatedPart(Time from, Time to)>;
 
-/// Counts what happened in each interval of a run, with a row for each interval. When a run needs
-/// more than `most_rows` rows, they are merged in pairs and the interval doubles. The result is the
-/// same as if the interval had been that wide from the start.
+/// Time series of request counts, latencies and utilization, with one row per interval. When a run
+/// outgrows `max_rows`, adjacent rows are merged and the interval doubles, with the same result as
+/// recording at the wider interval from the start.
 ///
-/// Each row has a coarse histogram for each operation: 16 buckets for each doubling of the latency,
-/// with counts of 32 bits. Histograms of merged rows add up, so percentiles stay as good as those
-/// of single rows. They are interpolated as if latencies were spread evenly over a bucket. So they
-/// are at most 1/16 off, which happens if all latencies are equal. All memory is allocated at
-/// construction: 2.4 KiB × rows × operations. An offered request belongs to the row of its intended
-/// start, and a request that ends to the row of its end.
+/// Each row has a coarse latency histogram per operation: 16 buckets per octave, with 32-bit
+/// counts. Merging rows adds their histograms and loses no accuracy. Percentiles are interpolated
+/// linearly within a bucket, so the relative error is at most 1/16, reached if all latencies are
+/// equal. All memory is allocated at construction: 2.4 KiB × rows × operations. A request counts as
+/// offered in the row of its intended start, and as completed or failed in the row of its end.
 class Timeline {
  public:
   Timeline(std::size_t operations, Duration interval, std::size_t max_rows = 400);
@@ -36,23 +35,24 @@ class Timeline {
   void offered(OperationId operation, Time intended_start) {
     ++cell(row_of(intended_start), operation).offered;
   }
-  /// Counts a completed request. `bucket` is the one of its latency (see latency_buckets::of).
+  /// Counts a completed request. `bucket` is latency_buckets::of() its latency.
   void completed(OperationId operation, Time end, std::size_t bucket) {
     const std::size_t i = row_of(end) * operations_ + operation.index();
     ++cells_[i].completed;
     ++latencies_[i * kBuckets + bucket / kMerged];
   }
   void failed(OperationId operation, Time end) { ++cell(row_of(end), operation).failed; }
-  /// Notes requests that began at `start` and still wait when the run ends, `age` later.
+  /// Records requests that started at `start` and are still in flight at the end of the run, `age`
+  /// later.
   void add_in_flight(OperationId operation, Time start, Duration age, std::uint64_t requests) {
     open_.push_back({start, operation, latency_buckets::of(age) / kMerged, requests});
   }
-  /// Adds the largest and the mean utilisation of all nodes over the time [from, to), which must
-  /// lie within one row.
+  /// Records the maximum and mean CPU utilization across nodes for [from, to), which must lie
+  /// within one row.
   void utilisation(Time from, Time to, double largest, double mean);
 
-  /// Completes the counts of a run that leaves out time. A row of which nothing was simulated gets
-  /// the expected requests, and has no latencies. Requests in flight stay as many.
+  /// Scales the counts of a sampled run up to the full run. A row that was skipped entirely gets
+  /// the expected request count and no latencies. In-flight counts are preserved.
   void extrapolate(const SimulatedPartOf& part_of);
 
   Duration interval() const { return interval_; }
@@ -71,16 +71,16 @@ class Timeline {
     return cells_[row * operations_ + operation.index()];
   }
   /// A latency percentile of the requests that ended in rows [first, last). Failed requests count
-  /// as infinitely slow, so the result is kForever if it falls on one of them. So do requests that
-  /// began in these rows and still waited when the run ended, if they had waited for longer than
-  /// any completed one took. nullopt if there are no requests of either kind.
+  /// as infinitely slow, and the result is kForever if the rank falls among them. So do requests
+  /// that started in these rows, were still in flight at the end of the run and were older than
+  /// every completed latency. Returns nullopt if there are no such requests.
   std::optional<Duration> percentile(std::size_t first, std::size_t last, OperationId operation,
                                      double q) const;
   /// The percentile over the requests of all operations.
   std::optional<Duration> percentile(std::size_t first, std::size_t last, double q) const;
-  /// The largest utilisation of any node that was reported for this row; nullopt if none was.
+  /// The maximum CPU utilization of any node in this row; nullopt if none was recorded.
   std::optional<double> largest_utilisation(std::size_t row) const;
-  /// The mean utilisation of all nodes in this row, in which longer spans of time count more.
+  /// The time-weighted mean CPU utilization of all nodes in this row.
   std::optional<double> mean_utilisation(std::size_t row) const;
 
   // Compatibility aliases.
@@ -115,21 +115,20 @@ class Timeline {
   Duration interval_;
   std::size_t max_rows_;
   std::size_t used_{};
-  // The row of the last event, and the time that it covers. The next event is mostly in the same
-  // one.
+  // Cache of the last event's row and its time range; the next event usually hits it.
   Time row_first_{};
   Time row_end_{};
   std::size_t row_{};
-  std::vector<Cell> cells_;                   ///< what happened, by row and then by operation
+  std::vector<Cell> cells_;                   ///< request counts, by row and operation
   std::vector<std::uint32_t> latencies_;      ///< counts of latencies, by row, operation and bucket
-  std::vector<RowUtilization> utilizations_;  ///< the utilisation of nodes in each row
+  std::vector<RowUtilization> utilizations_;  ///< by row
   struct Open {
     Time start{};
     OperationId operation{};
-    std::size_t bucket{};  ///< of the age
+    std::size_t bucket{};  ///< latency bucket of the age
     std::uint64_t requests{};
   };
-  std::vector<Open> open_;  ///< the requests that still waited when the run ended
+  std::vector<Open> open_;  ///< requests in flight at the end of the run
 };
 
 }  // namespace shardsim

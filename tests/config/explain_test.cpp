@@ -1,5 +1,4 @@
-// Goal: the explanation has every setting once, and reading the resolved config gives the same
-// values again, whatever they are.
+// Goal: `explain` lists every setting once, and any resolved config round-trips through the reader.
 
 #include "sim/config/explain.h"
 

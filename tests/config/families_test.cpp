@@ -1,5 +1,5 @@
-// Goal: lists of members of a family, and settings that exist only for some choices, are read,
-// resolved, explained, and in the schema.
+// Goal: lists of tagged unions (Fields::families) and conditional settings (Fields::only_where) are
+// parsed, resolved, explained and included in the schema.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::array<Option, 2> kMembers{{{"ring", "points"}, {"jump", "no points"}}};
 
-/// A list of rings and jumps under "all"; "only" exists where `here`.
+/// A list of "ring" and "jump" alternatives under "all". The setting "only" exists if `here` is
+/// true.
 struct Families {
   bool here{true};
   std::vector<std::size_t> chosen{1};

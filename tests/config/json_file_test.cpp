@@ -1,5 +1,5 @@
-// Goal: each value has its line, numbers keep all their digits, and a syntax error is reported with
-// its place and the correction.
+// Goal: each value records its line, numbers keep all their digits, and a syntax error is reported
+// with its location and a fix.
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,6 +1,5 @@
-// Goal: the suggested name is the one with the least edit distance, and names that are too far are
-// not suggested. Method: a slow implementation that follows the definition gives the same
-// distances.
+// Goal: the suggestion is the name with the smallest edit distance, and distant names are not
+// suggested. Method: comparison with a naive recursive implementation.
 
 #include "sim/config/nearest.h"
 

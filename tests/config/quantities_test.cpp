@@ -1,5 +1,5 @@
-// Goal: a value with a unit is read exactly, or refused with what is allowed. Printed values read
-// back as the same value.
+// Goal: a value with a unit is parsed exactly, or rejected with a message that says what is
+// allowed. Formatted values round-trip.
 
 #include "sim/config/quantities.h"
 
@@ -268,7 +268,7 @@ TEST(Printing, ChoosesMostReadableUnit) {
             R"({"uniform": ["1KiB", "4KiB"]})");
 }
 
-/// Any double that a field may hold: all magnitudes alike.
+/// Positive doubles whose binary exponent is uniformly distributed.
 rc::Gen<double> positive_real() {
   return rc::gen::map(rc::gen::pair(rc::gen::arbitrary<std::uint64_t>(), rc::gen::inRange(-40, 40)),
                       [](const std::pair<std::uint64_t, int>& p) {
@@ -276,7 +276,7 @@ rc::Gen<double> positive_real() {
                         return std::ldexp(x, p.second);
                       });
 }
-/// Whole numbers of all magnitudes, round ones among them.
+/// Integers of all magnitudes, including multiples of common units.
 rc::Gen<std::int64_t> any_magnitude_integer() {
   return rc::gen::map(rc::gen::tuple(rc::gen::arbitrary<std::uint64_t>(), rc::gen::inRange(1, 64),
                                      rc::gen::element<std::int64_t>(1, 1000, 1024, 60'000'000'000)),

@@ -1,5 +1,6 @@
-// Goal: the reader fills a struct from a config and reports the origin of each value. All errors
-// are reported at once, in full, and leave the defaults. Settings without effect are reported, too.
+// Goal: the reader fills a struct from a config and reports the origin of each value. It reports
+// all errors at once, invalid fields keep their defaults, and settings without effect give
+// warnings.
 
 #include "sim/config/reader.h"
 
@@ -126,7 +127,7 @@ struct BadConfig {
 TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
   const std::string whole = " is not a whole number such as 1000, \"10k\" or \"1G\"; ";
   const std::vector<BadConfig> table{
-      // Names.
+      // Unknown keys.
       {R"({"noodes": 1})",
        {R"(c.json:1: /noodes: there is no such setting; did you mean "nodes"?)"}},
       {R"({"zebra": 1})", {"c.json:1: /zebra: there is no such setting"}},
@@ -138,7 +139,7 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
        {"c.json:1: /disk/$schema: there is no such setting; there are size, seek"}},
       {"{\n\"disk\":\n{\"siez\":\n1}}",
        {R"(c.json:4: /disk/siez: there is no such setting; did you mean "size"?)"}},
-      // Kinds.
+      // Wrong types.
       {R"({"on": 1})", {"c.json:1: /on: 1 is not true or false"}},
       {R"({"on": "true"})",
        {R"(c.json:1: /on: "true" is not true or false, which stand without quotes)"}},
@@ -190,7 +191,7 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
        {"c.json:1: /events/0/factor: 0 is out of range; above 0 and at most 100"}},
       {"{\"events\": [{\"add\": 1},\n{\"crash\": [1,\n1000]}]}",
        {"c.json:3: /events/1/crash/1: 1000 is out of range; 0 to 999"}},
-      // Words.
+      // Enums and alternatives.
       {R"({"colour": "gren"})",
        {R"(c.json:1: /colour: there is no "gren"; one of "red", "green", "blue"; did you mean "green"?)"}},
       {R"({"placement": "rign"})",
@@ -216,23 +217,23 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
       {R"({"mix": {"get": -1}})", {"c.json:1: /mix/get: -1 is out of range; at least 0"}},
       {R"({"mix": {"get": "nan"}})",
        {R"(c.json:1: /mix/get: "nan" is not a number such as 0.99, 1000 or "10k")"}},
-      // Contradictions.
+      // Cross-field conflicts.
       {R"({"keys": 5})", {"c.json:1: /keys: fewer keys than nodes; at least one for each"}},
       {"{\n\"trace\": {}}", {"c.json:2: /trace/file: name the file that has the trace"}},
       {"{\"events\": [\n{\"at\": \"1s\"}]}",
        {"c.json:2: /events/0/at: the event does nothing; crash or add"}},
-      // A field with an error keeps its default, which contradicts nothing.
+      // An invalid field keeps its default and causes no cross-field error.
       {R"({"nodes": "ten", "keys": 5})", {"c.json:1: /nodes: \"ten\"" + whole + "1 to 1000000"}},
       {R"({"events": [{"crash": [-1]}]})",
        {"c.json:1: /events/0/crash/0: -1" + whole + "0 to 999"}},
-      // While the chosen member is unknown, its settings can't be judged.
+      // If the selected alternative is invalid, settings of other alternatives give no warning.
       {R"({"placement": {"strategy": "rign", "virtual_nodes": 5, "order": "x", "zebra": 1}})",
        {R"(c.json:1: /placement/strategy: there is no "rign"; one of "ring", "jump", "range"; did you mean "ring"?)",
         "c.json:1: /placement/zebra: there is no such setting; there are strategy, "
         "virtual_nodes"}},
       {R"({"placement": {"strategy": "jump", "ordr": "x"}})",
        {R"(c.json:1: /placement/ordr: there is no such setting; did you mean "order"?)"}},
-      // All at once, in the order of the fields.
+      // Several errors are reported together, in field order.
       {"{\"ratio\": 2,\n\"nodes\": 0,\n\"colour\": \"pink\",\n\"x\": 1}",
        {"c.json:2: /nodes: 0 is out of range; 1 to 1000000",
         "c.json:1: /ratio: 2 is out of range; 0 to 1",
@@ -281,7 +282,7 @@ TEST(Reader, WarnsAboutSettingsWithoutEffect) {
   EXPECT_EQ(warnings_of(R"({"nodes": 1})"), std::vector<std::string>{}) << "only what the user set";
 }
 
-/// A struct that a free function describes, as in programs for earlier versions.
+/// A struct described by a free function, the compatibility form of describe().
 struct FreeFunctionSettings {
   std::uint32_t hands{64};
 };

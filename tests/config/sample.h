@@ -11,7 +11,7 @@
 
 namespace shardsim::sample {
 
-// A config with every kind of field, with contradictions and with settings that may have no effect.
+// A config with every field type, cross-field checks, and settings that can be without effect.
 
 enum class Colour : std::uint8_t { red, green, blue };
 inline constexpr std::array<Option, 3> kColours{

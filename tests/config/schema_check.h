@@ -6,9 +6,9 @@
 
 namespace shardsim {
 
-/// Checks a value against a JSON Schema; the text says why it does not fit and is empty where it
-/// does. Only the keywords of our schemas are known. Any other keyword is a failure, since a check
-/// that skips keywords proves nothing.
+/// Validates a value against a JSON Schema. Returns the first violation, or an empty string if the
+/// value is valid. Supports only the keywords that shardsim's schemas use; any other keyword is a
+/// failure, so that none is silently skipped.
 inline std::string misfit(const nlohmann::json& schema, const nlohmann::json& value,
                           const std::string& at = "") {
   if (schema.is_boolean()) return schema.get<bool>() ? "" : at + ": nothing fits";

@@ -1,5 +1,5 @@
-// Goal: the schema accepts what the reader accepts, and refuses what the reader refuses, as far as
-// a schema can. It has the meaning and the default of every setting.
+// Goal: the schema accepts and rejects the same configs as the reader, as far as JSON Schema can
+// express the rules. It has the description and default of every setting.
 
 #include "sim/config/schema.h"
 

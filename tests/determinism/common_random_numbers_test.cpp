@@ -1,8 +1,7 @@
-// Goal: strategies that are compared under one seed meet the same requests (arrival instants, keys,
-// sizes, operations, zones), and each replica of a request the same service demand, whatever else
-// the strategies do. Method: whole runs with the store's entrance watched: what clients send there
-// first, and by how much each node's busy time grows from one request to the next where requests
-// are too far apart to overlap.
+// Goal: common random numbers. Strategies compared under one seed receive identical requests
+// (arrival times, keys, sizes, operations, zones), and each replica of a request draws the same
+// service time. Method: full runs with a wrapper around the store, which records first attempts
+// and, where requests are too far apart to overlap, each node's busy time per request.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -20,17 +19,18 @@
 namespace shardsim {
 namespace {
 
-/// What came to the store's entrance, of one run.
+/// What the store wrapper observed in one run.
 struct SeenRun {
-  std::vector<Request> requests;  ///< as their first attempts brought them
+  std::vector<Request> requests;  ///< recorded at their first attempt
   std::vector<Time> sent;         ///< when each first attempt left its client
   std::uint64_t retries{};
-  /// Busy time of each node that worked since the request before, ascending: for requests that do
-  /// not overlap, the demands of the request before at its coordinator and replicas.
+  /// For each request: the nonzero busy time increments of nodes since the previous request,
+  /// ascending. If requests do not overlap, these are the previous request's service times at its
+  /// coordinator and replicas.
   std::vector<std::vector<std::int64_t>> demands;
   std::string metrics;
 };
-SeenRun* seen = nullptr;  // of the run that is going on
+SeenRun* seen = nullptr;  // the current run
 
 class WatchedStore final : public System {
  public:
@@ -101,7 +101,7 @@ void expect_same_requests(const SeenRun& a, const SeenRun& b) {
   }
 }
 
-// Hot keys past what their nodes can do: time-outs and retries differ from strategy to strategy.
+// Hot keys overload their nodes, so timeouts and retries differ between strategies.
 constexpr const char* kBusy = R"({
   "name": "busy", "duration": "2s",
   "cluster": { "nodes": 8, "node": { "servers": 2, "queue": 100 }, "network": { "loss": 0.001 } },
@@ -112,7 +112,7 @@ constexpr const char* kBusy = R"({
                 "value_size": { "lognormal": { "mean": "1KiB", "cv": 1.5 } } },
   "clients": { "timeout": "20ms", "retries": 2, "backoff": "2ms" }
 })";
-// A request every 50 ms: each is over before the next one comes.
+// One request every 50 ms, so that requests never overlap.
 constexpr const char* kIdle = R"({
   "name": "idle", "duration": "100s",
   "cluster": { "nodes": 8 },
@@ -165,7 +165,7 @@ TEST(CommonRandomNumbers, QuorumReadServiceTimesAreSubsetOfReadAll) {
 }
 
 TEST(CommonRandomNumbers, ReplicasDrawDistinctServiceTimesAfterLeaderChange) {
-  // Node 0 was down: groups that it led have another leader since, and it follows.
+  // After node 0 crashes, its groups elect new leaders and it rejoins as a follower.
   const SeenRun run =
       watch(kIdle, {"store.replication.scheme=raft", "cluster.node.service.coordinate=0",
                     R"(events=[{"at": "1s", "crash": [0], "for": "5s"}])"});

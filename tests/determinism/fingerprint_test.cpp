@@ -1,11 +1,11 @@
-// Goal: the same config and seed give the same `metrics`, byte for byte, with every compiler,
-// optimisation level and processor. Method: the test runs every shipped config for a short time,
-// and one config with failures, moves, lost messages and slow nodes. It compares hashes of the
-// results with fingerprints.txt. tests/run --all does this with g++, with clang, and
-// without FMA. After a change of the model, write the file anew:
+// Goal: the same config and seed give bit-identical `metrics` with every compiler, optimization
+// level and processor. Method: run every built-in scenario briefly, plus one config with failures,
+// rebalancing, message loss and slow nodes, and compare hashes of the results with
+// fingerprints.txt. tests/run --all does this with g++, with clang, and without FMA. After a model
+// change, regenerate the file:
 //   SHARDSIM_WRITE_FINGERPRINTS=1 build/release/tests/determinism_test
 //   --gtest_filter='Fingerprint*'
-// and raise the model version as the test ModelVersion says.
+// and raise the model version as the ModelVersion test describes.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <xxhash.h>
@@ -66,7 +66,8 @@ std::map<std::string, std::string> fingerprints(
   return found;
 }
 
-/// The configs of every system; those of the lab and its gallery have no simulated time.
+/// The built-in scenarios of all systems. The lab and gallery configs are excluded, since they
+/// simulate no time.
 std::vector<std::filesystem::path> configs_of_systems() {
   std::vector<std::filesystem::path> files;
   for (const SystemKind* system : built_in().systems) {
@@ -131,7 +132,7 @@ const std::map<std::string, std::vector<std::string>> kShortened{
     {"ycsb_f", {"duration=6s"}},
     {"zone_outage", {"duration=9s"}}};
 
-/// The fingerprints of every `step`-th ready config, and of the two above.
+/// The fingerprints of every `step`-th built-in scenario and of the two inline configs above.
 std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step) {
   std::vector<std::pair<std::string, ConfigFile>> configs;
   std::vector<std::filesystem::path> files = configs_of_systems();
@@ -162,7 +163,7 @@ TEST(FingerprintSlow, OfEveryBuiltInScenarioMatchesStoredHash) {
   EXPECT_EQ(found, stored_fingerprints());
 }
 
-// Builds with a sanitizer are slow, and run still fewer configs.
+// Sanitizer builds are slow, so they set SHARDSIM_EVERY_NTH_CONFIG to run fewer configs.
 TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
   const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
   const std::map<std::string, std::string> found =

@@ -1,6 +1,6 @@
-// Goal: results of two models are never taken for results of one. Method: model_versions.txt has a
-// line for each model version with the XXH64 of the fingerprints.txt that the version gave. The
-// last line must be that of kModelVersion and of fingerprints.txt as it is.
+// Goal: every change of results bumps the model version, so that results of different models are
+// never mixed. Method: model_versions.txt has one line per model version with the XXH64 of its
+// fingerprints.txt. The last line must match kModelVersion and the current fingerprints.txt.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-// Goal: no placement is better than the bound `best`, and one reaches it if loads divide evenly.
-// Method: every placement of small cases is tried; others are compared with closed forms.
+// Goal: no placement beats imbalance_lower_bound(), and the bound is tight if loads divide evenly.
+// Method: exhaustive search for small cases, and closed forms for the others.
 #include "sim/metrics/best.h"
 
 #include <gtest/gtest.h>
@@ -23,8 +23,8 @@ Popularity single_keys(std::vector<double> loads) {
   return p;
 }
 
-// Whether copies on this set of nodes, one bit each, obey the rules: no rack or zone has two copies
-// more than another one that has a further node.
+// Whether the node bitmask `set` is a valid replica set: no failure domain has two more replicas
+// than another domain that has a spare node.
 bool satisfies_constraints(std::uint32_t set, std::size_t nodes, const ReplicaConstraints& rules) {
   if (static_cast<std::size_t>(__builtin_popcount(set)) != rules.copies) return false;
   if (rules.places.empty()) return true;
@@ -43,7 +43,7 @@ bool satisfies_constraints(std::uint32_t set, std::size_t nodes, const ReplicaCo
   return true;
 }
 
-// The smallest maximum over the mean among all placements that obey the rules.
+// The minimum max/mean over all placements that satisfy the constraints.
 double brute_force(std::vector<double> keys, const std::vector<double>& weights,
                    const ReplicaConstraints& rules) {
   std::ranges::sort(keys, std::greater{});
@@ -59,7 +59,7 @@ double brute_force(std::vector<double> keys, const std::vector<double>& weights,
     for (std::size_t first = 0; first < n; ++first) {
       if (((set >> first) & 1u) == 0) continue;
       choices.push_back({set, first});
-      if (rules.first_alone == 0) break;  // it does not matter which copy is the first
+      if (rules.first_alone == 0) break;  // the choice of the first replica is irrelevant
     }
   }
   std::vector<double> loads(n);
@@ -138,7 +138,7 @@ TEST(Best, LowerBoundNeverExceedsBruteForceOptimum) {
   }
 }
 
-// Each node's even part of the load is cut into keys, so a perfect placement exists.
+// Each node's ideal load is split into keys, so a perfect placement exists.
 TEST(Best, LowerBoundIsOneIfPerfectPlacementExists) {
   Draws draw;
   for (int i = 0; i < 1000; ++i) {
@@ -177,27 +177,27 @@ TEST(Best, UniformKeysBoundIsCeilingOfReplicasPerNode) {
 }
 
 TEST(Best, LowerBoundAllowsOneReplicaPerNode) {
-  // With three copies on three nodes, each node has every key, whatever its weight.
+  // With RF 3 on three nodes, each node has every key, whatever its weight.
   const std::vector<double> weights{1, 2, 3};
   EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(1e6), weights, {.copies = 3}), 2, 1e-9);
-  // With two copies, no node can take more than half of the load, whatever its weight.
+  // With RF 2, no node can take more than half of the load, whatever its weight.
   const std::vector<double> uneven{10, 1, 1};
   EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(1e6), uneven, {.copies = 2}),
               0.5 * 12 / 2, 1e-6);
 }
 
-// There are three copies in three zones, one of which has a single node. That node has every key:
-// 5/3 of the mean of five nodes. With two copies it has only what the larger zones can't take.
+// RF 3 in three zones, one of which has a single node. That node has every key, which is 5/3 of the
+// mean over five nodes. With RF 2 it takes only what the larger zones cannot.
 TEST(Best, LowerBoundAccountsForUnequalZones) {
   const std::vector<double> five(5, 1.0);
   const std::vector<std::uint32_t> zones{0, 1, 2, 0, 1};
   const Popularity keys = uniform_key_popularity(1e6);
   EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 3, .places = zones}), 5.0 / 3, 1e-6);
   EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 2, .places = zones}), 1, 1e-6);
-  // If followers do nothing, each node can lead its part of the keys.
+  // If only leaders have load, each node can lead an equal share of the keys.
   EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 3, .places = zones, .first_alone = 1}),
               1, 1e-5);
-  // With four copies in three zones, one zone has two of them.
+  // With RF 4 in three zones, one zone has two replicas.
   EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 4, .places = zones}), 5.0 / 4, 1e-6);
 }
 

@@ -1,6 +1,6 @@
-// Goal: `chance` is the mean imbalance of an ideal hash. Method: a thousand hashes place each key
-// one by one, with draws of their own. The two means may differ by 4.9 standard errors, which
-// happens by chance in 1e-6 of the runs.
+// Goal: random_hash_imbalance() estimates the mean imbalance of an ideal hash. Method: a reference
+// places every key individually under 1,000 independent hashes. The two means may differ by 4.9
+// standard errors, a false positive rate of 1e-6.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -20,9 +20,8 @@ struct Mean {
   double standard_error{};
 };
 
-// The nodes of a key's copies, taken literally from the rules. All nodes are put into a random
-// order, drawn by weight. Then in each round the first nodes of that order are taken, at most one
-// from each rack or zone.
+// Reference replica selection. `order` is a weighted random permutation of the nodes. Each round
+// takes nodes in that order, at most one per failure domain.
 std::vector<std::size_t> spread_over_domains(const std::vector<std::size_t>& order,
                                              const ReplicaConstraints& rules) {
   if (rules.places.empty()) return order;
@@ -202,7 +201,8 @@ TEST(Chance, EstimateMatchesAThousandIdealHashes) {
   }
 }
 
-// partitioning tables: one choice, K / n keys a node (Boost.Math, exact to the digits).
+// Expected max/mean for single-choice balls into bins, with K / n keys per node (computed with
+// Boost.Math, exact to the digits shown).
 TEST(Chance, MatchesExpectedMaxLoadOfBallsInBins) {
   struct Row {
     double keys_a_node;
@@ -225,8 +225,8 @@ TEST(Chance, RandomHashEstimateIsDeterministicPerSeed) {
             random_hash_imbalance(p, nodes, {.copies = 2}, 6).mean);
 }
 
-// Each question differs from the first one in a single part. All are asked twice, and once in a
-// thread of their own, which remembers nothing.
+// Each case differs from the first in one argument. Each is computed twice in this thread and
+// compared with a new thread, whose cache is empty.
 TEST(Chance, CacheKeyCoversEveryArgument) {
   struct Arguments {
     std::string name{"first"};

@@ -14,7 +14,7 @@ namespace shardsim {
 namespace {
 
 Key key(std::uint64_t i) {
-  // Some hashes have equal low bits, so that look-ups collide.
+  // Some hashes have equal low bits, so that lookups collide.
   return {.hash = i % 3 == 0 ? i << 40 : i * 0x9e3779b97f4a7c15u, .position = i};
 }
 

@@ -1,5 +1,5 @@
-// Goal: percentiles are within 1% of the exact ones, and counts, sums and parts are exact. Method:
-// comparison with sorted lists of all latencies.
+// Goal: percentiles are within 1% of the exact ones, and counts, sums and the latency breakdown are
+// exact. Method: comparison with sorted lists of all latencies.
 #include "sim/metrics/histogram.h"
 
 #include <gtest/gtest.h>

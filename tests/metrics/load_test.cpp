@@ -1,5 +1,5 @@
-// Goal: the figures of Imbalance agree with their definitions. Method: the definitions, computed
-// literally over all pairs of nodes, and closed forms.
+// Goal: the statistics in Imbalance match their definitions. Method: direct computation over all
+// pairs of nodes, and closed forms.
 #include "sim/metrics/load.h"
 
 #include <gtest/gtest.h>
@@ -88,7 +88,7 @@ TEST(Imbalance, IsNanWithoutLoad) {
   EXPECT_TRUE(std::isnan(imbalance(std::vector<double>{}).max_over_mean));
   EXPECT_TRUE(std::isnan(imbalance(std::vector<double>{0, 0}).max_over_mean));
   EXPECT_EQ(imbalance(std::vector<double>{0, 0}).mean, 0);
-  // A node of weight 0 is no member, and does not count.
+  // A node of weight 0 is ignored.
   const std::vector<double> loads{1, 9};
   const std::vector<double> weights{1, 0};
   EXPECT_DOUBLE_EQ(imbalance(loads, weights).max_over_mean, 1);

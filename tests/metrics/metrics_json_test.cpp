@@ -1,5 +1,5 @@
-// Goal: the JSON of a run's metrics is complete and small, the same for the same run, and valid by
-// its schema. Method: synthetic runs, checked with a small validator of the schema's keywords.
+// Goal: the metrics JSON is complete, small, deterministic and valid against its schema. Method:
+// synthetic runs, checked with a minimal JSON Schema validator.
 #include "sim/metrics/metrics_json.h"
 
 #include <gtest/gtest.h>
@@ -173,7 +173,7 @@ TEST(MetricsJson, UnfinishedRebalanceHasInfiniteDuration) {
     const Json m = Json::parse(metrics_json(r.input))["rebalance"];
     return std::pair{m["duration_s"], m["operations"].back()["duration_s"]};
   };
-  // The run ends at 60 s, and the first one took 5 s.
+  // The run ends at 60 s, and the first rebalance took 5 s.
   r.input.system.rebalances.push_back({.cause = "node 4 joined", .start = Time{57s}});
   EXPECT_EQ(durations(), (std::pair{Json(8), Json("Infinity")})) << "it may still be as fast";
   r.input.system.rebalances.back().start = Time{50s};

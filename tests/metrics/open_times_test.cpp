@@ -1,5 +1,6 @@
-// Goal: what has not ended counts as longer than its age, and as never where too much is open.
-// Method: published survival tables, brute force over single times, and the plain histogram.
+// Goal: in-flight work is treated as right-censored, and heavy censoring gives infinite
+// percentiles. Method: comparison with published survival tables, a brute-force estimator and the
+// plain histogram.
 #include "sim/metrics/open_times.h"
 
 #include <gtest/gtest.h>
@@ -29,7 +30,7 @@ Ages ages_of(const std::vector<int>& ns) {
   return all;
 }
 
-/// A row of a survival table: how large a part takes longer than `time`.
+/// A row of a survival table: the fraction that takes longer than `time`.
 struct Row {
   int time;
   double survival;
@@ -91,12 +92,12 @@ TEST(KaplanMeier, OverloadGivesInfiniteP99) {
   }
 }
 
-/// Some times in ascending order, and whether each had ended.
+/// Durations in ascending order, each with true if completed and false if censored.
 using Times = std::vector<std::pair<int, bool>>;
 
-/// The share that takes longer than `t`, as the product of the estimator's definition, with one
-/// factor for each single time. It ends where a time that ended would stand for more than
-/// four, unless fewer than ten are left.
+/// The survival function at `t` by the product-limit definition, with one factor per observation.
+/// Stops where the weight of a completed observation would exceed four, unless fewer than ten are
+/// at risk.
 double reference_survival(int t, const Times& times, std::size_t failed) {
   const auto all = static_cast<double>(times.size() + failed);
   double share = 1;
@@ -114,7 +115,7 @@ RC_GTEST_PROP(KaplanMeier, MatchesProductLimitDefinition, ()) {
       rc::gen::pair(rc::gen::inRange(0, 256), rc::gen::arbitrary<bool>()));
   const auto failed = static_cast<std::size_t>(*rc::gen::inRange(0, 4));
   RC_PRE(!times.empty());
-  // Of equal times, those that ended come first.
+  // On ties, completed observations sort before censored ones.
   std::ranges::sort(times, {}, [](const auto& t) { return std::pair{t.first, !t.second}; });
   Histogram ended;
   Ages open;
@@ -131,7 +132,7 @@ RC_GTEST_PROP(KaplanMeier, MatchesProductLimitDefinition, ()) {
   for (int t = 0; t < 256; ++t) {
     const double survival = reference_survival(t, times, failed);
     mean += (before - survival) * t;
-    // Where a step of the curve is as high as the percentile, rounding decides.
+    // Query the middle of each step, since rounding decides at its edges.
     if (before - survival > 1e-9) {
       RC_ASSERT(estimate.percentile(1 - (before + survival) / 2) == Duration{t});
     }
@@ -145,7 +146,8 @@ RC_GTEST_PROP(KaplanMeier, MatchesProductLimitDefinition, ()) {
     RC_ASSERT(estimate.longest() == ended.max());
     RC_ASSERT(std::abs(estimate.mean_ns() - mean) < 1e-6);
   }
-  // More than its share has been open for longer than anything that ended took.
+  // The q quantile is infinite if more than 1 - q of the observations are censored beyond the
+  // longest completed one.
   const auto stuck = std::ranges::count_if(
       open, [&](const auto& o) { return ended.count() == 0 || o.at_least > ended.max(); });
   for (const double q : {0.5, 0.9, 0.99}) {

@@ -1,6 +1,6 @@
-// Goal: the recorder counts the requests of the measured window, its check of Little's law holds,
-// and it allocates nothing. Method: randomly interleaved requests are compared with plain counts;
-// wrong orders of events must abort.
+// Goal: the recorder counts the requests of the measurement window, satisfies Little's law and
+// allocates nothing. Method: randomly interleaved requests are compared with simple counters;
+// out-of-order events must abort.
 #include "sim/metrics/recorder.h"
 
 #include <gtest/gtest.h>

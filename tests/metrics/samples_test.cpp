@@ -1,6 +1,6 @@
-// Goal: samples add up to what they stand for, and their stated errors are right. Method: samples
-// whose latencies are known numbers or independent draws; counters of skipped time against
-// multiplication.
+// Goal: weighted samples add up to the full-run totals, and their confidence intervals have the
+// stated coverage. Method: samples with known or independently drawn latencies; extrapolated
+// counters are compared with direct multiplication.
 #include "sim/metrics/samples.h"
 
 #include <gtest/gtest.h>
@@ -52,8 +52,8 @@ TEST(SampleSums, RoundTotalRatherThanEachBucket) {
   EXPECT_EQ(all.all().operations[0].completed(), 1400U);
 }
 
-// 200 times 40 samples of 500 exponential latencies: the interval of 95% has the true percentile in
-// 190 cases on average, and in fewer than 176 with a probability of 1e-4.
+// 200 trials of 40 samples with 500 exponential latencies each. The 95% confidence interval covers
+// the true percentile in 190 trials on average, and in fewer than 176 with probability 1e-4.
 TEST(SampleErrors, IntervalCoversTruePercentile) {
   const RandomStream stream{1, Purpose::service};
   std::uint64_t draw = 0;
@@ -78,9 +78,9 @@ TEST(SampleErrors, IntervalCoversTruePercentile) {
   EXPECT_GE(covered, 176);
 }
 
-// 200 pairs of spans with the same load, each simulated from its beginning to its end: the interval
-// of one has the percentile of the other in some 186 cases (20 parts tell a variance to within a
-// third), and in fewer than 165 with a probability below 1e-5.
+// 200 pairs of fully simulated spans with the same load. The confidence interval of one covers the
+// percentile of the other in about 186 pairs (20 segments estimate a variance to within a third),
+// and in fewer than 165 with probability below 1e-5.
 TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
   const RandomStream stream{2, Purpose::service};
   std::uint64_t draw = 0;
@@ -113,9 +113,9 @@ TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
   EXPECT_GE(covered, 165);
 }
 
-// Of 70 requests half of all runs see none that is slower than the p99, so nothing bounds it from
-// above. All samples are alike here, and still tell no more than 70 draws can: the p90 lies between
-// the p83 and the p97 of what was seen (0.9 ± 1.96 * sqrt(0.09 / 70)).
+// With 70 requests, half of all runs see none above the true p99, so its interval has no upper
+// bound. The samples are identical here, but the error is still that of 70 draws: the p90 lies
+// between the observed p83 and p97 (0.9 ± 1.96 * sqrt(0.09 / 70)).
 TEST(SampleErrors, AreNoSmallerThanOrderStatisticsAllow) {
   Samples all{1};
   for (int s = 0; s < 7; ++s) {
@@ -152,7 +152,7 @@ TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
   load.go_on(all, 0.5);
   EXPECT_EQ(node.requests, 115U);
   EXPECT_EQ(node.busy_ns, 1750);
-  node.busy_ns = 9000;  // data has moved
+  node.busy_ns = 9000;  // extra work from rebalancing
   load.go_on(all, 3);
   EXPECT_EQ(node.requests, 140U);
   EXPECT_EQ(node.busy_ns, 9000);

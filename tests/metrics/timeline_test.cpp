@@ -1,5 +1,5 @@
-// Goal: a timeline or heat map whose interval has doubled is the same as one with the wider
-// interval from the start. Method: both kinds get the same events; some sums are computed by hand.
+// Goal: a timeline or heat map whose interval has doubled equals one recorded at the wider interval
+// from the start. Method: both receive the same events; some sums are checked against known values.
 #include "sim/metrics/timeline.h"
 
 #include <gtest/gtest.h>
@@ -86,7 +86,7 @@ TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
   const OperationId get{0};
   Timeline t(1, 1s, 4);
   for (int i = 0; i < 98; ++i) t.completed(get, Time{500ms}, latency_buckets::of(10ms));
-  t.add_in_flight(get, Time{600ms}, 5ms, 1000);  // on their way
+  t.add_in_flight(get, Time{600ms}, 5ms, 1000);  // recently started
   EXPECT_LT(t.percentile(0, 1, get, 0.99), 11ms);
   t.add_in_flight(get, Time{600ms}, 1400ms, 2);
   EXPECT_EQ(t.percentile(0, 1, get, 0.99), kForever);
@@ -125,7 +125,7 @@ RC_GTEST_PROP(Heatmap, MergingColumnsEqualsRecordingAtWiderColumns, ()) {
 }
 
 TEST(Heatmap, RowsSplitSampledKeysEvenly) {
-  // Keys that are digits as text are all in a small part of the positions.
+  // Numeric string keys occupy only a small range of the key positions.
   std::vector<std::uint64_t> sample;
   for (std::uint64_t i = 0; i < 1000; ++i) sample.push_back((std::uint64_t{'0'} << 56) + i * i);
   Heatmap map(10, 2, Duration{10}, sample);
