@@ -56,7 +56,7 @@ inline constexpr std::size_t kPriorities = 4;
 /// point to it, so it is kept small.
 struct JobContext {
   static constexpr std::uint32_t kNoTie = UINT32_MAX;
-  static constexpr std::uint8_t kMostTraced = 63;
+  static constexpr std::uint8_t kMaxTraced = 63;
 
   Time deadline{kNever};  ///< when the client gives up the attempt
   /// Number of the pair of hedged attempts to which the attempt belongs; see Ties.
@@ -66,9 +66,11 @@ struct JobContext {
   bool second : 1 {false};      ///< whether the attempt is the hedge of its pair
   bool claims : 1 {false};      ///< whether the node that starts the job cancels the other attempt
   std::uint8_t traced : 6 {0};  ///< number of the request in the SpanLog; 0: it is not traced
+
+  // Compatibility aliases.
+  static constexpr std::uint8_t kMostTraced = kMaxTraced;
 };
 static_assert(sizeof(JobContext) == 16);
-using Terms = JobContext;  ///< the earlier name
 
 /// Why a request failed.
 enum class Failure : std::uint8_t {
@@ -135,7 +137,7 @@ class CircuitBreakers;
 /// One sending of a request. A client sends it again, as a retry or as a hedge, where an answer is
 /// missing or late.
 struct Attempt {
-  static constexpr std::uint32_t kMostParts = 128;
+  static constexpr std::uint32_t kMaxParts = 128;
 
   Request request{};
   /// 0 for the first attempt, then retries; a hedge has the number of the attempt that it doubles.
@@ -153,11 +155,13 @@ struct Attempt {
   const CircuitBreakers* breakers{};
 
   /// Whether some nodes must not be asked, or only if there is no other, although they are up.
-  bool picky() const { return avoid != kNoNode || failed != kNoNode || breakers != nullptr; }
+  bool has_node_restrictions() const {
+    return avoid != kNoNode || failed != kNoNode || breakers != nullptr;
+  }
 
   /// A number that no other attempt of the request has: neither a retry, a hedge nor a part.
   std::uint16_t name() const {
-    static_assert(kMostParts <= 1u << 7);
+    static_assert(kMaxParts <= 1u << 7);
     return static_cast<std::uint16_t>((context.second ? 1u << 15 : 0u) | (unsigned{part} << 8) |
                                       number);
   }
@@ -172,6 +176,10 @@ struct Attempt {
             .attempt = name(),
             .replica = replica};
   }
+
+  // Compatibility aliases.
+  static constexpr std::uint32_t kMostParts = kMaxParts;
+  bool picky() const { return has_node_restrictions(); }
 };
 
 /// What the latency of a request is made of; the parts add up to it exactly.
@@ -194,5 +202,8 @@ struct LatencyParts {
 inline Reply::Parts::operator LatencyParts() const {
   return {.network = network, .queue = queue, .service = service, .straggler = straggler};
 }
+
+// Compatibility aliases.
+using Terms = JobContext;
 
 }  // namespace shardsim

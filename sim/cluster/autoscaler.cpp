@@ -11,18 +11,18 @@ Autoscaler::Autoscaler(Cluster& cluster, Incidents& incidents)
 void Autoscaler::start() {
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) members_.emplace_back(i);
   tally_.nodes = tally_.most_nodes = static_cast<std::uint32_t>(members_.size());
-  wanted_lately_.push_back({simulation().now(), tally_.nodes});
-  if (config_.on) watch();
+  recommendations_.push_back({simulation().now(), tally_.nodes});
+  if (config_.on) control_loop();
 }
 
-Process Autoscaler::watch() {
+Process Autoscaler::control_loop() {
   for (;;) {
     co_await simulation().delay(config_.window);
-    look();
+    evaluate();
   }
 }
 
-double Autoscaler::utilisation() {
+double Autoscaler::measure_utilization() {
   busy_before_.resize(cluster_.size());
   double busy = 0;
   double servers = 0;
@@ -37,37 +37,38 @@ double Autoscaler::utilisation() {
   return busy / (servers * static_cast<double>(config_.window.count()));
 }
 
-void Autoscaler::look() {
+void Autoscaler::evaluate() {
   constexpr double kTolerance = 0.1;
-  const auto have = static_cast<double>(members_.size());
-  const double needed = have * utilisation() / config_.target_utilisation;
+  const auto current = static_cast<double>(members_.size());
+  const double needed = current * measure_utilization() / config_.target_utilisation;
   const double window = seconds(config_.window);
-  tally_.missing_node_s += std::max(0.0, needed - have) * window;
-  tally_.idle_node_s += std::max(0.0, have - needed) * window;
+  tally_.missing_node_s += std::max(0.0, needed - current) * window;
+  tally_.idle_node_s += std::max(0.0, current - needed) * window;
 
-  const bool near_target = std::abs(needed - have) <= kTolerance * have;
-  const double wanted =
-      std::clamp(near_target ? have : std::ceil(needed), static_cast<double>(config_.min_nodes),
+  const bool near_target = std::abs(needed - current) <= kTolerance * current;
+  const double desired =
+      std::clamp(near_target ? current : std::ceil(needed), static_cast<double>(config_.min_nodes),
                  static_cast<double>(config_.max_nodes));
-  const auto there = static_cast<std::uint32_t>(members_.size()) + booting_;
-  const std::uint32_t most = most_wanted_lately(static_cast<std::uint32_t>(wanted));
-  if (wanted > there) {
-    decide(1);
-    boot(static_cast<std::uint32_t>(wanted) - there);
-  } else if (most < there && booting_ == 0) {
-    decide(-1);
-    remove(there - most);
+  const auto provisioned = static_cast<std::uint32_t>(members_.size()) + booting_;
+  const std::uint32_t stabilized = stabilized_node_count(static_cast<std::uint32_t>(desired));
+  if (desired > provisioned) {
+    record_direction(1);
+    boot(static_cast<std::uint32_t>(desired) - provisioned);
+  } else if (stabilized < provisioned && booting_ == 0) {
+    record_direction(-1);
+    remove(provisioned - stabilized);
   }
 }
 
-std::uint32_t Autoscaler::most_wanted_lately(std::uint32_t wanted) {
+std::uint32_t Autoscaler::stabilized_node_count(std::uint32_t desired) {
   const Time now = simulation().now();
-  std::erase_if(wanted_lately_, [&](const Wanted& w) { return w.at + config_.cool_down <= now; });
-  wanted_lately_.push_back({now, wanted});
-  return std::ranges::max_element(wanted_lately_, {}, &Wanted::nodes)->nodes;
+  std::erase_if(recommendations_,
+                [&](const Recommendation& w) { return w.at + config_.cool_down <= now; });
+  recommendations_.push_back({now, desired});
+  return std::ranges::max_element(recommendations_, {}, &Recommendation::nodes)->nodes;
 }
 
-void Autoscaler::decide(int direction) {
+void Autoscaler::record_direction(int direction) {
   if (direction_ == -direction) ++tally_.reversals;
   direction_ = direction;
 }

@@ -43,16 +43,16 @@ class Autoscaler {
   const AutoscalingTally& tally() const { return tally_; }
 
  private:
-  Process watch();
+  Process control_loop();
   Process boot(std::uint32_t nodes);
-  void look();
+  void evaluate();
   /// Notes how many nodes are wanted now, and returns the most that were wanted within `cool_down`.
-  std::uint32_t most_wanted_lately(std::uint32_t wanted);
+  std::uint32_t stabilized_node_count(std::uint32_t desired);
   /// Counts a decision to grow (1) or to shrink (-1).
-  void decide(int direction);
+  void record_direction(int direction);
   void remove(std::uint32_t nodes);
   /// The mean share of the members' servers that were busy since the last call.
-  double utilisation();
+  double measure_utilization();
 
   Cluster& cluster_;
   Incidents& incidents_;
@@ -61,11 +61,12 @@ class Autoscaler {
   std::vector<std::int64_t> busy_before_;  ///< busy time of each node at the last decision
   std::uint32_t booting_{};
   int direction_{};  ///< 1: the last decision was to grow; -1: to shrink
-  struct Wanted {
+  struct Recommendation {
     Time at{};
     std::uint32_t nodes{};
   };
-  std::vector<Wanted> wanted_lately_{};  ///< what it wanted within cool_down, the oldest first
+  std::vector<Recommendation>
+      recommendations_{};  ///< what it wanted within cool_down, the oldest first
   AutoscalingTally tally_{};
 };
 

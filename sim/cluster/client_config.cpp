@@ -48,7 +48,7 @@ void ClientConfig::describe(Fields& f) {
   f.field("timeout", timeout, "A client gives an attempt up after this long.",
           {Duration{1}, Duration::max()});
   f.field("retries", retries, "Further attempts after the first one failed.",
-          {0, ClientConfig::kMostRetries});
+          {0, ClientConfig::kMaxRetries});
   f.field("backoff", backoff, "Wait before the first retry, before jitter.");
   f.field("backoff_factor", backoff_factor, "Each further wait is this much longer.", {1, 100});
   f.choice("jitter", jitter, kJitters, "What chance makes of a wait.");

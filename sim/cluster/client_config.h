@@ -47,7 +47,7 @@ struct HedgeConfig {
 
 /// The `clients` section of a config.
 struct ClientConfig {
-  static constexpr std::uint32_t kMostRetries = 100;
+  static constexpr std::uint32_t kMaxRetries = 100;
 
   Duration timeout{1'000'000'000};
   std::uint32_t retries{2};
@@ -58,6 +58,9 @@ struct ClientConfig {
   BreakerConfig circuit_breaker{};
   HedgeConfig hedge{};
   void describe(Fields& f);
+
+  // Compatibility aliases.
+  static constexpr std::uint32_t kMostRetries = kMaxRetries;
 };
 
 }  // namespace shardsim

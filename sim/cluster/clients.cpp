@@ -10,7 +10,7 @@ namespace shardsim {
 
 Hedges::Hedges(Simulation& simulation, const HedgeConfig& config, Duration longest)
     : simulation_(simulation), config_(config), latencies_(config.quantile) {
-  races_.reserve(kRaces);
+  races_.reserve(kInitialRaces);
   // Makes a list for each wait whose binary form is up to four digits followed by zeros: 0 to 15
   // ns, then eight for each doubling, up to 63 bits.
   constexpr std::int64_t kOctaves = 61;
@@ -22,7 +22,7 @@ Hedges::Hedges(Simulation& simulation, const HedgeConfig& config, Duration longe
   }
 }
 
-TimeoutList& Hedges::most_of(Duration wait) {
+TimeoutList& Hedges::timeout_list_for(Duration wait) {
   const auto ns = static_cast<std::uint64_t>(wait.count());
   const auto zeros = std::max<std::size_t>(static_cast<std::size_t>(std::bit_width(ns)), 4) - 4;
   return *waits_[std::min(8 * zeros + (ns >> zeros), waits_.size() - 1)];
@@ -71,21 +71,21 @@ Clients::Clients(Simulation& simulation, System& system, Workload& workload,
       system_(system),
       workload_(workload),
       config_(config),
-      backoff_chance_(seed, Purpose::backoff),
+      backoff_random_(seed, Purpose::backoff),
       timeouts_(simulation.timeouts(config.timeout)),
       log_(log),
       ties_(ties) {
-  const bool watching = system.watches_nodes() || config.circuit_breaker.on ||
-                        config.retry_budget.on || config.hedge.on;
-  if (!watching) return;
-  watch_ = std::make_unique<Watch>();
-  if (config.circuit_breaker.on) watch_->breakers.emplace(config.circuit_breaker);
-  if (config.hedge.on) watch_->hedges.emplace(simulation, config.hedge, config.timeout);
+  const bool needs_tracking = system.watches_nodes() || config.circuit_breaker.on ||
+                              config.retry_budget.on || config.hedge.on;
+  if (!needs_tracking) return;
+  tracking_ = std::make_unique<Tracking>();
+  if (config.circuit_breaker.on) tracking_->breakers.emplace(config.circuit_breaker);
+  if (config.hedge.on) tracking_->hedges.emplace(simulation, config.hedge, config.timeout);
 }
 
 ClientCounters Clients::counters() const {
   ClientCounters c = counters_;
-  if (watch_ && watch_->breakers) c.breaker_openings = watch_->breakers->openings();
+  if (tracking_ && tracking_->breakers) c.breaker_openings = tracking_->breakers->openings();
   if (ties_ != nullptr) c.called_off = ties_->cancelled();
   return c;
 }
@@ -99,7 +99,7 @@ void Clients::start(Time end) {
 bool Clients::draw_ahead(Request& request) {
   if (!workload_.next(request)) return false;
   request.popularity_rank = workload_.last_rank().value_or(UINT64_MAX);
-  system_.prefetch(request, Soon::after_next);
+  system_.prefetch(request, PrefetchStage::after_next);
   return true;
 }
 
@@ -110,7 +110,7 @@ Process Clients::open_loop(Time end) {
   bool more = draw_ahead(after);
   while (more && after.intended_start < end) {
     const Request request = after;
-    system_.prefetch(request, Soon::next);
+    system_.prefetch(request, PrefetchStage::next);
     more = draw_ahead(after);
     if (request.intended_start > simulation_.now()) {
       co_await simulation_.until(request.intended_start);
@@ -137,23 +137,23 @@ Process Clients::closed_loop(std::uint32_t client, Time end) {
 }
 
 void Clients::begin(const Request& request, Join<char>::Branch finished) {
-  if (watch_ == nullptr) [[likely]] {
+  if (tracking_ == nullptr) [[likely]] {
     send({.request = request}, std::move(finished));
     return;
   }
   const std::size_t zone = request.zone.index();
   if (config_.retry_budget.on) {
     const BudgetConfig& b = config_.retry_budget;
-    while (watch_->budgets.size() <= zone) {
-      watch_->budgets.emplace_back(AttemptBudget::Setup{
+    while (tracking_->budgets.size() <= zone) {
+      tracking_->budgets.emplace_back(AttemptBudget::Setup{
           .share = b.share, .minimum_per_s = b.minimum.per_second, .window = b.window});
     }
-    watch_->budgets[zone].request(simulation_.now());
+    tracking_->budgets[zone].request(simulation_.now());
   }
   Attempt attempt{.request = request};
-  attempt.views = &watch_->views;
-  if (watch_->breakers) attempt.breakers = &*watch_->breakers;
-  if (watch_->hedges && system_.only_reads(request.operation)) {
+  attempt.views = &tracking_->views;
+  if (tracking_->breakers) attempt.breakers = &*tracking_->breakers;
+  if (tracking_->hedges && system_.only_reads(request.operation)) {
     send_hedged(attempt, std::move(finished));
   } else {
     send(attempt, std::move(finished));
@@ -166,48 +166,48 @@ Process Clients::send(Attempt attempt, Join<char>::Branch finished) {
   log_.offered(attempt.request);
   attempt.first_sent = simulation_.now();
   for (;; ++attempt.number) {
-    stamp(attempt);
+    stamp_attempt(attempt);
     Join<Reply> reply{simulation_, 1};
     const NodeId node = system_.serve(attempt, reply.branch());
-    const bool trying = asked(attempt, node);
+    const bool is_probe = on_attempt_sent(attempt, node);
     co_await reply.first(timeouts_);
-    if (settled(attempt, node, trying, reply.answers())) break;
+    if (finish_attempt(attempt, node, is_probe, reply.answers())) break;
     attempt.failed = node;
     co_await simulation_.delay(backoff(attempt.request, attempt.number));
   }
   finished.answer(0);
 }
 
-bool Clients::settled(const Attempt& attempt, NodeId node, bool trying,
-                      std::span<const Reply> answers) {
-  const Reply heard = answers.empty() ? Reply{.failure = Failure::timeout} : answers.front();
-  ended(attempt, node, trying, heard);
-  if (heard.failure != Failure::none && may_retry(attempt, heard.failure)) return false;
-  log_.finished(attempt, heard, simulation_.now());
+bool Clients::finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
+                             std::span<const Reply> answers) {
+  const Reply outcome = answers.empty() ? Reply{.failure = Failure::timeout} : answers.front();
+  on_attempt_ended(attempt, node, is_probe, outcome);
+  if (outcome.failure != Failure::none && may_retry(attempt, outcome.failure)) return false;
+  log_.finished(attempt, outcome, simulation_.now());
   return true;
 }
 
 Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
   log_.offered(attempt.request);
-  Hedges& hedges = *watch_->hedges;
+  Hedges& hedges = *tracking_->hedges;
   hedges.request(attempt.request.zone);
   attempt.first_sent = simulation_.now();
   for (;; ++attempt.number) {
-    stamp(attempt);
+    stamp_attempt(attempt);
     if (ties_ != nullptr) {
       ties_->open(attempt.request.id.value, attempt.number, attempt.context);
     }
     const Hedges::Race race = hedges.open();
-    Join<Won> first{simulation_, 1};
-    run(attempt, race, first.branch());
-    const std::optional<Duration> alone = hedges.after();
+    Join<RaceWinner> first{simulation_, 1};
+    run_race_attempt(attempt, race, first.branch());
+    const std::optional<Duration> hedge_delay = hedges.after();
     Joined how = Joined::timed_out;
-    if (alone) {
-      Duration left = *alone;
+    if (hedge_delay) {
+      Duration left = *hedge_delay;
       do {
-        TimeoutList& most = hedges.most_of(left);
-        left -= most.duration();
-        how = co_await first.first(most);
+        TimeoutList& list = hedges.timeout_list_for(left);
+        left -= list.duration();
+        how = co_await first.first(list);
       } while (how == Joined::timed_out && left > 0ns);
       if (how == Joined::timed_out) {
         if (hedges.may_send(attempt.request.zone)) {
@@ -223,10 +223,11 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
     }
     if (how == Joined::timed_out) how = co_await first.first();
 
-    Won won{.reply = {.failure = hedges.failure(race)}, .sent = attempt.sent, .hedge = false};
+    RaceWinner won{
+        .reply = {.failure = hedges.failure(race)}, .sent = attempt.sent, .hedge = false};
     if (how == Joined::reached) won = first.answers()[0];
     if (won.hedge) ++counters_.hedges_won;
-    hedges.took(simulation_.now() - attempt.sent);
+    hedges.record_latency(simulation_.now() - attempt.sent);
     attempt.failed = hedges.runner(race, false).asked;
     attempt.avoid = hedges.runner(race, true).asked;
     close(attempt, race);
@@ -240,95 +241,97 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
   finished.answer(0);
 }
 
-Process Clients::run(Attempt attempt, Hedges::Race race, Join<Won>::Branch first) {
+Process Clients::run_race_attempt(Attempt attempt, Hedges::Race race,
+                                  Join<RaceWinner>::Branch first) {
   const bool hedge = attempt.context.second;
   Join<Reply> reply{simulation_, 1};
   const NodeId node = system_.serve(attempt, reply.branch());
-  const bool trying = asked(attempt, node);
+  const bool is_probe = on_attempt_sent(attempt, node);
   if (ties_ != nullptr) ties_->sent(attempt.context, node);
-  watch_->hedges->runner(race, hedge) = {.asked = node, .running = true, .trying = trying};
+  tracking_->hedges->runner(race, hedge) = {.asked = node, .running = true, .trying = is_probe};
   const Joined how = co_await reply.first(timeouts_);
-  const Reply heard =
+  const Reply outcome =
       how == Joined::reached ? reply.answers()[0] : Reply{.failure = Failure::timeout};
   if (ties_ != nullptr) ties_->end(attempt.context);
-  if (watch_->hedges->over(race)) {
+  if (tracking_->hedges->over(race)) {
     // Of two tied attempts, close() has already reported this one when the other was answered.
-    if (ties_ == nullptr) ended(attempt, node, trying, heard);
+    if (ties_ == nullptr) on_attempt_ended(attempt, node, is_probe, outcome);
     co_return;
   }
-  ended(attempt, node, trying, heard);
-  watch_->hedges->runner(race, hedge).running = false;
-  if (heard.failure == Failure::none) {
-    first.answer({.reply = heard, .sent = attempt.sent, .hedge = hedge});
+  on_attempt_ended(attempt, node, is_probe, outcome);
+  tracking_->hedges->runner(race, hedge).running = false;
+  if (outcome.failure == Failure::none) {
+    first.answer({.reply = outcome, .sent = attempt.sent, .hedge = hedge});
   } else {
-    watch_->hedges->failure(race) = heard.failure;
+    tracking_->hedges->failure(race) = outcome.failure;
     first.refuse();
   }
 }
 
-void Clients::run_hedge(Attempt attempt, Hedges::Race race, Join<Won>::Branch first) {
-  attempt.avoid = watch_->hedges->runner(race, false).asked;
+void Clients::run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first) {
+  attempt.avoid = tracking_->hedges->runner(race, false).asked;
   attempt.context.second = true;
-  stamp(attempt);
-  run(attempt, race, std::move(first));
+  stamp_attempt(attempt);
+  run_race_attempt(attempt, race, std::move(first));
 }
 
 void Clients::close(const Attempt& attempt, Hedges::Race race) {
-  Hedges& hedges = *watch_->hedges;
+  Hedges& hedges = *tracking_->hedges;
   for (const bool hedge : {false, true}) {
     const Hedges::Runner& r = hedges.runner(race, hedge);
-    if (ties_ != nullptr && r.running) given_up(attempt, r.asked, r.trying);
+    if (ties_ != nullptr && r.running) on_attempt_abandoned(attempt, r.asked, r.trying);
   }
   hedges.close(race);
 }
 
-void Clients::stamp(Attempt& attempt) const {
+void Clients::stamp_attempt(Attempt& attempt) const {
   attempt.sent = simulation_.now();
   ++attempt.attempts;
   attempt.context.deadline = attempt.sent + config_.timeout;
   if (spans_ != nullptr) [[unlikely]]
-    attempt.context.traced = spans_->number_of(attempt.request.id) & JobContext::kMostTraced;
+    attempt.context.traced = spans_->number_of(attempt.request.id) & JobContext::kMaxTraced;
 }
 
-bool Clients::asked(const Attempt& attempt, NodeId node) {
-  if (watch_ == nullptr || node == kNoNode) [[likely]]
+bool Clients::on_attempt_sent(const Attempt& attempt, NodeId node) {
+  if (tracking_ == nullptr || node == kNoNode) [[likely]]
     return false;
-  watch_->views.asked(attempt.request.zone.index(), node);
-  return watch_->breakers && watch_->breakers->sent(attempt.request.zone, node);
+  tracking_->views.asked(attempt.request.zone.index(), node);
+  return tracking_->breakers && tracking_->breakers->sent(attempt.request.zone, node);
 }
 
-void Clients::ended(const Attempt& attempt, NodeId node, bool trying, const Reply& reply) {
-  if (watch_ == nullptr || node == kNoNode) [[likely]]
+void Clients::on_attempt_ended(const Attempt& attempt, NodeId node, bool is_probe,
+                               const Reply& reply) {
+  if (tracking_ == nullptr || node == kNoNode) [[likely]]
     return;
   const std::size_t zone = attempt.request.zone.index();
   const Time now = simulation_.now();
   const bool good = reply.failure == Failure::none;
   if (good) {
-    watch_->views.answered(zone, node, now - attempt.sent, reply.parts.service, reply.waiting);
+    tracking_->views.answered(zone, node, now - attempt.sent, reply.parts.service, reply.waiting);
   } else {
-    watch_->views.given_up(zone, node);
+    tracking_->views.given_up(zone, node);
   }
   using Result = CircuitBreakers::Result;
-  if (watch_->breakers) {
-    watch_->breakers->ended(attempt.request.zone, node, trying,
-                            good ? Result::good : Result::failed, now);
+  if (tracking_->breakers) {
+    tracking_->breakers->ended(attempt.request.zone, node, is_probe,
+                               good ? Result::good : Result::failed, now);
   }
 }
 
-void Clients::given_up(const Attempt& attempt, NodeId node, bool trying) {
+void Clients::on_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe) {
   if (node == kNoNode) return;
-  watch_->views.given_up(attempt.request.zone.index(), node);
-  if (watch_->breakers) {
-    watch_->breakers->ended(attempt.request.zone, node, trying, CircuitBreakers::Result::unknown,
-                            simulation_.now());
+  tracking_->views.given_up(attempt.request.zone.index(), node);
+  if (tracking_->breakers) {
+    tracking_->breakers->ended(attempt.request.zone, node, is_probe,
+                               CircuitBreakers::Result::unknown, simulation_.now());
   }
 }
 
 bool Clients::may_retry(const Attempt& failed, Failure why) {
-  static_assert(ClientConfig::kMostRetries <= UINT8_MAX, "they are numbered");
+  static_assert(ClientConfig::kMaxRetries <= UINT8_MAX, "they are numbered");
   if (failed.number >= config_.retries) return false;
   if (config_.retry_budget.on &&
-      !watch_->budgets[failed.request.zone.index()].take(simulation_.now())) {
+      !tracking_->budgets[failed.request.zone.index()].take(simulation_.now())) {
     ++counters_.retries_refused;
     return false;
   }
@@ -339,14 +342,14 @@ bool Clients::may_retry(const Attempt& failed, Failure why) {
 }
 
 Duration Clients::backoff(const Request& request, std::uint16_t retry) const {
-  const auto chance = [&](std::uint16_t n) {
-    return unit(backoff_chance_.bits({.request = request.id.value, .attempt = n}).a);
+  const auto random_unit = [&](std::uint16_t n) {
+    return unit(backoff_random_.bits({.request = request.id.value, .attempt = n}).a);
   };
   const auto base = static_cast<double>(config_.backoff.count());
   double wait = base;
   if (config_.jitter == Jitter::decorrelated) {
     for (std::uint16_t i = 0; i <= retry; ++i) {
-      wait = std::min(base + chance(i) * (3 * wait - base), 1e18);
+      wait = std::min(base + random_unit(i) * (3 * wait - base), 1e18);
     }
     return Duration{static_cast<std::int64_t>(wait + 0.5)};
   }
@@ -355,10 +358,10 @@ Duration Clients::backoff(const Request& request, std::uint16_t retry) const {
     case Jitter::none:
       break;
     case Jitter::full:
-      wait *= chance(retry);
+      wait *= random_unit(retry);
       break;
     default:
-      wait *= 0.5 + chance(retry) / 2;
+      wait *= 0.5 + random_unit(retry) / 2;
   }
   return Duration{static_cast<std::int64_t>(wait + 0.5)};
 }

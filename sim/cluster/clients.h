@@ -38,9 +38,9 @@ class AttemptBudget {
   AttemptBudget() = default;
   explicit AttemptBudget(const Setup& setup)
       : deposit_(setup.share > 0 ? kDeposit : 0),
-        price_(setup.share > 0 ? rounded_at_most(kDeposit / setup.share, kMost) : 1),
-        reserve_(rounded_at_most(
-            setup.minimum_per_s * seconds(setup.window) * static_cast<double>(price_), kMost)),
+        price_(setup.share > 0 ? round_capped(kDeposit / setup.share, kMaxAmount) : 1),
+        reserve_(round_capped(
+            setup.minimum_per_s * seconds(setup.window) * static_cast<double>(price_), kMaxAmount)),
         slice_(std::max(Duration{1}, setup.window / std::int64_t{kSlices})) {}
 
   void request(Time now) {
@@ -59,7 +59,7 @@ class AttemptBudget {
 
  private:
   static constexpr std::int64_t kDeposit = 1'000'000;
-  static constexpr std::int64_t kMost = std::int64_t{1} << 60;
+  static constexpr std::int64_t kMaxAmount = std::int64_t{1} << 60;
   static constexpr std::size_t kSlices = 10;
   void advance(Time now) {
     const std::int64_t slice = (now - kStart) / slice_;
@@ -96,10 +96,11 @@ class Hedges {
   /// The list of time-outs for most of a wait: at least 8/9 of it. A client that still waits after
   /// that asks for the rest. So a few lists serve waits of any length, and most clients need a
   /// single time-out.
-  TimeoutList& most_of(Duration wait);
-  /// Notes that a request was sent, and in took() how long its first answer or its failure took.
+  TimeoutList& timeout_list_for(Duration wait);
+  /// Notes that a request was sent, and in record_latency() how long its first answer or its
+  /// failure took.
   void request(ZoneId zone) { budget(zone).request(simulation_.now()); }
-  void took(Duration latency) { latencies_.add(latency); }
+  void record_latency(Duration latency) { latencies_.add(latency); }
   bool may_send(ZoneId zone) { return budget(zone).take(simulation_.now()); }
 
   /// A race of two attempts of a request, of which the first answer wins: the first attempt and its
@@ -120,19 +121,25 @@ class Hedges {
   /// Why the attempt failed that was the last one to fail.
   Failure& failure(Race race) { return races_[race.slot].failure; }
 
+  // Compatibility aliases.
+  TimeoutList& most_of(Duration wait) { return timeout_list_for(wait); }
+  void took(Duration latency) { record_latency(latency); }
+
  private:
   struct State {
     std::uint32_t generation{};
     std::array<Runner, 2> runners{};
     Failure failure{Failure::none};
   };
-  static constexpr std::size_t kRaces = 1024;  // number of races for which there is room at first
+  static constexpr std::size_t kInitialRaces =
+      1024;  // number of races for which there is room at first
   AttemptBudget& budget(ZoneId zone);
 
   Simulation& simulation_;
   HedgeConfig config_;
   RecentQuantile latencies_;
-  std::vector<TimeoutList*> waits_;     ///< the lists of time-outs from which most_of() chooses
+  std::vector<TimeoutList*>
+      waits_;  ///< the lists of time-outs from which timeout_list_for() chooses
   std::vector<AttemptBudget> budgets_;  ///< indexed by zone
   std::vector<State> races_;
   std::vector<std::uint32_t> free_;
@@ -208,14 +215,14 @@ class Clients {
 
  private:
   /// What clients remember of nodes and attempts; kept only where a setting needs it.
-  struct Watch {
+  struct Tracking {
     NodeViews views{};
     std::optional<CircuitBreakers> breakers{};
     std::vector<AttemptBudget> budgets{};  ///< indexed by client zone
     std::optional<Hedges> hedges{};
   };
   /// The first good answer to two attempts that race.
-  struct Won {
+  struct RaceWinner {
     Reply reply{};
     Time sent{};
     bool hedge{};
@@ -229,17 +236,18 @@ class Clients {
   Process send(Attempt attempt, Join<char>::Branch finished);
   /// Ends an attempt with its answer, or without one. Returns true if the client sends no further
   /// attempt.
-  bool settled(const Attempt& attempt, NodeId node, bool trying, std::span<const Reply> answers);
+  bool finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
+                      std::span<const Reply> answers);
   Process send_hedged(Attempt attempt, Join<char>::Branch finished);
   /// Sends one of the two attempts of a race and waits for its answer.
-  Process run(Attempt attempt, Hedges::Race race, Join<Won>::Branch first);
-  void run_hedge(Attempt attempt, Hedges::Race race, Join<Won>::Branch first);
+  Process run_race_attempt(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
+  void run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
   void close(const Attempt& attempt, Hedges::Race race);
 
-  void stamp(Attempt& attempt) const;
-  bool asked(const Attempt& attempt, NodeId node);
-  void ended(const Attempt& attempt, NodeId node, bool trying, const Reply& reply);
-  void given_up(const Attempt& attempt, NodeId node, bool trying);
+  void stamp_attempt(Attempt& attempt) const;
+  bool on_attempt_sent(const Attempt& attempt, NodeId node);
+  void on_attempt_ended(const Attempt& attempt, NodeId node, bool is_probe, const Reply& reply);
+  void on_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe);
   bool may_retry(const Attempt& failed, Failure why);
   Duration backoff(const Request& request, std::uint16_t retry) const;
 
@@ -247,12 +255,12 @@ class Clients {
   System& system_;
   Workload& workload_;
   ClientConfig config_;
-  RandomStream backoff_chance_;
+  RandomStream backoff_random_;
   TimeoutList& timeouts_;
   RequestLog& log_;
   Ties* ties_;
   SpanLog* spans_{};
-  std::unique_ptr<Watch> watch_;
+  std::unique_ptr<Tracking> tracking_;
   ClientCounters counters_{};
 };
 

@@ -9,26 +9,28 @@
 namespace shardsim {
 
 Detector::Detector(const ClusterConfig& config)
-    : kind_(config.detector), heartbeat_(config.heartbeat), patience_(config.failure_detection) {
+    : kind_(config.detector),
+      heartbeat_(config.heartbeat),
+      detection_delay_(config.failure_detection) {
   if (kind_ == DetectorKind::timeout) return;
   // Cassandra's formula, which takes gaps for exponential (github.com/apache/cassandra,
   // gms/FailureDetector.java, ArrivalWindow). The paper that it cites takes them for normal
   // (Hayashibara et al., SRDS 2004).
   constexpr double kLn10 = 2.302585092994046;
   const double mean_gap = static_cast<double>(heartbeat_.count()) / (1 - config.network.loss);
-  patience_ = Duration{std::llround(config.phi * kLn10 * mean_gap)};
+  detection_delay_ = Duration{std::llround(config.phi * kLn10 * mean_gap)};
 }
 
-Time Detector::suspects(NodeId node, Time since) const {
-  return (kind_ == DetectorKind::timeout ? since : last_beat(node, since)) + patience_;
+Time Detector::suspicion_time(NodeId node, Time since) const {
+  return (kind_ == DetectorKind::timeout ? since : last_heartbeat(node, since)) + detection_delay_;
 }
 
-Time Detector::last_beat(NodeId node, Time before) const {
+Time Detector::last_heartbeat(NodeId node, Time before) const {
   // Nodes send their heartbeats at different times of the interval: multiples of the golden ratio
   // spread any number of nodes evenly.
-  const auto place = static_cast<double>(node.value * 0x9e3779b9u) * 0x1p-32;
+  const auto phase = static_cast<double>(node.value * 0x9e3779b9u) * 0x1p-32;
   const std::int64_t interval = heartbeat_.count();
-  const auto offset = static_cast<std::int64_t>(place * static_cast<double>(interval));
+  const auto offset = static_cast<std::int64_t>(phase * static_cast<double>(interval));
   const std::int64_t at =
       (before - kStart).count() +
       interval;  // adds an interval, since there was a heartbeat before the start too
@@ -38,7 +40,7 @@ Time Detector::last_beat(NodeId node, Time before) const {
 Cluster::Cluster(Simulation& simulation, const ClusterConfig& config, std::uint64_t seed)
     : simulation_(simulation),
       config_(config),
-      pause_chance_(seed, Purpose::pause),
+      pause_random_(seed, Purpose::pause),
       topology_(config.topology, config.network),
       detector_(config),
       network_(simulation, topology_, config.network, nodes_) {
@@ -56,10 +58,10 @@ void Cluster::use_storage(std::uint64_t seed) {
   counters_.add(storage_->counters);
   counters_.add_since_start([&] { return std::as_writable_bytes(std::span{disk_busy}); });
   counters_.after_warmup([&] { disk_busy.clear(); });
-  for (const auto& node : nodes_) give_storage(*node);
+  for (const auto& node : nodes_) attach_storage(*node);
 }
 
-void Cluster::give_storage(Node& node) {
+void Cluster::attach_storage(Node& node) {
   node.use(std::make_unique<NodeStorage>(simulation_, node, *storage_));
 }
 
@@ -93,11 +95,11 @@ NodeId Cluster::add_node() {
   nodes_.push_back(std::make_unique<Node>(simulation_, id, setup_of(id, nodes_.size())));
   if (!config_.node.discipline.plain()) nodes_.back()->discipline(config_.node.discipline);
   if (const PausesConfig& pauses = config_.node.pauses; pauses.on) {
-    nodes_.back()->use(RandomPauses{pause_chance_, id, pauses.every, pauses.length});
+    nodes_.back()->use(RandomPauses{pause_random_, id, pauses.every, pauses.length});
   }
   if (ties_) nodes_.back()->use(*ties_);
-  if (storage_) give_storage(*nodes_.back());
-  if (spans_ != nullptr) nodes_.back()->tell(*spans_);
+  if (storage_) attach_storage(*nodes_.back());
+  if (spans_ != nullptr) nodes_.back()->trace(*spans_);
   node_faults_.add_node();
   silent_since_.push_back(kStart);
   suspected_from_.push_back(kNever);
@@ -113,29 +115,29 @@ Ties& Cluster::use_ties(std::uint64_t seed) {
 
 void Cluster::trace(SpanLog& spans) {
   spans_ = &spans;
-  network_.tell(spans);
-  for (const auto& node : nodes_) node->tell(spans);
+  network_.trace(spans);
+  for (const auto& node : nodes_) node->trace(spans);
 }
 
 void Cluster::begin_fault(NodeId node, NodeFault what, FaultId cause, double factor) {
   const NodeCondition before = node_faults_.condition(node);
   node_faults_.begin(node, what, cause, factor, simulation_.now());
-  follow(node, before);
+  apply_faults(node, before);
 }
 
 void Cluster::end_fault(NodeId node, FaultId cause) {
   const NodeCondition before = node_faults_.condition(node);
   node_faults_.end(node, cause, simulation_.now());
-  follow(node, before);
+  apply_faults(node, before);
 }
 
 void Cluster::restore(NodeId node) {
   const NodeCondition before = node_faults_.condition(node);
   node_faults_.end_all(node, simulation_.now());
-  follow(node, before);
+  apply_faults(node, before);
 }
 
-void Cluster::follow(NodeId id, const NodeCondition& before) {
+void Cluster::apply_faults(NodeId id, const NodeCondition& before) {
   const NodeCondition& now = node_faults_.condition(id);
   Node& node = *nodes_[id.index()];
   if (spans_ != nullptr) spans_->changed(id, before, now, simulation_.now());
@@ -160,16 +162,16 @@ void Cluster::follow(NodeId id, const NodeCondition& before) {
     });
   }
   if (now.silent() == before.silent()) return;
-  note_silence(id, now.silent());
-  for (const auto& watcher : silence_watchers_) watcher(id);
+  record_liveness_change(id, now.silent());
+  for (const auto& watcher : liveness_callbacks_) watcher(id);
 }
 
-void Cluster::note_silence(NodeId id, bool silent) {
+void Cluster::record_liveness_change(NodeId id, bool silent) {
   const std::size_t i = id.index();
   if (silent) {
     ++silent_;
     silent_since_[i] = simulation_.now();
-    suspected_from_[i] = detector_.suspects(id, simulation_.now());
+    suspected_from_[i] = detector_.suspicion_time(id, simulation_.now());
     return;
   }
   --silent_;
@@ -190,9 +192,9 @@ DetectionTally Cluster::detection() const {
   return all;
 }
 
-bool Cluster::hears(const NetworkEnd& by, NodeId id) const {
-  const Time since = network_.faults().silent_since(NetworkEnd{*nodes_[id.index()]}, by);
-  return since == kNever || simulation_.now() < detector_.suspects(id, since);
+bool Cluster::receives_heartbeats(const NetworkEndpoint& by, NodeId id) const {
+  const Time since = network_.faults().silent_since(NetworkEndpoint{*nodes_[id.index()]}, by);
+  return since == kNever || simulation_.now() < detector_.suspicion_time(id, since);
 }
 
 Member Cluster::member(NodeId id) const {

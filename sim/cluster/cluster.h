@@ -37,14 +37,18 @@ class Detector {
   explicit Detector(const ClusterConfig& config);
 
   /// When a node will be taken for dead if it has been silent since `since`, and stays silent.
-  Time suspects(NodeId node, Time since) const;
+  Time suspicion_time(NodeId node, Time since) const;
+
+  // Compatibility aliases.
+  Time suspects(NodeId node, Time since) const { return suspicion_time(node, since); }
 
  private:
-  Time last_beat(NodeId node, Time before) const;
+  Time last_heartbeat(NodeId node, Time before) const;
 
   DetectorKind kind_;
   Duration heartbeat_;
-  Duration patience_;  ///< the time from the last heartbeat, or from the silence, to the detection
+  Duration detection_delay_;  ///< the time from the last heartbeat, or from the silence, to the
+                              ///< detection
 };
 
 struct StorageShared;
@@ -106,12 +110,12 @@ class Cluster {
   void trace(SpanLog& spans);
 
   /// Whether no node is silent or cut off. Then everybody believes all nodes to be up.
-  bool all_heard() const { return silent_ == 0 && !network_.cut(); }
+  bool all_reachable() const { return silent_ == 0 && !network_.cut(); }
 
   /// Whether the cluster believes a node to be up. That ends when the detector notices that the
   /// node is silent, which means down, paused or cut off; see Detector.
   bool believed_up(NodeId id) const {
-    if (all_heard()) [[likely]]
+    if (all_reachable()) [[likely]]
       return true;
     if (nodes_[id.index()]->up() && !network_.cut()) [[likely]]
       return true;
@@ -123,14 +127,16 @@ class Cluster {
     if (!network_.cut()) [[likely]]
       return believed_up(id);
     if (by == id) return nodes_[id.index()]->up();
-    return believed_up(id) && hears(NetworkEnd{*nodes_[by.index()]}, id);
+    return believed_up(id) && receives_heartbeats(NetworkEndpoint{*nodes_[by.index()]}, id);
   }
   bool believed_up(ZoneId by, NodeId id) const {
-    return believed_up(id) && (!network_.cut() || hears(NetworkEnd{by}, id));
+    return believed_up(id) && (!network_.cut() || receives_heartbeats(NetworkEndpoint{by}, id));
   }
 
   /// Calls `f(node)` from now on whenever a node falls silent, or is heard again.
-  void watch_silence(std::function<void(NodeId)> f) { silence_watchers_.push_back(std::move(f)); }
+  void on_liveness_change(std::function<void(NodeId)> f) {
+    liveness_callbacks_.push_back(std::move(f));
+  }
 
   /// When the node crashed last; the start of the run where it never did.
   Time down_since(NodeId node) const { return silent_since_[node.index()]; }
@@ -139,17 +145,21 @@ class Cluster {
   Member member(NodeId id) const;
   std::uint32_t servers(NodeId id) const { return nodes_[id.index()]->setup().servers; }
 
+  // Compatibility aliases.
+  bool all_heard() const { return all_reachable(); }
+  void watch_silence(std::function<void(NodeId)> f) { on_liveness_change(std::move(f)); }
+
  private:
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
   Node::Setup setup_of(NodeId id, std::size_t class_position) const;
-  void give_storage(Node& node);
+  void attach_storage(Node& node);
   /// Applies the faults of a node, which have changed from `before`.
-  void follow(NodeId node, const NodeCondition& before);
-  void note_silence(NodeId node, bool silent);
-  bool hears(const NetworkEnd& by, NodeId id) const;
+  void apply_faults(NodeId node, const NodeCondition& before);
+  void record_liveness_change(NodeId node, bool silent);
+  bool receives_heartbeats(const NetworkEndpoint& by, NodeId id) const;
   Simulation& simulation_;
   const ClusterConfig& config_;
-  RandomStream pause_chance_;
+  RandomStream pause_random_;
   RunCounters counters_;
   Topology topology_;
   Nodes nodes_;
@@ -161,7 +171,7 @@ class Cluster {
                                       ///< it is not silent
   DetectionTally detection_;
   std::vector<Time> left_at_;
-  std::vector<std::function<void(NodeId)>> silence_watchers_;
+  std::vector<std::function<void(NodeId)>> liveness_callbacks_;
   Network network_;
   std::unique_ptr<Ties> ties_;
   std::unique_ptr<StorageShared> storage_;

@@ -38,7 +38,7 @@ ServiceConfig::ServiceConfig(const DatabaseCosts& costs)
       write_kib(costs.write_kib.mean),
       stream(constant(costs.stream.mean)) {}
 
-ServiceConfig ServiceConfig::of_log() const {
+ServiceConfig ServiceConfig::for_append_log() const {
   ServiceConfig log = *this;
   log.put = log.multi_put = append;
   log.write_kib = Duration{0};
@@ -49,17 +49,17 @@ void ServiceConfig::describe(Fields& f) {
   f.field("coordinate", coordinate, "A coordinator's own work on a request.");
   // What a config sets replaces the database's costs. So none of these may make a further record
   // dearer than one that comes alone, and who has measured only writes has measured appends too.
-  const auto at_most = [](const Durations& further, const Durations& alone) {
+  const auto cheaper = [](const Durations& further, const Durations& alone) {
     return further.mean() < alone.mean() ? further : alone;
   };
   f.field("get", get, "Reading one record at one replica, besides its size.");
-  if (f.sets("get")) multi_get = at_most(multi_get, get);
+  if (f.sets("get")) multi_get = cheaper(multi_get, get);
   f.field(
       "multi_get", multi_get,
       "Reading each further record of the same message. Where only `get` is set: at most that.");
   f.field("put", put, "Writing one record at one replica, besides its size.");
   if (f.sets("put")) {
-    multi_put = at_most(multi_put, put);
+    multi_put = cheaper(multi_put, put);
     append = put;
   }
   f.field(
@@ -70,7 +70,7 @@ void ServiceConfig::describe(Fields& f) {
       "Appending one record to a log, such as an event of `analytics`, whatever its size. Where "
       "only `put` is set: that.");
   f.field("scan", scan, "Seeking the start of a range at one partition.");
-  if (f.sets("scan")) multi_scan = at_most(multi_scan, scan);
+  if (f.sets("scan")) multi_scan = cheaper(multi_scan, scan);
   f.field(
       "multi_scan", multi_scan,
       "Each further start that the same message asks for, such as another device of a dashboard. "
@@ -92,7 +92,7 @@ void NodeConfig::describe(Fields& f) {
   const std::size_t before = database;
   f.choice("database", database, database_options(),
            "What the nodes run: it decides what work costs where ./service has no cost.");
-  if (database != before) run(database);
+  if (database != before) set_database(database);
   f.field("service", service, "How long one server is busy with one job.");
   f.field("wake", wake, "What a job takes longer if its server was idle, and has to be woken.",
           {Duration{0}, Durations::kLongest});
@@ -100,7 +100,7 @@ void NodeConfig::describe(Fields& f) {
   f.add(storage);
 }
 
-void NodeConfig::run(std::size_t database_number) {
+void NodeConfig::set_database(std::size_t database_number) {
   database = database_number;
   service = ServiceConfig{databases()[database].service};
   const StorageConfig usual;
@@ -134,7 +134,8 @@ void TopologyConfig::describe(Fields& f) {
   for (std::size_t i = 0; i < links.size(); ++i) {
     const auto check = [&](const char* end, const std::string& name) {
       std::string why;
-      if (!place_named(name, *this, why)) f.objection(fmt::format("links/{}/{}", i, end), why);
+      if (!parse_failure_domain(name, *this, why))
+        f.objection(fmt::format("links/{}/{}", i, end), why);
     };
     check("from", links[i].from);
     check("to", links[i].to);

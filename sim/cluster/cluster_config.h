@@ -30,7 +30,7 @@ struct ServiceConfig {
   ServiceConfig();
   explicit ServiceConfig(const DatabaseCosts& costs);
   /// The costs of a table that is a log: its records are appended.
-  ServiceConfig of_log() const;
+  ServiceConfig for_append_log() const;
   /// What each further record of a message costs if the first one costs `first`, which is a member
   /// of this struct.
   const Durations& further(const Durations& first) const {
@@ -41,16 +41,19 @@ struct ServiceConfig {
   /// The mean time for `n` records of a message, besides their size.
   Duration mean(const Durations& first, double n) const {
     const double more = (n - 1) * static_cast<double>(further(first).mean().count());
-    return first.mean() + Duration{rounded_at_most(more, Durations::kLongest.count())};
+    return first.mean() + Duration{round_capped(more, Durations::kLongest.count())};
   }
   Duration reading(Bytes records) const { return of_size(read_kib, records); }
   Duration writing(Bytes record) const { return of_size(write_kib, record); }
   void describe(Fields& f);
 
+  // Compatibility aliases.
+  ServiceConfig of_log() const { return for_append_log(); }
+
  private:
   static Duration of_size(Duration kib, Bytes size) {
     const double ns = static_cast<double>(kib.count()) * 0x1p-10 * static_cast<double>(size.count);
-    return Duration{rounded_at_most(ns, Durations::kLongest.count())};
+    return Duration{round_capped(ns, Durations::kLongest.count())};
   }
 };
 
@@ -66,7 +69,10 @@ struct NodeConfig {
   PausesConfig pauses{};
   void describe(Fields& f);
   /// Takes a database from databases(), with the defaults that it sets.
-  void run(std::size_t database_number);
+  void set_database(std::size_t database_number);
+
+  // Compatibility aliases.
+  void run(std::size_t database_number) { set_database(database_number); }
 };
 
 /// Settings for nodes that differ from the others. Entries apply to the nodes with the highest

@@ -28,7 +28,7 @@ void SkippedLoad::sample_ends(const std::vector<LoadCounters>& counters) {
   }
 }
 
-void SkippedLoad::go_on(const std::vector<LoadCounters>& counters, double times) {
+void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters, double times) {
   const double more = times - passed_;
   for (std::size_t i = 0; i < std::min(counters.size(), from_.size()); ++i) {
     const std::size_t n = std::min(counters[i].size() / sizeof(std::int64_t),

@@ -97,7 +97,7 @@ class RunCounters {
   void add_since_start(std::function<LoadCounters()> find) { growing_.push_back(std::move(find)); }
   /// Calls `f` when the warm-up ends. That is enough for what does not follow from requests, or is
   /// no number that grows.
-  void after_warmup(std::function<void()> f) { begin_anew_.push_back(std::move(f)); }
+  void after_warmup(std::function<void()> f) { warmup_callbacks_.push_back(std::move(f)); }
 
   /// All that grow with the requests, always in the same order.
   std::vector<LoadCounters> growing() const {
@@ -106,12 +106,12 @@ class RunCounters {
     return all;
   }
   void end_warmup() const {
-    for (const auto& f : begin_anew_) f();
+    for (const auto& f : warmup_callbacks_) f();
   }
 
  private:
   std::vector<std::function<LoadCounters()>> growing_;
-  std::vector<std::function<void()>> begin_anew_;
+  std::vector<std::function<void()>> warmup_callbacks_;
 };
 
 /// Lets counters grow in time that a run leaves out, as they did in the last sample. So whoever
@@ -126,9 +126,12 @@ class SkippedLoad {
   void sample_begins(const std::vector<LoadCounters>& counters) { before_ = values_of(counters); }
   void sample_ends(const std::vector<LoadCounters>& counters);
   /// Called in the time after a sample, when `times` as many requests as it had would have come.
-  void go_on(const std::vector<LoadCounters>& counters, double times);
+  void extrapolate(const std::vector<LoadCounters>& counters, double times);
   /// Called when some counters have begun anew.
   void restart(const std::vector<LoadCounters>& counters, double times);
+
+  // Compatibility aliases.
+  void go_on(const std::vector<LoadCounters>& all, double times) { extrapolate(all, times); }
 
  private:
   using Values = std::vector<std::vector<std::int64_t>>;

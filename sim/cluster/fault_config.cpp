@@ -33,7 +33,7 @@ constexpr std::array<Option, 5> kRandomFaults{{
 }};
 
 /// Puts the numbers of nodes in the place of their names. A name of digits alone is a number.
-void number_nodes(std::vector<std::string>& given, std::span<const std::string> node_names) {
+void resolve_node_names(std::vector<std::string>& given, std::span<const std::string> node_names) {
   for (std::string& one : given) {
     const auto named = std::ranges::find(node_names, one);
     if (named == node_names.end() || is_node_number(one)) continue;
@@ -47,7 +47,7 @@ void describe_nodes(Fields& f, std::span<const std::string> node_names, std::str
   if (node_names.empty()) return f.field(name, nodes, meaning);
   std::vector<std::string> given;
   f.field(name, given, meaning);
-  number_nodes(given, node_names);
+  resolve_node_names(given, node_names);
   nodes.assign(given.size(), 0);
   for (std::size_t i = 0; i < given.size(); ++i) {
     const std::string& one = given[i];
@@ -86,8 +86,8 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   describe_nodes(f, node_names, "cut_off", cut_off, "These nodes reach nobody, and nobody them.");
   f.optional_object("partition", has_partition, "Two sides that do not reach each other.",
                     [&](Fields& inner) { inner.add(partition); });
-  number_nodes(partition.from, node_names);
-  number_nodes(partition.to, node_names);
+  resolve_node_names(partition.from, node_names);
+  resolve_node_names(partition.to, node_names);
   f.field("loss", loss, "Each message is lost with this probability, besides /cluster/network.",
           {0, 1, true});
   describe_nodes(f, node_names, "nodes", nodes,
@@ -173,7 +173,7 @@ class FaultCheck {
       : topology_(cluster.topology),
         racks_(without_links(cluster.topology), cluster.network),
         duration_(duration),
-        gone_(cluster.nodes, false),
+        removed_(cluster.nodes, false),
         servers_of_new_(cluster.node.servers),
         servers_(cluster.nodes, servers_of_new_) {
     std::size_t end = servers_.size();
@@ -184,44 +184,44 @@ class FaultCheck {
     }
   }
 
-  void event(std::size_t i, const EventConfig& e) {
+  void check_event(std::size_t i, const EventConfig& e) {
     at_ = fmt::format("/events/{}", i);
-    if (e.at >= duration_) say("at", "the run has ended by then; before /duration");
-    nodes("crash", e.crash);
-    nodes("pause", e.pause);
-    nodes("slow", e.slow);
-    nodes("cut_off", e.cut_off);
-    nodes("nodes", e.nodes);
-    nodes("restore", e.restore);
-    nodes("remove", e.remove);
-    nodes("resize", e.resize);
-    grow(e);
-    outage(e.outage);
-    if (e.has_partition) partition(e.partition);
+    if (e.at >= duration_) report("at", "the run has ended by then; before /duration");
+    check_nodes("crash", e.crash);
+    check_nodes("pause", e.pause);
+    check_nodes("slow", e.slow);
+    check_nodes("cut_off", e.cut_off);
+    check_nodes("nodes", e.nodes);
+    check_nodes("restore", e.restore);
+    check_nodes("remove", e.remove);
+    check_nodes("resize", e.resize);
+    check_resize(e);
+    check_outage(e.outage);
+    if (e.has_partition) check_partition(e.partition);
     for (const std::uint32_t n : e.remove) {
-      if (n < gone_.size()) gone_[n] = true;
+      if (n < removed_.size()) removed_[n] = true;
     }
     if (e.add_nodes) {
-      gone_.resize(gone_.size() + *e.add_nodes, false);
-      servers_.resize(gone_.size(), servers_of_new_);
+      removed_.resize(removed_.size() + *e.add_nodes, false);
+      servers_.resize(removed_.size(), servers_of_new_);
     }
-    if (std::ranges::all_of(gone_, [](bool g) { return g; })) {
-      say("remove", "this removes the last node; at least one must stay");
+    if (std::ranges::all_of(removed_, [](bool g) { return g; })) {
+      report("remove", "this removes the last node; at least one must stay");
     }
   }
-  void random(std::size_t i, const FaultConfig& c) {
+  void check_random_fault(std::size_t i, const FaultConfig& c) {
     at_ = fmt::format("/faults/{}", i);
-    if (c.from >= duration_) say("from", "the run has ended by then; before /duration");
+    if (c.from >= duration_) report("from", "the run has ended by then; before /duration");
     // Each failure is simulated, and more of them would take hours.
-    constexpr double kMost = 1e5;
+    constexpr double kMaxFailuresPerUnit = 1e5;
     const double each_s = seconds(c.mtbf.value_or(duration_)) + seconds(c.mttr.value_or(duration_));
-    if (seconds(duration_) <= kMost * each_s) return;
-    say("mtbf",
-        fmt::format("each {} would fail {:.2g} times in the run; at least {}",
-                    c.of == FaultScope::node ? "node" : "place", seconds(duration_) / each_s,
-                    readable_us(seconds(duration_) / kMost * 1e6)));
+    if (seconds(duration_) <= kMaxFailuresPerUnit * each_s) return;
+    report("mtbf",
+           fmt::format("each {} would fail {:.2g} times in the run; at least {}",
+                       c.of == FaultScope::node ? "node" : "place", seconds(duration_) / each_s,
+                       readable_us(seconds(duration_) / kMaxFailuresPerUnit * 1e6)));
   }
-  std::vector<Problem> take() { return std::move(wrong_); }
+  std::vector<Problem> take_problems() { return std::move(problems_); }
 
  private:
   // Links change latencies only, and errors in them are reported elsewhere.
@@ -229,92 +229,96 @@ class FaultCheck {
     topology.links.clear();
     return topology;
   }
-  void say(std::string_view where, const std::string& text) {
-    wrong_.push_back({.setting = fmt::format("{}/{}", at_, where), .what = text});
+  void report(std::string_view where, const std::string& text) {
+    problems_.push_back({.setting = fmt::format("{}/{}", at_, where), .what = text});
   }
-  void node(std::string_view what, std::uint32_t n) {
-    if (n >= gone_.size()) {
-      say(what, fmt::format("there is no node {} at that time; nodes are numbered 0 to {}", n,
-                            gone_.size() - 1));
-    } else if (gone_[n]) {
-      say(what, fmt::format("node {} has left the cluster before", n));
+  void check_node(std::string_view what, std::uint32_t n) {
+    if (n >= removed_.size()) {
+      report(what, fmt::format("there is no node {} at that time; nodes are numbered 0 to {}", n,
+                               removed_.size() - 1));
+    } else if (removed_[n]) {
+      report(what, fmt::format("node {} has left the cluster before", n));
     }
   }
-  void nodes(std::string_view what, std::vector<std::uint32_t> all) {
-    for (const std::uint32_t n : all) node(what, n);
+  void check_nodes(std::string_view what, std::vector<std::uint32_t> all) {
+    for (const std::uint32_t n : all) check_node(what, n);
     std::ranges::sort(all);
     const auto twice = std::ranges::adjacent_find(all);
-    if (twice != all.end()) say(what, fmt::format("node {} stands twice; once is enough", *twice));
+    if (twice != all.end())
+      report(what, fmt::format("node {} stands twice; once is enough", *twice));
   }
-  void grow(const EventConfig& e) {
+  void check_resize(const EventConfig& e) {
     for (const std::uint32_t n : e.resize) {
       if (!e.size.servers || n >= servers_.size()) continue;
       if (*e.size.servers < servers_[n]) {
-        say("servers", fmt::format("node {} has {} at that time, and nodes only become larger; at "
-                                   "least {}",
-                                   n, servers_[n], servers_[n]));
+        report("servers",
+               fmt::format("node {} has {} at that time, and nodes only become larger; at "
+                           "least {}",
+                           n, servers_[n], servers_[n]));
       }
       servers_[n] = *e.size.servers;
     }
   }
-  void outage(const std::vector<std::string>& places) {
+  void check_outage(const std::vector<std::string>& domains) {
     NodeGroup before{topology_};
-    for (const std::string& name : places) {
-      const std::optional<Place> place = known("outage", name);
-      if (!place) continue;
+    for (const std::string& name : domains) {
+      const std::optional<FailureDomain> domain = resolve_domain("outage", name);
+      if (!domain) continue;
       NodeGroup here{topology_};
-      here.add(*place);
-      bool inhabited = false;
+      here.add(*domain);
+      bool has_nodes = false;
       bool twice = false;
-      for (std::uint32_t n = 0; n < gone_.size(); ++n) {
+      for (std::uint32_t n = 0; n < removed_.size(); ++n) {
         if (!here.has(NodeId{n}, racks_.rack_of(NodeId{n}))) continue;
-        inhabited = inhabited || !gone_[n];
+        has_nodes = has_nodes || !removed_[n];
         twice = twice || before.has(NodeId{n}, racks_.rack_of(NodeId{n}));
       }
-      if (!inhabited)
-        say("outage", fmt::format("no node stands in \"{}\"; a place with nodes", name));
+      if (!has_nodes)
+        report("outage", fmt::format("no node stands in \"{}\"; a place with nodes", name));
       if (twice) {
-        say("outage",
-            fmt::format("\"{}\" lies in a place that is named before; once is enough", name));
+        report("outage",
+               fmt::format("\"{}\" lies in a place that is named before; once is enough", name));
       }
-      before.add(*place);
+      before.add(*domain);
     }
   }
-  std::optional<Place> known(std::string_view what, const std::string& name) {
+  std::optional<FailureDomain> resolve_domain(std::string_view what, const std::string& name) {
     std::string why;
-    const std::optional<Place> place = place_named(name, topology_, why);
-    if (!place) say(what, why);
-    return place;
+    const std::optional<FailureDomain> domain = parse_failure_domain(name, topology_, why);
+    if (!domain) report(what, why);
+    return domain;
   }
   /// All nodes and clients that the names of one side of a cut stand for. Reports those that are
   /// named twice.
-  NodeGroup side(const char* what, const std::vector<std::string>& names, const NodeGroup* other) {
+  NodeGroup check_partition_side(const char* what, const std::vector<std::string>& names,
+                                 const NodeGroup* other) {
     NodeGroup all{topology_};
     for (const std::string& name : names) {
       NodeGroup one{topology_};
       if (is_node_number(name)) {
         const auto n = static_cast<std::uint32_t>(std::stoul(name));
-        const std::size_t errors = wrong_.size();
-        node(what, n);
-        if (wrong_.size() > errors) continue;
+        const std::size_t errors = problems_.size();
+        check_node(what, n);
+        if (problems_.size() > errors) continue;
         one.add(NodeId{n});
-        if (overlap(one, all)) say(what, fmt::format("node {} stands twice; once is enough", n));
+        if (overlap(one, all)) report(what, fmt::format("node {} stands twice; once is enough", n));
         if (other != nullptr && overlap(one, *other)) {
-          say(what, fmt::format("node {} is on the other side too; one side each", n));
+          report(what, fmt::format("node {} is on the other side too; one side each", n));
         }
         all.add(NodeId{n});
         continue;
       }
-      const std::optional<Place> place = known(what, name);
-      if (!place) continue;
-      one.add(*place);
+      const std::optional<FailureDomain> domain = resolve_domain(what, name);
+      if (!domain) continue;
+      one.add(*domain);
       if (overlap(one, all)) {
-        say(what, fmt::format("\"{}\" overlaps with what is named before; once is enough", name));
+        report(what,
+               fmt::format("\"{}\" overlaps with what is named before; once is enough", name));
       }
       if (other != nullptr && overlap(one, *other)) {
-        say(what, fmt::format("\"{}\" overlaps with the other side; one side each", name));
+        report(what, fmt::format("\"{}\" overlaps with the other side; one side each", name));
       }
-      all.add(*place);
+      all.add(*domain);
     }
     return all;
   }
@@ -327,25 +331,25 @@ class FaultCheck {
     for (std::uint32_t r = 0; r < racks_.racks(); ++r) {
       if (a.has(kNobody, RackId{r}) && b.has(kNobody, RackId{r})) return true;
     }
-    for (std::uint32_t n = 0; n < gone_.size(); ++n) {
+    for (std::uint32_t n = 0; n < removed_.size(); ++n) {
       const RackId rack = racks_.rack_of(NodeId{n});
       if (a.has(NodeId{n}, rack) && b.has(NodeId{n}, rack)) return true;
     }
     return false;
   }
-  void partition(const PartitionConfig& c) {
-    const NodeGroup from = side("partition/from", c.from, nullptr);
-    side("partition/to", c.to, &from);
+  void check_partition(const PartitionConfig& c) {
+    const NodeGroup from = check_partition_side("partition/from", c.from, nullptr);
+    check_partition_side("partition/to", c.to, &from);
   }
 
   const TopologyConfig& topology_;
   Topology racks_;
   Duration duration_;
-  std::vector<bool> gone_;  ///< by node: whether it has left the cluster
+  std::vector<bool> removed_;  ///< by node: whether it has left the cluster
   std::uint32_t servers_of_new_;
   std::vector<std::uint32_t> servers_;  ///< by node
   std::string at_;
-  std::vector<Problem> wrong_;
+  std::vector<Problem> problems_;
 };
 
 }  // namespace
@@ -358,9 +362,9 @@ std::vector<Problem> check_faults(const ClusterConfig& cluster,
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::stable_sort(order, {}, [&](std::size_t i) { return events[i].at; });
   FaultCheck check{cluster, duration};
-  for (const std::size_t i : order) check.event(i, events[i]);
-  for (std::size_t i = 0; i < faults.size(); ++i) check.random(i, faults[i]);
-  return check.take();
+  for (const std::size_t i : order) check.check_event(i, events[i]);
+  for (std::size_t i = 0; i < faults.size(); ++i) check.check_random_fault(i, faults[i]);
+  return check.take_problems();
 }
 
 }  // namespace shardsim

@@ -19,8 +19,8 @@ std::vector<NodeId> ids(const std::vector<std::uint32_t>& numbers) {
 /// Draws an exponential time of at least a nanosecond.
 Duration exponential_time(Duration mean, std::uint64_t bits) {
   const double ns = static_cast<double>(mean.count()) * exponential(bits);
-  constexpr double kMost = 4e18;
-  return Duration{std::max<std::int64_t>(1, std::llround(std::min(ns, kMost)))};
+  constexpr double kMaxNanoseconds = 4e18;
+  return Duration{std::max<std::int64_t>(1, std::llround(std::min(ns, kMaxNanoseconds)))};
 }
 
 NodeFault fault_of(RandomFault what) {
@@ -44,7 +44,7 @@ NodeFault fault_of(const EventConfig& e) {
   return e.cut_off.empty() ? NodeFault::crash : NodeFault::cut_off;
 }
 
-std::uint32_t number_of_places(FaultScope scope, const TopologyConfig& t) {
+std::uint32_t domains_at_scope(FaultScope scope, const TopologyConfig& t) {
   const std::uint32_t zones = t.regions * t.zones;
   if (scope == FaultScope::region) return t.regions;
   return scope == FaultScope::zone ? zones : zones * t.racks;
@@ -52,10 +52,10 @@ std::uint32_t number_of_places(FaultScope scope, const TopologyConfig& t) {
 
 /// How long the unit of an entry in `faults` works before it fails again, and for how long it then
 /// has failed.
-std::pair<Duration, Duration> next_fault(const RandomStream& chance, const FaultConfig& c,
-                                         std::uint16_t entry, std::uint32_t unit,
-                                         std::uint64_t occurrence) {
-  const RandomBits bits = chance.bits({.request = occurrence, .entity = unit, .attempt = entry});
+std::pair<Duration, Duration> draw_fault_cycle(const RandomStream& stream, const FaultConfig& c,
+                                               std::uint16_t entry, std::uint32_t unit,
+                                               std::uint64_t occurrence) {
+  const RandomBits bits = stream.bits({.request = occurrence, .entity = unit, .attempt = entry});
   return {exponential_time(*c.mtbf, bits.a), exponential_time(*c.mttr, bits.b)};
 }
 
@@ -68,20 +68,20 @@ std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
   std::vector<Duration> joined(cluster.nodes);
   for (const EventConfig& e : events) joined.insert(joined.end(), e.add_nodes.value_or(0), e.at);
   std::sort(joined.begin(), joined.end());
-  const RandomStream chance{seed, Purpose::failure};
+  const RandomStream stream{seed, Purpose::failure};
   std::vector<TimeSpan> all;
   std::uint16_t entry = 0;
   for (const FaultConfig& c : faults) {
     const bool nodes = c.of == FaultScope::node;
     const auto units = nodes ? static_cast<std::uint32_t>(joined.size())
-                             : number_of_places(c.of, cluster.topology);
+                             : domains_at_scope(c.of, cluster.topology);
     const Time until = kStart + std::min(c.until.value_or(run), run);
     for (std::uint32_t unit = 0; unit < units; ++unit) {
       Time healthy = kStart + std::max(nodes ? joined[unit] : Duration{0}, c.from);
       for (std::uint64_t occurrence = 0; healthy < until; ++occurrence) {
-        const auto [works, lasts] = next_fault(chance, c, entry, unit, occurrence);
-        if (works >= until - healthy) break;
-        all.push_back({healthy + works, healthy + works + lasts});
+        const auto [uptime, downtime] = draw_fault_cycle(stream, c, entry, unit, occurrence);
+        if (uptime >= until - healthy) break;
+        all.push_back({healthy + uptime, healthy + uptime + downtime});
         healthy = all.back().to;
       }
     }
@@ -94,34 +94,34 @@ Incidents::Incidents(Cluster& cluster, System& system, Setup setup)
     : cluster_(cluster),
       system_(system),
       setup_(std::move(setup)),
-      chance_(setup_.seed, Purpose::failure) {}
+      random_(setup_.seed, Purpose::failure) {}
 
 void Incidents::start() {
   std::vector<const EventConfig*> events;
   for (const EventConfig& e : setup_.events) events.push_back(&e);
   std::ranges::stable_sort(events, {}, [](const EventConfig* e) { return e->at; });
-  for (const EventConfig* e : events) happen(e);
+  for (const EventConfig* e : events) run_event(e);
   const auto faults = static_cast<std::uint16_t>(setup_.faults.size());
   for (std::uint16_t i = 0; i < faults; ++i) {
-    const std::uint32_t n = units(setup_.faults[i].of);
-    for (std::uint32_t unit = 0; unit < n; ++unit) fail(i, unit);
+    const std::uint32_t n = unit_count(setup_.faults[i].of);
+    for (std::uint32_t unit = 0; unit < n; ++unit) run_random_faults(i, unit);
   }
 }
 
-Process Incidents::happen(const EventConfig* event) {
+Process Incidents::run_event(const EventConfig* event) {
   const EventConfig& e = *event;
   co_await simulation().until(kStart + e.at);
   if (e.add_nodes) join(*e.add_nodes);
   if (!e.remove.empty()) leave(ids(e.remove));
   for (const NodeId n : ids(e.restore)) cluster_.restore(n);
   if (!e.resize.empty()) resize(e);
-  const FaultId fault = next_fault();
-  const std::vector<NodeId> struck = struck_by(e);
-  strike(struck, fault_of(e), fault, e.factor.value_or(1), e.disk);
-  begin(e, fault);
+  const FaultId fault = next_fault_id();
+  const std::vector<NodeId> affected = affected_nodes(e);
+  inject_fault(affected, fault_of(e), fault, e.factor.value_or(1), e.disk);
+  begin_event(e, fault);
   if (!e.lasting) co_return;
   co_await simulation().delay(*e.lasting);
-  end(e, fault, struck);
+  end_event(e, fault, affected);
 }
 
 void Incidents::leave(const std::vector<NodeId>& nodes) {
@@ -140,7 +140,7 @@ std::vector<NodeId> Incidents::join(std::uint32_t nodes) {
   const auto faults = static_cast<std::uint16_t>(setup_.faults.size());
   for (const NodeId n : joined) {
     for (std::uint16_t i = 0; i < faults; ++i) {
-      if (setup_.faults[i].of == FaultScope::node) fail(i, n.value);
+      if (setup_.faults[i].of == FaultScope::node) run_random_faults(i, n.value);
     }
   }
   return joined;
@@ -156,23 +156,23 @@ void Incidents::resize(const EventConfig& e) {
   if (e.size.weight) system_.change_membership({}, {});
 }
 
-std::vector<NodeId> Incidents::struck_by(const EventConfig& e) const {
+std::vector<NodeId> Incidents::affected_nodes(const EventConfig& e) const {
   if (e.outage.empty()) {
     for (const auto* nodes : {&e.crash, &e.pause, &e.slow, &e.cut_off}) {
       if (!nodes->empty()) return ids(*nodes);
     }
     return {};
   }
-  const NodeGroup places = group_of(e.outage, cluster_.config().topology);
+  const NodeGroup domains = group_of(e.outage, cluster_.config().topology);
   std::vector<NodeId> all;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     const NodeId n{i};
-    if (places.has(n, cluster_[n].setup().rack)) all.push_back(n);
+    if (domains.has(n, cluster_[n].setup().rack)) all.push_back(n);
   }
   return all;
 }
 
-void Incidents::begin(const EventConfig& e, FaultId fault) {
+void Incidents::begin_event(const EventConfig& e, FaultId fault) {
   const Time now = simulation().now();
   tally_.outages += e.outage.size();
   if (e.has_partition) {
@@ -192,13 +192,14 @@ void Incidents::begin(const EventConfig& e, FaultId fault) {
     ++tally_.losses.begun;
     ++tally_.losses.open;
     cluster_.network().change_faults(
-        [&](NetworkFaults& f) { f.lose(fault, *e.loss, ids(e.nodes)); });
+        [&](NetworkFaults& f) { f.add_loss(fault, *e.loss, ids(e.nodes)); });
   }
 }
 
-void Incidents::end(const EventConfig& e, FaultId fault, const std::vector<NodeId>& struck) {
+void Incidents::end_event(const EventConfig& e, FaultId fault,
+                          const std::vector<NodeId>& affected) {
   const Time now = simulation().now();
-  for (const NodeId n : struck) cluster_.end_fault(n, fault);
+  for (const NodeId n : affected) cluster_.end_fault(n, fault);
   if (e.has_partition) {
     tally_.partitions.account(now);
     --tally_.partitions.open;
@@ -212,45 +213,46 @@ void Incidents::end(const EventConfig& e, FaultId fault, const std::vector<NodeI
   }
 }
 
-Process Incidents::fail(std::uint16_t entry, std::uint32_t unit) {
+Process Incidents::run_random_faults(std::uint16_t entry, std::uint32_t unit) {
   const FaultConfig& c = setup_.faults[entry];
   const Time until = c.until ? kStart + *c.until : kNever;
   Time healthy_from = std::max(simulation().now(), kStart + c.from);
   for (std::uint64_t occurrence = 0;; ++occurrence) {
-    const auto [works, lasts] = shardsim::next_fault(chance_, c, entry, unit, occurrence);
-    if (works >= until - healthy_from) co_return;
-    co_await simulation().until(healthy_from + works);
-    const std::vector<NodeId> struck = nodes_of(c.of, unit);
-    const FaultId fault = next_fault();
+    const auto [uptime, downtime] = shardsim::draw_fault_cycle(random_, c, entry, unit, occurrence);
+    if (uptime >= until - healthy_from) co_return;
+    co_await simulation().until(healthy_from + uptime);
+    const std::vector<NodeId> affected = nodes_of(c.of, unit);
+    const FaultId fault = next_fault_id();
     const bool keeps = c.what != RandomFault::crash_and_lose_disk;
-    strike(struck, fault_of(c.what), fault, c.factor.value_or(1), keeps ? Disk::kept : Disk::lost);
-    co_await simulation().delay(lasts);
-    for (const NodeId n : struck) cluster_.end_fault(n, fault);
+    inject_fault(affected, fault_of(c.what), fault, c.factor.value_or(1),
+                 keeps ? Disk::kept : Disk::lost);
+    co_await simulation().delay(downtime);
+    for (const NodeId n : affected) cluster_.end_fault(n, fault);
     healthy_from = simulation().now();
   }
 }
 
-std::uint32_t Incidents::units(FaultScope scope) const {
-  if (scope != FaultScope::node) return number_of_places(scope, cluster_.config().topology);
+std::uint32_t Incidents::unit_count(FaultScope scope) const {
+  if (scope != FaultScope::node) return domains_at_scope(scope, cluster_.config().topology);
   return static_cast<std::uint32_t>(cluster_.size());
 }
 
 std::vector<NodeId> Incidents::nodes_of(FaultScope scope, std::uint32_t unit) const {
   if (scope == FaultScope::node) return {NodeId{unit}};
-  NodeGroup place{cluster_.config().topology};
-  place.add(Place{scope == FaultScope::rack   ? Place::Level::rack
-                  : scope == FaultScope::zone ? Place::Level::zone
-                                              : Place::Level::region,
-                  unit});
+  NodeGroup domain{cluster_.config().topology};
+  domain.add(FailureDomain{scope == FaultScope::rack   ? FailureDomain::Level::rack
+                           : scope == FaultScope::zone ? FailureDomain::Level::zone
+                                                       : FailureDomain::Level::region,
+                           unit});
   std::vector<NodeId> all;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-    if (place.has(NodeId{i}, cluster_[NodeId{i}].setup().rack)) all.push_back(NodeId{i});
+    if (domain.has(NodeId{i}, cluster_[NodeId{i}].setup().rack)) all.push_back(NodeId{i});
   }
   return all;
 }
 
-void Incidents::strike(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault,
-                       double factor, Disk disk) {
+void Incidents::inject_fault(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault,
+                             double factor, Disk disk) {
   for (const NodeId n : nodes) {
     if (cluster_.left_at(n) != kNever) continue;
     cluster_.begin_fault(n, what, fault, factor);

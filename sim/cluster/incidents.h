@@ -86,24 +86,24 @@ class Incidents {
   IncidentTally tally() const;
 
  private:
-  Process happen(const EventConfig* event);
-  void begin(const EventConfig& e, FaultId fault);
-  void end(const EventConfig& e, FaultId fault, const std::vector<NodeId>& struck);
+  Process run_event(const EventConfig* event);
+  void begin_event(const EventConfig& e, FaultId fault);
+  void end_event(const EventConfig& e, FaultId fault, const std::vector<NodeId>& affected);
   void resize(const EventConfig& e);
-  std::vector<NodeId> struck_by(const EventConfig& e) const;
+  std::vector<NodeId> affected_nodes(const EventConfig& e) const;
 
-  Process fail(std::uint16_t entry, std::uint32_t unit);
-  std::uint32_t units(FaultScope scope) const;
+  Process run_random_faults(std::uint16_t entry, std::uint32_t unit);
+  std::uint32_t unit_count(FaultScope scope) const;
   std::vector<NodeId> nodes_of(FaultScope scope, std::uint32_t unit) const;
 
-  void strike(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault, double factor,
-              Disk disk);
-  FaultId next_fault() { return FaultId{faults_begun_++}; }
+  void inject_fault(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault, double factor,
+                    Disk disk);
+  FaultId next_fault_id() { return FaultId{faults_begun_++}; }
 
   Cluster& cluster_;
   System& system_;
   Setup setup_;
-  RandomStream chance_;
+  RandomStream random_;
   std::uint32_t faults_begun_{};
   Time last_change_{kStart};
   std::vector<Time> expected_;  ///< when nodes that were started join, in order

@@ -4,19 +4,20 @@
 
 namespace shardsim {
 
-bool Network::loses(const NetworkEnd& from, const NetworkEnd& to, std::uint64_t chance) {
+bool Network::drops_message(const NetworkEndpoint& from, const NetworkEndpoint& to,
+                            std::uint64_t random_bits) {
   // The loss is drawn from other bits than the jitter. Otherwise all lost messages would have a
   // long jitter, or all a short one.
-  const std::uint64_t other = (chance ^ (chance >> 31)) * 0x9e3779b97f4a7c15u;
+  const std::uint64_t other = (random_bits ^ (random_bits >> 31)) * 0x9e3779b97f4a7c15u;
   const bool lost = unit(other ^ (other >> 29)) < faults_.loss(from, to) ||
                     (faults_.cuts() && faults_.cut_between(from, to));
   if (lost) ++counters_.lost_messages;
   return lost;
 }
 
-Network::Fate Network::fate_of(const NetworkEnd& from, const NetworkEnd& to, std::uint64_t chance,
-                               const JobContext* context) {
-  Fate fate{.lost = loses(from, to, chance)};
+Network::Fate Network::fate_of(const NetworkEndpoint& from, const NetworkEndpoint& to,
+                               std::uint64_t random_bits, const JobContext* context) {
+  Fate fate{.lost = drops_message(from, to, random_bits)};
   if (spans_ != nullptr && context != nullptr && context->traced != 0) {
     fate.span = spans_->sent(*context, from.client ? kNoNode : from.node,
                              to.client ? kNoNode : to.node, simulation_.now());
@@ -24,7 +25,7 @@ Network::Fate Network::fate_of(const NetworkEnd& from, const NetworkEnd& to, std
   return fate;
 }
 
-void Network::Message::tell() const {
+void Network::Message::trace_arrival() const {
   if (!lost_) node_->spans()->arrived(span_, node_->simulation().now());
 }
 

@@ -44,7 +44,7 @@ class Network : public CountedByCluster {
         jitter_(config.jitter),
         bandwidth_(config.bandwidth),
         faults_(config.loss),
-        uneventful_(config.loss == 0),
+        fast_path_(config.loss == 0),
         nodes_(nodes) {}
 
   /// What happens to a message. This is decided when the message is sent.
@@ -73,7 +73,7 @@ class Network : public CountedByCluster {
     void will_wake(const Action* waiter) { next = waiter; }
     bool await_resume() const {
       if (span_ != 0) [[unlikely]]
-        tell();
+        trace_arrival();
       return !lost_;
     }
 
@@ -96,7 +96,7 @@ class Network : public CountedByCluster {
       auto& m = static_cast<Message&>(self);
       if (!m.to_client_) {
         if (!m.node_->up()) [[unlikely]] {
-          if (m.node_->keep(m)) return;
+          if (m.node_->hold_if_paused(m)) return;
           m.lost_ = true;
         } else {
           const Time passed = m.node_->receive_through(m.begun_, m.transmission_);
@@ -112,12 +112,12 @@ class Network : public CountedByCluster {
     static void resume(Action& self) {
       auto& m = static_cast<Message&>(self);
       if (!m.node_->up()) [[unlikely]] {
-        if (m.node_->keep(m)) return;
+        if (m.node_->hold_if_paused(m)) return;
         m.lost_ = true;
       }
       m.process.resume();
     }
-    void tell() const;
+    void trace_arrival() const;
 
     Node* node_;  ///< the receiver; for a message to a client, the sender
     Duration transmission_;
@@ -131,7 +131,7 @@ class Network : public CountedByCluster {
   /// Sends a message. `chance` has 64 random bits, which decide its jitter and whether it is lost.
   /// A message from a node to itself arrives at once and is not counted. `context` is the context
   /// of the attempt, as for Node::serve(); null for work that no request asked for.
-  Message send(NodeId from, NodeId to, Bytes size, std::uint64_t chance,
+  Message send(NodeId from, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& sender = *nodes_[from.index()];
     Node& receiver = *nodes_[to.index()];
@@ -140,36 +140,40 @@ class Network : public CountedByCluster {
     const Time begun = sender.send_through(span) - span;
     sender.count_sent(size);
     count(sender.setup().zone, receiver.setup().zone, size);
-    const Fate fate =
-        uneventful_ ? Fate{} : fate_of(NetworkEnd{sender}, NetworkEnd{receiver}, chance, context);
+    const Fate fate = fast_path_ ? Fate{}
+                                 : fate_of(NetworkEndpoint{sender}, NetworkEndpoint{receiver},
+                                           random_bits, context);
     return message(receiver, false, span, begun,
-                   topology_.latency(sender.setup().rack, receiver.setup().rack), chance, fate);
+                   topology_.latency(sender.setup().rack, receiver.setup().rack), random_bits,
+                   fate);
   }
-  Message send(ZoneId client, NodeId to, Bytes size, std::uint64_t chance,
+  Message send(ZoneId client, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& receiver = *nodes_[to.index()];
     count(client, receiver.setup().zone, size);
-    const Fate fate =
-        uneventful_ ? Fate{} : fate_of(NetworkEnd{client}, NetworkEnd{receiver}, chance, context);
+    const Fate fate = fast_path_ ? Fate{}
+                                 : fate_of(NetworkEndpoint{client}, NetworkEndpoint{receiver},
+                                           random_bits, context);
     return message(receiver, false, transmission(size, bandwidth_), simulation_.now(),
-                   topology_.latency(client, receiver.setup().rack), chance, fate);
+                   topology_.latency(client, receiver.setup().rack), random_bits, fate);
   }
-  Message send(NodeId from, ZoneId client, Bytes size, std::uint64_t chance,
+  Message send(NodeId from, ZoneId client, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& sender = *nodes_[from.index()];
     const Time sent = sender.send_through(transmission(size, bandwidth_));
     sender.count_sent(size);
     count(sender.setup().zone, client, size);
-    const Fate fate =
-        uneventful_ ? Fate{} : fate_of(NetworkEnd{sender}, NetworkEnd{client}, chance, context);
+    const Fate fate = fast_path_ ? Fate{}
+                                 : fate_of(NetworkEndpoint{sender}, NetworkEndpoint{client},
+                                           random_bits, context);
     return message(sender, true, Duration{0}, sent, topology_.latency(client, sender.setup().rack),
-                   chance, fate);
+                   random_bits, fate);
   }
 
   /// Reports the messages of traced requests to `spans` from now on.
-  void tell(SpanLog& spans) {
+  void trace(SpanLog& spans) {
     spans_ = &spans;
-    uneventful_ = false;
+    fast_path_ = false;
   }
 
   const NetworkCounters& counters() const { return counters_; }
@@ -183,20 +187,24 @@ class Network : public CountedByCluster {
   template <class Change>
   void change_faults(const Change& change) {
     change(faults_);
-    uneventful_ = !faults_.any() && spans_ == nullptr;
+    fast_path_ = !faults_.any() && spans_ == nullptr;
     cut_ = faults_.cuts();
   }
 
+  // Compatibility aliases.
+  void tell(SpanLog& spans) { trace(spans); }
+
  private:
   Message message(Node& node, bool to_client, Duration span, Time begun, Duration latency,
-                  std::uint64_t chance, Fate fate) {
-    return {node, to_client, span, begun + latency + jitter_.draw(chance), fate, false};
+                  std::uint64_t random_bits, Fate fate) {
+    return {node, to_client, span, begun + latency + jitter_.draw(random_bits), fate, false};
   }
-  Fate fate_of(const NetworkEnd& from, const NetworkEnd& to, std::uint64_t chance,
+  Fate fate_of(const NetworkEndpoint& from, const NetworkEndpoint& to, std::uint64_t random_bits,
                const JobContext* context);
   /// Whether a message is lost, by chance or because its ends are cut off from each other; counts
   /// it then.
-  bool loses(const NetworkEnd& from, const NetworkEnd& to, std::uint64_t chance);
+  bool drops_message(const NetworkEndpoint& from, const NetworkEndpoint& to,
+                     std::uint64_t random_bits);
   void count(ZoneId from, ZoneId to, Bytes size) {
     ++counters_.messages;
     counters_.bytes += size.count;
@@ -213,7 +221,7 @@ class Network : public CountedByCluster {
   Durations jitter_;
   Bandwidth bandwidth_;
   NetworkFaults faults_;
-  bool uneventful_;  ///< no message can be lost now, and none is traced
+  bool fast_path_;  ///< no message can be lost now, and none is traced
   bool cut_{};
   Nodes& nodes_;
   NetworkCounters counters_{};

@@ -9,7 +9,7 @@ void NetworkFaults::cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_wa
   cuts_.push_back({cause, std::move(from), std::move(to), one_way, now});
 }
 
-void NetworkFaults::lose(FaultId cause, double probability, std::vector<NodeId> nodes) {
+void NetworkFaults::add_loss(FaultId cause, double probability, std::vector<NodeId> nodes) {
   losses_.push_back({cause, probability, std::move(nodes)});
 }
 
@@ -24,15 +24,16 @@ void NetworkFaults::reconnect(NodeId node) {
   std::erase_if(cut_off_, [&](const CutOff& c) { return c.node == node; });
 }
 
-bool NetworkFaults::cut_between(const NetworkEnd& from, const NetworkEnd& to) const {
+bool NetworkFaults::cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
   return silent_since(from, to) != kNever;
 }
 
-Time NetworkFaults::silent_since(const NetworkEnd& from, const NetworkEnd& to) const {
+Time NetworkFaults::silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
   Time since = kNever;
   for (const CutOff& c : cut_off_) {
-    const bool meets = (!from.client && from.node == c.node) || (!to.client && to.node == c.node);
-    if (meets) since = std::min(since, c.since);
+    const bool involves =
+        (!from.client && from.node == c.node) || (!to.client && to.node == c.node);
+    if (involves) since = std::min(since, c.since);
   }
   for (const Cut& c : cuts_) {
     if (c.lies_between(from, to)) since = std::min(since, c.since);
@@ -40,15 +41,15 @@ Time NetworkFaults::silent_since(const NetworkEnd& from, const NetworkEnd& to) c
   return since;
 }
 
-bool NetworkFaults::Loss::meets(const NetworkEnd& end) const {
+bool NetworkFaults::Loss::involves(const NetworkEndpoint& end) const {
   return !end.client && std::ranges::find(nodes, end.node) != nodes.end();
 }
 
-double NetworkFaults::loss(const NetworkEnd& from, const NetworkEnd& to) const {
+double NetworkFaults::loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
   if (losses_.empty()) return base_;
   double passes = 1 - base_;
   for (const Loss& l : losses_) {
-    if (l.nodes.empty() || l.meets(from) || l.meets(to)) passes *= 1 - l.probability;
+    if (l.nodes.empty() || l.involves(from) || l.involves(to)) passes *= 1 - l.probability;
   }
   return 1 - passes;
 }

@@ -13,13 +13,14 @@ namespace shardsim {
 using FaultId = Id<struct FaultTag>;
 
 /// A sender or receiver of messages: a node, or the clients of a zone.
-struct NetworkEnd {
+struct NetworkEndpoint {
   bool client{};
   NodeId node{};
   RackId rack{};
   ZoneId zone{};
-  explicit NetworkEnd(const Node& n) : node(n.id()), rack(n.setup().rack), zone(n.setup().zone) {}
-  explicit NetworkEnd(ZoneId clients) : client(true), zone(clients) {}
+  explicit NetworkEndpoint(const Node& n)
+      : node(n.id()), rack(n.setup().rack), zone(n.setup().zone) {}
+  explicit NetworkEndpoint(ZoneId clients) : client(true), zone(clients) {}
   bool in(const NodeGroup& group) const { return client ? group.has(zone) : group.has(node, rack); }
 };
 
@@ -34,7 +35,7 @@ class NetworkFaults {
   void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now);
   /// Loses messages to and from these nodes with this probability; all messages, where `nodes` is
   /// empty.
-  void lose(FaultId cause, double probability, std::vector<NodeId> nodes);
+  void add_loss(FaultId cause, double probability, std::vector<NodeId> nodes);
   void end(FaultId cause);
   void cut_off(NodeId node, Time now);
   void reconnect(NodeId node);
@@ -43,12 +44,15 @@ class NetworkFaults {
   bool any() const { return base_ > 0 || !losses_.empty() || cuts(); }
   /// Whether any node or client can't reach another one.
   bool cuts() const { return !cuts_.empty() || !cut_off_.empty(); }
-  bool cut_between(const NetworkEnd& from, const NetworkEnd& to) const;
+  bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
   /// The probability that a message is lost at random: the causes act independently of each other.
-  double loss(const NetworkEnd& from, const NetworkEnd& to) const;
+  double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
   /// Since when no message passes between the two; kNever where one does. Where cuts overlap, the
   /// one that began first counts.
-  Time silent_since(const NetworkEnd& from, const NetworkEnd& to) const;
+  Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
+
+  // Compatibility aliases.
+  void lose(FaultId id, double p, std::vector<NodeId> nodes) { add_loss(id, p, std::move(nodes)); }
 
  private:
   struct Cut {
@@ -57,7 +61,7 @@ class NetworkFaults {
     NodeGroup to;
     bool one_way{};
     Time since{};
-    bool lies_between(const NetworkEnd& a, const NetworkEnd& b) const {
+    bool lies_between(const NetworkEndpoint& a, const NetworkEndpoint& b) const {
       return (a.in(from) && b.in(to)) || (!one_way && a.in(to) && b.in(from));
     }
   };
@@ -65,7 +69,7 @@ class NetworkFaults {
     FaultId cause{};
     double probability{};
     std::vector<NodeId> nodes{};
-    bool meets(const NetworkEnd& end) const;
+    bool involves(const NetworkEndpoint& end) const;
   };
   struct CutOff {
     NodeId node{};
@@ -76,5 +80,8 @@ class NetworkFaults {
   std::vector<Loss> losses_;
   std::vector<CutOff> cut_off_;
 };
+
+// Compatibility aliases.
+using NetworkEnd = NetworkEndpoint;
 
 }  // namespace shardsim

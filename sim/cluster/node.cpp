@@ -30,7 +30,7 @@ void Node::add_pauses(Duration& service) {
   service = random_pauses_->end_of(simulation_->now(), service) - simulation_->now();
 }
 
-void Node::store(Job& job) {
+void Node::wait_for_storage(Job& job) {
   free_server();
   storage_->finish(&job);
 }
@@ -42,12 +42,12 @@ void Node::use(Ties& ties) {
 }
 
 bool Node::arrive_disciplined(Job& job) {
-  if (discipline_->superfluous(job, simulation_->now())) {
+  if (discipline_->is_obsolete(job, simulation_->now())) {
     ++counters_.dropped;
     job.fail(JobEnd::dropped);
     return false;
   }
-  if (takes_server(job)) {
+  if (try_take_server(job)) {
     start(job);
     return true;
   }
@@ -57,7 +57,7 @@ bool Node::arrive_disciplined(Job& job) {
 }
 
 // A paused node does not answer, so a job that its full queue refuses is lost.
-bool Node::discipline_waits(Job& job) {
+bool Node::enqueue_while_paused(Job& job) {
   if (discipline_->put(*this, job)) return true;
   job.fail(JobEnd::lost);
   return false;
@@ -68,30 +68,30 @@ void Node::start_disciplined() {
     start(*next);
     return;
   }
-  account();
+  accrue_busy_time();
   --busy_;
 }
 
-void Node::claim(const JobContext& context) {
+void Node::notify_tie_started(const JobContext& context) {
   if (ties_ != nullptr) ties_->begun(context, id_);
 }
 
-void Node::tell_of(const Job& job) const {
+void Node::trace_job(const Job& job) const {
   if (job.context_ == nullptr || job.context_->traced == 0) return;
   spans_->ended(*job.context_, id_, job.arrived_, job, simulation_->now());
 }
 
 void Node::crash() {
   if (!up_ && !paused_) return;
-  counters_.wasted_ns -= waste_to_come().count();
+  counters_.wasted_ns -= remaining_waste().count();
   wasted_until_.clear();
-  if (up_) account();
+  if (up_) accrue_busy_time();
   if (paused_) pauses_.back().to = simulation_->now();
   up_ = paused_ = false;
-  ++life_;
+  ++incarnation_;
   ++interruptions_;
   busy_ = 0;
-  left_ = false;
+  server_reserved_ = false;
   waiting_ = 0;
   if (discipline_ != nullptr) discipline_->lose_all(*this);
   sending_until_ = receiving_until_ = Time{};
@@ -103,9 +103,9 @@ void Node::crash() {
     job = next;
   }
   first_ = last_ = nullptr;
-  for (const PutOff& p : put_off_) simulation_->schedule(simulation_->now(), *p.job);
-  put_off_.clear();
-  hand_over_kept();
+  for (const SuspendedJob& p : suspended_jobs_) simulation_->schedule(simulation_->now(), *p.job);
+  suspended_jobs_.clear();
+  deliver_held_messages();
 }
 
 void Node::restore() {
@@ -117,8 +117,8 @@ void Node::restore() {
 
 void Node::pause() {
   if (!up_) return;
-  account();
-  if (std::exchange(left_, false)) --busy_;
+  accrue_busy_time();
+  if (std::exchange(server_reserved_, false)) --busy_;
   up_ = false;
   paused_ = true;
   pauses_.push_back({simulation_->now()});
@@ -134,10 +134,11 @@ void Node::resume() {
   busy_since_ = simulation_->now();
   pauses_.back().to = simulation_->now();
   ++interruptions_;
-  for (const PutOff& p : put_off_) simulation_->schedule(simulation_->now() + p.left, *p.job);
-  put_off_.clear();
+  for (const SuspendedJob& p : suspended_jobs_)
+    simulation_->schedule(simulation_->now() + p.left, *p.job);
+  suspended_jobs_.clear();
   fill_servers();
-  hand_over_kept();
+  deliver_held_messages();
 }
 
 void Node::fill_servers() {
@@ -155,7 +156,7 @@ void Node::resize(std::optional<std::uint32_t> servers, std::optional<double> sp
   setup_.weight = weight.value_or(setup_.weight);
   slowness_ /= setup_.speed;
   if (!up_) return;
-  account();
+  accrue_busy_time();
   fill_servers();
 }
 
@@ -168,25 +169,25 @@ void Node::count_wasted(Duration service) {
   counters_.wasted_ns += service.count();
 }
 
-Duration Node::waste_to_come() const {
+Duration Node::remaining_waste() const {
   const Time now = paused_ ? pauses_.back().from : simulation_->now();
   Duration left{};
   for (const Time end : wasted_until_) left += std::max(0ns, end - now);
   return left;
 }
 
-bool Node::keep(Action& message) {
-  if (paused_) kept_.push_back(&message);
+bool Node::hold_if_paused(Action& message) {
+  if (paused_) held_messages_.push_back(&message);
   return paused_;
 }
 
-void Node::hand_over_kept() {
-  for (Action* message : kept_) simulation_->schedule(simulation_->now(), *message);
-  kept_.clear();
+void Node::deliver_held_messages() {
+  for (Action* message : held_messages_) simulation_->schedule(simulation_->now(), *message);
+  held_messages_.clear();
 }
 
-bool Node::puts_off(Job& job) {
-  if (job.life_ != life_) {
+bool Node::postpone_if_interrupted(Job& job) {
+  if (job.incarnation_ != incarnation_) {
     job.end_ = JobEnd::lost;
     return false;
   }
@@ -199,7 +200,7 @@ bool Node::puts_off(Job& job) {
     left += std::min(p->to, now) - p->from;
   }
   if (paused_) {
-    put_off_.push_back({&job, left});
+    suspended_jobs_.push_back({&job, left});
     return true;
   }
   job.interruptions_ = interruptions_;

@@ -80,7 +80,7 @@ class alignas(64) Node {
   /// Lets jobs of tied attempts cancel each other.
   void use(Ties& ties);
   /// Reports the jobs of traced requests to `spans`.
-  void tell(SpanLog& spans) { spans_ = &spans; }
+  void trace(SpanLog& spans) { spans_ = &spans; }
   SpanLog* spans() const { return spans_; }
   Simulation& simulation() const { return *simulation_; }
 
@@ -90,7 +90,7 @@ class alignas(64) Node {
   bool up() const { return up_; }
   /// The number of crashes so far. A process that finds another number than before knows that its
   /// node has crashed meanwhile.
-  std::uint32_t life() const { return life_; }
+  std::uint32_t incarnation() const { return incarnation_; }
   std::uint32_t busy_servers() const { return busy_; }
   std::uint32_t queue_length() const { return waiting_; }
 
@@ -98,12 +98,12 @@ class alignas(64) Node {
   NodeCounters counters() const {
     NodeCounters c = counters_;
     if (up_) c.busy_ns += busy_ * (simulation_->now() - busy_since_).count();
-    c.wasted_ns -= waste_to_come().count();
+    c.wasted_ns -= remaining_waste().count();
     return c;
   }
   /// The counters, to be changed for time that the run leaves out.
   LoadCounters load_counters() {
-    if (up_) account();
+    if (up_) accrue_busy_time();
     return counters_in(counters_);
   }
   void count_request() { ++counters_.requests; }
@@ -117,7 +117,7 @@ class alignas(64) Node {
   class [[nodiscard("a job is served only when it is awaited")]] Job : Action {
    public:
     Job(Node& node, Duration demand, const JobContext* context, bool replicates)
-        : Action{.run = &Job::over},
+        : Action{.run = &Job::on_service_end},
           node_(&node),
           context_(context),
           service_(demand),
@@ -129,14 +129,14 @@ class alignas(64) Node {
     }
     Served await_resume() const {
       if (node_->spans_ != nullptr) [[unlikely]]
-        node_->tell_of(*this);
+        node_->trace_job(*this);
       return served();
     }
 
     // What the job needs of the node's storage after its service; NodeStorage says it.
-    static constexpr std::uint32_t kMostAccesses = 0x7fff;
+    static constexpr std::uint32_t kMaxAccesses = 0x7fff;
     void accesses(std::uint32_t n) { storing_ = static_cast<std::uint16_t>(storing_ | n); }
-    std::uint32_t accesses() const { return storing_ & kMostAccesses; }
+    std::uint32_t accesses() const { return storing_ & kMaxAccesses; }
     void waits_for_log() { storing_ = static_cast<std::uint16_t>(storing_ | kLogged); }
     bool logged() const { return (storing_ & kLogged) != 0; }
     /// Ends the job after it has waited for the storage; `done` is false where it was lost.
@@ -157,13 +157,16 @@ class alignas(64) Node {
     /// How many jobs were in the node's queue when this one was over.
     std::uint32_t waiting() const { return waiting_; }
 
+    // Compatibility aliases.
+    static constexpr std::uint32_t kMostAccesses = kMaxAccesses;
+
    private:
     friend class Node;
     // Ends the service, unless the node crashed or paused meanwhile.
-    static void over(Action& self) {
+    static void on_service_end(Action& self) {
       auto& job = static_cast<Job&>(self);
       if (job.interruptions_ != job.node_->interruptions_) [[unlikely]] {
-        if (job.node_->puts_off(job)) return;
+        if (job.node_->postpone_if_interrupted(job)) return;
         if (!job.served()) return job.process.resume();
       }
       job.node_->depart(job);
@@ -176,7 +179,7 @@ class alignas(64) Node {
     const JobContext* context_;
     Job* next_{};
     Time arrived_{};
-    std::uint32_t life_{};
+    std::uint32_t incarnation_{};
     std::uint32_t interruptions_{};
     Duration queued_{};
     Duration service_;
@@ -196,10 +199,6 @@ class alignas(64) Node {
   Job serve_beyond_queue(Duration demand, const JobContext* context = nullptr) {
     return {*this, demand, context, true};
   }
-  /// The earlier name of serve_beyond_queue().
-  Job replicate(Duration demand, const JobContext* context = nullptr) {
-    return serve_beyond_queue(demand, context);
-  }
 
   /// Stops the node at once; running and waiting jobs are lost.
   void crash();
@@ -211,7 +210,7 @@ class alignas(64) Node {
   void resume();
   /// Keeps a message that arrives while the node is paused, and delivers it at the end of the
   /// pause; false where the node is not paused.
-  bool keep(Action& message);
+  bool hold_if_paused(Action& message);
   /// Makes the node larger: it has at least as many servers as before. What is empty stays.
   void resize(std::optional<std::uint32_t> servers, std::optional<double> speed,
               std::optional<double> weight);
@@ -222,21 +221,27 @@ class alignas(64) Node {
 
   /// Sends through the interface, behind earlier transmissions; returns when the last bit has left.
   Time send_through(Duration transmission) {
-    return pass(sending_until_, simulation_->now(), transmission);
+    return occupy_interface(sending_until_, simulation_->now(), transmission);
   }
   /// Receives through the interface, behind earlier transmissions, what began to arrive at `begun`;
   /// returns when the last bit has arrived.
   Time receive_through(Time begun, Duration transmission) {
     counters_.receiving_ns += transmission.count();
-    return pass(receiving_until_, begun, transmission);
+    return occupy_interface(receiving_until_, begun, transmission);
   }
 
+  // Compatibility aliases.
+  Job replicate(Duration d, const JobContext* c = nullptr) { return serve_beyond_queue(d, c); }
+  std::uint32_t life() const { return incarnation(); }
+  void tell(SpanLog& spans) { trace(spans); }
+  bool keep(Action& message) { return hold_if_paused(message); }
+
  private:
-  static Time pass(Time& until, Time from, Duration transmission) {
+  static Time occupy_interface(Time& until, Time from, Duration transmission) {
     until = std::max(until, from) + transmission;
     return until;
   }
-  void account() {
+  void accrue_busy_time() {
     const Time now = simulation_->now();
     counters_.busy_ns += busy_ * (now - busy_since_).count();
     busy_since_ = now;
@@ -249,32 +254,32 @@ class alignas(64) Node {
         job.fail(JobEnd::lost);
         return false;
       }
-      if (discipline_ == nullptr) return wait(job);
-      job.life_ = life_;
+      if (discipline_ == nullptr) return enqueue(job);
+      job.incarnation_ = incarnation_;
       job.arrived_ = simulation_->now();
-      return discipline_waits(job);
+      return enqueue_while_paused(job);
     }
     if (discipline_ != nullptr) [[unlikely]] {
-      job.life_ = life_;
+      job.incarnation_ = incarnation_;
       job.arrived_ = simulation_->now();
       return arrive_disciplined(job);
     }
-    if (takes_server(job)) {
-      job.life_ = life_;
+    if (try_take_server(job)) {
+      job.incarnation_ = incarnation_;
       job.arrived_ = simulation_->now();
       start(job);
       return true;
     }
-    return wait(job);
+    return enqueue(job);
   }
   // Takes the server that the job's request has just used, or else a free one.
-  bool takes_server(Job& job) {
-    if (left_ && job.context_ != nullptr) {
-      left_ = false;
+  bool try_take_server(Job& job) {
+    if (server_reserved_ && job.context_ != nullptr) {
+      server_reserved_ = false;
       return true;
     }
     if (busy_ == setup_.servers) return false;
-    account();
+    accrue_busy_time();
     ++busy_;
     job.service_ += setup_.wake;
     return true;
@@ -282,14 +287,14 @@ class alignas(64) Node {
   // How many jobs may wait before the node refuses this one. Replication has places of its own.
   // They are limited, so that a node that was slow for long need not work off all that it missed
   // one by one: it gets that in batches.
-  std::uint32_t places_for(const Job& job) const {
+  std::uint32_t queue_limit_for(const Job& job) const {
     constexpr std::uint32_t kForReplication = 10'000;
     return setup_.queue + (job.replicates_ ? kForReplication : 0);
   }
-  bool wait(Job& job) {
-    job.life_ = life_;
+  bool enqueue(Job& job) {
+    job.incarnation_ = incarnation_;
     job.arrived_ = simulation_->now();
-    if (waiting_ >= places_for(job)) [[unlikely]] {
+    if (waiting_ >= queue_limit_for(job)) [[unlikely]] {
       ++counters_.rejected;
       job.fail(paused_ ? JobEnd::lost : JobEnd::rejected);
       return false;
@@ -320,7 +325,7 @@ class alignas(64) Node {
     if (end >= job.context_->deadline) [[unlikely]]
       count_wasted(service);
     if (job.context_->claims) [[unlikely]]
-      claim(*job.context_);
+      notify_tie_started(*job.context_);
   }
   void add_pauses(Duration& service);
   void start_next() {
@@ -333,57 +338,57 @@ class alignas(64) Node {
     start(next);
   }
   // Handles the end of a job whose node was interrupted meanwhile; true where the job must go on.
-  bool puts_off(Job& job);
-  void hand_over_kept();
+  bool postpone_if_interrupted(Job& job);
+  void deliver_held_messages();
   void fill_servers();
   void depart(Job& job) {
     job.waiting_ = waiting_;
     if (job.storing_ != 0) [[unlikely]]
-      return store(job);
+      return wait_for_storage(job);
     if (job.context_ == nullptr) {
       free_server();
       return job.process.resume();
     }
-    left_ = true;
+    server_reserved_ = true;
     job.process.resume();  // this may destroy the job
-    if (left_) {
-      left_ = false;
+    if (server_reserved_) {
+      server_reserved_ = false;
       free_server();
     }
   }
   // Lets the job wait for the disk or the log, without a server.
-  void store(Job& job);
+  void wait_for_storage(Job& job);
   void free_server() {
     if (waiting_ != 0) {
       start_next();
     } else {
-      account();
+      accrue_busy_time();
       --busy_;
     }
   }
 
   // Work that ends after its client has given up counts as wasted. The counter includes it from its
-  // start, and waste_to_come() is what is still to be done of it.
+  // start, and remaining_waste() is what is still to be done of it.
   void count_wasted(Duration service);
-  Duration waste_to_come() const;
+  Duration remaining_waste() const;
 
   class Discipline;
-  bool discipline_waits(Job& job);
+  bool enqueue_while_paused(Job& job);
   bool arrive_disciplined(Job& job);
   void start_disciplined();
-  void claim(const JobContext& context);
-  void tell_of(const Job& job) const;
+  void notify_tie_started(const JobContext& context);
+  void trace_job(const Job& job) const;
 
   // The members that messages and jobs use come first and fill three cache lines.
   Simulation* simulation_;
   std::uint32_t busy_{};
   std::uint32_t waiting_{};
-  std::uint32_t life_{};
+  std::uint32_t incarnation_{};
   std::uint32_t interruptions_{};  ///< number of crashes, pauses and ends of pauses
   bool up_{true};
   bool paused_{};
   /// Whether a job has just ended, and its request runs now and may take the server again.
-  bool left_{};
+  bool server_reserved_{};
   bool pauses_at_random_{};  ///< whether there are random_pauses_, which lie in another cache line
   NodeId id_;
   Time busy_since_{};
@@ -400,13 +405,13 @@ class alignas(64) Node {
     Time from{};
     Time to{kNever};
   };
-  struct PutOff {
+  struct SuspendedJob {
     Job* job{};
     Duration left{};  ///< time that the job still needs a server
   };
   std::vector<Pause> pauses_;
-  std::vector<Action*> kept_;
-  std::vector<PutOff> put_off_;
+  std::vector<Action*> held_messages_;
+  std::vector<SuspendedJob> suspended_jobs_;
   /// When the services end that are wasted; some of them may have ended already.
   std::vector<Time> wasted_until_;
   std::unique_ptr<Discipline> discipline_;

@@ -32,10 +32,10 @@ void QueueConfig::describe(Fields& f) {
 }
 
 namespace {
-Durations always(Duration d) {
+Durations fixed_storage_time(Duration d) {
   return Durations{Distribution::constant(static_cast<double>(d.count()))};
 }
-constexpr Range<Duration> kSomeTime{Duration{1'000}, Duration::max()};
+constexpr Range<Duration> kNodeIntervalRange{Duration{1'000}, Duration::max()};
 }  // namespace
 
 void PausesConfig::describe(Fields& f) {
@@ -43,7 +43,7 @@ void PausesConfig::describe(Fields& f) {
       "pauses", on, "All servers stand still now and then, and all that is queued waits.",
       [this](Fields& pauses) {
         pauses.field("every", every, "Mean time from the beginning of one pause to the next.",
-                     kSomeTime);
+                     kNodeIntervalRange);
         pauses.field("length", length, "Of one pause.");
         if (length.mean() >= every) {
           pauses.objection("length",
@@ -52,7 +52,8 @@ void PausesConfig::describe(Fields& f) {
       });
 }
 
-StorageConfig::StorageConfig() : flush(always(120us)), read(always(100us)) {}
+StorageConfig::StorageConfig()
+    : flush(fixed_storage_time(120us)), read(fixed_storage_time(100us)) {}
 
 void StorageConfig::describe(Fields& f) {
   f.optional_object(
@@ -61,7 +62,8 @@ void StorageConfig::describe(Fields& f) {
         log.field("flush", flush,
                   "One flush; it takes all that wait, and the next one begins when it is over.");
         log.field("stall", stall, "Now and then the disk takes nothing for this long.");
-        log.field("stall_every", stall_every, "Mean time from one stall to the next.", kSomeTime);
+        log.field("stall_every", stall_every, "Mean time from one stall to the next.",
+                  kNodeIntervalRange);
         if (stall == Duration{0})
           log.without_effect("stall_every", "there are no stalls (./stall)");
         if (stall >= stall_every) {
@@ -89,7 +91,8 @@ void StorageConfig::describe(Fields& f) {
       "All data is written to a file now and then, by the servers that requests need.",
       [this](Fields& snapshot) {
         snapshot.field("every", snapshot_every,
-                       "From one snapshot to the next, if data has changed meanwhile.", kSomeTime);
+                       "From one snapshot to the next, if data has changed meanwhile.",
+                       kNodeIntervalRange);
         snapshot.field("work", snapshot_work, "Server time of one snapshot.");
       });
   if (has_disk && memory.count == 0) {

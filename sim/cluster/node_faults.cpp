@@ -8,23 +8,23 @@ void NodeFaults::begin(NodeId node, NodeFault what, FaultId cause, double factor
   State& state = nodes_[node.index()];
   state.faults.push_back({cause, what, factor});
   ++tallies_[static_cast<std::size_t>(what)].begun;
-  settle(state, now);
+  update_condition(state, now);
 }
 
 void NodeFaults::end(NodeId node, FaultId cause, Time now) {
   State& state = nodes_[node.index()];
   std::erase_if(state.faults, [&](const Fault& f) { return f.cause == cause; });
-  settle(state, now);
+  update_condition(state, now);
 }
 
 void NodeFaults::end_all(NodeId node, Time now) {
   State& state = nodes_[node.index()];
   state.faults.clear();
-  settle(state, now);
+  update_condition(state, now);
 }
 
-void NodeFaults::settle(State& state, Time now) {
-  account(state, now, tallies_);
+void NodeFaults::update_condition(State& state, Time now) {
+  accrue_fault_time(state, now, tallies_);
   state.since = now;
   state.condition = {};
   double worst = 0;
@@ -35,8 +35,8 @@ void NodeFaults::settle(State& state, Time now) {
   if (worst > 0) state.condition.slowness = worst;
 }
 
-void NodeFaults::account(const State& state, Time now,
-                         std::array<FaultTally, kNodeFaults>& tallies) {
+void NodeFaults::accrue_fault_time(const State& state, Time now,
+                                   std::array<FaultTally, kNodeFaults>& tallies) {
   for (std::size_t i = 0; i < kNodeFaults; ++i) {
     if (state.condition.has[i]) tallies[i].lasted += now - state.since;
   }
@@ -44,7 +44,7 @@ void NodeFaults::account(const State& state, Time now,
 
 std::array<FaultTally, kNodeFaults> NodeFaults::tallies(Time now) const {
   std::array<FaultTally, kNodeFaults> all = tallies_;
-  for (const State& state : nodes_) account(state, now, all);
+  for (const State& state : nodes_) accrue_fault_time(state, now, all);
   return all;
 }
 

@@ -56,8 +56,9 @@ class NodeFaults {
     NodeCondition condition{};
     Time since{};  ///< when the node got this fault
   };
-  void settle(State& state, Time now);
-  static void account(const State& state, Time now, std::array<FaultTally, kNodeFaults>& tallies);
+  void update_condition(State& state, Time now);
+  static void accrue_fault_time(const State& state, Time now,
+                                std::array<FaultTally, kNodeFaults>& tallies);
 
   std::vector<State> nodes_;
   std::array<FaultTally, kNodeFaults> tallies_{};

@@ -12,10 +12,10 @@ namespace {
 
 constexpr double kAgeFactor = 1.08;  // from one age of the table to the next
 constexpr double kCohorts = 256;
-constexpr std::size_t kMostCohorts = 1024;
+constexpr std::size_t kMaxCohorts = 1024;
 
 /// Where `x` lies between two points, from 0 to 1.
-double part_of(double x, double from, double to) {
+double position_between(double x, double from, double to) {
   return from == to ? 0 : (x - from) / (to - from);
 }
 
@@ -49,7 +49,7 @@ double UseAges::older(double uses) const {
   if (to == points_.begin()) return 1;
   if (to == points_.end()) return 0;
   const Point& from = *(to - 1);
-  return from.older + part_of(uses, from.uses, to->uses) * (to->older - from.older);
+  return from.older + position_between(uses, from.uses, to->uses) * (to->older - from.older);
 }
 
 double UseAges::age(double older) const {
@@ -57,7 +57,7 @@ double UseAges::age(double older) const {
   if (to == points_.begin()) return 0;
   if (to == points_.end()) return points_.back().uses;
   const Point& from = *(to - 1);
-  return from.uses + part_of(older, from.older, to->older) * (to->uses - from.uses);
+  return from.uses + position_between(older, from.older, to->older) * (to->uses - from.uses);
 }
 
 double UseAges::misses(double fits) const {
@@ -65,20 +65,20 @@ double UseAges::misses(double fits) const {
   if (fits >= 1 || to == points_.end()) return 0;
   if (to == points_.begin()) return 1;
   const Point& from = *(to - 1);
-  return from.older + part_of(fits, from.younger, to->younger) * (to->older - from.older);
+  return from.older + position_between(fits, from.younger, to->younger) * (to->older - from.older);
 }
 
-void NodeMemory::hold(double bytes, double share) {
+void NodeMemory::set_data_size(double bytes, double share) {
   bytes_ = bytes;
   share_ = share;
   constexpr double kRounding = 1 + 1e-9;
-  if (has_all_ && bytes_ > capacity_ * kRounding) fill();
+  if (has_all_ && bytes_ > capacity_ * kRounding) fill_from_ages();
 }
 
 // The ages of the table become cohorts, from the youngest to the one that fills the memory.
-void NodeMemory::fill() {
+void NodeMemory::fill_from_ages() {
   has_all_ = false;
-  watched_from_ = now_;
+  tracked_since_ = now_;
   cohorts_.clear();
   first_ = 0;
   used_ = 0;
@@ -94,7 +94,7 @@ void NodeMemory::fill() {
   std::ranges::reverse(cohorts_);
 }
 
-void NodeMemory::lose_all() {
+void NodeMemory::clear() {
   has_all_ = false;
   horizon_ = now_;
   cohorts_.clear();
@@ -104,8 +104,8 @@ void NodeMemory::lose_all() {
 
 double NodeMemory::last_use(std::uint64_t record) const {
   // An age is drawn by the record, so that every strategy and every replica finds the same one.
-  const double chance = unit(mix64(record, HashStream::last_use));
-  if (!known(record)) {
+  const double quantile = unit(mix64(record, HashStream::last_use));
+  if (!is_tracked(record)) {
     const double again = unit(mix64(record, static_cast<std::uint64_t>(now_)));
     return now_ - share_ * ages_.age(again);
   }
@@ -115,8 +115,8 @@ double NodeMemory::last_use(std::uint64_t record) const {
       if (last_uses_[i].record == record) return last_uses_[i].when;
     }
   }
-  const double unseen = ages_.older((now_ - watched_from_) / share_);
-  return std::min(watched_from_, now_ - share_ * ages_.age(chance * unseen));
+  const double unseen = ages_.older((now_ - tracked_since_) / share_);
+  return std::min(tracked_since_, now_ - share_ * ages_.age(quantile * unseen));
 }
 
 bool NodeMemory::use(std::uint64_t record, Bytes size) {
@@ -124,15 +124,15 @@ bool NodeMemory::use(std::uint64_t record, Bytes size) {
   const auto bytes = static_cast<double>(size.count);
   now_ += 1;
   const double last = last_use(record);
-  const bool there = last > horizon_;
-  if (there) take_out(last, bytes);
-  put_in(bytes);
-  make_room();
-  if (known(record)) slot(record).when = now_;
-  return there;
+  const bool hit = last > horizon_;
+  if (hit) remove_from_cohort(last, bytes);
+  add_to_newest_cohort(bytes);
+  evict_to_capacity();
+  if (is_tracked(record)) slot(record).when = now_;
+  return hit;
 }
 
-void NodeMemory::take_out(double used, double bytes) {
+void NodeMemory::remove_from_cohort(double used, double bytes) {
   const auto from = cohorts_.begin() + static_cast<std::ptrdiff_t>(first_);
   const auto cohort = std::ranges::lower_bound(from, cohorts_.end(), used, {}, &Cohort::until);
   if (cohort == cohorts_.end()) return;
@@ -141,23 +141,23 @@ void NodeMemory::take_out(double used, double bytes) {
   used_ -= less;
 }
 
-void NodeMemory::put_in(double bytes) {
+void NodeMemory::add_to_newest_cohort(double bytes) {
   used_ += bytes;
-  if (first_ < cohorts_.size() && cohorts_.back().until > watched_from_ &&
+  if (first_ < cohorts_.size() && cohorts_.back().until > tracked_since_ &&
       cohorts_.back().bytes + bytes <= capacity_ / kCohorts) {
     cohorts_.back().until = now_;
     cohorts_.back().bytes += bytes;
     return;
   }
-  if (cohorts_.size() - first_ >= kMostCohorts) halve_cohorts();
-  if (first_ >= kMostCohorts) {
+  if (cohorts_.size() - first_ >= kMaxCohorts) halve_cohorts();
+  if (first_ >= kMaxCohorts) {
     cohorts_.erase(cohorts_.begin(), cohorts_.begin() + static_cast<std::ptrdiff_t>(first_));
     first_ = 0;
   }
   cohorts_.push_back({.until = now_, .bytes = bytes});
 }
 
-void NodeMemory::make_room() {
+void NodeMemory::evict_to_capacity() {
   while (used_ > capacity_) {
     Cohort& oldest = cohorts_[first_];
     const double excess = used_ - capacity_;
@@ -189,34 +189,34 @@ void NodeMemory::halve_cohorts() {
 }
 
 NodeMemory::LastUse& NodeMemory::slot(std::uint64_t record) {
-  if (noted_ * 2 >= last_uses_.size()) grow();
+  if (tracked_count_ * 2 >= last_uses_.size()) rehash();
   const std::size_t mask = last_uses_.size() - 1;
   std::size_t i = mix64(record, 1) & mask;
   while (last_uses_[i].when > 0 && last_uses_[i].record != record) i = (i + 1) & mask;
   if (last_uses_[i].when == 0) {
     last_uses_[i].record = record;
-    ++noted_;
+    ++tracked_count_;
   }
   return last_uses_[i];
 }
 
 // Leaves out what is no longer in memory: such a record counts as unused since before the run,
 // which is as long ago.
-void NodeMemory::grow() {
+void NodeMemory::rehash() {
   const std::vector<LastUse> before = std::move(last_uses_);
   // The horizon may lie before the run, and then free slots come after it.
   const auto stays = [this](const LastUse& u) {
-    return u.when > 0 && u.when > horizon_ && known(u.record);
+    return u.when > 0 && u.when > horizon_ && is_tracked(u.record);
   };
   auto left = static_cast<std::size_t>(std::ranges::count_if(before, stays));
-  while (left > most_known_) {
-    forgotten_ = forgotten_ << 1 | 1;
+  while (left > max_tracked_) {
+    untracked_mask_ = untracked_mask_ << 1 | 1;
     left = static_cast<std::size_t>(std::ranges::count_if(before, stays));
   }
   std::size_t size = 64;
   while (size < 4 * left) size *= 2;
   last_uses_.assign(size, {});
-  noted_ = 0;
+  tracked_count_ = 0;
   for (const LastUse& u : before) {
     if (stays(u)) slot(u.record).when = u.when;
   }

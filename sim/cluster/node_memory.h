@@ -45,24 +45,29 @@ class UseAges {
 /// from popularity: the memory begins as it would be after days of such requests, and records that
 /// nobody has used take no space.
 ///
-/// If more than `most_known` records in memory were used, the last uses of a part are
+/// If more than `max_tracked` records in memory were used, the last uses of a part are
 /// forgotten and drawn as well. This part is chosen by the records' hashes.
 class NodeMemory {
  public:
-  static constexpr std::size_t kMostKnown = std::size_t{1} << 20;
+  static constexpr std::size_t kMaxTracked = std::size_t{1} << 20;
 
-  NodeMemory(const UseAges& ages, Bytes capacity, std::size_t most_known = kMostKnown)
-      : ages_(ages), capacity_(static_cast<double>(capacity.count)), most_known_(most_known) {}
+  NodeMemory(const UseAges& ages, Bytes capacity, std::size_t max_tracked = kMaxTracked)
+      : ages_(ages), capacity_(static_cast<double>(capacity.count)), max_tracked_(max_tracked) {}
 
   /// Sets how much data the node has, and which share that is of all distinct records.
-  void hold(double bytes, double share);
+  void set_data_size(double bytes, double share);
   /// Empties the memory, as a crash does.
-  void lose_all();
+  void clear();
   /// Uses a record, or several that are always used together; returns whether it was in memory. Now
   /// it is. O(log cohorts), apart from one look-up.
   bool use(std::uint64_t record, Bytes size);
   /// Whether all data of the node is in memory.
   bool has_all() const { return has_all_; }
+
+  // Compatibility aliases.
+  static constexpr std::size_t kMostKnown = kMaxTracked;
+  void hold(double bytes, double share) { set_data_size(bytes, share); }
+  void lose_all() { clear(); }
 
  private:
   /// Records that were used last after the cohort before this one, and up to `until`.
@@ -74,31 +79,31 @@ class NodeMemory {
     std::uint64_t record{};
     double when{};  ///< 0: the slot is free
   };
-  void fill();
+  void fill_from_ages();
   double last_use(std::uint64_t record) const;
-  void take_out(double used, double bytes);
-  void put_in(double bytes);
-  void make_room();
+  void remove_from_cohort(double used, double bytes);
+  void add_to_newest_cohort(double bytes);
+  void evict_to_capacity();
   void halve_cohorts();
   LastUse& slot(std::uint64_t record);
-  void grow();
-  bool known(std::uint64_t record) const { return (record & forgotten_) == 0; }
+  void rehash();
+  bool is_tracked(std::uint64_t record) const { return (record & untracked_mask_) == 0; }
 
   const UseAges& ages_;
   double capacity_;
-  std::size_t most_known_;
+  std::size_t max_tracked_;
   double bytes_{};   ///< of all records of the node
   double share_{1};  ///< the part of all distinct records that the node has
   bool has_all_{true};
   double now_{1};                   ///< the clock: one tick for each use of a record
-  double watched_from_{1};          ///< since when last uses are noted
+  double tracked_since_{1};         ///< since when last uses are noted
   double horizon_{};                ///< records that were used after this are in memory
   double used_{};                   ///< bytes in memory
   std::vector<Cohort> cohorts_;     ///< the oldest first
   std::size_t first_{};             ///< index of the oldest cohort that is in memory
   std::vector<LastUse> last_uses_;  ///< a hash table with open addressing
-  std::size_t noted_{};
-  std::uint64_t forgotten_{};  ///< a record with one of these bits is not noted
+  std::size_t tracked_count_{};
+  std::uint64_t untracked_mask_{};  ///< a record with one of these bits is not noted
 };
 
 }  // namespace shardsim

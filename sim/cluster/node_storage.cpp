@@ -18,28 +18,28 @@ constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
 /// How many accesses read the records from `before` to `until` of those that lie together.
 std::uint32_t accesses(Bytes until, Bytes before = {}) {
   const auto all = [](Bytes size) { return (size.count + kReadAhead - 1) / kReadAhead; };
-  const std::int64_t least = before == Bytes{} ? 1 : 0;
+  const std::int64_t min_reads = before == Bytes{} ? 1 : 0;
   return static_cast<std::uint32_t>(
-      std::clamp<std::int64_t>(all(until) - all(before), least, Node::Job::kMostAccesses));
+      std::clamp<std::int64_t>(all(until) - all(before), min_reads, Node::Job::kMaxAccesses));
 }
 
 }  // namespace
 
-void StorageShared::know(const Popularity& popularity, double records,
-                         std::function<Data()> how_much) {
+void StorageShared::set_dataset(const Popularity& popularity, double records,
+                                std::function<Data()> count_data) {
   if (!config.has_disk) return;
   ages = std::make_unique<UseAges>(popularity, records);
-  count = std::move(how_much);
+  count = std::move(count_data);
 }
 
-void StorageShared::go_on_with_merges(Simulation& simulation) {
+void StorageShared::resume_compaction(Simulation& simulation) {
   merges_rest = false;
   for (const std::coroutine_handle<> merge : std::exchange(resting, {})) {
     simulation.schedule(simulation.now(), merge);
   }
 }
 
-void StorageShared::count_again() {
+void StorageShared::recount_data() {
   outdated = false;
   ++counted;
   data = count();
@@ -50,10 +50,10 @@ NodeStorage::NodeStorage(Simulation& simulation, Node& node, StorageShared& shar
       node_(node),
       shared_(shared),
       config_(shared.config),
-      flush_chance_(shared.seed, Purpose::flush),
-      disk_chance_(shared.seed, Purpose::disk),
-      life_(node.life()),
-      places_(simulation, config_.places) {
+      flush_random_(shared.seed, Purpose::flush),
+      disk_random_(shared.seed, Purpose::disk),
+      incarnation_(node.incarnation()),
+      disk_slots_(simulation, config_.places) {
   if (config_.has_log && config_.stall > Duration{0}) {
     stalls_.emplace(RandomStream{shared.seed, Purpose::stall}, node.id(), config_.stall_every,
                     Durations{Distribution::constant(static_cast<double>(config_.stall.count()))});
@@ -69,31 +69,31 @@ Duration NodeStorage::slowed(Duration d) const {
   const double factor = node_.slowness();
   if (factor == 1) return d;
   return Duration{
-      rounded_at_most(static_cast<double>(d.count()) * factor, Durations::kLongest.count())};
+      round_capped(static_cast<double>(d.count()) * factor, Durations::kLongest.count())};
 }
 
 // Functions that say what a job needs.
 
-bool NodeStorage::remembers(std::uint64_t record, Bytes size) {
+bool NodeStorage::touch_cache(std::uint64_t record, Bytes size) {
   if (!config_.has_disk || shared_.ages == nullptr) return true;
-  if (shared_.outdated) shared_.count_again();
+  if (shared_.outdated) shared_.recount_data();
   if (!memory_) memory_.emplace(*shared_.ages, config_.memory);
   if (counted_ != shared_.counted) {
     counted_ = shared_.counted;
     const std::vector<double>& by_node = shared_.data.by_node;
     const double bytes = node_.id().index() < by_node.size() ? by_node[node_.id().index()] : 0;
-    if (bytes > 0) memory_->hold(bytes, std::min(1.0, bytes / shared_.data.distinct));
+    if (bytes > 0) memory_->set_data_size(bytes, std::min(1.0, bytes / shared_.data.distinct));
   }
-  if (life_ != node_.life()) {
-    life_ = node_.life();
-    memory_->lose_all();
+  if (incarnation_ != node_.incarnation()) {
+    incarnation_ = node_.incarnation();
+    memory_->clear();
   }
   return memory_->use(record, size);
 }
 
 std::uint32_t NodeStorage::look_up(std::uint64_t record, Bytes size, Bytes before) {
   ++shared_.counters.reads;
-  if (remembers(record, size)) return 0;
+  if (touch_cache(record, size)) return 0;
   ++shared_.counters.misses;
   return accesses(before + size, before);
 }
@@ -113,16 +113,16 @@ void NodeStorage::stream(Node::Job& job, Bytes size, bool changes) {
 }
 
 void NodeStorage::note_write(std::uint64_t record, Bytes size) {
-  remembers(record, size);
+  touch_cache(record, size);
   note_change();
   if (!config_.compacts) return;
   unmerged_ += size;
   if (unmerged_ < config_.merge_every) return;
   const double kib = static_cast<double>(unmerged_.count) / 1024;
-  to_merge_ += Duration{rounded_at_most(kib * static_cast<double>(config_.merge_kib.count()),
-                                        Durations::kLongest.count())};
+  to_merge_ += Duration{round_capped(kib * static_cast<double>(config_.merge_kib.count()),
+                                     Durations::kLongest.count())};
   unmerged_ = Bytes{};
-  if (!merging_) merge();
+  if (!merging_) run_compaction();
 }
 
 // Functions that wait.
@@ -131,7 +131,7 @@ Process NodeStorage::finish(Node::Job* job) {
   const Time since = simulation_.now();
   bool done = true;
   if (job->accesses() > 0) {
-    done = co_await access(job->accesses());
+    done = co_await read_disk(job->accesses());
     ++shared_.counters.disk_jobs;
     shared_.counters.waited_for_disk += simulation_.now() - since;
   }
@@ -139,64 +139,66 @@ Process NodeStorage::finish(Node::Job* job) {
   job->stored(done, simulation_.now() - since);
 }
 
-Task<bool> NodeStorage::access(std::uint32_t times) {
-  const std::uint32_t life = node_.life();
-  co_await places_.take();
+Task<bool> NodeStorage::read_disk(std::uint32_t times) {
+  const std::uint32_t incarnation = node_.incarnation();
+  co_await disk_slots_.take();
   // After a crash, those who waited have no more use for their places.
-  if (node_.life() == life) {
-    const RandomBits chance = disk_chance_.bits({.request = access_++, .entity = node_.id().value});
-    const Duration takes = slowed(config_.read.draw_sum(times, chance.a));
+  if (node_.incarnation() == incarnation) {
+    const RandomBits draw =
+        disk_random_.bits({.request = access_count_++, .entity = node_.id().value});
+    const Duration takes = slowed(config_.read.draw_sum(times, draw.a));
     shared_.counters.disk_reads += times;
     const std::size_t node = node_.id().index();
     if (node >= shared_.disk_busy.size()) shared_.disk_busy.resize(node + 1);
     shared_.disk_busy[node] += takes;
     co_await simulation_.delay(takes);
   }
-  places_.give_back();
-  co_await Awake{node_};
-  co_return node_.life() == life;
+  disk_slots_.give_back();
+  co_await UntilUnpaused{node_};
+  co_return node_.incarnation() == incarnation;
 }
 
 Task<bool> NodeStorage::flushed() {
   if (!config_.has_log) co_return true;
-  const std::uint32_t life = node_.life();
+  const std::uint32_t incarnation = node_.incarnation();
   const Time since = simulation_.now();
   co_await NextFlush{*this};
   shared_.counters.waited_for_log += simulation_.now() - since;
-  co_return node_.life() == life;
+  co_return node_.incarnation() == incarnation;
 }
 
 void NodeStorage::wait_for_flush(std::coroutine_handle<> waiting) {
   unflushed_.push_back(waiting);
-  if (!flushes_) flush();
+  if (!flush_running_) flush();
 }
 
 Process NodeStorage::flush() {
-  flushes_ = true;
+  flush_running_ = true;
   while (!unflushed_.empty()) {
     flushing_.swap(unflushed_);
     ++shared_.counters.flushes;
     shared_.counters.flushed += flushing_.size();
     co_await simulation_.until(end_of_flush());
-    co_await Awake{node_};
+    co_await UntilUnpaused{node_};
     for (const std::coroutine_handle<> written : flushing_) {
       simulation_.schedule(simulation_.now(), written);
     }
     flushing_.clear();
   }
-  flushes_ = false;
+  flush_running_ = false;
 }
 
 Time NodeStorage::end_of_flush() {
   const Time now = simulation_.now();
-  const RandomBits chance = flush_chance_.bits({.request = flush_++, .entity = node_.id().value});
-  const Duration takes = slowed(config_.flush.draw(chance.a));
+  const RandomBits draw =
+      flush_random_.bits({.request = flush_count_++, .entity = node_.id().value});
+  const Duration takes = slowed(config_.flush.draw(draw.a));
   return stalls_ ? stalls_->end_of(now, takes) : now + takes;
 }
 
 // Background work: merges and snapshots.
 
-Task<bool> NodeStorage::work(Duration demand, Duration* counter) {
+Task<bool> NodeStorage::run_background_work(Duration demand, Duration* counter) {
   while (demand > Duration{0}) {
     const Duration slice = std::min(demand, kSlice);
     Node::Job job = node_.serve_beyond_queue(slice);
@@ -208,12 +210,12 @@ Task<bool> NodeStorage::work(Duration demand, Duration* counter) {
   co_return true;
 }
 
-Process NodeStorage::merge() {
+Process NodeStorage::run_compaction() {
   merging_ = true;
   while (to_merge_ > Duration{0}) {
-    co_await NoRest{shared_};
+    co_await UntilCompactionResumes{shared_};
     const Duration slice = std::min(to_merge_, kSlice);
-    if (const bool done = co_await work(slice, &shared_.counters.merged); done) {
+    if (const bool done = co_await run_background_work(slice, &shared_.counters.merged); done) {
       to_merge_ -= slice;
     } else {
       co_await simulation_.delay(kRetry);
@@ -235,7 +237,7 @@ Process NodeStorage::take_snapshots() {
     co_await simulation_.until(std::max(next_snapshot_, simulation_.now()));
     unsaved_ = false;  // what changes from now on is left to the next one
     next_snapshot_ = simulation_.now() + config_.snapshot_every;
-    co_await work(config_.snapshot_work, &shared_.counters.snapshots);
+    co_await run_background_work(config_.snapshot_work, &shared_.counters.snapshots);
   }
   saving_ = false;
 }

@@ -38,12 +38,18 @@ struct StorageShared {
   /// still; otherwise the requests of samples would meet fewer of them.
   bool merges_rest{};
   std::vector<std::coroutine_handle<>> resting{};
-  void rest_merges() { merges_rest = true; }
-  void go_on_with_merges(Simulation& simulation);
+  void pause_compaction() { merges_rest = true; }
+  void resume_compaction(Simulation& simulation);
   bool outdated{true};  ///< whether data has moved since
   /// Says what the cluster stores, for the nodes' memories.
-  void know(const Popularity& popularity, double records, std::function<Data()> how_much);
-  void count_again();
+  void set_dataset(const Popularity& popularity, double records, std::function<Data()> count_data);
+  void recount_data();
+
+  // Compatibility aliases.
+  void rest_merges() { pause_compaction(); }
+  void go_on_with_merges(Simulation& simulation) { resume_compaction(simulation); }
+  void know(const Popularity& p, double n, const std::function<Data()>& f) { set_dataset(p, n, f); }
+  void count_again() { recount_data(); }
 };
 
 /// What a node needs besides servers: its log, memory and disk, and the work that these make in the
@@ -87,14 +93,14 @@ class NodeStorage {
 
  private:
   /// Suspends while the node is paused.
-  struct Awake : Action {
-    explicit Awake(Node& n) : node(n) {}
+  struct UntilUnpaused : Action {
+    explicit UntilUnpaused(Node& n) : node(n) {}
     Node& node;
     bool await_ready() const noexcept { return false; }
     bool await_suspend(std::coroutine_handle<> waiting) {
       process = waiting;
       run = [](Action& self) { self.process.resume(); };
-      return node.keep(*this);
+      return node.hold_if_paused(*this);
     }
     void await_resume() const noexcept {}
   };
@@ -106,7 +112,7 @@ class NodeStorage {
     void await_resume() const noexcept {}
   };
   /// Suspends while merges rest.
-  struct NoRest {
+  struct UntilCompactionResumes {
     StorageShared& shared;
     bool await_ready() const noexcept { return !shared.merges_rest; }
     void await_suspend(std::coroutine_handle<> merge) const { shared.resting.push_back(merge); }
@@ -115,34 +121,34 @@ class NodeStorage {
   void wait_for_flush(std::coroutine_handle<> waiting);
   Process flush();
   Time end_of_flush();
-  Task<bool> access(std::uint32_t times);
-  Task<bool> work(Duration demand, Duration* counter);
-  Process merge();
+  Task<bool> read_disk(std::uint32_t times);
+  Task<bool> run_background_work(Duration demand, Duration* counter);
+  Process run_compaction();
   /// Notes that the node's data has changed, so that there will be a snapshot.
   void note_change();
   Process take_snapshots();
   Duration slowed(Duration d) const;
-  bool remembers(std::uint64_t record, Bytes size);
+  bool touch_cache(std::uint64_t record, Bytes size);
 
   Simulation& simulation_;
   Node& node_;
   StorageShared& shared_;
   const StorageConfig& config_;
 
-  RandomStream flush_chance_;
-  RandomStream disk_chance_;
+  RandomStream flush_random_;
+  RandomStream disk_random_;
 
   std::vector<std::coroutine_handle<>> unflushed_;  ///< who waits for the next flush
   std::vector<std::coroutine_handle<>> flushing_;   ///< who waits for the one that runs
-  bool flushes_{};
-  std::uint64_t flush_{};  ///< number of the flush
+  bool flush_running_{};
+  std::uint64_t flush_count_{};  ///< number of the flush
   std::optional<RandomPauses> stalls_;
 
   std::optional<NodeMemory> memory_;
-  std::uint32_t counted_{};  ///< the count of the data that memory_ knows
-  std::uint32_t life_{};     ///< the node's life in which memory_ was filled
-  Permits places_;
-  std::uint64_t access_{};
+  std::uint32_t counted_{};      ///< the count of the data that memory_ knows
+  std::uint32_t incarnation_{};  ///< the node's life in which memory_ was filled
+  Permits disk_slots_;
+  std::uint64_t access_count_{};
 
   Bytes unmerged_{};     ///< written since the last merge
   Duration to_merge_{};  ///< server time that merges still need

@@ -73,20 +73,20 @@ class CircuitBreakers {
     const std::size_t n = column(node);
     if (zone.index() >= rows_.size() || n >= rows_[zone.index()].size()) return true;
     const Breaker& b = rows_[zone.index()][n];
-    return !b.open || (now >= b.until && !b.trying);
+    return !b.open || (now >= b.until && !b.probing);
   }
   /// Notes that an attempt is sent; true where it is the probe of an open breaker.
   bool sent(ZoneId zone, NodeId node) {
     Breaker& b = at(zone, node);
-    if (b.open) b.trying = true;
+    if (b.open) b.probing = true;
     return b.open;
   }
   enum class Result : std::uint8_t { good, failed, unknown };
   /// Notes how an attempt ended; `trying` is what sent() returned for it.
-  void ended(ZoneId zone, NodeId node, bool trying, Result result, Time now) {
+  void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
     Breaker& b = at(zone, node);
-    if (trying) {
-      b.trying = false;
+    if (probing) {
+      b.probing = false;
       if (result == Result::failed) open(b, now);
       if (result == Result::good) b = Breaker{.until = now + config_.window};
       return;
@@ -107,7 +107,7 @@ class CircuitBreakers {
     std::uint32_t attempts{};
     std::uint32_t failures{};
     bool open{};
-    bool trying{};
+    bool probing{};
   };
   std::size_t column(NodeId node) const {
     return config_.scope == BreakerScope::node ? node.index() : 0;

@@ -35,7 +35,7 @@ enum class Spread : std::uint8_t { node, rack, zone };
 /// What a placement is built from, besides the parameters of its strategy.
 struct PlacementInput {
   Membership membership;
-  /// How many copies each key has, 1 .. kMostReplicas; a smaller cluster holds fewer.
+  /// How many copies each key has, 1 .. kMaxReplicas; a smaller cluster holds fewer.
   std::size_t replicas{1};
   Spread spread{Spread::node};
   /// Decides what is left to chance, such as tokens and orders. A node keeps its random draws over
@@ -49,7 +49,7 @@ struct PlacementInput {
 };
 
 /// How soon a request will be sent: after the next one, or next.
-enum class Soon : std::uint8_t { after_next, next };
+enum class PrefetchStage : std::uint8_t { after_next, next };
 
 struct Located {
   PartitionId partition{};
@@ -75,7 +75,7 @@ class Placement {
 
   /// Says that `key` will be looked up soon: prefetches what the look-up will read, in two steps
   /// where an address depends on memory that must be read before.
-  virtual void prefetch(const Key& key, Soon when) const {
+  virtual void prefetch(const Key& key, PrefetchStage when) const {
     static_cast<void>(key);
     static_cast<void>(when);
   }
@@ -172,5 +172,8 @@ class PlacementFactoryOf final : public PlacementFactory {
  private:
   Parameters parameters_{};
 };
+
+// Compatibility aliases.
+using Soon = PrefetchStage;
 
 }  // namespace shardsim

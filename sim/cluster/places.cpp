@@ -19,9 +19,10 @@ bool all_digits(std::string_view text) {
 
 bool is_node_number(std::string_view name) { return all_digits(name); }
 
-std::optional<Place> place_named(std::string_view text, const TopologyConfig& t, std::string& why) {
-  const auto no = [&](const std::string& reason) {
-    why = fmt::format(
+std::optional<FailureDomain> parse_failure_domain(std::string_view text, const TopologyConfig& t,
+                                                  std::string& error) {
+  const auto fail = [&](const std::string& reason) {
+    error = fmt::format(
         "{} in \"{}\"; places are written \"region0\", \"region0/zone1\" or "
         "\"region0/zone1/rack2\"",
         reason, text);
@@ -37,21 +38,22 @@ std::optional<Place> place_named(std::string_view text, const TopologyConfig& t,
     rest.remove_prefix(std::min(rest.size(), part.size() + 1));
     const auto& [word, count] = levels[depth];
     if (!part.starts_with(word) || !all_digits(part.substr(word.size()))) {
-      return no(fmt::format("no such place \"{}\"", part));
+      return fail(fmt::format("no such place \"{}\"", part));
     }
     index[depth] = static_cast<std::uint32_t>(std::stoul(std::string(part.substr(word.size()))));
     if (index[depth] >= count) {
-      return no(count == 1 ? fmt::format("there is one {}, \"{}0\", so no \"{}\"", word, word, part)
-                           : fmt::format("there are {} {}s, numbered from 0, so no \"{}\"", count,
-                                         word, part));
+      return fail(
+          count == 1
+              ? fmt::format("there is one {}, \"{}0\", so no \"{}\"", word, word, part)
+              : fmt::format("there are {} {}s, numbered from 0, so no \"{}\"", count, word, part));
     }
     ++depth;
   }
-  if (depth == 0 || !rest.empty()) return no("no place");
+  if (depth == 0 || !rest.empty()) return fail("no place");
   const std::uint32_t zone = index[0] * t.zones + index[1];
-  if (depth == 1) return Place{Place::Level::region, index[0]};
-  if (depth == 2) return Place{Place::Level::zone, zone};
-  return Place{Place::Level::rack, zone * t.racks + index[2]};
+  if (depth == 1) return FailureDomain{FailureDomain::Level::region, index[0]};
+  if (depth == 2) return FailureDomain{FailureDomain::Level::zone, zone};
+  return FailureDomain{FailureDomain::Level::rack, zone * t.racks + index[2]};
 }
 
 NodeGroup::NodeGroup(const TopologyConfig& t)
@@ -60,19 +62,19 @@ NodeGroup::NodeGroup(const TopologyConfig& t)
       racks_(static_cast<std::size_t>(t.regions) * t.zones * t.racks),
       zones_(static_cast<std::size_t>(t.regions) * t.zones) {}
 
-void NodeGroup::add(Place place) {
+void NodeGroup::add(FailureDomain domain) {
   const std::uint32_t racks = racks_in_zone_;
-  switch (place.level) {
-    case Place::Level::rack:
-      racks_[place.index] = true;
+  switch (domain.level) {
+    case FailureDomain::Level::rack:
+      racks_[domain.index] = true;
       break;
-    case Place::Level::zone:
-      zones_[place.index] = true;
-      for (std::uint32_t r = 0; r < racks; ++r) racks_[place.index * racks + r] = true;
+    case FailureDomain::Level::zone:
+      zones_[domain.index] = true;
+      for (std::uint32_t r = 0; r < racks; ++r) racks_[domain.index * racks + r] = true;
       break;
-    case Place::Level::region:
+    case FailureDomain::Level::region:
       for (std::uint32_t z = 0; z < zones_in_region_; ++z) {
-        add({Place::Level::zone, place.index * zones_in_region_ + z});
+        add({FailureDomain::Level::zone, domain.index * zones_in_region_ + z});
       }
       break;
   }
@@ -88,14 +90,14 @@ bool NodeGroup::has(NodeId node, RackId rack) const {
 NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology) {
   NodeGroup group{topology};
   for (const std::string& name : names) {
-    std::string why;
+    std::string error;
     if (is_node_number(name)) {
       group.add(NodeId{static_cast<std::uint32_t>(std::stoul(name))});
       continue;
     }
-    const std::optional<Place> place = place_named(name, topology, why);
-    SHARDSIM_CHECK(place.has_value(), "places are checked before the run");
-    group.add(*place);
+    const std::optional<FailureDomain> domain = parse_failure_domain(name, topology, error);
+    SHARDSIM_CHECK(domain.has_value(), "places are checked before the run");
+    group.add(*domain);
   }
   return group;
 }

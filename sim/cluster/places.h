@@ -12,7 +12,7 @@
 namespace shardsim {
 
 /// A part of the topology.
-struct Place {
+struct FailureDomain {
   enum class Level : std::uint8_t { region, zone, rack };
   Level level{Level::region};
   std::uint32_t index{};  ///< as RegionId, ZoneId or RackId: numbered through the whole cluster
@@ -20,8 +20,9 @@ struct Place {
 
 /// Parses "region0", "region0/zone1" or "region0/zone1/rack2". Empty where there is no such place;
 /// `why` then says so and lists the places that exist.
-std::optional<Place> place_named(std::string_view text, const TopologyConfig& topology,
-                                 std::string& why);
+std::optional<FailureDomain> parse_failure_domain(std::string_view text,
+                                                  const TopologyConfig& topology,
+                                                  std::string& error);
 
 /// Whether a name is a number, which means a node.
 bool is_node_number(std::string_view name);
@@ -31,7 +32,7 @@ bool is_node_number(std::string_view name);
 class NodeGroup {
  public:
   explicit NodeGroup(const TopologyConfig& topology);
-  void add(Place place);
+  void add(FailureDomain domain);
   void add(NodeId node);
   /// Turns the group into its complement. Nodes that join later belong to the new group.
   void invert() { inverted_ = !inverted_; }
@@ -50,5 +51,9 @@ class NodeGroup {
 
 /// The group that a config names by places and numbers of nodes, all of which must exist.
 NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology);
+
+// Compatibility aliases.
+using Place = FailureDomain;
+inline constexpr auto& place_named = parse_failure_domain;
 
 }  // namespace shardsim

@@ -2,24 +2,24 @@
 
 namespace shardsim {
 
-std::size_t Node::Discipline::line_of(const Job& job) const {
+std::size_t Node::Discipline::priority_class_of(const Job& job) const {
   if (config_.order == QueueOrder::fifo) return 0;
   if (job.replicates_) return static_cast<std::size_t>(Priority::write);
   return static_cast<std::size_t>(job.context_ == nullptr ? Priority::background
                                                           : job.context_->priority);
 }
 
-bool Node::Discipline::superfluous(const Job& job, Time now) const {
+bool Node::Discipline::is_obsolete(const Job& job, Time now) const {
   const JobContext* context = job.context_;
   if (context == nullptr) return false;
   if (config_.shedding == Shedding::deadline && now >= context->deadline) return true;
-  return ties_ != nullptr && context->tie != JobContext::kNoTie && ties_->called_off(*context);
+  return ties_ != nullptr && context->tie != JobContext::kNoTie && ties_->is_canceled(*context);
 }
 
-Node::Job* Node::Discipline::pop(Line& line) {
-  Job* job = line.first;
-  line.first = job->next_;
-  if (line.first == nullptr) line.last = nullptr;
+Node::Job* Node::Discipline::pop(JobList& list) {
+  Job* job = list.first;
+  list.first = job->next_;
+  if (list.first == nullptr) list.last = nullptr;
   return job;
 }
 
@@ -32,23 +32,23 @@ void Node::Discipline::refuse(Node& node, Job& job, JobEnd how) {
 }
 
 bool Node::Discipline::put(Node& node, Job& job) {
-  const std::size_t own = line_of(job);
+  const std::size_t own = priority_class_of(job);
   if (node.waiting_ == 0) last_empty_ = node.simulation_->now();
-  if (node.waiting_ >= node.places_for(job)) {
+  if (node.waiting_ >= node.queue_limit_for(job)) {
     ++node.counters_.rejected;
-    std::size_t least = 0;
-    while (least < own && lines_[least].first == nullptr) ++least;
-    if (least == own) return false;
-    refuse(node, *pop(lines_[least]), JobEnd::rejected);
+    std::size_t lowest = 0;
+    while (lowest < own && queues_[lowest].first == nullptr) ++lowest;
+    if (lowest == own) return false;
+    refuse(node, *pop(queues_[lowest]), JobEnd::rejected);
     --node.waiting_;
   }
-  Line& line = lines_[own];
-  if (line.last == nullptr) {
-    line.first = &job;
+  JobList& list = queues_[own];
+  if (list.last == nullptr) {
+    list.first = &job;
   } else {
-    line.last->next_ = &job;
+    list.last->next_ = &job;
   }
-  line.last = &job;
+  list.last = &job;
   ++node.waiting_;
   return true;
 }
@@ -56,11 +56,11 @@ bool Node::Discipline::put(Node& node, Job& job) {
 Node::Job* Node::Discipline::take(Node& node) {
   const Time now = node.simulation_->now();
   for (std::size_t i = kPriorities; node.waiting_ > 0; --i) {
-    Line& line = lines_[i - 1];
-    while (line.first != nullptr) {
-      Job* job = pop(line);
+    JobList& list = queues_[i - 1];
+    while (list.first != nullptr) {
+      Job* job = pop(list);
       --node.waiting_;
-      if (superfluous(*job, now)) {
+      if (is_obsolete(*job, now)) {
         ++node.counters_.dropped;
         refuse(node, *job, JobEnd::dropped);
         continue;
@@ -82,8 +82,8 @@ Node::Job* Node::Discipline::take(Node& node) {
 }
 
 void Node::Discipline::lose_all(Node& node) {
-  for (Line& line : lines_) {
-    while (line.first != nullptr) refuse(node, *pop(line), JobEnd::lost);
+  for (JobList& list : queues_) {
+    while (list.first != nullptr) refuse(node, *pop(list), JobEnd::lost);
   }
 }
 

@@ -31,23 +31,23 @@ class Node::Discipline {
   /// Removes and returns the next job to serve; null where none is left.
   Job* take(Node& node);
   /// Whether nobody waits for the job's result any more.
-  bool superfluous(const Job& job, Time now) const;
+  bool is_obsolete(const Job& job, Time now) const;
   /// Ends all waiting jobs as lost.
   void lose_all(Node& node);
 
  private:
-  struct Line {
+  struct JobList {
     Job* first{};
     Job* last{};
   };
-  std::size_t line_of(const Job& job) const;
-  static Job* pop(Line& line);
+  std::size_t priority_class_of(const Job& job) const;
+  static Job* pop(JobList& list);
   static void refuse(Node& node, Job& job, JobEnd how);
 
   QueueConfig config_;
   const Ties* ties_;
   Time last_empty_{};
-  std::array<Line, kPriorities> lines_{};
+  std::array<JobList, kPriorities> queues_{};
 };
 
 }  // namespace shardsim

@@ -17,12 +17,12 @@ namespace shardsim {
 class RandomPauses {
  public:
   /// `every` is the mean time from the beginning of one pause to that of the next.
-  RandomPauses(RandomStream chance, NodeId node, Duration every, Durations length)
-      : chance_(chance),
+  RandomPauses(RandomStream stream, NodeId node, Duration every, Durations length)
+      : random_(stream),
         node_(node),
         mean_gap_ns_(static_cast<double>((every - length.mean()).count())),
         length_(std::move(length)),
-        next_(drawn(0, kStart)) {}
+        next_(draw_pause(0, kStart)) {}
 
   /// When work ends that begins `now` and rests during pauses. `now` never goes back.
   Time end_of(Time now, Duration work) {
@@ -40,15 +40,15 @@ class RandomPauses {
     Time from{};
     Time to{};
   };
-  Pause drawn(std::uint64_t number, Time since) const {
-    const RandomBits bits = chance_.bits({.request = number, .entity = node_.value});
+  Pause draw_pause(std::uint64_t number, Time since) const {
+    const RandomBits bits = random_.bits({.request = number, .entity = node_.value});
     const double gap_ns = mean_gap_ns_ * exponential(bits.a);
-    const Time from = since + Duration{rounded_at_most(gap_ns, Durations::kLongest.count())};
+    const Time from = since + Duration{round_capped(gap_ns, Durations::kLongest.count())};
     return {number, from, from + length_.draw(bits.b)};
   }
-  Pause after(const Pause& p) const { return drawn(p.number + 1, p.to); }
+  Pause after(const Pause& p) const { return draw_pause(p.number + 1, p.to); }
 
-  RandomStream chance_;
+  RandomStream random_;
   NodeId node_;
   double mean_gap_ns_;
   Durations length_;

@@ -26,13 +26,13 @@ class RecentQuantile {
     last_[next_] = latency;
     next_ = (next_ + 1) % kLast;
     size_ = std::min(size_ + 1, kLast);
-    if (next_ % kEvery == 0) work_out();
+    if (next_ % kEvery == 0) recompute();
   }
   /// The quantile; null while there are too few latencies for one of them to lie above it.
   const std::optional<Duration>& value() const { return value_; }
 
  private:
-  void work_out() {
+  void recompute() {
     const double rank = q_ * static_cast<double>(size_ + 1);
     if (rank > static_cast<double>(size_)) return;
     const auto k = static_cast<std::size_t>(std::lround(rank));

@@ -8,8 +8,8 @@
 namespace shardsim {
 
 SpanLog::SpanLog(std::vector<RequestId> requests)
-    : requests_(std::move(requests)), ways_(requests_.size()) {
-  SHARDSIM_CHECK(requests_.size() <= kMostRequests, "context can tell so many requests apart");
+    : requests_(std::move(requests)), traces_(requests_.size()) {
+  SHARDSIM_CHECK(requests_.size() <= kMaxRequests, "context can tell so many requests apart");
 }
 
 std::uint8_t SpanLog::number_of(RequestId request) const {
@@ -17,46 +17,46 @@ std::uint8_t SpanLog::number_of(RequestId request) const {
   return found == requests_.end() ? 0 : static_cast<std::uint8_t>(found - requests_.begin() + 1);
 }
 
-std::uint32_t SpanLog::last_at(const Way& way, NodeId place, Time until) {
-  for (const std::uint32_t i : std::views::reverse(way.ended)) {
-    if (way.spans[i].at == place && way.spans[i].end <= until) return i;
+std::uint32_t SpanLog::last_span_ended_at(const RequestSpans& trace, NodeId node, Time until) {
+  for (const std::uint32_t i : std::views::reverse(trace.ended)) {
+    if (trace.spans[i].at == node && trace.spans[i].end <= until) return i;
   }
   return Span::kNone;
 }
 
 std::uint32_t SpanLog::sent(const JobContext& context, NodeId from, NodeId to, Time now) {
-  Way& way = ways_[context.traced - 1u];
-  way.spans.push_back({.kind = Span::Kind::message,
-                       .cause = last_at(way, from, now),
-                       .from = from,
-                       .at = to,
-                       .begin = now});
-  messages_.push_back({context.traced, static_cast<std::uint32_t>(way.spans.size() - 1)});
+  RequestSpans& trace = traces_[context.traced - 1u];
+  trace.spans.push_back({.kind = Span::Kind::message,
+                         .cause = last_span_ended_at(trace, from, now),
+                         .from = from,
+                         .at = to,
+                         .begin = now});
+  messages_.push_back({context.traced, static_cast<std::uint32_t>(trace.spans.size() - 1)});
   return static_cast<std::uint32_t>(messages_.size());
 }
 
 void SpanLog::arrived(std::uint32_t message, Time now) {
   const Sent& sent = messages_[message - 1];
-  Way& way = ways_[sent.traced - 1u];
-  way.spans[sent.span].end = now;
-  way.ended.push_back(sent.span);
+  RequestSpans& trace = traces_[sent.traced - 1u];
+  trace.spans[sent.span].end = now;
+  trace.ended.push_back(sent.span);
 }
 
 void SpanLog::ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job,
                     Time now) {
-  Way& way = ways_[context.traced - 1u];
-  way.spans.push_back({.kind = Span::Kind::job,
-                       .how = job.end(),
-                       .cause = last_at(way, node, begin),
-                       .at = node,
-                       .begin = begin,
-                       .served = job.served() ? begin + job.queued() : now,
-                       .end = now});
-  way.ended.push_back(static_cast<std::uint32_t>(way.spans.size() - 1));
+  RequestSpans& trace = traces_[context.traced - 1u];
+  trace.spans.push_back({.kind = Span::Kind::job,
+                         .how = job.end(),
+                         .cause = last_span_ended_at(trace, node, begin),
+                         .at = node,
+                         .begin = begin,
+                         .served = job.served() ? begin + job.queued() : now,
+                         .end = now});
+  trace.ended.push_back(static_cast<std::uint32_t>(trace.spans.size() - 1));
 }
 
 void SpanLog::retried(const JobContext& context, Failure why, Time now) {
-  ways_[context.traced - 1u].failures.push_back({why, now});
+  traces_[context.traced - 1u].failures.push_back({why, now});
 }
 
 void SpanLog::changed(NodeId node, const NodeCondition& before, const NodeCondition& after,

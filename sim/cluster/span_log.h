@@ -51,7 +51,7 @@ struct FaultSpan {
 class SpanLog {
  public:
   /// The number of requests that JobContext::traced can tell apart.
-  static constexpr std::size_t kMostRequests = JobContext::kMostTraced;
+  static constexpr std::size_t kMaxRequests = JobContext::kMaxTraced;
 
   explicit SpanLog(std::vector<RequestId> requests);
 
@@ -59,11 +59,11 @@ class SpanLog {
   std::uint8_t number_of(RequestId request) const;
   /// The spans of the request with this index, from 0: messages in the order of their sending, and
   /// jobs in the order of their ends.
-  std::span<const Span> of(std::size_t place) const { return ways_[place].spans; }
+  std::span<const Span> of(std::size_t index) const { return traces_[index].spans; }
 
   /// The failures after which the client repeated the request with this index, in order of time.
-  std::span<const FailedAttempt> failures_of(std::size_t place) const {
-    return ways_[place].failures;
+  std::span<const FailedAttempt> failures_of(std::size_t index) const {
+    return traces_[index].failures;
   }
   std::span<const FaultSpan> faults() const { return faults_; }
 
@@ -77,14 +77,17 @@ class SpanLog {
   /// Notes that a job is over, which arrived at the node at `begin`.
   void ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job, Time now);
 
+  // Compatibility aliases.
+  static constexpr std::size_t kMostRequests = kMaxRequests;
+
  private:
-  struct Way {
+  struct RequestSpans {
     std::vector<Span> spans;
     std::vector<std::uint32_t>
         ended;  ///< indices of the spans that have ended, in the order of their ends
     std::vector<FailedAttempt> failures;
   };
-  static std::uint32_t last_at(const Way& way, NodeId place, Time until);
+  static std::uint32_t last_span_ended_at(const RequestSpans& trace, NodeId node, Time until);
 
   struct Sent {
     std::uint8_t traced{};  ///< number of the request, as in JobContext
@@ -92,7 +95,7 @@ class SpanLog {
   };
 
   std::vector<RequestId> requests_;
-  std::vector<Way> ways_;
+  std::vector<RequestSpans> traces_;
   std::vector<Sent> messages_;
   std::vector<FaultSpan> faults_;
 };

@@ -24,9 +24,9 @@ class System {
   /// The run calls this before the first event, when nothing has been written yet.
   virtual void start() = 0;
   /// Prefetches what serving `request` will read first, since it will be sent soon.
-  virtual void prefetch(const Request& request, Soon when) { expect(request, when); }
+  virtual void prefetch(const Request& request, PrefetchStage when) { expect(request, when); }
   /// The earlier name of prefetch().
-  virtual void expect(const Request&, Soon) {}
+  virtual void expect(const Request&, PrefetchStage) {}
   /// Starts to serve an attempt, at the moment when the client sends it. The system answers or
   /// refuses through `client`, or stays silent; it goes on even when the client has given up.
   /// Returns the node that the attempt was sent to; kNoNode where there was none.

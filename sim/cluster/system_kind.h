@@ -20,7 +20,7 @@
 namespace shardsim {
 
 /// A common remedy against hot spots, as settings of a config. `advise` tries them.
-struct Remedy {
+struct CandidateChange {
   std::string name{};  ///< as tables show it: "front cache"
   /// Settings by JSON pointer, with their values as JSON. A pointer that ends in "/-" appends to a
   /// list (RFC 6901). Of two remedies that change the same setting, only one can be used.
@@ -166,7 +166,7 @@ class SystemFactory {
                           Duration duration) const = 0;
   /// Remedies that may help in this cluster. Those that the config refuses or already has are
   /// removed later.
-  virtual std::vector<Remedy> remedies(const ClusterConfig& cluster) const {
+  virtual std::vector<CandidateChange> remedies(const ClusterConfig& cluster) const {
     static_cast<void>(cluster);
     return {};
   }
@@ -209,5 +209,8 @@ struct SystemKind {
   /// By Zipf's law, with which exponent the popularity of keys falls unless a config says it.
   double key_exponent{0.99};
 };
+
+// Compatibility aliases.
+using Remedy = CandidateChange;
 
 }  // namespace shardsim

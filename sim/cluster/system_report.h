@@ -54,16 +54,16 @@ class Visibility {
     const auto v = static_cast<std::uint64_t>(std::max<std::int64_t>(age.count(), 0));
     if (v < 1024) return 0;
     const auto width = static_cast<std::size_t>(std::bit_width(v));
-    return std::min(kBuckets - 1, 1 + (width - kLeastWidth) * 4 + ((v >> (width - 3)) & 3));
+    return std::min(kBuckets - 1, 1 + (width - kMinBitWidth) * 4 + ((v >> (width - 3)) & 3));
   }
   static constexpr Duration first_of(std::size_t bucket) {
     if (bucket == 0) return Duration{0};
-    const std::size_t width = kLeastWidth + (bucket - 1) / 4;
+    const std::size_t width = kMinBitWidth + (bucket - 1) / 4;
     return Duration{static_cast<std::int64_t>((4 + (bucket - 1) % 4) << (width - 3))};
   }
 
  private:
-  static constexpr std::size_t kLeastWidth = 11;  // how many bits 1,024 has
+  static constexpr std::size_t kMinBitWidth = 11;  // how many bits 1,024 has
   static constexpr std::size_t kBuckets = 1 + 4 * 34;
   struct Count {
     std::uint64_t reads{};

@@ -42,15 +42,15 @@ void Ties::begun(const JobContext& context, NodeId node) {
   if (!other.sent || other.begun || other.called_off) return;
   JobContext twin = context;
   twin.second = !context.second;
-  call_off(twin, node, other.node);
+  send_cancellation(twin, node, other.node);
 }
 
-Process Ties::call_off(JobContext context, NodeId from, NodeId to) {
+Process Ties::send_cancellation(JobContext context, NodeId from, NodeId to) {
   constexpr Bytes kMessage{100};
   const Tie& t = ties_[context.tie];
   const DrawKey draws{.request = t.request, .attempt = t.attempt, .replica = context.second};
-  const RandomBits chance = chance_.bits(draw_for(draws, DrawFor::call_off));
-  Network::Message hop = network_.send(from, to, kMessage, chance.a);
+  const RandomBits bits = random_.bits(draw_for(draws, DrawFor::call_off));
+  Network::Message hop = network_.send(from, to, kMessage, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Tie& now = ties_[context.tie];
   if (now.generation != context.tie_generation || now.sides[side(context)].begun) co_return;

@@ -20,8 +20,8 @@ namespace shardsim {
 class Ties {
  public:
   Ties(Simulation& simulation, Network& network, std::uint64_t seed)
-      : simulation_(simulation), network_(network), chance_(seed, Purpose::network) {
-    ties_.reserve(kRoom);
+      : simulation_(simulation), network_(network), random_(seed, Purpose::network) {
+    ties_.reserve(kInitialCapacity);
   }
   Ties(const Ties&) = delete;
   Ties& operator=(const Ties&) = delete;
@@ -36,15 +36,19 @@ class Ties {
   void end(const JobContext& context);
   /// Notes that `node` starts to work on an attempt.
   void begun(const JobContext& context, NodeId node);
-  bool called_off(const JobContext& context) const {
+  bool is_canceled(const JobContext& context) const {
     const Tie& t = ties_[context.tie];
     return t.generation != context.tie_generation || t.sides[side(context)].called_off;
   }
   /// How many attempts were cancelled before their work began.
   std::uint64_t cancelled() const { return cancelled_; }
 
+  // Compatibility aliases.
+  bool called_off(const JobContext& context) const { return is_canceled(context); }
+
  private:
-  static constexpr std::size_t kRoom = 1024;  // number of ties for which there is room at first
+  static constexpr std::size_t kInitialCapacity =
+      1024;  // number of ties for which there is room at first
   struct Side {
     NodeId node{};
     bool sent{};
@@ -59,11 +63,11 @@ class Ties {
     std::array<Side, 2> sides{};
   };
   static std::size_t side(const JobContext& t) { return t.second ? 1 : 0; }
-  Process call_off(JobContext context, NodeId from, NodeId to);
+  Process send_cancellation(JobContext context, NodeId from, NodeId to);
 
   Simulation& simulation_;
   Network& network_;
-  RandomStream chance_;
+  RandomStream random_;
   std::vector<Tie> ties_;
   std::vector<std::uint32_t> free_;
   std::uint64_t cancelled_{};

@@ -17,11 +17,12 @@ using Graph =
     boost::adjacency_list<boost::vecS, boost::vecS, boost::undirectedS, boost::no_property,
                           boost::property<boost::edge_weight_t, std::int64_t>>;
 
-Place end_of(const std::string& name, const TopologyConfig& t, std::size_t link, const char* end) {
-  std::string why;
-  const std::optional<Place> place = place_named(name, t, why);
-  if (!place) throw UsageError(fmt::format("/cluster/topology/links/{}/{}", link, end), why);
-  return *place;
+FailureDomain parse_link_endpoint(const std::string& name, const TopologyConfig& t,
+                                  std::size_t link, const char* end) {
+  std::string error;
+  const std::optional<FailureDomain> domain = parse_failure_domain(name, t, error);
+  if (!domain) throw UsageError(fmt::format("/cluster/topology/links/{}/{}", link, end), error);
+  return *domain;
 }
 
 std::vector<std::int64_t> distances(const Graph& graph, std::size_t from) {
@@ -64,22 +65,22 @@ Topology::Topology(const TopologyConfig& t, const NetworkConfig& n)
     climb.push_back(from_rack);
     return hub;
   };
-  const auto hub_of = [&](const Place& place) {
-    if (place.level == Place::Level::region) return place.index;
-    const bool rack = place.level == Place::Level::rack;
-    Spot& zone = clients_[rack ? racks_[place.index].zone : place.index];
+  const auto hub_of = [&](const FailureDomain& domain) {
+    if (domain.level == FailureDomain::Level::region) return domain.index;
+    const bool rack = domain.level == FailureDomain::Level::rack;
+    Position& zone = clients_[rack ? racks_[domain.index].zone : domain.index];
     if (zone.hub < t.regions) {
       zone.hub = below(zone.hub, n.cross_zone.count() - n.same_zone.count(), n.same_zone.count());
       std::fill_n(racks_.begin() + std::ptrdiff_t{zone.zone} * t.racks, t.racks, zone);
     }
     if (!rack) return zone.hub;
-    Spot& spot = racks_[place.index];
-    if (spot.hub == zone.hub) spot.hub = below(zone.hub, n.same_zone.count(), 0);
-    return spot.hub;
+    Position& position = racks_[domain.index];
+    if (position.hub == zone.hub) position.hub = below(zone.hub, n.same_zone.count(), 0);
+    return position.hub;
   };
   for (std::size_t i = 0; i < t.links.size(); ++i) {
-    const std::uint32_t from = hub_of(end_of(t.links[i].from, t, i, "from"));
-    const std::uint32_t to = hub_of(end_of(t.links[i].to, t, i, "to"));
+    const std::uint32_t from = hub_of(parse_link_endpoint(t.links[i].from, t, i, "from"));
+    const std::uint32_t to = hub_of(parse_link_endpoint(t.links[i].to, t, i, "to"));
     add_edge(from, to, 2 * t.links[i].latency.count(), hubs);
   }
 

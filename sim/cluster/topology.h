@@ -45,11 +45,11 @@ class Topology {
   /// The position of a rack: its zone, and its hub. The hub is the nearest place that paths may
   /// pass through: the rack, its zone or its region. Regions are such places, and so are places
   /// with links.
-  struct Spot {
+  struct Position {
     std::uint32_t zone;
     std::uint32_t hub;
   };
-  Duration between(const Spot& a, const Spot& b) const {
+  Duration between(const Position& a, const Position& b) const {
     if (a.zone == b.zone && a.hub == b.hub) return same_zone_;
     return between_hubs_[a.hub * hubs_ + b.hub];
   }
@@ -58,8 +58,8 @@ class Topology {
   std::size_t zones_in_region_;
   Duration same_rack_;
   Duration same_zone_;
-  std::vector<Spot> racks_;
-  std::vector<Spot> clients_;  ///< indexed by zone
+  std::vector<Position> racks_;
+  std::vector<Position> clients_;  ///< indexed by zone
   std::size_t hubs_{};
   std::vector<Duration> between_hubs_;  ///< latency between racks of two hubs
 };

@@ -6,8 +6,8 @@ namespace shardsim {
 
 std::uint64_t xxhash_of_name(std::string_view name) { return XXH64(name.data(), name.size(), 0); }
 
-std::uint64_t hash_below_place(std::uint64_t place, int bits, std::string_view name) {
-  return (place << (64 - bits)) | (xxhash_of_name(name) >> bits);
+std::uint64_t hash_with_prefix(std::uint64_t prefix, int bits, std::string_view name) {
+  return (prefix << (64 - bits)) | (xxhash_of_name(name) >> bits);
 }
 
 }  // namespace shardsim

@@ -28,14 +28,14 @@ struct Key {
 };
 
 /// The largest number of copies that a record may have.
-inline constexpr std::size_t kMostReplicas = 8;
+inline constexpr std::size_t kMaxReplicas = 8;
 
 /// The nodes that hold a key, in preference order. Trivially copyable, since coroutines keep it in
 /// their frames.
 class ReplicaSet {
  public:
   constexpr void push_back(NodeId node) {
-    SHARDSIM_CHECK(size_ < kMostReplicas, "a replica set holds at most kMostReplicas nodes");
+    SHARDSIM_CHECK(size_ < kMaxReplicas, "a replica set holds at most kMostReplicas nodes");
     nodes_[size_++] = node;
   }
   constexpr bool contains(NodeId node) const {
@@ -59,7 +59,7 @@ class ReplicaSet {
   }
 
  private:
-  std::array<NodeId, kMostReplicas> nodes_{};
+  std::array<NodeId, kMaxReplicas> nodes_{};
   std::uint32_t size_{};
 };
 
@@ -110,6 +110,10 @@ std::uint64_t xxhash_of_name(std::string_view name);
 
 /// For products that hash names to a number of `bits` bits. The result has that number, `place`, in
 /// its upper bits and the XXH64 of the name below, so that keys with equal numbers stay distinct.
-std::uint64_t hash_below_place(std::uint64_t place, int bits, std::string_view name);
+std::uint64_t hash_with_prefix(std::uint64_t prefix, int bits, std::string_view name);
+
+// Compatibility aliases.
+inline constexpr auto kMostReplicas = kMaxReplicas;
+inline constexpr auto& hash_below_place = hash_with_prefix;
 
 }  // namespace shardsim

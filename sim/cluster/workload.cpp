@@ -18,8 +18,8 @@ double Popularity::top(double n) const {
 
 std::string DerivedWorkload::name_of(const Key& key) const {
   constexpr std::string_view kKey = "key ";
-  const std::string name = drawn_->name_of(key);
-  return name.starts_with(kKey) ? fmt::format("{} {}", thing_, name.substr(kKey.size())) : name;
+  const std::string name = base_->name_of(key);
+  return name.starts_with(kKey) ? fmt::format("{} {}", entity_, name.substr(kKey.size())) : name;
 }
 
 double DerivedWorkload::mean_rows() const {

@@ -21,9 +21,10 @@ Distribution::Distribution(Kind kind, double a, double b) : kind_(kind), a_(a), 
 
 Distribution Distribution::constant(double value) { return {Kind::constant, value, 0}; }
 
-Distribution Distribution::uniform(double least, double most) {
-  SHARDSIM_CHECK(0 <= least && least <= most, "a uniform distribution runs from least to most");
-  return {Kind::uniform, least, most};
+Distribution Distribution::uniform(double min_value, double max_value) {
+  SHARDSIM_CHECK(0 <= min_value && min_value <= max_value,
+                 "a uniform distribution runs from least to most");
+  return {Kind::uniform, min_value, max_value};
 }
 
 Distribution Distribution::exponential(double mean) {
@@ -40,18 +41,18 @@ Distribution Distribution::lognormal(double mean, double cv) {
   return d;
 }
 
-Distribution Distribution::pareto(double least, double shape) {
-  SHARDSIM_CHECK(least > 0 && shape > 0, "a Pareto has a positive least value and shape");
-  return {Kind::pareto, least, shape};
+Distribution Distribution::pareto(double min_value, double shape) {
+  SHARDSIM_CHECK(min_value > 0 && shape > 0, "a Pareto has a positive least value and shape");
+  return {Kind::pareto, min_value, shape};
 }
 
 Distribution Distribution::gamma(double mean, double cv) {
-  SHARDSIM_CHECK(mean > 0 && cv > 0 && cv <= kMostCv, "a gamma has a positive mean and cv");
+  SHARDSIM_CHECK(mean > 0 && cv > 0 && cv <= kMaxCv, "a gamma has a positive mean and cv");
   return {Kind::gamma, mean, cv};
 }
 
 Distribution Distribution::weibull(double mean, double shape) {
-  SHARDSIM_CHECK(mean > 0 && shape >= kLeastShape, "a Weibull has a positive mean and shape");
+  SHARDSIM_CHECK(mean > 0 && shape >= kMinShape, "a Weibull has a positive mean and shape");
   Distribution d{Kind::weibull, mean, shape};
   d.mu_ = mean / std::tgamma(1 + 1 / shape);
   return d;
@@ -143,7 +144,7 @@ double Distribution::draw_mixture(std::uint64_t bits) const {
   return all.back().of.draw(static_cast<std::uint64_t>((Wide{rest} << 64) / left));
 }
 
-double Distribution::draw_rare(std::uint64_t bits) const {
+double Distribution::draw_out_of_line(std::uint64_t bits) const {
   switch (kind_) {
     case Kind::mixture:
       return draw_mixture(bits);
@@ -154,17 +155,17 @@ double Distribution::draw_rare(std::uint64_t bits) const {
     case Kind::pareto:
       return a_ * std::exp(shardsim::exponential(bits) / b_);
     case Kind::gamma: {
-      NumbersOfDraw numbers{bits};
+      DrawBitGenerator numbers{bits};
       return boost::random::gamma_distribution<double>{1 / (b_ * b_), a_ * b_ * b_}(numbers);
     }
     case Kind::weibull: {
-      NumbersOfDraw numbers{bits};
+      DrawBitGenerator numbers{bits};
       return boost::random::weibull_distribution<double>{b_, mu_}(numbers);
     }
     case Kind::poisson: {
-      constexpr double kMost = 0x1p56;
-      if (a_ > kMost) return a_;
-      NumbersOfDraw numbers{bits};
+      constexpr double kMaxMean = 0x1p56;
+      if (a_ > kMaxMean) return a_;
+      DrawBitGenerator numbers{bits};
       return static_cast<double>(
           boost::random::poisson_distribution<std::int64_t, double>{a_}(numbers));
     }
@@ -178,10 +179,10 @@ double Distribution::draw_rare(std::uint64_t bits) const {
 // Sums of many draws. Those of constant, exponential, gamma and Poisson values have a law of the
 // same family, and a mixture's is the sum of its parts'.
 //
-// A uniform, lognormal, Pareto or Weibull sum has no simple law. Its kLargest largest values are
-// drawn one by one, which is exact. The others are independent values below the least of these, and
-// their sum is drawn as a normal number of its exact mean and variance. So heavy tails are right,
-// since they come from the largest values.
+// A uniform, lognormal, Pareto or Weibull sum has no simple law. Its kExactLargestValues largest
+// values are drawn one by one, which is exact. The others are independent values below the least of
+// these, and their sum is drawn as a normal number of its exact mean and variance. So heavy tails
+// are right, since they come from the largest values.
 //
 // The error is how far the share of the sums below a limit is off at most. Measured over millions
 // of sums, it is 0.0011 for five uniform values and 0.0037 for a dozen lognormal ones, and it falls
@@ -192,10 +193,10 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::uint64_t kLargest = 4;
+constexpr std::uint64_t kExactLargestValues = 4;
 
 /// Marsaglia's polar method. It takes a fifth of the time of an inversion.
-double normal(NumbersOfDraw& numbers) {
+double normal(DrawBitGenerator& numbers) {
   for (;;) {
     const double x = 2 * unit(numbers()) - 1;
     const double y = 2 * unit(numbers()) - 1;
@@ -206,7 +207,7 @@ double normal(NumbersOfDraw& numbers) {
 
 /// Draws the sum of `n` exponential numbers of mean 1, which is a gamma of shape `n`: Marsaglia and
 /// Tsang, "A simple method for generating gamma variables", ACM TOMS 26(3), 2000.
-double sum_of_exponentials(double n, NumbersOfDraw& numbers) {
+double sum_of_exponentials(double n, DrawBitGenerator& numbers) {
   const double d = n - 1.0 / 3;
   const double c = 1 / std::sqrt(9 * d);
   for (;;) {
@@ -230,7 +231,7 @@ double Distribution::draw_sum(std::uint64_t n, std::uint64_t bits) const {
     case Kind::constant:
       return count * a_;
     case Kind::exponential: {
-      NumbersOfDraw numbers{bits};
+      DrawBitGenerator numbers{bits};
       return a_ * sum_of_exponentials(count, numbers);
     }
     case Kind::gamma:
@@ -238,15 +239,15 @@ double Distribution::draw_sum(std::uint64_t n, std::uint64_t bits) const {
     case Kind::poisson:
       return poisson(count * a_).draw(bits);
     case Kind::mixture:
-      return sum_of_parts(n, bits);
+      return sum_of_mixture(n, bits);
     default:
       return sum_of_largest_and_others(n, bits);
   }
 }
 
 /// Draws how many of the values come from each part, then the sum of each part.
-double Distribution::sum_of_parts(std::uint64_t n, std::uint64_t bits) const {
-  NumbersOfDraw numbers{bits};
+double Distribution::sum_of_mixture(std::uint64_t n, std::uint64_t bits) const {
+  DrawBitGenerator numbers{bits};
   double sum = 0;
   double share_left = 1;
   auto left = static_cast<std::int64_t>(n);
@@ -263,42 +264,42 @@ double Distribution::sum_of_parts(std::uint64_t n, std::uint64_t bits) const {
 }
 
 double Distribution::sum_of_largest_and_others(std::uint64_t n, std::uint64_t bits) const {
-  NumbersOfDraw numbers{bits};
+  DrawBitGenerator numbers{bits};
   double sum = 0;
   // The chances to exceed the values, in ascending order, are order statistics of uniform numbers.
   // Their logarithms are sums of exponential gaps (Rényi, 1953).
   double gaps = 0;
-  double chance = 0;
+  double tail_probability = 0;
   std::uint64_t others = n;
-  for (; others > 0 && n - others < kLargest; --others) {
+  for (; others > 0 && n - others < kExactLargestValues; --others) {
     gaps += portable::exponential(numbers()) / static_cast<double>(others);
-    chance = std::min(gaps * portable::expm1_over(-gaps), 1 - 0x1p-53);
-    sum += exceeded_with(chance);
+    tail_probability = std::min(gaps * portable::expm1_over(-gaps), 1 - 0x1p-53);
+    sum += upper_quantile(tail_probability);
   }
   if (others == 0) return sum;
   const auto count = static_cast<double>(others);
-  const Moments each = of_values_below(chance);
+  const Moments each = truncated_moments(tail_probability);
   const double rest = count * each.mean + std::sqrt(count * each.variance) * normal(numbers);
   return sum + std::max(rest, 0.0);
 }
 
 /// The value that a draw exceeds with this probability.
-double Distribution::exceeded_with(double chance) const {
+double Distribution::upper_quantile(double tail_probability) const {
   switch (kind_) {
     case Kind::uniform:
-      return b_ - (b_ - a_) * chance;
+      return b_ - (b_ - a_) * tail_probability;
     case Kind::pareto:
-      return a_ * portable::exp(-portable::log(chance) / b_);
+      return a_ * portable::exp(-portable::log(tail_probability) / b_);
     case Kind::weibull:
-      return mu_ * portable::exp(portable::log(-portable::log(chance)) / b_);
+      return mu_ * portable::exp(portable::log(-portable::log(tail_probability)) / b_);
     default:
-      return portable::exp(mu_ - sigma_ * normal_quantile(chance));
+      return portable::exp(mu_ - sigma_ * normal_quantile(tail_probability));
   }
 }
 
-/// The moments of those values that are below exceeded_with(chance).
-Distribution::Moments Distribution::of_values_below(double chance) const {
-  const double x = -portable::log(chance);
+/// The moments of those values that are below upper_quantile(chance).
+Distribution::Moments Distribution::truncated_moments(double tail_probability) const {
+  const double x = -portable::log(tail_probability);
   // The mean of the values (k = 1) or of their squares (k = 2), where a value that is not below
   // counts as 0.
   const auto moment = [&](int k) {
@@ -309,17 +310,18 @@ Distribution::Moments Distribution::of_values_below(double chance) const {
       case Kind::weibull:
         return power(mu_) * boost::math::tgamma_lower(1 + k / b_, x);
       default: {
-        const double below = (normal_quantile(chance) + k * sigma_) / 1.4142135623730951;
+        const double below = (normal_quantile(tail_probability) + k * sigma_) / 1.4142135623730951;
         return portable::exp(k * mu_ + k * k * sigma_ * sigma_ / 2) * boost::math::erfc(below) / 2;
       }
     }
   };
   if (kind_ == Kind::uniform) {
-    const double width = (b_ - a_) * (1 - chance);
+    const double width = (b_ - a_) * (1 - tail_probability);
     return {.mean = a_ + width / 2, .variance = width * width / 12};
   }
-  const double mean = moment(1) / (1 - chance);
-  return {.mean = mean, .variance = std::max(moment(2) / (1 - chance) - mean * mean, 0.0)};
+  const double mean = moment(1) / (1 - tail_probability);
+  return {.mean = mean,
+          .variance = std::max(moment(2) / (1 - tail_probability) - mean * mean, 0.0)};
 }
 
 }  // namespace shardsim

@@ -33,18 +33,18 @@ class Distribution {
   };
 
   static Distribution constant(double value);
-  static Distribution uniform(double least, double most);  ///< 0 <= least <= most
-  static Distribution exponential(double mean);            ///< mean > 0
+  static Distribution uniform(double min_value, double max_value);  ///< 0 <= least <= most
+  static Distribution exponential(double mean);                     ///< mean > 0
   /// Mean > 0, cv > 0; cv is the standard deviation over the mean.
   static Distribution lognormal(double mean, double cv);
-  static Distribution pareto(double least, double shape);  ///< least > 0, shape > 0
+  static Distribution pareto(double min_value, double shape);  ///< least > 0, shape > 0
   // Boost.Random draws the next three distributions. They need several random numbers, which are
   // derived from the 64 bits.
-  static Distribution gamma(double mean, double cv);       ///< mean > 0, 0 < cv <= kMostCv
-  static Distribution weibull(double mean, double shape);  ///< mean > 0, shape >= kLeastShape
+  static Distribution gamma(double mean, double cv);       ///< mean > 0, 0 < cv <= kMaxCv
+  static Distribution weibull(double mean, double shape);  ///< mean > 0, shape >= kMinShape
   static Distribution poisson(double mean);  ///< draws whole numbers up to 2^56; mean > 0
-  static constexpr double kMostCv = 100;
-  static constexpr double kLeastShape = 0.1;
+  static constexpr double kMaxCv = 100;
+  static constexpr double kMinShape = 0.1;
   /// A mixture: each value comes from one of the parts, chosen with a probability of its share.
   /// There are at least two parts, none a mixture itself. Shares are above 0 and add up to 1; the
   /// last part makes up for rounding.
@@ -66,7 +66,7 @@ class Distribution {
       case Kind::exponential:
         return a_ * shardsim::exponential(bits);
       default:
-        return draw_rare(bits);
+        return draw_out_of_line(bits);
     }
   }
 
@@ -75,18 +75,22 @@ class Distribution {
   /// and more than four values; see distribution.cpp for the error.
   double draw_sum(std::uint64_t n, std::uint64_t bits) const;
 
+  // Compatibility aliases.
+  static constexpr double kMostCv = kMaxCv;
+  static constexpr double kLeastShape = kMinShape;
+
  private:
   Distribution(Kind kind, double a, double b);
-  double draw_rare(std::uint64_t bits) const;
+  double draw_out_of_line(std::uint64_t bits) const;
   double draw_mixture(std::uint64_t bits) const;
-  double sum_of_parts(std::uint64_t n, std::uint64_t bits) const;
+  double sum_of_mixture(std::uint64_t n, std::uint64_t bits) const;
   double sum_of_largest_and_others(std::uint64_t n, std::uint64_t bits) const;
-  double exceeded_with(double chance) const;
+  double upper_quantile(double tail_probability) const;
   struct Moments {
     double mean{};
     double variance{};
   };
-  Moments of_values_below(double chance) const;
+  Moments truncated_moments(double tail_probability) const;
   Kind kind_{Kind::constant};
   double a_{};
   double b_{};
@@ -103,9 +107,9 @@ struct MixturePart {
 
 /// Rounds `value`; gives `most` where it is larger or not a number. Casting such values is
 /// undefined behaviour, and a Pareto distribution of a tiny shape draws infinity.
-constexpr std::int64_t rounded_at_most(double value, std::int64_t most) {
+constexpr std::int64_t round_capped(double value, std::int64_t max_value) {
   const double up = value + 0.5;
-  return up < static_cast<double>(most) ? static_cast<std::int64_t>(up) : most;
+  return up < static_cast<double>(max_value) ? static_cast<std::int64_t>(up) : max_value;
 }
 
 /// A distribution of spans of time; draws and the mean are at most kLongest.
@@ -118,18 +122,16 @@ class Durations {
   Durations() : Durations(Distribution::constant(0)) {}
   explicit Durations(Distribution of_nanoseconds) : distribution_(std::move(of_nanoseconds)) {}
   Duration draw(std::uint64_t bits) const {
-    return Duration{rounded_at_most(distribution_.draw(bits), kLongest.count())};
+    return Duration{round_capped(distribution_.draw(bits), kLongest.count())};
   }
   /// Draws the sum of `n` independent spans; see Distribution::draw_sum().
   Duration draw_sum(std::uint64_t n, std::uint64_t bits) const {
     if (n == 1) [[likely]]
       return draw(bits);
-    return Duration{rounded_at_most(distribution_.draw_sum(n, bits), kLongest.count())};
+    return Duration{round_capped(distribution_.draw_sum(n, bits), kLongest.count())};
   }
   const Distribution& nanoseconds() const { return distribution_; }
-  Duration mean() const {
-    return Duration{rounded_at_most(distribution_.mean(), kLongest.count())};
-  }
+  Duration mean() const { return Duration{round_capped(distribution_.mean(), kLongest.count())}; }
 
  private:
   Distribution distribution_;
@@ -145,7 +147,7 @@ class Sizes {
   Sizes() : Sizes(Distribution::constant(1024)) {}
   explicit Sizes(Distribution of_bytes) : distribution_(std::move(of_bytes)) {}
   Bytes draw(std::uint64_t bits) const {
-    const std::int64_t n = rounded_at_most(distribution_.draw(bits), kLargest.count);
+    const std::int64_t n = round_capped(distribution_.draw(bits), kLargest.count);
     return Bytes{n < 1 ? 1 : n};
   }
   const Distribution& bytes() const { return distribution_; }
@@ -153,5 +155,8 @@ class Sizes {
  private:
   Distribution distribution_;
 };
+
+// Compatibility aliases.
+constexpr std::int64_t rounded_at_most(double v, std::int64_t cap) { return round_capped(v, cap); }
 
 }  // namespace shardsim

@@ -6,13 +6,13 @@ namespace shardsim {
 
 namespace {
 
-std::string one_a_line(const std::vector<Problem>& problems) {
+std::string join_problem_lines(const std::vector<Problem>& problems) {
   std::string all;
   for (const Problem& p : problems) all.append(all.empty() ? "" : "\n").append(p.text());
   return all;
 }
 
-std::vector<Problem> about_no_setting(const std::vector<std::string>& messages) {
+std::vector<Problem> problems_without_setting(const std::vector<std::string>& messages) {
   std::vector<Problem> problems;
   for (const std::string& m : messages) problems.push_back({.what = m});
   return problems;
@@ -30,7 +30,7 @@ std::string Problem::text() const {
   return all;
 }
 
-Problem problem_of_objection(std::string_view objection) {
+Problem parse_objection(std::string_view objection) {
   const std::size_t end = objection.find(": ");
   if (!objection.starts_with('/') || end == objection.npos) return {.what = std::string{objection}};
   return {.setting = std::string{objection.substr(0, end)},
@@ -43,15 +43,15 @@ std::vector<std::string> texts_of(const std::vector<Problem>& problems) {
   return texts;
 }
 
-std::vector<Problem> each_once(std::vector<Problem> problems) {
+std::vector<Problem> unique_problems(std::vector<Problem> problems) {
   std::set<Problem> seen;
   std::erase_if(problems, [&](const Problem& p) { return !seen.insert(p).second; });
   return problems;
 }
 
 UsageError::UsageError(const std::vector<Problem>& problems)
-    : std::runtime_error(one_a_line(each_once(problems))),
-      problems_(each_once(problems)),
+    : std::runtime_error(join_problem_lines(unique_problems(problems))),
+      problems_(unique_problems(problems)),
       messages_(texts_of(problems_)) {}
 
 UsageError::UsageError(std::string setting, std::string what, std::string instead)
@@ -59,6 +59,6 @@ UsageError::UsageError(std::string setting, std::string what, std::string instea
           .setting = std::move(setting), .what = std::move(what), .instead = std::move(instead)}) {}
 
 UsageError::UsageError(const std::vector<std::string>& messages)
-    : UsageError(about_no_setting(messages)) {}
+    : UsageError(problems_without_setting(messages)) {}
 
 }  // namespace shardsim

@@ -52,12 +52,12 @@ struct Problem {
 
 /// The error that a system or a study means by an objection. Their interface has it as a text that
 /// begins with the setting, "/store/…: what is wrong", and only this function takes that apart.
-Problem problem_of_objection(std::string_view objection);
+Problem parse_objection(std::string_view objection);
 
 std::vector<std::string> texts_of(const std::vector<Problem>& problems);
 
 /// Leaves out problems that are there already. Points of a sweep share most of theirs.
-std::vector<Problem> each_once(std::vector<Problem> problems);
+std::vector<Problem> unique_problems(std::vector<Problem> problems);
 
 /// A user's mistakes, all of them at once. `main` catches it and exits with status 2.
 class UsageError : public std::runtime_error {
@@ -90,6 +90,10 @@ class RunError : public std::runtime_error {
  private:
   Problem problem_;
 };
+
+// Compatibility aliases.
+inline Problem problem_of_objection(std::string_view text) { return parse_objection(text); }
+inline std::vector<Problem> each_once(const std::vector<Problem>& p) { return unique_problems(p); }
 
 }  // namespace shardsim
 

@@ -51,14 +51,14 @@ class EventQueue {
   /// Valid until the next push.
   std::span<const Event> first() {
     if (due_.size() - next_due_ < kAhead && waiting() != 0) [[unlikely]]
-      turn();
+      refill_due();
     return {due_.data() + next_due_, due_.size() - next_due_};
   }
   static constexpr std::size_t kAhead = 5;
   /// Removes the earliest event. Call first() before.
   void drop_first() {
     ++next_due_;
-    if (scout_ != kNone) scout();
+    if (prefetch_chunk_ != kNone) prefetch_next_chunk();
   }
 
   void push(const Event& e) {
@@ -66,9 +66,9 @@ class EventQueue {
     if (slot <= now_) {
       insert_due(e);
     } else if (slot < near_end_) {
-      file(near_, slot, e);
+      insert_into(near_, slot, e);
     } else {
-      put_off(e);
+      push_far(e);
     }
   }
 
@@ -102,7 +102,7 @@ class EventQueue {
     std::vector<std::uint64_t> used;  ///< one bit each: whether it has events
     std::size_t events{};
   };
-  void file(Ring& ring, std::uint64_t i, const Event& e) {
+  void insert_into(Ring& ring, std::uint64_t i, const Event& e) {
     const std::size_t at = ring.at(i);
     std::uint32_t last = ring.last[at];
     if (last == kNone || (last & kCount) == Chunk::kEvents) {
@@ -121,55 +121,56 @@ class EventQueue {
     ++ring.events;
   }
   /// How many events wait that are not in due_.
-  std::size_t waiting() const { return near_.events + far_.events + later_.size(); }
+  std::size_t waiting() const { return near_.events + far_.events + overflow_.size(); }
 
   void insert_due(const Event& e);
   /// Frees the places in due_ of events that have left.
-  void drop_past();
+  void erase_fired();
   /// Moves slots to due_ until first() has enough events, or none is left.
-  void turn();
-  void turn_slot();
+  void refill_due();
+  void drain_next_slot();
   /// Removes the events of a slot or block and appends them to `to`.
-  void empty(Ring& ring, std::size_t at, std::vector<Event>& to);
+  void drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to);
   /// Prefetches the next chunk of the slot whose turn comes next.
-  void scout() {
-    scout_ = chunks_[scout_].next;
-    if (scout_ != kNone) prefetch_lines(&chunks_[scout_], 2);
+  void prefetch_next_chunk() {
+    prefetch_chunk_ = chunks_[prefetch_chunk_].next;
+    if (prefetch_chunk_ != kNone) prefetch_lines(&chunks_[prefetch_chunk_], 2);
   }
   /// Files an event under its block, or puts it into the heap.
-  void put_off(const Event& e);
+  void push_far(const Event& e);
   std::uint64_t block_of(std::uint64_t slot) const { return slot >> block_bits_; }
   /// Sets the present slot. When that is in another block, takes in what has come near.
   void advance(std::uint64_t slot);
   /// Takes events out of the heap that are no longer beyond the last block.
-  void take_in();
+  void refill_from_overflow();
   /// Files the events of a block under slots.
-  void take_in(std::uint64_t block);
+  void expand_block(std::uint64_t block);
   /// Makes room for one more event; uses more and shorter slots when they are crowded.
   void add_chunks();
   /// Chooses the length and number of slots anew, from what happened since the last call.
-  void fit();
-  void refile(unsigned shift, std::size_t slots);
+  void retune();
+  void rebuild(unsigned shift, std::size_t slots);
 
   std::vector<Event> due_;  ///< events of slots up to now_, sorted; those from next_due_ on wait
   std::size_t next_due_{};
-  std::vector<Event> aside_;  ///< a buffer for refile() and take_in()
-  std::uint64_t now_{};       ///< the current slot; slot 0 begins at the start of the run
-  unsigned shift_{10};        ///< a slot is 2^shift_ ns long
-  unsigned block_bits_;       ///< a block has 2^block_bits_ slots
-  std::uint64_t near_end_;    ///< the first slot that is not in near_
-  Ring near_;                 ///< the slots up to near_end_
-  Ring far_;                  ///< the blocks after them
+  std::vector<Event> scratch_;  ///< a buffer for rebuild() and take_in()
+  std::uint64_t now_{};         ///< the current slot; slot 0 begins at the start of the run
+  unsigned shift_{10};          ///< a slot is 2^shift_ ns long
+  unsigned block_bits_;         ///< a block has 2^block_bits_ slots
+  std::uint64_t near_end_;      ///< the first slot that is not in near_
+  Ring near_;                   ///< the slots up to near_end_
+  Ring far_;                    ///< the blocks after them
   LargeVector<Chunk> chunks_;
   std::uint32_t free_{kNone};
-  std::uint32_t scout_{kNone};  ///< the chunk of the next slot to prefetch when an event leaves
+  std::uint32_t prefetch_chunk_{
+      kNone};  ///< the chunk of the next slot to prefetch when an event leaves
   /// Events beyond the last block.
-  std::priority_queue<Event, std::vector<Event>, std::greater<>> later_;
-  // The members below count what has happened since the last call of fit().
-  std::size_t turns_{};
-  std::size_t turned_{};   ///< events that left their slots
-  std::size_t put_off_{};  ///< events that were filed under blocks, or went to the heap
-  std::size_t next_fit_{};
+  std::priority_queue<Event, std::vector<Event>, std::greater<>> overflow_;
+  // The members below count what has happened since the last call of retune().
+  std::size_t slots_drained_{};
+  std::size_t events_drained_{};  ///< events that left their slots
+  std::size_t far_pushes_{};      ///< events that were filed under blocks, or went to the heap
+  std::size_t next_retune_{};
 };
 
 }  // namespace shardsim

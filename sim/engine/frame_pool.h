@@ -89,7 +89,7 @@ class FramePool {
   };
   void* allocate_slow(std::size_t steps);
   void add_slab(std::size_t size_class, std::size_t block_bytes);
-  std::byte* cut(std::size_t bytes);
+  std::byte* carve_slab(std::size_t bytes);
   static Block* block_of(const Slab& slab, std::size_t i);
 
   std::array<Block*, kClasses + kLarge> free_{};

@@ -37,8 +37,8 @@ class Join {
   // time on waiting for memory.
   struct State : Action {
     Simulation* simulation{};
-    std::uint32_t branches{};  ///< branches that have neither answered, refused nor ended
-    std::uint32_t hopeful{};   ///< branches that have not refused
+    std::uint32_t branches{};     ///< branches that have neither answered, refused nor ended
+    std::uint32_t not_refused{};  ///< branches that have not refused
     std::uint32_t need : 30 {};
     std::uint32_t how : 2 {};  ///< how the wait ended, as a Joined
     std::uint32_t answered : 31 {};
@@ -89,7 +89,7 @@ class Join {
     void refuse() {
       State* s = std::exchange(state_, nullptr);
       if (s == nullptr) return;
-      if (--s->hopeful < s->need && s->answered < s->need) wake(s, Joined::refused);
+      if (--s->not_refused < s->need && s->answered < s->need) wake(s, Joined::refused);
       leave(s);
     }
 
@@ -104,7 +104,7 @@ class Join {
 
   /// Makes a branch. Make all of them before the wait, or between two waits.
   Branch branch() {
-    ++state_->hopeful;
+    ++state_->not_refused;
     ++state_->branches;
     return Branch{state_};
   }
@@ -113,7 +113,7 @@ class Join {
   class [[nodiscard("a join is waited for only when it is awaited")]] First {
    public:
     explicit First(State* state) : state_(state) {}
-    bool await_ready() const noexcept { return over(state_, false); }
+    bool await_ready() const noexcept { return already_decided(state_, false); }
     void await_suspend(std::coroutine_handle<> waiter) const { state_->process = waiter; }
     Joined await_resume() const noexcept { return static_cast<Joined>(state_->how); }
 
@@ -126,7 +126,7 @@ class Join {
   class [[nodiscard("a join is waited for only when it is awaited")]] FirstInTime {
    public:
     FirstInTime(State* state, TimeoutList& timeouts) : state_(state), timeouts_(timeouts) {}
-    bool await_ready() const noexcept { return over(state_, true); }
+    bool await_ready() const noexcept { return already_decided(state_, true); }
     void await_suspend(std::coroutine_handle<> waiter) {
       state_->process = waiter;
       state_->timeout = &timeout_;
@@ -146,10 +146,10 @@ class Join {
 
  private:
   // Whether the wait is over before it begins. If so, notes how it ended.
-  static bool over(State* s, bool timed) {
+  static bool already_decided(State* s, bool timed) {
     if (s->answered >= s->need) {
       s->end(Joined::reached);
-    } else if (s->hopeful < s->need) {
+    } else if (s->not_refused < s->need) {
       s->end(Joined::refused);
     } else if (s->branches == 0 && !timed) {
       s->end(Joined::abandoned);

@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-std::string objection_to(const std::vector<RateStep>& steps) {
+std::string validate_rate_steps(const std::vector<RateStep>& steps) {
   if (steps.empty()) return "there is no step; at least one, at 0s";
   if (steps.front().at != Duration{0}) return "the first step must be at 0s, when the run begins";
   for (std::size_t i = 1; i < steps.size(); ++i) {

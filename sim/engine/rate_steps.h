@@ -23,9 +23,12 @@ struct RateSteps {
 };
 
 /// Says what is wrong with steps; empty if nothing is.
-std::string objection_to(const std::vector<RateStep>& steps);
+std::string validate_rate_steps(const std::vector<RateStep>& steps);
 
-/// The mean over the first `run` of the time. Requires steps that objection_to() finds good.
+/// The mean over the first `run` of the time. Requires steps that validate_rate_steps() finds good.
 Rate mean_rate(const std::vector<RateStep>& steps, Duration run);
+
+// Compatibility aliases.
+inline std::string objection_to(const std::vector<RateStep>& s) { return validate_rate_steps(s); }
 
 }  // namespace shardsim

@@ -7,7 +7,7 @@ namespace shardsim {
 
 TimeoutList::TimeoutList(Simulation& simulation, Duration duration)
     : Action{&TimeoutList::head_is_due}, simulation_(simulation), duration_(duration) {
-  ends_.previous_ = ends_.next_ = &ends_;
+  sentinel_.previous_ = sentinel_.next_ = &sentinel_;
 }
 
 void TimeoutList::begin(Timeout& timeout, Action& action) {
@@ -15,32 +15,32 @@ void TimeoutList::begin(Timeout& timeout, Action& action) {
   timeout.deadline_ = simulation_.now() + duration_;
   timeout.sequence_ = simulation_.take_sequence();
   timeout.action_ = &action;
-  timeout.next_ = &ends_;
-  timeout.previous_ = ends_.previous_;
-  ends_.previous_->next_ = &timeout;
-  ends_.previous_ = &timeout;
+  timeout.next_ = &sentinel_;
+  timeout.previous_ = sentinel_.previous_;
+  sentinel_.previous_->next_ = &timeout;
+  sentinel_.previous_ = &timeout;
   if (!armed_) arm();
 }
 
 void TimeoutList::arm() {
   armed_ = true;
-  simulation_.schedule(ends_.next_->deadline_, ends_.next_->sequence_, *this);
+  simulation_.schedule(sentinel_.next_->deadline_, sentinel_.next_->sequence_, *this);
 }
 
 void TimeoutList::head_is_due(Action& self) {
   auto& list = static_cast<TimeoutList&>(self);
   list.armed_ = false;
-  Timeout* head = list.ends_.next_;
+  Timeout* head = list.sentinel_.next_;
   // The time-out for which this event was scheduled may have been cancelled. The one that is first
   // now has its own place in the order.
-  if (head != &list.ends_ && head->deadline_ == list.simulation_.now() &&
+  if (head != &list.sentinel_ && head->deadline_ == list.simulation_.now() &&
       head->sequence_ == list.simulation_.current_sequence()) {
     head->cancel();
-    if (list.ends_.next_ != &list.ends_) list.arm();
+    if (list.sentinel_.next_ != &list.sentinel_) list.arm();
     head->action_->run(*head->action_);
     return;
   }
-  if (head != &list.ends_) list.arm();
+  if (head != &list.sentinel_) list.arm();
 }
 
 TimeoutList& Simulation::timeouts(Duration duration) {
@@ -54,7 +54,7 @@ TimeoutList& Simulation::timeouts(Duration duration) {
 // only by following pointers from another. So the simulation follows these pointers ahead, one step
 // for each event that runs: first to the event, then to the frame that it resumes, then to the
 // frame that this one will wake.
-inline void Simulation::look_ahead(std::span<const Event> next) {
+inline void Simulation::prefetch_ahead(std::span<const Event> next) {
   static_assert(EventQueue::kAhead == 5);
   if (next.size() < EventQueue::kAhead) return;
   const auto action = [](const Event& e) {
@@ -74,7 +74,7 @@ inline void Simulation::look_ahead(std::span<const Event> next) {
 
 inline void Simulation::step(std::span<const Event> next) {
   const Event e = next.front();
-  look_ahead(next);
+  prefetch_ahead(next);
   queue_.drop_first();
   now_ = e.time;
   current_sequence_ = e.sequence;

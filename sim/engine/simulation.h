@@ -15,7 +15,7 @@ namespace shardsim {
 class Simulation;
 
 /// An event that calls a function. The object must live until then. The simulation prefetches
-/// `process`; see Simulation::look_ahead().
+/// `process`; see Simulation::prefetch_ahead().
 struct Action {
   void (*run)(Action&){};
   std::coroutine_handle<> process{};  ///< the process that the function resumes, if any
@@ -69,7 +69,7 @@ class TimeoutList final : private Action {
   void arm();
   Simulation& simulation_;
   Duration duration_;
-  Timeout ends_;  ///< head and tail of the list, which is a ring
+  Timeout sentinel_;  ///< head and tail of the list, which is a ring
   bool armed_{};
 };
 
@@ -146,7 +146,7 @@ class Simulation {
   static constexpr std::uintptr_t kRelayTag = 2;
   static constexpr std::uintptr_t kTags = 3;
   void step(std::span<const Event> next);
-  static void look_ahead(std::span<const Event> next);
+  static void prefetch_ahead(std::span<const Event> next);
 
   Time now_{};
   std::uint64_t sequence_{};

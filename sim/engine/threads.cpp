@@ -25,9 +25,9 @@ std::size_t allowed_cores() {
 
 }  // namespace
 
-std::size_t useful_threads(std::size_t asked) {
+std::size_t effective_thread_count(std::size_t requested) {
   const std::size_t cores = allowed_cores();
-  return asked == 0 ? cores : std::min(asked, 4 * cores);
+  return requested == 0 ? cores : std::min(requested, 4 * cores);
 }
 
 void on_threads(std::size_t threads, const std::function<void(std::size_t)>& work) {
@@ -55,7 +55,7 @@ void on_threads(std::size_t threads, const std::function<void(std::size_t)>& wor
 void in_parallel(std::size_t tasks, std::size_t jobs,
                  const std::function<void(std::size_t)>& work) {
   std::atomic<std::size_t> next{0};
-  on_threads(std::min(tasks, useful_threads(jobs)), [&](std::size_t) {
+  on_threads(std::min(tasks, effective_thread_count(jobs)), [&](std::size_t) {
     for (std::size_t i = next++; i < tasks; i = next++) work(i);
   });
 }

@@ -14,7 +14,7 @@
 namespace shardsim {
 namespace {
 
-class Roster final : public System {
+class MembershipRecorder final : public System {
  public:
   std::vector<NodeId> joined;
   std::vector<NodeId> left;
@@ -29,19 +29,19 @@ class Roster final : public System {
   void report(SystemReport&) const override {}
 };
 
-struct Growing {
+struct AutoscaledCluster {
   ClusterConfig config;
   Simulation simulation{};
   Cluster cluster;
-  Roster roster{};
+  MembershipRecorder membership{};
   std::vector<EventConfig> events{};
   std::vector<FaultConfig> faults{};
   Incidents incidents;
   Autoscaler autoscaler;
-  explicit Growing(AutoscalingConfig c)
+  explicit AutoscaledCluster(AutoscalingConfig c)
       : config(four_nodes(c)),
         cluster(simulation, config),
-        incidents(cluster, roster, {.events = events, .faults = faults, .seed = 1}),
+        incidents(cluster, membership, {.events = events, .faults = faults, .seed = 1}),
         autoscaler(cluster, incidents) {
     autoscaler.start();
   }
@@ -60,7 +60,7 @@ Process serve(Cluster& cluster, NodeId node, Duration demand) {
 }
 
 /// Keeps each of the first four nodes busy for `part` of every 100 ms, until `end`.
-Process work(Cluster& cluster, double part, Time end) {
+Process keep_nodes_busy(Cluster& cluster, double part, Time end) {
   while (cluster.simulation().now() < end) {
     const Duration demand{static_cast<std::int64_t>(part * 1e8)};
     for (std::uint32_t i = 0; i < 4; ++i) serve(cluster, NodeId{i}, demand);
@@ -75,54 +75,55 @@ constexpr AutoscalingConfig kEager{.target_utilisation = 0.5,
                                    .boot = 2s,
                                    .cool_down = 10s};
 
-TEST(Autoscaler, HasTheNodesJoinThatTheTargetAsksFor) {
-  Growing g{kEager};
-  work(g.cluster, 0.8, kStart + 4s);
+TEST(Autoscaler, AddsNodesToReachTargetUtilization) {
+  AutoscaledCluster g{kEager};
+  keep_nodes_busy(g.cluster, 0.8, kStart + 4s);
   g.simulation.run_until(kStart + 2900ms);
-  EXPECT_TRUE(g.roster.joined.empty()) << "they boot for two seconds after the first look";
+  EXPECT_TRUE(g.membership.joined.empty()) << "they boot for two seconds after the first look";
   g.simulation.run_until(kStart + 4s);
-  EXPECT_EQ(g.roster.joined, (std::vector{NodeId{4}, NodeId{5}, NodeId{6}}));  // 4 * 0.8 / 0.5
+  EXPECT_EQ(g.membership.joined, (std::vector{NodeId{4}, NodeId{5}, NodeId{6}}));  // 4 * 0.8 / 0.5
   EXPECT_EQ(g.autoscaler.tally().nodes, 7u);
   EXPECT_NEAR(g.autoscaler.tally().missing_node_s, 2.4 * 2, 0.1);
 }
 
-TEST(Autoscaler, SendsTheYoungestAwayDownToTheLeast) {
-  Growing g{kEager};
+TEST(Autoscaler, RemovesNewestNodesDownToMinNodes) {
+  AutoscaledCluster g{kEager};
   g.simulation.run_until(kStart + 30s);
-  EXPECT_EQ(g.roster.left, std::vector{NodeId{3}});
+  EXPECT_EQ(g.membership.left, std::vector{NodeId{3}});
   EXPECT_EQ(g.autoscaler.tally().removed, 1u);
 }
 
-TEST(Autoscaler, GrowsAtOnceAndShrinksOnlyWhenFewerNodesWereEnoughForTheWholeCoolDown) {
+TEST(Autoscaler, ScalesUpImmediatelyAndDownOnlyAfterCoolDown) {
   // Kubernetes' defaults: no stabilization window before scaling up, one before scaling down.
-  Growing g{kEager};
-  work(g.cluster, 0.6, kStart + 3s);  // wants 5 nodes
+  AutoscaledCluster g{kEager};
+  keep_nodes_busy(g.cluster, 0.6, kStart + 3s);  // wants 5 nodes
   g.simulation.run_until(kStart + 3s);
-  work(g.cluster, 0.9, kStart + 6s);  // wants more, within the cool-down of the first decision
+  keep_nodes_busy(g.cluster, 0.9,
+                  kStart + 6s);  // wants more, within the cool-down of the first decision
   g.simulation.run_until(kStart + 6s);
-  const std::size_t joined = g.roster.joined.size();
+  const std::size_t joined = g.membership.joined.size();
   EXPECT_GT(joined, 1u);
   g.simulation.run_until(kStart + 15s);
-  EXPECT_TRUE(g.roster.left.empty()) << "the load ended 9 s ago, and the cool-down is 10 s";
+  EXPECT_TRUE(g.membership.left.empty()) << "the load ended 9 s ago, and the cool-down is 10 s";
   g.simulation.run_until(kStart + 18s);
-  EXPECT_EQ(g.roster.left.size(), 1 + joined) << "down to the least, which is 3";
+  EXPECT_EQ(g.membership.left.size(), 1 + joined) << "down to the least, which is 3";
 }
 
-TEST(Autoscaler, LeavesAClusterAloneThatIsNearItsTarget) {
-  Growing g{kEager};
-  work(g.cluster, 0.53, kStart + 20s);
+TEST(Autoscaler, DoesNotScaleWithinToleranceOfTarget) {
+  AutoscaledCluster g{kEager};
+  keep_nodes_busy(g.cluster, 0.53, kStart + 20s);
   g.simulation.run_until(kStart + 20s);
-  EXPECT_TRUE(g.roster.joined.empty());
-  EXPECT_TRUE(g.roster.left.empty());
+  EXPECT_TRUE(g.membership.joined.empty());
+  EXPECT_TRUE(g.membership.left.empty());
 }
 
-TEST(Autoscaler, GrowsToTheMostAndNoFurther) {
+TEST(Autoscaler, DoesNotExceedMaxNodes) {
   AutoscalingConfig c = kEager;
   c.max_nodes = 5;
-  Growing g{c};
-  work(g.cluster, 1, kStart + 20s);
+  AutoscaledCluster g{c};
+  keep_nodes_busy(g.cluster, 1, kStart + 20s);
   g.simulation.run_until(kStart + 20s);
-  EXPECT_EQ(g.roster.joined, std::vector{NodeId{4}});
+  EXPECT_EQ(g.membership.joined, std::vector{NodeId{4}});
 }
 
 }  // namespace

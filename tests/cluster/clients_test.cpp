@@ -18,9 +18,9 @@ namespace shardsim {
 namespace {
 
 /// Sends requests for one key at fixed intervals.
-class Timed final : public Workload {
+class FixedIntervalWorkload final : public Workload {
  public:
-  Timed(std::uint64_t count, Duration gap) : count_(count), gap_(gap) {}
+  FixedIntervalWorkload(std::uint64_t count, Duration gap) : count_(count), gap_(gap) {}
   bool next(Request& r) override {
     if (next_ == count_) return false;
     r.id = RequestId{next_};
@@ -50,10 +50,10 @@ struct Answer {
 };
 
 /// A system of two nodes. It uses node 0, unless a hedge must avoid it or its breaker is open.
-class Scripted final : public System {
+class ScriptedSystem final : public System {
  public:
   using Script = std::function<Answer(const Attempt&, NodeId)>;
-  Scripted(Simulation& simulation, Script script)
+  ScriptedSystem(Simulation& simulation, Script script)
       : simulation_(simulation), script_(std::move(script)) {}
   Simulation& simulation() { return simulation_; }
   void start() override {}
@@ -114,10 +114,10 @@ class Log final : public RequestLog {
   std::vector<Ended> done;
 };
 
-struct Ran {
+struct ClientRun {
   Log log;
   ClientCounters counters;
-  std::vector<Scripted::Seen> attempts;
+  std::vector<ScriptedSystem::Seen> attempts;
   std::vector<Duration> waits() const {
     std::vector<Duration> all;
     for (std::size_t i = 1; i < attempts.size(); ++i) {
@@ -127,12 +127,12 @@ struct Ran {
   }
 };
 
-Ran ran(const ClientConfig& config, Scripted::Script script, std::uint64_t requests = 1,
-        Duration gap = 1s) {
-  Ran r;
+ClientRun run_clients(const ClientConfig& config, ScriptedSystem::Script script,
+                      std::uint64_t requests = 1, Duration gap = 1s) {
+  ClientRun r;
   Simulation simulation;
-  Scripted system{simulation, std::move(script)};
-  Timed workload{requests, gap};
+  ScriptedSystem system{simulation, std::move(script)};
+  FixedIntervalWorkload workload{requests, gap};
   Clients clients{simulation, system, workload, config, 7, r.log};
   clients.start(kNever);
   simulation.run_until(kStart + gap * static_cast<std::int64_t>(requests) + 100s);
@@ -143,15 +143,15 @@ Ran ran(const ClientConfig& config, Scripted::Script script, std::uint64_t reque
   return r;
 }
 
-Answer fails(const Attempt&, NodeId) { return {.failure = Failure::rejected}; }
+Answer always_rejects(const Attempt&, NodeId) { return {.failure = Failure::rejected}; }
 
-TEST(Clients, WaitBeforeARetryAsTheirJitterSays) {
+TEST(Clients, BackoffFollowsConfiguredJitter) {
   ClientConfig c;
   c.retries = 4;
   c.backoff = 100ms;
   const auto waits = [&](Jitter jitter) {
     c.jitter = jitter;
-    return ran(c, fails).waits();
+    return run_clients(c, always_rejects).waits();
   };
   const std::vector<Duration> none = waits(Jitter::none);
   EXPECT_EQ(none, (std::vector<Duration>{100ms, 200ms, 400ms, 800ms}));
@@ -172,24 +172,24 @@ TEST(Clients, WaitBeforeARetryAsTheirJitterSays) {
   }
 }
 
-TEST(Clients, RetryNoMoreThanTheirBudgetAllows) {
+TEST(Clients, RetriesAreLimitedByRetryBudget) {
   ClientConfig c;
   c.retries = 3;
   c.backoff = 1ms;
   // 1,000 requests in 10 s, all of which fail: without a budget 3,000 retries.
-  EXPECT_EQ(ran(c, fails, 1000, 10ms).counters.retries, 3000u);
+  EXPECT_EQ(run_clients(c, always_rejects, 1000, 10ms).counters.retries, 3000u);
   c.retry_budget = {.on = true, .share = 0.1, .minimum = Rate{0}, .window = 10s};
-  const Ran r = ran(c, fails, 1000, 10ms);
+  const ClientRun r = run_clients(c, always_rejects, 1000, 10ms);
   EXPECT_EQ(r.counters.retries, 100u);
   // A request ends when its first retry is refused.
   EXPECT_EQ(r.counters.retries_refused, 1000u);
   EXPECT_EQ(r.attempts.size(), 1100u);
   // The minimum is allowed in addition: 5 a second, which is 50 in a window.
   c.retry_budget.minimum = Rate{5};
-  EXPECT_EQ(ran(c, fails, 1000, 10ms).counters.retries, 150u);
+  EXPECT_EQ(run_clients(c, always_rejects, 1000, 10ms).counters.retries, 150u);
 }
 
-TEST(AttemptBudget, WhatIsSavedUpExpires) {
+TEST(AttemptBudget, UnusedAllowanceExpiresAfterWindow) {
   AttemptBudget b{{.share = 0.5, .minimum_per_s = 0, .window = 10s}};
   for (int i = 0; i < 10; ++i) b.request(kStart);
   EXPECT_TRUE(b.take(kStart + 9s));
@@ -200,16 +200,16 @@ TEST(AttemptBudget, WhatIsSavedUpExpires) {
   EXPECT_FALSE(b.take(kStart + 60s));
 }
 
-TEST(Clients, SendASecondAttemptElsewhereAndTakeTheFirstAnswer) {
+TEST(Clients, HedgeGoesToAnotherNodeAndFirstReplyWins) {
   ClientConfig c;
   c.retries = 0;
   c.timeout = 10s;
   const auto slow = [](const Attempt&, NodeId node) {
     return Answer{.after = node == NodeId{0} ? 1s : 30ms};
   };
-  EXPECT_EQ(ran(c, slow).log.done[0].end, kStart + 1s);
+  EXPECT_EQ(run_clients(c, slow).log.done[0].end, kStart + 1s);
   c.hedge = {.on = true, .after = 20ms, .quantile = 0.95, .at_most_extra = 1, .cancel = false};
-  const Ran r = ran(c, slow);
+  const ClientRun r = run_clients(c, slow);
   EXPECT_EQ(r.log.done[0].end, kStart + 50ms);
   EXPECT_EQ(r.log.done[0].attempts, 2u);
   EXPECT_EQ(r.log.done[0].retry, 20ms) << "the wait before the attempt that won";
@@ -220,20 +220,20 @@ TEST(Clients, SendASecondAttemptElsewhereAndTakeTheFirstAnswer) {
   EXPECT_NE(r.attempts[1].attempt.name(), r.attempts[0].attempt.name());
 }
 
-TEST(Clients, WaitForTheOtherAttemptWhereOneFailsAndRetryWhenBothDid) {
+TEST(Clients, HedgedRequestIsRetriedOnlyAfterBothAttemptsFail) {
   ClientConfig c;
   c.retries = 1;
   c.timeout = 10s;
   c.backoff = 100ms;
   c.jitter = Jitter::none;
   c.hedge = {.on = true, .after = 20ms, .quantile = 0.95, .at_most_extra = 1, .cancel = false};
-  const Ran first_wins = ran(c, [](const Attempt&, NodeId node) {
+  const ClientRun first_wins = run_clients(c, [](const Attempt&, NodeId node) {
     return node == NodeId{0} ? Answer{.after = 1s} : Answer{.failure = Failure::rejected};
   });
   EXPECT_EQ(first_wins.log.done[0].end, kStart + 1s);
   EXPECT_EQ(first_wins.counters.hedges_won, 0u);
   EXPECT_EQ(first_wins.counters.retries, 0u);
-  const Ran both_fail = ran(c, [](const Attempt& a, NodeId) {
+  const ClientRun both_fail = run_clients(c, [](const Attempt& a, NodeId) {
     return a.sent < kStart + 500ms ? Answer{.failure = Failure::rejected, .after = 200ms}
                                    : Answer{};
   });
@@ -246,15 +246,15 @@ TEST(Clients, WaitForTheOtherAttemptWhereOneFailsAndRetryWhenBothDid) {
   EXPECT_EQ(both_fail.log.done[0].failure, Failure::rejected);
   EXPECT_EQ(both_fail.log.done[0].end, kStart + 220ms + 100ms + 200ms);
   // A first attempt that fails at once is retried, not hedged.
-  EXPECT_EQ(ran(c, fails).counters.hedges, 0u);
+  EXPECT_EQ(run_clients(c, always_rejects).counters.hedges, 0u);
 }
 
-TEST(Clients, HedgeNoMoreThanTheyMay) {
+TEST(Clients, HedgesAreLimitedByHedgeBudget) {
   ClientConfig c;
   c.retries = 0;
   c.timeout = 10s;
   c.hedge = {.on = true, .after = 1ms, .quantile = 0.95, .at_most_extra = 0.05, .cancel = false};
-  const Ran r = ran(
+  const ClientRun r = run_clients(
       c, [](const Attempt&, NodeId) { return Answer{.after = 5ms}; }, 1000, 10ms);
   EXPECT_EQ(r.counters.hedges, 50u);
   EXPECT_EQ(r.counters.hedges_refused, 950u);
@@ -263,55 +263,55 @@ TEST(Clients, HedgeNoMoreThanTheyMay) {
 // For independent latencies, the next one exceeds the quantile of the last 1,000 with a probability
 // of 1 - quantile, whatever their distribution. So the number of hedges is nearly binomial. It
 // varies a little less, since long latencies raise the next thresholds.
-TEST(Clients, HedgeTheShareOfRequestsThatTheQuantileLeavesWhateverTheScale) {
+TEST(Clients, HedgeRateIsOneMinusQuantileAtAnyLatencyScale) {
   ClientConfig c;
   c.retries = 0;
   c.timeout = 10s;
   c.hedge = {.on = true, .after = {}, .quantile = 0.95, .at_most_extra = 1, .cancel = false};
-  const RandomStream chance{1, Purpose::test};
+  const RandomStream random_stream{1, Purpose::test};
   constexpr std::uint64_t kRequests = 40'000;
   struct Scale {
-    Duration least;
+    Duration min_latency;
     double mean_ns;
   };
   // In the second distribution, all latencies are within some per cent of each other.
   for (const Scale& scale : {Scale{0ns, 1e6}, {500us, 5e3}, {35ms, 1e5}, {0ns, 2e4}, {3us, 1e8}}) {
     for (const double quantile : {0.9, 0.95, 0.99}) {
       c.hedge.quantile = quantile;
-      const Ran r = ran(
+      const ClientRun r = run_clients(
           c,
           [&](const Attempt& a, NodeId node) {
             // The hedge takes so long that the first answer always comes first and its latency is
             // seen.
             const double x =
-                node.value + exponential(chance.bits({a.request.id.value, node.value}).a);
-            return Answer{.after =
-                              scale.least + Duration{static_cast<std::int64_t>(x * scale.mean_ns)}};
+                node.value + exponential(random_stream.bits({a.request.id.value, node.value}).a);
+            return Answer{.after = scale.min_latency +
+                                   Duration{static_cast<std::int64_t>(x * scale.mean_ns)}};
           },
           kRequests, 1s);
       const double p = 1 - quantile;
       const double count = kRequests - 100;  // the first 100 have no quantile yet
       EXPECT_NEAR(static_cast<double>(r.counters.hedges), count * p,
                   4.9 * std::sqrt(count * p * (1 - p)) + count / 2002)
-          << scale.least.count() << " ns and " << scale.mean_ns << ", " << quantile;
+          << scale.min_latency.count() << " ns and " << scale.mean_ns << ", " << quantile;
     }
   }
 }
 
-TEST(Clients, HedgeNobodyWhereAllTakeEquallyLong) {
+TEST(Clients, ConstantLatencyTriggersNoHedges) {
   ClientConfig c;
   c.hedge = {.on = true, .after = {}, .quantile = 0.95, .at_most_extra = 1, .cancel = false};
   const auto script = [](const Attempt&, NodeId) { return Answer{.after = 1'234'567ns}; };
-  EXPECT_EQ(ran(c, script, 2000, 10ms).counters.hedges, 0u);
+  EXPECT_EQ(run_clients(c, script, 2000, 10ms).counters.hedges, 0u);
 }
 
-TEST(RecentQuantile, IsThatOfTheLastThousandAfterEachHundredth) {
+TEST(RecentQuantile, CoversLastThousandSamplesAndUpdatesEveryHundred) {
   RecentQuantile q{0.95};
-  const RandomStream chance{5, Purpose::test};
+  const RandomStream random_stream{5, Purpose::test};
   std::vector<Duration> all;
   for (std::uint64_t i = 1; i <= 5000; ++i) {
     // The level of the latencies changes, so that old samples in the window would show.
-    const double x = exponential(chance.bits({i}).a) * (i <= 2500 ? 1e9 : 1e4);
+    const double x = exponential(random_stream.bits({i}).a) * (i <= 2500 ? 1e9 : 1e4);
     all.push_back(Duration{static_cast<std::int64_t>(x)});
     q.add(all.back());
     ASSERT_EQ(q.value().has_value(), i >= 100) << i;
@@ -324,7 +324,7 @@ TEST(RecentQuantile, IsThatOfTheLastThousandAfterEachHundredth) {
   }
 }
 
-TEST(RecentQuantile, SaysNothingBeforeOneCanBeAboveIt) {
+TEST(RecentQuantile, IsEmptyUntilEnoughSamplesForQuantile) {
   RecentQuantile q{0.999};
   for (int i = 1; i < 1000; ++i) q.add(Duration{i});
   EXPECT_FALSE(q.value().has_value());
@@ -332,7 +332,7 @@ TEST(RecentQuantile, SaysNothingBeforeOneCanBeAboveIt) {
   EXPECT_EQ(q.value(), Duration{1000});
 }
 
-TEST(Clients, GoRoundANodeWhoseBreakerIsOpenAndTryItAgain) {
+TEST(Clients, OpenBreakerRoutesAroundNodeUntilProbeSucceeds) {
   ClientConfig c;
   c.retries = 0;
   c.circuit_breaker = {.on = true,
@@ -346,11 +346,11 @@ TEST(Clients, GoRoundANodeWhoseBreakerIsOpenAndTryItAgain) {
     return node == NodeId{0} && a.sent < kStart + 20s ? Answer{.failure = Failure::rejected}
                                                       : Answer{};
   };
-  const Ran r = ran(c, script, 3000, 10ms);
+  const ClientRun r = run_clients(c, script, 3000, 10ms);
   std::size_t failed = 0;
   std::size_t at_the_end = 0;
   for (const Log::Ended& d : r.log.done) failed += d.failure == Failure::none ? 0 : 1;
-  for (const Scripted::Seen& s : r.attempts) {
+  for (const ScriptedSystem::Seen& s : r.attempts) {
     at_the_end += s.node == NodeId{0} && s.attempt.sent >= kStart + 26s ? 1 : 0;
   }
   // Ten failures open the breaker at 90 ms. Then one probe is sent every 5 s, from 5.09 to 20.09 s:
@@ -359,10 +359,10 @@ TEST(Clients, GoRoundANodeWhoseBreakerIsOpenAndTryItAgain) {
   EXPECT_EQ(r.counters.breaker_openings, 4u);
   EXPECT_EQ(at_the_end, 400u);
   c.circuit_breaker.on = false;
-  EXPECT_EQ(ran(c, script, 3000, 10ms).attempts.size(), 3000u);
+  EXPECT_EQ(run_clients(c, script, 3000, 10ms).attempts.size(), 3000u);
 }
 
-TEST(Clients, SendNothingWhileTheBreakerOfTheirZoneIsOpen) {
+TEST(Clients, OpenZoneBreakerBlocksAllAttempts) {
   ClientConfig c;
   c.retries = 0;
   c.circuit_breaker = {.on = true,
@@ -371,7 +371,7 @@ TEST(Clients, SendNothingWhileTheBreakerOfTheirZoneIsOpen) {
                        .attempts = 10,
                        .window = 10s,
                        .cool_down = 5s};
-  const Ran r = ran(c, fails, 1000, 10ms);
+  const ClientRun r = run_clients(c, always_rejects, 1000, 10ms);
   // Ten attempts fail until 90 ms, and one more at 5.09 s.
   EXPECT_EQ(r.attempts.size(), 11u);
   EXPECT_EQ(r.log.done.back().failure, Failure::unavailable);

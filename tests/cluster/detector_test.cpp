@@ -8,7 +8,7 @@
 namespace shardsim {
 namespace {
 
-ClusterConfig accrual(Duration heartbeat, double phi = 8, double loss = 0) {
+ClusterConfig phi_accrual_config(Duration heartbeat, double phi = 8, double loss = 0) {
   ClusterConfig c;
   c.nodes = 6;
   c.topology = {.regions = 1, .zones = 3, .racks = 2};
@@ -23,46 +23,47 @@ TEST(PhiAccrual, SuspectsEighteenMeanIntervalsAfterTheLastHeartbeat) {
   const double threshold = 8 * std::log(10.0);
   ASSERT_NEAR(threshold, 18.42, 0.005);
   for (const double loss : {0.0, 0.5}) {
-    const Detector detector{accrual(1s, 8, loss)};
-    const double patience = threshold / (1 - loss);
+    const Detector detector{phi_accrual_config(1s, 8, loss)};
+    const double detection_delay = threshold / (1 - loss);
     double sum = 0;
     int n = 0;
     for (std::uint32_t node = 0; node < 50; ++node) {
       for (int ms = 0; ms < 1000; ms += 10) {
         const Time since = kStart + 100s + Duration{1'000'000} * ms;
-        const double taken = seconds(detector.suspects(NodeId{node}, since) - since);
-        EXPECT_LE(taken, patience + 1e-9);
-        EXPECT_GE(taken, patience - 1 - 1e-9) << "the last beat came within one interval";
+        const double taken = seconds(detector.suspicion_time(NodeId{node}, since) - since);
+        EXPECT_LE(taken, detection_delay + 1e-9);
+        EXPECT_GE(taken, detection_delay - 1 - 1e-9) << "the last beat came within one interval";
         sum += taken;
         ++n;
       }
     }
     // On average, silences begin in the middle of an interval; on a grid of 1/100, to within 1/200.
-    EXPECT_NEAR(sum / n, patience - 0.5, 0.0051);
+    EXPECT_NEAR(sum / n, detection_delay - 0.5, 0.0051);
   }
 }
 
-TEST(PhiAccrual, SilencesWithinOneIntervalAreFoundOutAtOneMoment) {
-  const Detector detector{accrual(1s)};
-  const Time found = detector.suspects(NodeId{0}, kStart + 10s);
-  EXPECT_EQ(detector.suspects(NodeId{0}, kStart + 10s + 999ms), found) << "node 0 beats on seconds";
-  EXPECT_EQ(detector.suspects(NodeId{0}, kStart + 11s), found + 1s);
+TEST(PhiAccrual, FailuresInOneHeartbeatIntervalAreDetectedAtSameTime) {
+  const Detector detector{phi_accrual_config(1s)};
+  const Time found = detector.suspicion_time(NodeId{0}, kStart + 10s);
+  EXPECT_EQ(detector.suspicion_time(NodeId{0}, kStart + 10s + 999ms), found)
+      << "node 0 beats on seconds";
+  EXPECT_EQ(detector.suspicion_time(NodeId{0}, kStart + 11s), found + 1s);
 }
 
-TEST(TimeOut, SuspectsThatLongAfterTheSilenceBegan) {
-  ClusterConfig c = accrual(1s);
+TEST(TimeOut, SuspectsNodeAfterConfiguredTimeout) {
+  ClusterConfig c = phi_accrual_config(1s);
   c.detector = DetectorKind::timeout;
   c.failure_detection = 3s;
-  EXPECT_EQ(Detector{c}.suspects(NodeId{4}, kStart + 7s), kStart + 10s);
+  EXPECT_EQ(Detector{c}.suspicion_time(NodeId{4}, kStart + 7s), kStart + 10s);
 }
 
-struct Observed {
+struct DetectorCluster {
   ClusterConfig config;
   Simulation simulation{};
   Cluster cluster;
-  Observed() : config(with_timeout()), cluster(simulation, config) {}
+  DetectorCluster() : config(with_timeout()), cluster(simulation, config) {}
   static ClusterConfig with_timeout() {
-    ClusterConfig c = accrual(1s);
+    ClusterConfig c = phi_accrual_config(1s);
     c.detector = DetectorKind::timeout;
     c.failure_detection = 3s;
     return c;
@@ -70,9 +71,9 @@ struct Observed {
   void at(Duration t) { simulation.run_until(kStart + t); }
 };
 
-TEST(Detection, CrashesPausesAndNodesCutOffAreFoundOutSlownessIsNot) {
+TEST(Detection, DetectsCrashPauseAndIsolationButNotSlowdown) {
   for (const NodeFault what : {NodeFault::crash, NodeFault::pause, NodeFault::cut_off}) {
-    Observed o;
+    DetectorCluster o;
     o.cluster.begin_fault(NodeId{1}, what, FaultId{1});
     o.at(2999ms);
     EXPECT_TRUE(o.cluster.believed_up(NodeId{1}));
@@ -89,15 +90,15 @@ TEST(Detection, CrashesPausesAndNodesCutOffAreFoundOutSlownessIsNot) {
     EXPECT_EQ(o.cluster.detection().suspected, 1u);
     EXPECT_EQ(o.cluster.detection().taken, 3s);
   }
-  Observed o;
+  DetectorCluster o;
   o.cluster.begin_fault(NodeId{1}, NodeFault::slow, FaultId{1}, 1000);
   o.at(100s);
   EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
   EXPECT_EQ(o.cluster.detection().suspected, 0u);
 }
 
-TEST(Detection, ANodeThatIsCutOffBelievesAllOthersDown) {
-  Observed o;
+TEST(Detection, IsolatedNodeMarksAllOthersDown) {
+  DetectorCluster o;
   o.cluster.begin_fault(NodeId{1}, NodeFault::cut_off, FaultId{1});
   o.at(3s);
   EXPECT_FALSE(o.cluster.believed_up(NodeId{1}, NodeId{0}));
@@ -105,8 +106,8 @@ TEST(Detection, ANodeThatIsCutOffBelievesAllOthersDown) {
   EXPECT_TRUE(o.cluster.believed_up(NodeId{2}, NodeId{0}));
 }
 
-TEST(Detection, EachSideOfAPartitionBelievesInItself) {
-  Observed o;  // nodes 0 and 3 in zone 0, 1 and 4 in zone 1, 2 and 5 in zone 2
+TEST(Detection, EachSideOfPartitionMarksOnlyOtherSideDown) {
+  DetectorCluster o;  // nodes 0 and 3 in zone 0, 1 and 4 in zone 1, 2 and 5 in zone 2
   const NodeGroup zone0 = group_of({"region0/zone0"}, o.config.topology);
   NodeGroup rest = zone0;
   rest.invert();
@@ -127,8 +128,8 @@ TEST(Detection, EachSideOfAPartitionBelievesInItself) {
   EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
 }
 
-TEST(Detection, AOneWayCutBlindsOnlyThoseWhomItKeepsHeartbeatsFrom) {
-  Observed o;
+TEST(Detection, OneWayPartitionMarksOnlyTheSenderDown) {
+  DetectorCluster o;
   o.cluster.network().change_faults([&](NetworkFaults& f) {
     f.cut(FaultId{1}, group_of({"0"}, o.config.topology), group_of({"1"}, o.config.topology), true,
           o.simulation.now());

@@ -21,12 +21,12 @@
 namespace shardsim {
 namespace {
 
-struct Moment {
+struct FinishedJob {
   JobOutcome served{};
   Time when{};
 };
 
-Process ask(Simulation& s, Node& node, Time at, Duration demand, Moment& answer) {
+Process submit_job_at(Simulation& s, Node& node, Time at, Duration demand, FinishedJob& answer) {
   co_await s.until(at);
   Node::Job job = node.serve(demand);
   co_await job;
@@ -34,13 +34,13 @@ Process ask(Simulation& s, Node& node, Time at, Duration demand, Moment& answer)
   answer.when = s.now();
 }
 
-TEST(Pause, RunningAndWaitingJobsGoOnWhereTheyWere) {
+TEST(Pause, RunningAndQueuedJobsResumeAfterPause) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
-  std::vector<Moment> done(3);
-  ask(s, node, kStart, 10ns, done[0]);
-  ask(s, node, kStart, 10ns, done[1]);
-  ask(s, node, Time{50ns}, 5ns, done[2]);
+  std::vector<FinishedJob> done(3);
+  submit_job_at(s, node, kStart, 10ns, done[0]);
+  submit_job_at(s, node, kStart, 10ns, done[1]);
+  submit_job_at(s, node, Time{50ns}, 5ns, done[2]);
   s.run_until(Time{4ns});
   node.pause();
   EXPECT_FALSE(node.up());
@@ -54,12 +54,12 @@ TEST(Pause, RunningAndWaitingJobsGoOnWhereTheyWere) {
   EXPECT_EQ(node.counters().busy_ns, 25);
 }
 
-TEST(Pause, AJobLongerThanTwoPausesIsHeldUpByBoth) {
+TEST(Pause, JobSpanningTwoPausesIsDelayedByBoth) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 2, .queue = 10}};
-  std::vector<Moment> done(2);
-  ask(s, node, kStart, 100ns, done[0]);
-  ask(s, node, kStart, 25ns, done[1]);
+  std::vector<FinishedJob> done(2);
+  submit_job_at(s, node, kStart, 100ns, done[0]);
+  submit_job_at(s, node, kStart, 25ns, done[1]);
   for (const Duration at : {10ns, 30ns}) {  // [10, 20) and [30, 40)
     s.run_until(kStart + at);
     node.pause();
@@ -72,12 +72,12 @@ TEST(Pause, AJobLongerThanTwoPausesIsHeldUpByBoth) {
   EXPECT_EQ(node.counters().busy_ns, 125);
 }
 
-TEST(Pause, StartsAllServersAgainWithWhatCameMeanwhile) {
+TEST(Pause, JobsQueuedDuringPauseStartOnAllCores) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 2, .queue = 10}};
   node.pause();
-  std::vector<Moment> done(3);
-  for (Moment& a : done) ask(s, node, Time{5ns}, 10ns, a);
+  std::vector<FinishedJob> done(3);
+  for (FinishedJob& a : done) submit_job_at(s, node, Time{5ns}, 10ns, a);
   s.run_until(Time{20ns});
   node.resume();
   s.run();
@@ -86,23 +86,23 @@ TEST(Pause, StartsAllServersAgainWithWhatCameMeanwhile) {
   EXPECT_EQ(done[2].when, Time{40ns});
 }
 
-TEST(Pause, AFullQueueIsNotAnsweredWithARefusal) {
+TEST(Pause, QueueOverflowDuringPauseLosesJobWithoutRejection) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 1}};
   node.pause();
-  std::vector<Moment> done(2);
-  for (Moment& a : done) ask(s, node, kStart, 10ns, a);
+  std::vector<FinishedJob> done(2);
+  for (FinishedJob& a : done) submit_job_at(s, node, kStart, 10ns, a);
   s.run();
   EXPECT_EQ(done[1].served.end, JobEnd::lost);
 }
 
-TEST(Pause, ACrashInItLosesAll) {
+TEST(Pause, CrashDuringPauseLosesAllJobs) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
-  std::vector<Moment> done(3);
-  ask(s, node, kStart, 10ns, done[0]);
-  ask(s, node, kStart, 10ns, done[1]);
-  ask(s, node, Time{40ns}, 10ns, done[2]);
+  std::vector<FinishedJob> done(3);
+  submit_job_at(s, node, kStart, 10ns, done[0]);
+  submit_job_at(s, node, kStart, 10ns, done[1]);
+  submit_job_at(s, node, Time{40ns}, 10ns, done[2]);
   s.run_until(Time{4ns});
   node.pause();
   s.run_until(Time{20ns});
@@ -116,13 +116,13 @@ TEST(Pause, ACrashInItLosesAll) {
   EXPECT_EQ(node.counters().busy_ns, 14);
 }
 
-Process carry(Cluster& cluster, NodeId from, NodeId to, std::vector<Time>& arrivals) {
+Process send_and_record(Cluster& cluster, NodeId from, NodeId to, std::vector<Time>& arrivals) {
   if (const bool ok = co_await cluster.network().send(from, to, Bytes{1}, 1); ok) {
     arrivals.push_back(cluster.simulation().now());
   }
 }
 
-ClusterConfig bare(std::uint32_t nodes) {
+ClusterConfig single_rack_config(std::uint32_t nodes) {
   ClusterConfig c;
   c.nodes = nodes;
   c.topology = {.regions = 1, .zones = 1, .racks = 1};
@@ -132,13 +132,13 @@ ClusterConfig bare(std::uint32_t nodes) {
   return c;
 }
 
-TEST(Pause, MessagesWaitForItsEnd) {
+TEST(Pause, MessagesAreDeliveredWhenPauseEnds) {
   Simulation s;
-  const ClusterConfig c = bare(2);
+  const ClusterConfig c = single_rack_config(2);
   Cluster cluster{s, c};
   cluster.begin_fault(NodeId{1}, NodeFault::pause, FaultId{1});
   std::vector<Time> arrivals;
-  carry(cluster, NodeId{0}, NodeId{1}, arrivals);
+  send_and_record(cluster, NodeId{0}, NodeId{1}, arrivals);
   s.run_until(kStart + 1s);
   EXPECT_TRUE(arrivals.empty());
   cluster.end_fault(NodeId{1}, FaultId{1});
@@ -146,9 +146,9 @@ TEST(Pause, MessagesWaitForItsEnd) {
   EXPECT_EQ(arrivals, std::vector{kStart + 1s});
 }
 
-TEST(OverlappingFaults, ANodeIsUpWhenTheLastOfItsCausesHasEnded) {
+TEST(OverlappingFaults, NodeIsUpOnlyAfterLastFaultEnds) {
   Simulation s;
-  const ClusterConfig c = bare(1);
+  const ClusterConfig c = single_rack_config(1);
   Cluster cluster{s, c};
   constexpr NodeId n{0};
   const auto at = [&](Duration t) { s.run_until(kStart + t); };
@@ -159,7 +159,7 @@ TEST(OverlappingFaults, ANodeIsUpWhenTheLastOfItsCausesHasEnded) {
   at(20s);
   cluster.end_fault(n, FaultId{1});
   EXPECT_FALSE(cluster[n].up());
-  EXPECT_EQ(cluster[n].life(), 1u) << "two causes, one crash";
+  EXPECT_EQ(cluster[n].incarnation(), 1u) << "two causes, one crash";
   at(30s);
   cluster.end_fault(n, FaultId{2});
   EXPECT_FALSE(cluster[n].up()) << "still paused";
@@ -174,15 +174,15 @@ TEST(OverlappingFaults, ANodeIsUpWhenTheLastOfItsCausesHasEnded) {
   EXPECT_EQ(tallies[1].lasted, 30s);
 }
 
-TEST(OverlappingFaults, TheWorstFactorThatIsLeftSlowsANode) {
+TEST(OverlappingFaults, LargestActiveSlowdownFactorApplies) {
   Simulation s;
-  const ClusterConfig c = bare(1);
+  const ClusterConfig c = single_rack_config(1);
   Cluster cluster{s, c};
   constexpr NodeId n{0};
   const auto takes = [&] {
-    Moment a;
+    FinishedJob a;
     const Time from = s.now();
-    ask(s, cluster[n], from, 10ns, a);
+    submit_job_at(s, cluster[n], from, 10ns, a);
     s.run();
     return a.when - from;
   };
@@ -211,7 +211,7 @@ class NoSystem final : public System {
 };
 
 /// A cluster without clients or data, in which only faults happen.
-struct Stage {
+struct FaultOnlyCluster {
   ClusterConfig config;
   Simulation simulation{};
   Cluster cluster;
@@ -219,8 +219,8 @@ struct Stage {
   std::vector<EventConfig> events;
   std::vector<FaultConfig> faults;
   Incidents incidents;
-  Stage(ClusterConfig c, std::vector<EventConfig> e, std::vector<FaultConfig> f,
-        std::uint64_t seed = 1)
+  FaultOnlyCluster(ClusterConfig c, std::vector<EventConfig> e, std::vector<FaultConfig> f,
+                   std::uint64_t seed = 1)
       : config(std::move(c)),
         cluster(simulation, config),
         events(std::move(e)),
@@ -235,20 +235,20 @@ struct Stage {
   }
 };
 
-ClusterConfig spread_out(std::uint32_t nodes) {
+ClusterConfig three_zone_config(std::uint32_t nodes) {
   ClusterConfig c;
   c.nodes = nodes;
   c.topology = {.regions = 1, .zones = 3, .racks = 2};
   return c;
 }
 
-TEST(Outage, StrikesTheNodesOfItsPlaceAloneAndEndsByItself) {
+TEST(Outage, CrashesOnlyItsFailureDomainAndEndsAfterDuration) {
   EventConfig e;
   e.at = 1s;
   e.outage = {"region0/zone1"};
   e.disk = Disk::lost;
   e.lasting = 2s;
-  Stage stage{spread_out(12), {e}, {}};
+  FaultOnlyCluster stage{three_zone_config(12), {e}, {}};
   stage.simulation.run_until(kStart + 2s);
   for (std::uint32_t i = 0; i < 12; ++i) {
     EXPECT_EQ(stage.cluster[NodeId{i}].up(), i % 3 != 1) << i;
@@ -259,7 +259,7 @@ TEST(Outage, StrikesTheNodesOfItsPlaceAloneAndEndsByItself) {
   EXPECT_EQ(stage.incidents.tally().disks_lost, 4u);
 }
 
-TEST(RandomFaults, UnitsAreFailedAsLongAsTheRenewalFormulaSaysWithin4_9Sigma) {
+TEST(RandomFaults, DowntimeMatchesRenewalFormulaWithin4_9Sigma) {
   // A unit has exponential phases with the means m (working) and r (failed) in turn, and begins
   // with a working one. It has failed for r / (m + r) × (T - t (1 - exp(-T / t))), t = m r / (m +
   // r), on average. The variance tends to 2 m² r² T / (m + r)³ from below.
@@ -274,7 +274,7 @@ TEST(RandomFaults, UnitsAreFailedAsLongAsTheRenewalFormulaSaysWithin4_9Sigma) {
     fault.of = c.of;
     fault.mtbf = 100s;
     fault.mttr = 20s;
-    Stage stage{spread_out(60), {}, {fault}};
+    FaultOnlyCluster stage{three_zone_config(60), {}, {fault}};
     constexpr double kLasts = 100'000;
     stage.simulation.run_until(kStart + 100'000s);
     const double t = 100.0 * 20 / 120;
@@ -300,7 +300,7 @@ TEST(RandomFaults, BeginOnlyBetweenFromAndUntil) {
   fault.mttr = 10ms;
   fault.from = 10s;
   fault.until = 20s;
-  Stage stage{spread_out(30), {}, {fault}};
+  FaultOnlyCluster stage{three_zone_config(30), {}, {fault}};
   const auto begun = [&] { return stage.cluster.node_faults().tallies(kStart)[1].begun; };
   stage.simulation.run_until(kStart + 10s);
   EXPECT_EQ(begun(), 0u);
@@ -312,7 +312,7 @@ TEST(RandomFaults, BeginOnlyBetweenFromAndUntil) {
   EXPECT_EQ(stage.up(), 30u);
 }
 
-TEST(RandomFaults, OfTwoEntriesAtOneNodeLeaveItSoundAtTheEnd) {
+TEST(RandomFaults, OverlappingFaultsLeaveNodesHealthyAtEnd) {
   FaultConfig crash;
   crash.mtbf = 3s;
   crash.mttr = 3s;
@@ -325,7 +325,7 @@ TEST(RandomFaults, OfTwoEntriesAtOneNodeLeaveItSoundAtTheEnd) {
   slow.of = FaultScope::zone;
   slow.what = RandomFault::slow;
   slow.factor = 5;
-  Stage stage{spread_out(12), {}, {crash, pause, cut, slow}};
+  FaultOnlyCluster stage{three_zone_config(12), {}, {crash, pause, cut, slow}};
   stage.simulation.run();
   EXPECT_EQ(stage.up(), 12u);
   EXPECT_FALSE(stage.cluster.network().cut());
@@ -370,7 +370,7 @@ Json metrics_of(const char* config, const std::vector<std::string>& set, const c
   return Json::parse(run_scenario(file.scenario(0)).metrics);
 }
 
-TEST(FailingRun, BooksBalanceUnderEveryFault) {
+TEST(FailingRun, RequestCountsBalanceUnderEveryFault) {
   for (const char* seed : {"1", "2", "3"}) {
     const Json m = metrics_of(kFailing, {"cluster.detector=phi_accrual", "cluster.phi=1"}, seed);
     for (const auto& [name, op] : m.at("ops").items()) {
@@ -395,7 +395,7 @@ TEST(FailingRun, BooksBalanceUnderEveryFault) {
   }
 }
 
-TEST(FailingRun, TwoStrategiesMeetTheSameFaults) {
+TEST(FailingRun, TwoStrategiesSeeTheSameFaults) {
   const auto faults = [](const char* strategy, const char* seed) {
     Json f =
         metrics_of(kFailing, {std::string{"store.placement.strategy="} + strategy}, seed)["faults"];
@@ -407,7 +407,7 @@ TEST(FailingRun, TwoStrategiesMeetTheSameFaults) {
   EXPECT_NE(faults("ring", "1"), faults("ring", "2"));
 }
 
-TEST(LostDisks, LoseAcknowledgedWritesOnlyWhereNoReplicaIsLeft) {
+TEST(LostDisks, LoseAcknowledgedWritesOnlyIfAllReplicasAreLost) {
   constexpr const char* kConfig = R"({
     "name": "disks", "duration": "4s",
     "cluster": { "nodes": 3, "topology": { "regions": 1, "zones": 3, "racks": 1 } },
@@ -427,7 +427,7 @@ TEST(LostDisks, LoseAcknowledgedWritesOnlyWhereNoReplicaIsLeft) {
   EXPECT_GT(lost({"events.0.crash=[0,1,2]"}), 700u);
 }
 
-TEST(FailingRun, ThatEndsWithoutAHealthyReplicaSaysSo) {
+TEST(FailingRun, ReportsKeysWithoutLiveReplicaAtEnd) {
   constexpr const char* kConfig = R"({
     "name": "dark", "duration": "3s",
     "cluster": { "nodes": 6, "topology": { "regions": 1, "zones": 3, "racks": 1 } },

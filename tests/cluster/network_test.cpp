@@ -14,7 +14,7 @@
 namespace shardsim {
 namespace {
 
-ClusterConfig quiet(std::uint32_t nodes, double bits_per_second) {
+ClusterConfig jitter_free_config(std::uint32_t nodes, double bits_per_second) {
   ClusterConfig c;
   c.nodes = nodes;
   c.topology = {.regions = 1, .zones = 1, .racks = 1};
@@ -41,9 +41,9 @@ Process stream(Cluster& cluster, NodeId from, NodeId to, int chunks, std::vector
 
 /// When a message arrives that shares the network with no other.
 template <class From, class To>
-Time alone(From from, To to, Bytes size) {
+Time uncontended_arrival_time(From from, To to, Bytes size) {
   Simulation s;
-  const ClusterConfig c = quiet(2, 800e6);  // 100 MB a second
+  const ClusterConfig c = jitter_free_config(2, 800e6);  // 100 MB a second
   Cluster cluster{s, c};
   std::vector<Time> arrivals;
   deliver(cluster, from, to, size, arrivals);
@@ -52,19 +52,19 @@ Time alone(From from, To to, Bytes size) {
   return arrivals.at(0);
 }
 
-TEST(Network, AMessageTakesItsTransmissionOnceAndTheLatencyWhoeverSendsAndReceives) {
+TEST(Network, DeliveryTakesOneTransmissionTimePlusLatency) {
   for (const auto& [size, transmission] :
        {std::pair{Bytes{100}, 1us}, {Bytes{10'000}, 100us}, {Bytes{1'000'000}, 10'000us}}) {
     const Time expected = kStart + transmission + 100us;
-    EXPECT_EQ(alone(NodeId{0}, NodeId{1}, size), expected);
-    EXPECT_EQ(alone(ZoneId{0}, NodeId{1}, size), expected) << "an upload";
-    EXPECT_EQ(alone(NodeId{0}, ZoneId{0}, size), expected) << "a download";
+    EXPECT_EQ(uncontended_arrival_time(NodeId{0}, NodeId{1}, size), expected);
+    EXPECT_EQ(uncontended_arrival_time(ZoneId{0}, NodeId{1}, size), expected) << "an upload";
+    EXPECT_EQ(uncontended_arrival_time(NodeId{0}, ZoneId{0}, size), expected) << "a download";
   }
 }
 
-TEST(Network, ALongMessageAndThoseThatComeMeanwhileTakeNoLongerThanAllTheirBits) {
+TEST(Network, InterfaceIsWorkConservingWithLongAndShortMessages) {
   Simulation s;
-  const ClusterConfig c = quiet(3, 800e6);
+  const ClusterConfig c = jitter_free_config(3, 800e6);
   Cluster cluster{s, c};
   std::vector<Time> arrivals;
   deliver(cluster, NodeId{0}, NodeId{2}, Bytes{1'000'000}, arrivals);  // 10 ms
@@ -81,7 +81,7 @@ TEST(Network, TwoStreamsThroughOneInterfaceTakeTwiceAsLong) {
   // The chunks are long, so that latency does not matter: 100 chunks of 1 ms each.
   const auto time = [](std::vector<std::pair<std::uint32_t, std::uint32_t>> pairs) {
     Simulation s;
-    ClusterConfig c = quiet(4, 8e9);
+    ClusterConfig c = jitter_free_config(4, 8e9);
     c.network.same_rack = Duration{0};
     Cluster cluster{s, c};
     std::vector<Time> ends;
@@ -96,13 +96,13 @@ TEST(Network, TwoStreamsThroughOneInterfaceTakeTwiceAsLong) {
   EXPECT_NEAR(seconds(time({{0, 2}, {1, 2}})), 2 * seconds(one), 0.0011) << "one receiver";
 }
 
-TEST(Network, LosesTheConfiguredShareWithin4_9Sigma) {
+TEST(Network, LossRateMatchesConfigWithin4_9Sigma) {
   Simulation s;
-  ClusterConfig c = quiet(2, 0);
+  ClusterConfig c = jitter_free_config(2, 0);
   c.network.loss = 0.1;
   Cluster cluster{s, c};
   std::vector<Time> arrivals;
-  const RandomStream chance{7, Purpose::test};
+  const RandomStream random_stream{7, Purpose::test};
   const int n = 100'000;
   struct Sender {
     static Process run(Cluster& k, std::uint64_t bits, std::vector<Time>& out) {
@@ -111,7 +111,7 @@ TEST(Network, LosesTheConfiguredShareWithin4_9Sigma) {
     }
   };
   for (int i = 0; i < n; ++i) {
-    Sender::run(cluster, chance.bits({static_cast<std::uint64_t>(i)}).a, arrivals);
+    Sender::run(cluster, random_stream.bits({static_cast<std::uint64_t>(i)}).a, arrivals);
   }
   s.run();
   const double lost = n - static_cast<double>(arrivals.size());
@@ -121,7 +121,7 @@ TEST(Network, LosesTheConfiguredShareWithin4_9Sigma) {
 
 TEST(Network, AMessageToANodeThatIsDownNeverArrives) {
   Simulation s;
-  const ClusterConfig c = quiet(2, 0);
+  const ClusterConfig c = jitter_free_config(2, 0);
   Cluster cluster{s, c};
   cluster.crash(NodeId{1});
   std::vector<Time> arrivals;

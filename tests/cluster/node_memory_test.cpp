@@ -21,40 +21,40 @@ namespace {
 /// The slow and obvious way.
 class Lru {
  public:
-  explicit Lru(std::size_t records) : most_(records) {}
+  explicit Lru(std::size_t records) : capacity_(records) {}
   bool use(std::uint64_t record) {
-    const auto found = places_.find(record);
-    const bool there = found != places_.end();
-    if (there) records_.erase(found->second);
+    const auto found = positions_.find(record);
+    const bool cached = found != positions_.end();
+    if (cached) records_.erase(found->second);
     records_.push_front(record);
-    places_[record] = records_.begin();
-    if (records_.size() > most_) {
-      places_.erase(records_.back());
+    positions_[record] = records_.begin();
+    if (records_.size() > capacity_) {
+      positions_.erase(records_.back());
       records_.pop_back();
     }
-    return there;
+    return cached;
   }
 
  private:
-  std::size_t most_;
+  std::size_t capacity_;
   std::list<std::uint64_t> records_;
-  std::unordered_map<std::uint64_t, std::list<std::uint64_t>::iterator> places_;
+  std::unordered_map<std::uint64_t, std::list<std::uint64_t>::iterator> positions_;
 };
 
-std::uint64_t name_of(std::uint64_t record) { return mix64(record, 77); }
+std::uint64_t record_hash(std::uint64_t record) { return mix64(record, 77); }
 
-RC_GTEST_PROP(NodeMemory, HasWhatAnLruCacheHasAfterACrash, ()) {
+RC_GTEST_PROP(NodeMemory, MatchesExactLruCacheAfterCrash, ()) {
   const auto records = *rc::gen::inRange<std::uint64_t>(2, 60);
   const auto fits = *rc::gen::inRange<std::uint64_t>(1, records);
   const auto uses =
       *rc::gen::container<std::vector<std::uint64_t>>(rc::gen::inRange<std::uint64_t>(0, records));
   const UseAges ages{{}, static_cast<double>(records)};
   NodeMemory memory{ages, Bytes{100 * static_cast<std::int64_t>(fits)}};
-  memory.hold(100 * static_cast<double>(records), 1);
-  memory.lose_all();
+  memory.set_data_size(100 * static_cast<double>(records), 1);
+  memory.clear();
   Lru lru{fits};
   for (const std::uint64_t record : uses) {
-    RC_ASSERT(memory.use(name_of(record), Bytes{100}) == lru.use(record));
+    RC_ASSERT(memory.use(record_hash(record), Bytes{100}) == lru.use(record));
   }
 }
 
@@ -82,17 +82,17 @@ struct Skewed {
   /// Che's approximation: the cache holds what was used within the characteristic time t, with the
   /// sum of 1 - e^(-pt) equal to its size.
   double misses(double fits) const {
-    double least = 0;
-    double most = 1e9;
+    double low = 0;
+    double high = 1e9;
     for (int i = 0; i < 100; ++i) {
-      const double t = (least + most) / 2;
-      double there = 0;
-      for (const PopularityGroup& g : popularity.groups) there += 1 - std::exp(-g.share_each * t);
-      (there < fits ? least : most) = t;
+      const double t = (low + high) / 2;
+      double cached = 0;
+      for (const PopularityGroup& g : popularity.groups) cached += 1 - std::exp(-g.share_each * t);
+      (cached < fits ? low : high) = t;
     }
     double missed = 0;
     for (const PopularityGroup& g : popularity.groups) {
-      missed += g.share_each * std::exp(-g.share_each * least);
+      missed += g.share_each * std::exp(-g.share_each * low);
     }
     return missed;
   }
@@ -103,7 +103,7 @@ struct Skewed {
 // deviation of up to 0.017. So each window is the mean of 25 memories with other records, with
 // 0.0034 and, for its 100,000 uses, 0.0016: the bound of 0.02 is exceeded by chance less than once
 // in 10^6 runs. All draws are fixed, so there is no false alarm.
-TEST(NodeMemory, MissesAsOftenAsCheSaysFromTheFirstRequestOn) {
+TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
   constexpr std::size_t kWindows = 5;
   constexpr std::uint64_t kMemories = 25;
   constexpr int kUses = 4'000;
@@ -113,46 +113,46 @@ TEST(NodeMemory, MissesAsOftenAsCheSaysFromTheFirstRequestOn) {
     const double expected = skewed.misses(static_cast<double>(fits));
     EXPECT_NEAR(ages.misses(static_cast<double>(fits) / Skewed::kRecords), expected, 0.003);
     // The second kind of memory forgets most of what was used.
-    for (const std::size_t known : {NodeMemory::kMostKnown, std::size_t{500}}) {
+    for (const std::size_t max_tracked : {NodeMemory::kMaxTracked, std::size_t{500}}) {
       std::array<double, kWindows> missed{};
       std::uint64_t use = 0;
       for (std::uint64_t m = 0; m < kMemories; ++m) {
-        NodeMemory memory{ages, Bytes{1000 * static_cast<std::int64_t>(fits)}, known};
-        memory.hold(1000.0 * Skewed::kRecords, 1);
+        NodeMemory memory{ages, Bytes{1000 * static_cast<std::int64_t>(fits)}, max_tracked};
+        memory.set_data_size(1000.0 * Skewed::kRecords, 1);
         for (double& window : missed) {
           for (int i = 0; i < kUses; ++i) {
             const std::uint64_t record = skewed.draw(use++) + m * Skewed::kRecords;
-            window += memory.use(name_of(record), Bytes{1000}) ? 0 : 1;
+            window += memory.use(record_hash(record), Bytes{1000}) ? 0 : 1;
           }
         }
       }
       for (const double window : missed) {
         EXPECT_NEAR(window / (kMemories * kUses), expected, 0.02)
-            << fits << " fit, " << known << " known";
+            << fits << " fit, " << max_tracked << " known";
       }
     }
   }
 }
 
-TEST(NodeMemory, IsNeverAskedForMoreThanItHasWhereAllFits) {
+TEST(NodeMemory, AlwaysHitsWhenAllDataFitsUntilCleared) {
   const UseAges ages{{}, 1000};
   NodeMemory memory{ages, Bytes{1000}};
-  memory.hold(1000, 1);
-  for (std::uint64_t i = 0; i < 1000; ++i) EXPECT_TRUE(memory.use(name_of(i), Bytes{1}));
-  memory.lose_all();
-  EXPECT_FALSE(memory.use(name_of(3), Bytes{1}));
-  EXPECT_TRUE(memory.use(name_of(3), Bytes{1}));
+  memory.set_data_size(1000, 1);
+  for (std::uint64_t i = 0; i < 1000; ++i) EXPECT_TRUE(memory.use(record_hash(i), Bytes{1}));
+  memory.clear();
+  EXPECT_FALSE(memory.use(record_hash(3), Bytes{1}));
+  EXPECT_TRUE(memory.use(record_hash(3), Bytes{1}));
 }
 
-TEST(NodeMemory, LosesWhatOthersNeedToALongScan) {
+TEST(NodeMemory, LongScanEvictsHotRecords) {
   const Skewed skewed;
   const UseAges ages{skewed.popularity, Skewed::kRecords};
   NodeMemory memory{ages, Bytes{1000 * 2'000}};
-  memory.hold(1000.0 * Skewed::kRecords, 1);
-  memory.use(name_of(0), Bytes{1000});  // chance decides whether it was there from the start
-  EXPECT_TRUE(memory.use(name_of(0), Bytes{1000}));
-  memory.use(name_of(1'000'000), Bytes{1000 * 2'000});
-  EXPECT_FALSE(memory.use(name_of(0), Bytes{1000}));
+  memory.set_data_size(1000.0 * Skewed::kRecords, 1);
+  memory.use(record_hash(0), Bytes{1000});  // chance decides whether it was there from the start
+  EXPECT_TRUE(memory.use(record_hash(0), Bytes{1000}));
+  memory.use(record_hash(1'000'000), Bytes{1000 * 2'000});
+  EXPECT_FALSE(memory.use(record_hash(0), Bytes{1000}));
 }
 
 }  // namespace

@@ -21,8 +21,8 @@ Durations always(Duration d) {
 }
 
 /// A node with storage.
-struct Stand {
-  explicit Stand(const StorageConfig& c, std::uint32_t servers = 1) : config(c) {
+struct StorageNode {
+  explicit StorageNode(const StorageConfig& c, std::uint32_t servers = 1) : config(c) {
     node = std::make_unique<Node>(simulation, NodeId{0}, Node::Setup{.servers = servers});
     node->use(std::make_unique<NodeStorage>(simulation, *node, shared));
   }
@@ -37,17 +37,17 @@ struct Access {
   Time when{};
 };
 
-Process write(Simulation& s, Stand& stand, Time at, Duration demand, Access& done) {
+Process write(Simulation& s, StorageNode& rig, Time at, Duration demand, Access& done) {
   co_await s.until(at);
-  Node::Job job = stand.node->serve(demand);
-  stand.node->storage()->write(job, 7, Bytes{100});
+  Node::Job job = rig.node->serve(demand);
+  rig.node->storage()->write(job, 7, Bytes{100});
   co_await job;
   done = {JobOutcome{job}, s.now()};
 }
 
-Process read(Simulation& s, Stand& stand, std::uint64_t record, Access& done) {
-  Node::Job job = stand.node->serve(10us);
-  stand.node->storage()->read(job, record, Bytes{100});
+Process read(Simulation& s, StorageNode& rig, std::uint64_t record, Access& done) {
+  Node::Job job = rig.node->serve(10us);
+  rig.node->storage()->read(job, record, Bytes{100});
   co_await job;
   done = {JobOutcome{job}, s.now()};
 }
@@ -61,101 +61,101 @@ StorageConfig log_of(Duration flush) {
 
 Time at(Duration d) { return kStart + d; }
 
-TEST(Log, CommitsAllThatWaitWithOneFlushThatBeganAfterThem) {
-  Stand stand{log_of(100us), 4};
+TEST(Log, GroupCommitWaitsForFlushStartedAfterWrite) {
+  StorageNode rig{log_of(100us), 4};
   std::array<Access, 4> done;
-  write(stand.simulation, stand, at(0us), 10us, done[0]);  // alone in the first flush
-  write(stand.simulation, stand, at(0us), 20us, done[1]);  // these two share the second one
-  write(stand.simulation, stand, at(50us), 10us, done[2]);
-  write(stand.simulation, stand, at(200us), 11us, done[3]);  // comes when the second is over
-  stand.simulation.run();
+  write(rig.simulation, rig, at(0us), 10us, done[0]);  // alone in the first flush
+  write(rig.simulation, rig, at(0us), 20us, done[1]);  // these two share the second one
+  write(rig.simulation, rig, at(50us), 10us, done[2]);
+  write(rig.simulation, rig, at(200us), 11us, done[3]);  // comes when the second is over
+  rig.simulation.run();
   EXPECT_EQ(done[0].when, at(110us));
   EXPECT_EQ(done[1].when, at(210us));
   EXPECT_EQ(done[2].when, at(210us));
   EXPECT_EQ(done[3].when, at(311us));
-  EXPECT_EQ(stand.shared.counters.flushes, 3U);
-  EXPECT_EQ(stand.shared.counters.flushed, 4U);
+  EXPECT_EQ(rig.shared.counters.flushes, 3U);
+  EXPECT_EQ(rig.shared.counters.flushed, 4U);
 }
 
-TEST(Log, LosesInACrashWhatWasNotFlushedAndAnswersAfterAPause) {
-  Stand stand{log_of(100us), 4};
+TEST(Log, CrashLosesUnflushedWritesAndPauseDelaysAcks) {
+  StorageNode rig{log_of(100us), 4};
   std::array<Access, 3> done;
-  write(stand.simulation, stand, at(0us), 10us, done[0]);
-  write(stand.simulation, stand, at(20us), 10us, done[1]);
-  stand.simulation.run_until(at(50us));
-  stand.node->crash();
-  stand.node->restore();
-  write(stand.simulation, stand, at(300us), 10us, done[2]);
-  stand.simulation.run_until(at(350us));
+  write(rig.simulation, rig, at(0us), 10us, done[0]);
+  write(rig.simulation, rig, at(20us), 10us, done[1]);
+  rig.simulation.run_until(at(50us));
+  rig.node->crash();
+  rig.node->restore();
+  write(rig.simulation, rig, at(300us), 10us, done[2]);
+  rig.simulation.run_until(at(350us));
   EXPECT_EQ(done[0].outcome.end, JobEnd::lost);
   EXPECT_EQ(done[1].outcome.end, JobEnd::lost);
-  stand.node->pause();
-  stand.simulation.run_until(at(900us));
-  stand.node->resume();
-  stand.simulation.run();
+  rig.node->pause();
+  rig.simulation.run_until(at(900us));
+  rig.node->resume();
+  rig.simulation.run();
   EXPECT_EQ(done[2].outcome.end, JobEnd::served);
   EXPECT_EQ(done[2].when, at(900us));
 }
 
-TEST(Disk, IsWaitedForWithoutAServer) {
+TEST(Disk, DiskWaitDoesNotHoldCore) {
   StorageConfig c;
   c.has_disk = true;
   c.memory = Bytes{1000};
   c.read = always(1ms);
   c.places = 1;
-  Stand stand{c};
-  stand.shared.know({}, 1e9, [] { return StorageShared::Data{{1e11}, 1e11}; });
+  StorageNode rig{c};
+  rig.shared.set_dataset({}, 1e9, [] { return StorageShared::Data{{1e11}, 1e11}; });
   std::array<Access, 4> done;
-  for (std::uint64_t i = 0; i < 3; ++i) read(stand.simulation, stand, mix64(i, 9), done[i]);
-  read(stand.simulation, stand, mix64(0, 9), done[3]);  // by now this one is in memory
-  stand.simulation.run();
+  for (std::uint64_t i = 0; i < 3; ++i) read(rig.simulation, rig, mix64(i, 9), done[i]);
+  read(rig.simulation, rig, mix64(0, 9), done[3]);  // by now this one is in memory
+  rig.simulation.run();
   EXPECT_EQ(done[0].when, at(1010us));
   EXPECT_EQ(done[1].when, at(2010us));
   EXPECT_EQ(done[2].when, at(3010us));
   EXPECT_EQ(done[3].when, at(40us));
-  EXPECT_EQ(stand.shared.counters.misses, 3U);
+  EXPECT_EQ(rig.shared.counters.misses, 3U);
 }
 
-TEST(BackgroundWork, TakesServersByWhatWasWritten) {
+TEST(BackgroundWork, CompactionCpuTimeIsProportionalToBytesWritten) {
   StorageConfig c;
   c.compacts = true;
   c.merge_every = Bytes{10 * 1024};
   c.merge_kib = 1ms;
-  Stand stand{c};
+  StorageNode rig{c};
   std::vector<Access> done(1024);
-  for (Access& d : done) write(stand.simulation, stand, at(0us), 0us, d);
-  stand.simulation.run();
+  for (Access& d : done) write(rig.simulation, rig, at(0us), 0us, d);
+  rig.simulation.run();
   // 1,024 writes of 100 bytes are nine merges of 10,300 bytes, and some that wait for the next one.
-  EXPECT_NEAR(seconds(stand.shared.counters.merged), 9 * 0.0100586, 1e-6);
+  EXPECT_NEAR(seconds(rig.shared.counters.merged), 9 * 0.0100586, 1e-6);
 }
 
-TEST(BackgroundWork, MakesASnapshotAfterEachIntervalInWhichSomethingWasWritten) {
+TEST(BackgroundWork, SnapshotRunsOncePerIntervalWithWrites) {
   StorageConfig c;
   c.takes_snapshots = true;
   c.snapshot_every = 10s;
   c.snapshot_work = 30ms;
-  Stand stand{c};
+  StorageNode rig{c};
   std::array<Access, 5> done;
-  const auto snapshots = [&] { return stand.shared.counters.snapshots / 30ms; };
-  stand.simulation.run();
-  EXPECT_EQ(stand.simulation.now(), kStart) << "nothing was written, so there is nothing to do";
+  const auto snapshots = [&] { return rig.shared.counters.snapshots / 30ms; };
+  rig.simulation.run();
+  EXPECT_EQ(rig.simulation.now(), kStart) << "nothing was written, so there is nothing to do";
 
-  write(stand.simulation, stand, at(0s), 0us, done[0]);
-  stand.simulation.run();
-  const Time first = stand.simulation.now() - 30ms;
+  write(rig.simulation, rig, at(0s), 0us, done[0]);
+  rig.simulation.run();
+  const Time first = rig.simulation.now() - 30ms;
   EXPECT_LT(first, at(10s));
   EXPECT_EQ(snapshots(), 1);
   // These two share the next one.
-  write(stand.simulation, stand, first + 1s, 0us, done[1]);
-  write(stand.simulation, stand, first + 7s, 0us, done[2]);
-  stand.simulation.run();
-  EXPECT_EQ(stand.simulation.now(), first + 10s + 30ms);
+  write(rig.simulation, rig, first + 1s, 0us, done[1]);
+  write(rig.simulation, rig, first + 7s, 0us, done[2]);
+  rig.simulation.run();
+  EXPECT_EQ(rig.simulation.now(), first + 10s + 30ms);
   EXPECT_EQ(snapshots(), 2);
   // The interval is over long ago. What is written while a snapshot is made is left to the next.
-  write(stand.simulation, stand, first + 60s, 0us, done[3]);
-  write(stand.simulation, stand, first + 60s + 10ms, 0us, done[4]);
-  stand.simulation.run();
-  EXPECT_EQ(stand.simulation.now(), first + 70s + 30ms);
+  write(rig.simulation, rig, first + 60s, 0us, done[3]);
+  write(rig.simulation, rig, first + 60s + 10ms, 0us, done[4]);
+  rig.simulation.run();
+  EXPECT_EQ(rig.simulation.now(), first + 70s + 30ms);
   EXPECT_EQ(snapshots(), 4);
 }
 
@@ -167,43 +167,44 @@ StorageConfig postgresql() {
   c.stall_every = 80ms;
   return c;
 }
-constexpr Duration kWay = 20us;  // from the client to the server and back, on one machine
-Duration update(std::uint64_t n) {
+constexpr Duration kLoopbackRoundTrip =
+    20us;  // from the client to the server and back, on one machine
+Duration update_service_time(std::uint64_t n) {
   static const Durations work{Distribution::gamma(142'000, 0.6)};
   return work.draw(mix64(n, 3));
 }
 
-Process client(Simulation& s, Stand& stand, std::uint64_t number, std::uint64_t& commits) {
+Process client(Simulation& s, StorageNode& rig, std::uint64_t number, std::uint64_t& commits) {
   for (std::uint64_t n = number << 32;; ++n) {
-    co_await s.delay(kWay);
-    Node::Job job = stand.node->serve(update(n));
-    stand.node->storage()->write(job, n, Bytes{100});
+    co_await s.delay(kLoopbackRoundTrip);
+    Node::Job job = rig.node->serve(update_service_time(n));
+    rig.node->storage()->write(job, n, Bytes{100});
     co_await job;
     ++commits;
   }
 }
 
-TEST(PostgreSql, CommitsAsManyASecondAsWasMeasured) {
+TEST(PostgreSql, CommitThroughputMatchesMeasurement) {
   for (const auto& [clients, measured] : {std::pair{1U, 3707.0}, std::pair{16U, 5974.0}}) {
-    Stand stand{postgresql()};
+    StorageNode rig{postgresql()};
     std::uint64_t commits = 0;
-    for (std::uint64_t i = 0; i < clients; ++i) client(stand.simulation, stand, i, commits);
-    stand.simulation.run_until(at(20s));
+    for (std::uint64_t i = 0; i < clients; ++i) client(rig.simulation, rig, i, commits);
+    rig.simulation.run_until(at(20s));
     EXPECT_NEAR(static_cast<double>(commits) / 20 / measured, 1, 0.15) << clients << " clients";
   }
 }
 
-Process commit(Simulation& s, Stand& stand, Time when, std::uint64_t n, double& latency_us) {
-  co_await s.until(when + kWay);
-  Node::Job job = stand.node->serve_beyond_queue(update(n));
-  stand.node->storage()->write(job, n, Bytes{100});
+Process commit(Simulation& s, StorageNode& rig, Time when, std::uint64_t n, double& latency_us) {
+  co_await s.until(when + kLoopbackRoundTrip);
+  Node::Job job = rig.node->serve_beyond_queue(update_service_time(n));
+  rig.node->storage()->write(job, n, Bytes{100});
   co_await job;
   latency_us = microseconds(s.now() - when);
 }
 
 // The quantiles rest on 20,000 commits and more; those of other seeds differ by less than 5% (p90)
 // and 15% (p99), and the bounds are further away than that.
-TEST(PostgreSql, TakesAsLongUpToSeventyPercentOfItsLoad) {
+TEST(PostgreSql, TailLatencyMatchesMeasurementUpTo70PercentLoad) {
   struct Measured {
     double rate;
     double p90_us;
@@ -212,14 +213,14 @@ TEST(PostgreSql, TakesAsLongUpToSeventyPercentOfItsLoad) {
   constexpr std::array<Measured, 4> kMeasured{
       {{580, 547, 2572}, {1784, 480, 2586}, {2969, 720, 4081}, {4169, 838, 4042}}};
   for (const Measured& m : kMeasured) {
-    Stand stand{postgresql()};
+    StorageNode rig{postgresql()};
     std::vector<double> took(40'000);
     Time when = kStart;
     for (std::uint64_t n = 0; n < took.size(); ++n) {
       when += Duration{static_cast<std::int64_t>(exponential(mix64(n, 4)) * 1e9 / m.rate)};
-      commit(stand.simulation, stand, when, n, took[n]);
+      commit(rig.simulation, rig, when, n, took[n]);
     }
-    stand.simulation.run();
+    rig.simulation.run();
     std::ranges::sort(took);
     EXPECT_NEAR(took[took.size() * 90 / 100] / m.p90_us, 1, 0.25) << m.rate << " a second";
     EXPECT_NEAR(std::log2(took[took.size() * 99 / 100] / m.p99_us), 0, 1) << m.rate << " a second";

@@ -36,7 +36,7 @@ Process replication(Simulation& s, Node& node, Time at, Duration demand, Done& d
   done.served = JobOutcome{job};
 }
 
-RC_GTEST_PROP(Node, ServesAsTheRecurrenceOfFirstComeFirstServedSays, ()) {
+RC_GTEST_PROP(Node, CompletionTimesMatchFcfsRecurrence, ()) {
   const auto servers = *rc::gen::inRange(1u, 5u);
   const auto jobs = *rc::gen::container<std::vector<std::pair<int, int>>>(
       rc::gen::pair(rc::gen::inRange(0, 50), rc::gen::inRange(0, 20)));
@@ -64,7 +64,7 @@ RC_GTEST_PROP(Node, ServesAsTheRecurrenceOfFirstComeFirstServedSays, ()) {
   RC_ASSERT(node.busy_servers() == 0u);
 }
 
-TEST(Node, RejectsWhatItsQueueCannotHold) {
+TEST(Node, RejectsJobsWhenQueueIsFull) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 1}};
   std::vector<Done> done(3);
@@ -77,7 +77,7 @@ TEST(Node, RejectsWhatItsQueueCannotHold) {
   EXPECT_EQ(node.counters().rejected, 1u);
 }
 
-TEST(Node, TakesReplicationThoughItsQueueIsFullForClients) {
+TEST(Node, AcceptsReplicationWhenQueueIsFullForClients) {
   for (const QueueConfig& discipline :
        {QueueConfig{}, QueueConfig{.order = QueueOrder::priority}}) {
     Simulation s;
@@ -86,18 +86,18 @@ TEST(Node, TakesReplicationThoughItsQueueIsFullForClients) {
     const JobContext client{.priority = Priority::write};
     std::vector<Done> clients(3);
     for (Done& d : clients) job(s, node, kStart, 10ns, d, &client);
-    std::vector<Done> copies(3);
-    for (Done& d : copies) replication(s, node, Time{1ns}, 10ns, d);
+    std::vector<Done> replica_writes(3);
+    for (Done& d : replica_writes) replication(s, node, Time{1ns}, 10ns, d);
     Done late;
     job(s, node, Time{2ns}, 10ns, late, &client);
     s.run();
     EXPECT_EQ(clients[2].served.end, JobEnd::rejected);
-    for (const Done& d : copies) EXPECT_EQ(d.served.end, JobEnd::served);
+    for (const Done& d : replica_writes) EXPECT_EQ(d.served.end, JobEnd::served);
     EXPECT_EQ(late.served.end, JobEnd::rejected);
   }
 }
 
-TEST(Node, ACrashLosesRunningAndWaitingJobsAndTheNextLifeStartsEmpty) {
+TEST(Node, CrashLosesRunningAndQueuedJobsAndRestartIsEmpty) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
   std::vector<Done> done(4);
@@ -119,7 +119,7 @@ TEST(Node, ACrashLosesRunningAndWaitingJobsAndTheNextLifeStartsEmpty) {
 }
 
 // Work whose client has given up counts as wasted while it is done, and never more than was worked.
-TEST(Node, CountsWastedWorkAsItIsDone) {
+TEST(Node, WastedWorkAccruesDuringService) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
   const JobContext given_up{.deadline = Time{5ns}};
@@ -141,7 +141,7 @@ TEST(Node, CountsWastedWorkAsItIsDone) {
   EXPECT_EQ(wasted_at(30), 12);
 }
 
-TEST(Node, SlownessActsOnWhatStartsAfterIt) {
+TEST(Node, SlowdownAffectsOnlyJobsStartedLater) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
   std::vector<Done> done(2);
@@ -156,12 +156,12 @@ TEST(Node, SlownessActsOnWhatStartsAfterIt) {
 
 /// Two jobs, the second of which follows at once, and what happens between the two. They belong to
 /// a request, or to background work where there is no context.
-struct InTurn {
+struct ConsecutiveJobs {
   Done first{};
   Done second{};
 };
-Process in_turn(Simulation& s, Node& node, const JobContext* context, void (*between)(Node&),
-                InTurn& done) {
+Process run_consecutive_jobs(Simulation& s, Node& node, const JobContext* context,
+                             void (*between)(Node&), ConsecutiveJobs& done) {
   Node::Job first = node.serve(10ns, context);
   co_await first;
   done.first.served = JobOutcome{first};
@@ -173,14 +173,14 @@ Process in_turn(Simulation& s, Node& node, const JobContext* context, void (*bet
   done.second.when = s.now();
 }
 
-TEST(Node, WhatARequestAsksAtOnceKeepsItsServer) {
+TEST(Node, FollowUpJobOfRequestKeepsItsCore) {
   for (const QueueOrder order : {QueueOrder::fifo, QueueOrder::priority}) {
     Simulation s;
     Node node{s, NodeId{0}, {.servers = 1, .queue = 0}};
     if (order != QueueOrder::fifo) node.discipline({.order = order});
     const JobContext context{.priority = Priority::scan};
-    InTurn done;
-    in_turn(s, node, &context, nullptr, done);
+    ConsecutiveJobs done;
+    run_consecutive_jobs(s, node, &context, nullptr, done);
     s.run();
     EXPECT_EQ(done.first.when, Time{10ns});
     EXPECT_EQ(done.second.when, Time{15ns});
@@ -189,9 +189,9 @@ TEST(Node, WhatARequestAsksAtOnceKeepsItsServer) {
     Simulation s;
     Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
     const JobContext context;
-    InTurn done;
+    ConsecutiveJobs done;
     Done other;
-    in_turn(s, node, request ? &context : nullptr, nullptr, done);
+    run_consecutive_jobs(s, node, request ? &context : nullptr, nullptr, done);
     job(s, node, kStart, 10ns, other);
     s.run();
     EXPECT_EQ(done.first.when, Time{10ns});
@@ -202,14 +202,14 @@ TEST(Node, WhatARequestAsksAtOnceKeepsItsServer) {
   }
 }
 
-TEST(Node, AServerThatItsRequestStillHasIsLostInACrashAndFreeAfterAPause) {
+TEST(Node, ReservedCoreIsReleasedByCrashOrPause) {
   const JobContext context;
   for (const bool pause : {true, false}) {
     Simulation s;
     Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
-    InTurn done;
+    ConsecutiveJobs done;
     Done other;
-    in_turn(
+    run_consecutive_jobs(
         s, node, &context, pause ? +[](Node& n) { n.pause(); } : +[](Node& n) { n.crash(); }, done);
     job(s, node, kStart, 10ns, other);
     s.run_until(Time{50ns});

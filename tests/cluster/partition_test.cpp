@@ -13,11 +13,11 @@
 namespace shardsim {
 namespace {
 
-struct World {
+struct TwoRegionCluster {
   ClusterConfig config;
   Simulation simulation{};
   Cluster cluster;
-  World() : config(two_regions()), cluster(simulation, config) {}
+  TwoRegionCluster() : config(two_regions()), cluster(simulation, config) {}
   // Nodes 0 and 4 in zone 0 and nodes 1 and 5 in zone 1 of region 0, the others in region 1.
   static ClusterConfig two_regions() {
     ClusterConfig c;
@@ -26,13 +26,14 @@ struct World {
     return c;
   }
   template <class From, class To>
-  static Process carry(Cluster& cluster, From from, To to, std::uint64_t bits, int& arrived) {
+  static Process send_and_count(Cluster& cluster, From from, To to, std::uint64_t bits,
+                                int& arrived) {
     if (const bool ok = co_await cluster.network().send(from, to, Bytes{1}, bits); ok) ++arrived;
   }
   template <class From, class To>
   bool passes(From from, To to) {
     int arrived = 0;
-    carry(cluster, from, to, 1, arrived);
+    send_and_count(cluster, from, to, 1, arrived);
     simulation.run();
     return arrived == 1;
   }
@@ -47,8 +48,8 @@ struct World {
   }
 };
 
-TEST(Partition, CutsBothWaysBetweenItsSidesAndNobodyElse) {
-  World w;
+TEST(Partition, BlocksBothDirectionsOnlyBetweenItsSides) {
+  TwoRegionCluster w;
   w.cut({"region0/zone0", "5"}, {"region1"}, false);
   EXPECT_FALSE(w.passes(NodeId{0}, NodeId{2}));
   EXPECT_FALSE(w.passes(NodeId{2}, NodeId{0}));
@@ -62,15 +63,15 @@ TEST(Partition, CutsBothWaysBetweenItsSidesAndNobodyElse) {
   EXPECT_EQ(w.cluster.network().counters().lost_messages, 3u);
 }
 
-TEST(Partition, CutsOneWayOnly) {
-  World w;
+TEST(Partition, OneWayPartitionBlocksOneDirection) {
+  TwoRegionCluster w;
   w.cut({"region0"}, {"region1"}, true);
   EXPECT_FALSE(w.passes(NodeId{0}, NodeId{2}));
   EXPECT_TRUE(w.passes(NodeId{2}, NodeId{0}));
 }
 
 TEST(Partition, ClientsAreOnTheSideOfTheirZone) {
-  World w;
+  TwoRegionCluster w;
   w.cut({"region0/zone0"}, {"region0/zone1"}, false);
   EXPECT_FALSE(w.passes(ZoneId{0}, NodeId{1}));
   EXPECT_FALSE(w.passes(NodeId{1}, ZoneId{0}));
@@ -82,8 +83,8 @@ TEST(Partition, ClientsAreOnTheSideOfTheirZone) {
   EXPECT_FALSE(w.passes(NodeId{0}, NodeId{1}));
 }
 
-TEST(CutOff, ANodeReachesNobodyButItself) {
-  World w;
+TEST(CutOff, IsolatedNodeReachesOnlyItself) {
+  TwoRegionCluster w;
   w.cluster.begin_fault(NodeId{3}, NodeFault::cut_off, FaultId{1});
   w.cluster.begin_fault(NodeId{7}, NodeFault::cut_off, FaultId{1});
   EXPECT_FALSE(w.passes(NodeId{3}, NodeId{0}));
@@ -96,18 +97,19 @@ TEST(CutOff, ANodeReachesNobodyButItself) {
   EXPECT_FALSE(w.passes(NodeId{7}, NodeId{0}));
 }
 
-TEST(Loss, EachPeriodHasItsOwnGoAtAMessageWithin4_9Sigma) {
-  World w;
+TEST(Loss, OverlappingLossFaultsAreIndependentWithin4_9Sigma) {
+  TwoRegionCluster w;
   w.cluster.network().change_faults([](NetworkFaults& f) {
-    f.lose(FaultId{1}, 0.1, {});
-    f.lose(FaultId{2}, 0.5, {NodeId{2}});
+    f.add_loss(FaultId{1}, 0.1, {});
+    f.add_loss(FaultId{2}, 0.5, {NodeId{2}});
   });
-  const RandomStream chance{7, Purpose::test};
+  const RandomStream random_stream{7, Purpose::test};
   constexpr int kSent = 20'000;
   const auto lost = [&](NodeId from, NodeId to) {
     int arrived = 0;
     for (int i = 0; i < kSent; ++i) {
-      World::carry(w.cluster, from, to, chance.bits({static_cast<std::uint64_t>(i)}).a, arrived);
+      TwoRegionCluster::send_and_count(
+          w.cluster, from, to, random_stream.bits({static_cast<std::uint64_t>(i)}).a, arrived);
     }
     w.simulation.run();
     return kSent - arrived;

@@ -30,8 +30,8 @@ Process job(Simulation& s, Node& node, Planned& t) {
   t.when = s.now();
 }
 
-std::vector<Planned> served(std::vector<Planned> tasks, const QueueConfig& config,
-                            std::uint32_t queue = 1000, NodeCounters* counters = nullptr) {
+std::vector<Planned> run_jobs(std::vector<Planned> tasks, const QueueConfig& config,
+                              std::uint32_t queue = 1000, NodeCounters* counters = nullptr) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = queue}};
   if (!config.plain()) node.discipline(config);
@@ -43,46 +43,49 @@ std::vector<Planned> served(std::vector<Planned> tasks, const QueueConfig& confi
   return tasks;
 }
 
-Planned of(Priority p, Time at = kStart) {
+Planned job_with_priority(Priority p, Time at = kStart) {
   return {.at = at, .demand = 10ns, .context = {.priority = p}, .served = {}, .when = {}};
 }
 
-TEST(Discipline, ServesTheMostUrgentClassFirst) {
-  const std::vector<Planned> tasks{of(Priority::scan),  of(Priority::background),
-                                   of(Priority::scan),  of(Priority::read),
-                                   of(Priority::write), of(Priority::write)};
-  const auto plain = served(tasks, {});
+TEST(Discipline, ServesHighestPriorityFirst) {
+  const std::vector<Planned> tasks{
+      job_with_priority(Priority::scan),  job_with_priority(Priority::background),
+      job_with_priority(Priority::scan),  job_with_priority(Priority::read),
+      job_with_priority(Priority::write), job_with_priority(Priority::write)};
+  const auto plain = run_jobs(tasks, {});
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     EXPECT_EQ(plain[i].when, kStart + 10ns * static_cast<std::int64_t>(i + 1));
   }
-  const auto ordered = served(tasks, {.order = QueueOrder::priority});
+  const auto ordered = run_jobs(tasks, {.order = QueueOrder::priority});
   const std::vector<int> turns{1, 6, 5, 4, 2, 3};  // the first job finds an idle server
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     EXPECT_EQ(ordered[i].when, kStart + 10ns * turns[i]) << i;
   }
 }
 
-TEST(Discipline, AFullQueueRefusesTheLeastUrgent) {
-  const std::vector<Planned> tasks{of(Priority::read), of(Priority::background), of(Priority::read),
-                                   of(Priority::write), of(Priority::background)};
-  const auto r = served(tasks, {.order = QueueOrder::priority}, 2);
+TEST(Discipline, FullQueueRejectsLowestPriority) {
+  const std::vector<Planned> tasks{
+      job_with_priority(Priority::read), job_with_priority(Priority::background),
+      job_with_priority(Priority::read), job_with_priority(Priority::write),
+      job_with_priority(Priority::background)};
+  const auto r = run_jobs(tasks, {.order = QueueOrder::priority}, 2);
   EXPECT_EQ(r[1].served.end, JobEnd::rejected) << "the write took its place";
   EXPECT_EQ(r[2].served.end, JobEnd::served);
   EXPECT_EQ(r[3].served.end, JobEnd::served);
   EXPECT_EQ(r[4].served.end, JobEnd::rejected) << "nothing is less urgent";
-  EXPECT_EQ(served(tasks, {}, 2)[3].served.end, JobEnd::rejected) << "without classes";
+  EXPECT_EQ(run_jobs(tasks, {}, 2)[3].served.end, JobEnd::rejected) << "without classes";
 }
 
-TEST(Discipline, DropsWhatItsClientHasGivenUpAndCountsWhatItServesInVain) {
-  std::vector<Planned> tasks(3, of(Priority::read));
+TEST(Discipline, DeadlineSheddingDropsExpiredJobsAndAvoidsWastedWork) {
+  std::vector<Planned> tasks(3, job_with_priority(Priority::read));
   tasks[1].context.deadline = Time{10ns};
   tasks[2].context.deadline = Time{25ns};
   NodeCounters counters;
-  const auto plain = served(tasks, {}, 1000, &counters);
+  const auto plain = run_jobs(tasks, {}, 1000, &counters);
   EXPECT_EQ(plain[2].when, Time{30ns});
   EXPECT_EQ(counters.wasted_ns, 20) << "the second, and the third that ends too late";
   EXPECT_EQ(counters.busy_ns, 30);
-  const auto shed = served(tasks, {.shedding = Shedding::deadline}, 1000, &counters);
+  const auto shed = run_jobs(tasks, {.shedding = Shedding::deadline}, 1000, &counters);
   EXPECT_EQ(shed[1].served.end, JobEnd::dropped);
   EXPECT_TRUE(shed[1].served.end >= JobEnd::lost);
   EXPECT_EQ(shed[2].when, Time{20ns});
@@ -91,19 +94,19 @@ TEST(Discipline, DropsWhatItsClientHasGivenUpAndCountsWhatItServesInVain) {
   EXPECT_EQ(counters.dropped, 1u);
 }
 
-TEST(Discipline, ControlledDelayChoosesAJobsLimitWhenItArrives) {
+TEST(Discipline, CodelFixesWaitLimitAtArrival) {
   // 2 ms of work arrive every millisecond. Jobs of the first 100 ms may wait for 100 ms, and all of
   // them are served by 200 ms. Jobs that arrive later may wait for 5 ms: all but the last few are
   // refused, and the queue is empty again. This repeats every 200 ms.
   std::vector<Planned> tasks;
   for (int i = 0; i < 1000; ++i) {
-    tasks.push_back(of(Priority::read, kStart + i * 1ms));
+    tasks.push_back(job_with_priority(Priority::read, kStart + i * 1ms));
     tasks.back().demand = 2ms;
   }
   const QueueConfig codel{
       .order = QueueOrder::fifo, .shedding = Shedding::codel, .target = 5ms, .interval = 100ms};
   NodeCounters counters;
-  const auto r = served(tasks, codel, 100'000, &counters);
+  const auto r = run_jobs(tasks, codel, 100'000, &counters);
   for (int i = 0; i < 195; ++i) {
     const bool in_time = i <= 100;
     EXPECT_EQ(r[static_cast<std::size_t>(i)].served.end,
@@ -112,20 +115,20 @@ TEST(Discipline, ControlledDelayChoosesAJobsLimitWhenItArrives) {
   }
   EXPECT_NEAR(static_cast<double>(counters.shed), 500, 30);
   EXPECT_EQ(counters.jobs + counters.shed, 1000u);
-  EXPECT_GT(served(tasks, {}, 100'000)[999].served.queued, 900ms);
+  EXPECT_GT(run_jobs(tasks, {}, 100'000)[999].served.queued, 900ms);
 }
 
-RC_GTEST_PROP(Discipline, ThatNeverHasToChooseServesAsThePlainQueueDoes, ()) {
+RC_GTEST_PROP(Discipline, MatchesFifoWithOnePriorityAndNoDeadlines, ()) {
   const auto jobs = *rc::gen::container<std::vector<std::pair<int, int>>>(
       rc::gen::pair(rc::gen::inRange(0, 50), rc::gen::inRange(0, 20)));
   std::vector<Planned> tasks;
   for (const auto& [at, demand] : jobs) {
-    tasks.push_back(of(Priority::read, Time{Duration{at}}));
+    tasks.push_back(job_with_priority(Priority::read, Time{Duration{at}}));
     tasks.back().demand = Duration{demand};
   }
-  const auto plain = served(tasks, {}, 3);
+  const auto plain = run_jobs(tasks, {}, 3);
   const auto other =
-      served(tasks, {.order = QueueOrder::priority, .shedding = Shedding::deadline}, 3);
+      run_jobs(tasks, {.order = QueueOrder::priority, .shedding = Shedding::deadline}, 3);
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     RC_ASSERT(plain[i].when == other[i].when);
     RC_ASSERT(plain[i].served.end == other[i].served.end);
@@ -133,11 +136,12 @@ RC_GTEST_PROP(Discipline, ThatNeverHasToChooseServesAsThePlainQueueDoes, ()) {
   }
 }
 
-TEST(Discipline, ACrashLosesWhatWaits) {
+TEST(Discipline, CrashLosesQueuedJobs) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
   node.discipline({.order = QueueOrder::priority});
-  std::vector<Planned> tasks{of(Priority::read), of(Priority::write), of(Priority::background)};
+  std::vector<Planned> tasks{job_with_priority(Priority::read), job_with_priority(Priority::write),
+                             job_with_priority(Priority::background)};
   for (Planned& t : tasks) job(s, node, t);
   s.run_until(Time{5ns});
   node.crash();
@@ -163,7 +167,7 @@ struct Tied {
   Planned twins[2];
   Planned before[2];
 
-  void go(Duration first_busy, Duration second_busy) {
+  void run_tied_pair(Duration first_busy, Duration second_busy) {
     const Duration busy[2] = {first_busy, second_busy};
     JobContext context{.claims = true};
     ties.open(1, 0, context);
@@ -180,9 +184,9 @@ struct Tied {
   }
 };
 
-TEST(Ties, TheTwinThatBeginsCallsTheOtherOff) {
+TEST(Ties, FirstAttemptToStartCancelsTheOther) {
   Tied t;
-  t.go(10us, 20us);
+  t.run_tied_pair(10us, 20us);
   EXPECT_EQ(t.twins[0].when, Time{110us});
   EXPECT_EQ(t.twins[1].served.end, JobEnd::dropped);
   EXPECT_EQ(t.twins[1].when, Time{20us});
@@ -191,27 +195,27 @@ TEST(Ties, TheTwinThatBeginsCallsTheOtherOff) {
   EXPECT_EQ(t.cluster.network().counters().messages, 1u);
 }
 
-TEST(Ties, BothAreServedWhereTheyBeginWithinTheMessagesTime) {
+TEST(Ties, BothAttemptsRunIfTheyStartWithinCancelLatency) {
   Tied t;
-  t.go(10us, 12us);
+  t.run_tied_pair(10us, 12us);
   EXPECT_EQ(t.twins[0].when, Time{110us});
   EXPECT_EQ(t.twins[1].when, Time{112us});
   EXPECT_EQ(t.ties.cancelled(), 0u);
 }
 
-TEST(Ties, WhatNobodyWaitsForIsSuperfluousAndItsPlaceIsUsedAgain) {
+TEST(Ties, EndedTieCountsAsCanceledAndItsSlotIsReused) {
   Tied t;
   JobContext a;
   t.ties.open(1, 0, a);
   t.ties.sent(a, NodeId{0});
-  EXPECT_FALSE(t.ties.called_off(a));
+  EXPECT_FALSE(t.ties.is_canceled(a));
   t.ties.end(a);
-  EXPECT_TRUE(t.ties.called_off(a));
+  EXPECT_TRUE(t.ties.is_canceled(a));
   JobContext b;
   t.ties.open(2, 0, b);
   EXPECT_EQ(b.tie, a.tie);
-  EXPECT_FALSE(t.ties.called_off(b));
-  EXPECT_TRUE(t.ties.called_off(a));
+  EXPECT_FALSE(t.ties.is_canceled(b));
+  EXPECT_TRUE(t.ties.is_canceled(a));
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ TEST(Topology, LatenciesFollowTheTreeOfRegionsZonesAndRacks) {
   EXPECT_EQ(topology.latency(ZoneId{0}, rack(2)), n.cross_zone);
 }
 
-TEST(Topology, AnExtraLinkShortensEveryPathThatGainsByIt) {
+TEST(Topology, ExtraLinkShortensPathsThroughIt) {
   TopologyConfig t{.regions = 2, .zones = 1, .racks = 2};
   t.links.push_back({"region0/zone0", "region1/zone0", 5ms});
   const NetworkConfig n;
@@ -48,10 +48,10 @@ std::vector<std::vector<std::int64_t>> all_distances(const TopologyConfig& t,
     d[a][b] = d[b][a] = std::min(d[a][b], length);
   };
   const auto vertex = [&](const std::string& name) -> std::size_t {
-    std::string why;
-    const Place place = place_named(name, t, why).value();
-    if (place.level == Place::Level::region) return place.index;
-    return t.regions + place.index + (place.level == Place::Level::rack ? zones : 0);
+    std::string error;
+    const FailureDomain domain = parse_failure_domain(name, t, error).value();
+    if (domain.level == FailureDomain::Level::region) return domain.index;
+    return t.regions + domain.index + (domain.level == FailureDomain::Level::rack ? zones : 0);
   };
   for (std::size_t v = 0; v < size; ++v) d[v][v] = 0;
   for (std::size_t a = 0; a < t.regions; ++a) {
@@ -74,7 +74,7 @@ std::vector<std::vector<std::int64_t>> all_distances(const TopologyConfig& t,
   return d;
 }
 
-TEST(Topology, TakesTheShortestPathWhateverIsLinked) {
+TEST(Topology, LatencyIsShortestPathForRandomLinks) {
   std::mt19937 random{1};
   const auto below = [&](std::uint32_t n) { return static_cast<std::uint32_t>(random() % n); };
   for (int round = 0; round < 200; ++round) {
@@ -82,14 +82,14 @@ TEST(Topology, TakesTheShortestPathWhateverIsLinked) {
     NetworkConfig n;
     n.same_zone += Duration{below(2)};  // halves of odd nanoseconds
     n.cross_zone += Duration{below(2)};
-    const auto place = [&] {
+    const auto domain = [&] {
       std::string name = "region" + std::to_string(below(t.regions));
       if (below(4) == 0) return name;
       name += "/zone" + std::to_string(below(t.zones));
       return below(2) == 0 ? name : name + "/rack" + std::to_string(below(t.racks));
     };
     for (std::uint32_t links = below(5); links > 0; --links) {
-      t.links.push_back({place(), place(), Duration{below(2) * 30'000'000 + below(200'000)}});
+      t.links.push_back({domain(), domain(), Duration{below(2) * 30'000'000 + below(200'000)}});
     }
     const Topology topology{t, n};
     const auto distance = all_distances(t, n);
@@ -116,7 +116,7 @@ TEST(Topology, AMillionRacksTakeAFewMegabytes) {
   EXPECT_EQ(topology.latency(RackId{0}, RackId{999'999}), NetworkConfig{}.cross_region);
 }
 
-TEST(Topology, ALinkToNowhereSaysWhatPlacesThereAre) {
+TEST(Topology, LinkToUnknownZoneReportsValidNames) {
   TopologyConfig t{.regions = 1, .zones = 2, .racks = 2};
   t.links.push_back({"region0/zone2", "region0", 5ms});
   try {

@@ -21,7 +21,7 @@ constexpr std::uint64_t kSeed = 1;
 constexpr std::size_t kSums = 400'000;
 // By the inequality of Dvoretzky, Kiefer, Wolfowitz and Massart, sums of the right law are further
 // than this from their distribution function once in 10^6 times.
-const double kChance = std::sqrt(std::log(2e6) / (2.0 * kSums));
+const double kDkwBound = std::sqrt(std::log(2e6) / (2.0 * kSums));
 // The error of draw_sum() where it is an approximation, as distribution.cpp states it.
 constexpr double kError = 0.005;
 
@@ -36,16 +36,17 @@ std::vector<double> sums(const Distribution& d, std::uint64_t n) {
 /// The largest distance between the share of the sums that are at most x and `chance`(x), where x
 /// is every 40th sum.
 template <class Chance>
-double distance(const std::vector<double>& sums, const Chance& chance) {
-  double most = 0;
+double ks_distance(const std::vector<double>& sums, const Chance& reference_cdf) {
+  double max_distance = 0;
   for (std::size_t i = 0; i < sums.size(); i += 40) {
     const auto up_to = static_cast<double>(std::ranges::upper_bound(sums, sums[i]) - sums.begin());
-    most = std::max(most, std::abs(chance(sums[i]) - up_to / static_cast<double>(sums.size())));
+    max_distance = std::max(
+        max_distance, std::abs(reference_cdf(sums[i]) - up_to / static_cast<double>(sums.size())));
   }
-  return most;
+  return max_distance;
 }
 template <class Law>
-auto at_most(const Law& law) {
+auto cdf_of(const Law& law) {
   return [law](double x) { return boost::math::cdf(law, x); };
 }
 
@@ -60,7 +61,7 @@ const std::array kKinds{
     Distribution::poisson(3),
     Distribution::mixture({{0.5, Distribution::constant(1)}, {0.5, Distribution::exponential(5)}})};
 
-TEST(SumsOfDraws, OfOneAreThatDraw) {
+TEST(SumsOfDraws, SumOfOneEqualsSingleDraw) {
   for (const Distribution& d : kKinds) {
     for (const std::uint64_t bits : {std::uint64_t{0}, mix64(kSeed, 1), UINT64_MAX}) {
       EXPECT_EQ(d.draw_sum(1, bits), d.draw(bits));
@@ -70,11 +71,11 @@ TEST(SumsOfDraws, OfOneAreThatDraw) {
   }
 }
 
-TEST(SumsOfDraws, OfExponentialsAreAGamma) {
+TEST(SumsOfDraws, ExponentialSumsFollowGamma) {
   for (const std::uint64_t n : {2u, 3u, 10u, 100u, 1'000'000u}) {
     const std::vector<double> all = sums(Distribution::exponential(3), n);
     const boost::math::gamma_distribution<> law{static_cast<double>(n), 3};
-    EXPECT_LT(distance(all, at_most(law)), kChance) << n;
+    EXPECT_LT(ks_distance(all, cdf_of(law)), kDkwBound) << n;
     // The mean and the variance have standard errors of sd / sqrt(N) and variance x sqrt((2 + 6 /
     // n) / N); the limits are 4.9 of them, which 1 in 10^6 runs exceeds.
     double mean = 0;
@@ -93,20 +94,20 @@ TEST(SumsOfDraws, OfExponentialsAreAGamma) {
   }
 }
 
-TEST(SumsOfDraws, OfOtherKindsWithASimpleLawFollowIt) {
+TEST(SumsOfDraws, ConstantGammaPoissonAndMixtureSumsAreExact) {
   EXPECT_EQ(Distribution::constant(3).draw_sum(1'000'000, 7), 3e6);
-  EXPECT_LT(distance(sums(Distribution::gamma(300, 2), 10),
-                     at_most(boost::math::gamma_distribution<>{2.5, 1200})),
-            kChance);
-  EXPECT_LT(distance(sums(Distribution::poisson(0.35), 100),
-                     at_most(boost::math::poisson_distribution<>{35})),
-            kChance);
+  EXPECT_LT(ks_distance(sums(Distribution::gamma(300, 2), 10),
+                        cdf_of(boost::math::gamma_distribution<>{2.5, 1200})),
+            kDkwBound);
+  EXPECT_LT(ks_distance(sums(Distribution::poisson(0.35), 100),
+                        cdf_of(boost::math::poisson_distribution<>{35})),
+            kDkwBound);
   // Each value is 1 with a probability of 0.3, else 0.
   const auto coins =
       Distribution::mixture({{0.3, Distribution::constant(1)}, {0.7, Distribution::constant(0)}});
   for (const unsigned n : {2u, 30u, 1000u}) {
-    EXPECT_LT(distance(sums(coins, n), at_most(boost::math::binomial_distribution<>(n, 0.3))),
-              kChance)
+    EXPECT_LT(ks_distance(sums(coins, n), cdf_of(boost::math::binomial_distribution<>(n, 0.3))),
+              kDkwBound)
         << n;
   }
 }
@@ -122,26 +123,26 @@ double irwin_hall(int n, double x) {
   return sum;
 }
 
-TEST(SumsOfDraws, OfUniformsAreExactUpToFourAndCloseBeyond) {
+TEST(SumsOfDraws, UniformSumsAreExactUpToFourTermsAndCloseBeyond) {
   for (const int n : {2, 4, 5, 8, 12}) {
     const std::vector<double> all =
         sums(Distribution::uniform(0, 1), static_cast<std::uint64_t>(n));
-    EXPECT_LT(distance(all, [n](double x) { return irwin_hall(n, x); }),
-              kChance + (n > 4 ? kError : 0))
+    EXPECT_LT(ks_distance(all, [n](double x) { return irwin_hall(n, x); }),
+              kDkwBound + (n > 4 ? kError : 0))
         << n;
   }
 }
 
-TEST(SumsOfDraws, OfWeibullsOfShapeOneAreNearlyAGamma) {
+TEST(SumsOfDraws, WeibullShapeOneSumsApproximateGamma) {
   for (const unsigned n : {3u, 5u, 20u, 100u, 10'000u}) {
-    EXPECT_LT(distance(sums(Distribution::weibull(3, 1), n),
-                       at_most(boost::math::gamma_distribution<>{static_cast<double>(n), 3})),
-              kChance + (n > 4 ? kError : 0))
+    EXPECT_LT(ks_distance(sums(Distribution::weibull(3, 1), n),
+                          cdf_of(boost::math::gamma_distribution<>{static_cast<double>(n), 3})),
+              kDkwBound + (n > 4 ? kError : 0))
         << n;
   }
 }
 
-TEST(SumsOfDraws, OfHeavyTailsAreThoseOfSingleDraws) {
+TEST(SumsOfDraws, HeavyTailedSumsMatchExplicitSummation) {
   const RandomStream stream{kSeed + 1, Purpose::test};
   for (const Distribution& d : {Distribution::lognormal(3, 0.5), Distribution::lognormal(3, 3),
                                 Distribution::pareto(1, 1.2), Distribution::pareto(1, 2.5),
@@ -154,14 +155,14 @@ TEST(SumsOfDraws, OfHeavyTailsAreThoseOfSingleDraws) {
       added.push_back(sum);
     }
     std::ranges::sort(added);
-    const auto chance = [&added](double x) {
+    const auto reference_cdf = [&added](double x) {
       return static_cast<double>(std::ranges::upper_bound(added, x) - added.begin()) / kSums;
     };
-    EXPECT_LT(distance(sums(d, kMany), chance), 2 * kChance + kError) << d.first();
+    EXPECT_LT(ks_distance(sums(d, kMany), reference_cdf), 2 * kDkwBound + kError) << d.first();
   }
 }
 
-TEST(SumsOfDraws, OfABillionAreDrawnAsFastAsOfTen) {
+TEST(SumsOfDraws, BillionTermSumTakesConstantTime) {
   for (const Distribution& d : kKinds) {
     for (std::uint64_t i = 0; i < 1000; ++i) {
       EXPECT_GE(Durations{d}.draw_sum(1'000'000'000, mix64(kSeed, i)), Duration{1'000'000'000});
@@ -169,7 +170,7 @@ TEST(SumsOfDraws, OfABillionAreDrawnAsFastAsOfTen) {
   }
 }
 
-TEST(SumsOfDraws, StayInRangeWhateverTheParameters) {
+TEST(SumsOfDraws, StayInRangeForExtremeParameters) {
   for (const Distribution& wild :
        {Distribution::pareto(1, 1e-300), Distribution::exponential(1e300),
         Distribution::lognormal(1e18, 1e200), Distribution::uniform(0, 1e308),

@@ -18,12 +18,12 @@ namespace {
 // Bits at the extremes and between them.
 constexpr std::array<std::uint64_t, 5> kBits{0, 1, UINT64_MAX / 2, UINT64_MAX - 1, UINT64_MAX};
 
-TEST(Draws, OfWildParametersEndAtTheDocumentedMost) {
+TEST(Draws, ExtremeParametersAreCappedAtDocumentedMax) {
   for (const Distribution& wild :
        {Distribution::pareto(1, 1e-300), Distribution::pareto(1e18, 0.01),
         Distribution::exponential(1e300), Distribution::lognormal(1e18, 1e200),
         Distribution::uniform(0, 1e308), Distribution::constant(1e19)}) {
-    bool at_most = false;
+    bool reaches_cap = false;
     for (const std::uint64_t bits : kBits) {
       const Duration span = Durations{wild}.draw(bits);
       const Bytes size = Sizes{wild}.draw(bits);
@@ -31,13 +31,13 @@ TEST(Draws, OfWildParametersEndAtTheDocumentedMost) {
       EXPECT_LE(span, Durations::kLongest);
       EXPECT_GE(size, Bytes{1});
       EXPECT_LE(size, Sizes::kLargest);
-      at_most = at_most || (span == Durations::kLongest && size == Sizes::kLargest);
+      reaches_cap = reaches_cap || (span == Durations::kLongest && size == Sizes::kLargest);
     }
-    EXPECT_TRUE(at_most) << "kind " << static_cast<int>(wild.kind());
+    EXPECT_TRUE(reaches_cap) << "kind " << static_cast<int>(wild.kind());
   }
 }
 
-TEST(Draws, BelowTheMostAreRounded) {
+TEST(Draws, ValuesBelowCapAreRounded) {
   EXPECT_EQ(Durations{Distribution::constant(1.5)}.draw(0), Duration{2});
   EXPECT_EQ(Durations{Distribution::constant(1.4)}.draw(0), Duration{1});
   const auto longest = static_cast<double>(Durations::kLongest.count());
@@ -45,7 +45,7 @@ TEST(Draws, BelowTheMostAreRounded) {
             Durations::kLongest - Duration{16});
 }
 
-TEST(Draws, HaveAFiniteMeanWhereTheDistributionHasNone) {
+TEST(Draws, InfiniteMeanIsCapped) {
   EXPECT_EQ(Durations{Distribution::pareto(1e6, 1)}.mean(), Durations::kLongest);
   EXPECT_EQ(Durations{Distribution::pareto(1e6, 2)}.mean(), Duration{2'000'000});
 }
@@ -55,7 +55,7 @@ Distribution ssd() {
       {{0.9122, Distribution::pareto(0.235, 10)}, {0.0878, Distribution::exponential(1 / 1.66)}});
 }
 
-TEST(Mixtures, HaveTheMomentsOfTheirParts) {
+TEST(Mixtures, MomentsFollowFromComponents) {
   // A mixture of two constants: its mean is 0.25 x 2 + 0.75 x 6, its variance 0.25 x 0.75 x 4^2.
   const auto two =
       Distribution::mixture({{0.25, Distribution::constant(2)}, {0.75, Distribution::constant(6)}});
@@ -73,7 +73,7 @@ TEST(Mixtures, HaveTheMomentsOfTheirParts) {
   EXPECT_TRUE(std::isinf(wild.squared_cv()));
 }
 
-TEST(Mixtures, DrawEachPartInItsShareAndWholly) {
+TEST(Mixtures, SamplesMatchMixtureCdf) {
   // A million draws: a share has a standard error of at most 0.0005, 4.9 of them are 0.00245.
   constexpr int kDraws = 1'000'000;
   const RandomStream stream{1, Purpose::test};
@@ -88,13 +88,13 @@ TEST(Mixtures, DrawEachPartInItsShareAndWholly) {
   EXPECT_NEAR(sum / kDraws, ssd().mean(), 4.9 * sd / std::sqrt(kDraws));
   for (const double t : {0.1, 0.2, 0.24, 0.26, 0.3, 0.5, 1.0, 2.0, 4.0}) {
     const double pareto = t < 0.235 ? 0 : 1 - std::pow(0.235 / t, 10.0);
-    const double chance = 0.9122 * pareto + 0.0878 * (1 - std::exp(-1.66 * t));
+    const double probability = 0.9122 * pareto + 0.0878 * (1 - std::exp(-1.66 * t));
     const auto below = static_cast<double>(std::ranges::lower_bound(drawn, t) - drawn.begin());
-    EXPECT_NEAR(below / kDraws, chance, 0.00245) << t;
+    EXPECT_NEAR(below / kDraws, probability, 0.00245) << t;
   }
 }
 
-TEST(Mixtures, DrawEveryPartAtTheEndsOfItsBits) {
+TEST(Mixtures, BoundaryBitsMapToComponentExtremes) {
   const auto two = Distribution::mixture(
       {{0.5, Distribution::uniform(1, 2)}, {0.5, Distribution::uniform(3, 4)}});
   constexpr std::uint64_t kHalf = std::uint64_t{1} << 63;
@@ -107,7 +107,8 @@ TEST(Mixtures, DrawEveryPartAtTheEndsOfItsBits) {
 /// The largest distance between the draws and a distribution function. By the inequality of
 /// Dvoretzky, Kiefer, Wolfowitz and Massart it is above sqrt(ln(2e6) / 2n) once in 1e6 times.
 template <class Law>
-void expect_law(const Distribution& d, const Law& law, bool whole_numbers = false) {
+void expect_matches_distribution(const Distribution& d, const Law& law,
+                                 bool whole_numbers = false) {
   constexpr int kDraws = 100'000;
   const RandomStream stream{1, Purpose::test};
   std::vector<double> drawn;
@@ -127,16 +128,22 @@ void expect_law(const Distribution& d, const Law& law, bool whole_numbers = fals
   EXPECT_NEAR(d.squared_cv(), boost::math::variance(law) / (m * m), 1e-9 * d.squared_cv());
 }
 
-TEST(Draws, OfBoostsKindsFollowTheirLaws) {
-  expect_law(Distribution::gamma(300, 0.5), boost::math::gamma_distribution<>{4, 75});
-  expect_law(Distribution::gamma(300, 2), boost::math::gamma_distribution<>{0.25, 1200});
-  expect_law(Distribution::weibull(std::tgamma(1.5), 2), boost::math::weibull_distribution<>{2, 1});
-  expect_law(Distribution::weibull(6, 0.5), boost::math::weibull_distribution<>{0.5, 3});
-  expect_law(Distribution::poisson(3.5), boost::math::poisson_distribution<>{3.5}, true);
-  expect_law(Distribution::poisson(5000), boost::math::poisson_distribution<>{5000}, true);
+TEST(Draws, GammaWeibullAndPoissonMatchTheirCdfs) {
+  expect_matches_distribution(Distribution::gamma(300, 0.5),
+                              boost::math::gamma_distribution<>{4, 75});
+  expect_matches_distribution(Distribution::gamma(300, 2),
+                              boost::math::gamma_distribution<>{0.25, 1200});
+  expect_matches_distribution(Distribution::weibull(std::tgamma(1.5), 2),
+                              boost::math::weibull_distribution<>{2, 1});
+  expect_matches_distribution(Distribution::weibull(6, 0.5),
+                              boost::math::weibull_distribution<>{0.5, 3});
+  expect_matches_distribution(Distribution::poisson(3.5), boost::math::poisson_distribution<>{3.5},
+                              true);
+  expect_matches_distribution(Distribution::poisson(5000),
+                              boost::math::poisson_distribution<>{5000}, true);
 }
 
-TEST(Draws, OfBoostsKindsStayInRangeWhateverTheParameters) {
+TEST(Draws, GammaWeibullAndPoissonStayInRangeForExtremeParameters) {
   for (const Distribution& wild :
        {Distribution::gamma(1e300, 100), Distribution::gamma(1e-300, 1e-9),
         Distribution::weibull(1e300, 0.1), Distribution::weibull(1, 1e300),

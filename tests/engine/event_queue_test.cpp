@@ -13,19 +13,19 @@
 namespace shardsim {
 namespace {
 
-Event leave(EventQueue& queue) {
+Event pop_event(EventQueue& queue) {
   const Event e = queue.first().front();
   queue.drop_first();
   return e;
 }
 
-TEST(EventQueue, EqualTimesLeaveInTheOrderOfTheirScheduling) {
+TEST(EventQueue, SimultaneousEventsPopInSchedulingOrder) {
   EventQueue queue;
   for (std::uint64_t i = 0; i < 1000; ++i) queue.push({Time{Duration{i % 3}}, i, i});
   std::uint64_t last = 0;
   Time now{};
   while (!queue.empty()) {
-    const Event e = leave(queue);
+    const Event e = pop_event(queue);
     if (e.time == now) {
       EXPECT_TRUE(e.sequence >= last);
     } else {
@@ -38,16 +38,16 @@ TEST(EventQueue, EqualTimesLeaveInTheOrderOfTheirScheduling) {
 
 // There are so many events that the queue changes its slots before the first one leaves, more than
 // once.
-TEST(EventQueue, KeepsTheOrderOfWhatWasPushedBeforeAnythingLeft) {
+TEST(EventQueue, KeepsOrderWhenResizedBeforeFirstPop) {
   EventQueue queue;
-  std::set<std::pair<Time, std::uint64_t>> twin;
+  std::set<std::pair<Time, std::uint64_t>> reference;
   for (std::uint64_t i = 0; i < 100'000; ++i) {
     const Event e{Time{Duration{static_cast<std::int64_t>(i * 7919 % 1'000'003)}}, i, 0};
     queue.push(e);
-    twin.emplace(e.time, e.sequence);
+    reference.emplace(e.time, e.sequence);
   }
-  for (const auto& earliest : twin) {
-    const Event e = leave(queue);
+  for (const auto& earliest : reference) {
+    const Event e = pop_event(queue);
     ASSERT_EQ(earliest, std::pair(e.time, e.sequence));
   }
   EXPECT_TRUE(queue.empty());
@@ -56,32 +56,32 @@ TEST(EventQueue, KeepsTheOrderOfWhatWasPushedBeforeAnythingLeft) {
 RC_GTEST_PROP(EventQueue, AgreesWithASortedSetUnderAnyPushesAndPops,
               (const std::vector<std::pair<std::uint8_t, bool>>& steps)) {
   EventQueue queue;
-  std::multiset<std::pair<Time, std::uint64_t>> twin;
+  std::multiset<std::pair<Time, std::uint64_t>> reference;
   std::uint64_t sequence = 0;
   for (const auto& [time, push] : steps) {
     if (push || queue.empty()) {
       const Event e{Time{Duration{time % 16}}, sequence++, 0};
       queue.push(e);
-      twin.emplace(e.time, e.sequence);
+      reference.emplace(e.time, e.sequence);
     } else {
-      const Event e = leave(queue);
-      RC_ASSERT(*twin.begin() == std::pair(e.time, e.sequence));
-      twin.erase(twin.begin());
+      const Event e = pop_event(queue);
+      RC_ASSERT(*reference.begin() == std::pair(e.time, e.sequence));
+      reference.erase(reference.begin());
     }
-    RC_ASSERT(queue.size() == twin.size());
+    RC_ASSERT(queue.size() == reference.size());
   }
   while (!queue.empty()) {
-    const Event e = leave(queue);
-    RC_ASSERT(*twin.begin() == std::pair(e.time, e.sequence));
-    twin.erase(twin.begin());
+    const Event e = pop_event(queue);
+    RC_ASSERT(*reference.begin() == std::pair(e.time, e.sequence));
+    reference.erase(reference.begin());
   }
 }
 
 // Delays go from nanoseconds to hours, and events are many or few, so that the calendar changes its
 // slots, puts events into the heap and takes them back.
-RC_GTEST_PROP(EventQueue, AgreesWithASortedSetWhateverTheDelays, ()) {
+RC_GTEST_PROP(EventQueue, AgreesWithSortedSetAcrossDelayScales, ()) {
   EventQueue queue;
-  std::set<std::pair<Time, std::uint64_t>> twin;
+  std::set<std::pair<Time, std::uint64_t>> reference;
   std::uint64_t sequence = 0;
   Time now{};
   const auto phases = *rc::gen::container<std::vector<std::pair<int, int>>>(
@@ -92,19 +92,19 @@ RC_GTEST_PROP(EventQueue, AgreesWithASortedSetWhateverTheDelays, ()) {
     const Event e{now + Duration{static_cast<std::int64_t>(random >> 20 >> (43 - scale))},
                   sequence++, 0};
     queue.push(e);
-    twin.emplace(e.time, e.sequence);
+    reference.emplace(e.time, e.sequence);
   };
   const auto pop = [&] {
-    const auto earliest = *twin.begin();
-    twin.erase(twin.begin());
+    const auto earliest = *reference.begin();
+    reference.erase(reference.begin());
     const bool announced = queue.first().front().sequence == earliest.second;
-    const Event e = leave(queue);
+    const Event e = pop_event(queue);
     now = e.time;
     const std::span<const Event> next = queue.first();
     // RC_ASSERT allocates even if it holds, which would take most of this test's time.
     if (!announced || earliest != std::pair(e.time, e.sequence)) RC_FAIL("not the earliest event");
     if (!std::is_sorted(next.begin(), next.end())) RC_FAIL("the next events are not sorted");
-    if (next.empty() && !twin.empty()) RC_FAIL("no next event is announced");
+    if (next.empty() && !reference.empty()) RC_FAIL("no next event is announced");
   };
   for (const auto& [scale, count] : phases) {
     for (int i = 0; i < count; ++i) push(scale);
@@ -114,26 +114,26 @@ RC_GTEST_PROP(EventQueue, AgreesWithASortedSetWhateverTheDelays, ()) {
     }
     for (int i = 0; i < count / 2; ++i) pop();
   }
-  while (!twin.empty()) pop();
+  while (!reference.empty()) pop();
   RC_ASSERT(queue.empty());
 }
 
 // There is one event far ahead, then many in the near future in no order. They must go back to the
 // calendar, or each would be inserted between thousands of others.
-TEST(EventQueue, KeepsTheOrderOfACrowdBeforeALateEvent) {
+TEST(EventQueue, KeepsOrderOfBurstScheduledBeforeLateEvent) {
   EventQueue queue;
-  std::set<std::pair<Time, std::uint64_t>> twin;
+  std::set<std::pair<Time, std::uint64_t>> reference;
   std::uint64_t sequence = 0;
   const auto schedule = [&](std::int64_t ns) {
     const Event e{Time{Duration{ns}}, sequence++, 0};
     queue.push(e);
-    twin.emplace(e.time, e.sequence);
+    reference.emplace(e.time, e.sequence);
   };
   schedule(900'000);
   ASSERT_EQ(queue.first().size(), 1u);
   for (std::int64_t i = 0; i < 100'000; ++i) schedule(i * 7919 % 800'009);
-  for (const auto& earliest : twin) {
-    const Event e = leave(queue);
+  for (const auto& earliest : reference) {
+    const Event e = pop_event(queue);
     ASSERT_EQ(earliest, std::pair(e.time, e.sequence));
   }
   EXPECT_TRUE(queue.empty());

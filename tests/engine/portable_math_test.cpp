@@ -57,7 +57,7 @@ TEST(PortableMath, HelpersArePreciseNearZero) {
   EXPECT_EQ(portable::expm1_over(0), 1);
 }
 
-TEST(PortableMath, GivesTheSameBitsEverywhere) {
+TEST(PortableMath, IsBitIdenticalAcrossPlatforms) {
   std::uint64_t checksum = 0;
   const RandomStream stream{3, Purpose::test};
   for (std::uint64_t i = 0; i < 10'000; ++i) {

@@ -62,7 +62,7 @@ Process work_with_permit(Simulation& s, Permits* permits, std::vector<Time>* end
   ends->push_back(s.now());
 }
 
-TEST(Permits, LetOnlySoManyGoOnAtOnce) {
+TEST(Permits, LimitConcurrency) {
   Simulation s;
   Permits permits{s, 2};
   std::vector<Time> ends;
@@ -83,7 +83,7 @@ TEST(Join, WakesAtTheKthOfNAndKeepsTheOrderOfAnswers) {
   EXPECT_EQ(s.frames().in_use(), 0u);
 }
 
-TEST(Join, TimesOutAndLetsItsBranchesRunOn) {
+TEST(Join, BranchesKeepRunningAfterTimeout) {
   Simulation s;
   Waited w;
   wait_for(s, {30ns, 40ns}, 1, 25ns, w);
@@ -111,7 +111,7 @@ TEST(Join, IsRefusedOnceTooFewCanStillAnswer) {
   EXPECT_EQ(w.when, at(20));
 }
 
-Process wait_for_silence(Simulation& s, bool with_timeout, Waited& out) {
+Process wait_for_unresponsive_branches(Simulation& s, bool with_timeout, Waited& out) {
   Join<int> join{s, 1};
   end_after(s, 10ns, join.branch());
   end_after(s, 20ns, join.branch());
@@ -122,18 +122,18 @@ Process wait_for_silence(Simulation& s, bool with_timeout, Waited& out) {
   }
   out.when = s.now();
 }
-TEST(Join, IsAbandonedWhenAllBranchesEndWithoutAWord) {
+TEST(Join, IsAbandonedWhenAllBranchesEndWithoutReply) {
   Simulation s;
   Waited w;
-  wait_for_silence(s, false, w);
+  wait_for_unresponsive_branches(s, false, w);
   s.run();
   EXPECT_EQ(w.how, Joined::abandoned);
   EXPECT_EQ(w.when, at(20));
 }
-TEST(Join, WithATimeOutSilenceIsOnlyKnownByIt) {
+TEST(Join, WithTimeoutUnresponsiveBranchesCauseTimeout) {
   Simulation s;
   Waited w;
-  wait_for_silence(s, true, w);
+  wait_for_unresponsive_branches(s, true, w);
   s.run();
   EXPECT_EQ(w.how, Joined::timed_out);
   EXPECT_EQ(w.when, at(100));
@@ -164,7 +164,7 @@ TEST(Join, HoldsTheAnswersOfAnyNumberOfBranches) {
 }
 
 /// One or two of three branches end without an answer, and the last one to end completes no quorum.
-Process wait_for_more_than_the_last_says(Simulation& s, bool refusing, Waited& out) {
+Process wait_for_unreachable_quorum(Simulation& s, bool refusing, Waited& out) {
   Join<int> join{s, 2};
   end_after(s, 10ns, join.branch());
   if (refusing) {
@@ -177,11 +177,11 @@ Process wait_for_more_than_the_last_says(Simulation& s, bool refusing, Waited& o
   out.how = co_await join.first();
   out.when = s.now();
 }
-TEST(Join, IsAbandonedWhenTheLastBranchToEndAnswersOrRefusesAndThatIsNotEnough) {
+TEST(Join, IsAbandonedWhenLastBranchReportsWithoutQuorum) {
   for (const bool refusing : {false, true}) {
     Simulation s;
     Waited w;
-    wait_for_more_than_the_last_says(s, refusing, w);
+    wait_for_unreachable_quorum(s, refusing, w);
     s.run();
     EXPECT_EQ(w.how, Joined::abandoned);
     EXPECT_EQ(w.when, at(30));
@@ -209,11 +209,11 @@ RC_GTEST_PROP(Join, EndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFirst, ()) {
   RC_ASSERT(s.frames().in_use() == 0u);
 }
 
-struct Ring : Action {
-  explicit Ring(Log& l, Simulation& s, std::string n)
+struct LoggingAction : Action {
+  explicit LoggingAction(Log& l, Simulation& s, std::string n)
       : log(&l), simulation(&s), name(std::move(n)) {
     run = [](Action& a) {
-      auto& r = static_cast<Ring&>(a);
+      auto& r = static_cast<LoggingAction&>(a);
       r.log->lines.emplace_back(r.simulation->now(), r.name);
     };
   }
@@ -222,10 +222,10 @@ struct Ring : Action {
   std::string name;
 };
 
-TEST(TimeoutList, FiresInThePlaceThatTheHeapWouldHaveGiven) {
+TEST(TimeoutList, FiresInSameOrderAsScheduledEvents) {
   Simulation s;
   Log log;
-  Ring a(log, s, "event before"), b(log, s, "time-out"), c(log, s, "event after"),
+  LoggingAction a(log, s, "event before"), b(log, s, "time-out"), c(log, s, "event after"),
       d(log, s, "second");
   Timeout first;
   Timeout second;
@@ -241,7 +241,7 @@ TEST(TimeoutList, FiresInThePlaceThatTheHeapWouldHaveGiven) {
   EXPECT_EQ(log.lines[3].second, "event after");
 }
 
-RC_GTEST_PROP(TimeoutList, FiresWhatHeapEventsWouldHaveFiredAtTheSameTimes,
+RC_GTEST_PROP(TimeoutList, FiresAtDeadlineUnlessCanceled,
               (const std::vector<std::pair<std::uint8_t, std::uint8_t>>& script)) {
   // Each entry begins a time-out at a given time and cancels it a while later.
   Simulation s;
@@ -333,7 +333,7 @@ Process throws(Simulation& s) {
   co_await s.delay(5ns);
   throw std::string("what a process throws");
 }
-TEST(Simulation, PassesAnExceptionOfAProcessOnToItsRunner) {
+TEST(Simulation, PropagatesProcessExceptionToCaller) {
   Simulation s;
   throws(s);
   EXPECT_THROW(s.run(), std::string);

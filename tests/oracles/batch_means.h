@@ -9,7 +9,8 @@
 
 namespace shardsim {
 
-inline constexpr double kFalseAlarm = 1e-6;  ///< probability of a false alarm in one comparison
+inline constexpr double kOracleSignificance =
+    1e-6;  ///< probability of a false alarm in one comparison
 
 /// Asserts that the mean of a correlated series agrees with theory. It takes the means of 50
 /// batches, which are independent since a batch is far longer than the correlation time, and uses
@@ -30,7 +31,8 @@ inline void expect_mean(const std::vector<double>& series, double theory, const 
   double variance = 0;
   for (const double m : means) variance += (m - mean) * (m - mean) / (kBatches - 1);
   const boost::math::students_t t{kBatches - 1};
-  const double bound = quantile(complement(t, kFalseAlarm / 2)) * std::sqrt(variance / kBatches);
+  const double bound =
+      quantile(complement(t, kOracleSignificance / 2)) * std::sqrt(variance / kBatches);
   EXPECT_NEAR(mean, theory, bound) << what;
   EXPECT_LT(bound, precision * theory) << what << ": too short a run to say anything";
 }

@@ -19,8 +19,8 @@ namespace {
 
 constexpr std::uint32_t kScenarios = 1000;
 // Of 1,000 events of probability 0.95 at least 914 happen, of probability 0.05 at most 86.
-constexpr std::uint32_t kLeastCovered = 914;
-constexpr std::uint32_t kMostFalse = 86;
+constexpr std::uint32_t kMinCovered = 914;
+constexpr std::uint32_t kMaxFalsePositives = 86;
 
 /// Draws normally distributed numbers. The arguments say what a number is for.
 class Normals {
@@ -43,7 +43,7 @@ Series runs_of(const Normals& draw, std::uint64_t scenario, std::uint32_t point,
   return s;
 }
 
-TEST(Evidence, IntervalsHoldTheTruthAsOftenAsTheySay) {
+TEST(Evidence, ConfidenceIntervalsHaveNominalCoverage) {
   const Normals draw;
   std::uint32_t covered = 0;
   std::uint32_t differences = 0;
@@ -58,14 +58,14 @@ TEST(Evidence, IntervalsHoldTheTruthAsOftenAsTheySay) {
     differences += holds(difference_of(a, b, 0.05), 1);
     ratios += holds(ratio_of(a, b, 0.05), 2);
   }
-  EXPECT_GE(covered, kLeastCovered);
-  EXPECT_GE(differences, kLeastCovered);
-  EXPECT_GE(ratios, kLeastCovered);
+  EXPECT_GE(covered, kMinCovered);
+  EXPECT_GE(differences, kMinCovered);
+  EXPECT_GE(ratios, kMinCovered);
 }
 
 /// The largest share of ten nodes on a ring, over the mean. Its distribution is skewed, as for hot
 /// spots.
-double hottest_of_ring(std::uint64_t seed) {
+double ring_imbalance(std::uint64_t seed) {
   static const std::unique_ptr<PlacementFactory> ring = [] {
     for (const PlacementStrategy* s : built_in_placements()) {
       if (s->name == "ring") return s->make();
@@ -86,15 +86,15 @@ double hottest_of_ring(std::uint64_t seed) {
 }
 
 // A run measures the share with some noise. The share itself can be predicted for every seed.
-TEST(Evidence, WhatIsForeseenMakesIntervalsNarrowAndStillTrue) {
+TEST(Evidence, PredictionsNarrowIntervalsAndKeepCoverage) {
   const Normals draw;
   std::vector<double> shares;
   double truth = 0;
   constexpr std::size_t kRuns = 4;
-  constexpr std::size_t kForeseen = 30;
-  constexpr std::size_t kSeeds = kForeseen * kScenarios;
+  constexpr std::size_t kPredictions = 30;
+  constexpr std::size_t kSeeds = kPredictions * kScenarios;
   for (std::uint64_t seed = 0; seed < kSeeds; ++seed) {
-    shares.push_back(hottest_of_ring(seed));
+    shares.push_back(ring_imbalance(seed));
     truth += shares.back() / kSeeds;
   }
   std::uint32_t covered = 0;
@@ -102,7 +102,8 @@ TEST(Evidence, WhatIsForeseenMakesIntervalsNarrowAndStillTrue) {
   double narrower = 0;
   for (std::uint32_t e = 0; e < kScenarios; ++e) {
     Series s;
-    for (std::size_t i = 0; i < kForeseen; ++i) s.foreseen.push_back(shares[e * kForeseen + i]);
+    for (std::size_t i = 0; i < kPredictions; ++i)
+      s.foreseen.push_back(shares[e * kPredictions + i]);
     for (std::uint16_t r = 0; r < kRuns; ++r) {
       s.values.push_back(1.5 * s.foreseen[r] * (1 + 0.01 * draw(e, 1, r)));
     }
@@ -112,40 +113,40 @@ TEST(Evidence, WhatIsForeseenMakesIntervalsNarrowAndStillTrue) {
     alone += std::abs(without.value - 1.5 * truth) <= without.within ? 1 : 0;
     narrower += with.within / without.within / kScenarios;
   }
-  EXPECT_GE(covered, kLeastCovered);
+  EXPECT_GE(covered, kMinCovered);
   EXPECT_GE(alone, 900u) << "Student's t of a skewed figure";
   EXPECT_LT(narrower, 0.5);
 }
 
 /// Counts the scenarios that call three equal points different, if they check after as many runs
 /// as run_until_decided() does.
-std::uint32_t told_apart(std::uint32_t scenarios, double more) {
+std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   const Normals draw;
   const std::vector<std::uint32_t> looks = looks_until(32);
-  const double alarm = 0.05 / static_cast<double>(looks.size());
+  const double alpha = 0.05 / static_cast<double>(looks.size());
   std::uint32_t apart = 0;
   for (std::uint32_t e = 0; e < scenarios; ++e) {
     for (const std::uint32_t runs : looks) {
       const std::vector<Series> points{runs_of(draw, e, 1, runs, 1), runs_of(draw, e, 2, runs, 1),
                                        runs_of(draw, e, 3, runs, 1 + more)};
-      const std::vector<std::string> letters = letters_of(points, alarm);
+      const std::vector<std::string> letters = letters_of(points, alpha);
       const bool differs = letters[0] != letters[2] || letters[1] != letters[2];
       apart += differs ? 1 : 0;
-      if (differs || all_decided(points, alarm, 0.05)) break;
+      if (differs || all_decided(points, alpha, 0.05)) break;
     }
   }
   return apart;
 }
 
-TEST(Evidence, EqualPointsAreSeldomToldApartHoweverOftenOneLooks) {
+TEST(Evidence, EqualPointsAreRarelyToldApartDespiteInterimLooks) {
   EXPECT_EQ(looks_until(32), (std::vector<std::uint32_t>{4, 8, 16, 32}));
   EXPECT_EQ(looks_until(5), std::vector<std::uint32_t>{5});
-  EXPECT_LE(told_apart(kScenarios, 0), kMostFalse);
+  EXPECT_LE(count_significant(kScenarios, 0), kMaxFalsePositives);
 }
 
-TEST(Evidence, ADifferenceOfATenthIsFound) { EXPECT_GE(told_apart(100, 0.1), 73u); }
+TEST(Evidence, DetectsTenPercentDifference) { EXPECT_GE(count_significant(100, 0.1), 73u); }
 
-TEST(Evidence, LettersAreSharedByThoseThatCanNotBeToldApart) {
+TEST(Evidence, PointsThatCannotBeToldApartShareALetter) {
   const auto around = [](double mean) {
     return Series{.values = {mean - 0.1, mean + 0.11, mean - 0.12, mean + 0.1}};
   };

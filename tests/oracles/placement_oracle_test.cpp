@@ -59,7 +59,7 @@ double squared_cv(const std::map<NodeId, double>& share, std::size_t nodes) {
 
 // A node's share with v virtual nodes is Beta(v, (n-1)v): CV^2 = (n-1)/(nv+1). Lamping and Veach's
 // table has the same figures for n = 1000.
-TEST(RingOracle, SharesVaryAsBetaVariablesDo) {
+TEST(RingOracle, ShareVarianceMatchesBetaDistribution) {
   struct Row {
     std::uint32_t nodes;
     std::uint32_t virtual_nodes;
@@ -82,7 +82,7 @@ TEST(RingOracle, SharesVaryAsBetaVariablesDo) {
 
 // An ideal hash and keys of popularity p: CV^2 = (n-1)*S2 + (1-S2)*C with S2 = sum of p^2 and C the
 // squared CV of the shares: 0 where they are even, (n-1)/(nv+1) on a ring.
-TEST(SkewLaw, HoldsForEveryStrategyThatHashes) {
+TEST(SkewLaw, HoldsForEveryHashStrategy) {
   constexpr std::uint32_t kNodes = 20;
   constexpr std::uint32_t kVirtualNodes = 16;
   constexpr std::size_t kRanks = 2000;
@@ -112,9 +112,9 @@ TEST(SkewLaw, HoldsForEveryStrategyThatHashes) {
       }
       measured.add(squared_cv(load, kNodes));
       // The floor that no placement beats: the hottest key lies somewhere.
-      double most = 0;
-      for (const auto& [node, x] : load) most = std::max(most, x);
-      ASSERT_GE(most, popularity[0]);
+      double max_load = 0;
+      for (const auto& [node, x] : load) max_load = std::max(max_load, x);
+      ASSERT_GE(max_load, popularity[0]);
     }
     const double c = is_ring ? (kNodes - 1.0) / (kNodes * kVirtualNodes + 1.0) : 0.0;
     EXPECT_NEAR(measured.mean(), (kNodes - 1) * s2 + (1 - s2) * c,
@@ -130,9 +130,8 @@ Movement moved(const PlacementFactory& factory, const PlacementInput& before,
 }
 
 // kKeys independent keys, each of which moves one of its copies with probability p.
-void expect_binomial(double fraction, double p, double copies = 1) {
-  EXPECT_NEAR(fraction, p / copies,
-              kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(kKeys)) / copies);
+void expect_binomial(double fraction, double p, double rf = 1) {
+  EXPECT_NEAR(fraction, p / rf, kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(kKeys)) / rf);
 }
 
 // From a to b nodes a key stays with probability min(a,b)/lcm(a,b).
@@ -148,7 +147,7 @@ TEST(ModuloOracle, MovesNearlyEverything) {
 
 // Lamping and Veach: n to n+1 moves 1/(n+1). When the member at place k of n leaves, those behind
 // it move up by one bucket, and of the last bucket's keys 1/(n-1) stay by chance.
-TEST(JumpOracle, MovesTheLeastOnJoinAndShiftsBucketsOnLeave) {
+TEST(JumpOracle, MovesMinimumOnJoinAndShiftsBucketsOnLeave) {
   const auto jump = strategy("jump");
   const auto ten = cluster_of(10);
   const Movement join = moved(*jump, ten, cluster_of(11));
@@ -165,7 +164,7 @@ TEST(JumpOracle, MovesTheLeastOnJoinAndShiftsBucketsOnLeave) {
 // Two copies: the new node gets one with probability 2/(n+1). Both the first copy's jump and all
 // those up to the second's may go to it, p = 1/(n+1) each; then another old node steps in:
 // p^2 (1-1/n) / (1-p/n) * (n-2)/n.
-TEST(JumpOracle, MovesFurtherCopiesRarelyBetweenOldNodes) {
+TEST(JumpOracle, RarelyMovesSecondReplicasBetweenExistingNodes) {
   const double n = 10;
   const double p = 1 / (n + 1);
   const Movement m = moved(*strategy("jump"), cluster_of(10, 2), cluster_of(11, 2));
@@ -189,12 +188,12 @@ TEST(JumpOracle, SharesAreEven) {
 }
 
 // With R copies the new node gets one of R/(n+1) of the keys; a leaver had one of R/n.
-TEST(RendezvousOracle, MovesTheLeast) {
+TEST(RendezvousOracle, MovesMinimumFractionOfKeys) {
   const auto rendezvous = strategy("rendezvous");
-  for (const std::size_t copies : {1u, 3u}) {
-    const double r = static_cast<double>(copies);
-    const auto ten = cluster_of(10, copies);
-    const Movement join = moved(*rendezvous, ten, cluster_of(11, copies));
+  for (const std::size_t rf : {1u, 3u}) {
+    const double r = static_cast<double>(rf);
+    const auto ten = cluster_of(10, rf);
+    const Movement join = moved(*rendezvous, ten, cluster_of(11, rf));
     expect_binomial(join.keys_moved_fraction, r / 11, r);
     EXPECT_EQ(join.moved_between_survivors, 0.0);
     const Movement leave = moved(*rendezvous, ten, without(ten, 4));
@@ -227,7 +226,7 @@ TEST(RendezvousOracle, FollowsWeightsExactly) {
 }
 
 // Join: the new node's share is Beta(v, nv). Leave: the leaver's was Beta(v, (n-1)v).
-TEST(RingOracle, MovesTheLeastOnAverage) {
+TEST(RingOracle, MovesMinimumFractionOnAverage) {
   constexpr double kVirtualNodes = 16;
   constexpr std::uint64_t kSeeds = 400;
   const auto ring = strategy("ring", "virtual_nodes", 16);
@@ -279,7 +278,7 @@ TEST(RingOracle, FollowsWeights) {
 }
 
 // Equal ranges, P of them: the new node takes floor(P/(n+1)), a leaver had floor or ceil of P/n.
-TEST(RangeOracle, MovesTheLeastToWithinOneRange) {
+TEST(RangeOracle, MovesMinimumFractionWithinOneRange) {
   constexpr double kRanges = 4096;
   const auto range = strategy("range");
   const auto exactly = [&](const PlacementInput& from, const PlacementInput& to) {
@@ -309,19 +308,19 @@ TEST(RangeOracle, FollowsWeightsToWithinOneRange) {
 }
 
 // No placement moves less than the least; those that promise it move no more, chance aside.
-TEST(EveryPlacement, MovesAtLeastTheLeast) {
+TEST(EveryPlacement, MovesNoLessThanLowerBound) {
   const auto from = cluster_of(10);
   for (const auto& to : {cluster_of(11), cluster_of(15), without(from, 3)}) {
-    const double least = least_fraction(from.membership, to.membership, 1);
+    const double lower_bound = least_fraction(from.membership, to.membership, 1);
     for (const PlacementStrategy* s : built_in_placements()) {
       // Some nodes have next to nothing there: multi_probe_test.cpp has the exact shares.
       if (s->name == "multi_probe") continue;
       const double fraction = moved(*s->make(), from, to).keys_moved_fraction;
       // A ring's and a range's shares are what they are; of keys a sample is counted.
       const bool is_ring = s->name == "ring" || s->name == "ketama";
-      const double chance =
-          is_ring ? std::sqrt(least / (11 * 128)) : std::sqrt(least / static_cast<double>(kKeys));
-      EXPECT_GT(fraction, least - kSigmas * chance - 1.0 / 4096) << s->name;
+      const double standard_error = is_ring ? std::sqrt(lower_bound / (11 * 128))
+                                            : std::sqrt(lower_bound / static_cast<double>(kKeys));
+      EXPECT_GT(fraction, lower_bound - kSigmas * standard_error - 1.0 / 4096) << s->name;
     }
   }
 }

@@ -17,7 +17,7 @@
 namespace shardsim {
 namespace {
 
-TEST(Queue, MeanWaitOfMM1AndMMcIsErlangs) {
+TEST(Queue, MeanWaitOfMMcMatchesErlangC) {
   for (const auto& [servers, load] : {std::pair{1u, 0.5}, {1u, 0.8}, {4u, 0.8}, {8u, 0.8}}) {
     Station station{servers};
     const double mean_service = 1e-3;
@@ -30,7 +30,7 @@ TEST(Queue, MeanWaitOfMM1AndMMcIsErlangs) {
   }
 }
 
-TEST(Queue, MeanWaitOfMG1IsPollaczeksAndKhinchins) {
+TEST(Queue, MeanWaitOfMG1MatchesPollaczekKhinchine) {
   for (const Distribution& service : {Distribution::constant(1e6), Distribution::uniform(0, 2e6),
                                       Distribution::lognormal(1e6, 1.5)}) {
     Station station{1};
@@ -45,7 +45,7 @@ TEST(Queue, MeanWaitOfMG1IsPollaczeksAndKhinchins) {
 
 // Avi-Itzhak and Naor, "Some Queuing Problems with the Service Station Subject to Breakdown",
 // Operations Research 11, 1963, model A: the server breaks down whether it works or not.
-TEST(Queue, MeanSojournWithPausesIsThatOfMG1WithBreakdowns) {
+TEST(Queue, MeanSojournWithPausesMatchesMG1WithBreakdowns) {
   const Distribution service = Distribution::gamma(1e6, 0.5);
   for (const Distribution& length :
        {Distribution::constant(0.2e6), Distribution::lognormal(10e6, 1)}) {
@@ -70,7 +70,7 @@ TEST(Queue, MeanSojournWithPausesIsThatOfMG1WithBreakdowns) {
 
 // Welch, "On a Generalized M/G/1 Queuing Process in Which the First Customer of Each Busy Period
 // Receives Exceptional Service", Operations Research 12, 1964.
-TEST(Queue, MeanSojournWithWakingIsThatOfMG1WithSetupTimes) {
+TEST(Queue, MeanSojournWithWakeUpMatchesMG1WithSetupTimes) {
   for (const double load : {0.2, 0.7}) {
     const double wake = 0.5e-3;
     const double rate = load / 1e-3;
@@ -106,13 +106,13 @@ TEST(Queue, SojournOfMM1IsExponential) {
         std::max({distance, p - static_cast<double>(i) / n, static_cast<double>(i + 1) / n - p});
   }
   // Massart's bound: P(sup > d) <= 2 exp(-2 n d^2).
-  EXPECT_LT(distance, std::sqrt(std::log(2 / kFalseAlarm) / (2 * n)));
+  EXPECT_LT(distance, std::sqrt(std::log(2 / kOracleSignificance) / (2 * n)));
 }
 
 struct Tandem {
   std::vector<double> times;
 };
-Process through(Cluster& cluster, Tandem& out, RandomBits network, RandomBits service) {
+Process traverse_tandem(Cluster& cluster, Tandem& out, RandomBits network, RandomBits service) {
   const Time began = cluster.simulation().now();
   const Durations demand{Distribution::exponential(1e6)};
   const bool arrived =
@@ -134,10 +134,10 @@ Process tandem_source(Cluster& cluster, Tandem& out, std::uint64_t n) {
   const Durations gaps{Distribution::exponential(2e6)};
   for (std::uint64_t i = 0; i < n; ++i) {
     co_await s.delay(gaps.draw(arrivals.bits({i}).a));
-    through(cluster, out, network.bits({i}), service.bits({i}));
+    traverse_tandem(cluster, out, network.bits({i}), service.bits({i}));
   }
 }
-TEST(Queue, ATandemOfNetworkAndNodesAddsUpByBurkesTheorem) {
+TEST(Queue, TandemLatencyMatchesBurkesTheorem) {
   Simulation s;
   ClusterConfig c;
   c.nodes = 3;
@@ -166,15 +166,15 @@ Process upload(Cluster& cluster, Bytes size, std::vector<double>& waits) {
 Process clients_that_upload(Cluster& cluster, Distribution bytes, double load, std::uint64_t n,
                             std::vector<double>& waits) {
   const RandomStream arrivals{6, Purpose::arrival};
-  const RandomStream chance{6, Purpose::value_size};
+  const RandomStream random_stream{6, Purpose::value_size};
   const Durations gaps{Distribution::exponential(bytes.mean() / load)};
   const Sizes sizes{bytes};
   for (std::uint64_t i = 0; i < n; ++i) {
     co_await cluster.simulation().delay(gaps.draw(arrivals.bits({i}).a));
-    upload(cluster, sizes.draw(chance.bits({i}).a), waits);
+    upload(cluster, sizes.draw(random_stream.bits({i}).a), waits);
   }
 }
-TEST(Interface, WaitOfUploadsIsPollaczeksAndKhinchins) {
+TEST(Interface, UploadWaitMatchesPollaczekKhinchine) {
   for (const Distribution& bytes : {Distribution::constant(1e6), Distribution::uniform(0, 2e6)}) {
     Simulation s;
     ClusterConfig c;
@@ -199,14 +199,15 @@ Process replica(Simulation& s, Duration d, Join<int>::Branch branch) {
   co_await s.delay(d);
   branch.answer(0);
 }
-Process ask_in_turn(Simulation& s, Quorum& out, std::uint64_t times, std::size_t n, std::size_t k) {
-  const RandomStream chance{3, Purpose::service};
+Process run_quorum_reads(Simulation& s, Quorum& out, std::uint64_t times, std::size_t n,
+                         std::size_t k) {
+  const RandomStream random_stream{3, Purpose::service};
   const Durations service{Distribution::exponential(1e6)};
   for (std::uint64_t i = 0; i < times; ++i) {
     const Time began = s.now();
     Join<int> join{s, k};
     for (std::size_t r = 0; r < n; ++r) {
-      const RandomBits bits = chance.bits({i, 0, 0, static_cast<std::uint16_t>(r)});
+      const RandomBits bits = random_stream.bits({i, 0, 0, static_cast<std::uint16_t>(r)});
       replica(s, service.draw(bits.a), join.branch());
     }
     const Joined how = co_await join.first();
@@ -219,7 +220,7 @@ TEST(Join, LatencyOfKOfNExponentialReplicasIsADifferenceOfHarmonicNumbers) {
        {std::pair<std::size_t, std::size_t>{3, 1}, {3, 2}, {3, 3}, {5, 3}, {8, 8}}) {
     Simulation s;
     Quorum out;
-    ask_in_turn(s, out, 400'000, n, k);
+    run_quorum_reads(s, out, 400'000, n, k);
     s.run();
     double mean = 0;
     for (std::size_t j = 0; j < k; ++j) mean += 1e-3 / static_cast<double>(n - j);

@@ -145,7 +145,7 @@ double residual(double rate, const Stages& s, std::uint32_t servers) {
   return erlang_c(rate * s.mean(), servers) * s.mean() / servers;
 }
 
-TEST(Request, WaitsOnceInAQueueOfMG1OrMMc) {
+TEST(Request, QueueWaitMatchesMG1AndMMc) {
   struct Case {
     std::uint32_t servers;
     Stages service;
@@ -169,7 +169,7 @@ TEST(Request, WaitsOnceInAQueueOfMG1OrMMc) {
   }
 }
 
-TEST(Request, WaitsByItsPriorityAsCobhamSays) {
+TEST(Request, PriorityQueueWaitMatchesCobham) {
   struct Case {
     std::uint32_t servers;
     Stages service;
@@ -192,7 +192,7 @@ TEST(Request, WaitsByItsPriorityAsCobhamSays) {
   }
 }
 
-TEST(Request, IsRefusedAsErlangsLossFormulaSays) {
+TEST(Request, RejectionRateMatchesErlangB) {
   // Which holds for any service time: here a request coordinates and then reads or writes.
   const std::uint32_t servers = 4;
   const double load = 3;
@@ -222,7 +222,7 @@ TEST(Request, ReadModifyWriteTakesTwoIndependentServices) {
   }
 }
 
-TEST(Request, WaitsForTheSlowestOfItsQuorumAmongUnlikeReplicas) {
+TEST(Request, QuorumLatencyIsOrderStatisticOfHeterogeneousReplicas) {
   // Three replicas that never queue, of speeds 1, 2 and 4: the R-th answer of independent
   // exponential times. By inclusion and exclusion over who has not answered yet.
   const std::array<double, 3> rate{1 / kMean, 2 / kMean, 4 / kMean};

@@ -22,7 +22,7 @@ Duration gap_for(double load, std::uint32_t servers) {
   return Duration{static_cast<std::int64_t>(kService / (load * servers) * 1e9)};
 }
 
-TEST(Station, TailOfWaitsInMMcIsExponentialAfterErlangC) {
+TEST(Station, WaitTailOfMMcMatchesErlangC) {
   for (const std::uint32_t servers : {1u, 4u}) {
     const double load = 0.6;
     Station station{servers};
@@ -50,7 +50,7 @@ double wait_at_most(double t, double service, double rate) {
   return (1 - rate * service) * sum;
 }
 
-TEST(Station, TailOfWaitsInMD1IsErlangs) {
+TEST(Station, WaitTailOfMD1MatchesErlangFormula) {
   const double load = 0.6;
   Station station{1};
   source(station.simulation, station, gap_for(load, 1), Distribution::constant(1e6), 1'500'000);
@@ -62,7 +62,7 @@ TEST(Station, TailOfWaitsInMD1IsErlangs) {
   }
 }
 
-TEST(Station, AFullQueueRefusesAsMMcKBlocks) {
+TEST(Station, RejectionRateMatchesMMcKBlocking) {
   for (const auto& [servers, queue, load] :
        {std::tuple{1u, 5u, 0.9}, {2u, 3u, 0.8}, {4u, 0u, 1.0}}) {
     Station station{servers, queue};
@@ -83,9 +83,9 @@ TEST(Station, AFullQueueRefusesAsMMcKBlocks) {
 /// Lets a server work and fail in turn, each for an exponential time. Interrupted service continues
 /// after the repair.
 Process breakdowns(Simulation& s, Node& node, double up_ns, double down_ns, Time end) {
-  const RandomStream chance{13, Purpose::failure};
+  const RandomStream random_stream{13, Purpose::failure};
   for (std::uint64_t i = 0; s.now() < end; ++i) {
-    const RandomBits bits = chance.bits({i});
+    const RandomBits bits = random_stream.bits({i});
     co_await s.delay(Durations{Distribution::exponential(up_ns)}.draw(bits.a));
     node.pause();
     co_await s.delay(Durations{Distribution::exponential(down_ns)}.draw(bits.b));
@@ -93,7 +93,7 @@ Process breakdowns(Simulation& s, Node& node, double up_ns, double down_ns, Time
   }
 }
 
-TEST(Station, AServerThatBreaksDownKeepsCustomersAsLongAsItsMarkovChainSays) {
+TEST(Station, SojournWithBreakdownsMatchesMarkovChain) {
   // Rates a service time: arrivals, services, breakdowns, repairs.
   const double arrive = 0.5;
   const double serve = 1;
@@ -114,14 +114,14 @@ TEST(Station, AServerThatBreaksDownKeepsCustomersAsLongAsItsMarkovChainSays) {
 }
 
 /// Clients that wait for the answer to each request and then think for an exponential time.
-class Thinkers final : public Workload {
+class ClosedLoopWorkload final : public Workload {
  public:
-  Thinkers(std::uint32_t clients, double think_ns)
+  ClosedLoopWorkload(std::uint32_t clients, double think_ns)
       : clients_(clients), think_(Distribution::exponential(think_ns)) {}
   bool next(Request&) override { return false; }
   std::uint32_t closed_loop_clients() const override { return clients_; }
   Duration think_time(RequestId id) const override {
-    return think_.draw(chance_.bits({id.value}).a);
+    return think_.draw(random_.bits({id.value}).a);
   }
   void draw(Request&) override {}
   const Popularity& popularity() const override { return popularity_; }
@@ -135,7 +135,7 @@ class Thinkers final : public Workload {
  private:
   std::uint32_t clients_;
   Durations think_;
-  RandomStream chance_{17, Purpose::think_time};
+  RandomStream random_{17, Purpose::think_time};
   Popularity popularity_{};
 };
 
@@ -166,7 +166,7 @@ class FailingNode final : public System {
   double fails_;
 };
 
-struct Heard final : RequestLog {
+struct CompletionLog final : RequestLog {
   std::vector<double> latencies;
   std::vector<double> attempts;
   std::vector<double> failed;
@@ -178,14 +178,14 @@ struct Heard final : RequestLog {
   }
 };
 
-TEST(Station, ClientsThatWaitForTheirAnswerAreTheMachineRepairmansMachines) {
+TEST(Station, ClosedLoopLatencyMatchesMachineRepairmanModel) {
   for (const auto& [clients, servers] : {std::pair{12u, 1u}, {12u, 2u}}) {
     const double think = 8 * kService;
     Station station{servers};
     FailingNode system{station, 0};
-    Thinkers workload{clients, think * 1e9};
-    Heard heard;
-    Clients all{station.simulation, system, workload, {.timeout = 100s}, 1, heard};
+    ClosedLoopWorkload workload{clients, think * 1e9};
+    CompletionLog completions;
+    Clients all{station.simulation, system, workload, {.timeout = 100s}, 1, completions};
     all.start(kStart + 600s);
     station.simulation.run();
     // Birth and death on the number of clients that wait or are served.
@@ -197,7 +197,7 @@ TEST(Station, ClientsThatWaitForTheirAnswerAreTheMachineRepairmansMachines) {
       waiting += n * weight;
       sending += (clients - n) / think * weight;
     }
-    expect_mean(heard.latencies, waiting / sending, "machine repairman");
+    expect_mean(completions.latencies, waiting / sending, "machine repairman");
   }
 }
 
@@ -205,14 +205,14 @@ TEST(Station, RetriesMultiplyLoadAsAGeometricSeries) {
   const double fails = 0.3;
   Station station{8};
   FailingNode system{station, fails};
-  Thinkers workload{8, 1e6};
-  Heard heard;
+  ClosedLoopWorkload workload{8, 1e6};
+  CompletionLog completions;
   const ClientConfig config{.timeout = 100s, .retries = 2, .backoff = 1ms};
-  Clients all{station.simulation, system, workload, config, 1, heard};
+  Clients all{station.simulation, system, workload, config, 1, completions};
   all.start(kStart + 300s);
   station.simulation.run();
-  expect_mean(heard.attempts, 1 + fails + fails * fails, "attempts a request");
-  expect_mean(heard.failed, fails * fails * fails, "requests that fail");
+  expect_mean(completions.attempts, 1 + fails + fails * fails, "attempts a request");
+  expect_mean(completions.failed, fails * fails * fails, "requests that fail");
 }
 
 }  // namespace

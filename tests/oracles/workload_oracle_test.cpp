@@ -32,7 +32,8 @@ struct Cell {
   double probability{};
 };
 
-double fit(const std::vector<Cell>& cells, const std::vector<double>& drawn, double draws) {
+double chi_square_p_value(const std::vector<Cell>& cells, const std::vector<double>& drawn,
+                          double draws) {
   double chi = 0;
   for (std::size_t i = 0; i < cells.size(); ++i) {
     const double expected = cells[i].probability * draws;
@@ -50,7 +51,7 @@ long double slow_harmonic(std::uint64_t from, std::uint64_t to, double s) {
   return sum;
 }
 
-TEST(Harmonic, AgreesWithTheSum) {
+TEST(Harmonic, AgreesWithDirectSummation) {
   for (const double s : {0.0, 0.5, 0.99, 1.0, 1.2, 2.5, 10.0}) {
     for (const auto& [from, to] : std::vector<std::pair<std::uint64_t, std::uint64_t>>{
              {0, 1}, {0, 64}, {0, 65}, {0, 100'000}, {3, 4}, {60, 70}, {4096, 4160}, {99, 100}}) {
@@ -98,13 +99,13 @@ TEST(Zipf, RanksFollowTheExactProbabilities) {
         const auto cell = std::ranges::upper_bound(cells, rank, {}, &Cell::end);
         ++drawn[static_cast<std::size_t>(cell - cells.begin())];
       }
-      EXPECT_GE(fit(cells, drawn, kDraws), 1e-6) << "s=" << s << " n=" << n;
+      EXPECT_GE(chi_square_p_value(cells, drawn, kDraws), 1e-6) << "s=" << s << " n=" << n;
     }
   }
 }
 
 // p_1, the share of the 100 most popular keys and of the top 1%, from the closed form H(n, s).
-TEST(Zipf, SharesAreThoseOfTheClosedForm) {
+TEST(Zipf, TopKeySharesMatchClosedForm) {
   struct Row {
     double n, s, first, hundred, percent;
   };
@@ -134,7 +135,7 @@ TEST(Zipf, SharesAreThoseOfTheClosedForm) {
   }
 }
 
-TEST(Zipf, TakesTenBillionKeys) {
+TEST(Zipf, SupportsTenBillionKeys) {
   KeysConfig c;
   c.count = 10'000'000'000;
   const Popularity p = make_key_draw(c, 1)->popularity();
@@ -143,7 +144,7 @@ TEST(Zipf, TakesTenBillionKeys) {
   EXPECT_LT(p.groups.size(), 6000u);
 }
 
-TEST(Popularity, AddsUpAndFallsForEveryDistribution) {
+TEST(Popularity, SharesSumToOneAndDecreaseForEveryDistribution) {
   for (const KeyDistribution d :
        {KeyDistribution::zipf, KeyDistribution::ycsb_scrambled, KeyDistribution::uniform,
         KeyDistribution::hotspot, KeyDistribution::latest, KeyDistribution::lognormal}) {
@@ -170,7 +171,7 @@ TEST(Popularity, AddsUpAndFallsForEveryDistribution) {
   }
 }
 
-TEST(Ycsb, HashIsJavasFnv) {
+TEST(Ycsb, HashMatchesYcsbFnv) {
   // Utils.fnvhash64: FNV-1a over eight bytes, least first, then Math.abs. Worked out by hand from
   // the FNV offset basis and prime: for 0 it is |basis * prime^8 mod 2^64|, since xor with 0 does
   // nothing.
@@ -186,7 +187,7 @@ TEST(Ycsb, HashIsJavasFnv) {
   EXPECT_EQ(YcsbZipfian::fnv(1), absolute(one));
 }
 
-TEST(Ycsb, TheHottestItemsHaveTheSharesOfItsZetaConstant) {
+TEST(Ycsb, HottestItemSharesMatchZetaConstant) {
   const YcsbZipfian y{1'000'000};
   EXPECT_NEAR(y.below_item(1), 0.0378, 5e-5);
   EXPECT_NEAR(y.below_item(2), 0.057, 5e-4);
@@ -225,7 +226,7 @@ TEST(Ycsb, ItemsFollowGraysFormula) {
     const auto cell = std::ranges::upper_bound(cells, item, {}, &Cell::end);
     ++drawn[static_cast<std::size_t>(cell - cells.begin())];
   }
-  EXPECT_GE(fit(cells, drawn, kDraws), 1e-6);
+  EXPECT_GE(chi_square_p_value(cells, drawn, kDraws), 1e-6);
 }
 
 TEST(Ycsb, TheHottestKeysShareHardlyDependsOnTheKeyCount) {
@@ -248,7 +249,7 @@ TEST(Ycsb, TheHottestKeysShareHardlyDependsOnTheKeyCount) {
   }
 }
 
-TEST(Hotspot, HotKeysHaveTheirRequests) {
+TEST(Hotspot, HotKeysReceiveConfiguredShareOfRequests) {
   KeysConfig c;
   c.count = 1000;
   c.distribution = KeyDistribution::hotspot;
@@ -261,10 +262,10 @@ TEST(Hotspot, HotKeysHaveTheirRequests) {
   for (std::uint64_t i = 0; i < 1000; ++i) cells.push_back({i + 1, i < 10 ? 0.03 : 0.7 / 990});
   std::vector<double> drawn(1000);
   for (std::uint64_t i = 0; i < 200'000; ++i) ++drawn[keys->draw(RequestId{i}, 999).index];
-  EXPECT_GE(fit(cells, drawn, 200'000), 1e-6);
+  EXPECT_GE(chi_square_p_value(cells, drawn, 200'000), 1e-6);
 }
 
-TEST(Lognormal, SharesOfTheTopFollowThePhiForm) {
+TEST(Lognormal, TopKeySharesMatchNormalCdfFormula) {
   KeysConfig c;
   c.count = 1'000'000;
   c.distribution = KeyDistribution::lognormal;
@@ -290,7 +291,7 @@ TEST(Lognormal, SharesOfTheTopFollowThePhiForm) {
         std::ranges::upper_bound(cells, keys->draw(RequestId{i}, 0).index, {}, &Cell::end);
     ++drawn[static_cast<std::size_t>(cell - cells.begin())];
   }
-  EXPECT_GE(fit(cells, drawn, 200'000), 1e-6);
+  EXPECT_GE(chi_square_p_value(cells, drawn, 200'000), 1e-6);
 }
 
 std::vector<double> gaps_s(const ArrivalsConfig& c, std::size_t n, std::uint64_t seed = 5) {
@@ -306,7 +307,7 @@ std::vector<double> gaps_s(const ArrivalsConfig& c, std::size_t n, std::uint64_t
   return gaps;
 }
 
-TEST(Poisson, GapsHaveTheExponentialsMeanAndVariance) {
+TEST(Poisson, GapsHaveExponentialMeanAndVariance) {
   constexpr std::size_t kGaps = 200'000;
   for (const double rate : {100.0, 1e6, 5e8}) {
     ArrivalsConfig c;
@@ -337,7 +338,7 @@ TEST(Constant, GapsAreEqualAndNothingDrifts) {
   EXPECT_EQ(arrivals->next(RequestId{3'000'000}), kStart + 1'000'000s);
 }
 
-TEST(OnOff, BurstsAndLullsHaveTheirRatesAndTheMeanIsKept) {
+TEST(OnOff, PhaseRatesAndMeanRateMatchConfig) {
   ArrivalsConfig c;
   c.process = ArrivalProcess::on_off;
   c.rate = Rate{1000};
@@ -404,7 +405,7 @@ TEST(ScanLength, IsUniformFromOneToAHundredByDefault) {
     w->next(r);
     ++drawn[r.rows - 1];
   }
-  EXPECT_GE(fit(cells, drawn, 100'000), 1e-6);
+  EXPECT_GE(chi_square_p_value(cells, drawn, 100'000), 1e-6);
 }
 
 }  // namespace
