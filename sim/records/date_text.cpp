@@ -35,7 +35,7 @@ bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return lower(c) >= 'a' && lower(c) <= 'z'; }
 
 /// Whether a word is this name, which is in small letters.
-bool is_name(std::string_view word, std::string_view name) {
+bool matches_lowercase_name(std::string_view word, std::string_view name) {
   if (word.size() != name.size()) return false;
   for (std::size_t i = 0; i < word.size(); ++i) {
     if (lower(word[i]) != name[i]) return false;
@@ -46,10 +46,12 @@ bool is_name(std::string_view word, std::string_view name) {
 /// The place of the name for which a word stands, from 1: the word has its first letters, at least
 /// three. 0 if there is none.
 template <std::size_t N>
-unsigned place_in(const std::array<std::string_view, N>& names, std::string_view word) {
+unsigned index_of_abbreviation(const std::array<std::string_view, N>& names,
+                               std::string_view word) {
   if (word.size() < 3) return 0;
-  const auto found = std::ranges::find_if(
-      names, [&](std::string_view name) { return is_name(word, name.substr(0, word.size())); });
+  const auto found = std::ranges::find_if(names, [&](std::string_view name) {
+    return matches_lowercase_name(word, name.substr(0, word.size()));
+  });
   return found == names.end() ? 0 : static_cast<unsigned>(found - names.begin()) + 1;
 }
 
@@ -66,12 +68,12 @@ class DateReader {
       const bool known =
           is_digit(c)    ? take_number()
           : is_letter(c) ? take_word()
-          : (c == '+' || c == '-') && behind_time_
+          : (c == '+' || c == '-') && after_time_
               ? take_zone()
               : std::string_view{" ,-/.:_"}.find(c) != std::string_view::npos && at_++ > 0;
       if (!known) return {};
     }
-    return whole();
+    return assemble();
   }
 
  private:
@@ -87,9 +89,9 @@ class DateReader {
     return true;
   }
   /// The next digits, at most `most`.
-  Number digits(std::size_t most) {
+  Number digits(std::size_t max_digits) {
     Number n;
-    for (; n.digits < most && is_digit(front()); ++n.digits, ++at_) {
+    for (; n.digits < max_digits && is_digit(front()); ++n.digits, ++at_) {
       n.value = 10 * n.value + static_cast<unsigned>(front() - '0');
     }
     return n;
@@ -101,24 +103,24 @@ class DateReader {
     const char before = at_ > 0 ? text_[at_ - 1] : '\0';
     std::size_t size = 1;
     while (at_ + size < text_.size() && is_digit(text_[at_ + size])) ++size;
-    const char behind = at_ + size < text_.size() ? text_[at_ + size] : '\0';
+    const char after = at_ + size < text_.size() ? text_[at_ + size] : '\0';
     if (count_ == 0 && month_ == 0 && (size == 8 || size == 12 || size == 14)) {
       numbers_ = {digits(4), digits(2), digits(2)};
       count_ = 3;
       return size == 8 || take_time(size - 8);
     }
     const bool within_date = !has_date() && count_ > 0 && before == ':';  // 2024:03:01
-    if (!has_time_ && !within_date && (has_date() || (size <= 2 && behind == ':'))) {
+    if (!has_time_ && !within_date && (has_date() || (size <= 2 && after == ':'))) {
       return take_time(size);
     }
     if (has_date() || size > 4) return false;
-    if (month_ == 0 && count_ > 0 && before != (count_ == 1 ? behind_first_ : between_)) {
+    if (month_ == 0 && count_ > 0 && before != (count_ == 1 ? first_separator_ : separator_)) {
       return false;
     }
-    if (count_ == 0) behind_first_ = behind;
-    if (count_ == 1) between_ = before;
+    if (count_ == 0) first_separator_ = after;
+    if (count_ == 1) separator_ = before;
     numbers_[count_++] = digits(size);
-    behind_time_ = false;
+    after_time_ = false;
     return true;
   }
 
@@ -143,31 +145,31 @@ class DateReader {
     if ((front() == '.' || front() == ',') && at_ + 1 < text_.size() && is_digit(text_[at_ + 1])) {
       ++at_;
       for (std::int64_t unit = kSecond / 10; is_digit(front()); unit /= 10, ++at_) {
-        decimals_ += (front() - '0') * unit;
+        fraction_ns_ += (front() - '0') * unit;
       }
     }
-    return has_time_ = behind_time_ = !is_digit(front());
+    return has_time_ = after_time_ = !is_digit(front());
   }
 
   bool take_word() {
     const std::size_t begin = at_;
     while (is_letter(front())) ++at_;
     const std::string_view word = text_.substr(begin, at_ - begin);
-    if (is_name(word, "t")) return has_date() && !has_time_;
-    if (has_time_ && (is_name(word, "am") || is_name(word, "pm"))) {
+    if (matches_lowercase_name(word, "t")) return has_date() && !has_time_;
+    if (has_time_ && (matches_lowercase_name(word, "am") || matches_lowercase_name(word, "pm"))) {
       if (hour_ < 1 || hour_ > 12) return false;
-      hour_ = hour_ % 12 + (is_name(word, "pm") ? 12 : 0);
+      hour_ = hour_ % 12 + (matches_lowercase_name(word, "pm") ? 12 : 0);
       return true;
     }
-    const auto zone =
-        std::ranges::find_if(kZones, [&](const auto& z) { return is_name(word, z.first); });
+    const auto zone = std::ranges::find_if(
+        kZones, [&](const auto& z) { return matches_lowercase_name(word, z.first); });
     if (zone != kZones.end()) {
-      if (!has_offset_) ahead_ = zone->second * std::int64_t{3600};
+      if (!has_offset_) utc_offset_s_ = zone->second * std::int64_t{3600};
       return has_time_;
     }
-    if (place_in(kDays, word) > 0 || is_name(word, "at")) return true;
+    if (index_of_abbreviation(kDays, word) > 0 || matches_lowercase_name(word, "at")) return true;
     if (month_ > 0 || count_ > 1) return false;
-    month_ = place_in(kMonths, word);
+    month_ = index_of_abbreviation(kMonths, word);
     return month_ > 0;
   }
 
@@ -184,13 +186,13 @@ class DateReader {
     } else if (take(':')) {
       minutes = digits(2).value;
     }
-    ahead_ = (hours.value * std::int64_t{60} + minutes) * (west ? -60 : 60);
+    utc_offset_s_ = (hours.value * std::int64_t{60} + minutes) * (west ? -60 : 60);
     has_offset_ = true;
-    behind_time_ = false;
+    after_time_ = false;
     return hours.value <= 14 && minutes <= 59;
   }
 
-  std::optional<DateText> whole() const {
+  std::optional<DateText> assemble() const {
     if (!has_date()) return {};
     DateText date;
     Number year = numbers_[0];
@@ -205,8 +207,8 @@ class DateReader {
     } else {
       // Where points stand between, the day comes first. 24-03-01 may begin with the year.
       year = numbers_[2];
-      if (between_ == ' ' || (between_ == '-' && year.digits == 2)) return {};
-      date.open = between_ != '.';
+      if (separator_ == ' ' || (separator_ == '-' && year.digits == 2)) return {};
+      date.open = separator_ != '.';
       date.first = numbers_[date.open ? 0 : 1].value;
       date.second = numbers_[date.open ? 1 : 0].value;
     }
@@ -216,7 +218,8 @@ class DateReader {
     const bool end_of_day = hour_ == 24 && minute_ == 0 && second_ == 0;
     if ((hour_ > 23 && !end_of_day) || minute_ > 59 || second_ > 60) return {};
     date.of_day_ns =
-        ((hour_ * std::int64_t{60} + minute_) * 60 + second_ - ahead_) * kSecond + decimals_;
+        ((hour_ * std::int64_t{60} + minute_) * 60 + second_ - utc_offset_s_) * kSecond +
+        fraction_ns_;
     return date;
   }
 
@@ -225,16 +228,16 @@ class DateReader {
   std::array<Number, 3> numbers_{};  ///< of the date, in their order
   std::size_t count_{};
   unsigned month_{};  ///< where it has a name; otherwise 0
-  char behind_first_{};
-  char between_{};  ///< what stands between the numbers of the date
+  char first_separator_{};
+  char separator_{};  ///< what stands between the numbers of the date
   unsigned hour_{};
   unsigned minute_{};
   unsigned second_{};
-  std::int64_t decimals_{};  ///< of the second, in ns, rounded down
-  std::int64_t ahead_{};     ///< how many seconds the zone is ahead of UTC
+  std::int64_t fraction_ns_{};   ///< of the second, in ns, rounded down
+  std::int64_t utc_offset_s_{};  ///< how many seconds the zone is ahead of UTC
   bool has_time_{};
   bool has_offset_{};
-  bool behind_time_{};  ///< whether a sign begins the zone
+  bool after_time_{};  ///< whether a sign begins the zone
 };
 
 }  // namespace

@@ -30,9 +30,9 @@ LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key) {
   for (std::size_t i = 0; i < kDigits; ++i) {
     if (count == 0 || counts[i][digit(0, i)] == count) continue;  // all have the same digit
     std::uint32_t before = 0;
-    for (std::uint32_t& place : counts[i]) {
-      const std::uint32_t here = place;
-      place = before;
+    for (std::uint32_t& offset : counts[i]) {
+      const std::uint32_t here = offset;
+      offset = before;
       before += here;
     }
     for (const std::uint32_t n : order) sorted[counts[i][digit(n, i)]++] = n;

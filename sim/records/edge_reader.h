@@ -23,7 +23,7 @@ class EdgeReader {
   EdgeReader(const std::string& path, const std::string& name, bool followed_first = false);
 
   /// Whether a table has a header that names two users, and, if `follows`, who follows whom.
-  static bool has_users(const TableLook& look, bool follows);
+  static bool has_users(const TablePreview& preview, bool follows);
 
   /// Reads the next follower, and whom he follows. They are valid until the next call. Edges from a
   /// user to himself are left out and counted. Throws UsageError for a line that is no edge.
@@ -37,15 +37,15 @@ class EdgeReader {
 
  private:
   void find_columns(bool followed_first);
-  [[noreturn]] void refuse() const;
+  [[noreturn]] void throw_bad_edge() const;
 
   LineReader lines_;
-  TableLook look_;
+  TablePreview preview_;
   RecordReader rows_;
   std::size_t follower_{0};
   std::size_t followed_{1};
   std::uint64_t first_line_{1};  ///< the line that has the first edge
-  std::uint64_t to_themselves_{};
+  std::uint64_t self_loops_{};
 };
 
 }  // namespace shardsim

@@ -19,7 +19,7 @@ std::string counted(std::uint64_t number, const std::string& thing);
 
 /// Joins the parts of such a line, of which some may be empty, by commas.
 template <class... Parts>
-std::string line_of(const std::string& file, const Parts&... parts) {
+std::string file_read_summary(const std::string& file, const Parts&... parts) {
   std::string line = file + ": ";
   const std::size_t begin = line.size();
   const auto add = [&](const std::string& part) {
@@ -27,6 +27,12 @@ std::string line_of(const std::string& file, const Parts&... parts) {
   };
   (add(parts), ...);
   return line;
+}
+
+// Compatibility aliases.
+template <class... Parts>
+std::string line_of(const std::string& file, const Parts&... parts) {
+  return file_read_summary(file, parts...);
 }
 
 }  // namespace shardsim

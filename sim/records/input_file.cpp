@@ -26,29 +26,30 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kBytesAtOnce = std::size_t{64} * 1024;
-constexpr std::size_t kBlockOfPipe = std::size_t{1} << 20;
+constexpr std::size_t kFileHashBlockBytes = std::size_t{64} * 1024;
+constexpr std::size_t kPipeBlockBytes = std::size_t{1} << 20;
 /// What comes through a pipe is kept, so a pipe without an end would fill the disk.
-constexpr std::size_t kMostOfPipe = std::size_t{16} << 30;
+constexpr std::size_t kMaxPipeBytes = std::size_t{16} << 30;
 /// A pipe that has sent so much without a line break sends no text.
-constexpr std::size_t kEndlessLine = std::size_t{32} << 20;
+constexpr std::size_t kMaxPipeBytesWithoutNewline = std::size_t{32} << 20;
 
-struct Foreign {
-  std::string_view begins;
+struct UnsupportedFormat {
+  std::string_view magic;
   const char* what;
 };
 /// Files that people take for text, or have unpacked with another program until now.
-constexpr std::array kForeign{
-    Foreign{{"PK\x03\x04", 4},
-            "a spreadsheet or a ZIP archive; save the sheet as CSV, or unpack it"},
-    Foreign{{"\xd0\xcf\x11\xe0", 4}, "a spreadsheet (xls); save it as CSV"},
-    Foreign{{"\xfd"
-             "7zXZ",
-             5},
-            "compressed by xz; unpack it, or compress it by gzip or zstd"},
-    Foreign{{"BZh91AY&SY", 10}, "compressed by bzip2; unpack it, or compress it by gzip or zstd"},
-    Foreign{{"PAR1\x15", 5}, "a Parquet file; write it as CSV"},
-    Foreign{{"SQLite format 3", 15}, "an SQLite database; write the table as CSV"},
+constexpr std::array kUnsupportedFormats{
+    UnsupportedFormat{{"PK\x03\x04", 4},
+                      "a spreadsheet or a ZIP archive; save the sheet as CSV, or unpack it"},
+    UnsupportedFormat{{"\xd0\xcf\x11\xe0", 4}, "a spreadsheet (xls); save it as CSV"},
+    UnsupportedFormat{{"\xfd"
+                       "7zXZ",
+                       5},
+                      "compressed by xz; unpack it, or compress it by gzip or zstd"},
+    UnsupportedFormat{{"BZh91AY&SY", 10},
+                      "compressed by bzip2; unpack it, or compress it by gzip or zstd"},
+    UnsupportedFormat{{"PAR1\x15", 5}, "a Parquet file; write it as CSV"},
+    UnsupportedFormat{{"SQLite format 3", 15}, "an SQLite database; write the table as CSV"},
 };
 
 RunError unreadable(const std::string& name, int error) {
@@ -66,49 +67,50 @@ std::size_t read_some(const Descriptor& file, std::vector<char>& block, const st
 
 /// Copies what comes through a pipe to a temporary file. The rest of an endless line is left out,
 /// since whoever reads the lines refuses it.
-std::shared_ptr<const Descriptor> kept(const Descriptor& pipe, const std::string& name) {
-  auto copy = nameless_file();
-  std::vector<char> block(kBlockOfPipe);
+std::shared_ptr<const Descriptor> spool_pipe(const Descriptor& pipe, const std::string& name) {
+  auto copy = anonymous_temp_file();
+  std::vector<char> block(kPipeBlockBytes);
   std::size_t all = 0;
   bool lines = false;
   // Other programs need the folder, too.
   const std::filesystem::path folder = std::filesystem::temp_directory_path();
-  const std::size_t most = std::min(kMostOfPipe, std::filesystem::space(folder).available / 2);
+  const std::size_t max_bytes =
+      std::min(kMaxPipeBytes, std::filesystem::space(folder).available / 2);
   while (const std::size_t n = read_some(pipe, block, name)) {
     const std::string_view text{block.data(), n};
     write_all(copy->get(), text, folder);
     lines = lines || text.find_first_of("\r\n") != text.npos;
     all += text.size();
-    if (!lines && all > kEndlessLine) break;
-    if (all > most) {
+    if (!lines && all > kMaxPipeBytesWithoutNewline) break;
+    if (all > max_bytes) {
       throw RunError(
           fmt::format("{}: more than {} came through the pipe, and {} has no room for more; write "
                       "it to a file",
-                      name, readable_bytes(static_cast<double>(most)), folder.string()));
+                      name, readable_bytes(static_cast<double>(max_bytes)), folder.string()));
     }
   }
   return copy;
 }
 
 /// What was read from pipes before, in this process.
-struct KeptPipes {
-  std::mutex one_at_a_time{};
+struct SpooledPipes {
+  std::mutex mutex{};
   std::map<std::pair<dev_t, ino_t>, std::shared_ptr<const Descriptor>> copies{};
 };
-KeptPipes& kept_pipes() {
-  static KeptPipes pipes;
+SpooledPipes& spooled_pipes() {
+  static SpooledPipes pipes;
   return pipes;
 }
 
 /// What comes through a pipe, which `open` opens. That happens once: a second time, a named pipe
 /// would wait for another writer.
 template <class Open>
-std::shared_ptr<const Descriptor> kept_once(const struct stat& status, const std::string& name,
-                                            const Open& open) {
-  KeptPipes& pipes = kept_pipes();
-  const std::lock_guard lock{pipes.one_at_a_time};
+std::shared_ptr<const Descriptor> spool_pipe_once(const struct stat& status,
+                                                  const std::string& name, const Open& open) {
+  SpooledPipes& pipes = spooled_pipes();
+  const std::lock_guard lock{pipes.mutex};
   std::shared_ptr<const Descriptor>& copy = pipes.copies[{status.st_dev, status.st_ino}];
-  if (!copy) copy = kept(*open(), name);
+  if (!copy) copy = spool_pipe(*open(), name);
   return copy;
 }
 
@@ -154,7 +156,7 @@ std::string magic_bytes(ByteSource& source) {
   return head;
 }
 
-std::unique_ptr<FileSource> opened(const std::string& path, const std::string& name) {
+std::unique_ptr<FileSource> open_file_source(const std::string& path, const std::string& name) {
   const bool standard_input = path == "-" || path == "/dev/stdin";
   const auto open = [&] {
     return std::make_shared<const Descriptor>(standard_input
@@ -163,7 +165,7 @@ std::unique_ptr<FileSource> opened(const std::string& path, const std::string& n
   };
   struct stat status {};
   if (!standard_input && ::stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode)) {
-    return std::make_unique<FileSource>(kept_once(status, name, open), 0, name);
+    return std::make_unique<FileSource>(spool_pipe_once(status, name, open), 0, name);
   }
   std::shared_ptr<const Descriptor> file = open();
   if (file->get() < 0 || ::fstat(file->get(), &status) != 0) {
@@ -179,7 +181,8 @@ std::unique_ptr<FileSource> opened(const std::string& path, const std::string& n
   }
   if (S_ISDIR(status.st_mode)) throw RunError(fmt::format("{}: is a folder, not a file", name));
   if (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode) || ::isatty(file->get()) == 1) {
-    return std::make_unique<FileSource>(kept_once(status, name, [&] { return file; }), 0, name);
+    return std::make_unique<FileSource>(spool_pipe_once(status, name, [&] { return file; }), 0,
+                                        name);
   }
   throw RunError(fmt::format("{}: is a device, not a file: it may have no end", name));
 }
@@ -190,7 +193,7 @@ Descriptor::~Descriptor() {
   if (file_ >= 0) ::close(file_);
 }
 
-std::shared_ptr<const Descriptor> nameless_file() {
+std::shared_ptr<const Descriptor> anonymous_temp_file() {
   std::error_code unknown;
   const std::filesystem::path folder = std::filesystem::temp_directory_path(unknown);
   std::string name = (folder / "shardsim-XXXXXX").string();
@@ -206,7 +209,7 @@ std::shared_ptr<const Descriptor> nameless_file() {
 }
 
 InputFile::InputFile(const std::string& path, std::string name) : name_(std::move(name)) {
-  std::unique_ptr<FileSource> file = opened(path, name_);
+  std::unique_ptr<FileSource> file = open_file_source(path, name_);
   size_ = file->size();
   source_ = std::move(file);
   std::string head = magic_bytes(*source_);
@@ -217,8 +220,8 @@ InputFile::InputFile(const std::string& path, std::string name) : name_(std::mov
     compressed_ = true;
     head = magic_bytes(*source_);
   }
-  for (const Foreign& f : kForeign) {
-    if (head.starts_with(f.begins)) throw RunError(fmt::format("{}: is {}", name_, f.what));
+  for (const UnsupportedFormat& f : kUnsupportedFormats) {
+    if (head.starts_with(f.magic)) throw RunError(fmt::format("{}: is {}", name_, f.what));
   }
 }
 
@@ -236,8 +239,8 @@ std::string hash_of_file(const std::string& path, const std::string& name) {
                                                                                 &XXH64_freeState};
   XXH64_reset(state.get(), 0);
   try {
-    const std::unique_ptr<FileSource> file = opened(path, name);
-    std::vector<char> block(kBytesAtOnce);
+    const std::unique_ptr<FileSource> file = open_file_source(path, name);
+    std::vector<char> block(kFileHashBlockBytes);
     while (const std::size_t n = file->read(block.data(), block.size())) {
       XXH64_update(state.get(), block.data(), n);
     }

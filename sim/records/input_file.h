@@ -23,7 +23,7 @@ class Descriptor {
 
 /// A new file without a name in the folder for temporary files. It is gone when its descriptor is
 /// closed, even if the process is killed. Throws RunError where there can be none.
-std::shared_ptr<const Descriptor> nameless_file();
+std::shared_ptr<const Descriptor> anonymous_temp_file();
 
 /// A stream of bytes that can be read again from its start.
 class ByteSource {
@@ -62,8 +62,6 @@ class InputFile {
   std::unique_ptr<ByteSource> source_;
 };
 
-using ByteReader = InputFile;  ///< compatibility alias
-
 /// Where a file is that a config names: relative paths start from the config's folder.
 std::string path_from(const std::string& folder, const std::string& file);
 
@@ -73,5 +71,9 @@ bool is_missing(const std::string& path);
 /// The XXH64 hash of a file's bytes as they are on disk, in 16 hexadecimal digits. Throws
 /// UsageError where the file can't be read; the message calls the file `name`.
 std::string hash_of_file(const std::string& path, const std::string& name);
+
+// Compatibility aliases.
+inline constexpr auto& nameless_file = anonymous_temp_file;
+using ByteReader = InputFile;
 
 }  // namespace shardsim

@@ -22,7 +22,7 @@ std::string_view without_quotes(std::string_view text) {
   return quoted ? text.substr(1, text.size() - 2) : text;
 }
 
-std::optional<double> weight_in(std::string_view text) {
+std::optional<double> parse_key_weight(std::string_view text) {
   text = without_quotes(trimmed_field(text));
   double number = 0;
   const char* const end = text.data() + text.size();
@@ -32,67 +32,68 @@ std::optional<double> weight_in(std::string_view text) {
 }
 
 /// The line without a number such as `12) ` in front; empty if there is none.
-std::string_view behind_number(std::string_view line) {
+std::string_view after_redis_cli_number(std::string_view line) {
   const std::size_t digits = std::min(line.find_first_not_of("0123456789"), line.size());
   return digits > 0 && line.substr(digits).starts_with(") ") ? line.substr(digits + 2) : "";
 }
 
 /// Whether the only column has a name above its keys, such as user_id.
-bool has_heading(const TableLook& look) {
+bool has_heading(const TablePreview& preview) {
   const auto is_word = [](std::string_view text) {
     return std::ranges::none_of(text, [](char c) { return c != '_' && c != ' ' && c < 'A'; });
   };
-  const ColumnLook& keys = look.columns[0];
-  return look.header || (look.names && keys.has_word("key id") && is_word(keys.name) &&
-                         look.rows > 1 && std::ranges::none_of(keys.values, is_word));
+  const ColumnPreview& keys = preview.columns[0];
+  return preview.header || (preview.names && keys.has_word("key id") && is_word(keys.name) &&
+                            preview.rows > 1 && std::ranges::none_of(keys.values, is_word));
 }
 
 }  // namespace
 
 KeyReader::KeyReader(const std::string& path, const std::string& name, const std::string& column)
     : lines_(path, name) {
-  const TableLook look = look_at_table(lines_);
-  const bool table = lines_.text().adds_header() ||
-                     (look.columns.size() > 1 && look.separator != ' ' &&
-                      (look.header || (look.names && look.named("key") < look.columns.size())));
+  const TablePreview preview = preview_table(lines_);
+  const bool table =
+      lines_.text().adds_header() ||
+      (preview.columns.size() > 1 && preview.separator != ' ' &&
+       (preview.header || (preview.names && preview.named("key") < preview.columns.size())));
   if (table || !column.empty()) {
-    open_table(look, column);
+    open_table(preview, column);
     table_ = std::make_unique<TableReader>(path, name, "list of keys", wanted_);
     return;
   }
-  if (look.columns.size() == 1 && has_heading(look)) {
-    header_ = look.line;
+  if (preview.columns.size() == 1 && has_heading(preview)) {
+    header_ = preview.line;
   } else {
     find_weights();
   }
-  any_ = false;
+  seen_key_ = false;
   lines_.rewind();
 }
 
-void KeyReader::open_table(const TableLook& look, const std::string& column) {
+void KeyReader::open_table(const TablePreview& preview, const std::string& column) {
   constexpr const char* kCounts = "request count hit call access frequency weight load";
-  const std::vector<ColumnLook>& columns = look.columns;
-  const auto is_weight = [&](const ColumnLook& c, const char* words) {
+  const std::vector<ColumnPreview>& columns = preview.columns;
+  const auto is_weight = [&](const ColumnPreview& c, const char* words) {
     return c.filled > 0 && c.numbers && c.has_word(words) && c.name != column;
   };
-  const ColumnLook* weight = nullptr;
+  const ColumnPreview* weight = nullptr;
   for (const char* words : {kCounts, "size byte"}) {
-    for (const ColumnLook& c : columns) {
+    for (const ColumnPreview& c : columns) {
       if (weight == nullptr && is_weight(c, words)) weight = &c;
     }
   }
   std::string key = column;
   if (key.empty()) {
     std::vector<std::string> possible;
-    for (const ColumnLook& c : columns) {
+    for (const ColumnPreview& c : columns) {
       if (&c != weight && !c.name.empty()) possible.push_back(c.name);
     }
-    const std::size_t named = look.named("key");
+    const std::size_t named = preview.named("key");
     if (named < columns.size()) possible = {columns[named].name};
     if (possible.size() != 1) {
       throw UsageError(fmt::format(
           "{}: is a table with the columns {}; --key (/lab/key_column) names the one with the keys",
-          lines_.name(), look.names_text()));
+          lines_.name(), preview.names_text()));
     }
     key = possible[0];
   }
@@ -100,19 +101,20 @@ void KeyReader::open_table(const TableLook& look, const std::string& column) {
   if (weight != nullptr) wanted_.push_back(weight->name);
 }
 
-void KeyReader::refuse(std::uint64_t line, const std::string& what) const {
+void KeyReader::throw_at_line(std::uint64_t line, const std::string& what) const {
   throw UsageError(fmt::format("{}:{}: {}", lines_.name(), line, what));
 }
 
 bool KeyReader::next_line() {
   while (lines_.next(line_)) {
     if (line_.too_long) {
-      refuse(line_.number, fmt::format("a key has at most {} bytes", LineReader::kLongest));
+      throw_at_line(line_.number,
+                    fmt::format("a key has at most {} bytes", LineReader::kMaxLineBytes));
     }
     const std::string_view text = trimmed_field(line_.text());
-    const bool comment = !any_ && (text == "#" || text.starts_with("# "));
+    const bool comment = !seen_key_ && (text == "#" || text.starts_with("# "));
     if (text.empty() || comment || line_.number == header_) continue;
-    any_ = true;
+    seen_key_ = true;
     return true;
   }
   return false;
@@ -129,7 +131,7 @@ bool KeyReader::split(std::string_view line, std::string_view& key,
 }
 
 void KeyReader::find_weights() {
-  constexpr std::size_t kLookedAt = 1000;
+  constexpr std::size_t kPreviewLines = 1000;
   struct Form {
     char separator;
     bool weight_first;
@@ -140,20 +142,20 @@ void KeyReader::find_weights() {
     separator_ = form.separator;
     weight_first_ = form.weight_first;
     lines_.rewind();
-    any_ = false;
+    seen_key_ = false;
     std::size_t seen = 0;
     std::size_t weighed = 0;
     std::size_t numbered = 0;
     bool distinct = true;
     std::set<std::string, std::less<>> keys;
-    for (; distinct && seen < kLookedAt && next_line(); ++seen) {
+    for (; distinct && seen < kPreviewLines && next_line(); ++seen) {
       const std::string_view line = trimmed_field(line_.text());
-      numbered += behind_number(line).empty() ? 0 : 1;
+      numbered += after_redis_cli_number(line).empty() ? 0 : 1;
       std::string_view key;
       std::string_view weight;
-      if (!split(line, key, weight) || !weight_in(weight)) continue;
+      if (!split(line, key, weight) || !parse_key_weight(weight)) continue;
       // 52.5,13.4 is a place.
-      if (weight_first_ && separator_ != ' ' && weight_in(key)) continue;
+      if (weight_first_ && separator_ != ' ' && parse_key_weight(key)) continue;
       ++weighed;
       // The separator may belong to the keys: 52.5,13.4 and 52.5,13.7 are two.
       distinct = (separator_ == '\t' && !weight_first_) || keys.emplace(key).second;
@@ -170,15 +172,15 @@ bool KeyReader::next_row(std::string_view& key, double& weight) {
   for (;;) {
     const TableReader::Found found = table_->next();
     if (found == TableReader::Found::end) return false;
-    if (found == TableReader::Found::bad_row) refuse(table_->line(), table_->problem());
-    key = trimmed_field(table_->fields()[table_->place(0)]);
+    if (found == TableReader::Found::bad_row) throw_at_line(table_->line(), table_->problem());
+    key = trimmed_field(table_->fields()[table_->column_index(0)]);
     weight = 1;
     if (wanted_.size() > 1) {
-      const std::string_view text = table_->fields()[table_->place(1)];
-      const std::optional<double> number = weight_in(text);
+      const std::string_view text = table_->fields()[table_->column_index(1)];
+      const std::optional<double> number = parse_key_weight(text);
       if (!number) {
-        refuse(table_->line(), fmt::format("column \"{}\": \"{}\" is no number from 0 on",
-                                           wanted_[1], shown_field(text)));
+        throw_at_line(table_->line(), fmt::format("column \"{}\": \"{}\" is no number from 0 on",
+                                                  wanted_[1], field_excerpt(text)));
       }
       weight = *number;
     }
@@ -191,14 +193,16 @@ bool KeyReader::next(std::string_view& key, double& weight) {
   if (!next_line()) return false;
   key = trimmed_field(line_.text());
   weight = 1;
-  if (numbered_) key = behind_number(key);
+  if (numbered_) key = after_redis_cli_number(key);
   if (separator_ != '\0') {
     std::string_view text;
     const std::string_view line = key;
-    const std::optional<double> found = split(line, key, text) ? weight_in(text) : std::nullopt;
+    const std::optional<double> found =
+        split(line, key, text) ? parse_key_weight(text) : std::nullopt;
     if (!found) {
-      refuse(line_.number, fmt::format("\"{}\" has no number beside its key, as other lines have",
-                                       shown_field(line)));
+      throw_at_line(line_.number,
+                    fmt::format("\"{}\" has no number beside its key, as other lines have",
+                                field_excerpt(line)));
     }
     weight = *found;
   }

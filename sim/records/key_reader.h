@@ -35,11 +35,11 @@ class KeyReader {
  private:
   bool next_line();
   bool next_row(std::string_view& key, double& weight);
-  void open_table(const TableLook& look, const std::string& column);
+  void open_table(const TablePreview& preview, const std::string& column);
   void find_weights();
   /// Parts a line into a key and its weight.
   bool split(std::string_view line, std::string_view& key, std::string_view& weight) const;
-  [[noreturn]] void refuse(std::uint64_t line, const std::string& what) const;
+  [[noreturn]] void throw_at_line(std::uint64_t line, const std::string& what) const;
 
   LineReader lines_;
   TextLine line_{};
@@ -47,7 +47,7 @@ class KeyReader {
   bool weight_first_{};                 ///< whether the weight stands before the key
   bool numbered_{};                     ///< whether redis-cli has written the number of each line
   std::uint64_t header_{};              ///< the line of a list's header; 0 if there is none
-  bool any_{};                          ///< whether there was a key
+  bool seen_key_{};                     ///< whether there was a key
   std::unique_ptr<TableReader> table_;  ///< absent for a list
   std::vector<std::string> wanted_;     ///< its columns with the keys and, if any, their weights
 };

@@ -16,7 +16,7 @@ constexpr std::size_t kRefill = std::size_t{64} * 1024;
 }
 
 LineReader::LineReader(const std::string& path, std::string name)
-    : text_reader_(path, std::move(name)), text_(kLongest + kRefill) {
+    : text_reader_(path, std::move(name)), text_(kMaxLineBytes + kRefill) {
   begin();
 }
 
@@ -24,12 +24,12 @@ void LineReader::begin() {
   begin_ = first_ = at_ = end_ = 0;
   // The rows of a table that has no header in the file have its lines' numbers.
   number_ = text_reader_.adds_header() ? UINT64_MAX : 0;
-  returns_ = false;
+  cr_line_ends_ = false;
   while (end_ < kRefill && refill(0)) {
   }
   const std::string_view text{text_.data(), end_};
-  returns_ = text.find('\n') == text.npos && text.find('\r') != text.npos;
-  if (returns_) std::replace(text_.data(), text_.data() + end_, '\r', '\n');
+  cr_line_ends_ = text.find('\n') == text.npos && text.find('\r') != text.npos;
+  if (cr_line_ends_) std::replace(text_.data(), text_.data() + end_, '\r', '\n');
 }
 
 void LineReader::rewind() {
@@ -44,7 +44,7 @@ bool LineReader::refill(std::size_t keep) {
   begin_ -= std::min(begin_, keep);
   char* const to = text_.data() + end_;
   const std::size_t n = text_reader_.read(to, text_.size() - end_);
-  if (returns_) std::replace(to, to + n, '\r', '\n');
+  if (cr_line_ends_) std::replace(to, to + n, '\r', '\n');
   end_ += n;
   return n > 0;
 }
@@ -58,7 +58,7 @@ void LineReader::finish(TextLine& line) {
 
 bool LineReader::next(TextLine& line) {
   std::size_t searched = 0;
-  std::size_t passed_over = 0;
+  std::size_t skipped = 0;
   line = TextLine{.number = number_ + 1};
   for (;;) {
     const char* const from = text_.data() + at_;
@@ -70,12 +70,12 @@ bool LineReader::next(TextLine& line) {
       at_ += static_cast<std::size_t>(static_cast<const char*>(found) - from) + 1;
       break;
     }
-    if (left > kLongest) {
+    if (left > kMaxLineBytes) {
       line.too_long = true;
-      passed_over += left;
-      if (passed_over > kEndless) {
+      skipped += left;
+      if (skipped > kMaxSkippedBytes) {
         throw RunError(fmt::format("{}:{}: this line has no end within {} MiB: it is not text",
-                                   name(), line.number, kEndless >> 20));
+                                   name(), line.number, kMaxSkippedBytes >> 20));
       }
       at_ = end_;
       searched = 0;
@@ -91,7 +91,7 @@ bool LineReader::next(TextLine& line) {
   ++number_;
   first_ = at_ - begin_;
   finish(line);
-  if (line.too_long || line.size > kLongest) {
+  if (line.too_long || line.size > kMaxLineBytes) {
     line.too_long = true;
     line.size = 0;
   }
@@ -108,9 +108,9 @@ bool LineReader::extend(TextLine& line) {
     }
     const std::size_t shifted = begin_;
     searched = end_ - shifted;
-    const bool more = searched <= kLongest && refill(begin_);
+    const bool more = searched <= kMaxLineBytes && refill(begin_);
     if (more) continue;
-    const bool last = searched <= kLongest && at_ < end_;
+    const bool last = searched <= kMaxLineBytes && at_ < end_;
     if (last) at_ = end_;
     finish(line);
     if (!last) return false;
@@ -118,10 +118,10 @@ bool LineReader::extend(TextLine& line) {
   }
   ++number_;
   finish(line);
-  return line.size <= kLongest;
+  return line.size <= kMaxLineBytes;
 }
 
-void LineReader::take_back(TextLine& line) {
+void LineReader::undo_extend(TextLine& line) {
   at_ = begin_ + first_;
   number_ = line.number;
   finish(line);

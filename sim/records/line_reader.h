@@ -28,8 +28,8 @@ struct TextLine {
 /// endless line.
 class LineReader {
  public:
-  static constexpr std::size_t kLongest = std::size_t{1} << 20;
-  static constexpr std::size_t kEndless = std::size_t{16} << 20;
+  static constexpr std::size_t kMaxLineBytes = std::size_t{1} << 20;
+  static constexpr std::size_t kMaxSkippedBytes = std::size_t{16} << 20;
 
   LineReader(const std::string& path, std::string name);
   LineReader(const LineReader&) = delete;
@@ -40,12 +40,17 @@ class LineReader {
   /// false at the end of the file, or if both are longer than kLongest; `line` is as it was then.
   bool extend(TextLine& line);
   /// Undoes extend(): `line` is the line that next() read, and its followers will be read again.
-  void take_back(TextLine& line);
+  void undo_extend(TextLine& line);
   /// Starts again with the first line.
   void rewind();
 
   const std::string& name() const { return text_reader_.name(); }
   const TextReader& text() const { return text_reader_; }
+
+  // Compatibility aliases.
+  static constexpr auto kLongest = kMaxLineBytes;
+  static constexpr auto kEndless = kMaxSkippedBytes;
+  void take_back(TextLine& line) { undo_extend(line); }
 
  private:
   void begin();
@@ -60,7 +65,7 @@ class LineReader {
   std::size_t first_{};  ///< how long it was before extend(), with its line break
   std::size_t at_{};     ///< where the next line begins
   std::size_t end_{};
-  bool returns_{};  ///< whether lines end in \r alone
+  bool cr_line_ends_{};  ///< whether lines end in \r alone
   std::uint64_t number_{};
 };
 

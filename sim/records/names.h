@@ -22,15 +22,15 @@ class NameNumbers {
   std::uint64_t hash(std::uint32_t number) const { return hashes_[number]; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(hashes_.size()); }
   std::optional<std::uint32_t> find(std::uint64_t hash) const {
-    const std::uint32_t slot = slots_[place_of(hash)];
+    const std::uint32_t slot = slots_[probe(hash)];
     return slot == kNone ? std::nullopt : std::optional{number_in(slot)};
   }
   std::uint32_t add(std::uint64_t hash) {
-    std::size_t at = place_of(hash);
+    std::size_t at = probe(hash);
     if (slots_[at] != kNone) return number_in(slots_[at]);
     if (4 * (hashes_.size() + 1) > 3 * slots_.size()) {
       index();
-      at = place_of(hash);
+      at = probe(hash);
     }
     hashes_.push_back(hash);
     slots_[at] = slot_of(hash, size() - 1);
@@ -49,10 +49,10 @@ class NameNumbers {
   void index() { index(hashes_.size()); }
   /// Cache misses take most of the time: call fetch() for some names, then fetch_more() for all of
   /// them, then add() for all of them.
-  void fetch(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask()]); }
-  void fetch_more(std::uint64_t hash) const {
+  void prefetch_slot(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask()]); }
+  void prefetch_hash(std::uint64_t hash) const {
     const std::uint32_t slot = slots_[hash & mask()];
-    if (may_be(slot, hash)) prefetch_line(&hashes_[number_in(slot)]);
+    if (tag_matches(slot, hash)) prefetch_line(&hashes_[number_in(slot)]);
   }
   /// Gives the name with number n the number to[n]. find() works again after the next index().
   void renumber(std::span<const std::uint32_t> to) {
@@ -69,6 +69,10 @@ class NameNumbers {
     }
   }
 
+  // Compatibility aliases.
+  void fetch(std::uint64_t hash) const { prefetch_slot(hash); }
+  void fetch_more(std::uint64_t hash) const { prefetch_hash(hash); }
+
  private:
   /// Makes the slots anew, with room for `names` names at least.
   void index(std::size_t names) {
@@ -77,8 +81,8 @@ class NameNumbers {
     slots_.assign(slots, kNone);
     constexpr std::uint32_t kAhead = 16;
     for (std::uint32_t i = 0; i < size(); ++i) {
-      if (i + kAhead < size()) fetch(hashes_[i + kAhead]);
-      slots_[place_of(hashes_[i])] = slot_of(hashes_[i], i);
+      if (i + kAhead < size()) prefetch_slot(hashes_[i + kAhead]);
+      slots_[probe(hashes_[i])] = slot_of(hashes_[i], i);
     }
   }
   // The low bits of a slot are a name's number, which is below three quarters of the mask. The
@@ -90,13 +94,13 @@ class NameNumbers {
   std::uint32_t slot_of(std::uint64_t hash, std::uint32_t number) const {
     return (static_cast<std::uint32_t>(hash >> 32) & ~mask()) | number;
   }
-  bool may_be(std::uint32_t slot, std::uint64_t hash) const {
+  bool tag_matches(std::uint32_t slot, std::uint64_t hash) const {
     return slot != kNone && ((slot ^ static_cast<std::uint32_t>(hash >> 32)) & ~mask()) == 0;
   }
-  std::size_t place_of(std::uint64_t hash) const {
+  std::size_t probe(std::uint64_t hash) const {
     std::size_t at = hash & mask();
     while (slots_[at] != kNone &&
-           !(may_be(slots_[at], hash) && hashes_[number_in(slots_[at])] == hash)) {
+           !(tag_matches(slots_[at], hash) && hashes_[number_in(slots_[at])] == hash)) {
       at = (at + 1) & mask();
     }
     return at;
@@ -127,15 +131,15 @@ class NameTexts {
   /// The name with the number order[n] gets the number n.
   void reorder(std::span<const std::uint32_t> order) {
     constexpr std::size_t kAhead = 16;
-    NameTexts now;
-    now.reserve(size(), text_.size());
+    NameTexts reordered;
+    reordered.reserve(size(), text_.size());
     for (std::size_t i = 0; i < order.size(); ++i) {
       // Cache misses take most of the time.
       if (i + 2 * kAhead < order.size()) prefetch_line(&ends_[order[i + 2 * kAhead]]);
       if (i + kAhead < order.size()) prefetch_line((*this)[order[i + kAhead]].data());
-      now.add((*this)[order[i]]);
+      reordered.add((*this)[order[i]]);
     }
-    *this = std::move(now);
+    *this = std::move(reordered);
   }
 
  private:
@@ -147,14 +151,15 @@ class NameTexts {
 /// CustomerIDs and for customer_id.
 inline std::vector<std::string> words_in(std::string_view name) {
   std::vector<std::string> words{""};
-  bool small = false;
+  bool after_lowercase = false;
   for (const char c : name) {
     const auto letter = static_cast<unsigned char>(c);
     const bool capital = std::isupper(letter) != 0;
-    const bool of_word = std::isalnum(letter) != 0 || letter >= 0x80;
-    if ((!of_word || (capital && small)) && !words.back().empty()) words.emplace_back();
-    if (of_word) words.back() += static_cast<char>(std::tolower(letter));
-    small = of_word && !capital;
+    const bool is_word_char = std::isalnum(letter) != 0 || letter >= 0x80;
+    if ((!is_word_char || (capital && after_lowercase)) && !words.back().empty())
+      words.emplace_back();
+    if (is_word_char) words.back() += static_cast<char>(std::tolower(letter));
+    after_lowercase = is_word_char && !capital;
   }
   if (words.back().empty()) words.pop_back();
   for (std::string& word : words) {

@@ -17,7 +17,7 @@ bool digit(char c) { return c >= '0' && c <= '9'; }
 
 /// The text without what groups digits whatever the country: blanks, also the narrow ones that
 /// spreadsheets write, and apostrophes.
-std::string_view without_blanks(std::string_view text, std::array<char, 48>& room) {
+std::string_view without_group_spaces(std::string_view text, std::array<char, 48>& buffer) {
   std::size_t size = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const std::string_view rest = text.substr(i);
@@ -26,13 +26,13 @@ std::string_view without_blanks(std::string_view text, std::array<char, 48>& roo
       i += 1;
     } else if (rest.starts_with("\xe2\x80\xaf") || rest.starts_with("\xe2\x80\x99")) {
       i += 2;
-    } else if (size == room.size()) {
+    } else if (size == buffer.size()) {
       return text;
     } else {
-      room[size++] = text[i];
+      buffer[size++] = text[i];
     }
   }
-  return {room.data(), size};
+  return {buffer.data(), size};
 }
 
 }  // namespace
@@ -41,31 +41,32 @@ std::string_view without_blanks(std::string_view text, std::array<char, 48>& roo
 std::optional<double> NumberColumn::read_as(std::string_view text, char group) const {
   const char decimal = group == ',' ? '.' : ',';
   const std::size_t point = std::min(text.find(decimal), text.size());
-  std::array<char, 48> room{};
+  std::array<char, 48> buffer{};
   std::size_t size = 0;
   std::size_t in_group = 0;
   bool grouped = false;
   for (const char c : text.substr(0, point)) {
     if (c == group) {
       // 0,039 has no thousands.
-      if (in_group == 0 || in_group > 3 || (grouped && in_group != 3) || room[0] == '0') return {};
+      if (in_group == 0 || in_group > 3 || (grouped && in_group != 3) || buffer[0] == '0')
+        return {};
       grouped = true;
       in_group = 0;
       continue;
     }
-    if (!digit(c) || size == room.size()) return {};
-    room[size++] = c;
+    if (!digit(c) || size == buffer.size()) return {};
+    buffer[size++] = c;
     ++in_group;
   }
   if (in_group == 0 || (grouped && in_group != 3)) return {};
   const std::string_view decimals = text.substr(std::min(point + 1, text.size()));
   if (!std::ranges::all_of(decimals, digit)) return {};
   if (counts_ && decimals.find_first_not_of('0') != decimals.npos) return {};
-  if (size + decimals.size() + 1 > room.size()) return {};
-  room[size++] = '.';
-  for (const char c : decimals) room[size++] = c;
+  if (size + decimals.size() + 1 > buffer.size()) return {};
+  buffer[size++] = '.';
+  for (const char c : decimals) buffer[size++] = c;
   double number = 0;
-  parse_double(room.data(), room.data() + size, number);
+  parse_double(buffer.data(), buffer.data() + size, number);
   return number;
 }
 
@@ -78,13 +79,13 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) 
     return Outcome::number;
   }
   if (text.find_first_of("eE") != text.npos) {  // 1.2E+03
-    const auto [behind, wrong] = parse_double(text.data(), end, number);
-    const bool good = wrong == std::errc{} && behind == end && number >= 0 && number <= 9e15 &&
+    const auto [after, wrong] = parse_double(text.data(), end, number);
+    const bool good = wrong == std::errc{} && after == end && number >= 0 && number <= 9e15 &&
                       (!counts_ || number == std::floor(number));
     return good ? Outcome::number : Outcome::wrong;
   }
-  std::array<char, 48> room{};
-  text = without_blanks(text, room);
+  std::array<char, 48> buffer{};
+  text = without_group_spaces(text, buffer);
   const std::optional<double> comma = group_ == '.' ? std::nullopt : read_as(text, ',');
   const std::optional<double> point = group_ == ',' ? std::nullopt : read_as(text, '.');
   if (!comma && !point) return Outcome::wrong;
@@ -107,8 +108,8 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, std::int64_t& nu
 
 std::string NumberColumn::both_readings(std::string_view text) {
   const NumberColumn any{false};
-  std::array<char, 48> room{};
-  text = without_blanks(text, room);
+  std::array<char, 48> buffer{};
+  text = without_group_spaces(text, buffer);
   return fmt::format("{} or {}", any.read_as(text, ',').value_or(0),
                      any.read_as(text, '.').value_or(0));
 }
@@ -119,8 +120,8 @@ void NumberColumn::learn(std::string_view text) {
     (text.size() > 3 ? large_ : small_) = true;
     return;
   }
-  std::array<char, 48> room{};
-  text = without_blanks(text, room);
+  std::array<char, 48> buffer{};
+  text = without_group_spaces(text, buffer);
   const bool comma = read_as(text, ',').has_value();
   const bool point = read_as(text, '.').has_value();
   if (comma != point) group_ = comma ? ',' : '.';

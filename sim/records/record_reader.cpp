@@ -10,19 +10,19 @@ namespace {
 
 bool blank(char c) { return c == ' ' || c == '\t'; }
 
-constexpr std::array<bool, 256> kBetweenWords = [] {
+constexpr std::array<bool, 256> kWordSeparators = [] {
   std::array<bool, 256> between{};
   for (const char c : std::string_view{" \t,;"}) between[static_cast<unsigned char>(c)] = true;
   return between;
 }();
 
-bool between_words(char c) { return kBetweenWords[static_cast<unsigned char>(c)]; }
+bool is_word_separator(char c) { return kWordSeparators[static_cast<unsigned char>(c)]; }
 
 /// The quote that closes the word whose opening quote is at `opening`; null if there is none.
 char* closing_quote(char* opening, char* end) {
   for (char* at = opening + 1; at != end; ++at) {
     if (*at != '"') continue;
-    if (at + 1 == end || between_words(at[1])) return at;
+    if (at + 1 == end || is_word_separator(at[1])) return at;
     if (*++at != '"') return nullptr;
   }
   return nullptr;
@@ -48,7 +48,7 @@ RecordReader::Found RecordReader::next() {
     } else if (close_quotes()) {
       split_quoted();
     } else {
-      lines_.take_back(line_);
+      lines_.undo_extend(line_);
       problem_ = "a quote is not closed";
       return Found::bad_row;
     }
@@ -77,7 +77,7 @@ void RecordReader::split_words() {
   char* at = line_.first;
   char* const end = at + line_.size;
   while (true) {
-    while (at != end && between_words(*at)) ++at;
+    while (at != end && is_word_separator(*at)) ++at;
     if (at == end) return;
     char* const first = at;
     if (char* const closing = *at == '"' ? closing_quote(at, end) : nullptr) {
@@ -87,7 +87,7 @@ void RecordReader::split_words() {
       at = closing + 1;
       continue;
     }
-    while (at != end && !between_words(*at)) ++at;
+    while (at != end && !is_word_separator(*at)) ++at;
     const std::string_view word{first, static_cast<std::size_t>(at - first)};
     if (word == "->" || word == "=>" || word == "-->" || word == "\xe2\x86\x92") continue;
     fields_.push_back(word);
@@ -95,7 +95,7 @@ void RecordReader::split_words() {
 }
 
 bool RecordReader::close_quotes() {
-  enum class In : std::uint8_t { front, plain, quoted, behind } in{In::front};
+  enum class In : std::uint8_t { front, plain, quoted, after_quote } in{In::front};
   std::size_t at = 0;
   std::size_t fields = 1;
   std::size_t filled = 0;  // the number of the last field that is not empty
@@ -108,7 +108,7 @@ bool RecordReader::close_quotes() {
         if (twice) {
           ++at;
         } else {
-          in = In::behind;
+          in = In::after_quote;
         }
       } else if (c == separator_) {
         in = In::front;
@@ -117,7 +117,7 @@ bool RecordReader::close_quotes() {
         in = In::quoted;
         filled = fields;
       } else if (!blank(c)) {
-        if (in == In::behind) return false;
+        if (in == In::after_quote) return false;
         in = In::plain;
         filled = fields;
       }
@@ -162,7 +162,7 @@ std::string_view trimmed_field(std::string_view field) {
   return field;
 }
 
-std::string shown_field(std::string_view field) {
+std::string field_excerpt(std::string_view field) {
   std::string text{field.substr(0, 40)};
   for (char& c : text) {
     if (static_cast<unsigned char>(c) < 0x20) c = '?';

@@ -31,9 +31,11 @@ class RecordReader {
   /// Says how many fields a row has. A quote that is closed lines later, but in a row of another
   /// number, was no opening one.
   void set_fields_in_a_row(std::size_t fields) { expected_ = fields; }
-  void expect(std::size_t fields) { set_fields_in_a_row(fields); }  ///< the earlier name
   /// What is wrong with a bad row.
   const char* problem() const { return problem_; }
+
+  // Compatibility aliases.
+  void expect(std::size_t fields) { set_fields_in_a_row(fields); }
 
  private:
   /// Whether quotes that open in the line are closed. Adds further lines until they are.
@@ -53,16 +55,20 @@ class RecordReader {
 /// The field without the blanks and tabs at its ends.
 std::string_view trimmed_field(std::string_view field);
 /// The beginning of a field for a message: at most 40 bytes, with control characters replaced.
-std::string shown_field(std::string_view field);
+std::string field_excerpt(std::string_view field);
 
 /// Whether a line is one of those that clients of databases print around rows: a rule, how many
 /// there were, and how long it took.
-inline bool is_of_client(std::string_view text) {
+inline bool is_sql_client_decoration(std::string_view text) {
   text = trimmed_field(text);
   const bool counts =
       text.ends_with(" row)") || text.ends_with(" rows)") || text.find(" in set (") != text.npos;
   return text.starts_with("---") || text.starts_with("+--") || text.starts_with("Time: ") ||
          (counts && text.find_first_of("0123456789") <= 1);
 }
+
+// Compatibility aliases.
+inline constexpr auto& shown_field = field_excerpt;
+inline constexpr auto& is_of_client = is_sql_client_decoration;
 
 }  // namespace shardsim

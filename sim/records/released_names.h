@@ -67,7 +67,7 @@ class CsvHeader {
     const auto found = std::ranges::find(names_, column);
     if (found == names_.end()) {
       throw UsageError(fmt::format("{}:1: there is no column \"{}\" in the {}'s header; it has {}",
-                                   file_, shown_field(column), thing_, fmt::join(names_, ", ")));
+                                   file_, field_excerpt(column), thing_, fmt::join(names_, ", ")));
     }
     return static_cast<std::size_t>(found - names_.begin());
   }

@@ -18,10 +18,10 @@ SortedRecords::Store::~Store() {
 }
 
 void SortedRecords::Store::add(std::string_view bytes) {
-  constexpr std::size_t kAtOnce = std::size_t{1} << 20;
+  constexpr std::size_t kFlushBytes = std::size_t{1} << 20;
   unwritten_ += bytes;
   size_ += bytes.size();
-  if (unwritten_.size() >= kAtOnce) write();
+  if (unwritten_.size() >= kFlushBytes) write();
 }
 
 void SortedRecords::Store::write() {
@@ -40,31 +40,31 @@ void SortedRecords::Store::map() {
   data_ = static_cast<char*>(data);
 }
 
-std::span<SortedRecords::Place> SortedRecords::places() const {
-  return {reinterpret_cast<Place*>(places_.data()), places_.size() / sizeof(Place)};
+std::span<SortedRecords::IndexEntry> SortedRecords::index_entries() const {
+  return {reinterpret_cast<IndexEntry*>(index_.data()), index_.size() / sizeof(IndexEntry)};
 }
 
 void SortedRecords::add(std::int64_t number, std::string_view bytes) {
-  const Place place{number, bytes_.size(), bytes.size()};
-  places_.add({reinterpret_cast<const char*>(&place), sizeof place});
+  const IndexEntry entry{number, bytes_.size(), bytes.size()};
+  index_.add({reinterpret_cast<const char*>(&entry), sizeof entry});
   bytes_.add(bytes);
 }
 
 void SortedRecords::finish() {
   bytes_.map();
-  places_.map();
-  std::ranges::sort(places(), [this](const Place& a, const Place& b) {
+  index_.map();
+  std::ranges::sort(index_entries(), [this](const IndexEntry& a, const IndexEntry& b) {
     if (a.number != b.number) return a.number < b.number;
     return reversed_ ? a.at > b.at : a.at < b.at;
   });
 }
 
 bool SortedRecords::Reader::next(std::int64_t& number, std::string_view& bytes) {
-  const std::span<const Place> all = records_->places();
+  const std::span<const IndexEntry> all = records_->index_entries();
   if (at_ == all.size()) return false;
-  const Place& place = all[at_++];
-  number = place.number;
-  bytes = {records_->bytes_.data() + place.at, place.size};
+  const IndexEntry& entry = all[at_++];
+  number = entry.number;
+  bytes = {records_->bytes_.data() + entry.at, entry.size};
   return true;
 }
 

@@ -37,7 +37,7 @@ class SortedRecords {
   /// A temporary file that is written first, and then mapped into memory.
   class Store {
    public:
-    Store() : file_(nameless_file()) {}
+    Store() : file_(anonymous_temp_file()) {}
     Store(const Store&) = delete;
     Store& operator=(const Store&) = delete;
     ~Store();
@@ -53,16 +53,16 @@ class SortedRecords {
     std::uint64_t size_{};
     char* data_{};  ///< null until it is mapped
   };
-  struct Place {
+  struct IndexEntry {
     std::int64_t number{};
     std::uint64_t at{};  ///< where the bytes begin
     std::uint64_t size{};
   };
-  std::span<Place> places() const;
+  std::span<IndexEntry> index_entries() const;
 
   bool reversed_;
   Store bytes_;
-  Store places_;
+  Store index_;
 };
 
 }  // namespace shardsim

@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kRows = 500;  ///< how many rows are looked at
+constexpr std::size_t kTablePreviewRows = 500;  ///< how many rows are looked at
 
 bool reads_as_number(std::string_view text, double& number) {
   // Many countries write decimals behind a comma. A date has two marks.
@@ -31,7 +31,7 @@ bool reads_as_date(std::string_view text) {
 }
 
 /// What the first rows look like if this character separates their fields.
-struct Sample {
+struct RowSample {
   struct Row {
     std::uint64_t line{};
     std::size_t filled{};  ///< how many fields it has, without empty ones at its end
@@ -39,57 +39,57 @@ struct Sample {
   };
   char separator{','};
   std::vector<Row> rows{};
-  std::size_t width{};  ///< how many fields most rows have
-  double alike{};       ///< the part of the rows that have so many
+  std::size_t width{};   ///< how many fields most rows have
+  double modal_share{};  ///< the part of the rows that have so many
 };
 
-Sample read_rows(LineReader& lines, char separator) {
+RowSample read_rows(LineReader& lines, char separator) {
   lines.rewind();
   RecordReader reader{lines, separator};
-  Sample sample{.separator = separator};
-  while (sample.rows.size() < kRows) {
+  RowSample sample{.separator = separator};
+  while (sample.rows.size() < kTablePreviewRows) {
     const RecordReader::Found found = reader.next();
     if (found == RecordReader::Found::end) break;
     if (found == RecordReader::Found::bad_row || begins_comment(reader.fields()[0]) ||
-        is_of_client(reader.text())) {
+        is_sql_client_decoration(reader.text())) {
       continue;
     }
-    Sample::Row row{.line = reader.line()};
+    RowSample::Row row{.line = reader.line()};
     for (const std::string_view field : reader.fields()) {
       row.fields.emplace_back(trimmed_field(field));
       if (!row.fields.back().empty()) row.filled = row.fields.size();
     }
     sample.rows.push_back(std::move(row));
   }
-  std::size_t most = 0;
-  for (const Sample::Row& row : sample.rows) {
+  std::size_t max_count = 0;
+  for (const RowSample::Row& row : sample.rows) {
     const std::size_t width = row.fields.size();
     const auto same = static_cast<std::size_t>(std::ranges::count_if(
-        sample.rows, [width](const Sample::Row& r) { return r.fields.size() == width; }));
-    if (same < most || (same == most && width <= sample.width)) continue;
-    most = same;
+        sample.rows, [width](const RowSample::Row& r) { return r.fields.size() == width; }));
+    if (same < max_count || (same == max_count && width <= sample.width)) continue;
+    max_count = same;
     sample.width = width;
   }
   if (sample.rows.empty()) return sample;
-  sample.alike = static_cast<double>(most) / static_cast<double>(sample.rows.size());
+  sample.modal_share = static_cast<double>(max_count) / static_cast<double>(sample.rows.size());
   // Some programs write a comma behind the last column.
-  const std::size_t filled = std::ranges::max(sample.rows, {}, &Sample::Row::filled).filled;
+  const std::size_t filled = std::ranges::max(sample.rows, {}, &RowSample::Row::filled).filled;
   sample.width = std::min(sample.width, filled);
   return sample;
 }
 
 /// If several separators give most rows the same number of fields, the one that gives the most
 /// fields is right: numbers may have decimal commas, and texts may have any character.
-Sample first_rows(LineReader& lines) {
-  Sample best;
+RowSample sample_with_best_separator(LineReader& lines) {
+  RowSample best;
   double best_score = -1;
   for (const char separator : {',', ';', '\t', '|', ' '}) {
     // Blanks separate the fields of lists, but also the words of texts.
     if (separator == ' ' && best.width > 1) break;
-    Sample sample = read_rows(lines, separator);
-    double score = sample.width > 1 ? sample.alike : 0;
+    RowSample sample = read_rows(lines, separator);
+    double score = sample.width > 1 ? sample.modal_share : 0;
     if (score > 0 && sample.rows[0].fields.size() >= sample.width) score += 0.5;
-    if (separator == ' ' && sample.alike < 0.6) continue;
+    if (separator == ' ' && sample.modal_share < 0.6) continue;
     const bool as_good = score > best_score - 0.1 && sample.width > best.width;
     if (score <= best_score + 0.1 && !as_good) continue;
     best_score = score;
@@ -100,7 +100,7 @@ Sample first_rows(LineReader& lines) {
 
 }  // namespace
 
-void ColumnLook::add(std::string_view field) {
+void ColumnPreview::add(std::string_view field) {
   if (field.empty()) return;
   ++filled;
   values.emplace(field);
@@ -115,56 +115,58 @@ void ColumnLook::add(std::string_view field) {
   last = number;
 }
 
-bool ColumnLook::has_word(std::string_view some) const {
+bool ColumnPreview::has_word(std::string_view some) const {
   const std::string all = fmt::format(" {} ", some);
   return std::ranges::any_of(words_in(name), [&](const std::string& word) {
     return all.find(" " + word + " ") != all.npos;
   });
 }
 
-std::size_t TableLook::named(std::string_view some) const {
+std::size_t TablePreview::named(std::string_view some) const {
   const auto found =
-      std::ranges::find_if(columns, [&](const ColumnLook& c) { return c.has_word(some); });
+      std::ranges::find_if(columns, [&](const ColumnPreview& c) { return c.has_word(some); });
   return static_cast<std::size_t>(found - columns.begin());
 }
 
-std::string TableLook::names_text() const {
+std::string TablePreview::names_text() const {
   std::vector<std::string> all;
-  for (const ColumnLook& c : columns) all.push_back(shown_field(c.name));
+  for (const ColumnPreview& c : columns) all.push_back(field_excerpt(c.name));
   return fmt::format("{}", fmt::join(all, ", "));
 }
 
-TableLook look_at_table(LineReader& lines) {
-  const Sample sample = first_rows(lines);
-  const Sample in_words = read_rows(lines, ' ');
+TablePreview preview_table(LineReader& lines) {
+  const RowSample sample = sample_with_best_separator(lines);
+  const RowSample in_words = read_rows(lines, ' ');
   lines.rewind();
-  TableLook look{.separator = sample.separator,
-                 .words = in_words.width == sample.width && in_words.alike >= sample.alike};
-  const auto first = std::ranges::find_if(sample.rows, [&](const Sample::Row& row) {
+  TablePreview preview{
+      .separator = sample.separator,
+      .words = in_words.width == sample.width && in_words.modal_share >= sample.modal_share};
+  const auto first = std::ranges::find_if(sample.rows, [&](const RowSample::Row& row) {
     return row.fields.size() >= sample.width && 2 * row.filled > sample.width;
   });
-  if (first == sample.rows.end()) return look;
-  look.line = first->line;
-  look.columns.resize(sample.width);
-  look.names = true;
+  if (first == sample.rows.end()) return preview;
+  preview.line = first->line;
+  preview.columns.resize(sample.width);
+  preview.names = true;
   for (std::size_t i = 0; i < sample.width; ++i) {
-    const std::string& name = look.columns[i].name = first->fields[i];
+    const std::string& name = preview.columns[i].name = first->fields[i];
     double number = 0;
     // pandas writes the index in front without a name.
-    look.names = look.names && (!name.empty() || (i == 0 && sample.width > 1)) &&
-                 !reads_as_number(name, number) && !reads_as_date(name);
+    preview.names = preview.names && (!name.empty() || (i == 0 && sample.width > 1)) &&
+                    !reads_as_number(name, number) && !reads_as_date(name);
   }
-  for (auto row = look.names ? first + 1 : first; row != sample.rows.end(); ++row) {
+  for (auto row = preview.names ? first + 1 : first; row != sample.rows.end(); ++row) {
     // Files that were put together have their header several times.
-    const bool again = look.names && row->fields == first->fields;
+    const bool again = preview.names && row->fields == first->fields;
     if (again || row->fields.size() < sample.width) continue;
-    ++look.rows;
-    for (std::size_t i = 0; i < sample.width; ++i) look.columns[i].add(row->fields[i]);
+    ++preview.rows;
+    for (std::size_t i = 0; i < sample.width; ++i) preview.columns[i].add(row->fields[i]);
   }
-  look.header = look.names && std::ranges::any_of(look.columns, [](const ColumnLook& c) {
-                  return c.filled > 0 && (c.numbers || c.dates);
-                });
-  return look;
+  preview.header =
+      preview.names && std::ranges::any_of(preview.columns, [](const ColumnPreview& c) {
+        return c.filled > 0 && (c.numbers || c.dates);
+      });
+  return preview;
 }
 
 }  // namespace shardsim

@@ -11,7 +11,7 @@
 namespace shardsim {
 
 /// What the first rows of a table have in a column.
-struct ColumnLook {
+struct ColumnPreview {
   std::string name{};  ///< what the first row has
   std::set<std::string, std::less<>> values{};
   std::size_t filled{};
@@ -25,13 +25,16 @@ struct ColumnLook {
 
   void add(std::string_view field);
   /// Whether fields often have a value that came before.
-  bool comes_again() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
+  bool has_repeats() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
   /// Whether the name has one of these words, which blanks separate.
   bool has_word(std::string_view words) const;
+
+  // Compatibility aliases.
+  bool comes_again() const { return has_repeats(); }
 };
 
 /// What the first rows of a file look like.
-struct TableLook {
+struct TablePreview {
   char separator{','};  ///< a blank where the fields are words, which anything separates
   bool words{};  ///< whether the fields are words, so that anything between them separates them
   std::uint64_t line{};  ///< where the first row stands; 0 if there is none
@@ -40,7 +43,7 @@ struct TableLook {
   bool names{};
   /// Whether it is one for certain, since rows below have numbers or dates where it has a name.
   bool header{};
-  std::vector<ColumnLook> columns{};
+  std::vector<ColumnPreview> columns{};
 
   /// The first column whose name has one of these words; `columns.size()` if none has.
   std::size_t named(std::string_view words) const;
@@ -50,11 +53,16 @@ struct TableLook {
 
 /// Looks at the first rows, which have the separator that gives most of them the same number of
 /// fields. Titles and comments above them are passed over. `lines` begins anew afterwards.
-TableLook look_at_table(LineReader& lines);
+TablePreview preview_table(LineReader& lines);
 
 /// Whether a row of a list is a comment, by its first field. #1001 is an order, and #cats a tag.
 inline bool begins_comment(std::string_view field) {
   return field.starts_with('%') || field == "#" || field.starts_with("# ");
 }
+
+// Compatibility aliases.
+using ColumnLook = ColumnPreview;
+using TableLook = TablePreview;
+inline constexpr auto& look_at_table = preview_table;
 
 }  // namespace shardsim

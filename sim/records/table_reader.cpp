@@ -22,10 +22,10 @@ constexpr std::array<Separator, 5> kSeparators{
     {{',', "commas"}, {';', "semicolons"}, {'\t', "tabs"}, {'|', "bars"}, {' ', "blanks"}}};
 
 /// The header is one of the first rows.
-constexpr int kMostAbove = 50;
+constexpr int kMaxHeaderSearchRows = 50;
 
 /// A name without what people write in different ways.
-std::string plain_name(std::string_view name) {
+std::string normalized_column_name(std::string_view name) {
   std::string plain;
   for (const char c : name) {
     if (c == ' ' || c == '_' || c == '-' || c == '\t') continue;
@@ -40,29 +40,29 @@ char named_separator(const TextLine& line) {
   if (text.starts_with('"') && text.ends_with('"') && text.size() > 1) {
     text = text.substr(1, text.size() - 2);
   }
-  const bool is = text.size() >= 5 && plain_name(text.substr(0, 4)) == "sep=";
+  const bool is = text.size() >= 5 && normalized_column_name(text.substr(0, 4)) == "sep=";
   return is ? text[4] : '\0';
 }
 
 }  // namespace
 
-std::size_t place_of_column(std::span<const std::string> names, std::string_view column,
-                            const std::string& where) {
+std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
+                              const std::string& where) {
   const auto exact = std::ranges::find(names, column);
   if (exact != names.end()) return static_cast<std::size_t>(exact - names.begin());
-  const std::string plain = plain_name(column);
-  std::size_t place = names.size();
+  const std::string plain = normalized_column_name(column);
+  std::size_t index = names.size();
   for (std::size_t i = 0; i < names.size(); ++i) {
-    if (plain.empty() || plain_name(names[i]) != plain) continue;
-    if (place < names.size()) {
+    if (plain.empty() || normalized_column_name(names[i]) != plain) continue;
+    if (index < names.size()) {
       throw UsageError(
           fmt::format("{}: \"{}\" may be the column \"{}\" or \"{}\"; write it as it "
                       "is in the file",
-                      where, column, names[place], names[i]));
+                      where, column, names[index], names[i]));
     }
-    place = i;
+    index = i;
   }
-  return place;
+  return index;
 }
 
 TableReader::TableReader(const std::string& path, const std::string& name, std::string thing,
@@ -77,12 +77,12 @@ TableReader::TableReader(const std::string& path, const std::string& name, std::
 }
 
 const std::string* TableReader::locate_wanted() {
-  places_.clear();
+  column_indexes_.clear();
   for (const std::string& column : wanted_) {
-    const std::size_t place =
-        place_of_column(columns_, column, fmt::format("{}:{}", name_, header_line_));
-    if (place == columns_.size()) return &column;
-    places_.push_back(place);
+    const std::size_t index =
+        find_column_index(columns_, column, fmt::format("{}:{}", name_, header_line_));
+    if (index == columns_.size()) return &column;
+    column_indexes_.push_back(index);
   }
   return nullptr;
 }
@@ -93,7 +93,7 @@ bool TableReader::find_header_with(char separator, bool skip_first) {
   lines_->rewind();
   if (TextLine first; skip_first) lines_->next(first);
   RecordReader rows{*lines_, separator};
-  for (int i = 0; i < kMostAbove; ++i) {
+  for (int i = 0; i < kMaxHeaderSearchRows; ++i) {
     const Found found = rows.next();
     if (found == Found::end) break;
     if (found != Found::row) continue;
@@ -117,16 +117,17 @@ void TableReader::find_header() {
     if (separator == ' ' || (named != '\0' && named != separator)) continue;
     if (find_header_with(separator, named != '\0')) return;
   }
-  const TableLook look = look_at_table(*lines_);
-  if (look.columns.empty()) throw UsageError(fmt::format("{}: the {} is empty", name_, thing_));
-  separator_ = look.separator;
-  header_line_ = look.line;
+  const TablePreview preview = preview_table(*lines_);
+  if (preview.columns.empty()) throw UsageError(fmt::format("{}: the {} is empty", name_, thing_));
+  separator_ = preview.separator;
+  header_line_ = preview.line;
   columns_.clear();
-  for (const ColumnLook& c : look.columns) columns_.push_back(c.name);
+  for (const ColumnPreview& c : preview.columns) columns_.push_back(c.name);
   const std::string* const missing = locate_wanted();
-  if (missing == nullptr || (look.separator == ' ' && find_header_with(' ', false))) return;
+  if (missing == nullptr || (preview.separator == ' ' && find_header_with(' ', false))) return;
   throw UsageError(fmt::format("{}:{}: there is no column \"{}\" in the {}'s header; it has {}",
-                               name_, look.line, shown_field(*missing), thing_, look.names_text()));
+                               name_, preview.line, field_excerpt(*missing), thing_,
+                               preview.names_text()));
 }
 
 void TableReader::rewind() {
@@ -144,9 +145,9 @@ TableReader::Found TableReader::next() {
     if (found == Found::bad_row) problem_ = records_->problem();
     if (found != Found::row) return found;
     const auto fields = this->fields();
-    if (fields.size() != columns_.size() && misfit()) {
+    if (fields.size() != columns_.size() && has_wrong_field_count()) {
       if (fields[0].starts_with('#') || fields[0].starts_with('%')) continue;
-      if (fields.size() == 1 && is_of_client(fields[0])) continue;
+      if (fields.size() == 1 && is_sql_client_decoration(fields[0])) continue;
       problem_ =
           fmt::format("the row has {} columns, the header {}", fields.size(), columns_.size());
       return Found::bad_row;
@@ -163,27 +164,27 @@ TableReader::Found TableReader::next() {
   }
 }
 
-bool TableReader::misfit() {
+bool TableReader::has_wrong_field_count() {
   const auto fields = this->fields();
   return fields.size() < columns_.size() ||
          std::ranges::any_of(fields.subspan(columns_.size()),
                              [](std::string_view f) { return !trimmed_field(f).empty(); });
 }
 
-void TableReader::refuse_undecided(std::size_t place, const std::string& readings,
-                                   const char* clear) const {
+void TableReader::throw_ambiguous(std::size_t index, const std::string& readings,
+                                  const char* clear) const {
   throw UsageError(
       fmt::format("{}:{}: column \"{}\": \"{}\" is {}, and no other row tells which; "
                   "write {}",
-                  name_, line(), columns_[place], shown_field(trimmed_field(fields()[place])),
+                  name_, line(), columns_[index], field_excerpt(trimmed_field(fields()[index])),
                   readings, clear));
 }
 
-bool TableReader::ask_column(std::size_t place,
-                             const std::function<bool(std::string_view)>& learn) const {
+bool TableReader::scan_column(std::size_t index,
+                              const std::function<bool(std::string_view)>& learn) const {
   TableReader all{path_, name_, thing_, wanted_};
   for (Found found = all.next(); found != Found::end; found = all.next()) {
-    if (found == Found::row && !learn(trimmed_field(all.fields()[place]))) return true;
+    if (found == Found::row && !learn(trimmed_field(all.fields()[index]))) return true;
   }
   return false;
 }

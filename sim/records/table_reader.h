@@ -38,31 +38,37 @@ class TableReader {
   /// The names of all columns, as the file has them.
   const std::vector<std::string>& columns() const { return columns_; }
   /// The place of a wanted column, counted from 0, by its place among the wanted ones.
-  std::size_t place(std::size_t wanted) const { return places_[wanted]; }
+  std::size_t column_index(std::size_t wanted) const { return column_indexes_[wanted]; }
 
   /// Reads a field by the rules of its column, a TimeColumn or a NumberColumn. If it has two
   /// meanings, the whole column is asked which one is right. Throws UsageError if no row tells.
   template <class Column, class Value>
-  typename Column::Outcome read_field(Column& column, std::size_t place, Value& value) const {
-    const std::string_view text = trimmed_field(fields()[place]);
+  typename Column::Outcome read_field(Column& column, std::size_t index, Value& value) const {
+    const std::string_view text = trimmed_field(fields()[index]);
     const auto outcome = column.read(text, value);
     if (outcome != Column::Outcome::undecided) return outcome;
     const auto undecided = [&] { return column.read(text, value) == Column::Outcome::undecided; };
-    const bool told = ask_column(place, [&](std::string_view field) {
+    const bool resolved = scan_column(index, [&](std::string_view field) {
       column.learn(field);
       return undecided();
     });
-    if (!told) column.end_learning();
-    if (undecided()) refuse_undecided(place, column.both_readings(text), Column::kClear);
+    if (!resolved) column.end_learning();
+    if (undecided()) throw_ambiguous(index, column.both_readings(text), Column::kClear);
     return column.read(text, value);
   }
   /// Calls `learn` with each field of a column, until that returns false. Returns whether it did.
-  bool ask_column(std::size_t place, const std::function<bool(std::string_view)>& learn) const;
+  bool scan_column(std::size_t index, const std::function<bool(std::string_view)>& learn) const;
 
   char separator() const { return separator_; }
   const TextReader& text() const { return lines_->text(); }
   /// How the file was read, for people: "UTF-16, semicolons, header on line 3".
   std::string layout() const;
+
+  // Compatibility aliases.
+  std::size_t place(std::size_t wanted) const { return column_index(wanted); }
+  bool ask_column(std::size_t index, const std::function<bool(std::string_view)>& visit) const {
+    return scan_column(index, visit);
+  }
 
  private:
   void find_header();
@@ -71,9 +77,9 @@ class TableReader {
   bool find_header_with(char separator, bool skip_first);
   /// Sets places_ from columns_. Returns the first wanted column that is missing, or null.
   const std::string* locate_wanted();
-  [[noreturn]] void refuse_undecided(std::size_t place, const std::string& readings,
-                                     const char* clear) const;
-  bool misfit();
+  [[noreturn]] void throw_ambiguous(std::size_t index, const std::string& readings,
+                                    const char* clear) const;
+  bool has_wrong_field_count();
 
   std::string path_;
   std::string name_;
@@ -84,14 +90,17 @@ class TableReader {
   char separator_{','};
   std::uint64_t header_line_{};
   std::vector<std::string> columns_;
-  std::vector<std::size_t> places_;
+  std::vector<std::size_t> column_indexes_;
   std::string problem_;
 };
 
 /// The place of a column among the names of a header; `names.size()` if it is not there. An equal
 /// name comes first, then one that differs in letter case, blanks, hyphens and underscores. Throws
 /// UsageError, which begins with `where`, if two do.
-std::size_t place_of_column(std::span<const std::string> names, std::string_view column,
-                            const std::string& where);
+std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
+                              const std::string& where);
+
+// Compatibility aliases.
+inline constexpr auto& place_of_column = find_column_index;
 
 }  // namespace shardsim

@@ -17,15 +17,15 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kLongestObject = std::size_t{1} << 20;
+constexpr std::size_t kMaxJsonObjectBytes = std::size_t{1} << 20;
 
 /// Calls `use` with each field of an object and with the name of its column. Returns false if a
 /// list within it has objects: then it is no row of a table.
 template <class Use>
-bool for_fields(const JsonValue& object, const std::string& outer, const Use& use) {
+bool for_each_json_field(const JsonValue& object, const std::string& outer, const Use& use) {
   return std::ranges::all_of(object.members, [&](const auto& member) {
     const auto& [name, value] = member;
-    if (value.is_object()) return for_fields(value, outer + name + ".", use);
+    if (value.is_object()) return for_each_json_field(value, outer + name + ".", use);
     if (std::ranges::any_of(value.elements, &JsonValue::is_object)) return false;
     use(outer + name, value);
     return true;
@@ -55,8 +55,8 @@ void add_line(std::string& table, const std::vector<std::string>& fields) {
   table += '\n';
 }
 
-constexpr std::size_t kTextAtOnce = std::size_t{64} * 1024;
-constexpr std::size_t kLongestCharacter = 4;
+constexpr std::size_t kTextBufferBytes = std::size_t{64} * 1024;
+constexpr std::size_t kMaxUtf8CharBytes = 4;
 constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 constexpr char32_t kReplacementCharacter = 0xfffd;
 
@@ -64,7 +64,7 @@ unsigned char byte(char c) { return static_cast<unsigned char>(c); }
 
 /// The length of the character at the front of `text`: 0 if it is not UTF-8. `text` may end within
 /// the character; the length is then longer than it.
-std::size_t character(std::string_view text) {
+std::size_t utf8_char_length(std::string_view text) {
   const unsigned char first = byte(text[0]);
   if (first < 0x80) return 1;
   const std::size_t size = first >= 0xc2 && first < 0xe0   ? 2
@@ -86,7 +86,7 @@ std::size_t character(std::string_view text) {
 }
 
 /// How many bytes at the front of `text` are whole characters of UTF-8.
-std::size_t utf8_at_front(std::string_view text) {
+std::size_t valid_utf8_prefix(std::string_view text) {
   std::size_t at = 0;
   while (at < text.size()) {
     std::uint64_t eight = 0;
@@ -96,7 +96,7 @@ std::size_t utf8_at_front(std::string_view text) {
       at += sizeof eight;
     }
     if (at == text.size()) break;
-    const std::size_t size = character(text.substr(at));
+    const std::size_t size = utf8_char_length(text.substr(at));
     if (size == 0 || at + size > text.size()) break;
     at += size;
   }
@@ -130,7 +130,7 @@ char* convert_units(std::string_view& text, bool big_endian, char* out, const ch
     }
     return value;
   };
-  while (text.size() >= Width && static_cast<std::size_t>(end - out) >= kLongestCharacter) {
+  while (text.size() >= Width && static_cast<std::size_t>(end - out) >= kMaxUtf8CharBytes) {
     utf::code_point found = unit(0);
     std::size_t units = 1;
     if (Width == 2 && !utf::is_valid_codepoint(found)) {  // a surrogate
@@ -152,13 +152,13 @@ char* convert_wide(std::string_view& text, std::string_view encoding, char* out,
   return convert(text, encoding.ends_with("BE"), out, end);
 }
 
-struct Wide {
+struct WideEncoding {
   const char* name;
   std::size_t mark;  ///< the size of its byte-order mark in this file
 };
 
 /// Whether a file that begins so is UTF-16 or UTF-32; the name is empty if not.
-Wide wide_form(std::string_view text) {
+WideEncoding detect_wide_encoding(std::string_view text) {
   const auto begins = [&](std::string_view mark) { return text.starts_with(mark); };
   if (begins({"\xff\xfe\0\0", 4})) return {"UTF-32LE", 4};
   if (begins({"\0\0\xfe\xff", 4})) return {"UTF-32BE", 4};
@@ -174,7 +174,7 @@ Wide wide_form(std::string_view text) {
 
 }  // namespace
 
-bool JsonTable::may_be(std::string_view begin) {
+bool JsonTable::looks_like_json(std::string_view begin) {
   const std::size_t first = begin.find_first_not_of(" \t\r\n[");
   return first != begin.npos && begin[first] == '{';
 }
@@ -184,14 +184,14 @@ std::unique_ptr<JsonTable> JsonTable::of(std::string_view begin, const std::stri
   std::unique_ptr<JsonTable> table{new JsonTable{begin, name, std::move(more)}};
   std::vector<JsonValue> rows;
   try {
-    while (rows.size() < kLookedAt) {
+    while (rows.size() < kPreviewObjects) {
       JsonValue object = table->next();
       if (object.is_null()) break;
       const auto add = [&](const std::string& column, const JsonValue&) {
         std::vector<std::string>& all = table->columns_;
         if (std::ranges::find(all, column) == all.end()) all.push_back(column);
       };
-      if (!for_fields(object, "", add)) return {};
+      if (!for_each_json_field(object, "", add)) return {};
       rows.push_back(std::move(object));
     }
   } catch (const UsageError&) {
@@ -207,9 +207,9 @@ bool JsonTable::fill() {
   text_.erase(0, at_);
   at_ = 0;
   const std::size_t before = text_.size();
-  constexpr std::size_t kAtOnce = std::size_t{64} * 1024;
-  text_.resize(before + kAtOnce);
-  text_.resize(before + more_(text_.data() + before, kAtOnce));
+  constexpr std::size_t kBlockBytes = std::size_t{64} * 1024;
+  text_.resize(before + kBlockBytes);
+  text_.resize(before + more_(text_.data() + before, kBlockBytes));
   return text_.size() > before;
 }
 
@@ -221,7 +221,7 @@ JsonValue JsonTable::next() {
   int depth = 0;
   bool quoted = false;
   for (std::size_t i = 0;; ++i) {
-    if (at_ + i == text_.size() && (i > kLongestObject || !fill())) break;
+    if (at_ + i == text_.size() && (i > kMaxJsonObjectBytes || !fill())) break;
     const char c = text_[at_ + i];
     if (quoted && c == '\\') {
       if (at_ + ++i == text_.size() && !fill()) break;
@@ -241,7 +241,7 @@ JsonValue JsonTable::next() {
 void JsonTable::add_row(const JsonValue& object) {
   fields_.assign(columns_.size(), "");
   std::size_t expected = 0;  // most objects have their members in the same order
-  for_fields(object, "", [&](const std::string& name, const JsonValue& value) {
+  for_each_json_field(object, "", [&](const std::string& name, const JsonValue& value) {
     if (expected >= columns_.size() || columns_[expected] != name) {
       expected = static_cast<std::size_t>(std::ranges::find(columns_, name) - columns_.begin());
     }
@@ -267,7 +267,7 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
 }
 
 TextReader::TextReader(const std::string& path, std::string name)
-    : bytes_(path, std::move(name)), raw_(kTextAtOnce) {
+    : bytes_(path, std::move(name)), raw_(kTextBufferBytes) {
   begin();
 }
 
@@ -279,11 +279,11 @@ void TextReader::begin() {
   for (const char c : first_) {
     if (byte(c) < 32) kinds |= std::uint32_t{1} << byte(c);
   }
-  constexpr int kMostOfText = 10;
-  if (std::popcount(kinds) > kMostOfText) {
+  constexpr int kMaxControlCharKinds = 10;
+  if (std::popcount(kinds) > kMaxControlCharKinds) {
     throw UsageError(fmt::format("{}: this is no text", name()));
   }
-  if (!JsonTable::may_be(first_)) return;
+  if (!JsonTable::looks_like_json(first_)) return;
   json_ = JsonTable::of(first_, name(),
                         [this](char* to, std::size_t room) { return decode(to, room); });
   if (json_) return;
@@ -293,7 +293,7 @@ void TextReader::begin() {
 
 void TextReader::read_first() {
   find_encoding();
-  first_.resize(kTextAtOnce);
+  first_.resize(kTextBufferBytes);
   first_.resize(decode(first_.data(), first_.size()));
   first_at_ = 0;
 }
@@ -307,7 +307,7 @@ void TextReader::find_encoding() {
     at_ = kByteOrderMark.size();
     return;
   }
-  const auto [wide, mark] = wide_form(text);
+  const auto [wide, mark] = detect_wide_encoding(text);
   wide_ = wide;
   at_ = mark;
 }
@@ -338,20 +338,21 @@ std::size_t TextReader::read(char* to, std::size_t room) {
 std::size_t TextReader::decode(char* to, std::size_t room) {
   if (*wide_ != '\0') return read_wide(to, room);
   char* out = to;
-  char* const last = to + room - kLongestCharacter;
+  char* const last = to + room - kMaxUtf8CharBytes;
   while (out < last) {
-    if (end_ - at_ < kLongestCharacter) fill();
+    if (end_ - at_ < kMaxUtf8CharBytes) fill();
     if (at_ == end_) break;
     const std::string_view text{raw_.data() + at_, end_ - at_};
-    const std::size_t good = utf8_at_front(text.substr(0, static_cast<std::size_t>(last - out)));
+    const std::size_t good =
+        valid_utf8_prefix(text.substr(0, static_cast<std::size_t>(last - out)));
     out = std::ranges::copy(text.substr(0, good), out).out;
     at_ += good;
     if (at_ == end_ || out == last) continue;
     const std::string_view rest = text.substr(good);
-    const std::size_t size = character(rest);
+    const std::size_t size = utf8_char_length(rest);
     if (size > rest.size() && good > 0) continue;  // the rest of it has to be read
     const bool whole = size > 0 && size <= rest.size();
-    odd_letters_ = odd_letters_ || !whole;
+    saw_invalid_utf8_ = saw_invalid_utf8_ || !whole;
     out = whole ? std::ranges::copy(rest.substr(0, size), out).out
                 : write_utf8(from_windows_1252(byte(rest[0])), out);
     at_ += whole ? size : 1;
@@ -372,12 +373,12 @@ std::size_t TextReader::read_wide(char* to, std::size_t room) {
 std::string TextReader::encoding() const {
   if (json_) return "JSON";
   if (*wide_ != '\0') return {wide_, std::strlen(wide_) - 2};
-  return odd_letters_ ? "not UTF-8, so taken as Windows-1252" : "";
+  return saw_invalid_utf8_ ? "not UTF-8, so taken as Windows-1252" : "";
 }
 
 std::string as_utf8(std::string text) {
   if (text.starts_with(kByteOrderMark)) return text.substr(kByteOrderMark.size());
-  const auto [wide, mark] = wide_form(text);
+  const auto [wide, mark] = detect_wide_encoding(text);
   if (*wide == '\0') return text;
   std::string utf8(2 * text.size(), '\0');  // a character of two bytes takes at most three
   std::string_view rest = std::string_view{text}.substr(mark);

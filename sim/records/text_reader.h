@@ -23,7 +23,7 @@ class JsonTable {
   /// Writes the next text to a place with this much room, and returns how much it was.
   using Source = std::function<std::size_t(char* to, std::size_t room)>;
 
-  static bool may_be(std::string_view begin);
+  static bool looks_like_json(std::string_view begin);
   /// `begin` is the beginning of a text, and `more` gives the rest. Returns null if this is no list
   /// of such objects. Messages call the file `name`.
   static std::unique_ptr<JsonTable> of(std::string_view begin, const std::string& name,
@@ -32,8 +32,11 @@ class JsonTable {
   /// Reads the next part of the table, as a Source does.
   std::size_t read(char* to, std::size_t room);
 
+  // Compatibility aliases.
+  static bool may_be(std::string_view begin) { return looks_like_json(begin); }
+
  private:
-  static constexpr std::size_t kLookedAt = 100;
+  static constexpr std::size_t kPreviewObjects = 100;
 
   JsonTable(std::string_view begin, std::string name, Source more)
       : text_(begin), name_(std::move(name)), more_(std::move(more)) {}
@@ -82,9 +85,9 @@ class TextReader {
   std::size_t read_wide(char* to, std::size_t room);
 
   InputFile bytes_;
-  const char* wide_{""};   ///< the name of UTF-16 or UTF-32; empty for other text
-  bool odd_letters_{};     ///< whether some letters were not UTF-8
-  std::vector<char> raw_;  ///< bytes that were read but are not decoded yet, from at_ to end_
+  const char* wide_{""};     ///< the name of UTF-16 or UTF-32; empty for other text
+  bool saw_invalid_utf8_{};  ///< whether some letters were not UTF-8
+  std::vector<char> raw_;    ///< bytes that were read but are not decoded yet, from at_ to end_
   std::size_t at_{};
   std::size_t end_{};
   std::string first_{};  ///< the file's first text, of which first_at_ bytes were given

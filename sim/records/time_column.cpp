@@ -40,8 +40,8 @@ std::optional<std::int64_t> parse_decimal(std::string_view text, std::int64_t un
   const char* const end = text.data() + text.size();
   auto [rest, error] = std::from_chars(text.data(), end, whole);
   if (error != std::errc{}) return {};
-  constexpr auto kMost = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
-  if (whole > kMost / static_cast<std::uint64_t>(unit) - 1) return {};
+  constexpr auto kMaxNs = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
+  if (whole > kMaxNs / static_cast<std::uint64_t>(unit) - 1) return {};
   std::int64_t ns = static_cast<std::int64_t>(whole) * unit;
   if (rest != end && (*rest == '.' || *rest == ',')) {
     for (++rest; rest != end && *rest >= '0' && *rest <= '9'; ++rest) {
@@ -62,7 +62,7 @@ bool may_be_grouped(std::string_view text) {
 
 /// Parses a number with a power of ten, as pandas writes very small and large ones: 5e-05,
 /// 1.7092872e+09.
-std::optional<std::int64_t> parse_power(std::string_view text, std::int64_t unit) {
+std::optional<std::int64_t> parse_scientific_time(std::string_view text, std::int64_t unit) {
   if (text.find_first_of("eE") == text.npos) return {};
   double value = 0;
   const char* const end = text.data() + text.size();
@@ -74,7 +74,7 @@ std::optional<std::int64_t> parse_power(std::string_view text, std::int64_t unit
 
 /// Parses a spreadsheet's date, the days since 30 December 1899, such as 45352.4166666667. Its last
 /// digits are rounded, so this rounds to milliseconds.
-std::optional<std::int64_t> parse_serial(std::string_view text) {
+std::optional<std::int64_t> parse_serial_date(std::string_view text) {
   double days = 0;
   std::array<char, 32> point{};
   if (text.size() > point.size()) return {};
@@ -89,22 +89,22 @@ std::optional<std::int64_t> parse_serial(std::string_view text) {
 }
 
 /// Whether a number is among those of a spreadsheet's days in this century.
-bool is_among_serials(std::string_view text) {
+bool in_serial_date_range(std::string_view text) {
   return std::min(text.find_first_of(".,"), text.size()) == 5 && text >= "36526" && text < "73050";
 }
 
 /// Whether a number is certainly such a day with an hour: it has at least five decimals, and is a
 /// whole second as exactly as these can say.
-bool is_serial(std::string_view text) {
-  if (text.size() < 11 || !is_among_serials(text)) return false;
-  const std::optional<std::int64_t> ns = parse_serial(text);
+bool is_serial_date_time(std::string_view text) {
+  if (text.size() < 11 || !in_serial_date_range(text)) return false;
+  const std::optional<std::int64_t> ns = parse_serial_date(text);
   const auto exact = static_cast<std::int64_t>(
       43'200e9 * std::pow(10, 6 - static_cast<double>(text.size())) + 1e6);
   const std::int64_t beyond = ns.value_or(0) % 1'000'000'000;
   return ns && std::min(beyond, 1'000'000'000 - beyond) <= exact;
 }
 
-std::string date_words(std::int64_t ns, const char* form = "%-d %b %Y") {
+std::string format_utc(std::int64_t ns, const char* form = "%-d %b %Y") {
   const auto seconds = static_cast<std::time_t>(ns / 1'000'000'000);
   std::tm parts{};
   ::gmtime_r(&seconds, &parts);
@@ -133,7 +133,7 @@ TimeUnit unit_in_name(std::string_view column) {
 
 std::optional<std::int64_t> TimeColumn::read_number(std::string_view text) {
   if (unit_ == TimeUnit::days || days_ == Digits::date) {
-    const std::optional<std::int64_t> ns = parse_serial(text);
+    const std::optional<std::int64_t> ns = parse_serial_date(text);
     since_1970_ = since_1970_ || ns.value_or(0) > 0;
     return ns;
   }
@@ -147,7 +147,7 @@ std::optional<std::int64_t> TimeColumn::read_number(std::string_view text) {
                                                              : 0;
     if (unit > 0) ns = parse_decimal(text, unit);
   }
-  if (!ns) ns = parse_power(text, unit_ns(unit_));
+  if (!ns) ns = parse_scientific_time(text, unit_ns(unit_));
   if (ns) since_1970_ = *ns >= 1'000'000'000 * std::int64_t{1'000'000'000};
   return ns;
 }
@@ -206,7 +206,7 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
       since_1970_ = true;
       return found(date);
     }
-    if (days_ == Digits::unknown && is_serial(text)) return Outcome::undecided;
+    if (days_ == Digits::unknown && is_serial_date_time(text)) return Outcome::undecided;
   }
   if (!decimal_commas_ && may_be_grouped(text)) return Outcome::undecided;
   if (const std::optional<std::int64_t> number = read_number(text)) return found(number);
@@ -226,7 +226,8 @@ void TimeColumn::learn(std::string_view text) {
   if (text.empty()) return;
   if (parse_decimal(text, 1)) {
     if (!date_of_digits(text) && eight_digits_ == Digits::unknown) eight_digits_ = Digits::number;
-    const bool maybe = is_serial(text) || (text.size() < 11 && is_among_serials(text));
+    const bool maybe =
+        is_serial_date_time(text) || (text.size() < 11 && in_serial_date_range(text));
     if (days_ == Digits::unknown && !maybe) days_ = Digits::number;
     decimal_commas_ |= text.find(',') != text.npos && !may_be_grouped(text);
     return;
@@ -252,17 +253,17 @@ std::string TimeColumn::both_readings(std::string_view text) {
     const std::string_view rest = text.substr(comma + 1);
     return fmt::format("{}.{} or {}{}", whole, rest, whole, rest);
   }
-  return fmt::format("{} or {}", date_words(ns_since_1970(*date, true).value_or(0)),
-                     date_words(ns_since_1970(*date, false).value_or(0)));
+  return fmt::format("{} or {}", format_utc(ns_since_1970(*date, true).value_or(0)),
+                     format_utc(ns_since_1970(*date, false).value_or(0)));
 }
 
-std::string shown_moment(std::int64_t ns) { return date_words(ns, "%-d %b %Y %H:%M"); }
+std::string format_utc_time(std::int64_t ns) { return format_utc(ns, "%-d %b %Y %H:%M"); }
 
-std::string shown_span(std::int64_t first_ns, std::int64_t last_ns) {
-  const std::string first = shown_moment(first_ns);
+std::string format_utc_range(std::int64_t first_ns, std::int64_t last_ns) {
+  const std::string first = format_utc_time(first_ns);
   if (first_ns / kDay != last_ns / kDay)
-    return fmt::format("{} to {}", first, shown_moment(last_ns));
-  const std::string last = shown_moment(last_ns);
+    return fmt::format("{} to {}", first, format_utc_time(last_ns));
+  const std::string last = format_utc_time(last_ns);
   return last == first ? first : fmt::format("{} to {}", first, last.substr(last.rfind(' ') + 1));
 }
 

@@ -60,9 +60,13 @@ class TimeColumn {
 };
 
 /// A moment for people, in UTC: "1 Mar 2024 10:00".
-std::string shown_moment(std::int64_t ns);
+std::string format_utc_time(std::int64_t ns);
 /// Two moments, the second without what it has in common with the first: "27 Nov 2026 00:00 to
 /// 23:59".
-std::string shown_span(std::int64_t first_ns, std::int64_t last_ns);
+std::string format_utc_range(std::int64_t first_ns, std::int64_t last_ns);
+
+// Compatibility aliases.
+inline constexpr auto& shown_moment = format_utc_time;
+inline constexpr auto& shown_span = format_utc_range;
 
 }  // namespace shardsim

@@ -13,7 +13,7 @@ namespace shardsim {
 
 /// A file of a user, and what he says of it. Columns without a name are found by their names and
 /// contents.
-struct FileQuestion {
+struct FitFileRequest {
   std::string file{};
   std::string time{};
   std::string key{};
@@ -107,5 +107,8 @@ struct FileFacts {
   std::string order_id{};       ///< the column by which rows were merged; empty if none were
   std::uint64_t merged_rows{};  ///< line items that `rows` does not count
 };
+
+// Compatibility aliases.
+using FileQuestion = FitFileRequest;
 
 }  // namespace shardsim

@@ -15,22 +15,22 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::int64_t kParts = 16'384;
+constexpr std::int64_t kLoadCurveBins = 16'384;
 // What would carry a load leaves the busiest node so much of its time, so that queues stay short.
-constexpr double kComfortable = 0.9;
+constexpr double kSuggestedUtilization = 0.9;
 
-std::string clock_of(Time t) { return readable_seconds(seconds(t - kStart)); }
+std::string elapsed_time_text(Time t) { return readable_seconds(seconds(t - kStart)); }
 
 /// The servers of all nodes from a time on, where a fast one counts more.
-struct Power {
+struct CoreCapacity {
   Time from{};
   double servers{};
 };
 
 /// How they change in a run. An autoscaler is taken to have started all nodes that it may.
-std::vector<Power> powers(const Scenario& e) {
-  const double plain = e.cluster.node.servers;
-  std::vector<double> nodes(e.cluster.nodes, plain);
+std::vector<CoreCapacity> core_capacity_steps(const Scenario& e) {
+  const double default_cores = e.cluster.node.servers;
+  std::vector<double> nodes(e.cluster.nodes, default_cores);
   std::size_t next = nodes.size();
   for (auto c = e.cluster.classes.rbegin(); c != e.cluster.classes.rend(); ++c) {
     for (std::uint32_t i = 0; i < c->count; ++i) {
@@ -38,15 +38,15 @@ std::vector<Power> powers(const Scenario& e) {
     }
   }
   const auto sum = [&] { return std::accumulate(nodes.begin(), nodes.end(), 0.0); };
-  std::vector<Power> all{{kStart, sum()}};
+  std::vector<CoreCapacity> all{{kStart, sum()}};
   if (e.cluster.autoscaling.on && nodes.size() < e.cluster.autoscaling.max_nodes) {
-    nodes.resize(e.cluster.autoscaling.max_nodes, plain);
+    nodes.resize(e.cluster.autoscaling.max_nodes, default_cores);
     all.push_back({kStart, sum()});
   }
   std::vector<EventConfig> events = e.events;
   std::ranges::stable_sort(events, {}, &EventConfig::at);
   for (const EventConfig& event : events) {
-    nodes.resize(nodes.size() + event.add_nodes.value_or(0), plain);
+    nodes.resize(nodes.size() + event.add_nodes.value_or(0), default_cores);
     for (const std::uint32_t i : event.remove) nodes.at(i) = 0;
     for (const std::uint32_t i : event.resize) {
       nodes.at(i) =
@@ -60,46 +60,47 @@ std::vector<Power> powers(const Scenario& e) {
 }  // namespace
 
 LoadCurve::LoadCurve(const Workload& workload, Duration run)
-    : end_(kStart + run), part_(std::max(Duration{1}, run / kParts)) {
+    : end_(kStart + run), bin_width_(std::max(Duration{1}, run / kLoadCurveBins)) {
   double before = 0;
-  for (std::int64_t i = 1; i <= kParts; ++i) {
-    const double until = workload.expected_until(kStart + i * part_);
-    rates_.push_back((until - before) / seconds(part_));
+  for (std::int64_t i = 1; i <= kLoadCurveBins; ++i) {
+    const double until = workload.expected_until(kStart + i * bin_width_);
+    rates_.push_back((until - before) / seconds(bin_width_));
     before = until;
   }
 }
 
-std::size_t LoadCurve::part_of(Time t) const {
-  return static_cast<std::size_t>(std::clamp<std::int64_t>((t - kStart) / part_, 0, kParts - 1));
+std::size_t LoadCurve::bin_of(Time t) const {
+  return static_cast<std::size_t>(
+      std::clamp<std::int64_t>((t - kStart) / bin_width_, 0, kLoadCurveBins - 1));
 }
 
-Time LoadCurve::begin_of(std::size_t part) const {
-  return part == rates_.size() ? end_ : kStart + static_cast<std::int64_t>(part) * part_;
+Time LoadCurve::bin_start(std::size_t bin) const {
+  return bin == rates_.size() ? end_ : kStart + static_cast<std::int64_t>(bin) * bin_width_;
 }
 
 std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
   if (t >= end_) return {};
-  std::size_t i = part_of(t);
+  std::size_t i = bin_of(t);
   while (i < rates_.size() && rates_[i] <= per_s) ++i;
   if (i == rates_.size()) return {};
-  Overload found{.from = std::max(t, begin_of(i))};
+  Overload found{.from = std::max(t, bin_start(i))};
   for (; i < rates_.size() && rates_[i] > per_s; ++i) {
-    found.to = begin_of(i + 1);
-    found.requests += rates_[i] * seconds(found.to - std::max(found.from, begin_of(i)));
+    found.to = bin_start(i + 1);
+    found.requests += rates_[i] * seconds(found.to - std::max(found.from, bin_start(i)));
     // Rounding makes no peak.
     if (rates_[i] <= 1.001 * found.peak_per_s) continue;
-    found.peak = std::max(found.from, begin_of(i));
+    found.peak = std::max(found.from, bin_start(i));
     found.peak_per_s = rates_[i];
   }
   return found;
 }
 
 Problem overload_problem(const Overload& o, const OverloadedCluster& c) {
-  const double carried = kComfortable * c.carried_per_s;
+  const double capacity = kSuggestedUtilization * c.carried_per_s;
   const std::string peak =
-      o.peak > o.from
-          ? fmt::format(", and {}/s come after {}", readable_count(o.peak_per_s), clock_of(o.peak))
-          : fmt::format(", and {}/s come", readable_count(o.peak_per_s));
+      o.peak > o.from ? fmt::format(", and {}/s come after {}", readable_count(o.peak_per_s),
+                                    elapsed_time_text(o.peak))
+                      : fmt::format(", and {}/s come", readable_count(o.peak_per_s));
   return {
       .setting = "/workload/arrivals/rate",
       .what = fmt::format(
@@ -107,21 +108,21 @@ Problem overload_problem(const Overload& o, const OverloadedCluster& c) {
           "{}/s{}. Queues grow until that is over, so no time of it can be left out, and it takes "
           "{} events, of which /detail leaves {}. Enough would be a rate of at most {}/s, or "
           "\"detail\": \"all\"; `capacity --rate` says how many /cluster/nodes carry the load",
-          clock_of(o.from), readable_count(c.carried_per_s), peak,
+          elapsed_time_text(o.from), readable_count(c.carried_per_s), peak,
           readable_count(o.requests * c.events_of_request),
-          readable_count(std::max(0.0, c.most_events)), readable_count(carried))};
+          readable_count(std::max(0.0, c.most_events)), readable_count(capacity))};
 }
 
-ForeseenOverload foreseen_overload(const Scenario& e, const Workload& workload,
+PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
                                    double carried_per_s) {
-  ForeseenOverload all;
+  PredictedOverload all;
   const LoadCurve curve{workload, e.duration};
-  const std::vector<Power> changes = powers(e);
+  const std::vector<CoreCapacity> changes = core_capacity_steps(e);
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const Time end = i + 1 < changes.size() ? changes[i + 1].from : kStart + e.duration;
-    const double carried = carried_per_s * changes[i].servers / changes[0].servers;
+    const double capacity = carried_per_s * changes[i].servers / changes[0].servers;
     for (Time t = changes[i].from; t < end;) {
-      std::optional<Overload> next = curve.next_above(carried, t);
+      std::optional<Overload> next = curve.next_above(capacity, t);
       if (!next || next->from >= end) break;
       next->to = std::min(next->to, end);
       next->requests = workload.expected_until(next->to) - workload.expected_until(next->from);
@@ -129,7 +130,7 @@ ForeseenOverload foreseen_overload(const Scenario& e, const Workload& workload,
       all.seconds += seconds(next->to - next->from);
       if (next->requests > all.worst.requests) {
         all.worst = *next;
-        all.carried_per_s = carried;
+        all.carried_per_s = capacity;
       }
       t = next->to;
     }

@@ -26,16 +26,16 @@ class LoadCurve {
  public:
   LoadCurve(const Workload& workload, Duration run);
   /// The rate at which the workload is expected to send requests at this time.
-  double rate_at(Time t) const { return rates_[part_of(t)]; }
+  double rate_at(Time t) const { return rates_[bin_of(t)]; }
   /// The next time, from `t` on, in which more than `per_s` requests a second come. O(parts).
   std::optional<Overload> next_above(double per_s, Time t) const;
 
  private:
-  std::size_t part_of(Time t) const;
+  std::size_t bin_of(Time t) const;
   /// When a part begins. The last one lasts until the end of the run, though parts are rounded.
-  Time begin_of(std::size_t part) const;
+  Time bin_start(std::size_t bin) const;
   Time end_;
-  Duration part_;
+  Duration bin_width_;
   std::vector<double> rates_;
 };
 
@@ -52,7 +52,7 @@ Problem overload_problem(const Overload& overload, const OverloadedCluster& clus
 
 /// All times of a run in which more requests come than the busiest node can serve. A run that
 /// leaves out time simulates these completely.
-struct ForeseenOverload {
+struct PredictedOverload {
   double requests{};       ///< of all these times; 0: there are none
   double seconds{};        ///< how long they are together
   Overload worst{};        ///< the one with the most requests
@@ -60,7 +60,11 @@ struct ForeseenOverload {
 };
 /// `carried_per_s` is that rate with the nodes that there are at first. Where they change, it is
 /// taken to follow the number of their servers.
-ForeseenOverload foreseen_overload(const Scenario& e, const Workload& workload,
+PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
                                    double carried_per_s);
+
+// Compatibility aliases.
+using ForeseenOverload = PredictedOverload;
+inline constexpr auto& foreseen_overload = predict_overload;
 
 }  // namespace shardsim

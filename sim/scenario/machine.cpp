@@ -37,8 +37,8 @@ std::optional<std::uint64_t> available_bytes() {
 
 /// How many bytes of the process count towards a limit, by the column of statm: all addresses
 /// (ulimit -v), or its data, which limit_memory() limits.
-constexpr int kAddresses = 1;
-constexpr int kData = 6;
+constexpr int kStatmAddressSpace = 1;
+constexpr int kStatmData = 6;
 std::optional<std::uint64_t> bytes_used(int column) {
   std::ifstream in{"/proc/self/statm"};
   std::uint64_t pages = 0;
@@ -68,30 +68,30 @@ double cpu_seconds() {
 }
 
 std::optional<double> memory_left() {
-  std::optional<double> least;
+  std::optional<double> min_left;
   for (const auto& [which, column] :
-       {std::pair{RLIMIT_DATA, kData}, std::pair{RLIMIT_AS, kAddresses}}) {
+       {std::pair{RLIMIT_DATA, kStatmData}, std::pair{RLIMIT_AS, kStatmAddressSpace}}) {
     const auto used = bytes_used(column);
     rlimit limit{};
     if (!used || getrlimit(which, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) continue;
     const auto left =
         static_cast<double>(limit.rlim_cur - std::min<std::uint64_t>(limit.rlim_cur, *used));
-    least = std::min(left, least.value_or(left));
+    min_left = std::min(left, min_left.value_or(left));
   }
-  return least;
+  return min_left;
 }
 
-double memory_used() { return static_cast<double>(bytes_used(kData).value_or(0)); }
+double memory_used() { return static_cast<double>(bytes_used(kStatmData).value_or(0)); }
 
 void limit_memory() {
   const auto left = available_bytes();
-  const auto data = bytes_used(kData);
+  const auto data = bytes_used(kStatmData);
   rlimit limit{};
   if (!left || !data || getrlimit(RLIMIT_DATA, &limit) != 0) return;
   // Leave a twentieth of the free memory for other programs.
-  const rlim_t most = *data + *left / 20 * 19;
-  if (limit.rlim_cur != RLIM_INFINITY && limit.rlim_cur < most) return;
-  limit.rlim_cur = most;
+  const rlim_t new_limit = *data + *left / 20 * 19;
+  if (limit.rlim_cur != RLIM_INFINITY && limit.rlim_cur < new_limit) return;
+  limit.rlim_cur = new_limit;
   static_cast<void>(setrlimit(RLIMIT_DATA, &limit));
 }
 

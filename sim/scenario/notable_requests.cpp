@@ -14,24 +14,24 @@ void NotableRequests::finished(const Attempt& last, const Reply& reply, Time end
                          .attempts = last.attempts,
                          .parts = LatencyParts::of(last, reply),
                          .end = end};
-  const bool slow = reply.good() && most_.slowest > 0 &&
-                    (slowest_.size() < most_.slowest || one.took() > slowest_.back().took());
+  const bool slow = reply.good() && limits_.slowest > 0 &&
+                    (slowest_.size() < limits_.slowest || one.took() > slowest_.back().took());
   if (slow) {
-    if (slowest_.size() == most_.slowest) slowest_.pop_back();
-    const auto later = [](const EndedRequest& a, const EndedRequest& b) {
+    if (slowest_.size() == limits_.slowest) slowest_.pop_back();
+    const auto slower = [](const EndedRequest& a, const EndedRequest& b) {
       return a.took() > b.took();
     };
-    slowest_.insert(std::ranges::upper_bound(slowest_, one, later), one);
+    slowest_.insert(std::ranges::upper_bound(slowest_, one, slower), one);
   }
-  if (most_.drawn == 0) return;
-  const std::uint64_t lot = chance_.bits({.request = request.id.value}).a;
-  if (drawn_.size() == most_.drawn) {
-    if (lot >= lots_.back()) return;
-    lots_.pop_back();
+  if (limits_.drawn == 0) return;
+  const std::uint64_t priority = random_.bits({.request = request.id.value}).a;
+  if (drawn_.size() == limits_.drawn) {
+    if (priority >= priorities_.back()) return;
+    priorities_.pop_back();
     drawn_.pop_back();
   }
-  const auto at = std::ranges::upper_bound(lots_, lot) - lots_.begin();
-  lots_.insert(lots_.begin() + at, lot);
+  const auto at = std::ranges::upper_bound(priorities_, priority) - priorities_.begin();
+  priorities_.insert(priorities_.begin() + at, priority);
   drawn_.insert(drawn_.begin() + at, one);
 }
 

@@ -31,8 +31,8 @@ class NotableRequests final : public RunObserver {
     std::size_t slowest{};
     std::size_t drawn{};
   };
-  NotableRequests(Count most, Time from, std::uint64_t seed)
-      : most_(most), from_(from), chance_(seed, Purpose::sampling) {}
+  NotableRequests(Count limits, Time from, std::uint64_t seed)
+      : limits_(limits), from_(from), random_(seed, Purpose::sampling) {}
 
   void offered(const Request&) override {}
   void finished(const Attempt& last, const Reply& reply, Time end) override;
@@ -45,14 +45,14 @@ class NotableRequests final : public RunObserver {
   std::span<const EndedRequest> drawn() const { return drawn_; }
 
  private:
-  Count most_;
+  Count limits_;
   Time from_;
-  RandomStream chance_;
+  RandomStream random_;
   std::vector<EndedRequest> slowest_;
   std::vector<EndedRequest> drawn_;
   /// Each request gets a random number, and those with the smallest are drawn. These are their
   /// numbers.
-  std::vector<std::uint64_t> lots_;
+  std::vector<std::uint64_t> priorities_;
 };
 
 }  // namespace shardsim

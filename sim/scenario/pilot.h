@@ -17,7 +17,7 @@ class Workload;
 /// nodes can do. Nodes neither fail, join nor leave in it.
 struct Pilot {
   /// An operation is too slow for its clients if more than this part of its requests is too late.
-  static constexpr double kMostly = 0.9;
+  static constexpr double kMaxTimeoutShare = 0.9;
   /// How many requests clients send in a second, on average over the run. Clients that wait for
   /// answers send no more than the busiest node can serve.
   double rate{};
@@ -31,11 +31,17 @@ struct Pilot {
   double each_event_s{};  ///< and to simulate an event
 
   /// The rate at which the busiest node has no time left; infinite while nothing is known.
-  double carried_per_s() const;
+  double max_throughput() const;
   /// For which part of the run the nodes would have to be busy, on average and the busiest of them;
   /// above 1 where there is more work than they can do.
-  double mean_busy() const { return rate * servers.mean_ns() * 1e-9; }
-  double most_busy() const { return rate / carried_per_s(); }
+  double mean_utilization() const { return rate * servers.mean_ns() * 1e-9; }
+  double max_utilization() const { return rate / max_throughput(); }
+
+  // Compatibility aliases.
+  static constexpr auto kMostly = kMaxTimeoutShare;
+  double carried_per_s() const { return max_throughput(); }
+  double mean_busy() const { return mean_utilization(); }
+  double most_busy() const { return max_utilization(); }
 };
 
 /// Simulates the first requests of `workload` and uses them up. It ends once the busiest node is as
@@ -45,6 +51,9 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, double many_events
 
 /// How long the requests of each operation take on average where nothing waits and clients are
 /// patient, in seconds; 0 where none was answered.
-std::vector<double> times_without_waiting(const Scenario& scenario);
+std::vector<double> unloaded_latencies(const Scenario& scenario);
+
+// Compatibility aliases.
+inline constexpr auto& times_without_waiting = unloaded_latencies;
 
 }  // namespace shardsim

@@ -13,25 +13,25 @@ namespace shardsim {
 
 namespace {
 
-constexpr double kLongSeconds = 60;
+constexpr double kLongRunSeconds = 60;
 // If the busiest node does so many times the mean, further nodes help little.
-constexpr double kUneven = 1.5;
+constexpr double kImbalanceThreshold = 1.5;
 
 std::string percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
 
 /// The scenario and its estimated load, which all checks below get.
-struct Plan {
+struct PlausibilityInput {
   const Scenario& e;
   const Workload& workload;
   const RunEstimate& run;
   const Pilot& pilot;
   /// The part of the requests that the most popular key has; 0 where it is unknown.
-  double hottest_key() const {
+  double hottest_key_share() const {
     const auto& groups = workload.popularity().groups;
     return groups.empty() ? 0 : groups.front().share_each;
   }
-  double copies_of_hottest_key() const {
-    return std::min<double>(e.store().copies_of_key(hottest_key()), e.cluster.nodes);
+  double hottest_key_replicas() const {
+    return std::min<double>(e.store().copies_of_key(hottest_key_share()), e.cluster.nodes);
   }
 };
 
@@ -45,7 +45,7 @@ Problem warning(std::string setting, std::string what, std::string instead = {})
 // Each function below checks one thing and appends what it finds. The checks of the load do nothing
 // for clients that wait for each answer (a closed loop), since their rate is unknown.
 
-void check_copies(const Plan& p, std::vector<Problem>& found) {
+void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Scenario& e = p.e;
   if (e.store().replicas() <= e.cluster.nodes) return;
   found.push_back(warning(
@@ -56,7 +56,7 @@ void check_copies(const Plan& p, std::vector<Problem>& found) {
       fmt::format("at most {}", e.cluster.nodes)));
 }
 
-void check_length_of_trace(const Plan& p, std::vector<Problem>& found) {
+void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& found) {
   const auto length = p.workload.length();
   if (!length) return;
   const double part = seconds(p.e.duration) / seconds(*length);
@@ -78,15 +78,15 @@ void check_length_of_trace(const Plan& p, std::vector<Problem>& found) {
 
 /// Warns if the busiest node has more to do than it can, by what is short there: its servers, its
 /// disk, or its network interface.
-void check_utilisation(const Plan& p, std::vector<Problem>& found) {
+void check_node_utilization(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Pilot& t = p.pilot;
-  if (p.workload.closed_loop_clients() > 0 || !std::isfinite(t.carried_per_s())) return;
+  if (p.workload.closed_loop_clients() > 0 || !std::isfinite(t.max_throughput())) return;
   // The trace may be shorter than the run. Nodes are only busy while it has requests.
   const auto length = p.workload.length();
   const double playing = length ? std::min(1.0, seconds(*length) / seconds(p.e.duration)) : 1;
   const double rate = t.rate / playing;
   const std::string pace = p.workload.pace().first;
-  const auto busy = [&](const NodeWork& work) { return rate / work.carried_per_s(); };
+  const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
   if (busy(t.disks) >= 1) {
     found.push_back(warning(
         "/cluster/node/memory",
@@ -101,7 +101,7 @@ void check_utilisation(const Plan& p, std::vector<Problem>& found) {
                             "a larger bandwidth"));
   }
   const double mean = rate * t.servers.mean_ns() * 1e-9;
-  const double most = busy(t.servers);
+  const double peak = busy(t.servers);
   if (mean >= 1) {
     found.push_back(
         warning(pace,
@@ -109,36 +109,38 @@ void check_utilisation(const Plan& p, std::vector<Problem>& found) {
                             "until they are full",
                             percent(mean)),
                 "fewer requests, or more /cluster/nodes"));
-  } else if (most >= 1) {
-    const bool of_key = p.hottest_key() * p.e.cluster.nodes > kUneven * p.copies_of_hottest_key();
-    const std::string why = of_key ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
-                                                 100 * p.hottest_key())
-                                   : std::string{};
+  } else if (peak >= 1) {
+    const bool due_to_hot_key =
+        p.hottest_key_share() * p.e.cluster.nodes > kImbalanceThreshold * p.hottest_key_replicas();
+    const std::string why = due_to_hot_key
+                                ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
+                                              100 * p.hottest_key_share())
+                                : std::string{};
     found.push_back(
-        warning(of_key ? "/workload/keys" : pace,
+        warning(due_to_hot_key ? "/workload/keys" : pace,
                 fmt::format("the busiest node would have to be {} busy, and all together {}{}: its "
                             "queue grows until it is full",
-                            percent(most), percent(mean), why),
+                            percent(peak), percent(mean), why),
                 "fewer requests, or an even load"));
-  } else if (most < 0.01) {
+  } else if (peak < 0.01) {
     found.push_back(
         warning(pace,
                 fmt::format("the nodes are at most {:.2g}% busy: nothing waits for anything, "
                             "so the answer says little",
-                            100 * most),
+                            100 * peak),
                 "more requests"));
   }
 }
 
 /// Warns of work that takes longer than clients wait, even where nothing else has to be done.
-void check_time_out(const Plan& p, std::vector<Problem>& found) {
+void check_client_timeout(const PlausibilityInput& p, std::vector<Problem>& found) {
   for (const std::string& slow : too_slow_for_clients(p.e, p.pilot)) {
     found.push_back(warning("/clients/timeout", slow + ", and ask again",
                             "a longer one, or less work for a request"));
   }
 }
 
-void check_samples(const Plan& p, std::vector<Problem>& found) {
+void check_percentile_samples(const PlausibilityInput& p, std::vector<Problem>& found) {
   const double rate = p.workload.mean_rate().per_second;
   if (!(rate > 0)) return;
   const std::vector<double> shares = p.workload.operation_shares();
@@ -160,43 +162,43 @@ void check_samples(const Plan& p, std::vector<Problem>& found) {
   }
 }
 
-std::string takes(const Plan& p) {
+std::string run_cost_text(const PlausibilityInput& p) {
   return fmt::format("{} and {}", readable_seconds(p.run.takes_s),
                      readable_bytes(p.run.memory_bytes));
 }
 
 /// Whether a long run in samples is long because of an overload.
-bool overload_takes_long(const Plan& p) {
+bool overload_dominates_run_time(const PlausibilityInput& p) {
   const double of_overload = p.run.overload.requests / p.run.whole.requests * p.run.whole.events;
-  return of_overload > p.run.events / 2 && p.run.takes_s > kLongSeconds;
+  return of_overload > p.run.events / 2 && p.run.takes_s > kLongRunSeconds;
 }
 
 /// Says what a run takes whose overload lasts, why, and what would take less.
-Problem lasting_overload_found(const Plan& p) {
-  const ForeseenOverload& o = p.run.overload;
+Problem long_overload_note(const PlausibilityInput& p) {
+  const PredictedOverload& o = p.run.overload;
   const std::string text = fmt::format(
       "the run takes about {}: from {} of the run on, up to {}/s come, and the busiest node has no "
       "time left at {}/s. Queues grow until that is over, so no time of it can be left out: {} in "
       "all, with {} events. The run takes less with more /cluster/nodes, a lower rate, or a "
       "shorter overload",
-      takes(p), readable_seconds(seconds(o.worst.from - kStart)),
+      run_cost_text(p), readable_seconds(seconds(o.worst.from - kStart)),
       readable_count(o.worst.peak_per_s), readable_count(o.carried_per_s),
       readable_seconds(o.seconds),
       readable_count(o.requests / p.run.whole.requests * p.run.whole.events));
   return {Problem::Kind::long_run, "/workload/arrivals/rate", text};
 }
 
-void check_detail(const Plan& p, std::vector<Problem>& found) {
-  const WholeRun& whole = p.run.whole;
+void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
+  const FullRunCost& whole = p.run.whole;
   if (!p.run.why_whole.empty()) {
     found.push_back({Problem::Kind::long_run, "/detail",
                      fmt::format("the run takes about {}: all its {} events are simulated, since "
                                  "{}",
-                                 takes(p), readable_count(whole.events), p.run.why_whole),
+                                 run_cost_text(p), readable_count(whole.events), p.run.why_whole),
                      "a shorter /duration or fewer requests take less"});
     return;
   }
-  if (overload_takes_long(p)) found.push_back(lasting_overload_found(p));
+  if (overload_dominates_run_time(p)) found.push_back(long_overload_note(p));
   if (p.run.events >= whole.events) return;
   const bool changing = p.e.cluster.autoscaling.on;
   found.push_back(
@@ -213,38 +215,39 @@ void check_detail(const Plan& p, std::vector<Problem>& found) {
 
 /// Notes that placement alone can't balance the load: with more than copies / share nodes, each
 /// copy of the hottest key alone is more than the mean load of a node.
-void check_skew(const Plan& p, std::vector<Problem>& found) {
-  const double share = p.hottest_key();
-  const double copies = p.copies_of_hottest_key();
-  const double most = p.pilot.servers.max_over_mean();
-  if (p.e.cluster.nodes * share <= copies || most < kUneven) return;
+void check_skew(const PlausibilityInput& p, std::vector<Problem>& found) {
+  const double share = p.hottest_key_share();
+  const double replicas = p.hottest_key_replicas();
+  const double imbalance = p.pilot.servers.max_over_mean();
+  if (p.e.cluster.nodes * share <= replicas || imbalance < kImbalanceThreshold) return;
   found.push_back(
       note("/workload/keys",
            fmt::format(
                "the hottest key has {:.3g}% of the requests, and {} nodes have a copy: the "
                "busiest node has {:.2g} times the mean load, and placement alone can't balance it",
-               100 * share, copies, most)));
+               100 * share, replicas, imbalance)));
 }
 
-void check_cost(const Plan& p, std::vector<Problem>& found) {
-  const bool explained = !p.run.why_whole.empty() || overload_takes_long(p);
-  if (p.run.takes_s > kLongSeconds && !explained) {
-    const bool can_be_less = p.e.detail == Fields::kAll &&
-                             p.run.whole.events > Scenario::kUsualDetail &&
-                             sample_rules(p.e, p.workload).needs_all.empty();
+void check_run_cost(const PlausibilityInput& p, std::vector<Problem>& found) {
+  const bool explained = !p.run.why_whole.empty() || overload_dominates_run_time(p);
+  if (p.run.takes_s > kLongRunSeconds && !explained) {
+    const bool could_sample = p.e.detail == Fields::kAll &&
+                              p.run.whole.events > Scenario::kDefaultMaxEvents &&
+                              sample_rules(p.e, p.workload).needs_all.empty();
     found.push_back(note(
         "/duration",
-        fmt::format("the run takes about {} ({:.2g} requests)", takes(p), p.run.requests),
-        can_be_less ? "without \"detail\": \"all\", samples of its time stand for the whole" : ""));
+        fmt::format("the run takes about {} ({:.2g} requests)", run_cost_text(p), p.run.requests),
+        could_sample ? "without \"detail\": \"all\", samples of its time stand for the whole"
+                     : ""));
   }
   if (p.run.memory_bytes > 16e9) {
-    const MemoryUse& most = *std::ranges::max_element(p.run.memory, {}, &MemoryUse::bytes);
-    found.push_back(warning(most.pointer, fmt::format("{} need about {} of memory", most.what,
-                                                      readable_bytes(most.bytes))));
+    const MemoryUse& largest = *std::ranges::max_element(p.run.memory, {}, &MemoryUse::bytes);
+    found.push_back(warning(largest.pointer, fmt::format("{} need about {} of memory", largest.what,
+                                                         readable_bytes(largest.bytes))));
   }
 }
 
-void check_new_keys(const Plan& p, std::vector<Problem>& found) {
+void check_new_keys(const PlausibilityInput& p, std::vector<Problem>& found) {
   if (!p.workload.new_keys_last()) return;
   found.push_back(note(std::string{kNewKeysSetting},
                        "new records lie at the end of the key order, as those do whose keys are "
@@ -254,7 +257,7 @@ void check_new_keys(const Plan& p, std::vector<Problem>& found) {
                        "\"scattered\")"));
 }
 
-void check_warmup(const Plan& p, std::vector<Problem>& found) {
+void check_warmup(const PlausibilityInput& p, std::vector<Problem>& found) {
   for (std::size_t i = 0; i < p.e.events.size(); ++i) {
     if (p.e.events[i].at >= p.e.warmup) continue;
     found.push_back(note(fmt::format("/events/{}/at", i),
@@ -263,7 +266,7 @@ void check_warmup(const Plan& p, std::vector<Problem>& found) {
 }
 
 /// Asks the system what is doubtful about its own settings.
-void check_system(const Plan& p, std::vector<Problem>& found) {
+void check_system(const PlausibilityInput& p, std::vector<Problem>& found) {
   const bool data_moves =
       p.e.cluster.autoscaling.on || std::ranges::any_of(p.e.events, [](const EventConfig& c) {
         return c.add_nodes || !c.remove.empty();
@@ -273,20 +276,20 @@ void check_system(const Plan& p, std::vector<Problem>& found) {
   }
 }
 
-void add_files(std::vector<FileRead> files, std::vector<Problem>& found) {
+void add_file_notes(std::vector<FileRead> files, std::vector<Problem>& found) {
   for (FileRead& f : files) {
     found.push_back({Problem::Kind::file, std::move(f.setting), std::move(f.text)});
   }
 }
-void check_files(const Plan& p, std::vector<Problem>& found) {
-  add_files(p.workload.files_read(), found);
+void check_files(const PlausibilityInput& p, std::vector<Problem>& found) {
+  add_file_notes(p.workload.files_read(), found);
 }
 
 /// The order is that in which people read the findings.
-constexpr std::array kChecks{check_files,       check_copies,   check_length_of_trace,
-                             check_utilisation, check_time_out, check_samples,
-                             check_detail,      check_skew,     check_system,
-                             check_cost,        check_new_keys, check_warmup};
+constexpr std::array kChecks{
+    check_files,          check_replication_factor, check_length_of_trace, check_node_utilization,
+    check_client_timeout, check_percentile_samples, check_sampling,        check_skew,
+    check_system,         check_run_cost,           check_new_keys,        check_warmup};
 
 }  // namespace
 
@@ -294,27 +297,27 @@ std::vector<std::string> too_slow_for_clients(const Scenario& e, const Pilot& pi
   std::vector<std::string> all;
   std::vector<double> times_s;
   for (std::size_t op = 0; op < pilot.too_late.size(); ++op) {
-    if (pilot.too_late[op] <= Pilot::kMostly) continue;
-    if (times_s.empty()) times_s = times_without_waiting(e);
+    if (pilot.too_late[op] <= Pilot::kMaxTimeoutShare) continue;
+    if (times_s.empty()) times_s = unloaded_latencies(e);
     const double takes_us = 1e6 * times_s[op];
-    const double patience_us = microseconds(e.clients.timeout);
+    const double timeout_us = microseconds(e.clients.timeout);
     all.push_back(fmt::format("{} takes {} even if nothing waits, and clients give up after {}",
                               e.system().operations[op].name,
-                              takes_us > patience_us ? "about " + readable_us(takes_us) : "longer",
-                              readable_us(patience_us)));
+                              takes_us > timeout_us ? "about " + readable_us(takes_us) : "longer",
+                              readable_us(timeout_us)));
   }
   return all;
 }
 
-std::vector<Problem> doubts_about(const Scenario& e) {
+std::vector<Problem> scenario_warnings(const Scenario& e) {
   RunEstimate run;
-  return doubts_about(e, run);
+  return scenario_warnings(e, run);
 }
 
-std::vector<Problem> doubts_about(const Scenario& e, RunEstimate& run) {
+std::vector<Problem> scenario_warnings(const Scenario& e, RunEstimate& run) {
   std::vector<Problem> findings;
   if (e.study() != nullptr) {
-    add_files(e.study()->files_read(), findings);
+    add_file_notes(e.study()->files_read(), findings);
     return findings;
   }
   const std::unique_ptr<Workload> workload = workload_of(e);

@@ -21,8 +21,14 @@ std::vector<std::string> too_slow_for_clients(const Scenario& scenario, const Pi
 /// pilot run finds them: whether nodes are overloaded, for example, or whether percentiles have too
 /// few samples. The list of checks is in plausibility.cpp. Throws UsageError if the workload can't
 /// be built or the run needs too much memory.
-std::vector<Problem> doubts_about(const Scenario& scenario);
+std::vector<Problem> scenario_warnings(const Scenario& scenario);
 /// The same, and gives what the run was found to take.
-std::vector<Problem> doubts_about(const Scenario& scenario, RunEstimate& run);
+std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& run);
+
+// Compatibility aliases.
+inline std::vector<Problem> doubts_about(const Scenario& s) { return scenario_warnings(s); }
+inline std::vector<Problem> doubts_about(const Scenario& s, RunEstimate& run) {
+  return scenario_warnings(s, run);
+}
 
 }  // namespace shardsim

@@ -34,7 +34,7 @@ struct Registries {
   std::vector<const StudyKind*> studies{};
   /// Says what is in a user's file, for `fit`. Throws UsageError and RunError. If it is null, there
   /// is no such command.
-  FileFacts (*look_at_file)(const FileQuestion& question){};
+  FileFacts (*look_at_file)(const FitFileRequest& question){};
 };
 
 /// The metrics of a study.

@@ -25,8 +25,8 @@ class Tracer final : public RunObserver {
     cluster_ = &run.cluster;
     run.cluster.trace(log_);
     run.clients.trace(log_);
-    watch_all();
-    for (std::size_t i = 0; i < requests_.size(); ++i) watch_way(i);
+    sample_all_queues();
+    for (std::size_t i = 0; i < requests_.size(); ++i) sample_request_queues(i);
   }
   void ended(RunParts run, const std::string&) override {
     for (std::size_t i = 0; i < requests_.size(); ++i) {
@@ -48,32 +48,34 @@ class Tracer final : public RunObserver {
  private:
   // Samples the queue lengths of all nodes. With many nodes this happens less often, to save
   // memory.
-  Process watch_all() {
-    constexpr std::size_t kMostLooks = 500;
-    constexpr std::size_t kMostInAll = 2'000'000;
-    const std::size_t looks = std::clamp<std::size_t>(kMostInAll / cluster_->size(), 1, kMostLooks);
-    for (std::size_t i = 0; i < looks; ++i) {
-      for (std::uint32_t n = 0; n < cluster_->size(); ++n) look_at(NodeId{n}, simulation().now());
-      co_await simulation().delay(run_ / static_cast<std::int64_t>(looks));
+  Process sample_all_queues() {
+    constexpr std::size_t kMaxSamplesPerNode = 500;
+    constexpr std::size_t kMaxTotalSamples = 2'000'000;
+    const std::size_t samples =
+        std::clamp<std::size_t>(kMaxTotalSamples / cluster_->size(), 1, kMaxSamplesPerNode);
+    for (std::size_t i = 0; i < samples; ++i) {
+      for (std::uint32_t n = 0; n < cluster_->size(); ++n)
+        sample_queue(NodeId{n}, simulation().now());
+      co_await simulation().delay(run_ / static_cast<std::int64_t>(samples));
     }
   }
 
   // Samples the queues of the nodes that work on a request, a hundred times while the request
   // lasts.
-  Process watch_way(std::size_t i) {
-    constexpr std::int64_t kLooks = 100;
+  Process sample_request_queues(std::size_t i) {
+    constexpr std::int64_t kSamplesPerRequest = 100;
     const EndedRequest& request = requests_[i].of;
     const Time begin = request.request.intended_start;
-    for (std::int64_t look = 0; look <= kLooks; ++look) {
-      const Time at = begin + request.took() * look / kLooks;
+    for (std::int64_t sample = 0; sample <= kSamplesPerRequest; ++sample) {
+      const Time at = begin + request.took() * sample / kSamplesPerRequest;
       if (at > simulation().now()) co_await simulation().until(at);
       for (const Span& s : log_.of(i)) {
-        if (s.at != kNoNode) look_at(s.at, simulation().now());
+        if (s.at != kNoNode) sample_queue(s.at, simulation().now());
       }
     }
   }
 
-  void look_at(NodeId node, Time now) {
+  void sample_queue(NodeId node, Time now) {
     if (seen_.size() <= node.index()) seen_.resize(node.index() + 1);
     const std::uint32_t jobs = (*cluster_)[node].queue_length();
     if (jobs == seen_[node.index()]) return;
@@ -89,21 +91,21 @@ class Tracer final : public RunObserver {
 };
 
 /// The messages and jobs that led to the answer, each of which caused the next, in order of time.
-std::vector<const Span*> way_to_answer(const TracedRequest& r) {
+std::vector<const Span*> request_critical_path(const TracedRequest& r) {
   const auto answer = std::ranges::find_if(std::views::reverse(r.spans), [&](const Span& s) {
     return s.kind == Span::Kind::message && s.at == kNoNode && s.end == r.of.end;
   });
-  std::vector<const Span*> way;
-  if (answer == r.spans.rend()) return way;
+  std::vector<const Span*> path;
+  if (answer == r.spans.rend()) return path;
   for (const Span* s = &*answer;; s = &r.spans[s->cause]) {
-    way.push_back(s);
+    path.push_back(s);
     if (s->cause == Span::kNone || s->sent_by_client()) break;
   }
-  std::ranges::reverse(way);
-  return way;
+  std::ranges::reverse(path);
+  return path;
 }
 
-std::string_view word_of(NodeFault what) {
+std::string_view traced_fault_name(NodeFault what) {
   constexpr std::array<std::string_view, kNodeFaults> kWords{"crash", "pause", "slow", "cut off"};
   return kWords.at(static_cast<std::size_t>(what));
 }
@@ -116,11 +118,12 @@ std::vector<TracedFault> faults_of(std::span<const FaultSpan> of_nodes,
   for (const FaultSpan& f : of_nodes) {
     const Time until = std::min(f.end, end);
     const auto same = std::ranges::find_if(faults, [&](const TracedFault& other) {
-      return other.begin == f.begin && other.end == until && other.what == word_of(f.what);
+      return other.begin == f.begin && other.end == until &&
+             other.what == traced_fault_name(f.what);
     });
     TracedFault& one = same != faults.end() ? *same : faults.emplace_back();
     if (one.nodes.empty()) {
-      one = {.what = std::string{word_of(f.what)}, .begin = f.begin, .end = until};
+      one = {.what = std::string{traced_fault_name(f.what)}, .begin = f.begin, .end = until};
     }
     one.nodes.push_back(f.node);
   }
@@ -154,37 +157,37 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& cho
   run_scenario(scenario, {.progress = progress, .observer = &tracer});
   trace.places = std::move(tracer.places);
   trace.faults = faults_of(tracer.faults, scenario.events, kStart + scenario.duration);
-  std::vector<bool> met(trace.places.size());
+  std::vector<bool> visited(trace.places.size());
   for (const TracedRequest& r : trace.requests) {
     for (const Span& s : r.spans) {
-      if (s.at != kNoNode) met[s.at.index()] = true;
+      if (s.at != kNoNode) visited[s.at.index()] = true;
     }
   }
   std::ranges::copy_if(tracer.queues, std::back_inserter(trace.queues),
-                       [&](const QueueLength& q) { return met[q.node.index()]; });
+                       [&](const QueueLength& q) { return visited[q.node.index()]; });
   return trace;
 }
 
-std::vector<Stretch> stretches_of(const TracedRequest& r) {
-  std::vector<Stretch> all;
+std::vector<LatencySegment> latency_segments(const TracedRequest& r) {
+  std::vector<LatencySegment> all;
   Time now = r.of.request.intended_start;
-  const auto until = [&](Time end, Stretch::On on, NodeId node = kNoNode) {
+  const auto until = [&](Time end, LatencySegment::On on, NodeId node = kNoNode) {
     if (end <= now) return;
     all.push_back({on, node, now, end});
     now = end;
   };
-  until(now + r.of.parts.client_wait, Stretch::On::client);
-  until(now + r.of.parts.retry, Stretch::On::retries);
-  for (const Span* s : way_to_answer(r)) {
-    until(s->begin, Stretch::On::other);
+  until(now + r.of.parts.client_wait, LatencySegment::On::client);
+  until(now + r.of.parts.retry, LatencySegment::On::retries);
+  for (const Span* s : request_critical_path(r)) {
+    until(s->begin, LatencySegment::On::other);
     if (s->kind == Span::Kind::message) {
-      until(s->end, Stretch::On::network, s->at);
+      until(s->end, LatencySegment::On::network, s->at);
     } else {
-      until(s->served, Stretch::On::queue, s->at);
-      until(s->end, Stretch::On::service, s->at);
+      until(s->served, LatencySegment::On::queue, s->at);
+      until(s->end, LatencySegment::On::service, s->at);
     }
   }
-  until(r.of.end, Stretch::On::other);
+  until(r.of.end, LatencySegment::On::other);
   return all;
 }
 

@@ -51,7 +51,7 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& cho
                             const std::function<void(const RunProgress&)>& progress = {});
 
 /// A part of the time that a request took, and what the request waited for during that time.
-struct Stretch {
+struct LatencySegment {
   enum class On : std::uint8_t { client, retries, network, queue, service, other };
   On on{};
   /// The node whose queue or service it was, or that received the message; kNoNode stands for the
@@ -65,6 +65,10 @@ struct Stretch {
 /// If several things happened at the same time, the part shows the one that ended last. `other` is
 /// time for which nothing was recorded: a lost message, an election, or a wait for the answer to
 /// another request.
-std::vector<Stretch> stretches_of(const TracedRequest& request);
+std::vector<LatencySegment> latency_segments(const TracedRequest& request);
+
+// Compatibility aliases.
+using Stretch = LatencySegment;
+inline constexpr auto& stretches_of = latency_segments;
 
 }  // namespace shardsim

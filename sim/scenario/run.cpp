@@ -29,9 +29,10 @@ namespace shardsim {
 namespace {
 
 /// Reports each request to two listeners: the metrics and then an observer.
-class BothLogs final : public RequestLog {
+class TeeRequestLog final : public RequestLog {
  public:
-  BothLogs(RequestLog& metrics, RequestLog* observer) : metrics_(metrics), observer_(observer) {}
+  TeeRequestLog(RequestLog& metrics, RequestLog* observer)
+      : metrics_(metrics), observer_(observer) {}
   void offered(const Request& request) override {
     metrics_.offered(request);
     observer_->offered(request);
@@ -61,7 +62,7 @@ class Run {
         recorder_(recorder_setup()),
         system_(scenario.store().build({simulation_, cluster_, *workload_, scenario.seed,
                                         scenario.steady() && options.observer == nullptr})),
-        both_(recorder_, options.observer),
+        tee_(recorder_, options.observer),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,
                     .faults = scenario.faults,
@@ -74,8 +75,9 @@ class Run {
                         }}),
         autoscaler_(cluster_, incidents_),
         clients_(simulation_, *system_, *workload_, scenario.clients, scenario.seed,
-                 options.observer != nullptr ? static_cast<RequestLog&>(both_) : recorder_,
-                 tied(scenario.clients.hedge) ? &cluster_.use_ties(scenario.seed) : nullptr) {
+                 options.observer != nullptr ? static_cast<RequestLog&>(tee_) : recorder_,
+                 uses_tied_requests(scenario.clients.hedge) ? &cluster_.use_ties(scenario.seed)
+                                                            : nullptr) {
     if (plan.samples.empty()) return;
     sampler_.emplace(plan, Sampler::Parts{simulation_, cluster_, *workload_, *system_, clients_,
                                           recorder_, incidents_});
@@ -83,7 +85,7 @@ class Run {
 
   Simulation& simulation() { return simulation_; }
 
-  RunResult go() {
+  RunResult execute() {
     const auto begun = std::chrono::steady_clock::now();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) record_node(NodeId{i});
     system_->start();
@@ -134,7 +136,7 @@ class Run {
 
  private:
   RunParts parts() { return {simulation_, cluster_, *system_, clients_, *workload_}; }
-  static bool tied(const HedgeConfig& hedge) { return hedge.on && hedge.cancel; }
+  static bool uses_tied_requests(const HedgeConfig& hedge) { return hedge.on && hedge.cancel; }
 
   RecorderSetup recorder_setup() const {
     RecorderSetup setup;
@@ -277,7 +279,7 @@ class Run {
   std::unique_ptr<Workload> workload_;
   Recorder recorder_;
   std::unique_ptr<System> system_;
-  BothLogs both_;
+  TeeRequestLog tee_;
   Incidents incidents_;
   Autoscaler autoscaler_;
   Clients clients_;
@@ -346,13 +348,13 @@ std::vector<NodeProgress> RunProgress::nodes() const {
 namespace {
 
 /// Whether a run may take more events than it is allowed to. No system takes so many for a request.
-bool may_be_long(const Scenario& e, const Workload& workload) {
-  constexpr double kEventsOfRequest = 1e4;
+bool may_exceed_event_budget(const Scenario& e, const Workload& workload) {
+  constexpr double kMaxEventsPerRequest = 1e4;
   // Clients that wait for answers need every request, whatever the run takes.
   if (workload.closed_loop_clients() > 0) {
     return e.detail != Fields::kAuto && e.detail != Fields::kAll;
   }
-  return workload.expected_until(kStart + e.duration) * kEventsOfRequest > e.most_events();
+  return workload.expected_until(kStart + e.duration) * kMaxEventsPerRequest > e.max_events();
 }
 
 }  // namespace
@@ -362,7 +364,7 @@ std::uint64_t replication_seed(std::uint64_t seed, std::uint32_t replication) {
   return mix64(seed, replication) >> 11;
 }
 
-std::vector<double> foreseen_skews(Scenario& scenario, std::uint32_t replications) {
+std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications) {
   std::vector<double> skews;
   if (scenario.study() != nullptr) return skews;
   const std::uint64_t seed = scenario.seed;
@@ -381,20 +383,20 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
   if (scenario.study() != nullptr) return run_study(scenario, options);
   std::unique_ptr<Workload> workload = workload_of(scenario);
   try {
-    WholeRun whole;
-    if (may_be_long(scenario, *workload)) {
-      whole = whole_run(scenario, run_pilot(scenario, *workload, scenario.most_events()));
+    FullRunCost whole;
+    if (may_exceed_event_budget(scenario, *workload)) {
+      whole = full_run_cost(scenario, run_pilot(scenario, *workload, scenario.max_events()));
       workload = workload_of(scenario);
     }
-    SamplePlan plan = plan_samples(scenario, *workload, whole, kUsualSamples);
+    SamplePlan plan = plan_samples(scenario, *workload, whole, kFirstPassSamples);
     double events = 0;
     double wall_s = 0;
-    RunOptions of_pass = options;
+    RunOptions pass_options = options;
     double expected_events = 2 * events_in_samples(*workload, whole, plan);
     double shown = 0;
     std::uint64_t requests = 0;
     if (options.progress && !plan.samples.empty()) {
-      of_pass.progress = [&](RunProgress p) {
+      pass_options.progress = [&](RunProgress p) {
         shown = std::max(shown, (events + static_cast<double>(p.events)) / expected_events);
         p.work = std::min(shown, 0.99);
         p.requests += requests;
@@ -402,24 +404,24 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       };
     }
     for (;;) {
-      Run run{scenario, of_pass, std::move(workload), plan};
-      RunResult result = run.go();
-      const auto of_this = static_cast<double>(result.events);
-      events += of_this;
+      Run run{scenario, pass_options, std::move(workload), plan};
+      RunResult result = run.execute();
+      const auto pass_events = static_cast<double>(result.events);
+      events += pass_events;
       requests += result.requests;
       wall_s += result.wall_s;
       result.wall_s = wall_s;
       result.events = static_cast<std::uint64_t>(events);
       const double left = std::max(0.0, plan.most_events - events);
       const std::size_t more =
-          options.observer == nullptr ? samples_needed(plan, run.error(), left / of_this) : 0;
+          options.observer == nullptr ? samples_needed(plan, run.error(), left / pass_events) : 0;
       if (more == 0) return result;
       workload = workload_of(scenario);
       plan = plan_samples(scenario, *workload, whole, more);
       expected_events = events + events_in_samples(*workload, whole, plan);
     }
   } catch (const std::bad_alloc&) {
-    throw RunError(out_of_memory(scenario, *workload_of(scenario)));
+    throw RunError(out_of_memory_message(scenario, *workload_of(scenario)));
   }
 }
 

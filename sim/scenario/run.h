@@ -61,7 +61,7 @@ struct RunOptions {
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
-inline bool needs_chance(std::string_view metric) { return metric.ends_with("/chance"); }
+inline bool needs_random_baseline(std::string_view metric) { return metric.ends_with("/chance"); }
 
 /// The same for RunOptions::stored.
 inline bool needs_stored(std::string_view metric) {
@@ -87,12 +87,12 @@ std::unique_ptr<Workload> workload_of(const Scenario& scenario);
 
 /// For how many seeds foreseen_skews() predicts the skew. All predictions together take as long as
 /// one or two runs.
-inline constexpr std::uint32_t kForeseen = 200;
+inline constexpr std::uint32_t kSkewPredictions = 200;
 
 /// Predictions of the load of the hottest node over the mean, for the seeds of the first
 /// `replications` replications. They come from SystemFactory::foreseen_skew(). Empty if the system
 /// can't predict it.
-std::vector<double> foreseen_skews(Scenario& scenario, std::uint32_t replications);
+std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications);
 
 /// The seed of a replication. The first replication has the config's own seed. The seeds of the
 /// others are hashes of that seed and the replication's number. Seeds are below 2^53, so that every
@@ -102,5 +102,10 @@ std::uint64_t replication_seed(std::uint64_t seed, std::uint32_t replication);
 /// Runs a scenario. Throws UsageError if it can't be built, and RunError if the run fails, for
 /// example because of a bad row in a trace or too little memory.
 RunResult run_scenario(const Scenario& scenario, const RunOptions& options = {});
+
+// Compatibility aliases.
+inline constexpr auto& needs_chance = needs_random_baseline;
+inline constexpr auto kForeseen = kSkewPredictions;
+inline constexpr auto& foreseen_skews = predicted_skews;
 
 }  // namespace shardsim

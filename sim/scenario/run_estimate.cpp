@@ -15,24 +15,24 @@ namespace shardsim {
 namespace {
 
 // Measured on a usual machine.
-constexpr double kSecondsOfRun = 0.02;
-constexpr double kSecondsOfEvent = 140e-9;
-constexpr double kBytesOfRun = 1.1e7;
-constexpr double kBytesOfNode = 1'300;
-constexpr double kBytesOfWrittenKey = 100;
-constexpr double kBytesOfClient = 600;
-constexpr double kBytesOfRequest = 1'200;
-constexpr double kBytesOfPart = 20;      // for each event that a waiting request would take
-constexpr double kBytesOfMessage = 200;  // that waits for a network interface
-constexpr double kBytesOfFlow = 800;     // between two nodes while data moves
+constexpr double kRunOverheadSeconds = 0.02;
+constexpr double kSecondsPerEvent = 140e-9;
+constexpr double kRunOverheadBytes = 1.1e7;
+constexpr double kBytesPerSimulatedNode = 1'300;
+constexpr double kBytesPerWrittenKey = 100;
+constexpr double kBytesPerClient = 600;
+constexpr double kBytesPerQueuedRequest = 1'200;
+constexpr double kBytesPerPendingEvent = 20;    // for each event that a waiting request would take
+constexpr double kBytesPerQueuedMessage = 200;  // that waits for a network interface
+constexpr double kBytesPerMigrationFlow = 800;  // between two nodes while data moves
 // How many events an attempt takes that is refused, or that waits until its client gives up.
-constexpr double kEventsUnserved = 2.5;
+constexpr double kEventsPerUnservedAttempt = 2.5;
 // To build a larger cluster takes about as long as its run, so it has no pilot run.
-constexpr double kMostNodes = 5'000;
-constexpr double kMostPartitions = 2e6;
-constexpr double kEventsOfUsualRequest = 11;  // on three copies
-constexpr double kSecondsOfNode = 6e-5;
-constexpr double kSecondsOfPartition = 4e-7;
+constexpr double kMaxPilotNodes = 5'000;
+constexpr double kMaxPilotPartitions = 2e6;
+constexpr double kEventsPerTypicalRequest = 11;  // on three copies
+constexpr double kBuildSecondsPerNode = 6e-5;
+constexpr double kBuildSecondsPerPartition = 4e-7;
 
 /// The memory that a run takes from its beginning on.
 std::vector<MemoryUse> memory_at_start(const Scenario& e, const Workload& workload,
@@ -40,25 +40,25 @@ std::vector<MemoryUse> memory_at_start(const Scenario& e, const Workload& worklo
   std::vector<MemoryUse> all = size.memory;
   const double clients = workload.closed_loop_clients();
   all.push_back({"/workload/arrivals/clients", readable_count(clients) + " clients",
-                 clients * (kBytesOfClient + kBytesOfRequest)});
+                 clients * (kBytesPerClient + kBytesPerQueuedRequest)});
   all.push_back({"/cluster/nodes", readable_count(e.cluster.nodes) + " nodes",
-                 e.cluster.nodes * kBytesOfNode});
+                 e.cluster.nodes * kBytesPerSimulatedNode});
   return all;
 }
 
-double bytes_of(const std::vector<MemoryUse>& all) {
+double total_memory_bytes(const std::vector<MemoryUse>& all) {
   double bytes = 0;
   for (const MemoryUse& use : all) bytes += use.bytes;
   return bytes;
 }
 
-void refuse_without_memory(const std::vector<MemoryUse>& uses) {
+void require_enough_memory(const std::vector<MemoryUse>& uses) {
   const std::optional<double> left = memory_left();
-  if (!left || bytes_of(uses) < 2 * *left) return;
-  const MemoryUse& most = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
-  throw UsageError(most.pointer,
-                   fmt::format("{} need about {} of memory, and {} are left", most.what,
-                               readable_bytes(most.bytes), readable_bytes(*left)));
+  if (!left || total_memory_bytes(uses) < 2 * *left) return;
+  const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
+  throw UsageError(largest.pointer,
+                   fmt::format("{} need about {} of memory, and {} are left", largest.what,
+                               readable_bytes(largest.bytes), readable_bytes(*left)));
 }
 
 double share_of_writes(const Scenario& e, const Workload& workload) {
@@ -72,12 +72,12 @@ double share_of_writes(const Scenario& e, const Workload& workload) {
 }
 
 /// The rate of requests that come too many for what the nodes can do, all together.
-double beyond(const Pilot& t, const NodeWork& work) {
+double excess_request_rate(const Pilot& t, const NodeWork& work) {
   return work.mean_ns() > 0 ? std::max(0.0, t.rate - 1e9 / work.mean_ns()) : 0;
 }
 
 /// How often clients send a request that nobody answers, on average over the run.
-double tries(const Scenario& e) {
+double attempts_per_unserved_request(const Scenario& e) {
   double all = 0;
   for (std::uint32_t i = 0; i <= e.clients.retries; ++i) {
     all += std::max(0.0, 1 - i * seconds(e.clients.timeout) / seconds(e.duration));
@@ -87,13 +87,13 @@ double tries(const Scenario& e) {
 
 }  // namespace
 
-WholeRun whole_run(const Scenario& e, const Pilot& t) {
-  const double unserved = beyond(t, t.servers);
-  const double each =
-      (t.rate - unserved) * t.events_of_request + unserved * tries(e) * kEventsUnserved;
+FullRunCost full_run_cost(const Scenario& e, const Pilot& t) {
+  const double unserved = excess_request_rate(t, t.servers);
+  const double each = (t.rate - unserved) * t.events_of_request +
+                      unserved * attempts_per_unserved_request(e) * kEventsPerUnservedAttempt;
   return {.events = each * seconds(e.duration),
           .requests = t.rate * seconds(e.duration),
-          .carried_per_s = t.carried_per_s()};
+          .carried_per_s = t.max_throughput()};
 }
 
 RunEstimate estimate(const Scenario& e) {
@@ -106,67 +106,70 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   RunEstimate r;
   const SystemSize size = e.store().size(e.cluster, workload, e.duration);
   r.memory = memory_at_start(e, workload, size);
-  refuse_without_memory(r.memory);
-  if (e.cluster.nodes <= kMostNodes && size.partitions <= kMostPartitions) {
+  require_enough_memory(r.memory);
+  if (e.cluster.nodes <= kMaxPilotNodes && size.partitions <= kMaxPilotPartitions) {
     try {
       r.pilot = run_pilot(e, workload);
     } catch (const std::bad_alloc&) {
-      throw RunError(out_of_memory(e, workload));
+      throw RunError(out_of_memory_message(e, workload));
     }
   } else {
     r.pilot.rate = workload.mean_rate().per_second;
-    r.pilot.events_of_request = kEventsOfUsualRequest;
-    r.pilot.build_s = e.cluster.nodes * kSecondsOfNode + size.partitions * kSecondsOfPartition;
-    r.pilot.each_event_s = kSecondsOfEvent;
+    r.pilot.events_of_request = kEventsPerTypicalRequest;
+    r.pilot.build_s =
+        e.cluster.nodes * kBuildSecondsPerNode + size.partitions * kBuildSecondsPerPartition;
+    r.pilot.each_event_s = kSecondsPerEvent;
   }
   const Pilot& t = r.pilot;
   const double run_s = seconds(e.duration);
-  r.mean_utilisation = t.mean_busy();
+  r.mean_utilisation = t.mean_utilization();
 
-  r.whole = whole_run(e, t);
+  r.whole = full_run_cost(e, t);
   r.requests = r.whole.requests;
   r.events = r.whole.events;
-  SamplePlan plan = plan_samples(e, workload, r.whole, kUsualSamples);
+  SamplePlan plan = plan_samples(e, workload, r.whole, kFirstPassSamples);
   r.why_whole = std::move(plan.why_whole);
-  if (!plan.samples.empty()) r.overload = foreseen_overload(e, workload, t.carried_per_s());
-  const double simulated = part_in_detail(workload, r.whole, plan, r.overload.requests);
+  if (!plan.samples.empty()) r.overload = predict_overload(e, workload, t.max_throughput());
+  const double simulated = simulated_event_share(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;
   r.requests *= simulated;
-  const double unsent = beyond(t, t.interfaces);
+  const double unsent = excess_request_rate(t, t.interfaces);
   // A message is one of three events: the others are its work and the answer.
-  const double messages = unsent * run_s * tries(e) * t.events_of_request / 3;
+  const double messages =
+      unsent * run_s * attempts_per_unserved_request(e) * t.events_of_request / 3;
   // An interface rejects nothing, so even an overloaded cluster sends all of these.
   r.events = std::max(r.events, messages * simulated);
   r.takes_s = t.build_s + r.events * t.each_event_s;
-  r.reference_s = kSecondsOfRun + r.events * kSecondsOfEvent;
+  r.reference_s = kRunOverheadSeconds + r.events * kSecondsPerEvent;
 
   const double written = std::min(r.requests * share_of_writes(e, workload), workload.key_count()) +
                          (e.steady() ? 0 : size.log_records * simulated);
   r.memory.push_back({"/workload/keys/count", readable_count(written) + " written keys",
-                      written * kBytesOfWrittenKey});
-  const double patience_s = std::min(run_s, seconds(e.clients.timeout) * (e.clients.retries + 1.0));
+                      written * kBytesPerWrittenKey});
+  const double max_wait_s = std::min(run_s, seconds(e.clients.timeout) * (e.clients.retries + 1.0));
   // Full queues refuse requests, and interfaces don't.
-  const double waiting = std::min(beyond(t, t.servers) * patience_s,
+  const double waiting = std::min(excess_request_rate(t, t.servers) * max_wait_s,
                                   double{1} * e.cluster.nodes * e.cluster.node.queue) +
-                         unsent * patience_s;
-  r.memory.push_back({"/workload/arrivals/rate", readable_count(waiting) + " waiting requests",
-                      waiting * (kBytesOfRequest + t.events_of_request * kBytesOfPart)});
+                         unsent * max_wait_s;
+  r.memory.push_back(
+      {"/workload/arrivals/rate", readable_count(waiting) + " waiting requests",
+       waiting * (kBytesPerQueuedRequest + t.events_of_request * kBytesPerPendingEvent)});
   r.memory.push_back({"/cluster/network/bandwidth",
                       readable_count(messages) + " messages that wait for a network interface",
-                      messages * kBytesOfMessage});
+                      messages * kBytesPerQueuedMessage});
   const double flows =
       size.flows * static_cast<double>(std::ranges::count_if(e.events, [](const EventConfig& c) {
         return c.add_nodes || !c.remove.empty();
       }));
   r.memory.push_back({"/store/placement",
                       "moves between " + readable_count(flows) + " pairs of nodes",
-                      flows * kBytesOfFlow});
-  refuse_without_memory(r.memory);
-  r.memory_bytes = kBytesOfRun + bytes_of(r.memory);
+                      flows * kBytesPerMigrationFlow});
+  require_enough_memory(r.memory);
+  r.memory_bytes = kRunOverheadBytes + total_memory_bytes(r.memory);
   return r;
 }
 
-double empty_run_s(Scenario e, const RunOptions& options) {
+double run_overhead_s(Scenario e, const RunOptions& options) {
   e.events.clear();
   e.faults.clear();
   e.warmup = Duration{0};
@@ -176,15 +179,15 @@ double empty_run_s(Scenario e, const RunOptions& options) {
   return cpu_seconds() - begun;
 }
 
-std::string out_of_memory(const Scenario& e, const Workload& workload) {
+std::string out_of_memory_message(const Scenario& e, const Workload& workload) {
   const std::vector<MemoryUse> uses =
       memory_at_start(e, workload, e.store().size(e.cluster, workload, e.duration));
-  const MemoryUse& most = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
+  const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   // What the failed run has given back stays with the process, so next to nothing may be left.
-  const bool known = most.bytes > (memory_left().value_or(0) + memory_used()) / 2;
+  const bool known = largest.bytes > (memory_left().value_or(0) + memory_used()) / 2;
   return fmt::format("the run needs more memory than there is: {}",
-                     known ? fmt::format("{} need about {} ({})", most.what,
-                                         readable_bytes(most.bytes), most.pointer)
+                     known ? fmt::format("{} need about {} ({})", largest.what,
+                                         readable_bytes(largest.bytes), largest.pointer)
                            : "ever more requests wait (less /workload/arrivals/rate, a smaller "
                              "/cluster/node/queue, a shorter /clients/timeout)");
 }

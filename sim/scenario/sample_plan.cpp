@@ -18,60 +18,62 @@ namespace shardsim {
 namespace {
 
 // Queues forget how they began after some hundred services, unless nodes are overloaded.
-constexpr std::int64_t kServicesOfLead = 400;
-constexpr Duration kShortestLead = 50ms;
-constexpr double kRequestsOfSample = 1000;
+constexpr std::int64_t kLeadServiceTimes = 400;
+constexpr Duration kMinSampleLead = 50ms;
+constexpr double kRequestsPerSample = 1000;
 // An autoscaler follows how busy nodes are in a sample, so that must be less a matter of chance.
-constexpr double kRequestsForAutoscaler = 5000;
+constexpr double kRequestsPerAutoscaledSample = 5000;
 // Events may take this part of the events that /detail allows; samples need the rest.
-constexpr double kMostOfEvents = 0.5;
+constexpr double kMaxIncidentBudgetShare = 0.5;
 // A run of which samples would take so much simulates everything.
-constexpr double kMostInSamples = 0.7;
-constexpr double kGoodError = 0.03;
+constexpr double kMaxSampledShare = 0.7;
+constexpr double kTargetSamplingError = 0.03;
 // Another pass must have so many times the samples to be worth its time.
-constexpr double kWorthwhile = 1.3;
+constexpr double kMinPassGrowth = 1.3;
 
-Duration service_of(const Scenario& e) {
+Duration longest_mean_service_time(const Scenario& e) {
   const ServiceConfig& s = e.cluster.node.service;
   return std::max({s.coordinate.mean(), s.get.mean(), s.put.mean()});
 }
 
-Duration lead_of(const Scenario& e, const SampleRules& rules) {
-  return std::max(
-      std::clamp(service_of(e) * kServicesOfLead, kShortestLead, SamplePlan::kLongestLead),
-      rules.effects_last * 3 / 2);
+Duration sample_lead_in(const Scenario& e, const SampleRules& rules) {
+  return std::max(std::clamp(longest_mean_service_time(e) * kLeadServiceTimes, kMinSampleLead,
+                             SamplePlan::kMaxLead),
+                  rules.effects_last * 3 / 2);
 }
 
-Duration length_of(const Scenario& e, const Workload& workload, const SampleRules& rules) {
+Duration planned_sample_length(const Scenario& e, const Workload& workload,
+                               const SampleRules& rules) {
   const double rate = workload.expected_until(kStart + e.duration) / seconds(e.duration);
-  const double least = e.cluster.autoscaling.on ? kRequestsForAutoscaler : kRequestsOfSample;
-  const double needed = rate > 0 ? least / rate : 0;
+  const double min_requests =
+      e.cluster.autoscaling.on ? kRequestsPerAutoscaledSample : kRequestsPerSample;
+  const double needed = rate > 0 ? min_requests / rate : 0;
   const Duration length =
-      std::max(lead_of(e, rules) * 5 / 2, Duration{static_cast<std::int64_t>(needed * 1e9)});
+      std::max(sample_lead_in(e, rules) * 5 / 2, Duration{static_cast<std::int64_t>(needed * 1e9)});
   if (rules.rhythm == Duration{0}) return length;
   return (length + rules.rhythm - Duration{1}) / rules.rhythm * rules.rhythm;
 }
 
 /// How long the effects of a fault last after its end: until everybody knows of it, and clients
 /// have repeated what failed. Where that is too short, the sample is prolonged.
-Duration tail_of(const Scenario& e) {
+Duration fault_recovery_time(const Scenario& e) {
   const std::int64_t attempts = std::int64_t{e.clients.retries} + 1;
   return std::max<Duration>(5s, 2 * (e.cluster.failure_detection + e.clients.timeout * attempts));
 }
 
 /// Whether nodes may miss writes in this event.
-bool has_fault(const EventConfig& e) {
+bool may_cause_missed_writes(const EventConfig& e) {
   return !e.crash.empty() || !e.outage.empty() || !e.pause.empty() || !e.cut_off.empty() ||
          e.has_partition || e.loss;
 }
 
 /// When the fault of an event ends; the time of the event for changes and for faults that stay.
-Duration end_of(const EventConfig& event, const std::vector<EventConfig>& all) {
+Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>& all) {
   if (event.lasting) return event.at + *event.lasting;
   Duration end = event.at;
-  for (const std::vector<std::uint32_t>* struck :
+  for (const std::vector<std::uint32_t>* affected :
        {&event.crash, &event.pause, &event.slow, &event.cut_off}) {
-    for (const std::uint32_t node : *struck) {
+    for (const std::uint32_t node : *affected) {
       Duration restored = Duration::max();
       for (const EventConfig& e : all) {
         if (e.at >= event.at && std::ranges::count(e.restore, node) > 0) {
@@ -85,29 +87,29 @@ Duration end_of(const EventConfig& event, const std::vector<EventConfig>& all) {
 }
 
 /// The spans of time in which something happens, in order and apart from each other.
-std::vector<TimeSpan> eventful(const Scenario& e, Duration lead, Duration length) {
+std::vector<TimeSpan> incident_spans(const Scenario& e, Duration lead, Duration length) {
   std::vector<TimeSpan> all;
   for (const EventConfig& event : e.events) {
-    all.push_back({kStart + event.at, kStart + end_of(event, e.events)});
+    all.push_back({kStart + event.at, kStart + event_end_time(event, e.events)});
   }
   for (const TimeSpan& fault : random_faults(e.cluster, e.events, e.faults, e.seed, e.duration)) {
     all.push_back(fault);
   }
   std::ranges::sort(all, {}, &TimeSpan::from);
   const Time end = kStart + e.duration;
-  const Duration tail = tail_of(e);
-  std::vector<TimeSpan> apart;
+  const Duration tail = fault_recovery_time(e);
+  std::vector<TimeSpan> merged;
   for (const TimeSpan& s : all) {
     const Time from = std::max(kStart, s.from - lead);
     const Time to = s.to >= end - tail ? end : s.to + tail;
     // There must be room for a sample in between.
-    if (!apart.empty() && from < apart.back().to + 4 * (lead + length)) {
-      apart.back().to = std::max(apart.back().to, to);
+    if (!merged.empty() && from < merged.back().to + 4 * (lead + length)) {
+      merged.back().to = std::max(merged.back().to, to);
     } else {
-      apart.push_back({from, to});
+      merged.push_back({from, to});
     }
   }
-  return apart;
+  return merged;
 }
 
 double requests_in(const Workload& workload, Time from, Time to) {
@@ -121,47 +123,47 @@ double requests_in(const Workload& workload, const std::vector<TimeSpan>& spans)
 }
 
 /// Divides the time so that each part has as much of the run and of all changes of its load.
-class Density {
+class SampleDensity {
  public:
-  Density(const Workload& workload, Duration run) : run_(run), until_(kParts + 1) {
+  SampleDensity(const Workload& workload, Duration run) : run_(run), until_(kBins + 1) {
     std::vector<double> rates;
     double before = 0;
-    for (std::size_t i = 1; i <= kParts; ++i) {
-      const double now = workload.expected_until(end_of_part(i));
+    for (std::size_t i = 1; i <= kBins; ++i) {
+      const double now = workload.expected_until(bin_end(i));
       rates.push_back(now - before);
       before = now;
     }
     double changes = 0;
-    for (std::size_t i = 1; i < kParts; ++i) changes += std::abs(rates[i] - rates[i - 1]);
-    const double mean = before / static_cast<double>(kParts);
+    for (std::size_t i = 1; i < kBins; ++i) changes += std::abs(rates[i] - rates[i - 1]);
+    const double mean = before / static_cast<double>(kBins);
     const bool changing = changes > 0.01 * mean;
-    for (std::size_t i = 0; i < kParts; ++i) {
+    for (std::size_t i = 0; i < kBins; ++i) {
       const double here = i == 0 ? 0 : std::abs(rates[i] - rates[i - 1]);
-      const double even = 1 / static_cast<double>(kParts);
+      const double even = 1 / static_cast<double>(kBins);
       until_[i + 1] = until_[i] + (changing ? (even + here / changes) / 2 : even);
     }
   }
   double at(Time t) const {
-    const double place = static_cast<double>((t - kStart).count()) /
-                         static_cast<double>(run_.count()) * static_cast<double>(kParts);
-    const std::size_t part = std::min(kParts - 1, static_cast<std::size_t>(place));
-    const double rest = place - static_cast<double>(part);
+    const double position = static_cast<double>((t - kStart).count()) /
+                            static_cast<double>(run_.count()) * static_cast<double>(kBins);
+    const std::size_t part = std::min(kBins - 1, static_cast<std::size_t>(position));
+    const double rest = position - static_cast<double>(part);
     return until_[part] + rest * (until_[part + 1] - until_[part]);
   }
-  Time when(double density) const {
+  Time inverse(double density) const {
     const auto next = std::ranges::upper_bound(until_, density);
     if (next == until_.end()) return kStart + run_;
     if (next == until_.begin()) return kStart;
     const auto part = static_cast<std::size_t>(next - until_.begin()) - 1;
     const double rest = (density - until_[part]) / (until_[part + 1] - until_[part]);
-    const double share = (static_cast<double>(part) + rest) / static_cast<double>(kParts);
+    const double share = (static_cast<double>(part) + rest) / static_cast<double>(kBins);
     return kStart + Duration{static_cast<std::int64_t>(share * static_cast<double>(run_.count()))};
   }
 
  private:
-  static constexpr std::size_t kParts = 4096;
-  Time end_of_part(std::size_t i) const {
-    const double share = static_cast<double>(i) / static_cast<double>(kParts);
+  static constexpr std::size_t kBins = 4096;
+  Time bin_end(std::size_t i) const {
+    const double share = static_cast<double>(i) / static_cast<double>(kBins);
     return kStart + Duration{static_cast<std::int64_t>(share * static_cast<double>(run_.count()))};
   }
   Duration run_;
@@ -169,9 +171,9 @@ class Density {
 };
 
 /// Adds samples for an uneventful time.
-void add_samples(TimeSpan in, std::size_t samples, const Density& density, SamplePlan& plan) {
-  const Duration least = (plan.lead + plan.length) * 3 / 2;
-  const auto room = static_cast<std::size_t>((in.to - in.from) / least);
+void add_samples(TimeSpan in, std::size_t samples, const SampleDensity& density, SamplePlan& plan) {
+  const Duration min_spacing = (plan.lead + plan.length) * 3 / 2;
+  const auto room = static_cast<std::size_t>((in.to - in.from) / min_spacing);
   const auto n = static_cast<std::int64_t>(
       std::clamp<std::size_t>(samples, 1, std::max<std::size_t>(room, 1)));
   const double first = density.at(in.from);
@@ -179,8 +181,9 @@ void add_samples(TimeSpan in, std::size_t samples, const Density& density, Sampl
   Time from = in.from;
   for (std::int64_t i = 1; i <= n; ++i) {
     const double share = static_cast<double>(i) / static_cast<double>(n);
-    const Time wanted = i == n ? in.to : density.when(first + share * all);
-    const Time to = i == n ? in.to : std::clamp(wanted, from + least, in.to - (n - i) * least);
+    const Time wanted = i == n ? in.to : density.inverse(first + share * all);
+    const Time to =
+        i == n ? in.to : std::clamp(wanted, from + min_spacing, in.to - (n - i) * min_spacing);
     // The run needs a load from its start on, since others watch it.
     const Time begins = from == kStart ? from + plan.lead : from + ((to - from) - plan.length) / 2;
     plan.samples.push_back({begins, std::min(begins + plan.length, to), to});
@@ -189,7 +192,8 @@ void add_samples(TimeSpan in, std::size_t samples, const Density& density, Sampl
 }
 
 /// Throws UsageError for an overload that takes more events than /detail allows.
-void refuse_lasting_overload(const Scenario& e, const Workload& workload, const WholeRun& whole) {
+void reject_overload_beyond_budget(const Scenario& e, const Workload& workload,
+                                   const FullRunCost& whole) {
   const bool nodes_differ = e.cluster.autoscaling.on || !e.cluster.classes.empty() ||
                             std::ranges::any_of(e.events, [](const EventConfig& c) {
                               return c.add_nodes || !c.resize.empty();
@@ -197,7 +201,7 @@ void refuse_lasting_overload(const Scenario& e, const Workload& workload, const 
   if (nodes_differ) return;
   const OverloadedCluster cluster{.carried_per_s = whole.carried_per_s,
                                   .events_of_request = whole.events / whole.requests,
-                                  .most_events = e.most_events()};
+                                  .most_events = e.max_events()};
   const LoadCurve curve{workload, e.duration};
   const std::optional<Overload> first = curve.next_above(cluster.carried_per_s, kStart);
   const bool lasts = first && first->requests * cluster.events_of_request > cluster.most_events;
@@ -207,7 +211,7 @@ void refuse_lasting_overload(const Scenario& e, const Workload& workload, const 
 }  // namespace
 
 SampleRules sample_rules(const Scenario& e, const Workload& workload) {
-  const bool faults = !e.faults.empty() || std::ranges::any_of(e.events, &has_fault);
+  const bool faults = !e.faults.empty() || std::ranges::any_of(e.events, &may_cause_missed_writes);
   SampleRules rules = e.store().sample_rules(faults);
   const auto also = [&](bool needs_all, std::string_view why) {
     if (needs_all && rules.needs_all.empty()) rules.needs_all = why;
@@ -223,7 +227,8 @@ SampleRules sample_rules(const Scenario& e, const Workload& workload) {
   return rules;
 }
 
-double events_in_samples(const Workload& workload, const WholeRun& whole, const SamplePlan& plan) {
+double events_in_samples(const Workload& workload, const FullRunCost& whole,
+                         const SamplePlan& plan) {
   double requests = 0;
   for (const PlannedSample& s : plan.samples) {
     requests += requests_in(workload, std::max(kStart, s.from - plan.lead), s.to);
@@ -231,8 +236,8 @@ double events_in_samples(const Workload& workload, const WholeRun& whole, const 
   return whole.requests > 0 ? requests / whole.requests * whole.events : 0;
 }
 
-double part_in_detail(const Workload& workload, const WholeRun& whole, const SamplePlan& plan,
-                      double in_overloads) {
+double simulated_event_share(const Workload& workload, const FullRunCost& whole,
+                             const SamplePlan& plan, double in_overloads) {
   if (plan.samples.empty()) return 1;
   const double once =
       events_in_samples(workload, whole, plan) + in_overloads / whole.requests * whole.events;
@@ -242,10 +247,10 @@ double part_in_detail(const Workload& workload, const WholeRun& whole, const Sam
   return std::min(1.0, (plan.may_fail ? passes : std::max(once, passes)) / whole.events);
 }
 
-SamplePlan plan_samples(const Scenario& e, const Workload& workload, const WholeRun& whole,
+SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullRunCost& whole,
                         std::size_t samples) {
   SamplePlan plan;
-  if (whole.events <= e.most_events()) return plan;
+  if (whole.events <= e.max_events()) return plan;
   const auto refuse = [&](const std::string& why) {
     if (e.detail != Fields::kAuto) {
       throw UsageError("/detail",
@@ -260,54 +265,56 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const Whole
     refuse(rules.needs_all);
     return plan;
   }
-  plan.lead = lead_of(e, rules);
-  plan.length = length_of(e, workload, rules);
-  plan.service = service_of(e);
+  plan.lead = sample_lead_in(e, rules);
+  plan.length = planned_sample_length(e, workload, rules);
+  plan.service = longest_mean_service_time(e);
   plan.may_fail = e.detail != Fields::kAuto;
   const double each = whole.events / whole.requests;
-  const std::vector<TimeSpan> events = eventful(e, plan.lead, plan.length);
-  const double of_events = requests_in(workload, events) * each;
+  const std::vector<TimeSpan> events = incident_spans(e, plan.lead, plan.length);
+  const double incident_events = requests_in(workload, events) * each;
   // By default a run takes as long as its faults need.
-  plan.most_events =
-      std::max(e.most_events(), plan.may_fail ? 0 : std::ceil(of_events / kMostOfEvents));
-  if (of_events > kMostOfEvents * plan.most_events) {
-    refuse(fmt::format("events and faults alone take {}", readable_count(of_events)));
+  plan.most_events = std::max(
+      e.max_events(), plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
+  if (incident_events > kMaxIncidentBudgetShare * plan.most_events) {
+    refuse(fmt::format("events and faults alone take {}", readable_count(incident_events)));
     return plan;
   }
   // Only the run itself knows how full caches get, for example. So what was foreseen decides only
   // where the user relies on a number of events.
-  if (e.detail != Fields::kAuto) refuse_lasting_overload(e, workload, whole);
+  if (e.detail != Fields::kAuto) reject_overload_beyond_budget(e, workload, whole);
   const double rate = workload.expected_until(kStart + e.duration) / seconds(e.duration);
-  const double of_sample = rate * seconds(plan.lead + plan.length) * each;
-  const double most = (0.9 * plan.most_events - of_events) / of_sample;
-  if (most < kFewestSamples && e.detail == Fields::kAuto) {
+  const double events_per_sample = rate * seconds(plan.lead + plan.length) * each;
+  const double max_samples = (0.9 * plan.most_events - incident_events) / events_per_sample;
+  if (max_samples < kMinPlannedSamples && e.detail == Fields::kAuto) {
     refuse(fmt::format("{} events are too few for samples of {}", readable_count(plan.most_events),
                        readable_us(seconds(plan.length) * 1e6)));
     return plan;
   }
-  if (most < kFewestSamples) {
-    const double least = (of_events + kFewestSamples * of_sample) / 0.9;
-    throw UsageError("/detail",
-                     fmt::format("{} events leave {:.0f} samples of {}, with which nothing is sure",
-                                 readable_count(plan.most_events), std::max(0.0, std::floor(most)),
-                                 readable_us(seconds(plan.length) * 1e6)),
-                     fmt::format("at least {}, or \"all\"", readable_count(least * 1.1)));
+  if (max_samples < kMinPlannedSamples) {
+    const double min_events = (incident_events + kMinPlannedSamples * events_per_sample) / 0.9;
+    throw UsageError(
+        "/detail",
+        fmt::format("{} events leave {:.0f} samples of {}, with which nothing is sure",
+                    readable_count(plan.most_events), std::max(0.0, std::floor(max_samples)),
+                    readable_us(seconds(plan.length) * 1e6)),
+        fmt::format("at least {}, or \"all\"", readable_count(min_events * 1.1)));
   }
-  samples = std::min(samples, static_cast<std::size_t>(most));
-  if (static_cast<double>(samples) * of_sample + of_events > kMostInSamples * whole.events) {
-    samples = static_cast<std::size_t>(std::max(kMostInSamples * whole.events - of_events, 0.0) /
-                                       of_sample);
+  samples = std::min(samples, static_cast<std::size_t>(max_samples));
+  if (static_cast<double>(samples) * events_per_sample + incident_events >
+      kMaxSampledShare * whole.events) {
+    samples = static_cast<std::size_t>(
+        std::max(kMaxSampledShare * whole.events - incident_events, 0.0) / events_per_sample);
   }
-  if (samples < kFewestSamples / 2) {
+  if (samples < kMinPlannedSamples / 2) {
     plan.why_whole = "samples with their leads would take nearly as long";
     return plan;
   }
 
-  const Density density{workload, e.duration};
+  const SampleDensity density{workload, e.duration};
   const Time end = kStart + e.duration;
   // A warm-up that is too short for a sample is a part of the first one.
   const Time measured = e.warmup < plan.lead + plan.length ? kStart : kStart + e.warmup;
-  const auto uneventful = [&](Time from, Time to) {
+  const auto add_quiet_span = [&](Time from, Time to) {
     // No sample stands for a part of the warm-up and for measured time at once.
     for (const TimeSpan part :
          {TimeSpan{from, std::min(to, measured)}, TimeSpan{std::max(from, measured), to}}) {
@@ -319,11 +326,11 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const Whole
   };
   Time from = kStart;
   for (const TimeSpan& event : events) {
-    uneventful(from, event.from);
+    add_quiet_span(from, event.from);
     plan.samples.push_back({event.from, event.to, event.to});
     from = event.to;
   }
-  uneventful(from, end);
+  add_quiet_span(from, end);
   // What waits at the end of the run is known only if the last sample lasts until then.
   PlannedSample& last = plan.samples.back();
   if (last.to - last.from <= plan.length) last.from += end - last.to;
@@ -338,11 +345,11 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const Whole
 }
 
 std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
-  if (plan.samples.empty() || error <= kGoodError) return 0;
+  if (plan.samples.empty() || error <= kTargetSamplingError) return 0;
   // Errors are as the root of the number of samples. One more in five makes up for luck.
-  const double needed = 1.2 * (error / kGoodError) * (error / kGoodError);
+  const double needed = 1.2 * (error / kTargetSamplingError) * (error / kTargetSamplingError);
   const double times = std::min(needed, 0.9 * affordable);
-  if (times < kWorthwhile) return 0;
+  if (times < kMinPassGrowth) return 0;
   return static_cast<std::size_t>(times * static_cast<double>(plan.samples.size()));
 }
 

@@ -22,7 +22,7 @@ struct PlannedSample {
 
 /// The samples of a run that leaves out the time between them.
 struct SamplePlan {
-  static constexpr Duration kLongestLead{10'000'000'000};
+  static constexpr Duration kMaxLead{10'000'000'000};
 
   std::vector<PlannedSample> samples{};  ///< in order; none: the run simulates everything
   /// Why a run that takes more events than usual simulates everything.
@@ -35,10 +35,13 @@ struct SamplePlan {
   /// Whether the run ends with an error where it needs more, since the user has set the number. By
   /// default it takes longer.
   bool may_fail{};
+
+  // Compatibility aliases.
+  static constexpr auto kLongestLead = kMaxLead;
 };
 
 /// How many events and requests a run would have if it simulated everything.
-struct WholeRun {
+struct FullRunCost {
   double events{};
   double requests{};
   double carried_per_s{};  ///< the rate of requests at which the busiest node has no time left
@@ -48,27 +51,34 @@ struct WholeRun {
 SampleRules sample_rules(const Scenario& e, const Workload& workload);
 
 /// About how many events the samples of a plan take.
-double events_in_samples(const Workload& workload, const WholeRun& whole, const SamplePlan& plan);
+double events_in_samples(const Workload& workload, const FullRunCost& whole,
+                         const SamplePlan& plan);
 /// Estimates the share of a whole run's events that a run with this plan simulates, if overloads
 /// have so many requests.
-double part_in_detail(const Workload& workload, const WholeRun& whole, const SamplePlan& plan,
-                      double in_overloads);
+double simulated_event_share(const Workload& workload, const FullRunCost& whole,
+                             const SamplePlan& plan, double in_overloads);
 
 /// With fewer samples nothing would be sure.
-inline constexpr std::size_t kFewestSamples = 20;
+inline constexpr std::size_t kMinPlannedSamples = 20;
 /// How many samples the first pass of a run has.
-inline constexpr std::size_t kUsualSamples = 100;
+inline constexpr std::size_t kFirstPassSamples = 100;
 
 /// Plans about `samples` samples, or fewer where /detail allows no more. They are closer to each
 /// other where the load changes. Events and faults are within samples, until they are over. Throws
 /// UsageError where the config asks for a number of events that is too small, or that can't be
 /// kept.
-SamplePlan plan_samples(const Scenario& e, const Workload& workload, const WholeRun& whole,
+SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullRunCost& whole,
                         std::size_t samples);
 
 /// How many samples the next pass needs after one whose largest error was `error`; 0 where it is
 /// small enough, or where another pass could not have many more. `affordable`: how many times the
 /// events of this pass are left.
 std::size_t samples_needed(const SamplePlan& plan, double error, double affordable);
+
+// Compatibility aliases.
+using WholeRun = FullRunCost;
+inline constexpr auto& part_in_detail = simulated_event_share;
+inline constexpr auto kFewestSamples = kMinPlannedSamples;
+inline constexpr auto kUsualSamples = kFirstPassSamples;
 
 }  // namespace shardsim

@@ -86,7 +86,7 @@ class Sampler {
     std::uint64_t failed{};  ///< and those of them that had failed
   };
   /// A sample whose requests were taken. It is not known yet for which time it stands.
-  struct Taken {
+  struct FinishedSample {
     Recorder::Sample counted{};
     Sample sample{};
   };
@@ -100,49 +100,49 @@ class Sampler {
   Task<bool> simulate(PlannedSample planned, Duration lead);
   void send_until(Time end);
   /// Notes all counters when like_ begins.
-  void like_begins();
+  void begin_reference_window();
   /// Remembers what the present sample has counted up to now.
-  void look();
+  void snapshot_counts();
   /// Whether a sample may end: nothing waits that a later sample would have to know of.
   bool settled();
   /// Whether a node had no time left lately.
-  bool overload_lasts() const;
+  bool overload_ongoing() const;
   /// For which part of the time since `from` the busiest node was busy.
-  double busiest_since(Time from, const NodeWork::Busy& before) const;
+  double max_utilization_since(Time from, const NodeWork::Busy& before) const;
 
   // Functions that find out what the plan could not know.
   /// When the next sample must begin so that it ends as nodes join that are starting now; kNever
   /// where none is, or no time is left for it. An autoscaler starts nodes because the load has
   /// risen, so requests are slowest just before these join.
-  Time before_join() const;
+  Time sample_start_before_join() const;
   /// Finds out whether nodes or data have changed since the last call.
-  void look_for_changes();
+  void detect_cluster_changes();
   /// Learns from the last part of a sample what requests cost, and plans what follows from that.
-  void sample_teaches();
+  void update_predictions();
 
   // Functions that watch how many events the run takes.
   /// How many events each request has taken up to now.
-  double events_of_request() const;
+  double events_per_request() const;
   double events_left() const;
   /// Throws RunError if the overload that begins now takes more events than are left.
   void check_overload() const;
-  [[noreturn]] void out_of_events() const;
+  [[noreturn]] void throw_budget_exhausted() const;
 
   // Functions for what samples stand for.
   std::vector<LoadCounters> counters();
   std::vector<LoadCounters> node_counters();
-  void go_on();
+  void extrapolate_counters();
   /// By member that is up: for how long its servers were busy, over their number; or its disk, if
   /// that was longer.
-  NodeWork::Busy busy_of_members() const;
+  NodeWork::Busy member_busy_ns() const;
   double busy_ns() const;
   /// How many times as many requests as in the last span of time that was simulated would have come
   /// since.
-  double times() const;
+  double skipped_load_factor() const;
   void take_sample();
   /// Lets the last sample stand for the time up to here.
-  void last_stands_until(Time until);
-  SimulatedPart part_of(Time from, Time to) const;
+  void weight_last_sample(Time until);
+  SimulatedPart simulated_part(Time from, Time to) const;
 
   const SamplePlan& plan_;
   Parts parts_;
@@ -153,14 +153,14 @@ class Sampler {
   Sample sample_{};
   SkippedLoad load_{};
   SkippedLoad node_load_{};
-  TimeSpan like_{};                ///< the end of the last sample, whose load goes on while resting
-  NodeWork::Busy busy_at_like_{};  ///< when like_ began
-  double as_usual_{1};             ///< the usual work for a request over that in like_
-  std::optional<Taken> last_{};
-  Time stood_for_{};  ///< up to here, earlier samples stand for the time
+  TimeSpan reference_{};  ///< the end of the last sample, whose load goes on while resting
+  NodeWork::Busy busy_at_reference_{};  ///< when like_ began
+  double work_correction_{1};           ///< the usual work for a request over that in like_
+  std::optional<FinishedSample> last_{};
+  Time represented_until_{};  ///< up to here, earlier samples stand for the time
   Samples samples_;
   std::vector<TimeSpan> sent_{};  ///< when clients sent requests
-  BusyTimes busy_times_;
+  OverloadPredictor predictor_;
   Time changed_{kStart};            ///< when nodes or data changed last
   bool moving_{};                   ///< whether data moved when this was last looked at
   Time next_after_change_{kNever};  ///< when the next sample is due because of that

@@ -141,17 +141,17 @@ void Scenario::describe_system(Fields& f) {
 
 namespace {
 
-void add_objections(const std::vector<std::string>& objections, std::vector<Problem>& wrong) {
-  for (const std::string& text : objections) wrong.push_back(problem_of_objection(text));
+void add_objections(const std::vector<std::string>& objections, std::vector<Problem>& errors) {
+  for (const std::string& text : objections) errors.push_back(problem_of_objection(text));
 }
 
 /// Adds the faults in the config that the simulated system can't have.
-void add_unmodelled(const Scenario& s, std::vector<Problem>& wrong) {
+void add_unmodeled_faults(const Scenario& s, std::vector<Problem>& errors) {
   const std::string why{s.store().unmodelled().cuts};
   if (why.empty()) return;
   const auto refuse = [&](bool present, std::string_view list, std::size_t i,
                           std::string_view key) {
-    if (present) wrong.push_back({.setting = fmt::format("/{}/{}/{}", list, i, key), .what = why});
+    if (present) errors.push_back({.setting = fmt::format("/{}/{}/{}", list, i, key), .what = why});
   };
   for (std::size_t i = 0; i < s.events.size(); ++i) {
     refuse(!s.events[i].cut_off.empty(), "events", i, "cut_off");
@@ -163,32 +163,32 @@ void add_unmodelled(const Scenario& s, std::vector<Problem>& wrong) {
 }
 
 /// Adds the events that remove nodes until fewer are left than a record has copies.
-void add_removals_below_copies(const Scenario& s, std::vector<Problem>& wrong) {
+void add_removals_below_replication_factor(const Scenario& s, std::vector<Problem>& errors) {
   std::vector<std::size_t> order(s.events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::stable_sort(order, {}, [&](std::size_t i) { return s.events[i].at; });
-  const std::size_t copies = s.store().replicas();
+  const std::size_t replicas = s.store().replicas();
   std::size_t members = s.cluster.nodes;
   for (const std::size_t i : order) {
     const std::size_t before = members;
     members += s.events[i].add_nodes.value_or(0);
     members -= std::min(members, s.events[i].remove.size());
-    if (members == 0 || members >= copies || before < copies) continue;
-    wrong.push_back(
+    if (members == 0 || members >= replicas || before < replicas) continue;
+    errors.push_back(
         {.setting = fmt::format("/events/{}/remove", i),
          .what = fmt::format(
              "{} {} would be left for {} copies of each record (/store/replication/replicas)",
-             members, members == 1 ? "node" : "nodes", copies),
-         .instead = fmt::format("at least {}", copies)});
+             members, members == 1 ? "node" : "nodes", replicas),
+         .instead = fmt::format("at least {}", replicas)});
   }
 }
 
 /// Adds what contradicts a cluster that grows and shrinks by itself.
-void add_against_autoscaling(const Scenario& s, std::vector<Problem>& wrong) {
+void add_autoscaling_conflicts(const Scenario& s, std::vector<Problem>& errors) {
   const AutoscalingConfig& a = s.cluster.autoscaling;
   if (!a.on) return;
   if (s.cluster.nodes < a.min_nodes || s.cluster.nodes > a.max_nodes) {
-    wrong.push_back(
+    errors.push_back(
         {.setting = "/cluster/nodes",
          .what = fmt::format("{} at the start, but {} to {} later (/cluster/autoscaling)",
                              s.cluster.nodes, a.min_nodes, a.max_nodes),
@@ -197,7 +197,7 @@ void add_against_autoscaling(const Scenario& s, std::vector<Problem>& wrong) {
   for (std::size_t i = 0; i < s.events.size(); ++i) {
     const EventConfig& e = s.events[i];
     if (!e.add_nodes && e.remove.empty()) continue;
-    wrong.push_back(
+    errors.push_back(
         {.setting = fmt::format("/events/{}/{}", i, e.add_nodes ? "add_nodes" : "remove"),
          .what = "the cluster grows and shrinks by itself (/cluster/autoscaling)",
          .instead = "one of the two"});
@@ -206,28 +206,28 @@ void add_against_autoscaling(const Scenario& s, std::vector<Problem>& wrong) {
 
 }  // namespace
 
-double Scenario::most_events() const {
+double Scenario::max_events() const {
   if (detail == Fields::kAll) return std::numeric_limits<double>::infinity();
-  return detail == Fields::kAuto ? kUsualDetail : static_cast<double>(detail);
+  return detail == Fields::kAuto ? kDefaultMaxEvents : static_cast<double>(detail);
 }
 
 std::vector<Problem> Scenario::problems() const {
-  std::vector<Problem> wrong;
-  add_objections(in_lab() ? study_->objections() : store_->objections(cluster), wrong);
-  if (in_lab()) return wrong;
-  if (wrong.empty()) {
+  std::vector<Problem> errors;
+  add_objections(in_lab() ? study_->objections() : store_->objections(cluster), errors);
+  if (in_lab()) return errors;
+  if (errors.empty()) {
     // Check again with the nodes that join later. They belong to no class of nodes, so only the
     // number of nodes without a class grows.
     ClusterConfig grown = cluster;
     for (const EventConfig& e : events) grown.nodes += e.add_nodes.value_or(0);
-    add_objections(store_->objections(grown), wrong);
-    for (Problem& p : wrong) p.what += " (once the nodes that /events adds have joined)";
+    add_objections(store_->objections(grown), errors);
+    for (Problem& p : errors) p.what += " (once the nodes that /events adds have joined)";
   }
-  add_against_autoscaling(*this, wrong);
-  for (Problem& p : check_faults(cluster, events, faults, duration)) wrong.push_back(std::move(p));
-  add_removals_below_copies(*this, wrong);
-  add_unmodelled(*this, wrong);
-  return wrong;
+  add_autoscaling_conflicts(*this, errors);
+  for (Problem& p : check_faults(cluster, events, faults, duration)) errors.push_back(std::move(p));
+  add_removals_below_replication_factor(*this, errors);
+  add_unmodeled_faults(*this, errors);
+  return errors;
 }
 
 }  // namespace shardsim

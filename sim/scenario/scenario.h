@@ -49,9 +49,9 @@ class Scenario {
   /// How many events the run may simulate, Fields::kAll for all of them, or Fields::kAuto: then a
   /// run that takes more than kUsualDetail simulates samples, if it can.
   std::uint64_t detail{Fields::kAuto};
-  static constexpr double kUsualDetail = 1e9;
+  static constexpr double kDefaultMaxEvents = 1e9;
   /// The same as a number; infinite for all.
-  double most_events() const;
+  double max_events() const;
   ClusterConfig cluster{};
   ClientConfig clients{};
   MetricsConfig metrics{};
@@ -79,6 +79,10 @@ class Scenario {
   /// The names and contents of the files that results depend on. They become a part of the config's
   /// hash.
   std::string content_hash() const;
+
+  // Compatibility aliases.
+  static constexpr auto kUsualDetail = kDefaultMaxEvents;
+  double most_events() const { return max_events(); }
 
  private:
   bool in_lab() const { return system_ == registries_->systems.size(); }

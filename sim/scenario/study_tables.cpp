@@ -10,13 +10,13 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-void add_cells(const Json& object, const std::string& above, std::vector<std::string>& columns,
+void add_cells(const Json& object, const std::string& prefix, std::vector<std::string>& columns,
                std::vector<std::string>& cells) {
   for (const auto& [name, value] : object.items()) {
     if (value.is_object()) {
-      add_cells(value, above + name + "_", columns, cells);
+      add_cells(value, prefix + name + "_", columns, cells);
     } else if (!value.is_array()) {
-      columns.push_back(above + name);
+      columns.push_back(prefix + name);
       cells.push_back(value.is_null()     ? ""
                       : value.is_string() ? value.get<std::string>()
                                           : json_text(value));

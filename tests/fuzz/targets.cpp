@@ -99,7 +99,7 @@ void parse_value(std::string_view input) {
     if (times.read(input, ns) == TimeColumn::Outcome::undecided) TimeColumn::both_readings(input);
     times.learn(input);
     times.end_learning();
-    if (times.read(input, ns) == TimeColumn::Outcome::time) shown_moment(ns);
+    if (times.read(input, ns) == TimeColumn::Outcome::time) format_utc_time(ns);
   }
   double number = 0;
   for (const bool counts : {true, false}) {

@@ -25,11 +25,11 @@ inline std::string replaced(std::string text, std::string_view from, std::string
 }
 
 /// ASCII as UTF-16 or UTF-32: each letter takes `size` bytes.
-inline std::string wide(const std::string& text, std::size_t size, bool big_end) {
+inline std::string wide(const std::string& text, std::size_t size, bool big_endian) {
   std::string out;
   for (const char c : text) {
     std::string letter(size, '\0');
-    letter[big_end ? size - 1 : 0] = c;
+    letter[big_endian ? size - 1 : 0] = c;
     out += letter;
   }
   return out;
@@ -58,7 +58,7 @@ inline std::string zstd(const std::string& text) {
 }
 
 /// What is done to any text file, whatever is in it.
-inline std::vector<Form> of_texts() {
+inline std::vector<Form> text_file_forms() {
   using namespace std::string_literals;
   const auto half = [](const std::string& t) { return t.find('\n', t.size() / 2) + 1; };
   return {
@@ -87,8 +87,8 @@ inline std::vector<Form> of_texts() {
 
 /// What spreadsheets and databases do to a table with commas and a header. No field of the sample
 /// has a comma or a quote in it.
-inline std::vector<Form> of_tables() {
-  const auto behind_lines = [](const std::string& t, const std::string& more) {
+inline std::vector<Form> table_forms() {
+  const auto append_to_lines = [](const std::string& t, const std::string& more) {
     return replaced(t, "\n", more + "\n");
   };
   const auto header_ends = [](const std::string& t) { return t.find('\n') + 1; };
@@ -108,18 +108,18 @@ inline std::vector<Form> of_tables() {
       {"comment", [](std::string t) { return "# made by a tool\n" + t; }},
       {"comments_between",
        [=](std::string t) { return t.insert(header_ends(t), "# rows\n% more\n"); }},
-      {"commas_at_the_end", [=](std::string t) { return behind_lines(t, ","); }},
+      {"commas_at_the_end", [=](std::string t) { return append_to_lines(t, ","); }},
       {"commas_behind_rows",
        [=](std::string t) {
          const std::size_t at = header_ends(t);
-         return t.substr(0, at) + behind_lines(t.substr(at), ",");
+         return t.substr(0, at) + append_to_lines(t.substr(at), ",");
        }},
       {"rows_of_commas", [](std::string t) { return t + ",,\n,,\n"; }},
       {"more_columns",
        [=](const std::string& t) {
          const std::size_t at = header_ends(t);
          return t.substr(0, at - 1) + ",note\n" +
-                behind_lines(t.substr(at), ",\"said \"\"no\"\",\nthen 1,2,3\"");
+                append_to_lines(t.substr(at), ",\"said \"\"no\"\",\nthen 1,2,3\"");
        }},
       {"header_again", [=](std::string t) { return t + t.substr(0, header_ends(t)); }},
       {"capitals",

@@ -25,7 +25,7 @@ using forms::Form;
 using forms::replaced;
 
 /// What a config gives with the file `f`, which has this text: its metrics, or why it is refused.
-std::string result_of(const std::string& config, const std::string& text) {
+std::string metrics_or_error(const std::string& config, const std::string& text) {
   std::ofstream{"f", std::ios::binary} << text;
   try {
     return run_scenario(config_from_text(config, "c.json", {}, built_in()).scenario(0)).metrics;
@@ -34,12 +34,12 @@ std::string result_of(const std::string& config, const std::string& text) {
   }
 }
 
-void expect_same(const std::string& config, const std::string& sample,
-                 const std::vector<Form>& all) {
-  const std::string plain = result_of(config, sample);
+void expect_same_metrics(const std::string& config, const std::string& sample,
+                         const std::vector<Form>& all) {
+  const std::string plain = metrics_or_error(config, sample);
   ASSERT_TRUE(plain.starts_with('{')) << plain;
   for (const Form& form : all) {
-    const std::string found = result_of(config, form.write(sample));
+    const std::string found = metrics_or_error(config, form.write(sample));
     EXPECT_TRUE(found == plain) << form.name << ": "
                                 << (found.starts_with('{') ? "other metrics" : found);
   }
@@ -61,7 +61,7 @@ constexpr const char* kOrders =
     "1709287204,alice,12\n1709287206,dave,2500\n1709287209,erin,80\n1709373609,alice,45\n";
 
 /// The sample with its times written by `write`, which gets the seconds since 1970.
-Form times(const std::string& name, std::string (*write)(std::int64_t s)) {
+Form with_timestamps(const std::string& name, std::string (*write)(std::int64_t s)) {
   return {name, [write](const std::string& text) {
             std::istringstream lines{text};
             std::string out;
@@ -80,47 +80,61 @@ std::string clock(std::int64_t s) {
   return fmt::format("{:02}:{:02}:{:02}", s / 3600 % 24, s / 60 % 60, s % 60);
 }
 
-std::vector<Form> of_times() {
+std::vector<Form> timestamp_forms() {
   return {
-      times("iso", [](auto s) { return fmt::format("2024-03-0{}T{}Z", day(s), clock(s)); }),
-      times("iso_of_a_zone",
-            [](auto s) { return fmt::format("2024-03-0{}T{}+01:00", day(s), clock(s + 3600)); }),
-      times("blank", [](auto s) { return fmt::format("2024-03-0{} {}", day(s), clock(s)); }),
-      times("fraction", [](auto s) { return fmt::format("2024-03-0{} {}.000", day(s), clock(s)); }),
-      times("shopify",
-            [](auto s) { return fmt::format("2024-03-0{} {} +0000", day(s), clock(s)); }),
-      times(
+      with_timestamps("iso",
+                      [](auto s) { return fmt::format("2024-03-0{}T{}Z", day(s), clock(s)); }),
+      with_timestamps(
+          "iso_of_a_zone",
+          [](auto s) { return fmt::format("2024-03-0{}T{}+01:00", day(s), clock(s + 3600)); }),
+      with_timestamps("blank",
+                      [](auto s) { return fmt::format("2024-03-0{} {}", day(s), clock(s)); }),
+      with_timestamps("fraction",
+                      [](auto s) { return fmt::format("2024-03-0{} {}.000", day(s), clock(s)); }),
+      with_timestamps("shopify",
+                      [](auto s) { return fmt::format("2024-03-0{} {} +0000", day(s), clock(s)); }),
+      with_timestamps(
           "no_marks",
           [](auto s) { return fmt::format("2024030{}T{}Z", day(s), replaced(clock(s), ":", "")); }),
-      times("points", [](auto s) { return fmt::format("0{}.03.2024 {}", day(s), clock(s)); }),
-      times("month_by_name",
-            [](auto s) { return fmt::format("{} Mar 2024 {}", day(s), clock(s)); }),
-      times("forenoon", [](auto s) { return fmt::format("Mar {} 2024 {} AM", day(s), clock(s)); }),
-      times("milliseconds", [](auto s) { return fmt::format("{}000", s); }),
-      times("microseconds", [](auto s) { return fmt::format("{}000000", s); }),
-      times("nanoseconds", [](auto s) { return fmt::format("{}000000000", s); }),
-      times("decimals", [](auto s) { return fmt::format("{}.0", s); }),
-      times("digits",
-            [](auto s) { return fmt::format("2024030{}{}", day(s), replaced(clock(s), ":", "")); }),
-      times("ctime", [](auto s) { return fmt::format("Fri Mar {} {} 2024", day(s), clock(s)); }),
-      times("go", [](auto s) { return fmt::format("2024-03-0{} {} +0000 UTC", day(s), clock(s)); }),
-      times("rfc850",
-            [](auto s) { return fmt::format("Friday 0{}-Mar-24 {} GMT", day(s), clock(s)); }),
-      times("db2",
-            [](auto s) {
-              return fmt::format("2024-03-0{}-{}.000000", day(s), replaced(clock(s), ":", "."));
-            }),
-      times("oracle",
-            [](auto s) {
-              return fmt::format("0{}-MAR-24 {} AM", day(s), replaced(clock(s), ":", "."));
-            }),
-      times("short_year", [](auto s) { return fmt::format("0{}.03.24 {}", day(s), clock(s)); }),
+      with_timestamps("points",
+                      [](auto s) { return fmt::format("0{}.03.2024 {}", day(s), clock(s)); }),
+      with_timestamps("month_by_name",
+                      [](auto s) { return fmt::format("{} Mar 2024 {}", day(s), clock(s)); }),
+      with_timestamps("forenoon",
+                      [](auto s) { return fmt::format("Mar {} 2024 {} AM", day(s), clock(s)); }),
+      with_timestamps("milliseconds", [](auto s) { return fmt::format("{}000", s); }),
+      with_timestamps("microseconds", [](auto s) { return fmt::format("{}000000", s); }),
+      with_timestamps("nanoseconds", [](auto s) { return fmt::format("{}000000000", s); }),
+      with_timestamps("decimals", [](auto s) { return fmt::format("{}.0", s); }),
+      with_timestamps(
+          "digits",
+          [](auto s) { return fmt::format("2024030{}{}", day(s), replaced(clock(s), ":", "")); }),
+      with_timestamps("ctime",
+                      [](auto s) { return fmt::format("Fri Mar {} {} 2024", day(s), clock(s)); }),
+      with_timestamps(
+          "go", [](auto s) { return fmt::format("2024-03-0{} {} +0000 UTC", day(s), clock(s)); }),
+      with_timestamps(
+          "rfc850",
+          [](auto s) { return fmt::format("Friday 0{}-Mar-24 {} GMT", day(s), clock(s)); }),
+      with_timestamps("db2",
+                      [](auto s) {
+                        return fmt::format("2024-03-0{}-{}.000000", day(s),
+                                           replaced(clock(s), ":", "."));
+                      }),
+      with_timestamps("oracle",
+                      [](auto s) {
+                        return fmt::format("0{}-MAR-24 {} AM", day(s),
+                                           replaced(clock(s), ":", "."));
+                      }),
+      with_timestamps("short_year",
+                      [](auto s) { return fmt::format("0{}.03.24 {}", day(s), clock(s)); }),
   };
 }
 
-TEST(Forms, OfATraceGiveTheSameMetrics) {
+TEST(Forms, TraceMetricsDoNotDependOnFileFormat) {
   const InFreshFolder folder{"trace_forms"};
-  std::vector<Form> all = joined(joined(forms::of_texts(), forms::of_tables()), of_times());
+  std::vector<Form> all =
+      joined(joined(forms::text_file_forms(), forms::table_forms()), timestamp_forms());
   all.push_back({"latest_first", [](const std::string& text) {
                    std::istringstream lines{text};
                    std::string header;
@@ -154,20 +168,22 @@ TEST(Forms, OfATraceGiveTheSameMetrics) {
   };
   all.push_back({"json_lines", [=](const std::string& t) { return json(t, "", "\n"); }});
   all.push_back({"json_list", [=](const std::string& t) { return json(t, "[\n  ", ",\n  "); }});
-  expect_same(trace_config(), kOrders, all);
+  expect_same_metrics(trace_config(), kOrders, all);
 }
 
-TEST(Forms, OfASpreadsheetsDaysAreReadAsDays) {
+TEST(Forms, SpreadsheetSerialDatesAreParsedAsDates) {
   const InFreshFolder folder{"days"};
-  const std::string days = times("days", [](auto s) {
+  const std::string days = with_timestamps("days", [](auto s) {
                              return fmt::format("{:.10f}", static_cast<double>(s) / 86400 + 25569);
                            }).write(kOrders);
   for (const char* more : {"", R"(, "time_unit": "days")"}) {
-    EXPECT_TRUE(result_of(trace_config(), kOrders) == result_of(trace_config(more), days)) << more;
+    EXPECT_TRUE(metrics_or_error(trace_config(), kOrders) ==
+                metrics_or_error(trace_config(more), days))
+        << more;
   }
 }
 
-TEST(Forms, OfAWebLogGiveTheSameMetrics) {
+TEST(Forms, WebLogMetricsDoNotDependOnFileFormat) {
   const InFreshFolder folder{"log_forms"};
   std::string log;
   for (int i = 0; i < 9; ++i) {
@@ -178,36 +194,36 @@ TEST(Forms, OfAWebLogGiveTheSameMetrics) {
   const std::string config = R"({"system": "analytics", "cluster": {"nodes": 4}, "workload": {
       "trace": {"file": "f", "format": "common_log", "columns": {"key": "host", "page": "path"}},
       "mix": {"event": 1}}})";
-  expect_same(config, log,
-              joined(forms::of_texts(),
-                     {{"virtual_host",
-                       [](std::string t) {
-                         return "www.example.com:80 " +
-                                replaced(t.substr(0, t.size() - 1), "\n", "\nwww.example.com:80 ") +
-                                "\n";
-                       }},
-                      {"proxies",
-                       [](const std::string& t) {
-                         return replaced(t, " - - [", ", 192.0.2.7, 192.0.2.8 - - [");
-                       }},
-                      {"combined", [](const std::string& t) {
-                         return replaced(t, "\n", " \"-\" \"Mozilla/5.0 (X11)\"\n");
-                       }}}));
+  expect_same_metrics(
+      config, log,
+      joined(forms::text_file_forms(),
+             {{"virtual_host",
+               [](std::string t) {
+                 return "www.example.com:80 " +
+                        replaced(t.substr(0, t.size() - 1), "\n", "\nwww.example.com:80 ") + "\n";
+               }},
+              {"proxies",
+               [](const std::string& t) {
+                 return replaced(t, " - - [", ", 192.0.2.7, 192.0.2.8 - - [");
+               }},
+              {"combined", [](const std::string& t) {
+                 return replaced(t, "\n", " \"-\" \"Mozilla/5.0 (X11)\"\n");
+               }}}));
   const std::string said =
-      result_of(config, replaced(log, "10.0.0.", "www.example.com client.net"));
+      metrics_or_error(config, replaced(log, "10.0.0.", "www.example.com client.net"));
   EXPECT_NE(said.find("f:1: the line is not in common log format"), std::string::npos) << said;
 }
 
-TEST(Forms, OfAGraphGiveTheSameMetrics) {
+TEST(Forms, FollowerGraphMetricsDoNotDependOnFileFormat) {
   const InFreshFolder folder{"graph_forms"};
   const std::string config = R"({"system": "feed", "duration": "100ms", "cluster": {"nodes": 4},
                                  "feed": {"graph": {"file": "f"}}})";
   const auto put_first = [](const char* first) {
     return [=](const std::string& t) { return first + t; };
   };
-  expect_same(
+  expect_same_metrics(
       config, "ann\tbob\nann\tcarol\nbob\tcarol\ncarol\tann\ndan\tann\n",
-      joined(forms::of_texts(),
+      joined(forms::text_file_forms(),
              {{"commas", [](const std::string& t) { return replaced(t, "\t", ","); }},
               {"semicolons", [](const std::string& t) { return replaced(t, "\t", ";"); }},
               {"blanks", [](const std::string& t) { return replaced(t, "\t", "  "); }},
@@ -244,7 +260,7 @@ TEST(Forms, OfAGraphGiveTheSameMetrics) {
             std::string::npos);
 }
 
-TEST(Forms, OfACatalogueGiveTheSameMetrics) {
+TEST(Forms, VideoCatalogMetricsDoNotDependOnFileFormat) {
   const InFreshFolder folder{"catalogue_forms"};
   std::string videos = "video,creator,tags,views\n";
   for (int i = 0; i < 12; ++i) {
@@ -252,10 +268,10 @@ TEST(Forms, OfACatalogueGiveTheSameMetrics) {
   }
   const std::string config = R"({"system": "video", "duration": "100ms", "cluster": {"nodes": 4},
       "video": {"partition_by": "tag", "catalogue": {"file": "f"}}, "workload": {"mix": {"tag": 1}}})";
-  expect_same(
+  expect_same_metrics(
       config, videos,
       joined(
-          joined(forms::of_texts(), forms::of_tables()),
+          joined(forms::text_file_forms(), forms::table_forms()),
           {{"tags_with_semicolons", [](const std::string& t) { return replaced(t, "|", ";"); }},
            {"tags_with_commas",
             [](const std::string& t) {
@@ -273,69 +289,70 @@ TEST(Forms, OfACatalogueGiveTheSameMetrics) {
             }}}));
 }
 
-TEST(Forms, OfAKeyFileGiveTheSameMetrics) {
+TEST(Forms, KeyFileMetricsDoNotDependOnFileFormat) {
   const InFreshFolder folder{"key_forms"};
   std::string keys;
   for (int i = 0; i < 40; ++i) keys += fmt::format("user:{}\n", i % 31);
   const std::string config = R"({"system": "lab", "lab": {"study": "placements", "key_file": "f",
                                  "strategies": ["slots", "ring"], "nodes": 5}})";
-  expect_same(config, keys,
-              joined(forms::of_texts(),
-                     {{"blanks", [](const std::string& t) { return replaced(t, "\n", " \n"); }},
-                      {"quotes",
-                       [](const std::string& t) {
-                         return "\"" + replaced(t.substr(0, t.size() - 1), "\n", "\"\n\"") + "\"\n";
-                       }},
-                      {"comment", [](const std::string& t) { return "# our keys\n" + t; }},
-                      {"redis_cli",
-                       [](const std::string& t) {
-                         std::istringstream lines{t};
-                         std::string out;
-                         int n = 0;
-                         for (std::string line; std::getline(lines, line);) {
-                           out += fmt::format("{}) \"{}\"\n", ++n, line);
-                         }
-                         return out;
-                       }},
-                      {"uniq",
-                       [](const std::string&) {
-                         std::string counted;
-                         for (int i = 0; i < 31; ++i)
-                           counted += fmt::format("      {} user:{}\n", i < 9 ? 2 : 1, i);
-                         return counted;
-                       }},
-                      {"counts_first",
-                       [](const std::string&) {
-                         std::string counted = "requests,key\n";
-                         for (int i = 0; i < 31; ++i)
-                           counted += fmt::format("{},user:{}\n", i < 9 ? 2 : 1, i);
-                         return counted;
-                       }},
-                      {"counts", [](const std::string&) {
-                         std::string counted = "key,requests\n";
-                         for (int i = 0; i < 31; ++i)
-                           counted += fmt::format("user:{},{}\n", i, i < 9 ? 2 : 1);
-                         return counted;
-                       }}}));
-  const auto m = nlohmann::json::parse(result_of(config, "a\t1\nb\t2.5\nc\t0.5\nb\t1\n"));
+  expect_same_metrics(
+      config, keys,
+      joined(forms::text_file_forms(),
+             {{"blanks", [](const std::string& t) { return replaced(t, "\n", " \n"); }},
+              {"quotes",
+               [](const std::string& t) {
+                 return "\"" + replaced(t.substr(0, t.size() - 1), "\n", "\"\n\"") + "\"\n";
+               }},
+              {"comment", [](const std::string& t) { return "# our keys\n" + t; }},
+              {"redis_cli",
+               [](const std::string& t) {
+                 std::istringstream lines{t};
+                 std::string out;
+                 int n = 0;
+                 for (std::string line; std::getline(lines, line);) {
+                   out += fmt::format("{}) \"{}\"\n", ++n, line);
+                 }
+                 return out;
+               }},
+              {"uniq",
+               [](const std::string&) {
+                 std::string counted;
+                 for (int i = 0; i < 31; ++i)
+                   counted += fmt::format("      {} user:{}\n", i < 9 ? 2 : 1, i);
+                 return counted;
+               }},
+              {"counts_first",
+               [](const std::string&) {
+                 std::string counted = "requests,key\n";
+                 for (int i = 0; i < 31; ++i)
+                   counted += fmt::format("{},user:{}\n", i < 9 ? 2 : 1, i);
+                 return counted;
+               }},
+              {"counts", [](const std::string&) {
+                 std::string counted = "key,requests\n";
+                 for (int i = 0; i < 31; ++i)
+                   counted += fmt::format("user:{},{}\n", i, i < 9 ? 2 : 1);
+                 return counted;
+               }}}));
+  const auto m = nlohmann::json::parse(metrics_or_error(config, "a\t1\nb\t2.5\nc\t0.5\nb\t1\n"));
   EXPECT_EQ(m["keys"], 3);
   EXPECT_EQ(m["hot_keys"][0]["name"], "b");
   EXPECT_NEAR(m["hot_keys"][0]["share"], 0.7, 1e-6);
 }
 
-struct Unclear {
+struct AmbiguousInput {
   const char* config;
   const char* text;
   const char* answer;
 };
 
-TEST(Forms, ThatCanBeReadInTwoWaysAreRefused) {
+TEST(Forms, AmbiguousOrMalformedFilesAreRejected) {
   const InFreshFolder folder{"unclear"};
   const std::string graph = R"({"system": "feed", "feed": {"graph": {"file": "f"}}})";
   const std::string keys = R"({"system": "lab", "lab": {"study": "placements", "key_file": "f"}})";
   const std::string trace = trace_config();
   const std::string rate = R"({"system": "kv_store", "workload": {"arrivals": {"rate": "f.CSV"}}})";
-  const Unclear all[] = {
+  const AmbiguousInput all[] = {
       {graph.c_str(), "7,ann,bob\n8,ann,cid\n9,bob,ann\n10,bob,cid\n11,cid,bob\n",
        "name them follower and followed"},
       {keys.c_str(), "id,time,customer\n1,2024-03-01,ann\n2,2024-03-02,bob\n",
@@ -346,9 +363,9 @@ TEST(Forms, ThatCanBeReadInTwoWaysAreRefused) {
       {trace.c_str(), "time;customer;amount\n1,591;ann;5\n2,045;bob;5\n", "is 1.591 or 1591"},
       {rate.c_str(), "time;rate\n09:00;1.200\n10:00;1.370\n", "is 1.2 or 1200"},
   };
-  for (const Unclear& u : all) {
+  for (const AmbiguousInput& u : all) {
     std::ofstream{"f.CSV", std::ios::binary} << u.text;
-    const std::string said = result_of(u.config, u.text);
+    const std::string said = metrics_or_error(u.config, u.text);
     EXPECT_NE(said.find(u.answer), std::string::npos) << said.substr(0, 300);
   }
 }

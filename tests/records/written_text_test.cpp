@@ -15,7 +15,7 @@
 namespace shardsim {
 namespace {
 
-TEST(WrittenText, IsNoFormula) {
+TEST(WrittenText, CsvOutputEscapesSpreadsheetFormulas) {
   EXPECT_EQ(csv_cell("=1+1"), "'=1+1");
   EXPECT_EQ(csv_cell("@SUM(A1)"), "'@SUM(A1)");
   EXPECT_EQ(csv_cell("+5"), "'+5");
@@ -29,7 +29,7 @@ TEST(WrittenText, IsNoFormula) {
   EXPECT_NE(read_whole("out/hot_keys.csv").find("'=1+1"), std::string::npos);
 }
 
-TEST(WrittenText, IsNoMarkup) {
+TEST(WrittenText, TablesEscapeLatexMarkdownAndCsv) {
   const InFreshFolder folder{"markup"};
   std::ofstream{"c.json"} << R"({"system": "kv_store", "duration": "50ms", "replications": 1,
       "workload": {"arrivals": {"rate": "2k/s"}}, "sweep": {"list": [{"/name": "say \"hi\""},
@@ -47,7 +47,7 @@ TEST(WrittenText, IsNoMarkup) {
   EXPECT_NE(csv.find("\"say \"\"hi\"\"\""), std::string::npos) << csv;
 }
 
-TEST(WrittenText, OfAConfigIsReadAsAnEditorHasSavedIt) {
+TEST(WrittenText, ConfigIsReadWithByteOrderMarkOrAsUtf16) {
   const InFreshFolder folder{"saved"};
   const std::string config = "{ \"system\": \"kv_store\" }";
   const auto check = [](const std::string& text) {
@@ -61,7 +61,7 @@ TEST(WrittenText, OfAConfigIsReadAsAnEditorHasSavedIt) {
   EXPECT_EQ(check("\xfe\xff" + forms::wide(config, 2, true)).err, plain.err);
 }
 
-TEST(WrittenText, OfNoConfigIsRefused) {
+TEST(WrittenText, OversizedConfigIsRejected) {
   const InFreshFolder folder{"no_config"};
   std::string keys = "{";
   for (int i = 0; i < 100'000; ++i) keys += fmt::format("\"k{}\": 1,\n", i);
