@@ -5,9 +5,8 @@
 
 namespace shardsim {
 
-/// Writes a text as a cell of a CSV file, in quotes where it needs them. A text that a spreadsheet
-/// would take for a formula, such as =1+1, gets an apostrophe in front, which makes it a text
-/// there.
+/// Formats text as a CSV cell, quoted if necessary. Text that a spreadsheet would evaluate as a
+/// formula, such as =1+1, is escaped with a leading apostrophe.
 std::string csv_cell(std::string_view text);
 
 }  // namespace shardsim

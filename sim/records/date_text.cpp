@@ -14,7 +14,7 @@ constexpr std::array<std::string_view, 12> kMonths{"january",   "february", "mar
                                                    "september", "october",  "november", "december"};
 constexpr std::array<std::string_view, 7> kDays{"monday", "tuesday",  "wednesday", "thursday",
                                                 "friday", "saturday", "sunday"};
-/// The names of zones that have one meaning in dates (RFC 5322, and Central Europe), in hours east.
+/// Accepted time zone abbreviations (RFC 5322 and Central Europe), with hours east of UTC.
 constexpr std::array<std::pair<std::string_view, int>, 14> kZones{{{"z", 0},
                                                                    {"utc", 0},
                                                                    {"gmt", 0},
@@ -34,7 +34,7 @@ char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + '
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return lower(c) >= 'a' && lower(c) <= 'z'; }
 
-/// Whether a word is this name, which is in small letters.
+/// Case-insensitive comparison of `word` with `name`, which must be lowercase.
 bool matches_lowercase_name(std::string_view word, std::string_view name) {
   if (word.size() != name.size()) return false;
   for (std::size_t i = 0; i < word.size(); ++i) {
@@ -43,8 +43,7 @@ bool matches_lowercase_name(std::string_view word, std::string_view name) {
   return true;
 }
 
-/// The place of the name for which a word stands, from 1: the word has its first letters, at least
-/// three. 0 if there is none.
+/// The 1-based index of the name that `word` abbreviates with at least three letters; 0 if none.
 template <std::size_t N>
 unsigned index_of_abbreviation(const std::array<std::string_view, N>& names,
                                std::string_view word) {
@@ -55,7 +54,7 @@ unsigned index_of_abbreviation(const std::array<std::string_view, N>& names,
   return found == names.end() ? 0 : static_cast<unsigned>(found - names.begin()) + 1;
 }
 
-/// Reads the parts of a date in whatever order they stand.
+/// Parses the components of a date in any order.
 class DateReader {
  public:
   explicit DateReader(std::string_view text) : text_(text) {}
@@ -63,7 +62,7 @@ class DateReader {
   std::optional<DateText> read() {
     while (at_ < text_.size()) {
       const char c = front();
-      // A zone's long name may follow, or what Go's clock says besides: m=+0.01.
+      // Ignore a trailing long zone name, or Go's monotonic clock reading (m=+0.01).
       if (at_ > 0 && (c == '(' || c == '[' || text_.substr(at_).starts_with("m="))) break;
       const bool known =
           is_digit(c)    ? take_number()
@@ -88,7 +87,7 @@ class DateReader {
     ++at_;
     return true;
   }
-  /// The next digits, at most `most`.
+  /// Consumes up to `max_digits` digits.
   Number digits(std::size_t max_digits) {
     Number n;
     for (; n.digits < max_digits && is_digit(front()); ++n.digits, ++at_) {
@@ -96,7 +95,7 @@ class DateReader {
     }
     return n;
   }
-  /// Whether year, month and day are all there.
+  /// Whether year, month and day have all been parsed.
   bool has_date() const { return count_ + (month_ > 0 ? 1 : 0) == 3; }
 
   bool take_number() {
@@ -124,7 +123,8 @@ class DateReader {
     return true;
   }
 
-  /// Takes 10:00, 10.00.00,5, 1000 or 100000, or an hour alone; the first number has `size` digits.
+  /// Consumes a time: 10:00, 10.00.00,5, 1000, 100000 or an hour alone. Its first number has `size`
+  /// digits.
   bool take_time(std::size_t size) {
     if (size != 1 && size != 2 && size != 4 && size != 6) return false;
     hour_ = digits(std::min<std::size_t>(size, 2)).value;
@@ -173,7 +173,7 @@ class DateReader {
     return month_ > 0;
   }
 
-  /// Takes +1, +01:00 or -0500.
+  /// Consumes a UTC offset: +1, +01:00 or -0500.
   bool take_zone() {
     const bool west = text_[at_++] == '-';
     Number hours = digits(4);
@@ -205,7 +205,7 @@ class DateReader {
       date.first = numbers_[1].value;
       date.second = numbers_[2].value;
     } else {
-      // Where points stand between, the day comes first. 24-03-01 may begin with the year.
+      // Dotted dates start with the day. 24-03-01 is rejected, because it may start with the year.
       year = numbers_[2];
       if (separator_ == ' ' || (separator_ == '-' && year.digits == 2)) return {};
       date.open = separator_ != '.';
@@ -225,19 +225,19 @@ class DateReader {
 
   std::string_view text_;
   std::size_t at_{};
-  std::array<Number, 3> numbers_{};  ///< of the date, in their order
+  std::array<Number, 3> numbers_{};  ///< the date's numbers, in input order
   std::size_t count_{};
-  unsigned month_{};  ///< where it has a name; otherwise 0
+  unsigned month_{};  ///< the month if given by name; otherwise 0
   char first_separator_{};
-  char separator_{};  ///< what stands between the numbers of the date
+  char separator_{};  ///< the separator between the date's numbers
   unsigned hour_{};
   unsigned minute_{};
   unsigned second_{};
-  std::int64_t fraction_ns_{};   ///< of the second, in ns, rounded down
-  std::int64_t utc_offset_s_{};  ///< how many seconds the zone is ahead of UTC
+  std::int64_t fraction_ns_{};   ///< fractional second, rounded down
+  std::int64_t utc_offset_s_{};  ///< positive east of UTC
   bool has_time_{};
   bool has_offset_{};
-  bool after_time_{};  ///< whether a sign begins the zone
+  bool after_time_{};  ///< whether a + or - here starts a UTC offset
 };
 
 }  // namespace
@@ -249,7 +249,7 @@ std::optional<std::int64_t> ns_since_1970(const DateText& date, bool day_first) 
   const std::chrono::year_month_day day{date.year,
                                         std::chrono::month{swapped ? date.second : date.first},
                                         std::chrono::day{swapped ? date.first : date.second}};
-  // Later than in 2261, nanoseconds don't fit into 64 bits.
+  // After 2261, nanoseconds overflow 64 bits.
   if (!day.ok() || date.year < std::chrono::year{1970} || date.year > std::chrono::year{2261}) {
     return {};
   }

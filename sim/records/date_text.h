@@ -7,20 +7,21 @@
 
 namespace shardsim {
 
-/// A date and time of day as a text has them. Where the text begins with two numbers that may both
-/// be a month, as 03/04/2024 does, `first` and `second` are these, and the date is still open.
+/// A parsed date and time of day. If the text starts with two numbers that could each be the month,
+/// as in 03/04/2024, `first` and `second` hold them in that order and `open` is set.
 struct DateText {
   std::chrono::year year{};
   unsigned first{};          ///< the month, or the first of two numbers
   unsigned second{};         ///< the day, or the second of two numbers
-  bool open{};               ///< whether it is unknown which of the two is the month
-  std::int64_t of_day_ns{};  ///< since midnight in UTC: below 0 or above a day if the zone says so
+  bool open{};               ///< whether the order of day and month is ambiguous
+  std::int64_t of_day_ns{};  ///< since UTC midnight; the zone offset may put it outside the day
 };
 
-/// Takes a text apart that has a date in it, and perhaps a time and a zone; nullopt if it has not.
+/// Parses a date with an optional time and time zone; nullopt if the text is not a date.
 std::optional<DateText> parse_date(std::string_view text);
 
-/// The nanoseconds since 1970; nullopt if there is no such day, or it does not fit.
+/// Unix time in nanoseconds; nullopt if the date is invalid or outside 1970 to 2261. `day_first`
+/// resolves an ambiguous date.
 std::optional<std::int64_t> ns_since_1970(const DateText& date, bool day_first);
 
 }  // namespace shardsim

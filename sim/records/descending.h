@@ -9,9 +9,8 @@
 
 namespace shardsim {
 
-/// The numbers from 0 to `count` - 1 in descending order of key(number). Those of one key keep
-/// their order. Sorts by digits: ten times as many numbers take ten times as long, which sorting by
-/// comparison does not achieve once the keys no longer fit into the cache.
+/// The indexes 0 to `count` - 1, stably sorted by descending key(index). Uses an LSD radix sort,
+/// which scales linearly; a comparison sort does not once the keys exceed the CPU cache.
 template <class KeyOf>
 LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key) {
   constexpr int kDigitBits = 11;

@@ -12,7 +12,7 @@ namespace shardsim {
 
 namespace {
 
-/// What the name of a column says of the users in it.
+/// The role of an edge list column, as inferred from its name.
 enum class EdgeColumnRole : std::uint8_t {
   nothing,
   user,
@@ -28,7 +28,7 @@ EdgeColumnRole edge_column_role(const ColumnPreview& column) {
   if (column.has_word("followed followee following follow friend leader idol")) {
     return EdgeColumnRole::followed;
   }
-  // Messages go the other way, so these say nothing about who follows.
+  // Source and target give no follow direction, because posts flow from followee to follower.
   if (column.has_word("source src from fromnode origin")) return EdgeColumnRole::comes_first;
   if (column.has_word("target dst dest destination to tonode")) return EdgeColumnRole::comes_second;
   const bool user = column.has_word(
@@ -36,14 +36,14 @@ EdgeColumnRole edge_column_role(const ColumnPreview& column) {
   return user ? EdgeColumnRole::user : EdgeColumnRole::nothing;
 }
 
-/// The columns that have the first and the second user of an edge.
+/// The indexes of the two user columns of an edge list.
 struct EdgeColumns {
   std::size_t first{};
   std::size_t second{};
-  std::optional<bool> followed_first{};  ///< absent if the names don't tell
+  std::optional<bool> followed_first{};  ///< absent if the header gives no direction
 };
 
-/// Finds the users in a table by the names of its columns; nullopt if these don't tell.
+/// Finds the two user columns by their names; nullopt if the names don't identify them.
 std::optional<EdgeColumns> find_edge_columns(const TablePreview& preview) {
   std::vector<EdgeColumnRole> all;
   for (const ColumnPreview& c : preview.columns) all.push_back(edge_column_role(c));
@@ -103,7 +103,7 @@ void EdgeReader::find_columns(bool followed_first) {
   const bool matrix = lines_.next(first) && first.text().starts_with("%%MatrixMarket");
   lines_.rewind();
   preview_.header = header;
-  // The first line of such a matrix has its size.
+  // The first data line of a Matrix Market file holds the matrix dimensions.
   first_line_ = preview_.line + (header || matrix ? 1 : 0);
 }
 

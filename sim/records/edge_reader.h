@@ -13,26 +13,27 @@
 
 namespace shardsim {
 
-/// Reads who follows whom, such as "ann bob", from a table with any separator. A header says which
-/// of its columns have the follower and whom he follows; without one these are the first two, and
-/// further ones are left out. Lines that begin with # or % are comments, and titles may stand
-/// above. Throws UsageError where columns may be read in two ways.
+/// Reads a follower graph as an edge list, such as "ann bob", with any separator. A header
+/// identifies the follower and followee columns; without one, the first two columns are used and
+/// others are ignored. Lines that start with # or % are comments, and title lines may precede the
+/// data. Throws UsageError if the columns are ambiguous.
 class EdgeReader {
  public:
-  /// Where no name tells who follows, it is the second of the two if `followed_first`.
+  /// `followed_first` sets the column order if the header does not: the followee comes first.
   EdgeReader(const std::string& path, const std::string& name, bool followed_first = false);
 
-  /// Whether a table has a header that names two users, and, if `follows`, who follows whom.
+  /// Whether the header names two user columns and, if `follows` is set, also the edge direction.
   static bool has_users(const TablePreview& preview, bool follows);
 
-  /// Reads the next follower, and whom he follows. They are valid until the next call. Edges from a
-  /// user to himself are left out and counted. Throws UsageError for a line that is no edge.
+  /// Reads the next (follower, followee) pair, valid until the next call. Self-loops are skipped
+  /// and counted. Throws UsageError for a line that is not an edge.
   bool next(std::pair<std::string_view, std::string_view>& edge);
-  /// How many bytes the line of the last edge had, about.
+  /// Approximate length of the last edge's line, in bytes.
   std::size_t line_size() const;
   /// The size of the file, as it is on disk.
   std::uint64_t file_size() const { return lines_.text().bytes().size(); }
-  /// What was special about the file, for people.
+  /// The detected encoding and columns and the skipped data, for display; empty for a plain edge
+  /// list.
   std::string how_read() const;
 
  private:

@@ -5,19 +5,19 @@
 
 namespace shardsim {
 
-/// How a file of the user was read, in one line for people: "follows.csv: semicolons, 200,000 rows,
-/// 3 rows left out".
+/// A one-line summary of how an input file was parsed, for display: its name, separator, row count
+/// and skipped rows, for example.
 struct FileRead {
   std::string setting;  ///< the setting that names the file, such as "/workload/trace/file"
   std::string text;
 };
 
-/// Writes a number with commas between its thousands: "200,000".
+/// Formats a number with thousands separators: "200,000".
 std::string with_commas(std::uint64_t number);
-/// "1 row", "200,000 rows".
+/// A count with its noun, pluralized: "1 row", "200,000 rows".
 std::string counted(std::uint64_t number, const std::string& thing);
 
-/// Joins the parts of such a line, of which some may be empty, by commas.
+/// Builds the text of a FileRead: "file: part, part". Empty parts are omitted.
 template <class... Parts>
 std::string file_read_summary(const std::string& file, const Parts&... parts) {
   std::string line = file + ": ";

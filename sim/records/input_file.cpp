@@ -28,16 +28,16 @@ namespace {
 
 constexpr std::size_t kFileHashBlockBytes = std::size_t{64} * 1024;
 constexpr std::size_t kPipeBlockBytes = std::size_t{1} << 20;
-/// What comes through a pipe is kept, so a pipe without an end would fill the disk.
+/// Piped input is spooled to disk, so it needs a limit: an endless pipe would fill the disk.
 constexpr std::size_t kMaxPipeBytes = std::size_t{16} << 30;
-/// A pipe that has sent so much without a line break sends no text.
+/// Piped input with this many bytes and no line break is not text.
 constexpr std::size_t kMaxPipeBytesWithoutNewline = std::size_t{32} << 20;
 
 struct UnsupportedFormat {
   std::string_view magic;
   const char* what;
 };
-/// Files that people take for text, or have unpacked with another program until now.
+/// Magic numbers of binary and compressed formats that users are likely to pass by mistake.
 constexpr std::array kUnsupportedFormats{
     UnsupportedFormat{{"PK\x03\x04", 4},
                       "a spreadsheet or a ZIP archive; save the sheet as CSV, or unpack it"},
@@ -56,7 +56,7 @@ RunError unreadable(const std::string& name, int error) {
   return RunError(fmt::format("{}: can't be read: {}", name, std::strerror(error)));
 }
 
-/// Reads the next bytes; 0 at the end.
+/// Reads one block, retrying on EINTR. Returns 0 at the end of the file.
 std::size_t read_some(const Descriptor& file, std::vector<char>& block, const std::string& name) {
   for (;;) {
     const ssize_t n = ::read(file.get(), block.data(), block.size());
@@ -65,14 +65,14 @@ std::size_t read_some(const Descriptor& file, std::vector<char>& block, const st
   }
 }
 
-/// Copies what comes through a pipe to a temporary file. The rest of an endless line is left out,
-/// since whoever reads the lines refuses it.
+/// Spools a pipe to a temporary file. Stops early on an endless line, which LineReader rejects
+/// anyway.
 std::shared_ptr<const Descriptor> spool_pipe(const Descriptor& pipe, const std::string& name) {
   auto copy = anonymous_temp_file();
   std::vector<char> block(kPipeBlockBytes);
   std::size_t all = 0;
   bool lines = false;
-  // Other programs need the folder, too.
+  // Leave half of the temporary directory's free space to other programs.
   const std::filesystem::path folder = std::filesystem::temp_directory_path();
   const std::size_t max_bytes =
       std::min(kMaxPipeBytes, std::filesystem::space(folder).available / 2);
@@ -92,7 +92,7 @@ std::shared_ptr<const Descriptor> spool_pipe(const Descriptor& pipe, const std::
   return copy;
 }
 
-/// What was read from pipes before, in this process.
+/// The pipes that this process has already spooled, by device and inode.
 struct SpooledPipes {
   std::mutex mutex{};
   std::map<std::pair<dev_t, ino_t>, std::shared_ptr<const Descriptor>> copies{};
@@ -102,8 +102,8 @@ SpooledPipes& spooled_pipes() {
   return pipes;
 }
 
-/// What comes through a pipe, which `open` opens. That happens once: a second time, a named pipe
-/// would wait for another writer.
+/// The spooled copy of the pipe that `open` opens. Each pipe is opened only once, because reopening
+/// a named pipe would block until another writer appears.
 template <class Open>
 std::shared_ptr<const Descriptor> spool_pipe_once(const struct stat& status,
                                                   const std::string& name, const Open& open) {

@@ -21,8 +21,8 @@ class Descriptor {
   int file_;
 };
 
-/// A new file without a name in the folder for temporary files. It is gone when its descriptor is
-/// closed, even if the process is killed. Throws RunError where there can be none.
+/// Creates an unlinked file in the temporary directory. It disappears when its descriptor is
+/// closed, even if the process is killed. Throws RunError on failure.
 std::shared_ptr<const Descriptor> anonymous_temp_file();
 
 /// A stream of bytes that can be read again from its start.
@@ -33,7 +33,7 @@ class ByteSource {
   ByteSource& operator=(const ByteSource&) = delete;
   virtual ~ByteSource() = default;
 
-  /// Fills `to` with `room` bytes, or with fewer at the end of the stream. Returns their number.
+  /// Reads `room` bytes into `to`, or fewer at the end of the stream. Returns the number read.
   virtual std::size_t read(char* to, std::size_t room) = 0;
   virtual void rewind() = 0;
 };
@@ -46,7 +46,7 @@ class InputFile {
  public:
   InputFile(const std::string& path, std::string name);
 
-  /// Reads the next bytes: as many as there is room for, or fewer at the end of the file.
+  /// Reads `room` bytes into `to`, or fewer at the end of the file. Returns the number read.
   std::size_t read(char* to, std::size_t room) { return source_->read(to, room); }
   void rewind() { source_->rewind(); }
   const std::string& name() const { return name_; }
@@ -62,10 +62,10 @@ class InputFile {
   std::unique_ptr<ByteSource> source_;
 };
 
-/// Where a file is that a config names: relative paths start from the config's folder.
+/// Resolves a path from a config against the config's folder. "-" is returned unchanged.
 std::string path_from(const std::string& folder, const std::string& file);
 
-/// Whether there is certainly no file of this name.
+/// Whether the file definitely does not exist; false for other errors, such as denied access.
 bool is_missing(const std::string& path);
 
 /// The XXH64 hash of a file's bytes as they are on disk, in 16 hexadecimal digits. Throws

@@ -31,13 +31,13 @@ std::optional<double> parse_key_weight(std::string_view text) {
   return good ? std::optional{number} : std::nullopt;
 }
 
-/// The line without a number such as `12) ` in front; empty if there is none.
+/// The rest of a line after a redis-cli prefix such as `12) `; empty without such a prefix.
 std::string_view after_redis_cli_number(std::string_view line) {
   const std::size_t digits = std::min(line.find_first_not_of("0123456789"), line.size());
   return digits > 0 && line.substr(digits).starts_with(") ") ? line.substr(digits + 2) : "";
 }
 
-/// Whether the only column has a name above its keys, such as user_id.
+/// Whether a single-column file has a header, such as user_id.
 bool has_heading(const TablePreview& preview) {
   const auto is_word = [](std::string_view text) {
     return std::ranges::none_of(text, [](char c) { return c != '_' && c != ' ' && c < 'A'; });
@@ -154,15 +154,16 @@ void KeyReader::find_weights() {
       std::string_view key;
       std::string_view weight;
       if (!split(line, key, weight) || !parse_key_weight(weight)) continue;
-      // 52.5,13.4 is a place.
+      // Two numbers, such as 52.5,13.4, are coordinates rather than a weight and a key.
       if (weight_first_ && separator_ != ' ' && parse_key_weight(key)) continue;
       ++weighed;
-      // The separator may belong to the keys: 52.5,13.4 and 52.5,13.7 are two.
+      // Duplicate keys suggest that the separator is part of the key, as in 52.5,13.4 and
+      // 52.5,13.7.
       distinct = (separator_ == '\t' && !weight_first_) || keys.emplace(key).second;
     }
     numbered_ = seen > 0 && numbered == seen;
     if (numbered_) break;
-    // The few others are faults, which next() tells.
+    // Accept the form if 90% of the lines have a weight; next() reports the others as errors.
     if (distinct && weighed > 0 && weighed * 10 >= seen * 9) return;
   }
   separator_ = '\0';

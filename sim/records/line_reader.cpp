@@ -22,7 +22,7 @@ LineReader::LineReader(const std::string& path, std::string name)
 
 void LineReader::begin() {
   begin_ = first_ = at_ = end_ = 0;
-  // The rows of a table that has no header in the file have its lines' numbers.
+  // A synthesized header is line 0, so that data rows keep their line numbers in the file.
   number_ = text_reader_.adds_header() ? UINT64_MAX : 0;
   cr_line_ends_ = false;
   while (end_ < kRefill && refill(0)) {

@@ -15,16 +15,17 @@ struct TextLine {
   char* first{};
   std::size_t size{};
   std::uint64_t number{};  ///< the number of the line in the file, from 1
-  bool too_long{};  ///< the line is longer than LineReader::kLongest, and its rest was skipped
+  bool too_long{};         ///< the line exceeds LineReader::kMaxLineBytes and was skipped
 
   std::string_view text() const { return {first, size}; }
 };
 
-/// Reads a text file line by line, as UTF-8 whatever it is written in (TextReader). Lines end in \n
-/// or \r\n, or all in \r. The reader takes about 1.2 MiB whatever the size of the file, and
-/// allocates only when it is constructed.
-/// Throws RunError, which calls the file `name`, where the file can't be read or decompressed. A
-/// line longer than kEndless is an error too, because a few compressed bytes may expand to one
+/// Reads a text file line by line, converted to UTF-8 by TextReader. Lines end in LF or CRLF, or
+/// all in CR. The reader uses about 1.2 MiB regardless of file size, and allocates only in its
+/// constructor.
+///
+/// Throws RunError, which calls the file `name`, if the file can't be read or decompressed. A line
+/// longer than kMaxSkippedBytes is an error too, because a few compressed bytes may expand to one
 /// endless line.
 class LineReader {
  public:
@@ -36,10 +37,11 @@ class LineReader {
   LineReader& operator=(const LineReader&) = delete;
 
   bool next(TextLine& line);
-  /// Adds the next line to the one that was read last, with the line break between them. Returns
-  /// false at the end of the file, or if both are longer than kLongest; `line` is as it was then.
+  /// Appends the next line to `line`, including the line break between them. Returns false at the
+  /// end of the file or if the result would exceed kMaxLineBytes; undo_extend() then restores
+  /// `line`.
   bool extend(TextLine& line);
-  /// Undoes extend(): `line` is the line that next() read, and its followers will be read again.
+  /// Restores `line` to what next() returned. The appended lines will be read again.
   void undo_extend(TextLine& line);
   /// Starts again with the first line.
   void rewind();
@@ -54,16 +56,16 @@ class LineReader {
 
  private:
   void begin();
-  /// Moves the text from `keep` on to the front of the buffer, and reads more behind it. Returns
-  /// false where the file has ended.
+  /// Moves the buffer's contents from offset `keep` on to the front and reads more after them.
+  /// Returns false at the end of the file.
   bool refill(std::size_t keep);
   void finish(TextLine& line);
 
   TextReader text_reader_;
   std::vector<char> text_;
-  std::size_t begin_{};  ///< where the line that was read last begins
-  std::size_t first_{};  ///< how long it was before extend(), with its line break
-  std::size_t at_{};     ///< where the next line begins
+  std::size_t begin_{};  ///< offset of the current line
+  std::size_t first_{};  ///< its length before extend(), including the line break
+  std::size_t at_{};     ///< offset of the next line
   std::size_t end_{};
   bool cr_line_ends_{};  ///< whether lines end in \r alone
   std::uint64_t number_{};

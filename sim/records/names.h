@@ -15,8 +15,8 @@
 
 namespace shardsim {
 
-/// Numbers names by their hashes, from 0, in the order in which they come. Takes 15 bytes for each
-/// of 10^7 names. A KeyMap would take 50, since it is made for speed alone.
+/// Assigns dense ids from 0 to name hashes, in insertion order (open addressing, linear probing).
+/// Uses 15 bytes per name at 10^7 names; a KeyMap, which is tuned for speed alone, would use 50.
 class NameNumbers {
  public:
   std::uint64_t hash(std::uint32_t number) const { return hashes_[number]; }
@@ -36,27 +36,27 @@ class NameNumbers {
     slots_[at] = slot_of(hash, size() - 1);
     return size() - 1;
   }
-  /// Adds a name that is new for sure. find() knows it only after the next index().
+  /// Adds a name that is known to be new. find() sees it only after the next index().
   std::uint32_t append(std::uint64_t hash) {
     hashes_.push_back(hash);
     return size() - 1;
   }
-  /// Takes the memory for so many names at once, which is faster than to grow.
+  /// Preallocates for `names` names, which is faster than growing.
   void reserve(std::size_t names) {
     hashes_.reserve(names);
     index(names);
   }
   void index() { index(hashes_.size()); }
-  /// Cache misses take most of the time: call fetch() for some names, then fetch_more() for all of
-  /// them, then add() for all of them.
+  /// Cache misses dominate, so insert in batches: call prefetch_slot() for every name of a batch,
+  /// then prefetch_hash() for each, then add() for each.
   void prefetch_slot(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask()]); }
   void prefetch_hash(std::uint64_t hash) const {
     const std::uint32_t slot = slots_[hash & mask()];
     if (tag_matches(slot, hash)) prefetch_line(&hashes_[number_in(slot)]);
   }
-  /// Gives the name with number n the number to[n]. find() works again after the next index().
+  /// Changes each id n to to[n]. find() works again after the next index().
   void renumber(std::span<const std::uint32_t> to) {
-    // The hashes are moved in two halves, since memory may not hold a second array of them.
+    // Permute the hashes 32 bits at a time, because a second full array may not fit in memory.
     LargeVector<std::uint32_t> halves(size());
     for (const unsigned shift : {0u, 32u}) {
       for (std::uint32_t i = 0; i < size(); ++i) {
@@ -74,7 +74,7 @@ class NameNumbers {
   void fetch_more(std::uint64_t hash) const { prefetch_hash(hash); }
 
  private:
-  /// Makes the slots anew, with room for `names` names at least.
+  /// Rebuilds the hash table with capacity for at least `names` names.
   void index(std::size_t names) {
     std::size_t slots = slots_.size();
     while (4 * (std::max(names, hashes_.size()) + 1) > 3 * slots) slots *= 2;
@@ -85,9 +85,9 @@ class NameNumbers {
       slots_[probe(hashes_[i])] = slot_of(hashes_[i], i);
     }
   }
-  // The low bits of a slot are a name's number, which is below three quarters of the mask. The
-  // other bits are bits of the name's hash: most other names differ in them, so that their full
-  // hashes need not be read.
+  // A slot's low bits hold the name's id, which is below three quarters of the mask. The high bits
+  // hold a tag from the name's hash, which rules out most other names without reading their full
+  // hashes.
   static constexpr std::uint32_t kNone = UINT32_MAX;
   std::uint32_t mask() const { return static_cast<std::uint32_t>(slots_.size() - 1); }
   std::uint32_t number_in(std::uint32_t slot) const { return slot & mask(); }
@@ -110,7 +110,7 @@ class NameNumbers {
   LargeVector<std::uint32_t> slots_ = LargeVector<std::uint32_t>(64, kNone);
 };
 
-/// The texts of many names, by their numbers. Takes 8 bytes for each name, and its text.
+/// Compact storage for many strings, indexed by id. Uses 8 bytes per string plus its text.
 class NameTexts {
  public:
   std::size_t size() const { return ends_.size(); }
@@ -118,7 +118,7 @@ class NameTexts {
     const std::uint64_t begin = number == 0 ? 0 : ends_[number - 1];
     return {text_.data() + begin, ends_[number] - begin};
   }
-  /// How long all texts are together.
+  /// Total length of all strings, in bytes.
   std::size_t bytes() const { return text_.size(); }
   void add(std::string_view name) {
     text_.insert(text_.end(), name.begin(), name.end());
@@ -128,13 +128,13 @@ class NameTexts {
     ends_.reserve(names);
     text_.reserve(bytes);
   }
-  /// The name with the number order[n] gets the number n.
+  /// Permutes the strings: id order[n] becomes id n.
   void reorder(std::span<const std::uint32_t> order) {
     constexpr std::size_t kAhead = 16;
     NameTexts reordered;
     reordered.reserve(size(), text_.size());
     for (std::size_t i = 0; i < order.size(); ++i) {
-      // Cache misses take most of the time.
+      // Prefetch, because cache misses dominate.
       if (i + 2 * kAhead < order.size()) prefetch_line(&ends_[order[i + 2 * kAhead]]);
       if (i + kAhead < order.size()) prefetch_line((*this)[order[i + kAhead]].data());
       reordered.add((*this)[order[i]]);
@@ -147,8 +147,8 @@ class NameTexts {
   LargeVector<std::uint64_t> ends_;  ///< where each name ends in text_
 };
 
-/// The words of a name, or of several, in lower case and in the singular: "customer", "id" for
-/// CustomerIDs and for customer_id.
+/// Splits an identifier or phrase into lowercase words and drops the plural s of words with more
+/// than three letters: both CustomerKeys and customer_key give "customer", "key".
 inline std::vector<std::string> words_in(std::string_view name) {
   std::vector<std::string> words{""};
   bool after_lowercase = false;

@@ -15,8 +15,8 @@ namespace {
 
 bool digit(char c) { return c >= '0' && c <= '9'; }
 
-/// The text without what groups digits whatever the country: blanks, also the narrow ones that
-/// spreadsheets write, and apostrophes.
+/// Removes the thousands separators that are unambiguous in every locale: spaces, including the
+/// no-break spaces that spreadsheets write, and apostrophes.
 std::string_view without_group_spaces(std::string_view text, std::array<char, 48>& buffer) {
   std::size_t size = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -37,7 +37,7 @@ std::string_view without_group_spaces(std::string_view text, std::array<char, 48
 
 }  // namespace
 
-/// Reads the number if `group` groups thousands, and the other mark begins decimals.
+/// Parses `text` with `group` as thousands separator and the other of ',' and '.' as decimal mark.
 std::optional<double> NumberColumn::read_as(std::string_view text, char group) const {
   const char decimal = group == ',' ? '.' : ',';
   const std::size_t point = std::min(text.find(decimal), text.size());
@@ -47,7 +47,7 @@ std::optional<double> NumberColumn::read_as(std::string_view text, char group) c
   bool grouped = false;
   for (const char c : text.substr(0, point)) {
     if (c == group) {
-      // 0,039 has no thousands.
+      // A leading zero, as in 0,039, rules out a thousands separator.
       if (in_group == 0 || in_group > 3 || (grouped && in_group != 3) || buffer[0] == '0')
         return {};
       grouped = true;

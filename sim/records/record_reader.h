@@ -10,35 +10,35 @@
 
 namespace shardsim {
 
-/// Reads rows of fields, as RFC 4180 describes CSV. One character separates the fields; where it is
-/// a blank, any run of blanks, tabs, commas, semicolons or arrows does. A quoted field may contain
-/// separators, doubled quotes and, unless blanks separate, line breaks. Rows whose fields are all
-/// empty are skipped. The fields are valid until the next row is read.
+/// Parses CSV records (RFC 4180) with a single-character separator. If the separator is a space,
+/// any run of spaces, tabs, commas, semicolons or arrows separates fields. A quoted field may
+/// contain separators, doubled quotes and, unless the separator is a space, line breaks. Rows with
+/// only empty fields are skipped. Fields are valid until the next row is read.
 ///
-/// Of Debian's parsers, libcsv does not go on after a quote that is never closed, and libfccp knows
-/// neither line breaks in fields nor headers that are found while reading.
+/// Debian's parsers do not fit: libcsv cannot recover from an unclosed quote, and libfccp supports
+/// neither line breaks in fields nor headers discovered at run time.
 class RecordReader {
  public:
   RecordReader(LineReader& lines, char separator) : lines_(lines), separator_(separator) {}
 
   enum class Found : std::uint8_t { row, bad_row, end };
-  /// After a bad row, reading goes on with the line after its first one.
+  /// Reads the next row. After a bad row, parsing resumes at the line after the row's first line.
   Found next();
   std::span<const std::string_view> fields() const { return fields_; }
   std::uint64_t line() const { return line_.number; }
-  /// The text of the row, without the quotes that were taken out of it.
+  /// The row's text, which unquoting may have modified in place.
   std::string_view text() const { return line_.text(); }
-  /// Says how many fields a row has. A quote that is closed lines later, but in a row of another
-  /// number, was no opening one.
+  /// Sets the expected number of fields per row. A multi-line quoted field that yields a different
+  /// number is treated as an unclosed quote.
   void set_fields_in_a_row(std::size_t fields) { expected_ = fields; }
-  /// What is wrong with a bad row.
+  /// The error message for the last bad row.
   const char* problem() const { return problem_; }
 
   // Compatibility aliases.
   void expect(std::size_t fields) { set_fields_in_a_row(fields); }
 
  private:
-  /// Whether quotes that open in the line are closed. Adds further lines until they are.
+  /// Appends lines until all open quotes are closed. Returns false if that fails.
   bool close_quotes();
   void split();
   void split_words();
@@ -52,13 +52,13 @@ class RecordReader {
   const char* problem_{""};
 };
 
-/// The field without the blanks and tabs at its ends.
+/// The field without leading and trailing spaces and tabs.
 std::string_view trimmed_field(std::string_view field);
 /// The beginning of a field for a message: at most 40 bytes, with control characters replaced.
 std::string field_excerpt(std::string_view field);
 
-/// Whether a line is one of those that clients of databases print around rows: a rule, how many
-/// there were, and how long it took.
+/// Whether a line is decoration that a SQL client prints around a result set: a horizontal rule, a
+/// row count or a query time.
 inline bool is_sql_client_decoration(std::string_view text) {
   text = trimmed_field(text);
   const bool counts =

@@ -15,13 +15,13 @@
 
 namespace shardsim {
 
-// What sim/config/csv.h had in version 0.1, for programs that were written with it. TableReader
-// reads more kinds of tables.
+// The CSV interface of version 0.1 (sim/config/csv.h), kept for compatibility. New code should use
+// TableReader, which supports more formats.
 
 using CsvFields = std::array<std::string_view, 256>;
 
-/// Splits a line into `fields` and returns how many there are: 0 where a quote is not closed, or
-/// where the line has more fields than fit. The fields point into the line, whose text changes.
+/// Splits a line into `fields` and returns their number; 0 for an unclosed quote or too many
+/// fields. The fields point into the line, which is unquoted in place.
 inline std::size_t split_csv(const TextLine& line, CsvFields& fields) {
   char* at = line.first;
   char* const end = line.first + line.size;

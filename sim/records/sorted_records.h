@@ -10,18 +10,18 @@
 
 namespace shardsim {
 
-/// Sorts records of bytes by a number. They are in temporary files, which the system keeps in
-/// memory as far as there is room.
+/// Sorts byte records by an integer key. The records live in memory-mapped temporary files, so they
+/// may exceed RAM.
 class SortedRecords {
  public:
-  /// Records of the same number keep their order, or are reversed.
+  /// Records with equal keys keep their insertion order, or the opposite order if `reversed`.
   explicit SortedRecords(bool reversed) : reversed_(reversed) {}
 
   void add(std::int64_t number, std::string_view bytes);
   /// Call it after the last add(), before the first Reader.
   void finish();
 
-  /// Reads the records in order. Several readers may read the same ones.
+  /// Iterates over the records in sorted order. Several readers may share the same records.
   class Reader {
    public:
     explicit Reader(std::shared_ptr<const SortedRecords> records) : records_(std::move(records)) {}
@@ -55,7 +55,7 @@ class SortedRecords {
   };
   struct IndexEntry {
     std::int64_t number{};
-    std::uint64_t at{};  ///< where the bytes begin
+    std::uint64_t at{};  ///< offset of the record in bytes_
     std::uint64_t size{};
   };
   std::span<IndexEntry> index_entries() const;

@@ -15,10 +15,10 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kTablePreviewRows = 500;  ///< how many rows are looked at
+constexpr std::size_t kTablePreviewRows = 500;
 
 bool reads_as_number(std::string_view text, double& number) {
-  // Many countries write decimals behind a comma. A date has two marks.
+  // Accept a decimal comma. Dates don't match, because they have two separators.
   std::string point{text};
   if (std::ranges::count(point, ',') == 1) std::ranges::replace(point, ',', '.');
   const auto [rest, error] = parse_double(point.data(), point.data() + point.size(), number);
@@ -30,17 +30,17 @@ bool reads_as_date(std::string_view text) {
   return TimeColumn{TimeUnit::s}.read(text, ns) != TimeColumn::Outcome::wrong;
 }
 
-/// What the first rows look like if this character separates their fields.
+/// The first rows of a file, split by one candidate separator.
 struct RowSample {
   struct Row {
     std::uint64_t line{};
-    std::size_t filled{};  ///< how many fields it has, without empty ones at its end
+    std::size_t filled{};  ///< number of fields, excluding trailing empty ones
     std::vector<std::string> fields{};
   };
   char separator{','};
   std::vector<Row> rows{};
-  std::size_t width{};   ///< how many fields most rows have
-  double modal_share{};  ///< the part of the rows that have so many
+  std::size_t width{};   ///< the most common number of fields
+  double modal_share{};  ///< the share of rows with that number of fields
 };
 
 RowSample read_rows(LineReader& lines, char separator) {
@@ -72,19 +72,19 @@ RowSample read_rows(LineReader& lines, char separator) {
   }
   if (sample.rows.empty()) return sample;
   sample.modal_share = static_cast<double>(max_count) / static_cast<double>(sample.rows.size());
-  // Some programs write a comma behind the last column.
+  // Some programs write a trailing comma.
   const std::size_t filled = std::ranges::max(sample.rows, {}, &RowSample::Row::filled).filled;
   sample.width = std::min(sample.width, filled);
   return sample;
 }
 
-/// If several separators give most rows the same number of fields, the one that gives the most
-/// fields is right: numbers may have decimal commas, and texts may have any character.
+/// Among separators that give an equally consistent field count, the one with the most fields wins,
+/// because numbers may contain decimal commas and text may contain any character.
 RowSample sample_with_best_separator(LineReader& lines) {
   RowSample best;
   double best_score = -1;
   for (const char separator : {',', ';', '\t', '|', ' '}) {
-    // Blanks separate the fields of lists, but also the words of texts.
+    // Spaces also occur inside text fields, so they are tried only if no other separator fits.
     if (separator == ' ' && best.width > 1) break;
     RowSample sample = read_rows(lines, separator);
     double score = sample.width > 1 ? sample.modal_share : 0;
@@ -151,12 +151,12 @@ TablePreview preview_table(LineReader& lines) {
   for (std::size_t i = 0; i < sample.width; ++i) {
     const std::string& name = preview.columns[i].name = first->fields[i];
     double number = 0;
-    // pandas writes the index in front without a name.
+    // pandas writes an unnamed index as the first column.
     preview.names = preview.names && (!name.empty() || (i == 0 && sample.width > 1)) &&
                     !reads_as_number(name, number) && !reads_as_date(name);
   }
   for (auto row = preview.names ? first + 1 : first; row != sample.rows.end(); ++row) {
-    // Files that were put together have their header several times.
+    // Concatenated files repeat their header.
     const bool again = preview.names && row->fields == first->fields;
     if (again || row->fields.size() < sample.width) continue;
     ++preview.rows;

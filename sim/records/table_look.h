@@ -10,52 +10,52 @@
 
 namespace shardsim {
 
-/// What the first rows of a table have in a column.
+/// Statistics of one column over the first rows of a table, for detecting its type and role.
 struct ColumnPreview {
-  std::string name{};  ///< what the first row has
+  std::string name{};  ///< the column's field in the first row
   std::set<std::string, std::less<>> values{};
   std::size_t filled{};
   bool numbers{true};  ///< whether all fields are numbers
-  bool whole{true};    ///< whether these are whole, such as 1200
+  bool whole{true};    ///< whether all fields are unsigned integers
   bool dates{true};
-  bool rises{true};  ///< whether no number is below the one before it
+  bool rises{true};  ///< whether the values are non-decreasing numbers
   double last{};
-  std::size_t runs{};  ///< how often a field differs from the one before it
+  std::size_t runs{};  ///< number of runs of equal consecutive fields
   std::string before{};
 
   void add(std::string_view field);
-  /// Whether fields often have a value that came before.
+  /// Whether more than 10% of the fields repeat an earlier value, in a column that is not constant.
   bool has_repeats() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
-  /// Whether the name has one of these words, which blanks separate.
+  /// Whether the column name contains one of the space-separated `words`.
   bool has_word(std::string_view words) const;
 
   // Compatibility aliases.
   bool comes_again() const { return has_repeats(); }
 };
 
-/// What the first rows of a file look like.
+/// The layout of a table, as detected from its first rows.
 struct TablePreview {
-  char separator{','};  ///< a blank where the fields are words, which anything separates
-  bool words{};  ///< whether the fields are words, so that anything between them separates them
-  std::uint64_t line{};  ///< where the first row stands; 0 if there is none
-  std::size_t rows{};    ///< how many there are below the header
-  /// Whether the first row has names, and no numbers or dates: it may be a header.
+  char separator{','};   ///< a space means that any word separator splits fields
+  bool words{};          ///< whether splitting into words gives the same layout
+  std::uint64_t line{};  ///< line number of the first row; 0 if there is none
+  std::size_t rows{};    ///< number of previewed rows below the header
+  /// Whether the first row could be a header: it has no numbers or dates.
   bool names{};
-  /// Whether it is one for certain, since rows below have numbers or dates where it has a name.
+  /// Whether the first row is certainly a header, because a column below it has numbers or dates.
   bool header{};
   std::vector<ColumnPreview> columns{};
 
-  /// The first column whose name has one of these words; `columns.size()` if none has.
+  /// Index of the first column whose name contains one of `words`; `columns.size()` if none does.
   std::size_t named(std::string_view words) const;
   /// The names of the columns for a message: "time, customer".
   std::string names_text() const;
 };
 
-/// Looks at the first rows, which have the separator that gives most of them the same number of
-/// fields. Titles and comments above them are passed over. `lines` begins anew afterwards.
+/// Detects a table's layout from its first rows. It picks the separator that gives most rows the
+/// same number of fields, and skips leading titles and comments. Rewinds `lines` afterwards.
 TablePreview preview_table(LineReader& lines);
 
-/// Whether a row of a list is a comment, by its first field. #1001 is an order, and #cats a tag.
+/// Whether a row's first field starts a comment. Order numbers (#1001) and tags (#cats) do not.
 inline bool begins_comment(std::string_view field) {
   return field.starts_with('%') || field == "#" || field.starts_with("# ");
 }

@@ -21,10 +21,10 @@ struct Separator {
 constexpr std::array<Separator, 5> kSeparators{
     {{',', "commas"}, {';', "semicolons"}, {'\t', "tabs"}, {'|', "bars"}, {' ', "blanks"}}};
 
-/// The header is one of the first rows.
+/// The header must be within this many rows of the start.
 constexpr int kMaxHeaderSearchRows = 50;
 
-/// A name without what people write in different ways.
+/// The name in lowercase, without spaces, tabs, hyphens and underscores.
 std::string normalized_column_name(std::string_view name) {
   std::string plain;
   for (const char c : name) {
@@ -34,7 +34,7 @@ std::string normalized_column_name(std::string_view name) {
   return plain;
 }
 
-/// The separator that Excel writes into a first line of its own, as "sep=;"; 0 if there is none.
+/// The separator declared by an Excel "sep=;" line; 0 if this is not such a line.
 char named_separator(const TextLine& line) {
   std::string_view text = trimmed_field(line.text());
   if (text.starts_with('"') && text.ends_with('"') && text.size() > 1) {
@@ -113,7 +113,7 @@ void TableReader::find_header() {
   }
   const char named = named_separator(first);
   for (const auto& [separator, word] : kSeparators) {
-    // Any title splits at blanks, so they count only if the rows below have no other separator.
+    // Any title line splits at spaces, so spaces count only if the rows have no other separator.
     if (separator == ' ' || (named != '\0' && named != separator)) continue;
     if (find_header_with(separator, named != '\0')) return;
   }
@@ -152,7 +152,7 @@ TableReader::Found TableReader::next() {
           fmt::format("the row has {} columns, the header {}", fields.size(), columns_.size());
       return Found::bad_row;
     }
-    // Files that were put together have their header several times.
+    // Concatenated files repeat their header.
     const auto same = [](std::string_view field, const std::string& name) {
       return trimmed_field(field) == name;
     };

@@ -12,17 +12,22 @@
 
 namespace shardsim {
 
-/// Reads a table with a header, as spreadsheets and databases write CSV. The header is the first
-/// row that has the wanted columns, whatever stands above it; it also tells whether commas,
-/// semicolons, tabs, bars or blanks separate the fields. Names match in any letter case, and with
-/// or without blanks. Passed over are: blank rows, repeated headers, and rows that begin with # or
-/// % and have another number of fields. Fields at a row's end for which there is no name must be
-/// empty.
+/// Reads a table with a header, such as a CSV export from a spreadsheet or database.
+///
+/// This is the top of a stack of streaming readers for user data: InputFile (decompression and
+/// pipes), TextReader (encodings and JSON), LineReader (lines) and RecordReader (fields).
+/// TimeColumn and NumberColumn parse the values.
+///
+/// The header is the first row that contains the wanted columns; anything above it is ignored. It
+/// also determines the separator: comma, semicolon, tab, pipe or space. Column names match
+/// regardless of case and spaces. Blank rows, repeated headers and comments (rows that start with #
+/// or % and have a different number of fields) are skipped. Fields beyond the header's columns must
+/// be empty.
 class TableReader {
  public:
-  /// `name` names the file in messages, and `thing` says what it is, such as "trace". Throws
-  /// UsageError where the file lacks one of the `wanted` columns or is empty. If none is wanted,
-  /// it looks for the header as look_at_table() does.
+  /// In messages, `name` is the file's name and `thing` its kind, such as "trace". Throws
+  /// UsageError if the file is empty or lacks a `wanted` column. If `wanted` is empty, the header
+  /// is detected by preview_table().
   TableReader(const std::string& path, const std::string& name, std::string thing,
               std::vector<std::string> wanted);
 
@@ -37,11 +42,11 @@ class TableReader {
 
   /// The names of all columns, as the file has them.
   const std::vector<std::string>& columns() const { return columns_; }
-  /// The place of a wanted column, counted from 0, by its place among the wanted ones.
+  /// The 0-based position in the file of the column at index `wanted` of the constructor's list.
   std::size_t column_index(std::size_t wanted) const { return column_indexes_[wanted]; }
 
-  /// Reads a field by the rules of its column, a TimeColumn or a NumberColumn. If it has two
-  /// meanings, the whole column is asked which one is right. Throws UsageError if no row tells.
+  /// Parses a field of the current row with its column's parser, a TimeColumn or a NumberColumn. An
+  /// ambiguous value is resolved by scanning the column. Throws UsageError if no row resolves it.
   template <class Column, class Value>
   typename Column::Outcome read_field(Column& column, std::size_t index, Value& value) const {
     const std::string_view text = trimmed_field(fields()[index]);
@@ -56,12 +61,13 @@ class TableReader {
     if (undecided()) throw_ambiguous(index, column.both_readings(text), Column::kClear);
     return column.read(text, value);
   }
-  /// Calls `learn` with each field of a column, until that returns false. Returns whether it did.
+  /// Calls `learn` with each field of a column until it returns false. Returns whether the scan
+  /// stopped early.
   bool scan_column(std::size_t index, const std::function<bool(std::string_view)>& learn) const;
 
   char separator() const { return separator_; }
   const TextReader& text() const { return lines_->text(); }
-  /// How the file was read, for people: "UTF-16, semicolons, header on line 3".
+  /// The detected format, for display: "UTF-16, semicolons, header on line 3".
   std::string layout() const;
 
   // Compatibility aliases.
@@ -75,7 +81,7 @@ class TableReader {
   /// Looks for a row with all wanted columns under this separator. `skip_first` skips a "sep="
   /// line.
   bool find_header_with(char separator, bool skip_first);
-  /// Sets places_ from columns_. Returns the first wanted column that is missing, or null.
+  /// Sets column_indexes_ from columns_. Returns the first missing wanted column, or null.
   const std::string* locate_wanted();
   [[noreturn]] void throw_ambiguous(std::size_t index, const std::string& readings,
                                     const char* clear) const;
@@ -94,9 +100,9 @@ class TableReader {
   std::string problem_;
 };
 
-/// The place of a column among the names of a header; `names.size()` if it is not there. An equal
-/// name comes first, then one that differs in letter case, blanks, hyphens and underscores. Throws
-/// UsageError, which begins with `where`, if two do.
+/// The index of `column` in a header; `names.size()` if absent. An exact match wins over one that
+/// ignores case, spaces, hyphens and underscores. Throws UsageError, prefixed with `where`, if two
+/// names match inexactly.
 std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
                               const std::string& where);
 

@@ -19,8 +19,8 @@ namespace {
 
 constexpr std::size_t kMaxJsonObjectBytes = std::size_t{1} << 20;
 
-/// Calls `use` with each field of an object and with the name of its column. Returns false if a
-/// list within it has objects: then it is no row of a table.
+/// Calls `use` with the column name and value of each field of a flattened object. Returns false if
+/// an array contains objects, which a table row cannot represent.
 template <class Use>
 bool for_each_json_field(const JsonValue& object, const std::string& outer, const Use& use) {
   return std::ranges::all_of(object.members, [&](const auto& member) {
@@ -62,8 +62,8 @@ constexpr char32_t kReplacementCharacter = 0xfffd;
 
 unsigned char byte(char c) { return static_cast<unsigned char>(c); }
 
-/// The length of the character at the front of `text`: 0 if it is not UTF-8. `text` may end within
-/// the character; the length is then longer than it.
+/// Byte length of the UTF-8 character at the start of `text`; 0 if it is invalid. The result
+/// exceeds text.size() if the character is truncated.
 std::size_t utf8_char_length(std::string_view text) {
   const unsigned char first = byte(text[0]);
   if (first < 0x80) return 1;
@@ -75,7 +75,7 @@ std::size_t utf8_char_length(std::string_view text) {
     if ((byte(text[i]) & 0xc0) != 0x80) return 0;
   }
   if (size > 2 && text.size() > 1) {
-    // Longer forms than needed, halves of surrogates, and numbers past the last character.
+    // Reject overlong encodings, surrogates and code points above U+10FFFF.
     const unsigned char second = byte(text[1]);
     if ((first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f) ||
         (first == 0xf0 && second < 0x90) || (first == 0xf4 && second > 0x8f)) {
@@ -85,7 +85,7 @@ std::size_t utf8_char_length(std::string_view text) {
   return size;
 }
 
-/// How many bytes at the front of `text` are whole characters of UTF-8.
+/// Length of the longest prefix of `text` that consists of complete, valid UTF-8 characters.
 std::size_t valid_utf8_prefix(std::string_view text) {
   std::size_t at = 0;
   while (at < text.size()) {
@@ -146,7 +146,7 @@ char* convert_units(std::string_view& text, bool big_endian, char* out, const ch
   return out;
 }
 
-/// The same for an encoding such as "UTF-16LE".
+/// Calls convert_units() for a named encoding, such as "UTF-16LE".
 char* convert_wide(std::string_view& text, std::string_view encoding, char* out, const char* end) {
   const auto convert = encoding.starts_with("UTF-32") ? &convert_units<4> : &convert_units<2>;
   return convert(text, encoding.ends_with("BE"), out, end);
@@ -157,14 +157,14 @@ struct WideEncoding {
   std::size_t mark;  ///< the size of its byte-order mark in this file
 };
 
-/// Whether a file that begins so is UTF-16 or UTF-32; the name is empty if not.
+/// Detects UTF-16 or UTF-32 from a file's first bytes; the name is empty for other encodings.
 WideEncoding detect_wide_encoding(std::string_view text) {
   const auto begins = [&](std::string_view mark) { return text.starts_with(mark); };
   if (begins({"\xff\xfe\0\0", 4})) return {"UTF-32LE", 4};
   if (begins({"\0\0\xfe\xff", 4})) return {"UTF-32BE", 4};
   if (begins("\xff\xfe")) return {"UTF-16LE", 2};
   if (begins("\xfe\xff")) return {"UTF-16BE", 2};
-  // Without a mark, every second byte of what people write in ASCII is 0.
+  // Without a byte-order mark, ASCII text in UTF-16 shows as a zero in every second byte.
   if (text.size() < 4) return {"", 0};
   const auto zero = [&](std::size_t i) { return text[i] == '\0'; };
   if (!zero(0) && zero(1) && !zero(2) && zero(3)) return {"UTF-16LE", 0};
@@ -274,7 +274,7 @@ TextReader::TextReader(const std::string& path, std::string name)
 void TextReader::begin() {
   json_.reset();
   read_first();
-  // Keys may have a control character in them, but only pictures and programs have all kinds.
+  // Keys may contain a few control characters, but only binary files contain many different ones.
   std::uint32_t kinds = 0;
   for (const char c : first_) {
     if (byte(c) < 32) kinds |= std::uint32_t{1} << byte(c);
@@ -350,7 +350,7 @@ std::size_t TextReader::decode(char* to, std::size_t room) {
     if (at_ == end_ || out == last) continue;
     const std::string_view rest = text.substr(good);
     const std::size_t size = utf8_char_length(rest);
-    if (size > rest.size() && good > 0) continue;  // the rest of it has to be read
+    if (size > rest.size() && good > 0) continue;  // truncated character: refill first
     const bool whole = size > 0 && size <= rest.size();
     saw_invalid_utf8_ = saw_invalid_utf8_ || !whole;
     out = whole ? std::ranges::copy(rest.substr(0, size), out).out

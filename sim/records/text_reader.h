@@ -14,22 +14,22 @@
 
 namespace shardsim {
 
-/// Writes objects of JSON as a table with commas and a header, which all readers of tables know.
-/// The objects stand one a line, as event logs have them, or in a list. Members of inner objects
-/// are columns such as user.id, and lists of words or numbers are fields such as ["a","b"]. The
-/// first kLookedAt objects tell which columns there are.
+/// Converts JSON Lines or a JSON array of objects into CSV with a header, so that every table
+/// reader accepts JSON. Members of nested objects become columns such as user.id, and arrays of
+/// scalars become fields such as ["a","b"]. The first kPreviewObjects objects determine the
+/// columns.
 class JsonTable {
  public:
-  /// Writes the next text to a place with this much room, and returns how much it was.
+  /// Reads up to `room` bytes of input into `to` and returns the number read.
   using Source = std::function<std::size_t(char* to, std::size_t room)>;
 
   static bool looks_like_json(std::string_view begin);
-  /// `begin` is the beginning of a text, and `more` gives the rest. Returns null if this is no list
-  /// of such objects. Messages call the file `name`.
+  /// `begin` is the start of the input, and `more` supplies the rest. Returns null if the input is
+  /// not a sequence of such objects. `name` is the file's name in messages.
   static std::unique_ptr<JsonTable> of(std::string_view begin, const std::string& name,
                                        Source more);
 
-  /// Reads the next part of the table, as a Source does.
+  /// Reads up to `room` bytes of CSV into `to` and returns the number read.
   std::size_t read(char* to, std::size_t room);
 
   // Compatibility aliases.
@@ -50,27 +50,27 @@ class JsonTable {
   std::string name_;
   Source more_;
   std::vector<std::string> columns_{};
-  std::vector<std::string> fields_{};  ///< of the row that is written
-  std::string table_{};                ///< what was not read yet, from sent_ on
+  std::vector<std::string> fields_{};  ///< the row being converted
+  std::string table_{};                ///< buffered CSV output; unread from sent_ on
   std::size_t sent_{};
 };
 
-/// Reads a file as UTF-8, whatever it is written in. A byte-order mark or zero bytes at the start
-/// tell UTF-16 and UTF-32. Letters that are not UTF-8 are taken as Windows-1252, which is a guess:
-/// encoding() says so. Objects of JSON become a table (JsonTable). Throws UsageError for what is no
-/// text, such as a picture.
+/// Reads a text file and converts it to UTF-8. UTF-16 and UTF-32 are detected by a byte-order mark
+/// or by zero bytes at the start. Invalid UTF-8 bytes are assumed to be Windows-1252, which
+/// encoding() reports. JSON objects are converted to CSV (JsonTable). Throws UsageError for binary
+/// files, such as images.
 class TextReader {
  public:
   TextReader(const std::string& path, std::string name);
 
-  /// Reads the next text into `to`, which has room for at least 8 bytes. Returns how many bytes it
-  /// has, and 0 only at the end. Characters are never cut.
+  /// Reads text into `to`; `room` must be at least 8 bytes. Returns the number of bytes read, which
+  /// is 0 only at the end. Never splits a character.
   std::size_t read(char* to, std::size_t room);
   void rewind();
   const std::string& name() const { return bytes_.name(); }
-  /// What the text was found to be written in, for people; empty for UTF-8.
+  /// The detected encoding, for display; empty for UTF-8.
   std::string encoding() const;
-  /// Whether the text has a header that is not in the file.
+  /// Whether the reader synthesizes a header line, as it does for JSON.
   bool adds_header() const { return json_ != nullptr; }
   const InputFile& bytes() const { return bytes_; }
 
@@ -78,25 +78,24 @@ class TextReader {
   void begin();
   void read_first();
   void find_encoding();
-  /// Reads the next text of the file.
+  /// Decodes the next bytes of the file into UTF-8.
   std::size_t decode(char* to, std::size_t room);
-  /// Puts the next bytes behind those that are still unread. Returns false at the end.
+  /// Refills raw_, keeping its undecoded bytes. Returns false at the end of the file.
   bool fill();
   std::size_t read_wide(char* to, std::size_t room);
 
   InputFile bytes_;
   const char* wide_{""};     ///< the name of UTF-16 or UTF-32; empty for other text
-  bool saw_invalid_utf8_{};  ///< whether some letters were not UTF-8
+  bool saw_invalid_utf8_{};  ///< whether any byte was decoded as Windows-1252
   std::vector<char> raw_;    ///< bytes that were read but are not decoded yet, from at_ to end_
   std::size_t at_{};
   std::size_t end_{};
-  std::string first_{};  ///< the file's first text, of which first_at_ bytes were given
+  std::string first_{};  ///< the first decoded block, consumed up to first_at_
   std::size_t first_at_{};
-  std::unique_ptr<JsonTable> json_;  ///< absent if the file is no JSON
+  std::unique_ptr<JsonTable> json_;  ///< null unless the file is JSON
 };
 
-/// The same text as UTF-8 and without a byte-order mark, if it is UTF-16 or UTF-32; otherwise only
-/// the mark is removed.
+/// Converts UTF-16 or UTF-32 text to UTF-8, and strips any byte-order mark.
 std::string as_utf8(std::string text);
 
 }  // namespace shardsim

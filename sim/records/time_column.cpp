@@ -18,14 +18,14 @@ namespace shardsim {
 namespace {
 
 constexpr std::int64_t kDay = 86'400'000'000'000;
-/// A spreadsheet's number of 1 January 1970.
+/// The spreadsheet serial date of 1 January 1970.
 constexpr std::int64_t kSerialOf1970 = 25'569;
 
 bool all_digits(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-/// The date that digits such as 20240229, perhaps with hours, minutes and seconds, may be.
+/// Parses YYYYMMDD, YYYYMMDDhhmm or YYYYMMDDhhmmss into Unix nanoseconds; nullopt otherwise.
 std::optional<std::int64_t> date_of_digits(std::string_view text) {
   const bool size = text.size() == 8 || text.size() == 12 || text.size() == 14;
   if (!size || (!text.starts_with("19") && !text.starts_with("20")) || !all_digits(text)) return {};
@@ -52,15 +52,15 @@ std::optional<std::int64_t> parse_decimal(std::string_view text, std::int64_t un
   return rest == end ? std::optional{ns} : std::nullopt;
 }
 
-/// Whether a text is like 1,200: 1200 where commas group thousands, and 1.2 where they begin
-/// decimals.
+/// Whether a comma is ambiguous, as in 1,200: a thousands separator (1200) or a decimal comma
+/// (1.2).
 bool may_be_grouped(std::string_view text) {
   const std::size_t comma = text.find(',');
   return comma != text.npos && comma > 0 && comma <= 3 && text.size() == comma + 4 &&
          text[0] != '0' && all_digits(text.substr(0, comma)) && all_digits(text.substr(comma + 1));
 }
 
-/// Parses a number with a power of ten, as pandas writes very small and large ones: 5e-05,
+/// Parses scientific notation, which pandas writes for very small and large numbers: 5e-05,
 /// 1.7092872e+09.
 std::optional<std::int64_t> parse_scientific_time(std::string_view text, std::int64_t unit) {
   if (text.find_first_of("eE") == text.npos) return {};
@@ -88,13 +88,13 @@ std::optional<std::int64_t> parse_serial_date(std::string_view text) {
   return (ms - first) * 1'000'000;
 }
 
-/// Whether a number is among those of a spreadsheet's days in this century.
+/// Whether a number is in the range of spreadsheet serial dates for the years 2000 to 2099.
 bool in_serial_date_range(std::string_view text) {
   return std::min(text.find_first_of(".,"), text.size()) == 5 && text >= "36526" && text < "73050";
 }
 
-/// Whether a number is certainly such a day with an hour: it has at least five decimals, and is a
-/// whole second as exactly as these can say.
+/// Whether a number looks like a serial date with a time of day: it has at least five decimals and
+/// is a whole second within their precision.
 bool is_serial_date_time(std::string_view text) {
   if (text.size() < 11 || !in_serial_date_range(text)) return false;
   const std::optional<std::int64_t> ns = parse_serial_date(text);
@@ -140,7 +140,7 @@ std::optional<std::int64_t> TimeColumn::read_number(std::string_view text) {
   std::optional<std::int64_t> ns = parse_decimal(text, unit_ns(unit_));
   const std::size_t digits = std::min(text.find_first_of(".,"), text.size());
   if (!ns && all_digits(text.substr(0, digits))) {
-    // In seconds these are years past 5138.
+    // As seconds, 12 or more digits would lie after the year 5138, so assume a finer unit.
     const std::int64_t unit = digits >= 12 && digits <= 14   ? 1'000'000
                               : digits >= 15 && digits <= 17 ? 1'000
                               : digits >= 18                 ? 1
@@ -200,7 +200,7 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
   }
   if (unit_ == TimeUnit::s) {
     const std::optional<std::int64_t> date = date_of_digits(text);
-    // More digits would be a time in milliseconds before 2002 or after 2500.
+    // 12 or 14 digits are a date: as Unix milliseconds they would lie before 2002 or after 2500.
     if (date && (text.size() > 8 || eight_digits_ != Digits::number)) {
       if (text.size() == 8 && eight_digits_ == Digits::unknown) return Outcome::undecided;
       since_1970_ = true;

@@ -8,21 +8,22 @@
 
 namespace shardsim {
 
-/// The unit of times that are written as numbers. A day is one of a spreadsheet, which counts them
-/// from 30 December 1899.
+/// The unit of numeric timestamps. `days` are spreadsheet serial dates, counted from 30 December
+/// 1899.
 enum class TimeUnit : std::uint8_t { s, ms, us, ns, days };
 /// The length of a unit in nanoseconds.
 std::int64_t unit_ns(TimeUnit unit);
-/// The unit that the name of a column tells, such as time_ms; seconds where it tells none.
+/// The unit implied by a column name, such as time_ms; seconds by default.
 TimeUnit unit_in_name(std::string_view column);
 
-/// Reads the times of a column, in nanoseconds. They are numbers, such as 12.5 or 1709287200000, or
-/// dates, such as 2024-03-01 10:00:00.375, 2024-03-01T10:00:00+01:00, 3/1/2024 10:00 AM, 1 Mar 2024
-/// or 05/Jan/2024:10:00:00 +0000. A date without a zone is in UTC. A number that is too large for
-/// its unit is a time since 1970 in a smaller one, which its size tells.
+/// Parses a column of timestamps into nanoseconds. Values are numbers, such as 12.5 or
+/// 1709287200000, or dates, such as 2024-03-01 10:00:00.375, 2024-03-01T10:00:00+01:00, 3/1/2024
+/// 10:00 AM, 1 Mar 2024 or 05/Jan/2024:10:00:00 +0000. A date without a time zone is UTC. A number
+/// too large for its unit is read as Unix time in a finer unit, chosen by its number of digits.
 ///
-/// Some texts have two meanings: 03/04/2024; 20240304 and a spreadsheet's day, 45352.41667, which
-/// may be numbers; and 1,234. Other rows of the column tell which one is right (learn()).
+/// Some values are ambiguous: 03/04/2024 (day or month first), 20240304 and 45352.41667 (date or
+/// number), and 1,234 (decimal comma or thousands separator). They are resolved from the column's
+/// other rows (learn()).
 class TimeColumn {
  public:
   explicit TimeColumn(TimeUnit unit) : unit_(unit) {}
@@ -30,39 +31,41 @@ class TimeColumn {
   enum class Outcome : std::uint8_t { time, wrong, undecided };
   Outcome read(std::string_view text, std::int64_t& ns);
 
-  /// Learns from a field of the column. Once all were given, end_learning() settles what no row has
-  /// told but all allow: numbers that are dates in every row are dates.
+  /// Infers the column's format from one of its fields. After the last field, end_learning()
+  /// applies the default: numbers that are valid dates in every row are dates.
   void learn(std::string_view text);
   void end_learning();
 
   TimeUnit unit() const { return unit_; }
-  /// Whether times are dates or count from 1970; false for those that count from the first request.
+  /// Whether timestamps are absolute (dates or Unix time) rather than relative to the first
+  /// request.
   bool since_1970() const { return since_1970_; }
-  /// Both readings of a text that is undecided: "3 April 2024 or 4 March 2024".
+  /// Both interpretations of an ambiguous value, for error messages: "3 Apr 2024 or 4 Mar 2024".
   static std::string both_readings(std::string_view text);
+  /// The unambiguous notation that error messages recommend.
   static constexpr const char* kClear = "dates as 2024-04-03, and numbers as 1234.5";
 
  private:
   enum class Order : std::uint8_t { unknown, day_first, month_first };
   enum class Digits : std::uint8_t { unknown, number, date };
   std::optional<std::int64_t> read_number(std::string_view text);
-  /// Reads 2024-03-01 10:00:00, perhaps with a T, decimals or a Z; nullopt for other forms.
+  /// Fast path for 2024-03-01 10:00:00, with optional T, fractional seconds and Z; nullopt for
+  /// other formats.
   std::optional<std::int64_t> read_iso(std::string_view text);
 
   TimeUnit unit_;
   Order order_{};
   Digits eight_digits_{};
-  Digits days_{};          ///< what 45352.41667 is
-  bool decimal_commas_{};  ///< whether a number such as 0,5 has come
+  Digits days_{};          ///< whether 45352.41667 is a number or a serial date
+  bool decimal_commas_{};  ///< whether a decimal comma, as in 0,5, has been seen
   bool since_1970_{};
-  std::array<char, 10> last_date_{};  ///< of the last such text; most rows have the same
+  std::array<char, 10> last_date_{};  ///< the last ISO date, cached because most rows repeat it
   std::int64_t last_date_ns_{};
 };
 
-/// A moment for people, in UTC: "1 Mar 2024 10:00".
+/// Formats Unix nanoseconds for display, in UTC: "1 Mar 2024 10:00".
 std::string format_utc_time(std::int64_t ns);
-/// Two moments, the second without what it has in common with the first: "27 Nov 2026 00:00 to
-/// 23:59".
+/// Formats a time range in UTC, without repeating a shared date: "27 Nov 2026 00:00 to 23:59".
 std::string format_utc_range(std::int64_t first_ns, std::int64_t last_ns);
 
 // Compatibility aliases.

@@ -8,14 +8,14 @@
 namespace shardsim {
 
 namespace {
-// A sample counts so much less for each later one: what is known is that of some ten samples.
+// Decay of a sample's weight per later sample: the average covers about ten samples.
 constexpr double kNodeWorkDecay = 0.9;
 constexpr double kOverloadEndUtilization = 0.9;
-// Where a node is busy for more of its time, queues depend so much on the load that a few seconds
-// decide the slowest requests of a whole run.
+// Above this utilization, queueing is so sensitive to load that a few seconds determine the tail
+// latency of the whole run.
 constexpr double kPeakUtilization = 0.8;
 constexpr double kPeakEndUtilization = 0.6;
-// All such times together may take this part of the events that a run has.
+// Share of the run's event budget that all peaks together may use.
 constexpr double kMaxPeakEventShare = 0.1;
 }  // namespace
 
@@ -48,7 +48,7 @@ double NodeWork::max_throughput() const {
 
 double OverloadPredictor::add_sample(const NodeWork::Busy& busy_ns, double requests) {
   work_.add(busy_ns, requests);
-  // When an autoscaler adds nodes, each does less, but a request makes as much work as before.
+  // Adding nodes lowers the work per node, but not the total work per request.
   const double all = std::accumulate(busy_ns.begin(), busy_ns.end(), 0.0);
   if (!autoscaling_ || !(all > 0)) return 1;
   all_work_.add({all}, requests);
@@ -64,7 +64,7 @@ void OverloadPredictor::find_next(Time now, double events_per_request, double ev
   const double capacity = work_.max_throughput();
   next_ = curve_.next_above(kSaturated * capacity, now);
   is_peak_ = false;
-  // An autoscaler may have started nodes by then.
+  // Peaks are not predicted with autoscaling, which may have added nodes by then.
   if (autoscaling_) return;
   const std::optional<Overload> peak = curve_.next_above(kPeakUtilization * capacity, now);
   if (!peak || peak->from <= now || (next_ && next_->from < peak->from)) return;
@@ -90,8 +90,8 @@ double OverloadPredictor::requests_in(Time from, Time to) const {
 }
 
 Duration OverloadPredictor::lead_at(Time t) const {
-  // Queues forget how they began after some 1 / (1 - sqrt(load))^2 services (the relaxation time of
-  // an M/M/1 queue; Cohen, The single server queue, 1982, II.2.1).
+  // Queues reach steady state after about 1 / (1 - sqrt(load))^2 service times (the relaxation time
+  // of an M/M/1 queue; Cohen, The single server queue, 1982, II.2.1).
   const double load = std::min(kSaturated, curve_.rate_at(t) / work_.max_throughput());
   const double services = 4 / ((1 - std::sqrt(load)) * (1 - std::sqrt(load)));
   const double lead = services * static_cast<double>(plan_.service.count());

@@ -10,22 +10,23 @@
 
 namespace shardsim {
 
-/// How much work a request makes for each node, by the samples up to now. Later samples count more,
-/// since popularity may change. O(nodes) for each call.
+/// Busy time per request for each node, as an exponentially weighted average over the samples so
+/// far. Recent samples weigh more, because key popularity may change. Each call is O(nodes).
 class NodeWork {
  public:
-  /// What a node did in a sample: the time for which its servers were busy, over their number.
+  /// Per node: its busy time in a sample divided by its number of cores, in nanoseconds.
   using Busy = std::vector<double>;
-  /// Adds a sample that had so many requests.
+  /// Adds a sample in which `requests` requests caused the busy times `busy_ns`.
   void add(const Busy& busy_ns, double requests);
-  /// Forgets all samples, since nodes have joined, left or become larger.
+  /// Discards all samples. Call it after nodes have joined, left or been resized.
   void reset() { *this = {}; }
 
-  /// The mean busy time of a node for each request, in nanoseconds; 0 while nothing is known.
+  /// Busy time per request, averaged over the nodes, in nanoseconds; 0 without samples.
   double mean_ns() const;
-  /// The busy time of the busiest node over the mean.
+  /// Load imbalance: busy time of the most loaded node over the mean.
   double max_over_mean() const;
-  /// The rate at which the busiest node has no time left; infinite while nothing is known.
+  /// Max throughput: the request rate that saturates the most loaded node. Infinite without
+  /// samples.
   double max_throughput() const;
 
   // Compatibility aliases.
@@ -38,45 +39,47 @@ class NodeWork {
   double requests_{};
 };
 
-/// Foresees the times that a run in samples simulates from their beginning to their end: overloads,
-/// in which more requests come than the busiest node can serve, and short peaks, in which it is
-/// nearly full. Both follow from when requests are expected, and from the work that they made in
-/// the samples up to now.
+/// Predicts the periods that a sampled run must simulate in full: overloads, in which the request
+/// rate exceeds the max throughput, and short peaks, in which the most loaded node is nearly
+/// saturated. Predictions combine the workload's expected arrival rate with the per-request work
+/// measured in the samples so far.
 class OverloadPredictor {
  public:
-  /// A node that is busy for more of its time has no room for chance, so its queue grows.
+  /// Above this utilization a node cannot absorb random fluctuations, so its queue grows.
   static constexpr double kSaturated = 0.98;
 
   OverloadPredictor(const SamplePlan& plan, const Workload& workload, Duration run,
                     bool autoscaling)
       : plan_(plan), workload_(workload), autoscaling_(autoscaling), curve_(workload, run) {}
 
-  /// Adds what nodes did in a sample. Returns the usual work for a request over that in the sample:
-  /// an autoscaler would follow the chance of single samples. 1 without an autoscaler.
+  /// Adds the nodes' busy times of one sample. Returns the average work per request divided by this
+  /// sample's, a correction that keeps the autoscaler from following sampling noise. Returns 1
+  /// without an autoscaler.
   double add_sample(const NodeWork::Busy& busy_ns, double requests);
-  /// Forgets what each node does for a request.
+  /// Discards the per-node work estimates.
   void reset_work() { work_.reset(); }
-  /// Forgets the next overload too, since nodes or data have changed.
+  /// Discards the work estimates and the predicted overload, after a membership or placement
+  /// change.
   void reset();
   const NodeWork& work() const { return work_; }
 
-  /// Finds the next overload or peak. `events_left`: how many events the run may still take.
+  /// Predicts the next overload or peak. `events_left` is the run's remaining event budget.
   void find_next(Time now, double events_per_request, double events_left);
-  /// The next one, or the present one.
+  /// The upcoming or ongoing overload or peak, if any.
   const std::optional<Overload>& next() const { return next_; }
   bool next_is_peak() const { return next_ && is_peak_; }
-  /// Whether it is so near that its queues begin to fill.
+  /// Whether the lead-in of the predicted overload or peak has started.
   bool next_begins(Time now) const { return next_ && now >= next_->from - lead_at(next_->from); }
-  /// Counts the requests of a peak that is over.
+  /// Charges the requests of a finished peak to the event budget for peaks.
   void record_peak(double requests) { in_peaks_ += requests; }
-  /// Whether the next one has begun, if the busiest node was busy for this part of the time. Before
-  /// its expected end, only a clear difference shows that there is none.
+  /// Whether the measured utilization of the most loaded node confirms the predicted overload or
+  /// peak. Before the predicted end, only a clearly lower utilization refutes the prediction.
   bool is_ongoing(double max_utilization) const;
 
-  /// How many requests are expected from one time to another.
+  /// Expected number of requests between two times.
   double requests_in(Time from, Time to) const;
-  /// For how long requests come before a sample, so that queues are as long as if they had come
-  /// all the time.
+  /// Length of the lead-in of a sample at time `t`: how long clients must send requests beforehand
+  /// for queues to reach steady state.
   Duration lead_at(Time t) const;
 
   // Compatibility aliases.
@@ -93,10 +96,10 @@ class OverloadPredictor {
   bool autoscaling_;
   LoadCurve curve_;
   NodeWork work_;
-  NodeWork all_work_;  ///< the same of all nodes together, while no data moves
+  NodeWork all_work_;  ///< work summed over all nodes, measured while no data moves
   std::optional<Overload> next_{};
-  bool is_peak_{};     ///< whether that is a short peak, which nodes can carry
-  double in_peaks_{};  ///< the requests of all peaks up to now
+  bool is_peak_{};     ///< whether next_ is a short peak below saturation
+  double in_peaks_{};  ///< total requests of the peaks so far
 };
 
 // Compatibility aliases.

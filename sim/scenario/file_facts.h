@@ -11,31 +11,31 @@
 
 namespace shardsim {
 
-/// A file of a user, and what he says of it. Columns without a name are found by their names and
-/// contents.
+/// A data file for `fit` to analyze, with the column names that the user gave. Columns left empty
+/// here are detected from the file's header and contents.
 struct FitFileRequest {
   std::string file{};
   std::string time{};
   std::string key{};
   std::string size{};
   std::string operation{};
-  /// Words in the names of columns that have keys, such as "customer"; the best come first.
+  /// Words that identify a key column by its name, such as "customer", in order of preference.
   std::vector<std::string> key_words{};
   /// The column by which line items are merged into orders; "none" merges nothing.
   std::string order_id{};
 };
 
-/// What kind of file it is.
+/// The detected type of a data file.
 enum class FileKind : std::uint8_t {
-  table,        ///< a table with times and keys
-  web_log,      ///< the log of a web server
-  cache_trace,  ///< a trace in the format of Twitter's caches
-  keys,         ///< a key a line
-  followers,    ///< two users a line, of whom one follows the other
-  videos,       ///< a catalogue of videos
+  table,        ///< a table with timestamps and keys
+  web_log,      ///< a web server access log
+  cache_trace,  ///< a trace in Twitter's cache trace format
+  keys,         ///< one key per line
+  followers,    ///< a follower graph, one edge per line
+  videos,       ///< a video catalog
 };
 
-/// What `fit` has found in a file.
+/// The statistics that `fit` extracts from a data file.
 struct FileFacts {
   FileKind kind{};
   std::vector<std::string> columns{};  ///< the names of all columns; empty if there is no header
@@ -48,29 +48,29 @@ struct FileFacts {
 
   std::uint64_t rows{};
   std::uint64_t bad_rows{};
-  std::string first_bad{};  ///< what is wrong with the first bad row
+  std::string first_bad{};  ///< the error message for the first bad row
 
-  /// A part of the time, such as an hour.
+  /// A time bucket, such as one hour, with its row count.
   struct Part {
     std::int64_t at_ns{};
     std::int64_t length_ns{};
     double rows{};
     double rate() const { return rows / (static_cast<double>(length_ns) * 1e-9); }
   };
-  /// When rows come; absent for files without times.
+  /// Arrival statistics of the rows; absent for files without timestamps.
   struct Times {
-    bool dates{};  ///< whether times count from 1970
+    bool dates{};  ///< whether timestamps are relative to the Unix epoch
     std::int64_t first_ns{};
     std::int64_t last_ns{};
     std::vector<Part> parts{};
     Part busiest{};
-    std::vector<RateStep> steps{};  ///< the rate, from the first row on
-    /// Variance over mean of the rows in windows of this length, and its standard error; the length
-    /// is 0 if there are too few rows to tell.
+    std::vector<RateStep> steps{};  ///< the arrival rate, from the first row on
+    /// Index of dispersion (variance over mean) of the row counts in windows of this length, and
+    /// its standard error. The window is 0 if there are too few rows for an estimate.
     Duration window{};
     double dispersion{1};
     double dispersion_error{};
-    /// Bursts that vary the rate in the same way; absent if rows come independently.
+    /// An on/off burst model with the same dispersion; absent if arrivals are independent.
     struct Bursts {
       Duration on{};
       Duration off{};
@@ -81,19 +81,19 @@ struct FileFacts {
   };
   std::optional<Times> times{};
 
-  double keys{};  ///< how many distinct keys there are
+  double keys{};  ///< number of distinct keys
   struct HotKey {
     std::string name{};
     double share{};
   };
-  std::vector<HotKey> hottest{};  ///< the hottest keys, the hottest first
-  double exponent{};              ///< of the best Zipf law
-  double keys_of_law{};           ///< the keys that it has, those that did not occur among them
-  double gap{};            ///< how far the law's shares of the hottest n keys are off, at most
-  double tail_exponent{};  ///< of the law for all keys but `hottest`
-  double keys_in_all{};    ///< `hottest` and the keys of that law
+  std::vector<HotKey> hottest{};  ///< the hottest keys, in descending order of share
+  double exponent{};              ///< exponent of the best-fitting Zipf law
+  double keys_of_law{};           ///< key count of that law, including unobserved keys
+  double gap{};                   ///< max error of the law's share of the top n keys, over all n
+  double tail_exponent{};         ///< Zipf exponent of the tail: all keys except `hottest`
+  double keys_in_all{};           ///< key count of `hottest` plus the tail law
 
-  /// The sizes; absent if the file has none.
+  /// Value size statistics; absent if the file has no sizes.
   struct ValueSizes {
     Sizes measured{};
     double mean{};
@@ -101,7 +101,7 @@ struct FileFacts {
     double p99{};
   };
   std::optional<ValueSizes> sizes{};
-  /// What rows do, with the number of rows, the most frequent first.
+  /// Operation names with their row counts, the most frequent first.
   std::vector<std::pair<std::string, std::uint64_t>> operations{};
 
   std::string order_id{};       ///< the column by which rows were merged; empty if none were

@@ -16,18 +16,19 @@ namespace shardsim {
 namespace {
 
 constexpr std::int64_t kLoadCurveBins = 16'384;
-// What would carry a load leaves the busiest node so much of its time, so that queues stay short.
+// The rate suggested to the user loads the busiest node to this utilization, so queues stay short.
 constexpr double kSuggestedUtilization = 0.9;
 
 std::string elapsed_time_text(Time t) { return readable_seconds(seconds(t - kStart)); }
 
-/// The servers of all nodes from a time on, where a fast one counts more.
+/// The cluster's total number of cores, weighted by speed, from a given time on.
 struct CoreCapacity {
   Time from{};
   double servers{};
 };
 
-/// How they change in a run. An autoscaler is taken to have started all nodes that it may.
+/// The core capacity at the start and after each event. An autoscaler is assumed to have started
+/// its maximum number of nodes.
 std::vector<CoreCapacity> core_capacity_steps(const Scenario& e) {
   const double default_cores = e.cluster.node.servers;
   std::vector<double> nodes(e.cluster.nodes, default_cores);
@@ -87,7 +88,7 @@ std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
   for (; i < rates_.size() && rates_[i] > per_s; ++i) {
     found.to = bin_start(i + 1);
     found.requests += rates_[i] * seconds(found.to - std::max(found.from, bin_start(i)));
-    // Rounding makes no peak.
+    // Rounding noise must not move the peak.
     if (rates_[i] <= 1.001 * found.peak_per_s) continue;
     found.peak = std::max(found.from, bin_start(i));
     found.peak_per_s = rates_[i];

@@ -12,54 +12,54 @@ namespace shardsim {
 class Scenario;
 class Workload;
 
-/// A time in which more requests come than nodes can serve.
+/// A period in which the request rate exceeds the cluster's max throughput.
 struct Overload {
   Time from{};
   Time to{};
-  Time peak{};  ///< when most requests come
+  Time peak{};  ///< time of the highest request rate
   double peak_per_s{};
   double requests{};
 };
 
-/// How many requests are expected when, by some ten thousand equal parts of a run.
+/// The workload's expected request rate over a run, in 16,384 equal time bins.
 class LoadCurve {
  public:
   LoadCurve(const Workload& workload, Duration run);
   /// The rate at which the workload is expected to send requests at this time.
   double rate_at(Time t) const { return rates_[bin_of(t)]; }
-  /// The next time, from `t` on, in which more than `per_s` requests a second come. O(parts).
+  /// The next period, from `t` on, in which the request rate exceeds `per_s`. O(bins).
   std::optional<Overload> next_above(double per_s, Time t) const;
 
  private:
   std::size_t bin_of(Time t) const;
-  /// When a part begins. The last one lasts until the end of the run, though parts are rounded.
+  /// Start time of a bin. Bin widths are rounded, so the last bin extends to the end of the run.
   Time bin_start(std::size_t bin) const;
   Time end_;
   Duration bin_width_;
   std::vector<double> rates_;
 };
 
-/// What an overloaded cluster has, for the message about it.
+/// The capacity and simulation cost that overload_problem() reports.
 struct OverloadedCluster {
-  /// The rate of requests at which the busiest node has no time left.
+  /// Max throughput: the request rate that saturates the most loaded node.
   double carried_per_s{};
   double events_of_request{};
-  double most_events{};  ///< that the run may still take
+  double most_events{};  ///< the run's remaining event budget
 };
 
-/// Says when an overload begins, why no time of it can be left out, and what would carry it.
+/// The error for an overload that exceeds the event budget: when it starts, why it cannot be
+/// sampled, and which request rate would avoid it.
 Problem overload_problem(const Overload& overload, const OverloadedCluster& cluster);
 
-/// All times of a run in which more requests come than the busiest node can serve. A run that
-/// leaves out time simulates these completely.
+/// Totals over all predicted overloads of a run. A sampled run simulates overloads in full.
 struct PredictedOverload {
-  double requests{};       ///< of all these times; 0: there are none
-  double seconds{};        ///< how long they are together
-  Overload worst{};        ///< the one with the most requests
-  double carried_per_s{};  ///< the rate at which the busiest node has no time left by then
+  double requests{};       ///< requests in all overloads; 0 if there is no overload
+  double seconds{};        ///< total duration of the overloads
+  Overload worst{};        ///< the overload with the most requests
+  double carried_per_s{};  ///< max throughput at the time of `worst`
 };
-/// `carried_per_s` is that rate with the nodes that there are at first. Where they change, it is
-/// taken to follow the number of their servers.
+/// Predicts the overloads of a run. `carried_per_s` is the max throughput of the initial cluster;
+/// after membership changes and resizes it is assumed to scale with the total number of cores.
 PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
                                    double carried_per_s);
 

@@ -35,8 +35,8 @@ std::optional<std::uint64_t> available_bytes() {
   return left;
 }
 
-/// How many bytes of the process count towards a limit, by the column of statm: all addresses
-/// (ulimit -v), or its data, which limit_memory() limits.
+/// Columns of /proc/self/statm that count toward a limit: the address space (ulimit -v) and the
+/// data segment, which limit_memory() limits.
 constexpr int kStatmAddressSpace = 1;
 constexpr int kStatmData = 6;
 std::optional<std::uint64_t> bytes_used(int column) {
@@ -88,7 +88,7 @@ void limit_memory() {
   const auto data = bytes_used(kStatmData);
   rlimit limit{};
   if (!left || !data || getrlimit(RLIMIT_DATA, &limit) != 0) return;
-  // Leave a twentieth of the free memory for other programs.
+  // Leave 5% of the free memory for other programs.
   const rlim_t new_limit = *data + *left / 20 * 19;
   if (limit.rlim_cur != RLIM_INFINITY && limit.rlim_cur < new_limit) return;
   limit.rlim_cur = new_limit;

@@ -16,10 +16,10 @@ void limit_memory();
 std::optional<std::uint64_t> cgroup_memory_left(const std::string& folder);
 /// How many bytes the process may still allocate; nullopt if it has no limit.
 std::optional<double> memory_left();
-/// How many bytes the process has taken for its data.
+/// Size of the process's data segment, in bytes.
 double memory_used();
 
-/// The processor time that this thread has used.
+/// CPU time that this thread has used, in seconds.
 double cpu_seconds();
 
 }  // namespace shardsim

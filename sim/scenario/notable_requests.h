@@ -11,20 +11,20 @@
 
 namespace shardsim {
 
-/// A request that has ended, and how it ended.
+/// A finished request with its outcome and latency breakdown.
 struct EndedRequest {
   Request request{};
   Failure failure{};
   std::uint32_t attempts{};
   LatencyParts parts{};
   Time end{};
-  std::string key{};  ///< the name of the requested key, which is only set when the run is over
+  std::string key{};  ///< name of the requested key; set only at the end of the run
   Duration took() const { return end - request.intended_start; }
 };
 
-/// Picks a few requests of a run: the slowest ones that had an answer, and some drawn at random
-/// from all. The random ones are the same for every placement strategy. Requests that began before
-/// `from` are never picked.
+/// Selects the requests of a run that are worth tracing: the slowest successful ones and a uniform
+/// random sample of all. The random sample is the same for every placement strategy. Requests that
+/// started before `from` are never selected.
 class NotableRequests final : public RunObserver {
  public:
   struct Count {
@@ -50,8 +50,8 @@ class NotableRequests final : public RunObserver {
   RandomStream random_;
   std::vector<EndedRequest> slowest_;
   std::vector<EndedRequest> drawn_;
-  /// Each request gets a random number, and those with the smallest are drawn. These are their
-  /// numbers.
+  /// Bottom-k sampling: each request gets a random priority, and the smallest priorities are kept.
+  /// Parallel to drawn_, in ascending order.
   std::vector<std::uint64_t> priorities_;
 };
 

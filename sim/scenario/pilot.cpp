@@ -16,27 +16,28 @@ namespace shardsim {
 
 namespace {
 
-// Nodes have so many times the servers and disks of the scenario.
+// Factor by which a pilot run multiplies each node's cores and disk queue depth.
 constexpr std::uint32_t kPilotOverprovisioning = 1024;
-// With fewer requests, how busy a node is would be a matter of chance.
+// With fewer requests, the measured utilization of a node would be too noisy.
 constexpr double kMinPilotRequests = 5000;
 constexpr double kMinPilotRequestsPerNode = 500;
 constexpr Duration kMinPilotDuration = 100ms;
-// The same for systems that learn from requests, such as which keys are hot, once a second.
+// Minimum duration for systems that adapt to requests once a second, as hot-key detection does.
 constexpr Duration kMinAdaptivePilotDuration = 2s;
 constexpr double kPilotConvergence = 0.03;
-constexpr double kMaxPilotEvents = 1.5e6;  // a fifth of a second
+constexpr double kMaxPilotEvents = 1.5e6;  // about 0.2 s of CPU time
 // A step of the pilot normally doubles the number of events. If it multiplies them by this factor,
 // the load has surged. Counts below kMinSurgeEvents are too small to matter.
 constexpr double kSurgeFactor = 3;
 constexpr double kMinSurgeEvents = 1e5;
 constexpr double kPilotSaturation = 0.97;
-// The first requests may take fewer events than all, but not so many times fewer.
+// The first requests may need fewer events than later ones, but not by this factor.
 constexpr double kPilotSafetyFactor = 10;
 constexpr Duration kUnloadedPilotTimeout = std::chrono::hours{1};
 
-/// Whether more clients wait for answers than fit into the queues of all nodes. Nodes refuse the
-/// others, which soon ask again. How often depends on the queues, so nodes must be as they are.
+/// Whether there are more closed-loop clients than queue slots in the cluster. The excess clients
+/// are rejected and retry at a rate that depends on the queues, so the pilot needs the real
+/// capacity.
 bool clients_overflow_queues(const Scenario& e, const Workload& workload) {
   return workload.closed_loop_clients() > std::uint64_t{e.cluster.nodes} * e.cluster.node.queue;
 }
@@ -48,7 +49,8 @@ ClusterConfig overprovisioned(ClusterConfig c) {
     if (of.servers) *of.servers *= kPilotOverprovisioning;
   }
   c.network.bandwidth = Bandwidth{};
-  // With so many servers each job would wake one, and each would be busy during a pause.
+  // With this many cores, every job would pay a wake-up, and a pause would count as busy time on
+  // every core.
   c.node.wake = Duration{0};
   c.node.pauses.on = false;
   return c;
@@ -69,14 +71,14 @@ class PilotRequestLog final : public RequestLog {
     took_s[operation] += seconds(end - last.request.intended_start);
   }
   Simulation& simulation;
-  double max_events{HUGE_VAL};  ///< the first request after so many events stops the simulation
+  double max_events{HUGE_VAL};  ///< the first request beyond this event count stops the pilot
   double sent{};
   std::vector<double> ended;
   std::vector<double> late;
   std::vector<double> took_s;
 };
 
-/// What has been counted up to a time.
+/// Cumulative counters of the pilot run at one time.
 struct PilotSnapshot {
   Time at{};
   double requests{};
@@ -96,8 +98,7 @@ NodeWork work_between(const NodeWork::Busy& before, const NodeWork::Busy& after,
 
 class PilotRun {
  public:
-  /// `as_they_are`: nodes have only the servers and disks of the scenario. Clients wait for
-  /// `patience`.
+  /// With `real_capacity`, nodes are not overprovisioned. `timeout` replaces the clients' timeout.
   PilotRun(const Scenario& scenario, Workload& workload, bool real_capacity, Duration timeout)
       : scenario_(scenario),
         workload_(workload),
@@ -120,8 +121,8 @@ class PilotRun {
         std::max(kMinPilotRequests, kMinPilotRequestsPerNode * scenario_.cluster.nodes);
     system_->start();
     clients_.start(end);
-    // Each step takes about as many events as all before it. What requests cost at first, when
-    // nothing is cached or learnt, counts little in the end.
+    // Each step doubles the simulated time, so the cost of the first requests, with cold caches and
+    // no adaptation, has little weight in the result.
     std::vector<PilotSnapshot> snapshots{PilotSnapshot{}};
     bool surged = false;
     for (Duration length{1000};; length *= 2) {
@@ -135,7 +136,7 @@ class PilotRun {
       }
       const PilotSnapshot& now = snapshots.back();
       if (now.at >= end || 2 * now.events > kMaxPilotEvents) break;
-      // Clients that wait for answers go on as they began.
+      // Closed-loop clients are assumed to keep their initial rate.
       const double all_requests = std::max(workload_.expected_until(end),
                                            now.requests * seconds(end - kStart) / seconds(length));
       const double all_events = all_requests * now.events / now.requests;
@@ -246,7 +247,8 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, double many_events
   };
   Pilot pilot = run(workload, clients_overflow_queues(scenario, workload));
   if (pilot.max_utilization() < 1 || pilot.mean_utilization() >= 1) return pilot;
-  // Requests may avoid a node whose queue grows, which happens only on nodes as they are.
+  // Load-aware routing may steer requests away from a saturated node, which shows only with the
+  // real capacity.
   Pilot real = run(*workload_of(scenario), true);
   return real.max_utilization() < kPilotSaturation ? real : pilot;
 }

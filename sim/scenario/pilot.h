@@ -10,30 +10,34 @@ namespace shardsim {
 class Scenario;
 class Workload;
 
-/// What the beginning of a run says about all of it, found by simulating it for a moment.
+/// Measurements from a pilot run: a short simulation of a scenario's start that predicts the load
+/// and cost of the full run.
 ///
-/// In a pilot run, nodes have as many servers, disks and bandwidth as requests can use. So nothing
-/// waits or is refused, and it shows how much work there is, also where it is more than the
-/// nodes can do. Nodes neither fail, join nor leave in it.
+/// The pilot run gives nodes practically unlimited cores, disk queue depth and bandwidth. Nothing
+/// queues or is rejected, so it measures the offered work even where that exceeds the real
+/// capacity. Nodes do not fail, join or leave.
 struct Pilot {
-  /// An operation is too slow for its clients if more than this part of its requests is too late.
+  /// An operation counts as too slow for its clients if a larger share of its requests times out.
   static constexpr double kMaxTimeoutShare = 0.9;
-  /// How many requests clients send in a second, on average over the run. Clients that wait for
-  /// answers send no more than the busiest node can serve.
+  /// Mean request rate over the run, per second. For closed-loop clients it is capped at the max
+  /// throughput.
   double rate{};
-  double events_of_request{};  ///< that the simulator executes
+  double events_of_request{};  ///< simulator events per request
+  /// CPU time per request.
   NodeWork servers{};
+  /// Disk time per request.
   NodeWork disks{};
-  NodeWork interfaces{};  ///< how long they are busy with sending
-  /// The part of the requests of each operation that had no answer in time, though nothing waited.
+  NodeWork interfaces{};  ///< network transmit time per request
+  /// Per operation: the share of requests that timed out even without queueing.
   std::vector<double> too_late{};
-  double build_s{};       ///< how long it took this machine to build the cluster, in processor time
-  double each_event_s{};  ///< and to simulate an event
+  double build_s{};       ///< host CPU seconds to build the cluster
+  double each_event_s{};  ///< host CPU seconds per simulated event
 
-  /// The rate at which the busiest node has no time left; infinite while nothing is known.
+  /// Max throughput: the request rate that saturates the first CPU, disk or network interface.
+  /// Infinite without measurements.
   double max_throughput() const;
-  /// For which part of the run the nodes would have to be busy, on average and the busiest of them;
-  /// above 1 where there is more work than they can do.
+  /// Offered utilization: the mean over the nodes' CPUs, and that of the most loaded resource.
+  /// Above 1 under overload.
   double mean_utilization() const { return rate * servers.mean_ns() * 1e-9; }
   double max_utilization() const { return rate / max_throughput(); }
 
@@ -44,13 +48,14 @@ struct Pilot {
   double most_busy() const { return max_utilization(); }
 };
 
-/// Simulates the first requests of `workload` and uses them up. It ends once the busiest node is as
-/// busy as before, or after a fifth of a second. Who asks only whether the whole run takes more
-/// than `many_events` gets an answer as soon as that is certain.
+/// Runs a pilot on the first requests of `workload`, which it consumes. It stops when the max
+/// utilization has converged, or after about 0.2 s of CPU time. A caller that only needs to know
+/// whether the full run exceeds `many_events` events gets an early result once the run is clearly
+/// below that.
 Pilot run_pilot(const Scenario& scenario, Workload& workload, double many_events = 0);
 
-/// How long the requests of each operation take on average where nothing waits and clients are
-/// patient, in seconds; 0 where none was answered.
+/// Mean latency of each operation without queueing or client timeouts, in seconds; 0 for an
+/// operation without finished requests.
 std::vector<double> unloaded_latencies(const Scenario& scenario);
 
 // Compatibility aliases.

@@ -14,18 +14,18 @@ namespace shardsim {
 namespace {
 
 constexpr double kLongRunSeconds = 60;
-// If the busiest node does so many times the mean, further nodes help little.
+// Above this load imbalance (max/mean), adding nodes helps little.
 constexpr double kImbalanceThreshold = 1.5;
 
 std::string percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
 
-/// The scenario and its estimated load, which all checks below get.
+/// The input of every check below: the scenario and its estimated load.
 struct PlausibilityInput {
   const Scenario& e;
   const Workload& workload;
   const RunEstimate& run;
   const Pilot& pilot;
-  /// The part of the requests that the most popular key has; 0 where it is unknown.
+  /// The hottest key's share of the requests; 0 if unknown.
   double hottest_key_share() const {
     const auto& groups = workload.popularity().groups;
     return groups.empty() ? 0 : groups.front().share_each;
@@ -42,8 +42,8 @@ Problem warning(std::string setting, std::string what, std::string instead = {})
   return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
 }
 
-// Each function below checks one thing and appends what it finds. The checks of the load do nothing
-// for clients that wait for each answer (a closed loop), since their rate is unknown.
+// Each check below appends its findings to `found`. Load checks are skipped for closed-loop
+// clients, whose request rate is not known in advance.
 
 void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Scenario& e = p.e;
@@ -76,8 +76,8 @@ void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& fou
   }
 }
 
-/// Warns if the busiest node has more to do than it can, by what is short there: its servers, its
-/// disk, or its network interface.
+/// Warns if the CPU, disk or network interface of the most loaded node is saturated, or if the
+/// cluster is nearly idle.
 void check_node_utilization(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Pilot& t = p.pilot;
   if (p.workload.closed_loop_clients() > 0 || !std::isfinite(t.max_throughput())) return;
@@ -132,7 +132,7 @@ void check_node_utilization(const PlausibilityInput& p, std::vector<Problem>& fo
   }
 }
 
-/// Warns of work that takes longer than clients wait, even where nothing else has to be done.
+/// Warns of operations that exceed the client timeout even without queueing.
 void check_client_timeout(const PlausibilityInput& p, std::vector<Problem>& found) {
   for (const std::string& slow : too_slow_for_clients(p.e, p.pilot)) {
     found.push_back(warning("/clients/timeout", slow + ", and ask again",
@@ -149,8 +149,8 @@ void check_percentile_samples(const PlausibilityInput& p, std::vector<Problem>& 
   for (std::size_t op = 0; op < shares.size(); ++op) {
     const double samples = measured * shares[op];
     if (shares[op] <= 0 || samples >= 10'000) continue;
-    // Answers are given as p99 latencies, so too few samples for a p99 deserve a warning. Too few
-    // for a p99.9 only give a note.
+    // Results are reported as p99 latencies, so too few requests for a p99 give a warning. Too few
+    // for a p99.9 give only a note.
     const bool few = samples < 1000;
     const double needed =
         std::ceil(seconds(p.e.warmup) + (few ? 1000 : 10'000) / (rate * shares[op]));
@@ -167,13 +167,13 @@ std::string run_cost_text(const PlausibilityInput& p) {
                      readable_bytes(p.run.memory_bytes));
 }
 
-/// Whether a long run in samples is long because of an overload.
+/// Whether the run is long and spends most of its events on overloads, which cannot be sampled.
 bool overload_dominates_run_time(const PlausibilityInput& p) {
   const double of_overload = p.run.overload.requests / p.run.whole.requests * p.run.whole.events;
   return of_overload > p.run.events / 2 && p.run.takes_s > kLongRunSeconds;
 }
 
-/// Says what a run takes whose overload lasts, why, and what would take less.
+/// The note for a run that a sustained overload makes long: its cost, the cause and the remedies.
 Problem long_overload_note(const PlausibilityInput& p) {
   const PredictedOverload& o = p.run.overload;
   const std::string text = fmt::format(
@@ -213,8 +213,8 @@ void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
                         : "")));
 }
 
-/// Notes that placement alone can't balance the load: with more than copies / share nodes, each
-/// copy of the hottest key alone is more than the mean load of a node.
+/// Notes that placement alone can't balance the load: with more than (replicas / key share) nodes,
+/// one replica of the hottest key already exceeds the mean load per node.
 void check_skew(const PlausibilityInput& p, std::vector<Problem>& found) {
   const double share = p.hottest_key_share();
   const double replicas = p.hottest_key_replicas();
@@ -265,7 +265,7 @@ void check_warmup(const PlausibilityInput& p, std::vector<Problem>& found) {
   }
 }
 
-/// Asks the system what is doubtful about its own settings.
+/// Collects the system's warnings about its own settings.
 void check_system(const PlausibilityInput& p, std::vector<Problem>& found) {
   const bool data_moves =
       p.e.cluster.autoscaling.on || std::ranges::any_of(p.e.events, [](const EventConfig& c) {
@@ -285,7 +285,7 @@ void check_files(const PlausibilityInput& p, std::vector<Problem>& found) {
   add_file_notes(p.workload.files_read(), found);
 }
 
-/// The order is that in which people read the findings.
+/// Findings are printed in this order.
 constexpr std::array kChecks{
     check_files,          check_replication_factor, check_length_of_trace, check_node_utilization,
     check_client_timeout, check_percentile_samples, check_sampling,        check_skew,

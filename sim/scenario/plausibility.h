@@ -9,20 +9,20 @@
 
 namespace shardsim {
 
-/// The setting of the one note that an answer repeats, because the answer assumes it: where the
-/// keys of inserted records lie.
+/// The setting for the key position of inserted records. Its note is the only one that a command's
+/// answer repeats, because the answer depends on that assumption.
 inline constexpr std::string_view kNewKeysSetting = "/workload/keys/new_keys";
 
-/// Names the operations whose work takes longer than clients wait, as parts of sentences: "across
-/// takes about 9.3s even if nothing waits, and clients give up after 1.0s".
+/// One sentence fragment for each operation whose latency exceeds the client timeout even without
+/// queueing. It names the operation, its latency and the timeout.
 std::vector<std::string> too_slow_for_clients(const Scenario& scenario, const Pilot& pilot);
 
-/// The warnings and notes that users should know before they trust the answer of a scenario. A
-/// pilot run finds them: whether nodes are overloaded, for example, or whether percentiles have too
-/// few samples. The list of checks is in plausibility.cpp. Throws UsageError if the workload can't
-/// be built or the run needs too much memory.
+/// The warnings and notes that users should see before they trust a scenario's results, such as
+/// overloaded nodes or too few requests for a percentile. They are based on a pilot run;
+/// plausibility.cpp lists the checks. Throws UsageError if the workload can't be built or the run
+/// needs too much memory.
 std::vector<Problem> scenario_warnings(const Scenario& scenario);
-/// The same, and gives what the run was found to take.
+/// Also stores the run's estimated time and memory in `run`.
 std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& run);
 
 // Compatibility aliases.

@@ -17,8 +17,7 @@ void describe_own_object(const SystemKind& system, MetricSink& sink) {
   sink.object(system.name, "What no other system has.", [&] { system.describe_metrics(sink); });
 }
 
-/// The JSON Schema of the metrics of all systems: those that every system has, and those that only
-/// one has.
+/// The JSON Schema of the common metrics and of every system's specific metrics.
 Json schema_of_systems(const Registries& registries) {
   Json all = Json::parse(metrics_schema());
   const Json storage =

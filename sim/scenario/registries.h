@@ -13,8 +13,8 @@
 
 namespace shardsim {
 
-/// A part from which workloads are made, as `list workloads` and `explain` describe it: a key
-/// distribution, an arrival process, a preset or a profile.
+/// A workload building block, as `list workloads` and `explain` describe it: a key distribution, an
+/// arrival process, a preset or a profile.
 struct WorkloadPart {
   std::string_view name;
   std::string_view kind;  ///< "keys", "arrivals", "preset", "profile"
@@ -30,19 +30,18 @@ struct Registries {
   std::vector<const SystemKind*> systems;
   std::vector<WorkloadPart> workload_parts;
   std::unique_ptr<WorkloadFactory> (*make_workload)(){};
-  /// If there are none, configs can't choose the system "lab".
+  /// Without studies, configs can't choose the system "lab".
   std::vector<const StudyKind*> studies{};
-  /// Says what is in a user's file, for `fit`. Throws UsageError and RunError. If it is null, there
-  /// is no such command.
+  /// Analyzes a user's data file for `fit`. Throws UsageError and RunError. If null, the `fit`
+  /// command is unavailable.
   FileFacts (*look_at_file)(const FitFileRequest& question){};
 };
 
 /// The metrics of a study.
 std::vector<MetricName> metric_names(const Registries& registries, const StudyKind& study);
-/// The metrics of a system: those that every system has, then those that only this one has.
+/// The metrics of a system: the common metrics, then the system-specific ones.
 std::vector<MetricName> metric_names(const SystemKind& system);
-/// The metrics that only this system has. In a result they are in the object with the system's
-/// name.
+/// The system-specific metrics. A result stores them in an object named after the system.
 std::vector<MetricName> own_metric_names(const SystemKind& system);
 /// All metrics that results can have: those of systems, then those of studies.
 std::vector<MetricName> metric_names(const Registries& registries);

@@ -46,7 +46,7 @@ class Tracer final : public RunObserver {
   std::vector<FaultSpan> faults;
 
  private:
-  // Samples the queue lengths of all nodes. With many nodes this happens less often, to save
+  // Samples the queue lengths of all nodes periodically; less often in large clusters, to save
   // memory.
   Process sample_all_queues() {
     constexpr std::size_t kMaxSamplesPerNode = 500;
@@ -60,8 +60,7 @@ class Tracer final : public RunObserver {
     }
   }
 
-  // Samples the queues of the nodes that work on a request, a hundred times while the request
-  // lasts.
+  // Samples the queues of the nodes that serve request `i`, 100 times during the request.
   Process sample_request_queues(std::size_t i) {
     constexpr std::int64_t kSamplesPerRequest = 100;
     const EndedRequest& request = requests_[i].of;
@@ -87,10 +86,10 @@ class Tracer final : public RunObserver {
   SpanLog log_;
   Duration run_;
   Cluster* cluster_{};
-  std::vector<std::uint32_t> seen_;  ///< for each node: the length of its queue in the last sample
+  std::vector<std::uint32_t> seen_;  ///< per node: the last sampled queue length
 };
 
-/// The messages and jobs that led to the answer, each of which caused the next, in order of time.
+/// The causal chain of messages and jobs that led to the reply, in time order.
 std::vector<const Span*> request_critical_path(const TracedRequest& r) {
   const auto answer = std::ranges::find_if(std::views::reverse(r.spans), [&](const Span& s) {
     return s.kind == Span::Kind::message && s.at == kNoNode && s.end == r.of.end;
@@ -110,8 +109,8 @@ std::string_view traced_fault_name(NodeFault what) {
   return kWords.at(static_cast<std::size_t>(what));
 }
 
-/// The faults of nodes, with those in one entry that began and ended together; and those of the
-/// network that the config lists.
+/// The node faults, merged where kind, start and end are equal, and the network faults that the
+/// config lists.
 std::vector<TracedFault> faults_of(std::span<const FaultSpan> of_nodes,
                                    const std::vector<EventConfig>& events, Time end) {
   std::vector<TracedFault> faults;

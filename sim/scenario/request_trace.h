@@ -12,23 +12,23 @@
 
 namespace shardsim {
 
-/// A request with all work that was done for it, even after the client had its answer.
+/// A request with the spans of all its work, including work after the client got its reply.
 struct TracedRequest {
   EndedRequest of{};
-  bool slowest{};  ///< it is one of the slowest; otherwise it was drawn at random
+  bool slowest{};  ///< true: among the slowest; false: sampled at random
   std::vector<Span> spans{};
-  std::vector<FailedAttempt> failures{};  ///< after each of these the client tried again
+  std::vector<FailedAttempt> failures{};  ///< failed attempts that the client retried
 };
 
-/// A fault that nodes had at the same time, or one of the network.
+/// A fault that hit one or more nodes over the same period, or a network fault.
 struct TracedFault {
   std::string what{};
-  std::vector<NodeId> nodes{};  ///< empty: it was not one of certain nodes
+  std::vector<NodeId> nodes{};  ///< empty for a network fault
   Time begin{};
   Time end{};
 };
 
-/// The number of jobs in the queue of a node, which holds from a certain time on.
+/// A node's queue length, valid from `from` until the node's next entry.
 struct QueueLength {
   Time from{};
   NodeId node{};
@@ -37,34 +37,31 @@ struct QueueLength {
 
 struct RequestTrace {
   std::vector<TracedRequest> requests;
-  std::vector<std::string> places;  ///< for each node: the rack or zone that it is in
-  /// The queue lengths of the nodes that worked on the requests, in order of time. They were
-  /// sampled now and then, and more often while one of the requests was at the node.
+  std::vector<std::string> places;  ///< per node: the name of its rack or zone
+  /// Queue lengths of the nodes that served the traced requests, in time order. They are sampled
+  /// periodically, and more often while a traced request is at the node.
   std::vector<QueueLength> queues;
   std::vector<TracedFault> faults;  ///< in order of time
 };
 
-/// Runs the scenario a second time, exactly as in the run from which the requests were chosen,
-/// and records what happens to them. If there are more than SpanLog::kMostRequests, the fastest of
-/// them are left out.
+/// Replays the run from which the requests were chosen and records their spans. If there are more
+/// requests than a SpanLog holds, the fastest of the slow requests are dropped.
 RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& chosen,
                             const std::function<void(const RunProgress&)>& progress = {});
 
-/// A part of the time that a request took, and what the request waited for during that time.
+/// A segment of a request's latency, with what the request was waiting for.
 struct LatencySegment {
   enum class On : std::uint8_t { client, retries, network, queue, service, other };
   On on{};
-  /// The node whose queue or service it was, or that received the message; kNoNode stands for the
-  /// client.
+  /// The node that queued or served the job, or received the message; kNoNode for the client.
   NodeId node{kNoNode};
   Time begin{};
   Time end{};
 };
 
-/// Divides the time of a request, from its intended start to its answer, into parts without gaps.
-/// If several things happened at the same time, the part shows the one that ended last. `other` is
-/// time for which nothing was recorded: a lost message, an election, or a wait for the answer to
-/// another request.
+/// Splits a request's latency, from its intended start to its reply, into contiguous segments along
+/// the critical path: of concurrent activities, the one that ended last is shown. `other` is time
+/// without a span: a lost message, an election, or a wait for another request's reply.
 std::vector<LatencySegment> latency_segments(const TracedRequest& request);
 
 // Compatibility aliases.

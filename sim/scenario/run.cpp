@@ -28,7 +28,7 @@ namespace shardsim {
 
 namespace {
 
-/// Reports each request to two listeners: the metrics and then an observer.
+/// Forwards each request to two logs: the metrics recorder, then an observer.
 class TeeRequestLog final : public RequestLog {
  public:
   TeeRequestLog(RequestLog& metrics, RequestLog* observer)
@@ -47,8 +47,8 @@ class TeeRequestLog final : public RequestLog {
   RequestLog* observer_;
 };
 
-/// The parts of a run that simulates a system. They are constructed in the order of the members,
-/// because later ones use earlier ones.
+/// One simulation pass over a scenario; owns all its components. Member order matters: later
+/// members depend on earlier ones.
 class Run {
  public:
   Run(const Scenario& scenario, const RunOptions& options, std::unique_ptr<Workload> workload,
@@ -131,7 +131,7 @@ class Run {
     return result;
   }
 
-  /// The largest error of a run that left out time; 0 for others.
+  /// The largest relative sampling error; 0 if the run is not sampled.
   double error() const { return sampler_ ? sampler_->worst_error() : 0; }
 
  private:
@@ -146,19 +146,18 @@ class Run {
     setup.interval = scenario_.metrics.interval;
     setup.sampled = !plan_.samples.empty();
     if (setup.sampled) {
-      // Each column of the heat map has a sample.
+      // Limit the heat map's columns so that each contains a sample.
       const std::int64_t columns = scenario_.duration / plan_.widest - 1;
       setup.heatmap_columns = static_cast<std::size_t>(
           std::clamp<std::int64_t>(columns, 2, static_cast<std::int64_t>(setup.heatmap_columns)));
     }
-    // The timeline gets only as many rows as the run fills. To clear all 400 would take as long as
-    // a thousand requests.
+    // Allocate only the timeline rows that the run fills. Zeroing all 400 would cost as much as a
+    // thousand requests.
     const auto filled = static_cast<std::size_t>(scenario_.duration / setup.interval) + 1;
     setup.timeline_rows = std::min(setup.timeline_rows, std::max<std::size_t>(filled, 2));
     setup.key_count = workload_->key_count();
-    // The keys of a trace are texts, in which most byte values never occur. Equal parts of all
-    // possible keys would be mostly empty, so the rows of the heat map are chosen from the keys
-    // that exist.
+    // Trace keys are strings in which most byte values never occur. Equal ranges of the key space
+    // would be mostly empty, so the heat map's rows are chosen from the existing keys.
     if (!workload_->key(0)) setup.heatmap_sample = workload_->sorted_positions();
     return setup;
   }
@@ -219,8 +218,8 @@ class Run {
     input.clients = clients_.counters().since(clients_before_);
     input.system.wants_storage = options_.stored;
     system_->report(input.system);
-    // A request for several keys asks each node once, whatever it has of them. So their popularity
-    // does not say how much work it makes there.
+    // A multi-key request contacts each node once, however many of its keys the node owns, so key
+    // popularity does not predict node load.
     for (std::size_t i = 0; i < recorder_.operations(); ++i) {
       const bool sent = recorder_.operation(OperationId{static_cast<std::uint8_t>(i)}).offered > 0;
       input.system.diverted |= sent && scenario_.system().operations[i].several;
@@ -283,7 +282,7 @@ class Run {
   Incidents incidents_;
   Autoscaler autoscaler_;
   Clients clients_;
-  std::optional<Sampler> sampler_{};  ///< of a run that leaves out time
+  std::optional<Sampler> sampler_{};  ///< set only for a sampled run
 };
 
 }  // namespace
@@ -347,10 +346,11 @@ std::vector<NodeProgress> RunProgress::nodes() const {
 
 namespace {
 
-/// Whether a run may take more events than it is allowed to. No system takes so many for a request.
+/// Whether a run could exceed its event budget, assuming an upper bound on events per request.
 bool may_exceed_event_budget(const Scenario& e, const Workload& workload) {
   constexpr double kMaxEventsPerRequest = 1e4;
-  // Clients that wait for answers need every request, whatever the run takes.
+  // Closed-loop runs cannot be sampled, so their cost matters only if /detail sets an explicit
+  // budget.
   if (workload.closed_loop_clients() > 0) {
     return e.detail != Fields::kAuto && e.detail != Fields::kAll;
   }

@@ -16,15 +16,15 @@ namespace shardsim {
 
 class Cluster;
 
-/// What a node has done up to now.
+/// A node's state and cumulative CPU time, for progress displays.
 struct NodeProgress {
   RackId rack{};
   std::uint32_t servers{};
-  Duration busy{};  ///< how long its servers worked, all added up
-  bool there{};     ///< the node is up and belongs to the cluster
+  Duration busy{};  ///< busy time, summed over the cores
+  bool there{};     ///< whether the node is up and a cluster member
 };
 
-/// How far a run has come.
+/// The progress of a run.
 struct RunProgress {
   Duration simulated{};
   Duration duration{};
@@ -32,10 +32,10 @@ struct RunProgress {
   const Cluster* cluster{};  ///< null in a study
   std::vector<NodeProgress> nodes() const;
   std::uint64_t events{};
-  /// The part of the work that is done, where that is not the part of the time: a run in samples
-  /// leaves out time, and may begin again with more of them.
+  /// The completed fraction of the work, set where it differs from the fraction of simulated time:
+  /// a sampled run skips time and may restart with more samples.
   std::optional<double> work{};
-  /// The part of the run that is over.
+  /// The completed fraction of the run, from 0 to 1.
   double part() const {
     if (work) return *work;
     return duration > Duration{0} ? seconds(simulated) / seconds(duration) : 0;
@@ -45,53 +45,51 @@ struct RunProgress {
 class RunObserver;
 
 struct RunOptions {
-  /// Receives the progress now and then, in the thread of the run. It may throw to stop the run.
-  /// May be empty.
+  /// Called periodically on the run's thread. It may throw to stop the run. May be empty.
   std::function<void(const RunProgress&)> progress{};
   bool tables{false};      ///< fill RunResult::tables
   std::size_t threads{1};  ///< how many threads a study may use
-  /// A study may measure times; false if other runs at the same time would disturb that.
+  /// Whether a study may measure wall-clock times; false if concurrent runs would distort them.
   bool timed{true};
   RunObserver* observer{};  ///< watches the run of a system; may be null
-  /// Whether the metrics say how uneven an ideal hash would be. That takes up to 40 ms, which is as
-  /// long as a short run. Without it, each `chance` is null.
+  /// Whether to compute the random-hash baselines of load imbalance. They take up to 40 ms, as long
+  /// as a short run. If false, every `chance` metric is null.
   bool chance{true};
-  /// Whether the metrics say how much each node stores. To count that takes up to half a second.
+  /// Whether to compute the stored data per node, which takes up to half a second.
   bool stored{true};
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
 inline bool needs_random_baseline(std::string_view metric) { return metric.ends_with("/chance"); }
 
-/// The same for RunOptions::stored.
+/// Whether a run computes this metric only if RunOptions::stored is set.
 inline bool needs_stored(std::string_view metric) {
   return metric.starts_with("/metrics/hotspot/storage");
 }
 
-/// What a run found.
+/// The metrics and cost of a finished run.
 struct RunResult {
-  std::string metrics;  ///< JSON text, which is the same on every machine for the same scenario
+  std::string metrics;  ///< JSON text, bit-identical on every machine for the same scenario
   std::uint64_t events{};
   std::uint64_t requests{};
   double wall_s{};
-  /// The times that a study has measured, each with a name.
+  /// A study's named wall-clock measurements, in nanoseconds per item.
   std::vector<std::pair<std::string, double>> measured{};
   std::vector<CsvTable> tables{};
-  /// For a run in samples, as JSON: their number, and for each metric half of its 95% interval over
-  /// its value, or null where samples can't tell. Empty for other runs.
+  /// For a sampled run, as JSON: the number of samples and, per metric, the relative half-width of
+  /// its 95% confidence interval (null if it can't be estimated). Empty for other runs.
   std::string sampling{};
 };
 
 /// Builds the workload of a scenario that simulates a system.
 std::unique_ptr<Workload> workload_of(const Scenario& scenario);
 
-/// For how many seeds foreseen_skews() predicts the skew. All predictions together take as long as
-/// one or two runs.
+/// The number of seeds for which predicted_skews() is asked to predict the load imbalance. All
+/// predictions together cost as much as one or two runs.
 inline constexpr std::uint32_t kSkewPredictions = 200;
 
-/// Predictions of the load of the hottest node over the mean, for the seeds of the first
-/// `replications` replications. They come from SystemFactory::foreseen_skew(). Empty if the system
-/// can't predict it.
+/// Predicted load imbalance (max/mean) for the seeds of the first `replications` replications, from
+/// SystemFactory::foreseen_skew(). Empty if the system can't predict it.
 std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications);
 
 /// The seed of a replication. The first replication has the config's own seed. The seeds of the

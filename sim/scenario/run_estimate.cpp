@@ -14,7 +14,7 @@ namespace shardsim {
 
 namespace {
 
-// Measured on a usual machine.
+// Measured on a typical machine.
 constexpr double kRunOverheadSeconds = 0.02;
 constexpr double kSecondsPerEvent = 140e-9;
 constexpr double kRunOverheadBytes = 1.1e7;
@@ -22,19 +22,19 @@ constexpr double kBytesPerSimulatedNode = 1'300;
 constexpr double kBytesPerWrittenKey = 100;
 constexpr double kBytesPerClient = 600;
 constexpr double kBytesPerQueuedRequest = 1'200;
-constexpr double kBytesPerPendingEvent = 20;    // for each event that a waiting request would take
-constexpr double kBytesPerQueuedMessage = 200;  // that waits for a network interface
-constexpr double kBytesPerMigrationFlow = 800;  // between two nodes while data moves
-// How many events an attempt takes that is refused, or that waits until its client gives up.
+constexpr double kBytesPerPendingEvent = 20;    // per future event of a waiting request
+constexpr double kBytesPerQueuedMessage = 200;  // queued at a network interface
+constexpr double kBytesPerMigrationFlow = 800;  // per node pair during rebalancing
+// Events for an attempt that is rejected or times out in a queue.
 constexpr double kEventsPerUnservedAttempt = 2.5;
-// To build a larger cluster takes about as long as its run, so it has no pilot run.
+// Larger clusters get no pilot run, because building them takes about as long as the run itself.
 constexpr double kMaxPilotNodes = 5'000;
 constexpr double kMaxPilotPartitions = 2e6;
-constexpr double kEventsPerTypicalRequest = 11;  // on three copies
+constexpr double kEventsPerTypicalRequest = 11;  // at replication factor 3
 constexpr double kBuildSecondsPerNode = 6e-5;
 constexpr double kBuildSecondsPerPartition = 4e-7;
 
-/// The memory that a run takes from its beginning on.
+/// The memory that a run allocates at startup, by component.
 std::vector<MemoryUse> memory_at_start(const Scenario& e, const Workload& workload,
                                        const SystemSize& size) {
   std::vector<MemoryUse> all = size.memory;
@@ -71,12 +71,12 @@ double share_of_writes(const Scenario& e, const Workload& workload) {
   return writes;
 }
 
-/// The rate of requests that come too many for what the nodes can do, all together.
+/// The request rate in excess of the nodes' combined capacity for one resource.
 double excess_request_rate(const Pilot& t, const NodeWork& work) {
   return work.mean_ns() > 0 ? std::max(0.0, t.rate - 1e9 / work.mean_ns()) : 0;
 }
 
-/// How often clients send a request that nobody answers, on average over the run.
+/// Mean number of attempts per unanswered request. Retries after the end of the run don't count.
 double attempts_per_unserved_request(const Scenario& e) {
   double all = 0;
   for (std::uint32_t i = 0; i <= e.clients.retries; ++i) {
@@ -134,10 +134,10 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   r.events *= simulated;
   r.requests *= simulated;
   const double unsent = excess_request_rate(t, t.interfaces);
-  // A message is one of three events: the others are its work and the answer.
+  // A third of a request's events are these messages; the rest are the jobs and the replies.
   const double messages =
       unsent * run_s * attempts_per_unserved_request(e) * t.events_of_request / 3;
-  // An interface rejects nothing, so even an overloaded cluster sends all of these.
+  // Network interfaces reject nothing, so even an overloaded cluster sends all these messages.
   r.events = std::max(r.events, messages * simulated);
   r.takes_s = t.build_s + r.events * t.each_event_s;
   r.reference_s = kRunOverheadSeconds + r.events * kSecondsPerEvent;
@@ -147,7 +147,7 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   r.memory.push_back({"/workload/keys/count", readable_count(written) + " written keys",
                       written * kBytesPerWrittenKey});
   const double max_wait_s = std::min(run_s, seconds(e.clients.timeout) * (e.clients.retries + 1.0));
-  // Full queues refuse requests, and interfaces don't.
+  // Node queues are bounded; the queues of network interfaces are not.
   const double waiting = std::min(excess_request_rate(t, t.servers) * max_wait_s,
                                   double{1} * e.cluster.nodes * e.cluster.node.queue) +
                          unsent * max_wait_s;
@@ -183,7 +183,7 @@ std::string out_of_memory_message(const Scenario& e, const Workload& workload) {
   const std::vector<MemoryUse> uses =
       memory_at_start(e, workload, e.store().size(e.cluster, workload, e.duration));
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
-  // What the failed run has given back stays with the process, so next to nothing may be left.
+  // Memory freed by the failed run stays with the process, so used memory counts as available.
   const bool known = largest.bytes > (memory_left().value_or(0) + memory_used()) / 2;
   return fmt::format("the run needs more memory than there is: {}",
                      known ? fmt::format("{} need about {} ({})", largest.what,

@@ -11,36 +11,35 @@
 
 namespace shardsim {
 
-/// How much time and memory a run takes, to within a factor of two, from a pilot run.
+/// A run's time and memory, estimated from a pilot run to within a factor of two.
 struct RunEstimate {
   Pilot pilot{};
   double requests{};
   double events{};
-  FullRunCost whole{};           ///< the same of a run that leaves out nothing
-  std::string why_whole{};       ///< why a long run leaves out nothing; see SamplePlan
-  PredictedOverload overload{};  ///< of a run in samples, which simulates it from beginning to end
-  double takes_s{};              ///< processor time on this machine, as it is now
-  double reference_s{};          ///< the same on a usual machine: for one scenario always the same
-  /// The parts of the run that take memory, without the 11 MB that every run takes.
+  FullRunCost whole{};           ///< the cost without sampling
+  std::string why_whole{};       ///< why a long run is not sampled; see SamplePlan
+  PredictedOverload overload{};  ///< overloads that a sampled run simulates in full
+  double takes_s{};              ///< CPU time on this host under its current load
+  double reference_s{};          ///< CPU time on a reference machine; deterministic
+  /// Memory use by component, excluding the fixed 11 MB of every run.
   std::vector<MemoryUse> memory{};
-  double memory_bytes{};      ///< all memory that the run takes
-  double mean_utilisation{};  ///< see Pilot::mean_busy()
+  double memory_bytes{};      ///< total memory of the run
+  double mean_utilisation{};  ///< see Pilot::mean_utilization()
 };
-/// What a run takes that leaves out nothing.
+/// Extrapolates a pilot run to the cost of the full run without sampling.
 FullRunCost full_run_cost(const Scenario& scenario, const Pilot& pilot);
-/// Throws UsageError if the run would need more than twice the memory that is left, before it needs
-/// any. The message names the setting that takes the most memory.
+/// Estimates a run's cost. Throws UsageError, before allocating for the run, if it would need more
+/// than twice the available memory; the message names the setting that needs the most.
 RunEstimate estimate(const Scenario& scenario);
-/// The same for a workload that was already built by workload_of(). Its first requests are used up.
+/// Overload for a workload already built by workload_of(). Consumes its first requests.
 RunEstimate estimate(const Scenario& scenario, Workload& workload);
 
 struct RunOptions;
-/// The processor time that a run takes to begin and to end, whatever its length. It finds that by a
-/// run of a millisecond.
+/// The fixed CPU time of a run's setup and reporting, measured with a 1 ms run.
 double run_overhead_s(Scenario scenario, const RunOptions& options);
 
-/// The message for a run that ran out of memory. It names the part that was expected to need the
-/// most. If that is little, waiting requests must have filled the memory, and the message says so.
+/// The error message for a run that ran out of memory. It names the component with the largest
+/// estimated use. If that use is small, it blames the backlog of waiting requests instead.
 std::string out_of_memory_message(const Scenario& scenario, const Workload& workload);
 
 // Compatibility aliases.

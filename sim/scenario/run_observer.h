@@ -11,7 +11,7 @@ class Simulation;
 class System;
 class Workload;
 
-/// The parts of a run that an observer may look at.
+/// The components of a run that an observer may access.
 struct RunParts {
   Simulation& simulation;
   Cluster& cluster;
@@ -20,15 +20,14 @@ struct RunParts {
   const Workload& workload;
 };
 
-/// Watches a run: it is told of each request, and sees the cluster before and after the run. Tests
-/// and traces use it. An observer that changes nothing does not change the result, either.
+/// Observes a run: it is notified of each request and sees the cluster before and after the run.
+/// Used by tests and request tracing. A read-only observer does not change the result.
 class RunObserver : public RequestLog {
  public:
   /// Called when the system has started, before the first client and the first event.
   virtual void begun(RunParts run) { static_cast<void>(run); }
-  /// Called when the run is over and its metrics are complete. What happens now is not counted any
-  /// more. So the observer may repair the cluster and simulate further, to see how pending requests
-  /// end.
+  /// Called after the run, when the metrics are final. Later activity is not counted, so the
+  /// observer may repair the cluster and keep simulating to see how pending requests end.
   virtual void ended(RunParts run, const std::string& metrics) {
     static_cast<void>(run);
     static_cast<void>(metrics);

@@ -17,18 +17,18 @@ namespace shardsim {
 
 namespace {
 
-// Queues forget how they began after some hundred services, unless nodes are overloaded.
+// Queues reach steady state after a few hundred service times, unless nodes are overloaded.
 constexpr std::int64_t kLeadServiceTimes = 400;
 constexpr Duration kMinSampleLead = 50ms;
 constexpr double kRequestsPerSample = 1000;
-// An autoscaler follows how busy nodes are in a sample, so that must be less a matter of chance.
+// An autoscaler reacts to the utilization in a sample, so it needs larger, less noisy samples.
 constexpr double kRequestsPerAutoscaledSample = 5000;
-// Events may take this part of the events that /detail allows; samples need the rest.
+// Share of the event budget that cluster events and faults may use; regular samples need the rest.
 constexpr double kMaxIncidentBudgetShare = 0.5;
-// A run of which samples would take so much simulates everything.
+// Samples may cost at most this share of the full run. If too few fit, the run is not sampled.
 constexpr double kMaxSampledShare = 0.7;
 constexpr double kTargetSamplingError = 0.03;
-// Another pass must have so many times the samples to be worth its time.
+// Another pass is worthwhile only if it multiplies the number of samples by at least this factor.
 constexpr double kMinPassGrowth = 1.3;
 
 Duration longest_mean_service_time(const Scenario& e) {
@@ -54,8 +54,8 @@ Duration planned_sample_length(const Scenario& e, const Workload& workload,
   return (length + rules.rhythm - Duration{1}) / rules.rhythm * rules.rhythm;
 }
 
-/// How long the effects of a fault last after its end: until everybody knows of it, and clients
-/// have repeated what failed. Where that is too short, the sample is prolonged.
+/// How long a fault's effects last after it ends: failure detection plus client retries. If this is
+/// too short, the sampler extends the sample.
 Duration fault_recovery_time(const Scenario& e) {
   const std::int64_t attempts = std::int64_t{e.clients.retries} + 1;
   return std::max<Duration>(5s, 2 * (e.cluster.failure_detection + e.clients.timeout * attempts));
@@ -67,7 +67,7 @@ bool may_cause_missed_writes(const EventConfig& e) {
          e.has_partition || e.loss;
 }
 
-/// When the fault of an event ends; the time of the event for changes and for faults that stay.
+/// When an event's fault ends; the event's own time for membership changes and permanent faults.
 Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>& all) {
   if (event.lasting) return event.at + *event.lasting;
   Duration end = event.at;
@@ -86,7 +86,8 @@ Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>
   return end;
 }
 
-/// The spans of time in which something happens, in order and apart from each other.
+/// The sorted, disjoint time spans that cover all cluster events and faults, with lead-in and
+/// recovery.
 std::vector<TimeSpan> incident_spans(const Scenario& e, Duration lead, Duration length) {
   std::vector<TimeSpan> all;
   for (const EventConfig& event : e.events) {
@@ -102,7 +103,7 @@ std::vector<TimeSpan> incident_spans(const Scenario& e, Duration lead, Duration 
   for (const TimeSpan& s : all) {
     const Time from = std::max(kStart, s.from - lead);
     const Time to = s.to >= end - tail ? end : s.to + tail;
-    // There must be room for a sample in between.
+    // Merge spans that leave no room for a sample between them.
     if (!merged.empty() && from < merged.back().to + 4 * (lead + length)) {
       merged.back().to = std::max(merged.back().to, to);
     } else {
@@ -122,7 +123,8 @@ double requests_in(const Workload& workload, const std::vector<TimeSpan>& spans)
   return all;
 }
 
-/// Divides the time so that each part has as much of the run and of all changes of its load.
+/// Cumulative distribution by which samples are spread over a run: half uniform in time, half
+/// proportional to the change of the request rate (all uniform for a constant rate).
 class SampleDensity {
  public:
   SampleDensity(const Workload& workload, Duration run) : run_(run), until_(kBins + 1) {
@@ -170,7 +172,7 @@ class SampleDensity {
   std::vector<double> until_;
 };
 
-/// Adds samples for an uneventful time.
+/// Spreads samples over a time span without cluster events or faults.
 void add_samples(TimeSpan in, std::size_t samples, const SampleDensity& density, SamplePlan& plan) {
   const Duration min_spacing = (plan.lead + plan.length) * 3 / 2;
   const auto room = static_cast<std::size_t>((in.to - in.from) / min_spacing);
@@ -184,7 +186,8 @@ void add_samples(TimeSpan in, std::size_t samples, const SampleDensity& density,
     const Time wanted = i == n ? in.to : density.inverse(first + share * all);
     const Time to =
         i == n ? in.to : std::clamp(wanted, from + min_spacing, in.to - (n - i) * min_spacing);
-    // The run needs a load from its start on, since others watch it.
+    // The first sample starts immediately, because the balancer and autoscaler observe the load
+    // from the start.
     const Time begins = from == kStart ? from + plan.lead : from + ((to - from) - plan.length) / 2;
     plan.samples.push_back({begins, std::min(begins + plan.length, to), to});
     from = to;
@@ -241,8 +244,8 @@ double simulated_event_share(const Workload& workload, const FullRunCost& whole,
   if (plan.samples.empty()) return 1;
   const double once =
       events_in_samples(workload, whole, plan) + in_overloads / whole.requests * whole.events;
-  // A second pass is often needed. It is left out if the first one has used up the events. By
-  // default an overload may use more.
+  // A second pass is often needed, unless the first has used up the event budget. With the default
+  // budget, an overload may exceed it.
   const double passes = std::min(2 * once, plan.most_events);
   return std::min(1.0, (plan.may_fail ? passes : std::max(once, passes)) / whole.events);
 }
@@ -272,15 +275,15 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   const double each = whole.events / whole.requests;
   const std::vector<TimeSpan> events = incident_spans(e, plan.lead, plan.length);
   const double incident_events = requests_in(workload, events) * each;
-  // By default a run takes as long as its faults need.
+  // The default budget grows to cover the faults.
   plan.most_events = std::max(
       e.max_events(), plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
   if (incident_events > kMaxIncidentBudgetShare * plan.most_events) {
     refuse(fmt::format("events and faults alone take {}", readable_count(incident_events)));
     return plan;
   }
-  // Only the run itself knows how full caches get, for example. So what was foreseen decides only
-  // where the user relies on a number of events.
+  // The predicted overload is uncertain (cache hit rates, for example, show only in the run), so it
+  // rejects the run only if the user set an explicit budget.
   if (e.detail != Fields::kAuto) reject_overload_beyond_budget(e, workload, whole);
   const double rate = workload.expected_until(kStart + e.duration) / seconds(e.duration);
   const double events_per_sample = rate * seconds(plan.lead + plan.length) * each;
@@ -315,7 +318,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   // A warm-up that is too short for a sample is a part of the first one.
   const Time measured = e.warmup < plan.lead + plan.length ? kStart : kStart + e.warmup;
   const auto add_quiet_span = [&](Time from, Time to) {
-    // No sample stands for a part of the warm-up and for measured time at once.
+    // Split at the end of the warm-up, so that no sample represents both warm-up and measured time.
     for (const TimeSpan part :
          {TimeSpan{from, std::min(to, measured)}, TimeSpan{std::max(from, measured), to}}) {
       if (part.to - part.from < plan.lead + plan.length) continue;
@@ -331,7 +334,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
     from = event.to;
   }
   add_quiet_span(from, end);
-  // What waits at the end of the run is known only if the last sample lasts until then.
+  // The backlog at the end of the run is known only if the last sample extends to the end.
   PlannedSample& last = plan.samples.back();
   if (last.to - last.from <= plan.length) last.from += end - last.to;
   last.to = last.stands_until = end;
@@ -346,7 +349,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
 
 std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
   if (plan.samples.empty() || error <= kTargetSamplingError) return 0;
-  // Errors are as the root of the number of samples. One more in five makes up for luck.
+  // The error shrinks with the square root of the number of samples. 20% extra is a safety margin.
   const double needed = 1.2 * (error / kTargetSamplingError) * (error / kTargetSamplingError);
   const double times = std::min(needed, 0.9 * affordable);
   if (times < kMinPassGrowth) return 0;

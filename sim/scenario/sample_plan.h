@@ -12,67 +12,68 @@ class Scenario;
 class Workload;
 struct SampleRules;
 
-/// A sample: a span of time that a run simulates in detail.
+/// A sample: a time span that a sampled run simulates in detail.
 struct PlannedSample {
   Time from{};
   Time to{};
-  /// It stands for the time up to here, from where the sample before it ends to do so.
+  /// End of the period that the sample represents. The period starts at the previous sample's
+  /// `stands_until`.
   Time stands_until{};
 };
 
-/// The samples of a run that leaves out the time between them.
+/// The schedule of a sampled run, which simulates only the samples and skips the time between them.
 struct SamplePlan {
   static constexpr Duration kMaxLead{10'000'000'000};
 
-  std::vector<PlannedSample> samples{};  ///< in order; none: the run simulates everything
-  /// Why a run that takes more events than usual simulates everything.
+  std::vector<PlannedSample> samples{};  ///< in time order; empty if the run is not sampled
+  /// Why the run is not sampled although it exceeds the default event budget.
   std::string why_whole{};
-  Duration lead{};  ///< for how long requests come before a sample, so that its start is forgotten
-  Duration length{};     ///< of a sample without events
-  Duration service{};    ///< of a request at a node, on average
-  Duration widest{};     ///< the longest time from one sample to the next
-  double most_events{};  ///< that all passes may take together
-  /// Whether the run ends with an error where it needs more, since the user has set the number. By
-  /// default it takes longer.
+  /// Lead-in: unmeasured load before each sample, so that queues reach steady state.
+  Duration lead{};
+  Duration length{};     ///< length of a sample without cluster events or faults
+  Duration service{};    ///< mean service time of a request at a node
+  Duration widest{};     ///< the longest interval between sample starts
+  double most_events{};  ///< event budget for all passes together
+  /// Whether exceeding the event budget is an error, which it is if the user set the budget. With
+  /// the default budget the run just takes longer.
   bool may_fail{};
 
   // Compatibility aliases.
   static constexpr auto kLongestLead = kMaxLead;
 };
 
-/// How many events and requests a run would have if it simulated everything.
+/// The events and requests of a run without sampling.
 struct FullRunCost {
   double events{};
   double requests{};
-  double carried_per_s{};  ///< the rate of requests at which the busiest node has no time left
+  double carried_per_s{};  ///< max throughput: the rate that saturates the most loaded node
 };
 
-/// The rules of the scenario's system, with what else of the scenario needs every request.
+/// The system's sampling constraints, plus those of the workload, the storage and the clients.
 SampleRules sample_rules(const Scenario& e, const Workload& workload);
 
-/// About how many events the samples of a plan take.
+/// Estimated number of events in a plan's samples, including their lead-ins.
 double events_in_samples(const Workload& workload, const FullRunCost& whole,
                          const SamplePlan& plan);
-/// Estimates the share of a whole run's events that a run with this plan simulates, if overloads
-/// have so many requests.
+/// Estimates the share of a full run's events that this plan simulates. `in_overloads` is the
+/// number of requests in overloads, which are simulated in full.
 double simulated_event_share(const Workload& workload, const FullRunCost& whole,
                              const SamplePlan& plan, double in_overloads);
 
-/// With fewer samples nothing would be sure.
+/// Fewer samples give no reliable error estimate.
 inline constexpr std::size_t kMinPlannedSamples = 20;
-/// How many samples the first pass of a run has.
+/// The number of samples in the first pass of a sampled run.
 inline constexpr std::size_t kFirstPassSamples = 100;
 
-/// Plans about `samples` samples, or fewer where /detail allows no more. They are closer to each
-/// other where the load changes. Events and faults are within samples, until they are over. Throws
-/// UsageError where the config asks for a number of events that is too small, or that can't be
-/// kept.
+/// Plans about `samples` samples, or fewer if the event budget (/detail) requires it. Samples are
+/// denser where the load changes. Cluster events and faults are covered by samples from start to
+/// recovery. Throws UsageError if an explicit budget is too small or cannot be met.
 SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullRunCost& whole,
                         std::size_t samples);
 
-/// How many samples the next pass needs after one whose largest error was `error`; 0 where it is
-/// small enough, or where another pass could not have many more. `affordable`: how many times the
-/// events of this pass are left.
+/// The number of samples for the next pass, after a pass whose largest relative error was `error`.
+/// Returns 0 if the error is small enough, or if another pass could not have many more samples.
+/// `affordable` is the remaining event budget as a multiple of this pass's events.
 std::size_t samples_needed(const SamplePlan& plan, double error, double affordable);
 
 // Compatibility aliases.

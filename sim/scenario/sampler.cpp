@@ -18,18 +18,18 @@ namespace shardsim {
 
 namespace {
 
-// While resting, counters are brought up to date so often, or less often where they are so many
-// that this would take longer than the samples.
+// Interval between counter updates while resting. It grows if there are so many counters that
+// updating them would cost more than the samples.
 constexpr Duration kCounterUpdateStep = 1s;
 constexpr double kMaxCounterUpdates = 1e9;
 constexpr Duration kDrainPollInterval = 10ms;
-// Where more requests fail than this, what clients do depends on what was before.
+// Above this failure rate, client behavior depends on earlier requests, so a sample must not end.
 constexpr double kMaxSettledFailureRate = 0.001;
 constexpr double kMinOperationShareForError = 0.05;
 constexpr Duration kOverloadConfirmationTime = 10s;
 
-/// When counters are next brought up to date: after `step` at the latest, and just before the
-/// recorder reads them, so that each of its intervals has the load of its own time.
+/// Time of the next counter update: at most `step` away, and just before the recorder's next tick,
+/// so that each timeline interval gets its own load.
 Time next_update(const Recorder& recorder, Time now, Duration step) {
   return std::min(now + step, recorder.next_tick(now + 1ns) - 1ns);
 }
@@ -54,7 +54,7 @@ void Sampler::start() {
   send_in_samples();
 }
 
-// Functions that decide when clients send requests.
+// Scheduling of samples.
 
 void Sampler::enter(State next) {
   SHARDSIM_CHECK(static_cast<int>(next) == (static_cast<int>(state_) + 1) % 4,
@@ -64,7 +64,7 @@ void Sampler::enter(State next) {
 
 Process Sampler::send_in_samples() {
   for (const PlannedSample& planned : plan_.samples) {
-    // An earlier sample may have lasted until here.
+    // An extended earlier sample may already cover this one.
     while (planned.to > simulation().now()) {
       const Duration lead = predictor_.lead_at(planned.from);
       const Time begin = std::max(kStart, planned.from - lead);
@@ -73,7 +73,7 @@ Process Sampler::send_in_samples() {
       Duration needed = begin == kStart ? 0ns : lead;
       if (!reached) {
         const Time now = simulation().now();
-        // The requests that come before an overload fill the queues until it begins.
+        // The time until a predicted overload starts serves as its lead-in.
         const bool ahead = sample_.overloaded && predictor_.next()->from > now;
         next.from = ahead ? predictor_.next()->from : now;
         next.to = next.from + plan_.length;
@@ -103,7 +103,7 @@ Task<bool> Sampler::rest_until(Time begin) {
       sample_.overloaded = predictor_.next_begins(now);
       if (!sample_.overloaded && now >= begin) co_return true;
       if (sample_.overloaded || now >= std::min(next_after_change_, sample_start_before_join())) {
-        // Before a change, the cluster was another one.
+        // A sample from before a cluster change must not represent the time after it.
         if (last_ && changed_ >= last_->sample.span.to && changed_ > now - 2 * step_) {
           weight_last_sample(now);
         }
@@ -122,8 +122,8 @@ Task<bool> Sampler::simulate(PlannedSample planned, Duration lead) {
   const Time from = std::max(planned.from, simulation().now() + lead);
   if (last_) {
     const Sample& last = last_->sample;
-    // An overload stands for itself. Otherwise, where the plan does not know of one of two samples,
-    // each stands for half of the time between them.
+    // An overload sample represents only itself. If either of two adjacent samples is unplanned,
+    // each represents half of the gap between them.
     const bool both_planned = last.stands_until != kNever && planned.stands_until != kNever;
     weight_last_sample(last.whole           ? last.span.to
                        : sample_.overloaded ? from
@@ -141,13 +141,13 @@ Task<bool> Sampler::simulate(PlannedSample planned, Duration lead) {
   parts_.recorder.begin_sample(std::max(from, std::min(measured_from_, to)), to);
   sample_.busy_before_ns = busy_ns();
   sample_.busy_at_begin = member_busy_ns();
-  // Later time goes on like the end of a long sample, when its events are over.
+  // Extrapolate from the end of a long sample, when its cluster events are over.
   reference_ = {std::max(from, to - plan_.length), to};
   co_await simulation().until(reference_.from);
   begin_reference_window();
   co_await simulation().until(to);
   while (to < end_ && !settled()) {
-    // Planned samples may take a little more than was planned. What lasts may not.
+    // Planned samples may slightly exceed the event budget, but extensions may not.
     if (plan_.may_fail && sample_.overloaded) check_overload();
     if (plan_.may_fail && events_left() < 0) throw_budget_exhausted();
     if (sample_.overloaded) snapshot_counts();
@@ -197,7 +197,7 @@ void Sampler::send_until(Time end) {
 
 bool Sampler::settled() {
   if (parts_.system.recovering()) return false;
-  // An overload that begins before the next sample could belongs to this one.
+  // An overload that starts before the next sample could start is merged into this sample.
   if (!sample_.overloaded && predictor_.next_begins(simulation().now())) {
     sample_.overloaded = true;
     return false;
@@ -237,14 +237,14 @@ double Sampler::max_utilization_since(Time from, const NodeWork::Busy& before) c
   return max_busy / static_cast<double>((parts_.simulation.now() - from).count());
 }
 
-// Functions that find out what the plan could not know.
+// Unplanned samples.
 
 Time Sampler::sample_start_before_join() const {
   const Time now = parts_.simulation.now();
   const Time join = parts_.incidents.next_change(now);
   if (join == kNever) return kNever;
   const Time begin = join - plan_.length - predictor_.lead_at(join);
-  // There is no time left for half a sample, as after the sample that was taken for this join.
+  // Less than half a sample fits before the join, for example because its sample was already taken.
   const bool too_late = now > begin + plan_.length / 2;
   return too_late ? kNever : std::max(begin, now);
 }
@@ -269,7 +269,7 @@ void Sampler::update_predictions() {
   detect_cluster_changes();
   TimeSpan span = reference_;
   if (predictor_.next() && overload && now < overload->to) {
-    // There was no overload. The whole sample shows what requests cost.
+    // The predicted overload did not occur, so the whole sample measures the work per request.
     span = sample_.span;
     busy_at_reference_ = sample_.busy_at_begin;
   } else if (sample_.overloaded && !was_peak) {
@@ -278,20 +278,20 @@ void Sampler::update_predictions() {
   const double requests = predictor_.requests_in(span.from, span.to);
   NodeWork::Busy busy = member_busy_ns();
   work_correction_ = 1;
-  // Nodes that move data are busy with more than requests.
+  // Migration work would inflate the estimate of work per request.
   const bool moved = moving_ || changed_ > span.from;
   if (requests > 0 && !moved && busy.size() == busy_at_reference_.size()) {
     for (std::size_t i = 0; i < busy.size(); ++i) busy[i] -= busy_at_reference_[i];
     work_correction_ = predictor_.add_sample(busy, requests);
   }
-  // The next sample after a change is due after half as much time as has passed since. Once that is
-  // longer than the plan's distances, those are enough.
+  // The next follow-up sample is due after half the time since the change. Once that exceeds the
+  // widest planned interval, the planned samples suffice.
   const Duration distance = (now - changed_) / 2;
   next_after_change_ = changed_ > kStart && distance < plan_.widest ? now + distance : kNever;
   predictor_.find_next(now, events_per_request(), events_left());
 }
 
-// Functions that watch how many events the run takes.
+// Event budget.
 
 double Sampler::events_per_request() const {
   double sent = 0;
@@ -304,7 +304,7 @@ double Sampler::events_left() const {
 }
 
 void Sampler::check_overload() const {
-  // Nodes that join may end it, and what one sample shows may be chance.
+  // Autoscaling may end the overload, and a short measurement may be noise.
   const Duration passed = parts_.simulation.now() - sample_.span.from;
   if (parts_.cluster.config().autoscaling.on || passed < kOverloadConfirmationTime) return;
   if (!predictor_.next() || max_utilization_since(sample_.span.from, sample_.busy_at_begin) <
@@ -338,7 +338,7 @@ void Sampler::throw_budget_exhausted() const {
               .instead = "a larger one or \"all\", a shorter /duration, or less load"});
 }
 
-// Functions for what samples stand for.
+// Extrapolation and weighting of samples.
 
 std::vector<LoadCounters> Sampler::counters() {
   std::vector<LoadCounters> all = parts_.cluster.counters().growing();
@@ -391,7 +391,7 @@ double Sampler::skipped_load_factor() const {
 }
 
 void Sampler::measurement_begins() {
-  // The sample that runs now, if there is one, compares counters with those before.
+  // The counters were just reset, so a sample in progress needs new baselines.
   load_.restart(counters(), skipped_load_factor());
   node_load_.restart(node_counters(), skipped_load_factor() * work_correction_);
   begin_reference_window();

@@ -19,24 +19,23 @@ class Cluster;
 class System;
 class Workload;
 
-/// Lets clients send requests in the samples of a run only. It is always in one of four states, one
-/// after the other:
+/// Drives a sampled run: clients send requests only in short samples, whose results are weighted to
+/// represent the whole run. The sampler cycles through four states:
 ///
-///   state      clients send  requests count     it ends when
-///   resting    no            -                  requests must come for the next sample
-///   leading    yes           no                 queues are as long as if they had always come
-///   sampling   yes           yes                its time is over, and settled() says that nothing
-///                                               waits that a later sample would have to know of
-///   draining   no            of the sample      all of them have ended
+///   state      clients send  requests measured  ends when
+///   resting    no            -                  the next sample's lead-in is due
+///   leading    yes           no                 queues have reached steady state
+///   sampling   yes           yes                the sample's time is over and settled() finds no
+///                                               backlog that would affect a later sample
+///   draining   no            the sample's       all requests in flight have finished
 ///
-/// The simulated clock goes on all the time, and so does what does not come from requests: moves,
-/// the balancer, the autoscaler. While resting, they see counters that grow as they did in the last
-/// sample, with the load that the workload has at that time (SkippedLoad).
+/// The simulated clock keeps running, and so does background activity: data migration, the balancer
+/// and the autoscaler. While resting, these see load counters extrapolated from the last sample and
+/// scaled to the workload's current rate (SkippedLoad).
 ///
-/// Some samples are not planned, since only the run itself shows that they are needed. When nodes
-/// join or leave, or data has moved, a sample begins at once, and others follow at distances that
-/// grow. And when more requests come than the busiest node can serve, a sample begins and lasts
-/// until that is over (BusyTimes).
+/// Unplanned samples are added as the run needs them. After a membership change or a migration, a
+/// sample starts immediately, and more follow at growing intervals. When the request rate exceeds
+/// the max throughput, a sample covers the whole overload (OverloadPredictor).
 class Sampler {
  public:
   struct Parts {
@@ -54,93 +53,94 @@ class Sampler {
   Simulation& simulation() { return parts_.simulation; }
 
   void start();
-  /// Called when the warm-up has ended, and all counters have begun anew.
+  /// Call it at the end of the warm-up, after all counters have been reset.
   void measurement_begins();
   /// Ends the last sample when the run ends, before Recorder::finish().
   void end();
-  /// Lets the recorder have what all samples stand for, after Recorder::finish().
+  /// Passes the weighted totals of all samples to the recorder. Call it after Recorder::finish().
   void report();
 
   const Samples& samples() const { return samples_; }
-  /// The largest error of what runs are about: the median and the 99th percentile of all requests,
-  /// and of each operation that has a twentieth of them.
+  /// The largest relative sampling error of p50 and p99 latency, over all requests together and
+  /// over each operation with more than 5% of the requests.
   double worst_error() const;
-  /// The errors and what they are based on, as JSON.
+  /// The sampling errors per metric and the sample size, as JSON.
   std::string json() const;
 
  private:
   enum class State : std::uint8_t { resting, leading, sampling, draining };
 
-  /// A sample: the present one, or the next one while resting.
+  /// The current sample, or the next one while resting.
   struct Sample {
     TimeSpan span{};
-    Time stands_until{kNever};  ///< what the plan says; kNever: it was not planned
-    bool overloaded{};          ///< whether it is of an overload or a peak
-    bool whole{};               ///< whether it had all of that, so that it stands for itself
-    /// In an overload: what was counted, each time when the sample was prolonged.
+    Time stands_until{kNever};  ///< from the plan; kNever for an unplanned sample
+    bool overloaded{};          ///< whether it covers an overload or a peak
+    bool whole{};               ///< whether it covers all of it, and so represents only itself
+    /// In an overload: a snapshot of the request counts at each extension of the sample.
     std::vector<Samples::Look> looks{};
-    double busy_before_ns{};  ///< for how long all nodes had been busy when it began
-    double busy_ns{};         ///< for how long they were in it
+    double busy_before_ns{};  ///< total busy time of all nodes at the sample's start
+    double busy_ns{};         ///< total busy time of all nodes in the sample
     NodeWork::Busy busy_at_begin{};
-    std::uint64_t ended{};   ///< its requests that had ended when settled() last asked
-    std::uint64_t failed{};  ///< and those of them that had failed
+    std::uint64_t ended{};   ///< finished requests at the last settled() call
+    std::uint64_t failed{};  ///< failed requests at the last settled() call
   };
-  /// A sample whose requests were taken. It is not known yet for which time it stands.
+  /// A finished sample that has no weight yet, because the period it represents is still open.
   struct FinishedSample {
     Recorder::Sample counted{};
     Sample sample{};
   };
 
-  // Functions that decide when clients send requests.
+  // Scheduling of samples.
   void enter(State next);
   Process send_in_samples();
-  /// Leaves out time until `begin`; false if a sample is needed earlier.
+  /// Skips time until `begin`. Returns false if an unplanned sample is due earlier.
   Task<bool> rest_until(Time begin);
-  /// Simulates a sample after its lead; false if the run ends before.
+  /// Simulates a lead-in and then the sample. Returns false if the run ends first.
   Task<bool> simulate(PlannedSample planned, Duration lead);
   void send_until(Time end);
-  /// Notes all counters when like_ begins.
+  /// Snapshots all load counters at the start of the reference window.
   void begin_reference_window();
-  /// Remembers what the present sample has counted up to now.
+  /// Appends the current request counts to the sample's snapshots.
   void snapshot_counts();
-  /// Whether a sample may end: nothing waits that a later sample would have to know of.
+  /// Whether the sample may end: no recovery, overload, failures or backlog would carry over into a
+  /// later sample.
   bool settled();
-  /// Whether a node had no time left lately.
+  /// Whether the overload continues, judged by the recent utilization of the most loaded node.
   bool overload_ongoing() const;
-  /// For which part of the time since `from` the busiest node was busy.
+  /// Utilization of the most loaded node since `from`, when the busy times were `before`.
   double max_utilization_since(Time from, const NodeWork::Busy& before) const;
 
-  // Functions that find out what the plan could not know.
-  /// When the next sample must begin so that it ends as nodes join that are starting now; kNever
-  /// where none is, or no time is left for it. An autoscaler starts nodes because the load has
-  /// risen, so requests are slowest just before these join.
+  // Unplanned samples.
+  /// Start time for a sample that ends just as the currently booting nodes join; kNever if none is
+  /// booting or it is too late. An autoscaler starts nodes because the load has risen, so latency
+  /// peaks just before they join.
   Time sample_start_before_join() const;
-  /// Finds out whether nodes or data have changed since the last call.
+  /// Schedules a sample if membership or migration state has changed since the last call.
   void detect_cluster_changes();
-  /// Learns from the last part of a sample what requests cost, and plans what follows from that.
+  /// Updates the work per request from the reference window, then predicts the next overload and
+  /// schedules the next follow-up sample.
   void update_predictions();
 
-  // Functions that watch how many events the run takes.
-  /// How many events each request has taken up to now.
+  // Event budget.
+  /// Mean number of simulator events per request so far.
   double events_per_request() const;
   double events_left() const;
-  /// Throws RunError if the overload that begins now takes more events than are left.
+  /// Throws RunError if the current overload would exceed the remaining event budget.
   void check_overload() const;
   [[noreturn]] void throw_budget_exhausted() const;
 
-  // Functions for what samples stand for.
+  // Extrapolation and weighting of samples.
   std::vector<LoadCounters> counters();
   std::vector<LoadCounters> node_counters();
   void extrapolate_counters();
-  /// By member that is up: for how long its servers were busy, over their number; or its disk, if
-  /// that was longer.
+  /// Per live member: its busy time per core, or its disk's busy time per queue slot if that is
+  /// larger.
   NodeWork::Busy member_busy_ns() const;
   double busy_ns() const;
-  /// How many times as many requests as in the last span of time that was simulated would have come
-  /// since.
+  /// Expected requests since the end of the reference window, divided by those within it.
   double skipped_load_factor() const;
   void take_sample();
-  /// Lets the last sample stand for the time up to here.
+  /// Records the last sample, weighted to represent the time up to `until`.
   void weight_last_sample(Time until);
   SimulatedPart simulated_part(Time from, Time to) const;
 
@@ -148,22 +148,23 @@ class Sampler {
   Parts parts_;
   Time measured_from_;
   Time end_;
-  Duration step_{};  ///< while resting, counters are brought up to date so often
+  Duration step_{};  ///< interval between counter updates while resting
   State state_{State::resting};
   Sample sample_{};
   SkippedLoad load_{};
   SkippedLoad node_load_{};
-  TimeSpan reference_{};  ///< the end of the last sample, whose load goes on while resting
-  NodeWork::Busy busy_at_reference_{};  ///< when like_ began
-  double work_correction_{1};           ///< the usual work for a request over that in like_
+  /// Reference window: the last sample's final stretch, whose load is extrapolated while resting.
+  TimeSpan reference_{};
+  NodeWork::Busy busy_at_reference_{};  ///< busy times at the start of reference_
+  double work_correction_{1};           ///< average work per request over that in reference_
   std::optional<FinishedSample> last_{};
-  Time represented_until_{};  ///< up to here, earlier samples stand for the time
+  Time represented_until_{};  ///< end of the time that recorded samples represent
   Samples samples_;
   std::vector<TimeSpan> sent_{};  ///< when clients sent requests
   OverloadPredictor predictor_;
-  Time changed_{kStart};            ///< when nodes or data changed last
-  bool moving_{};                   ///< whether data moved when this was last looked at
-  Time next_after_change_{kNever};  ///< when the next sample is due because of that
+  Time changed_{kStart};            ///< time of the last membership or migration change
+  bool moving_{};                   ///< whether data was migrating at the last check
+  Time next_after_change_{kNever};  ///< when the next follow-up sample is due
 };
 
 }  // namespace shardsim

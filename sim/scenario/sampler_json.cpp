@@ -1,5 +1,5 @@
-// This is apart from sampler.cpp, which is optimised fully: there, the JSON library would nearly
-// double the time to compile it.
+// Separate from sampler.cpp, which is fully optimized: the JSON library would nearly double that
+// file's compile time.
 #include <fmt/format.h>
 
 #include <cmath>

@@ -124,7 +124,7 @@ void Scenario::describe_system(Fields& f) {
            [this](Fields& inner) { workload_->describe(inner, store_operations_); });
   f.field("clients", clients, "How clients wait, time out and retry.");
   f.field("metrics", metrics, "What is recorded.");
-  // Only a config that is being read has names of nodes: they become numbers.
+  // Node names occur only while a config is parsed; they are resolved to node numbers.
   const auto node_names = f.sets("events") ? store_->node_names() : std::vector<std::string>{};
   f.list(
       "events", events.size(), "What happens to the cluster, and when.",
@@ -145,7 +145,7 @@ void add_objections(const std::vector<std::string>& objections, std::vector<Prob
   for (const std::string& text : objections) errors.push_back(problem_of_objection(text));
 }
 
-/// Adds the faults in the config that the simulated system can't have.
+/// Adds an error for each configured fault that the system does not model.
 void add_unmodeled_faults(const Scenario& s, std::vector<Problem>& errors) {
   const std::string why{s.store().unmodelled().cuts};
   if (why.empty()) return;
@@ -162,7 +162,7 @@ void add_unmodeled_faults(const Scenario& s, std::vector<Problem>& errors) {
   }
 }
 
-/// Adds the events that remove nodes until fewer are left than a record has copies.
+/// Adds an error for each event that leaves fewer nodes than the replication factor.
 void add_removals_below_replication_factor(const Scenario& s, std::vector<Problem>& errors) {
   std::vector<std::size_t> order(s.events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
@@ -183,7 +183,7 @@ void add_removals_below_replication_factor(const Scenario& s, std::vector<Proble
   }
 }
 
-/// Adds what contradicts a cluster that grows and shrinks by itself.
+/// Adds an error for each setting that conflicts with autoscaling.
 void add_autoscaling_conflicts(const Scenario& s, std::vector<Problem>& errors) {
   const AutoscalingConfig& a = s.cluster.autoscaling;
   if (!a.on) return;

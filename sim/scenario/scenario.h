@@ -22,35 +22,41 @@ struct MetricsConfig {
   void describe(Fields& f);
 };
 
-/// All settings of one run, with the objects that build the chosen system and workload. A run
-/// either simulates a system in simulated time, or is a study (the system "lab"), which has none.
+/// All settings of one run, with the factories of the chosen system and workload.
+///
+/// A scenario is the input of the simulation core: describe() declares its settings, problems()
+/// validates them, and run_scenario() (run.h) turns it into metrics. A run either simulates a
+/// system in simulated time, or is a study (the system "lab"), which has no clock. For a
+/// potentially long run, a short pilot run (pilot.h) estimates the cost. A run that exceeds its
+/// event budget is sampled: it simulates short time spans and extrapolates between them
+/// (sample_plan.h, sampler.h).
 class Scenario {
  public:
   explicit Scenario(const Registries& registries);
 
-  /// Names every setting that a single run has. TopSettings has those that concern several runs.
+  /// Declares every setting of a single run. TopSettings declares those that span several runs.
   void describe(Fields& f);
 
   /// Describes the settings of all systems at once, for the JSON Schema and for lists of settings.
   static Fields::Describe all_settings(const Registries& registries);
 
-  /// Errors about values that are each allowed but don't fit together.
+  /// Errors for values that are valid alone but contradict each other.
   std::vector<Problem> problems() const;
-  /// The same as texts.
+  /// The messages of problems().
   std::vector<std::string> contradictions() const { return texts_of(problems()); }
 
   std::string name;
   std::string question{};
-  /// Settings about which the user wants no warnings, since their doubtful values are intended.
+  /// Settings whose warnings are suppressed, because their values are intended.
   std::vector<std::string> accept{};
   std::uint64_t seed{1};
   Duration duration{60'000'000'000};
   Duration warmup{0};
-  /// How many events the run may simulate, Fields::kAll for all of them, or Fields::kAuto: then a
-  /// run that takes more than kUsualDetail simulates samples, if it can.
+  /// The event budget: a number of simulator events, Fields::kAll for no limit, or Fields::kAuto,
+  /// with which a run above kDefaultMaxEvents is sampled if possible.
   std::uint64_t detail{Fields::kAuto};
   static constexpr double kDefaultMaxEvents = 1e9;
-  /// The same as a number; infinite for all.
+  /// The event budget as a number; infinite for Fields::kAll.
   double max_events() const;
   ClusterConfig cluster{};
   ClientConfig clients{};
@@ -74,10 +80,9 @@ class Scenario {
   std::span<const Operation> operations() const {
     return in_lab() ? std::span<const Operation>{} : system().operations;
   }
-  /// Sets the folder of the config, from which relative paths in it start.
+  /// Sets the config's folder, against which relative paths are resolved.
   void set_base_folder(const std::string& folder);
-  /// The names and contents of the files that results depend on. They become a part of the config's
-  /// hash.
+  /// Hash of the names and contents of the input files. It is part of the config's hash.
   std::string content_hash() const;
 
   // Compatibility aliases.
@@ -100,7 +105,7 @@ class Scenario {
   std::unique_ptr<WorkloadFactory> workload_;
   std::vector<Option> studies_;
   std::size_t chosen_study_{};
-  std::size_t made_study_{};  ///< the index of the kind of study that study_ is
+  std::size_t made_study_{};  ///< index of the StudyKind of study_
   std::unique_ptr<Study> study_;
   std::string base_folder_{};
 };

@@ -15,17 +15,17 @@
 
 namespace shardsim {
 
-/// What a study gets in order to run.
+/// The seed, thread count and callbacks for one run of a study.
 struct StudyInput {
   std::uint64_t seed{1};
   /// How many threads the study may use; its results do not depend on this.
   std::size_t threads{1};
-  /// Receives the part of the study that is done, from 0 to 1, now and then. It may throw to stop
-  /// the study. May be empty.
+  /// Called periodically with the completed fraction, from 0 to 1. It may throw to stop the study.
+  /// May be empty.
   std::function<void(double)> progress{};
-  /// Measures how long a piece of work takes, in nanoseconds. It calls `work`, which returns how
-  /// many pieces it did, again and again for some 20 ms. The result file has the time under `name`
-  /// in its member `run`, which may differ between machines. May be empty.
+  /// Microbenchmark: calls `work`, which returns how many items it processed, repeatedly for about
+  /// 20 ms. The nanoseconds per item are stored under `name` in the result file's `run` object,
+  /// which may differ between machines. May be empty.
   std::function<void(const std::string& name, const std::function<std::size_t()>& work)> measure{};
 };
 
@@ -34,17 +34,16 @@ struct StudyInput {
 class Study {
  public:
   virtual ~Study() = default;
-  /// Names the parameters with their ranges and meanings.
+  /// Declares the parameters with their ranges and descriptions.
   virtual void describe(Fields& fields) = 0;
-  /// Errors about values that are each allowed but don't fit together: "/lab/…: what is wrong; what
-  /// would be right".
+  /// Errors for values that are valid alone but contradict each other, in the form "/lab/…:
+  /// problem; suggested fix".
   virtual std::vector<std::string> objections() const { return {}; }
-  /// Sets the folder of the config, from which relative paths start. It is called before run().
+  /// Sets the config's folder, against which relative paths are resolved. Called before run().
   virtual void set_base_folder(const std::string& folder) { static_cast<void>(folder); }
-  /// The names and contents of the files that results depend on. They become a part of the config's
-  /// hash.
+  /// Hash of the names and contents of the input files. It is part of the config's hash.
   virtual std::string content_hash() const { return {}; }
-  /// Tells the user how each file that the study needs was read, in a line each.
+  /// One line per input file that tells the user how it was parsed.
   virtual std::vector<FileRead> files_read() const { return {}; }
   /// Describes the names and meanings of the metrics, without values. `list`, the JSON Schema and
   /// `expect` need these.
@@ -63,7 +62,7 @@ inline constexpr Option kLab{"lab",
 struct StudyKind {
   std::string_view name;     ///< the name by which configs choose it, e.g. "placements"
   std::string_view summary;  ///< what it does, in one line
-  std::string_view theory;   ///< what is known about it, in a line or two
+  std::string_view theory;   ///< known theoretical results, in a line or two
   std::string_view source;   ///< the papers on which it is based
   std::unique_ptr<Study> (*make)(std::span<const PlacementStrategy* const> placements);
 };

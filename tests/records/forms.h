@@ -11,7 +11,7 @@
 
 namespace shardsim::forms {
 
-/// Another way in which people save the same file.
+/// A named variant of a file's format; `write` converts the plain file into it.
 struct Form {
   std::string name;
   std::function<std::string(std::string)> write;
@@ -24,7 +24,7 @@ inline std::string replaced(std::string text, std::string_view from, std::string
   return text;
 }
 
-/// ASCII as UTF-16 or UTF-32: each letter takes `size` bytes.
+/// Encodes ASCII as UTF-16 or UTF-32, with `size` bytes per character.
 inline std::string wide(const std::string& text, std::size_t size, bool big_endian) {
   std::string out;
   for (const char c : text) {
@@ -57,7 +57,7 @@ inline std::string zstd(const std::string& text) {
   return out;
 }
 
-/// What is done to any text file, whatever is in it.
+/// Variants that apply to any text file: encodings, line endings and compression.
 inline std::vector<Form> text_file_forms() {
   using namespace std::string_literals;
   const auto half = [](const std::string& t) { return t.find('\n', t.size() / 2) + 1; };
@@ -77,7 +77,7 @@ inline std::vector<Form> text_file_forms() {
       {"zstd", zstd},
       {"pzstd",
        [=](std::string t) {
-         // pzstd writes the size of each frame in front of it, as a frame to skip.
+         // pzstd precedes each frame with a skippable frame that holds its size.
          return "\x50\x2a\x4d\x18\x04\0\0\0abcd"s + zstd(t.substr(0, half(t))) +
                 "\x50\x2a\x4d\x18\x04\0\0\0abcd"s + zstd(t.substr(half(t)));
        }},
@@ -85,8 +85,8 @@ inline std::vector<Form> text_file_forms() {
   };
 }
 
-/// What spreadsheets and databases do to a table with commas and a header. No field of the sample
-/// has a comma or a quote in it.
+/// Variants of a CSV table with a header, as spreadsheets and databases export them. No field of
+/// the input may contain a comma or a quote.
 inline std::vector<Form> table_forms() {
   const auto append_to_lines = [](const std::string& t, const std::string& more) {
     return replaced(t, "\n", more + "\n");

@@ -1,6 +1,6 @@
-// Goal: a file gives the same result in whatever way people, spreadsheets and databases have saved
-// it. Method: a small sample of each kind of file is written in all these ways, and its metrics are
-// compared with those of the plain sample.
+// Goal: results do not depend on an input file's encoding, compression or CSV dialect. Method: a
+// small sample of each kind of file is written in every variant, and its metrics are compared with
+// those of the plain sample.
 #include "tests/records/forms.h"
 
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ namespace {
 using forms::Form;
 using forms::replaced;
 
-/// What a config gives with the file `f`, which has this text: its metrics, or why it is refused.
+/// Writes `text` to the file `f` and runs the config. Returns the metrics or the error message.
 std::string metrics_or_error(const std::string& config, const std::string& text) {
   std::ofstream{"f", std::ios::binary} << text;
   try {
@@ -60,7 +60,7 @@ constexpr const char* kOrders =
     "time,customer,amount\n1709287200,alice,1200\n1709287201,bob,35\n1709287203,carol,990\n"
     "1709287204,alice,12\n1709287206,dave,2500\n1709287209,erin,80\n1709373609,alice,45\n";
 
-/// The sample with its times written by `write`, which gets the seconds since 1970.
+/// A variant whose timestamps are formatted by `write`, which gets Unix seconds.
 Form with_timestamps(const std::string& name, std::string (*write)(std::int64_t s)) {
   return {name, [write](const std::string& text) {
             std::istringstream lines{text};
@@ -150,7 +150,7 @@ TEST(Forms, TraceMetricsDoNotDependOnFileFormat) {
                    return replaced(replaced(replaced(text, ",", ";"), ";1200", ";1.200,00"),
                                    ";2500", ";2.500");
                  }});
-  // An object a line, or a list of them.
+  // JSON Lines, or a JSON array of objects.
   const auto json = [](const std::string& text, const char* first, const char* between) {
     std::istringstream lines{text};
     std::string line;

@@ -1,6 +1,6 @@
-// Goal: users' own words are text in whatever shardsim writes: no formula in a spreadsheet, no
-// command in LaTeX, no markup in Markdown. Configs are read however an editor has saved them, and
-// what is no config is refused quickly.
+// Goal: user-supplied strings are escaped in all output, so they never become a spreadsheet
+// formula, a LaTeX command or Markdown markup. Configs are read with a byte-order mark or as
+// UTF-16, and oversized configs are rejected quickly.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
