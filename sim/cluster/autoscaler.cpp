@@ -26,8 +26,8 @@ double Autoscaler::measure_utilization() {
   busy_before_.resize(cluster_.size());
   double busy = 0;
   double servers = 0;
-  // Nodes that still wait for their data count with the little that they do. Kubernetes, too, takes
-  // pods that are not ready yet for idle before it adds more of them.
+  // Nodes that are still receiving their data count with their low utilization. Kubernetes likewise
+  // treats unready pods as idle before it scales up.
   for (const NodeId n : members_) {
     const std::int64_t now = cluster_[n].counters().busy_ns;
     busy += static_cast<double>(now - busy_before_[n.index()]);

@@ -9,28 +9,28 @@
 
 namespace shardsim {
 
-/// What an autoscaler did in the whole run, and how far the number of nodes was from what it
-/// wanted.
+/// Autoscaler statistics for the whole run: scaling actions, and under- and overprovisioning.
 struct AutoscalingTally {
   std::uint32_t added{};
   std::uint32_t removed{};
-  /// How often a decision to grow followed one to shrink, or the reverse.
+  /// How often a scale-up followed a scale-down, or the reverse.
   std::uint32_t reversals{};
+  /// Peak number of nodes.
   std::uint32_t most_nodes{};
   std::uint32_t nodes{};    ///< nodes at the end, without those that are leaving
-  double missing_node_s{};  ///< node-seconds that the target asked for and the cluster lacked
-  double idle_node_s{};     ///< node-seconds beyond what the target asked for
+  double missing_node_s{};  ///< node-seconds short of what the target utilization needed
+  double idle_node_s{};     ///< node-seconds beyond what the target utilization needed
 };
 
-/// Keeps the utilisation of the nodes near a target, as Kubernetes' horizontal pod autoscaling does
+/// Keeps mean CPU utilization near a target, like the Kubernetes horizontal pod autoscaler
 /// (kubernetes.io/docs/concepts/workloads/autoscaling/horizontal-pod-autoscale/, "Algorithm
 /// details" and "Stabilization window").
 ///
-/// At the end of every window it computes how many nodes it wants: ceil(nodes × utilisation /
-/// target), or as many as there are if that is within 10%. Missing nodes join at once, which takes
-/// `boot`. Nodes leave, the youngest first, only down to the most that it wanted within
-/// `cool_down`. Both move data. It can't see how large an overload is, since utilisation ends at 1,
-/// so a step multiplies the cluster by 1 / target at most.
+/// After each window the desired size is ceil(nodes × utilization / target), or the current size if
+/// the unrounded value is within 10% of it. Scale-up starts immediately, and new nodes join after
+/// `boot`. Scale-down removes the newest nodes, and only down to the largest desired size within
+/// `cool_down`. Both trigger rebalancing. Utilization saturates at 1, so one step grows the cluster
+/// by a factor of at most 1 / target.
 class Autoscaler {
  public:
   Autoscaler(Cluster& cluster, Incidents& incidents);
@@ -38,7 +38,7 @@ class Autoscaler {
   Autoscaler& operator=(const Autoscaler&) = delete;
   Simulation& simulation() { return cluster_.simulation(); }
 
-  /// Starts the autoscaler where the config has one.
+  /// Starts the control loop if autoscaling is enabled.
   void start();
   const AutoscalingTally& tally() const { return tally_; }
 
@@ -46,12 +46,12 @@ class Autoscaler {
   Process control_loop();
   Process boot(std::uint32_t nodes);
   void evaluate();
-  /// Notes how many nodes are wanted now, and returns the most that were wanted within `cool_down`.
+  /// Records the desired node count and returns its maximum over the last `cool_down`.
   std::uint32_t stabilized_node_count(std::uint32_t desired);
-  /// Counts a decision to grow (1) or to shrink (-1).
+  /// Records a scale-up (1) or scale-down (-1) decision and counts reversals.
   void record_direction(int direction);
   void remove(std::uint32_t nodes);
-  /// The mean share of the members' servers that were busy since the last call.
+  /// Mean CPU utilization of the members since the last call.
   double measure_utilization();
 
   Cluster& cluster_;
@@ -65,8 +65,8 @@ class Autoscaler {
     Time at{};
     std::uint32_t nodes{};
   };
-  std::vector<Recommendation>
-      recommendations_{};  ///< what it wanted within cool_down, the oldest first
+  /// Desired node counts within cool_down, oldest first.
+  std::vector<Recommendation> recommendations_{};
   AutoscalingTally tally_{};
 };
 

@@ -7,15 +7,15 @@
 
 namespace shardsim {
 
-/// How random the wait before a retry is: clients that failed at the same time should not all come
-/// back at the same time (Brooker, Exponential backoff and jitter, 2015).
+/// How retry backoff is randomized, so that clients that failed together do not retry together
+/// (Brooker, Exponential backoff and jitter, 2015).
 enum class Jitter : std::uint8_t { equal, full, none, decorrelated };
 
-/// Limits retries, as a share of the requests of a zone's clients; see AttemptBudget.
+/// The retry budget: limits retries to a share of each client zone's requests; see AttemptBudget.
 struct BudgetConfig {
   bool on{};
-  double share{0.1};  ///< how many retries each request allows
-  Rate minimum{10};   ///< how many retries a second are allowed in any case
+  double share{0.1};  ///< retries allowed per request
+  Rate minimum{10};   ///< retries/s allowed regardless of the request rate
   Duration window{10'000'000'000};
   void describe(Fields& f);
 };
@@ -26,7 +26,7 @@ enum class BreakerScope : std::uint8_t { node, zone };
 struct BreakerConfig {
   bool on{};
   BreakerScope scope{BreakerScope::node};
-  double failures{0.5};        ///< which share of a window's attempts must fail to open the breaker
+  double failures{0.5};        ///< failure ratio in a window that opens the breaker
   std::uint32_t attempts{20};  ///< a window with fewer attempts never opens the breaker
   Duration window{10'000'000'000};
   Duration cool_down{5'000'000'000};
@@ -37,10 +37,9 @@ struct BreakerConfig {
 /// second attempt to another node while it waits for the first, and takes the first answer.
 struct HedgeConfig {
   bool on{};
-  std::optional<Duration>
-      after{};  ///< when to send the second attempt; empty: after the quantile of recent latencies
+  std::optional<Duration> after{};  ///< hedge delay; if empty, `quantile` of recent latencies
   double quantile{0.95};
-  double at_most_extra{0.05};  ///< how many hedges each request allows
+  double at_most_extra{0.05};  ///< hedge budget: hedges allowed per request
   bool cancel{true};  ///< whether the node that starts first cancels the other attempt; see Ties
   void describe(Fields& f);
 };

@@ -11,8 +11,8 @@ namespace shardsim {
 Hedges::Hedges(Simulation& simulation, const HedgeConfig& config, Duration longest)
     : simulation_(simulation), config_(config), latencies_(config.quantile) {
   races_.reserve(kInitialRaces);
-  // Makes a list for each wait whose binary form is up to four digits followed by zeros: 0 to 15
-  // ns, then eight for each doubling, up to 63 bits.
+  // Creates a timeout list for each duration with at most four significant bits: 0 to 15 ns, then
+  // eight per doubling, up to 63 bits.
   constexpr std::int64_t kOctaves = 61;
   for (std::int64_t i = 0; i < 8 * kOctaves; ++i) {
     const std::int64_t zeros = std::max<std::int64_t>(i / 8, 1) - 1;
@@ -104,8 +104,8 @@ bool Clients::draw_ahead(Request& request) {
 }
 
 Process Clients::open_loop(Time end) {
-  // Draws one request ahead of the next one, so that the memory that it will read can be prefetched
-  // in two steps.
+  // Draws one request ahead, so that the memory that a request reads can be prefetched in two
+  // stages.
   Request after{};
   bool more = draw_ahead(after);
   while (more && after.intended_start < end) {
@@ -120,7 +120,7 @@ Process Clients::open_loop(Time end) {
 }
 
 Process Clients::closed_loop(std::uint32_t client, Time end) {
-  // The n-th request of a client always has the same number, whatever other clients do.
+  // A client's n-th request always has the same id, independent of other clients.
   for (std::uint64_t n = 0;; ++n) {
     Request request{};
     request.id = RequestId{(static_cast<std::uint64_t>(client) << 32) | n};
@@ -160,8 +160,8 @@ void Clients::begin(const Request& request, Join<char>::Branch finished) {
   }
 }
 
-// Thousands of this coroutine's frames are alive at once, and g++ keeps every local variable in
-// them. So use as few local variables as possible.
+// Thousands of this coroutine's frames are live at once, and g++ keeps every local variable in the
+// frame, so use as few locals as possible.
 Process Clients::send(Attempt attempt, Join<char>::Branch finished) {
   log_.offered(attempt.request);
   attempt.first_sent = simulation_.now();
@@ -254,7 +254,7 @@ Process Clients::run_race_attempt(Attempt attempt, Hedges::Race race,
       how == Joined::reached ? reply.answers()[0] : Reply{.failure = Failure::timeout};
   if (ties_ != nullptr) ties_->end(attempt.context);
   if (tracking_->hedges->over(race)) {
-    // Of two tied attempts, close() has already reported this one when the other was answered.
+    // For tied attempts, close() has already reported this attempt when the other one won.
     if (ties_ == nullptr) on_attempt_ended(attempt, node, is_probe, outcome);
     co_return;
   }

@@ -22,12 +22,12 @@
 
 namespace shardsim {
 
-/// Limits how many further attempts clients send. Each request allows `share` of an attempt, and
-/// `minimum_per_s` attempts a second are allowed in any case. An allowance expires after the
-/// window, which is counted in tenths.
+/// A budget for retries or hedges. Each request earns `share` of an extra attempt, and
+/// `minimum_per_s` attempts per second are always allowed. Unused credit expires after a sliding
+/// window of ten slices.
 ///
-/// After Finagle's RetryBudget (twitter/finagle, RetryBudget.scala). It counts in whole numbers, so
-/// that only the price of an attempt is ever rounded.
+/// Modeled on Finagle's RetryBudget (twitter/finagle, RetryBudget.scala). It uses integer
+/// arithmetic, so only the price of an attempt is rounded.
 class AttemptBudget {
  public:
   struct Setup {
@@ -48,7 +48,7 @@ class AttemptBudget {
     slices_[at_] += deposit_;
     balance_ += deposit_;
   }
-  /// Pays for a further attempt; false where the budget does not allow one.
+  /// Withdraws one extra attempt; false if the budget is exhausted.
   bool take(Time now) {
     advance(now);
     if (balance_ + reserve_ < price_) return false;
@@ -81,30 +81,29 @@ class AttemptBudget {
   std::size_t at_{};
 };
 
-/// Decides when a second attempt is sent and whether the budget allows it, and keeps the state of
-/// the two attempts that race.
+/// Hedged requests: computes the hedge delay, enforces the hedge budget, and tracks each race
+/// between a first attempt and its hedge.
 class Hedges {
  public:
-  /// `longest` is the time-out of an attempt.
+  /// `longest` is the timeout of an attempt.
   Hedges(Simulation& simulation, const HedgeConfig& config, Duration longest);
 
-  /// How long a client waits before it sends a hedge; null while too few latencies are known.
+  /// The hedge delay; empty while there are too few latency samples.
   std::optional<Duration> after() const {
     if (config_.after || !latencies_.value()) return config_.after;
     return *latencies_.value() + Duration{1};  // the wait must exceed the quantile
   }
-  /// The list of time-outs for most of a wait: at least 8/9 of it. A client that still waits after
-  /// that asks for the rest. So a few lists serve waits of any length, and most clients need a
-  /// single time-out.
+  /// A timeout list whose duration covers at least 8/9 of `wait`. A client that is still waiting
+  /// afterwards calls again for the remainder. A few lists thus serve delays of any length, and
+  /// most clients need one timeout.
   TimeoutList& timeout_list_for(Duration wait);
-  /// Notes that a request was sent, and in record_latency() how long its first answer or its
-  /// failure took.
+  /// Credits the hedge budget for a request.
   void request(ZoneId zone) { budget(zone).request(simulation_.now()); }
+  /// Records the time to a request's first reply or failure, for the hedge delay.
   void record_latency(Duration latency) { latencies_.add(latency); }
   bool may_send(ZoneId zone) { return budget(zone).take(simulation_.now()); }
 
-  /// A race of two attempts of a request, of which the first answer wins: the first attempt and its
-  /// hedge.
+  /// Handle of a race between a first attempt and its hedge; the first successful reply wins.
   struct Race {
     std::uint32_t slot{};
     std::uint32_t generation{};
@@ -118,7 +117,7 @@ class Hedges {
   void close(Race race);
   bool over(Race race) const { return races_[race.slot].generation != race.generation; }
   Runner& runner(Race race, bool hedge) { return races_[race.slot].runners[hedge ? 1 : 0]; }
-  /// Why the attempt failed that was the last one to fail.
+  /// The failure reason of the race's most recently failed attempt.
   Failure& failure(Race race) { return races_[race.slot].failure; }
 
   // Compatibility aliases.
@@ -131,15 +130,13 @@ class Hedges {
     std::array<Runner, 2> runners{};
     Failure failure{Failure::none};
   };
-  static constexpr std::size_t kInitialRaces =
-      1024;  // number of races for which there is room at first
+  static constexpr std::size_t kInitialRaces = 1024;  // initial capacity of races_
   AttemptBudget& budget(ZoneId zone);
 
   Simulation& simulation_;
   HedgeConfig config_;
   RecentQuantile latencies_;
-  std::vector<TimeoutList*>
-      waits_;  ///< the lists of time-outs from which timeout_list_for() chooses
+  std::vector<TimeoutList*> waits_;     ///< the candidates of timeout_list_for()
   std::vector<AttemptBudget> budgets_;  ///< indexed by zone
   std::vector<State> races_;
   std::vector<std::uint32_t> free_;
@@ -148,20 +145,21 @@ class Hedges {
 class SpanLog;
 class System;
 
-/// How a request ended, in the form that logs of earlier programs take.
+/// A finished request, in the form that the compatibility overload of RequestLog::finished() takes.
 struct Completion {
   OperationId operation{};
   Failure failure{Failure::none};
   Time intended_start{};
   Time end{};
-  Duration service_time{};  ///< from the last attempt's sending to its answer
+  Duration service_time{};  ///< from sending the last attempt to its reply
   LatencyParts parts{};
   std::uint32_t partitions_touched{1};
   std::uint32_t attempts{1};
   std::uint64_t version{};
 };
 
-/// Receives what clients report; the metrics implement it. It costs two virtual calls a request.
+/// Receives the start and end of each request from the clients; implemented by the metrics
+/// recorder. Costs two virtual calls per request.
 class RequestLog {
  public:
   virtual ~RequestLog() = default;
@@ -173,11 +171,11 @@ class RequestLog {
         r, {r.operation, reply.failure, r.intended_start, end, end - last.sent,
             LatencyParts::of(last, reply), reply.partitions_touched, last.attempts, reply.version});
   }
-  /// The same for logs of earlier programs. A log defines one of the two.
+  /// Compatibility overload for released programs. A log overrides one of the two.
   virtual void finished(const Request&, const Completion&) {}
 };
 
-/// What clients did besides sending each request once, counted from the start of the run.
+/// Retry, hedge and circuit breaker counts since the start of the run.
 struct ClientCounters {
   std::uint64_t retries{};
   std::uint64_t retries_refused{};  ///< retries that the retry budget did not allow
@@ -185,20 +183,20 @@ struct ClientCounters {
   std::uint64_t hedges_refused{};  ///< hedges that `at_most_extra` did not allow
   std::uint64_t hedges_won{};      ///< hedges that were answered before the first attempt
   std::uint64_t breaker_openings{};
-  std::uint64_t called_off{};  ///< tied attempts that were cancelled before their work began
+  std::uint64_t called_off{};  ///< tied attempts that were canceled before their work began
   ClientCounters since(const ClientCounters& before) const;
 };
 
 /// The clients: they send the requests of a workload, wait for answers, and retry with backoff
-/// after a failure or a time-out.
+/// after a failure or a timeout.
 ///
-/// In an open loop, requests start at their intended times, however many are in flight. Latency
-/// counts from there, so it includes all waiting. In a closed loop, each client waits for its
-/// answer, thinks, and sends its next request. The clients of a zone share what they know of the
-/// nodes, and their budgets, as the threads of one process do.
+/// In an open loop, requests start at their intended times however many are in flight, and latency
+/// is measured from the intended start, which avoids coordinated omission. In a closed loop, each
+/// client waits for its reply and a think time before its next request. The clients of a zone share
+/// node statistics and budgets, like the threads of one process.
 class Clients {
  public:
-  /// `ties` is null where hedged requests are not tied.
+  /// `ties` is null if hedged requests are not tied.
   Clients(Simulation& simulation, System& system, Workload& workload, const ClientConfig& config,
           std::uint64_t seed, RequestLog& log, Ties* ties = nullptr);
   Clients(const Clients&) = delete;
@@ -214,14 +212,14 @@ class Clients {
   void trace(SpanLog& spans) { spans_ = &spans; }
 
  private:
-  /// What clients remember of nodes and attempts; kept only where a setting needs it.
+  /// Client-side state about nodes and attempts; allocated only if a setting needs it.
   struct Tracking {
     NodeViews views{};
     std::optional<CircuitBreakers> breakers{};
     std::vector<AttemptBudget> budgets{};  ///< indexed by client zone
     std::optional<Hedges> hedges{};
   };
-  /// The first good answer to two attempts that race.
+  /// The first successful reply of a hedged race.
   struct RaceWinner {
     Reply reply{};
     Time sent{};
@@ -232,10 +230,10 @@ class Clients {
   bool draw_ahead(Request& request);
   Process closed_loop(std::uint32_t client, Time end);
   void begin(const Request& request, Join<char>::Branch finished);
-  /// The whole life of a request at its client, with all attempts; send_hedged() also sends hedges.
+  /// Runs a request to completion, including retries; send_hedged() also sends hedges.
   Process send(Attempt attempt, Join<char>::Branch finished);
-  /// Ends an attempt with its answer, or without one. Returns true if the client sends no further
-  /// attempt.
+  /// Handles an attempt's reply or timeout. Returns true if the request is finished, false if it
+  /// will be retried.
   bool finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
                       std::span<const Reply> answers);
   Process send_hedged(Attempt attempt, Join<char>::Branch finished);

@@ -13,8 +13,8 @@ Detector::Detector(const ClusterConfig& config)
       heartbeat_(config.heartbeat),
       detection_delay_(config.failure_detection) {
   if (kind_ == DetectorKind::timeout) return;
-  // Cassandra's formula, which takes gaps for exponential (github.com/apache/cassandra,
-  // gms/FailureDetector.java, ArrivalWindow). The paper that it cites takes them for normal
+  // Cassandra's formula, which assumes exponential heartbeat gaps (github.com/apache/cassandra,
+  // gms/FailureDetector.java, ArrivalWindow). The paper that it cites assumes normal gaps
   // (Hayashibara et al., SRDS 2004).
   constexpr double kLn10 = 2.302585092994046;
   const double mean_gap = static_cast<double>(heartbeat_.count()) / (1 - config.network.loss);
@@ -26,14 +26,13 @@ Time Detector::suspicion_time(NodeId node, Time since) const {
 }
 
 Time Detector::last_heartbeat(NodeId node, Time before) const {
-  // Nodes send their heartbeats at different times of the interval: multiples of the golden ratio
-  // spread any number of nodes evenly.
+  // Each node has its own heartbeat phase: multiples of the golden ratio spread any number of nodes
+  // evenly over the interval.
   const auto phase = static_cast<double>(node.value * 0x9e3779b9u) * 0x1p-32;
   const std::int64_t interval = heartbeat_.count();
   const auto offset = static_cast<std::int64_t>(phase * static_cast<double>(interval));
   const std::int64_t at =
-      (before - kStart).count() +
-      interval;  // adds an interval, since there was a heartbeat before the start too
+      (before - kStart).count() + interval;  // plus one interval: heartbeats predate the run
   return kStart + Duration{(at - offset) / interval * interval + offset - interval};
 }
 

@@ -17,26 +17,26 @@
 
 namespace shardsim {
 
-/// Says how long it takes until others take a silent node for dead. Heartbeats are not simulated:
-/// the time of detection is computed when a node falls silent.
+/// The failure detector: computes when an unresponsive node is marked down. Heartbeats are not
+/// simulated; the detection time is calculated when the node stops responding.
 ///
-/// With `timeout`, it is the configured time after the silence began.
+/// With `timeout`, detection comes the configured time after the node stops responding.
 ///
-/// With `phi_accrual`, it is when phi reaches the threshold. By Cassandra's formula, phi(t) =
-/// -log10 P(a gap between heartbeats is longer than t), where it takes gaps for exponential.
-/// Therefore phi(t) = t / (mean × ln 10), so phi = 8 is 18.4 mean gaps after the last heartbeat.
-/// The mean gap is interval / (1 - loss), with the loss that the network always has. Temporary
-/// losses don't change it, since the window of gaps is long, and jitter does not either, since it
-/// shifts gaps both ways by far less than an interval. The latency of heartbeats is left out.
+/// With `phi_accrual`, detection comes when phi reaches the threshold. In Cassandra's formula,
+/// phi(t) = -log10 P(heartbeat gap > t) with exponential gaps, so phi(t) = t / (mean × ln 10), and
+/// phi = 8 is reached 18.4 mean gaps after the last heartbeat. The mean gap is interval / (1 -
+/// loss), using the network's baseline loss. Temporary loss is ignored because the sampling window
+/// is long, and jitter because it shifts gaps both ways by far less than an interval. Heartbeat
+/// latency is ignored.
 ///
-/// With both, others believe a node to be up as soon as they hear of it again. A slow node sends
-/// heartbeats as always, so it is never suspected. No node is suspected wrongly: with a loss of p,
-/// 18 heartbeats in a row would have to be lost, which has the probability p^18.
+/// With either detector, a node is marked up as soon as it responds again. A slow node still sends
+/// heartbeats, so it is never suspected. There are no false positives: at loss rate p, 18
+/// consecutive heartbeats would have to be lost, with probability p^18.
 class Detector {
  public:
   explicit Detector(const ClusterConfig& config);
 
-  /// When a node will be taken for dead if it has been silent since `since`, and stays silent.
+  /// When a node is marked down if it stays unresponsive from `since` on.
   Time suspicion_time(NodeId node, Time since) const;
 
   // Compatibility aliases.
@@ -47,23 +47,26 @@ class Detector {
 
   DetectorKind kind_;
   Duration heartbeat_;
-  Duration detection_delay_;  ///< the time from the last heartbeat, or from the silence, to the
-                              ///< detection
+  Duration detection_delay_;  ///< from the last heartbeat (phi) or the failure (timeout)
 };
 
 struct StorageShared;
 
-/// How long it took to detect silent nodes.
+/// Failure detection statistics.
 struct DetectionTally {
-  std::uint64_t suspected{};  ///< silent nodes that were taken for dead
-  Duration taken{};  ///< time from the silence of a node to its detection, summed over these nodes
+  std::uint64_t suspected{};  ///< unresponsive nodes that were marked down
+  Duration taken{};           ///< total time from failure to detection over these nodes
 };
 
-/// The nodes, their places in the topology, and the network between them.
+/// The simulated cluster on which every system runs. Nodes (node.h) are multi-core queueing
+/// stations with optional storage, laid out in regions, zones and racks (topology.h) and connected
+/// by a network with latency, bandwidth and loss (network.h). The cluster applies injected faults
+/// to them and tracks which nodes the failure detector has marked down. It holds no data: placement
+/// and replication belong to the System (system.h) that clients (clients.h) send their requests to.
 class Cluster {
  public:
-  /// Throws UsageError if the topology names a place that does not exist. The seed decides when
-  /// nodes pause.
+  /// Throws UsageError if a topology link names an unknown region, zone or rack. The seed
+  /// determines the nodes' random pauses.
   Cluster(Simulation& simulation, const ClusterConfig& config, std::uint64_t seed = 0);
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
@@ -85,8 +88,8 @@ class Cluster {
   void leave(NodeId node) { left_at_[node.index()] = simulation_.now(); }
   /// When the node left; kNever while it is a member.
   Time left_at(NodeId node) const { return left_at_[node.index()]; }
-  /// Begins or ends a fault of a node. Faults may overlap: a node is up when none of its crashes
-  /// and pauses is left, and is slowed down by the worst factor that is left.
+  /// Begins or ends a node fault. Faults may overlap: a node is up once all its crashes and pauses
+  /// have ended, and the largest active slowdown factor applies.
   void begin_fault(NodeId node, NodeFault what, FaultId cause, double factor = 1);
   void end_fault(NodeId node, FaultId cause);
   /// Ends all faults of the node.
@@ -95,12 +98,12 @@ class Cluster {
   void crash(NodeId node) { begin_fault(node, NodeFault::crash, FaultId{kNoFault}); }
   const NodeCondition& condition(NodeId node) const { return node_faults_.condition(node); }
   const NodeFaults& node_faults() const { return node_faults_; }
-  /// How many silent nodes were detected up to now, and how long that took.
+  /// The number of nodes marked down so far and their total detection time.
   DetectionTally detection() const;
 
-  /// Gives nodes what /cluster/node says of their log, memory and disk, if it says anything.
+  /// Attaches the write-ahead log, cache and disk configured in /cluster/node, if any.
   void use_storage(std::uint64_t seed);
-  /// What the storages of all nodes share; null where nodes have none.
+  /// State shared by all nodes' storage; null if storage is not modeled.
   StorageShared* storage() const { return storage_.get(); }
 
   /// Lets nodes cancel tied attempts from now on.
@@ -109,11 +112,11 @@ class Cluster {
   /// Lets nodes and network report traced requests to `spans` from now on.
   void trace(SpanLog& spans);
 
-  /// Whether no node is silent or cut off. Then everybody believes all nodes to be up.
+  /// Whether no node is unresponsive and there is no network partition, so all are believed up.
   bool all_reachable() const { return silent_ == 0 && !network_.cut(); }
 
-  /// Whether the cluster believes a node to be up. That ends when the detector notices that the
-  /// node is silent, which means down, paused or cut off; see Detector.
+  /// Whether the cluster believes a node to be up. False once the failure detector has noticed that
+  /// the node is crashed, paused or isolated; see Detector.
   bool believed_up(NodeId id) const {
     if (all_reachable()) [[likely]]
       return true;
@@ -121,8 +124,8 @@ class Cluster {
       return true;
     return simulation_.now() < suspected_from_[id.index()];
   }
-  /// Whether a single node, or the clients of a zone, believe a node to be up. They also take it
-  /// for dead when a cut has kept its heartbeats from them for as long as detection takes.
+  /// Whether one node, or the clients of a zone, believe a node to be up. An observer also marks a
+  /// node down when a network partition has blocked its heartbeats for the detection time.
   bool believed_up(NodeId by, NodeId id) const {
     if (!network_.cut()) [[likely]]
       return believed_up(id);
@@ -133,15 +136,15 @@ class Cluster {
     return believed_up(id) && (!network_.cut() || receives_heartbeats(NetworkEndpoint{by}, id));
   }
 
-  /// Calls `f(node)` from now on whenever a node falls silent, or is heard again.
+  /// Registers `f(node)` to be called whenever a node becomes unresponsive or responsive again.
   void on_liveness_change(std::function<void(NodeId)> f) {
     liveness_callbacks_.push_back(std::move(f));
   }
 
-  /// When the node crashed last; the start of the run where it never did.
+  /// When the node last became unresponsive; the start of the run if it never did.
   Time down_since(NodeId node) const { return silent_since_[node.index()]; }
 
-  /// What placements know of the node.
+  /// The node's weight, rack and zone, as placement input.
   Member member(NodeId id) const;
   std::uint32_t servers(NodeId id) const { return nodes_[id.index()]->setup().servers; }
 
@@ -165,10 +168,9 @@ class Cluster {
   Nodes nodes_;
   NodeFaults node_faults_;
   Detector detector_;
-  std::uint32_t silent_{};  ///< number of silent nodes
+  std::uint32_t silent_{};  ///< number of unresponsive nodes
   std::vector<Time> silent_since_;
-  std::vector<Time> suspected_from_;  ///< by node: when the others take it for dead; kNever while
-                                      ///< it is not silent
+  std::vector<Time> suspected_from_;  ///< by node: when it is marked down; kNever while responsive
   DetectionTally detection_;
   std::vector<Time> left_at_;
   std::vector<std::function<void(NodeId)>> liveness_callbacks_;

@@ -47,8 +47,9 @@ ServiceConfig ServiceConfig::for_append_log() const {
 
 void ServiceConfig::describe(Fields& f) {
   f.field("coordinate", coordinate, "A coordinator's own work on a request.");
-  // What a config sets replaces the database's costs. So none of these may make a further record
-  // dearer than one that comes alone, and who has measured only writes has measured appends too.
+  // Configured costs override the database's defaults. The default cost of an additional record in
+  // a batch must not exceed that of a single record, and a configured `put` also applies to
+  // `append`.
   const auto cheaper = [](const Durations& further, const Durations& alone) {
     return further.mean() < alone.mean() ? further : alone;
   };

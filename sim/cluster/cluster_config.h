@@ -11,7 +11,7 @@
 
 namespace shardsim {
 
-/// How long one server of a node is busy with each kind of work.
+/// Service times: how long one core is busy with each kind of work.
 struct ServiceConfig {
   Durations coordinate;  ///< the coordinator's work for a request: parse, route, merge answers
   Durations get;         ///< reading the first record of a message
@@ -20,25 +20,25 @@ struct ServiceConfig {
   Durations multi_put;   ///< writing each further record of the same message
   Durations append;      ///< appending one record to a log, whatever its size
   Durations scan;        ///< time to find the first row of a scan in a partition
-  Durations multi_scan;  ///< the same for each further place in the same message
+  Durations multi_scan;  ///< each additional seek in the same message
   Durations scan_row;    ///< time for each row of a scan, in addition to `scan`
   /// Time for each KiB that is read, in addition to `get` and `scan_row`.
   Duration read_kib{10'000};
   Duration write_kib{50'000};  ///< time for each KiB that is written, in addition to `put`
   Durations stream;  ///< time for each KiB of moved data, at both the sender and the receiver
-  /// The costs of the first database.
+  /// The costs of the default database, databases().front().
   ServiceConfig();
   explicit ServiceConfig(const DatabaseCosts& costs);
-  /// The costs of a table that is a log: its records are appended.
+  /// The costs of an append-only table: writes cost `append`, regardless of size.
   ServiceConfig for_append_log() const;
-  /// What each further record of a message costs if the first one costs `first`, which is a member
-  /// of this struct.
+  /// The cost of each additional record in a batch whose first record costs `first`, which must be
+  /// a member of this struct.
   const Durations& further(const Durations& first) const {
     if (&first == &get) return multi_get;
     if (&first == &put) return multi_put;
     return &first == &scan ? multi_scan : first;
   }
-  /// The mean time for `n` records of a message, besides their size.
+  /// The mean service time of a batch of `n` records, excluding per-KiB costs.
   Duration mean(const Durations& first, double n) const {
     const double more = (n - 1) * static_cast<double>(further(first).mean().count());
     return first.mean() + Duration{round_capped(more, Durations::kLongest.count())};
@@ -58,17 +58,18 @@ struct ServiceConfig {
 };
 
 struct NodeConfig {
+  /// Number of cores.
   std::uint32_t servers{4};
   std::uint32_t queue{1000};
   double weight{1};
   QueueConfig discipline{};
-  std::size_t database{};  ///< its place in databases()
+  std::size_t database{};  ///< index into databases()
   ServiceConfig service{};
   StorageConfig storage{};
   Duration wake{};
   PausesConfig pauses{};
   void describe(Fields& f);
-  /// Takes a database from databases(), with the defaults that it sets.
+  /// Selects an entry of databases() and applies its default costs.
   void set_database(std::size_t database_number);
 
   // Compatibility aliases.
@@ -87,7 +88,7 @@ struct NodeClassConfig {
   void describe(Fields& f);
 };
 
-/// A link between two places of the topology, in addition to the tree of regions, zones and racks.
+/// A direct link between two regions, zones or racks, in addition to the topology tree.
 struct LinkConfig {
   std::string from{};
   std::string to{};
@@ -115,10 +116,10 @@ struct NetworkConfig {
   void describe(Fields& f);
 };
 
-/// How the cluster detects silent nodes; see Detector.
+/// The failure detector type; see Detector.
 enum class DetectorKind : std::uint8_t { timeout, phi_accrual };
 
-/// When the cluster grows and shrinks by itself; see autoscaler.h.
+/// Autoscaler settings; see autoscaler.h.
 struct AutoscalingConfig {
   bool on{};
   double target_utilisation{0.6};

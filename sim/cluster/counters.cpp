@@ -34,8 +34,8 @@ void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters, double 
     const std::size_t n = std::min(counters[i].size() / sizeof(std::int64_t),
                                    std::min(from_[i].size(), grown_[i].size()));
     for (std::size_t c = 0; c < n; ++c) {
-      // What is below zero is a difference of counters. What was only smaller than before has been
-      // a number of things that wait.
+      // A negative value is a difference of counters. A non-negative value that decreased is a
+      // gauge, such as a backlog, and is not extrapolated.
       const bool negative = grown_[i][c] < 0 && from_[i][c] < 0;
       if (grown_[i][c] <= 0 && !negative) continue;
       std::byte* const at = counters[i].data() + c * sizeof(std::int64_t);

@@ -13,53 +13,52 @@
 
 namespace shardsim {
 
-/// What a node has counted since the run began.
+/// A node's counters since the start of the run.
 struct NodeCounters {
-  std::uint64_t jobs{};      ///< jobs that a server has begun
+  std::uint64_t jobs{};      ///< jobs started on a core
   std::uint64_t requests{};  ///< gets, puts and parts of scans; no coordination, no moved data
-  std::uint64_t rejected{};  ///< jobs that met a full queue
-  std::int64_t busy_ns{};    ///< time that servers worked, summed over them
+  std::uint64_t rejected{};  ///< jobs rejected by a full queue
+  std::int64_t busy_ns{};    ///< busy time, summed over cores
   std::int64_t messages{};   ///< messages that the node sent
   std::int64_t bytes{};      ///< bytes that the node sent
-  std::uint64_t dropped{};   ///< jobs that nobody waited for any more when their turn came
-  /// Jobs refused at their turn, since jobs had waited too long for some time.
+  std::uint64_t dropped{};   ///< jobs dropped because they had expired or were canceled
+  /// Jobs shed by CoDel at dequeue because of a standing queue.
   std::uint64_t shed{};
-  std::int64_t wasted_ns{};     ///< the part of busy_ns that ended after its client had given up
-  std::int64_t receiving_ns{};  ///< how long messages took to enter through the network interface
+  std::int64_t wasted_ns{};     ///< part of busy_ns that finished after the client's timeout
+  std::int64_t receiving_ns{};  ///< busy time of the inbound network interface
 };
 
-/// What the logs, memories and disks of all nodes have counted.
+/// Write-ahead log, cache and disk counters, summed over all nodes.
 struct StorageCounters {
   std::uint64_t flushes{};
   std::uint64_t flushed{};     ///< writes that were in these flushes
-  Duration waited_for_log{};   ///< from a write's end at its server to its flush's end, summed
+  Duration waited_for_log{};   ///< total time from the end of service to the end of the flush
   std::uint64_t reads{};       ///< reads of records and of parts of scans
-  std::uint64_t misses{};      ///< of these, how many needed the disk
-  std::uint64_t disk_reads{};  ///< accesses of disks
-  std::uint64_t disk_jobs{};   ///< jobs that needed these: reads, moves and merges
-  Duration waited_for_disk{};  ///< how long these waited, queue included, summed
-  Duration merged{};           ///< server time of merges
-  Duration snapshots{};        ///< server time of snapshots
+  std::uint64_t misses{};      ///< reads that missed the cache
+  std::uint64_t disk_reads{};  ///< disk read operations
+  std::uint64_t disk_jobs{};   ///< jobs that read the disk: reads, migration, compaction
+  Duration waited_for_disk{};  ///< total disk wait of these jobs, including queueing
+  Duration merged{};           ///< CPU time of compaction
+  Duration snapshots{};        ///< CPU time of snapshots
 };
 
-/// What a mitigation against hot keys has done since the end of the warm-up.
+/// Counters of a hot-key mitigation since the end of the warm-up.
 struct MitigationCounters {
   std::string_view kind{};
-  std::uint64_t reads{};      ///< reads that the mitigation handled
-  std::uint64_t hits{};       ///< reads that a cache answered
-  std::uint64_t coalesced{};  ///< reads that got the answer of another read
-  std::uint64_t
-      stale_reads{};     ///< hits and coalesced reads that were older than an acknowledged write
+  std::uint64_t reads{};        ///< reads that the mitigation handled
+  std::uint64_t hits{};         ///< reads that a cache answered
+  std::uint64_t coalesced{};    ///< reads that got the answer of another read
+  std::uint64_t stale_reads{};  ///< hits and coalesced reads older than an acknowledged write
   Duration staleness{};  ///< how long a newer value had been acknowledged, summed over stale reads
   std::uint64_t hot_keys{};      ///< keys that the mitigation began to treat as hot
   std::uint64_t hot_requests{};  ///< requests that were treated as requests for a hot key
   std::uint64_t extra_reads{};   ///< reads sent to the store beyond one for each read of a client
   std::uint64_t extra_writes{};  ///< writes sent to the store beyond one for each write of a client
-  std::uint64_t partly_written{};  ///< writes that only some of the copies took
+  std::uint64_t partly_written{};  ///< writes that reached only some of the key's replicas
   std::uint64_t acted{};           ///< how often the mitigation moved budget or split a partition
 };
 
-/// What a table's provisioned capacity has done since the end of the warm-up.
+/// Counters of a table's provisioned capacity since the end of the warm-up.
 struct CapacityCounters {
   bool limited{};  ///< whether the config limits the table's capacity
   double read_units{};
@@ -71,7 +70,7 @@ struct CapacityCounters {
   std::uint64_t budgets{};                    ///< how many partitions have a budget at the end
 };
 
-/// Counters that grow with the requests of clients: numbers of 64 bits, one after the other.
+/// Raw view of counters that grow with client load: consecutive 64-bit integers.
 using LoadCounters = std::span<std::byte>;
 
 template <class Counters>
@@ -82,24 +81,23 @@ LoadCounters counters_in(Counters& c) {
   return std::as_writable_bytes(std::span{&c, 1});
 }
 
-/// All counters of a run. Whoever counts something adds it here when it is constructed, as in
-/// `cluster.counters().add(counts_.placed)`, and has to say nothing else about it: it begins at 0
-/// again when the warm-up ends, and grows in the time that a run in samples leaves out.
+/// Registry of a run's counters. A component registers its counters on construction, as in
+/// `cluster.counters().add(counts_.placed)`. They are then reset when the warm-up ends and
+/// extrapolated over the time that a sampled run skips.
 class RunCounters {
  public:
-  /// Adds numbers that grow with the requests of clients.
+  /// Registers counters that grow with client load.
   template <class... Counters>
   void add(Counters&... counters) {
     (add_since_start([&counters] { return counters_in(counters); }), ...);
     after_warmup([&counters...] { ((counters = {}), ...); });
   }
-  /// The same for numbers that go on when the warm-up ends. `find` may give more of them later.
+  /// Like add(), but without the reset after the warm-up. The span that `find` returns may grow.
   void add_since_start(std::function<LoadCounters()> find) { growing_.push_back(std::move(find)); }
-  /// Calls `f` when the warm-up ends. That is enough for what does not follow from requests, or is
-  /// no number that grows.
+  /// Calls `f` when the warm-up ends. Use it to reset state that needs no extrapolation.
   void after_warmup(std::function<void()> f) { warmup_callbacks_.push_back(std::move(f)); }
 
-  /// All that grow with the requests, always in the same order.
+  /// All load-dependent counters, in registration order.
   std::vector<LoadCounters> growing() const {
     std::vector<LoadCounters> all;
     for (const auto& find : growing_) all.push_back(find());
@@ -114,20 +112,21 @@ class RunCounters {
   std::vector<std::function<void()>> warmup_callbacks_;
 };
 
-/// Lets counters grow in time that a run leaves out, as they did in the last sample. So whoever
-/// compares counters, such as the autoscaler, sees the load that there would have been.
+/// Extrapolates counters over the time that a sampled run skips, at the rate of the last sample.
+/// Readers of the counters, such as the autoscaler, thus see the load of a full run.
 ///
-/// Work that goes on in that time, such as moves, was a part of the sample, too. So a counter has
-/// what it counted itself, or what the sample lets expect, whichever is more. All functions take
-/// the counters in the same order; new ones come last, and an empty span stands for what has no
-/// load any more. O(counters).
+/// Work that continues during skipped time, such as migration, was also part of the sample, so each
+/// counter becomes the maximum of its actual and its extrapolated value. All functions take the
+/// counters in the same order; new counters come last, and an empty span marks a component that no
+/// longer has load. O(counters).
 class SkippedLoad {
  public:
   void sample_begins(const std::vector<LoadCounters>& counters) { before_ = values_of(counters); }
   void sample_ends(const std::vector<LoadCounters>& counters);
-  /// Called in the time after a sample, when `times` as many requests as it had would have come.
+  /// Advances the counters during skipped time. `times` is the number of requests skipped so far,
+  /// as a multiple of the last sample's requests.
   void extrapolate(const std::vector<LoadCounters>& counters, double times);
-  /// Called when some counters have begun anew.
+  /// Takes a new baseline after some counters were reset.
   void restart(const std::vector<LoadCounters>& counters, double times);
 
   // Compatibility aliases.
@@ -137,10 +136,10 @@ class SkippedLoad {
   using Values = std::vector<std::vector<std::int64_t>>;
   static Values values_of(const std::vector<LoadCounters>& counters);
 
-  Values before_;    ///< when the sample began
-  Values grown_;     ///< what the sample added
-  Values from_;      ///< when the sample ended, or when counters began anew
-  double passed_{};  ///< what `times` was then
+  Values before_;    ///< counter values at the start of the sample
+  Values grown_;     ///< increase during the sample
+  Values from_;      ///< baseline: values at the end of the sample or the last restart()
+  double passed_{};  ///< `times` at the baseline
 };
 
 /// Compatibility base for components that register their counters with the cluster. Released

@@ -8,7 +8,7 @@
 
 namespace shardsim {
 
-/// What some work costs one core of a node, and where the figure comes from.
+/// The CPU time of a unit of work on one core, and the source of that value.
 struct Cost {
   Duration mean{};
   std::string_view source{};
@@ -30,38 +30,37 @@ struct DatabaseCosts {
   Cost stream{};
 };
 
-/// A database that a config can name in `cluster.node.database`. Its values are the defaults of
-/// other settings of a node, so a setting that the config has wins.
+/// A database preset for `cluster.node.database`. It supplies defaults for other node settings;
+/// explicit settings override them.
 struct Database {
   std::string_view name;
   std::string_view summary;
-  /// Each member has the name of the object in `cluster.node` whose defaults it sets.
+  /// Defaults for `cluster.node.service`.
   DatabaseCosts service;
 };
 
-/// All databases. The first one is the default of systems that name none.
+/// All database presets. The first is the default for systems that specify none.
 std::span<const Database> databases();
-/// Their names, and what each of them costs, as the options of a config field.
+/// The presets' names and cost summaries, as the options of a config field.
 std::span<const Option> database_options();
-/// The place of a name in databases().
+/// The index of `name` in databases().
 std::size_t database_named(std::string_view name);
 
-/// One cost of a database, for tables.
+/// One cost of a database with its setting name, for printed tables.
 struct NamedCost {
   std::string_view setting;  ///< in `cluster.node.service`: "multi_get"
   Cost cost;
 };
 std::span<const NamedCost> costs_of(const Database& database);
 
-/// How the log of a database's writes behaves: the defaults of `cluster.node.log`, for configs that
-/// have one.
+/// A database's write-ahead log timings: the defaults of `cluster.node.log` if that is enabled.
 struct LogCosts {
   Cost flush{};
   Cost stall{};
   Cost stall_every{};
 };
 
-/// Null where no log of this database was measured.
+/// Null if there are no measurements of this database's log.
 const LogCosts* log_costs_of(const Database& database);
 
 }  // namespace shardsim

@@ -32,7 +32,7 @@ constexpr std::array<Option, 5> kRandomFaults{{
     {"cut_off", "the nodes reach nobody, and nobody them"},
 }};
 
-/// Puts the numbers of nodes in the place of their names. A name of digits alone is a number.
+/// Replaces node names with node numbers. An all-digit name is already a number.
 void resolve_node_names(std::vector<std::string>& given, std::span<const std::string> node_names) {
   for (std::string& one : given) {
     const auto named = std::ranges::find(node_names, one);
@@ -41,7 +41,7 @@ void resolve_node_names(std::vector<std::string>& given, std::span<const std::st
   }
 }
 
-/// Describes a list of nodes, which may have names if there are any.
+/// Describes a setting that lists nodes by number, or by name if `node_names` is not empty.
 void describe_nodes(Fields& f, std::span<const std::string> node_names, std::string_view name,
                     std::vector<std::uint32_t>& nodes, std::string_view meaning) {
   if (node_names.empty()) return f.field(name, nodes, meaning);
@@ -166,7 +166,7 @@ void FaultConfig::describe(Fields& f) {
 
 namespace {
 
-/// Checks events in the order of their time, since nodes join and leave.
+/// Validates events in time order, because the set of nodes changes as nodes join and leave.
 class FaultCheck {
  public:
   FaultCheck(const ClusterConfig& cluster, Duration duration)
@@ -212,7 +212,7 @@ class FaultCheck {
   void check_random_fault(std::size_t i, const FaultConfig& c) {
     at_ = fmt::format("/faults/{}", i);
     if (c.from >= duration_) report("from", "the run has ended by then; before /duration");
-    // Each failure is simulated, and more of them would take hours.
+    // Every failure is simulated, so more than this would take hours.
     constexpr double kMaxFailuresPerUnit = 1e5;
     const double each_s = seconds(c.mtbf.value_or(duration_)) + seconds(c.mttr.value_or(duration_));
     if (seconds(duration_) <= kMaxFailuresPerUnit * each_s) return;
@@ -288,8 +288,8 @@ class FaultCheck {
     if (!domain) report(what, why);
     return domain;
   }
-  /// All nodes and clients that the names of one side of a cut stand for. Reports those that are
-  /// named twice.
+  /// Resolves one side of a network partition to its nodes and clients. Reports duplicates and
+  /// overlap with the `other` side.
   NodeGroup check_partition_side(const char* what, const std::vector<std::string>& names,
                                  const NodeGroup* other) {
     NodeGroup all{topology_};
@@ -326,7 +326,7 @@ class FaultCheck {
     for (std::uint32_t z = 0; z < racks_.zones(); ++z) {
       if (a.has(ZoneId{z}) && b.has(ZoneId{z})) return true;
     }
-    // Racks without a node count, too. They are asked for with a node number that no node has.
+    // Empty racks count too; they are queried with an unused node id.
     constexpr NodeId kNobody{0xffffffffu};
     for (std::uint32_t r = 0; r < racks_.racks(); ++r) {
       if (a.has(kNobody, RackId{r}) && b.has(kNobody, RackId{r})) return true;

@@ -12,32 +12,32 @@
 
 namespace shardsim {
 
-/// A network partition. `from` and `to` are its two sides: places ("region0/zone1") and numbers of
-/// nodes.
+/// A network partition. `from` and `to` list its two sides as failure domains ("region0/zone1") and
+/// node numbers.
 struct PartitionConfig {
   std::vector<std::string> from;
-  std::vector<std::string> to;  ///< the other side; empty: everybody who is not in `from`
+  std::vector<std::string> to;  ///< the other side; empty: everything not in `from`
   bool one_way{};
   void describe(Fields& f);
 };
 
-/// What changes when a node becomes larger; what is left out stays.
+/// The new size of a node that is scaled up; unset members stay unchanged.
 struct NodeSize {
   std::optional<std::uint32_t> servers;
   std::optional<double> speed;
   std::optional<double> weight;
 };
 
-/// What becomes of a node's disk in a crash.
+/// Whether a node's disk survives a crash.
 enum class Disk : std::uint8_t { kept, lost };
 
-/// An entry of `events`: something that happens to the cluster at a given time.
+/// An entry of `events`: a fault or membership change at a given time.
 struct EventConfig {
   Duration at{};
   std::optional<std::uint32_t> add_nodes;
   std::vector<std::uint32_t> remove;
   std::vector<std::uint32_t> crash;
-  std::vector<std::string> outage;  ///< places whose nodes all crash
+  std::vector<std::string> outage;  ///< failure domains whose nodes all crash
   Disk disk{Disk::kept};
   std::vector<std::uint32_t> pause;
   std::vector<std::uint32_t> slow;
@@ -49,18 +49,18 @@ struct EventConfig {
   std::vector<std::uint32_t> nodes;  ///< the nodes that `loss` concerns; empty: all nodes
   std::vector<std::uint32_t> restore;
   std::vector<std::uint32_t> resize;
-  NodeSize size{};                  ///< what the nodes in `resize` have from then on
-  std::optional<Duration> lasting;  ///< how long it lasts; the config calls this "for"
-  /// A config may have `node_names` in place of the numbers of the first nodes.
+  NodeSize size{};                  ///< new size of the nodes in `resize`
+  std::optional<Duration> lasting;  ///< duration of the fault; "for" in the config
+  /// `node_names` are names that a config may use instead of the first nodes' numbers.
   void describe(Fields& f, std::span<const std::string> node_names = {});
 };
 
-/// What fails, and how.
+/// The unit that a random fault affects, and the failure mode.
 enum class FaultScope : std::uint8_t { node, rack, zone, region };
 enum class RandomFault : std::uint8_t { crash, crash_and_lose_disk, pause, slow, cut_off };
 
-/// An entry of `faults`: each unit (a node, a rack …) fails again and again at random. The times
-/// for which it works and for which it has failed are exponential.
+/// An entry of `faults`: each unit (node, rack, zone or region) fails repeatedly at random, with
+/// exponential uptimes and downtimes.
 struct FaultConfig {
   FaultScope of{FaultScope::node};
   RandomFault what{RandomFault::crash};
@@ -72,9 +72,9 @@ struct FaultConfig {
   void describe(Fields& f);
 };
 
-/// Finds events that can't happen in this cluster: with nodes that don't exist at that time,
-/// unknown places, sides of a partition that overlap, removal of the last node, or a time after the
-/// end.
+/// Reports events that are invalid for this cluster: nodes that do not exist at that time, unknown
+/// failure domains, overlapping sides of a partition, removal of the last node, or a time after the
+/// end of the run.
 std::vector<Problem> check_faults(const ClusterConfig& cluster,
                                   const std::vector<EventConfig>& events,
                                   const std::vector<FaultConfig>& faults, Duration duration);

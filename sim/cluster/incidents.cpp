@@ -50,8 +50,7 @@ std::uint32_t domains_at_scope(FaultScope scope, const TopologyConfig& t) {
   return scope == FaultScope::zone ? zones : zones * t.racks;
 }
 
-/// How long the unit of an entry in `faults` works before it fails again, and for how long it then
-/// has failed.
+/// Draws the uptime before a unit's next failure and the downtime of that failure.
 std::pair<Duration, Duration> draw_fault_cycle(const RandomStream& stream, const FaultConfig& c,
                                                std::uint16_t entry, std::uint32_t unit,
                                                std::uint64_t occurrence) {
@@ -152,7 +151,7 @@ void Incidents::resize(const EventConfig& e) {
     cluster_[n].resize(e.size.servers, e.size.speed, e.size.weight);
     if (setup_.resized) setup_.resized(n);
   }
-  // Placements learn the new weights.
+  // Rebuilds the placement with the new weights.
   if (e.size.weight) system_.change_membership({}, {});
 }
 

@@ -15,7 +15,7 @@ namespace shardsim {
 
 class System;
 
-/// How often something happened, and how long it lasted, summed over occurrences that overlapped.
+/// Count and total duration of a kind of incident; overlapping incidents each count in full.
 struct OpenTally {
   std::uint64_t begun{};
   Duration lasted{};
@@ -27,33 +27,33 @@ struct OpenTally {
   }
 };
 
-/// What happened to the network, to places and to disks in a run.
+/// Counts of network partitions, message-loss periods, outages and lost disks in a run.
 struct IncidentTally {
   OpenTally partitions{};
   OpenTally losses{};
-  std::uint64_t outages{};     ///< outages of places
+  std::uint64_t outages{};     ///< rack, zone and region outages
   std::uint64_t disks_lost{};  ///< disks that were lost in a crash
 };
 
-/// Some time of a run.
+/// An interval of simulated time.
 struct TimeSpan {
   Time from{};
   Time to{};
 };
 
-/// When something has failed at random, by the same draws as in the run. Of an autoscaled cluster,
-/// only the nodes at the start are known.
+/// Precomputes the intervals of a run's random faults from the same draws that the run uses. For an
+/// autoscaled cluster, covers only the initial nodes.
 std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
                                     const std::vector<EventConfig>& events,
                                     const std::vector<FaultConfig>& faults, std::uint64_t seed,
                                     Duration run);
 
-/// Lets faults and changes happen to a cluster: the events that a config lists, and faults at
-/// random.
+/// Injects faults and membership changes into a cluster: the config's scheduled `events` and random
+/// `faults`.
 ///
-/// A random fault costs two events, for its beginning and its end. Its times depend only on the
-/// entry, the unit and the number of the occurrence, so all strategies under one seed meet the same
-/// faults.
+/// A random fault costs two events, one each for its start and end. Its times depend only on the
+/// seed, the config entry, the unit and the occurrence number, so all strategies see the same
+/// faults under one seed.
 class Incidents {
  public:
   struct Setup {
@@ -61,7 +61,7 @@ class Incidents {
     const std::vector<FaultConfig>& faults;
     std::uint64_t seed{};
     std::function<void(NodeId)> joined{};   ///< called with each node that joins
-    std::function<void(NodeId)> resized{};  ///< called with each node that has become larger
+    std::function<void(NodeId)> resized{};  ///< called with each node that was scaled up
   };
   Incidents(Cluster& cluster, System& system, Setup setup);
   Incidents(const Incidents&) = delete;
@@ -73,16 +73,17 @@ class Incidents {
   std::vector<NodeId> join(std::uint32_t nodes);
   /// Lets these nodes hand over their data and then leave.
   void leave(const std::vector<NodeId>& nodes);
-  /// When nodes joined, began to leave or became larger last; the start of the run where none did.
+  /// The last time that nodes joined, began to leave or were resized; the start of the run if none
+  /// did.
   Time last_change() const { return last_change_; }
-  /// The autoscaler calls this when it starts nodes; they join at this time.
+  /// Announces that nodes which the autoscaler is booting will join at `at`.
   void expect_change(Time at) { expected_.push_back(at); }
-  /// When nodes that are starting join next, after `now`; kNever where none is starting.
+  /// The next time after `now` at which booting nodes join; kNever if none are booting.
   Time next_change(Time now) const {
     const auto next = std::ranges::upper_bound(expected_, now);
     return next == expected_.end() ? kNever : *next;
   }
-  /// What has happened up to now.
+  /// Incident counts and durations up to now.
   IncidentTally tally() const;
 
  private:
@@ -106,7 +107,7 @@ class Incidents {
   RandomStream random_;
   std::uint32_t faults_begun_{};
   Time last_change_{kStart};
-  std::vector<Time> expected_;  ///< when nodes that were started join, in order
+  std::vector<Time> expected_;  ///< announced join times, ascending
   IncidentTally tally_{};
 };
 

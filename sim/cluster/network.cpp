@@ -6,8 +6,7 @@ namespace shardsim {
 
 bool Network::drops_message(const NetworkEndpoint& from, const NetworkEndpoint& to,
                             std::uint64_t random_bits) {
-  // The loss is drawn from other bits than the jitter. Otherwise all lost messages would have a
-  // long jitter, or all a short one.
+  // The bits are remixed so that loss is independent of jitter, which uses the same draw.
   const std::uint64_t other = (random_bits ^ (random_bits >> 31)) * 0x9e3779b97f4a7c15u;
   const bool lost = unit(other ^ (other >> 29)) < faults_.loss(from, to) ||
                     (faults_.cuts() && faults_.cut_between(from, to));

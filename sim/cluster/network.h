@@ -30,11 +30,11 @@ struct NetworkCounters {
   std::uint64_t lost_messages{};
 };
 
-/// Carries messages between nodes, and between clients and nodes. A message leaves through its
-/// sender's interface, travels for the topology's latency plus jitter, and enters through its
-/// receiver's interface. It enters while it still leaves (cut-through), so it takes its
-/// transmission time only once. At each interface it waits for earlier messages. The interfaces of
-/// clients are as fast as those of nodes and never busy.
+/// Carries messages between nodes, and between clients and nodes. A message leaves through the
+/// sender's interface, travels for the topology's latency plus jitter, and enters through the
+/// receiver's interface. Sending and receiving overlap (cut-through), so transmission time counts
+/// once. Each interface is a FIFO queue. Client interfaces have the nodes' bandwidth but never
+/// queue.
 class Network : public CountedByCluster {
  public:
   Network(Simulation& simulation, const Topology& topology, const NetworkConfig& config,
@@ -47,15 +47,15 @@ class Network : public CountedByCluster {
         fast_path_(config.loss == 0),
         nodes_(nodes) {}
 
-  /// What happens to a message. This is decided when the message is sent.
+  /// Whether a message is lost and whether it is traced; decided at send time.
   struct Fate {
     bool lost{};
     std::uint32_t span{};  ///< the message's number in the SpanLog; 0: it is not traced
   };
 
-  /// A message on its way. `co_await` gives true when it has arrived, and false when it was lost or
-  /// its receiver is down. A real sender would not learn that, so the process that awaits the
-  /// message must simply end then.
+  /// An in-flight message. `co_await` yields true on arrival, and false if the message was lost or
+  /// the receiver is down. A real sender cannot observe that, so on false the awaiting process must
+  /// end without replying.
   ///
   /// A message costs one event; two where it is long or the receiver's interface is busy.
   ///
@@ -128,9 +128,9 @@ class Network : public CountedByCluster {
     std::uint32_t span_;
   };
 
-  /// Sends a message. `chance` has 64 random bits, which decide its jitter and whether it is lost.
-  /// A message from a node to itself arrives at once and is not counted. `context` is the context
-  /// of the attempt, as for Node::serve(); null for work that no request asked for.
+  /// Sends a message. `random_bits` determines its jitter and whether it is lost. A message from a
+  /// node to itself arrives immediately and is not counted. `context` is the attempt's, as for
+  /// Node::serve(); null for background work.
   Message send(NodeId from, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& sender = *nodes_[from.index()];
@@ -180,7 +180,7 @@ class Network : public CountedByCluster {
   NetworkCounters& counters() { return counters_; }
 
   const NetworkFaults& faults() const { return faults_; }
-  /// Whether any node or client can't reach another one.
+  /// Whether a network partition or node isolation is active.
   bool cut() const { return cut_; }
   /// Changes the faults of the network. A message is subject to the faults at the time when it is
   /// sent.
@@ -201,8 +201,7 @@ class Network : public CountedByCluster {
   }
   Fate fate_of(const NetworkEndpoint& from, const NetworkEndpoint& to, std::uint64_t random_bits,
                const JobContext* context);
-  /// Whether a message is lost, by chance or because its ends are cut off from each other; counts
-  /// it then.
+  /// Decides whether a message is lost, at random or to a network partition, and counts the loss.
   bool drops_message(const NetworkEndpoint& from, const NetworkEndpoint& to,
                      std::uint64_t random_bits);
   void count(ZoneId from, ZoneId to, Bytes size) {

@@ -24,17 +24,16 @@ struct NetworkEndpoint {
   bool in(const NodeGroup& group) const { return client ? group.has(zone) : group.has(node, rack); }
 };
 
-/// The faults of the network at a moment: cuts between two groups, nodes that are cut off from
-/// everybody, and random loss. They apply to a message when it is sent.
+/// The active network faults: partitions between two groups, isolated nodes, and random message
+/// loss. They apply to a message at send time.
 class NetworkFaults {
  public:
-  /// `base` is the probability of loss that the network has without any fault.
+  /// `base` is the loss probability of the fault-free network.
   explicit NetworkFaults(double base) : base_(base) {}
 
-  /// Lets no message pass from one group to the other, nor back unless the cut is `one_way`.
+  /// Starts a partition that blocks messages from `from` to `to`, and back unless `one_way`.
   void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now);
-  /// Loses messages to and from these nodes with this probability; all messages, where `nodes` is
-  /// empty.
+  /// Drops messages to and from `nodes` with this probability; all messages if `nodes` is empty.
   void add_loss(FaultId cause, double probability, std::vector<NodeId> nodes);
   void end(FaultId cause);
   void cut_off(NodeId node, Time now);
@@ -42,13 +41,13 @@ class NetworkFaults {
 
   /// Whether a message can be lost at all.
   bool any() const { return base_ > 0 || !losses_.empty() || cuts(); }
-  /// Whether any node or client can't reach another one.
+  /// Whether a network partition or node isolation is active.
   bool cuts() const { return !cuts_.empty() || !cut_off_.empty(); }
   bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
   /// The probability that a message is lost at random: the causes act independently of each other.
   double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
-  /// Since when no message passes between the two; kNever where one does. Where cuts overlap, the
-  /// one that began first counts.
+  /// Since when messages from `from` to `to` have been blocked; kNever if they are not. Of
+  /// overlapping partitions, the earliest counts.
   Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
 
   // Compatibility aliases.

@@ -56,7 +56,7 @@ bool Node::arrive_disciplined(Job& job) {
   return false;
 }
 
-// A paused node does not answer, so a job that its full queue refuses is lost.
+// A paused node sends no replies, so a job that its full queue rejects counts as lost.
 bool Node::enqueue_while_paused(Job& job) {
   if (discipline_->put(*this, job)) return true;
   job.fail(JobEnd::lost);
@@ -191,8 +191,8 @@ bool Node::postpone_if_interrupted(Job& job) {
     job.end_ = JobEnd::lost;
     return false;
   }
-  // A job starts only while its node is up, so each pause since then has held it up for the pause's
-  // whole length. Its end has already been postponed by the time that it waited beyond its service.
+  // A job starts only while its node is up, so every pause since then has delayed it by the pause's
+  // full length. The time that has already elapsed since the start is subtracted.
   const Time started = job.arrived_ + job.queued_;
   const Time now = simulation_->now();
   Duration left = started + job.service_ - now;

@@ -18,21 +18,21 @@ namespace shardsim {
 enum class JobEnd : std::uint8_t {
   served,
   rejected,  ///< the queue was full
-  lost,      ///< the node was down or crashed: nobody answers
-  dropped,   ///< its client had given up, so the node did not serve it and answers nothing
+  lost,      ///< the node was down or crashed; no reply is sent
+  dropped,   ///< the job had expired or was canceled; not served, and no reply is sent
 };
 
-/// What became of a job. It counts as true where the node has served the job.
+/// The outcome of a job. Converts to true if the node served the job.
 struct Served {
   JobEnd how{JobEnd::served};
   std::uint32_t waiting{};  ///< see Node::Job
   Duration queued{};
   Duration service{};
 
-  // NOLINTNEXTLINE(google-explicit-constructor): most who wait for a job ask nothing else
+  // NOLINTNEXTLINE(google-explicit-constructor): most callers need only success or failure
   operator bool() const { return how == JobEnd::served; }
   bool silent() const { return how >= JobEnd::lost; }
-  /// This job and the one before it as a single one, which ended as this one did.
+  /// Combines two consecutive jobs: times are summed, and the outcome is this job's.
   Served after(const Served& before) const {
     return {how, waiting, queued + before.queued, service + before.service};
   }
@@ -43,16 +43,16 @@ class RandomPauses;
 class SpanLog;
 class Ties;
 
-/// A machine: `servers` cores behind one queue, which is served first come, first served, and a
-/// network interface in each direction.
+/// A machine, modeled as a multi-server queue: `servers` cores behind one FIFO queue, and a network
+/// interface in each direction.
 ///
-/// A job costs one event, for its end, at which the node starts the next job. So queue lengths,
-/// slowness and crashes take effect at the right moment. When a job of a request ends and the
-/// request at once asks for another job on the same node, that job keeps the server and runs before
-/// all that wait; background work does not.
+/// A job costs one event, at its completion, when the node starts the next job; queue lengths,
+/// slowdowns and crashes thus take effect at the right time. If a request submits another job to
+/// the same node as its previous job completes, the new job keeps the core and bypasses the queue;
+/// background work does not.
 ///
-/// The queue is a linked list of jobs, which live in the frames of the processes that wait, so it
-/// allocates nothing. A node may have another queue discipline (queue_discipline.h).
+/// The queue is an intrusive list of jobs that live in the waiting coroutines' frames, so it never
+/// allocates. Other queue disciplines are in queue_discipline.h.
 class alignas(64) Node {
  public:
   struct Setup {
@@ -62,7 +62,7 @@ class alignas(64) Node {
     ZoneId zone{};
     double weight{1};
     double speed{1};
-    Duration wake{};  ///< what a job takes longer if its server was idle
+    Duration wake{};  ///< extra service time if the job's core was idle
   };
   Node(Simulation& simulation, NodeId id, const Setup& setup);
   Node(const Node&) = delete;
@@ -71,11 +71,11 @@ class alignas(64) Node {
 
   /// Sets a queue discipline other than first come, first served; the queue must be empty.
   void discipline(const QueueConfig& config);
-  /// Gives the node a log, a memory and a disk.
+  /// Attaches a write-ahead log, cache and disk.
   void use(std::unique_ptr<NodeStorage> storage);
-  /// Null where the node needs no more than servers.
+  /// Null if storage is not modeled.
   NodeStorage* storage() const { return storage_.get(); }
-  /// Lets all servers stand still now and then. A job that meets a pause keeps its server.
+  /// Enables random stop-the-world pauses of all cores. A paused job keeps its core.
   void use(const RandomPauses& pauses);
   /// Lets jobs of tied attempts cancel each other.
   void use(Ties& ties);
@@ -88,8 +88,7 @@ class alignas(64) Node {
   const Setup& setup() const { return setup_; }
   /// Whether the node is neither down nor paused.
   bool up() const { return up_; }
-  /// The number of crashes so far. A process that finds another number than before knows that its
-  /// node has crashed meanwhile.
+  /// The number of crashes so far. A process compares it before and after a wait to detect a crash.
   std::uint32_t incarnation() const { return incarnation_; }
   std::uint32_t busy_servers() const { return busy_; }
   std::uint32_t queue_length() const { return waiting_; }
@@ -101,7 +100,7 @@ class alignas(64) Node {
     c.wasted_ns -= remaining_waste().count();
     return c;
   }
-  /// The counters, to be changed for time that the run leaves out.
+  /// Mutable view of the counters, for extrapolation over skipped time.
   LoadCounters load_counters() {
     if (up_) accrue_busy_time();
     return counters_in(counters_);
@@ -112,8 +111,8 @@ class alignas(64) Node {
     counters_.bytes += size.count;
   }
 
-  /// A piece of work for one server: `co_await job` waits in the queue, then for the service, and
-  /// gives what became of it. A job that has a name can be asked afterwards, too.
+  /// A unit of work for one core: `co_await job` waits in the queue and for the service, then
+  /// yields the outcome. A job stored in a variable can also be queried afterwards.
   class [[nodiscard("a job is served only when it is awaited")]] Job : Action {
    public:
     Job(Node& node, Duration demand, const JobContext* context, bool replicates)
@@ -133,13 +132,13 @@ class alignas(64) Node {
       return served();
     }
 
-    // What the job needs of the node's storage after its service; NodeStorage says it.
+    // Disk reads and log flush that the job needs after its service; set by NodeStorage.
     static constexpr std::uint32_t kMaxAccesses = 0x7fff;
     void accesses(std::uint32_t n) { storing_ = static_cast<std::uint16_t>(storing_ | n); }
     std::uint32_t accesses() const { return storing_ & kMaxAccesses; }
     void waits_for_log() { storing_ = static_cast<std::uint16_t>(storing_ | kLogged); }
     bool logged() const { return (storing_ & kLogged) != 0; }
-    /// Ends the job after it has waited for the storage; `done` is false where it was lost.
+    /// Completes the job after its storage wait; `done` is false if the job was lost in a crash.
     void stored(bool done, Duration waited) {
       queued_ += waited;
       if (!done) fail(JobEnd::lost);
@@ -148,13 +147,13 @@ class alignas(64) Node {
 
     JobEnd end() const { return end_; }
     Served served() const { return {end_, waiting_, queued_, service_}; }
-    /// The node answers nothing: it is down, or nobody waits for the answer any more.
+    /// Whether no reply is sent, because the job was lost or dropped.
     bool silent() const { return end_ >= JobEnd::lost; }
-    /// How long the job waited: for a server, and for the node's disk and log.
+    /// Time spent waiting for a core, the disk and the log.
     Duration queued() const { return queued_; }
-    /// How long the job was on the server; before that, how long it asks for.
+    /// Time on the core; before the job starts, the requested service time.
     Duration service() const { return service_; }
-    /// How many jobs were in the node's queue when this one was over.
+    /// The node's queue length when this job completed.
     std::uint32_t waiting() const { return waiting_; }
 
     // Compatibility aliases.
@@ -187,15 +186,15 @@ class alignas(64) Node {
     JobEnd end_{JobEnd::served};
     bool replicates_;
     static constexpr std::uint32_t kLogged = 0x8000;
-    std::uint16_t storing_{};  ///< accesses of the disk, and kLogged
+    std::uint16_t storing_{};  ///< number of disk reads, plus the kLogged flag
   };
-  /// A job that keeps a server busy for `demand`. `context` must outlive it; null for background
-  /// work, which has no client that could give up.
+  /// A job that occupies a core for `demand`. `context` must outlive the job; null for background
+  /// work, which has no deadline.
   Job serve(Duration demand, const JobContext* context = nullptr) {
     return {*this, demand, context, false};
   }
-  /// A job that even a full queue takes, such as one that keeps a copy in step with the others: a
-  /// store that is overloaded refuses its clients' requests, not the writes that it has accepted.
+  /// A job that may exceed the queue limit, such as a replicated write: an overloaded store rejects
+  /// client requests, not writes that it has already accepted.
   Job serve_beyond_queue(Duration demand, const JobContext* context = nullptr) {
     return {*this, demand, context, true};
   }
@@ -204,19 +203,18 @@ class alignas(64) Node {
   void crash();
   /// Brings the node up again, at full speed.
   void restore();
-  /// Stops the node until resume(), without losing anything. Running jobs then go on where they
-  /// were. Whatever arrives meanwhile waits; nothing is answered, not even with a refusal.
+  /// Freezes the node until resume() without losing state. Running jobs then continue where they
+  /// stopped. Arriving jobs wait, and no reply or rejection is sent.
   void pause();
   void resume();
-  /// Keeps a message that arrives while the node is paused, and delivers it at the end of the
-  /// pause; false where the node is not paused.
+  /// If the node is paused, holds `message` until the pause ends and returns true.
   bool hold_if_paused(Action& message);
-  /// Makes the node larger: it has at least as many servers as before. What is empty stays.
+  /// Scales the node up; `servers` must not decrease. Empty arguments leave their value unchanged.
   void resize(std::optional<std::uint32_t> servers, std::optional<double> speed,
               std::optional<double> weight);
   /// Makes services that start from now on take `factor` times as long.
   void slow_down(double factor) { slowness_ = factor / setup_.speed; }
-  /// That factor.
+  /// The current slowdown factor.
   double slowness() const { return slowness_ * setup_.speed; }
 
   /// Sends through the interface, behind earlier transmissions; returns when the last bit has left.
@@ -246,7 +244,7 @@ class alignas(64) Node {
     counters_.busy_ns += busy_ * (now - busy_since_).count();
     busy_since_ = now;
   }
-  // Takes a job; true where its process has to wait.
+  // Accepts or rejects a new job; true if its process must suspend.
   bool arrive(Job& job) {
     if (!up_) [[unlikely]] {
       if (!paused_) {
@@ -272,7 +270,7 @@ class alignas(64) Node {
     }
     return enqueue(job);
   }
-  // Takes the server that the job's request has just used, or else a free one.
+  // Takes the core that the job's request has just used, or else an idle core.
   bool try_take_server(Job& job) {
     if (server_reserved_ && job.context_ != nullptr) {
       server_reserved_ = false;
@@ -284,9 +282,9 @@ class alignas(64) Node {
     job.service_ += setup_.wake;
     return true;
   }
-  // How many jobs may wait before the node refuses this one. Replication has places of its own.
-  // They are limited, so that a node that was slow for long need not work off all that it missed
-  // one by one: it gets that in batches.
+  // The queue length at which this job is rejected. Replication gets extra slots. They are limited
+  // so that a node that was slow for long catches up in batches instead of replaying every missed
+  // write.
   std::uint32_t queue_limit_for(const Job& job) const {
     constexpr std::uint32_t kForReplication = 10'000;
     return setup_.queue + (job.replicates_ ? kForReplication : 0);
@@ -337,7 +335,7 @@ class alignas(64) Node {
     --waiting_;
     start(next);
   }
-  // Handles the end of a job whose node was interrupted meanwhile; true where the job must go on.
+  // Handles a job's completion event after a crash or pause; true if the completion is postponed.
   bool postpone_if_interrupted(Job& job);
   void deliver_held_messages();
   void fill_servers();
@@ -356,7 +354,7 @@ class alignas(64) Node {
       free_server();
     }
   }
-  // Lets the job wait for the disk or the log, without a server.
+  // Releases the job's core and lets the job wait for the disk or the log.
   void wait_for_storage(Job& job);
   void free_server() {
     if (waiting_ != 0) {
@@ -367,8 +365,8 @@ class alignas(64) Node {
     }
   }
 
-  // Work that ends after its client has given up counts as wasted. The counter includes it from its
-  // start, and remaining_waste() is what is still to be done of it.
+  // Work that finishes after the client's deadline is wasted. The counter includes a job's whole
+  // service from its start; remaining_waste() is the part not yet executed.
   void count_wasted(Duration service);
   Duration remaining_waste() const;
 
@@ -387,9 +385,9 @@ class alignas(64) Node {
   std::uint32_t interruptions_{};  ///< number of crashes, pauses and ends of pauses
   bool up_{true};
   bool paused_{};
-  /// Whether a job has just ended, and its request runs now and may take the server again.
+  /// True while a request whose job has just completed is running and may reuse the core.
   bool server_reserved_{};
-  bool pauses_at_random_{};  ///< whether there are random_pauses_, which lie in another cache line
+  bool pauses_at_random_{};  ///< whether random_pauses_ is set; saves a cache line
   NodeId id_;
   Time busy_since_{};
   Time sending_until_{};
@@ -400,19 +398,19 @@ class alignas(64) Node {
   Setup setup_;
   Job* first_{};
   Job* last_{};
-  // All pauses: when they began and ended. The present one has not ended yet.
+  // Start and end of every pause; `to` is kNever for an ongoing pause.
   struct Pause {
     Time from{};
     Time to{kNever};
   };
   struct SuspendedJob {
     Job* job{};
-    Duration left{};  ///< time that the job still needs a server
+    Duration left{};  ///< remaining service time
   };
   std::vector<Pause> pauses_;
   std::vector<Action*> held_messages_;
   std::vector<SuspendedJob> suspended_jobs_;
-  /// When the services end that are wasted; some of them may have ended already.
+  /// Completion times of wasted jobs; some may be in the past.
   std::vector<Time> wasted_until_;
   std::unique_ptr<Discipline> discipline_;
   Ties* ties_{};

@@ -13,15 +13,15 @@ enum class Shedding : std::uint8_t { none, deadline, codel };
 struct QueueConfig {
   QueueOrder order{QueueOrder::fifo};
   Shedding shedding{Shedding::none};
-  Duration target{5'000'000};      ///< a setting of CoDel: see queue_discipline.h
-  Duration interval{100'000'000};  ///< a setting of CoDel: see queue_discipline.h
+  Duration target{5'000'000};      ///< CoDel target delay; see queue_discipline.h
+  Duration interval{100'000'000};  ///< CoDel interval; see queue_discipline.h
   bool plain() const { return order == QueueOrder::fifo && shedding == Shedding::none; }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
 };
 
-/// How often all servers of a node stand still, and for how long: a garbage collector runs, or
-/// another program has the cores.
+/// Frequency and length of a node's stop-the-world pauses, as from garbage collection or a noisy
+/// neighbor.
 struct PausesConfig {
   bool on{};
   Duration every{100'000'000};
@@ -30,18 +30,18 @@ struct PausesConfig {
   void describe(Fields& f);
 };
 
-/// How a node keeps its records: the log of its writes, the part of the records that fits into
-/// memory, the disk for the rest, and the work that all this makes in the background. All of it is
-/// off by default and then costs nothing.
+/// A node's storage model: write-ahead log, record cache, disk, compaction and snapshots. All are
+/// off by default and then cost nothing.
 struct StorageConfig {
   bool has_log{};
   Durations flush;   ///< how long one flush of the log takes
-  Duration stall{};  ///< how long the log stands still now and then
+  Duration stall{};  ///< length of an occasional log stall
   Duration stall_every{1'000'000'000};
 
-  Bytes memory{};  ///< 0: all records fit
+  Bytes memory{};  ///< cache size; 0: all records fit
   bool has_disk{};
   Durations read;
+  /// Queue depth of the disk.
   std::uint32_t places{32};
 
   bool compacts{};

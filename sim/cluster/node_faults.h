@@ -17,7 +17,7 @@ inline constexpr std::size_t kNodeFaults = 4;
 /// All faults of a node at a moment.
 struct NodeCondition {
   std::array<bool, kNodeFaults> has{};
-  /// How many times as long its work takes; the worst of the node's faults decides.
+  /// Service time multiplier: the largest factor of the node's active slowdowns.
   double slowness{1};
   bool operator[](NodeFault f) const { return has[static_cast<std::size_t>(f)]; }
   /// Whether the node sends no heartbeats.
@@ -54,7 +54,7 @@ class NodeFaults {
   struct State {
     std::vector<Fault> faults{};
     NodeCondition condition{};
-    Time since{};  ///< when the node got this fault
+    Time since{};  ///< when `condition` was last updated
   };
   void update_condition(State& state, Time now);
   static void accrue_fault_time(const State& state, Time now,

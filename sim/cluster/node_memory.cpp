@@ -10,7 +10,7 @@ namespace shardsim {
 
 namespace {
 
-constexpr double kAgeFactor = 1.08;  // from one age of the table to the next
+constexpr double kAgeFactor = 1.08;  // ratio between consecutive ages in the table
 constexpr double kCohorts = 256;
 constexpr std::size_t kMaxCohorts = 1024;
 
@@ -28,7 +28,8 @@ UseAges::UseAges(const Popularity& popularity, double records) {
   for (const PopularityGroup& g : groups) {
     if (g.share_each > 0) rarest = std::min(rarest, g.share_each);
   }
-  constexpr double kAllUsed = 40;  // e^-40 of the rarest records were not used within so many uses
+  // After 40 / rarest accesses, only e^-40 of the rarest records are unused.
+  constexpr double kAllUsed = 40;
   points_.push_back({.uses = 0, .younger = 0, .older = 1});
   for (double uses = 0.01; points_.back().uses * rarest < kAllUsed; uses *= kAgeFactor) {
     Point p{.uses = uses};
@@ -40,7 +41,7 @@ UseAges::UseAges(const Popularity& popularity, double records) {
     p.older = std::min(p.older, points_.back().older);
     points_.push_back(p);
   }
-  // What nobody ever asks for counts as older than all else.
+  // Records that are never requested count as older than all others.
   points_.push_back({.uses = 2 * points_.back().uses, .younger = 1, .older = 0});
 }
 
@@ -75,7 +76,7 @@ void NodeMemory::set_data_size(double bytes, double share) {
   if (has_all_ && bytes_ > capacity_ * kRounding) fill_from_ages();
 }
 
-// The ages of the table become cohorts, from the youngest to the one that fills the memory.
+// Builds the steady-state cache: the table's ages become cohorts, youngest first, until it is full.
 void NodeMemory::fill_from_ages() {
   has_all_ = false;
   tracked_since_ = now_;
@@ -103,7 +104,7 @@ void NodeMemory::clear() {
 }
 
 double NodeMemory::last_use(std::uint64_t record) const {
-  // An age is drawn by the record, so that every strategy and every replica finds the same one.
+  // The age is derived from the record's hash, so it is the same for every strategy and replica.
   const double quantile = unit(mix64(record, HashStream::last_use));
   if (!is_tracked(record)) {
     const double again = unit(mix64(record, static_cast<std::uint64_t>(now_)));
@@ -161,7 +162,7 @@ void NodeMemory::evict_to_capacity() {
   while (used_ > capacity_) {
     Cohort& oldest = cohorts_[first_];
     const double excess = used_ - capacity_;
-    // What rounding leaves of a cohort is not a record.
+    // A remainder below half a byte is rounding error, so the whole cohort is evicted.
     if (oldest.bytes >= excess + 0.5) {
       horizon_ += (oldest.until - horizon_) * excess / oldest.bytes;
       oldest.bytes -= excess;
@@ -200,11 +201,11 @@ NodeMemory::LastUse& NodeMemory::slot(std::uint64_t record) {
   return last_uses_[i];
 }
 
-// Leaves out what is no longer in memory: such a record counts as unused since before the run,
-// which is as long ago.
+// Drops evicted records from the table: they count as last used before the run, which is equally a
+// miss.
 void NodeMemory::rehash() {
   const std::vector<LastUse> before = std::move(last_uses_);
-  // The horizon may lie before the run, and then free slots come after it.
+  // The horizon may be negative, so free slots (when == 0) need their own test.
   const auto stays = [this](const LastUse& u) {
     return u.when > 0 && u.when > horizon_ && is_tracked(u.record);
   };

@@ -8,8 +8,8 @@
 
 namespace shardsim {
 
-/// How long ago records were used last, as it follows from their popularity. Time is counted in
-/// uses of any record, so neither rates nor clocks matter.
+/// The distribution of the time since a record's last access, derived from key popularity. Time is
+/// counted in accesses to any record, so it is independent of the request rate.
 ///
 /// A record that gets the share p of all uses was unused for the last u uses with the probability
 /// e^(-pu). This is the assumption of Che's approximation (Che, Tung and Wang, IEEE JSAC 2002).
@@ -19,34 +19,33 @@ class UseAges {
   UseAges(const Popularity& popularity, double records);
 
   struct Point {
-    double uses{};     ///< an age
-    double younger{};  ///< the share of all records that were used within this age
-    double older{};    ///< the share of uses whose record was used last before that
+    double uses{};     ///< age, in accesses
+    double younger{};  ///< share of records accessed within this age
+    double older{};    ///< share of accesses whose record's last access is older
   };
   /// A table of ages, ascending.
   const std::vector<Point>& points() const { return points_; }
+  /// The share of accesses whose record was last accessed more than `uses` accesses ago.
   double older(double uses) const;
-  /// The age from which on only the share `older` of uses finds its record.
+  /// The inverse of older().
   double age(double older) const;
-  /// The share of uses whose record is not in memory, if this part of all records fits (Che's
-  /// approximation).
+  /// The LRU miss ratio if the fraction `fits` of all records fits in memory (Che's approximation).
   double misses(double fits) const;
 
  private:
   std::vector<Point> points_;
 };
 
-/// Which records a node has in memory: those used last, as many as fit (LRU).
+/// A node's record cache with LRU eviction.
 ///
-/// A record is in memory if it was used after a certain moment, the horizon, which moves on as
-/// others come in. So no list of the records in memory is needed. Their bytes are counted by
-/// the time of their last use, in some hundred cohorts, and the oldest ones leave. When a record
-/// was used last is known if that was in this run. Otherwise it is drawn from the ages that follow
-/// from popularity: the memory begins as it would be after days of such requests, and records that
-/// nobody has used take no space.
+/// A record is cached if its last access is later than the horizon, which advances as other records
+/// are loaded, so no LRU list is needed. Cached bytes are grouped by last-access time into a few
+/// hundred cohorts, and the oldest are evicted. Last accesses within the run are tracked; earlier
+/// ones are drawn from UseAges. The cache therefore starts in steady state, and records not
+/// accessed in the run take no simulator memory.
 ///
-/// If more than `max_tracked` records in memory were used, the last uses of a part are
-/// forgotten and drawn as well. This part is chosen by the records' hashes.
+/// If more than `max_tracked` cached records have been accessed, a subset chosen by hash is no
+/// longer tracked, and its last accesses are drawn as well.
 class NodeMemory {
  public:
   static constexpr std::size_t kMaxTracked = std::size_t{1} << 20;
@@ -54,12 +53,12 @@ class NodeMemory {
   NodeMemory(const UseAges& ages, Bytes capacity, std::size_t max_tracked = kMaxTracked)
       : ages_(ages), capacity_(static_cast<double>(capacity.count)), max_tracked_(max_tracked) {}
 
-  /// Sets how much data the node has, and which share that is of all distinct records.
+  /// Sets the bytes that the node stores and their share of all distinct records.
   void set_data_size(double bytes, double share);
-  /// Empties the memory, as a crash does.
+  /// Empties the cache, as a crash does.
   void clear();
-  /// Uses a record, or several that are always used together; returns whether it was in memory. Now
-  /// it is. O(log cohorts), apart from one look-up.
+  /// Accesses a record, or a group that is always accessed together, and caches it. Returns true on
+  /// a hit. O(log cohorts) plus one hash lookup.
   bool use(std::uint64_t record, Bytes size);
   /// Whether all data of the node is in memory.
   bool has_all() const { return has_all_; }
@@ -70,7 +69,7 @@ class NodeMemory {
   void lose_all() { clear(); }
 
  private:
-  /// Records that were used last after the cohort before this one, and up to `until`.
+  /// Records last accessed after the previous cohort's `until` and up to this one's.
   struct Cohort {
     double until{};
     double bytes{};
@@ -92,18 +91,18 @@ class NodeMemory {
   const UseAges& ages_;
   double capacity_;
   std::size_t max_tracked_;
-  double bytes_{};   ///< of all records of the node
+  double bytes_{};   ///< total size of the node's records
   double share_{1};  ///< the part of all distinct records that the node has
   bool has_all_{true};
   double now_{1};                   ///< the clock: one tick for each use of a record
-  double tracked_since_{1};         ///< since when last uses are noted
+  double tracked_since_{1};         ///< since when last accesses are tracked
   double horizon_{};                ///< records that were used after this are in memory
   double used_{};                   ///< bytes in memory
   std::vector<Cohort> cohorts_;     ///< the oldest first
   std::size_t first_{};             ///< index of the oldest cohort that is in memory
   std::vector<LastUse> last_uses_;  ///< a hash table with open addressing
   std::size_t tracked_count_{};
-  std::uint64_t untracked_mask_{};  ///< a record with one of these bits is not noted
+  std::uint64_t untracked_mask_{};  ///< records whose hash has any of these bits are not tracked
 };
 
 }  // namespace shardsim

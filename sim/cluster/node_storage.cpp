@@ -7,15 +7,15 @@ namespace shardsim {
 
 namespace {
 
-// Other jobs have their turn after so much background work, so this is about how long some wait for
-// it. With a Redis on the core of its BGSAVE, one request in a hundred waited for 4.7 ms.
+// Time slice of background work, which bounds how long it delays other jobs. With Redis sharing a
+// core with its BGSAVE, the p99 wait was 4.7 ms.
 constexpr Duration kSlice = 3ms;
-// How long a merge that found no place at its node waits before it tries again.
+// Retry delay of a compaction job that its node rejected or lost.
 constexpr Duration kRetry = 100ms;
-// What one access reads of records that lie together: Linux' read-ahead.
+// Bytes of contiguous records per disk read: Linux's read-ahead size.
 constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
 
-/// How many accesses read the records from `before` to `until` of those that lie together.
+/// The number of disk reads for the byte range [before, until) of contiguous records.
 std::uint32_t accesses(Bytes until, Bytes before = {}) {
   const auto all = [](Bytes size) { return (size.count + kReadAhead - 1) / kReadAhead; };
   const std::int64_t min_reads = before == Bytes{} ? 1 : 0;
@@ -72,7 +72,7 @@ Duration NodeStorage::slowed(Duration d) const {
       round_capped(static_cast<double>(d.count()) * factor, Durations::kLongest.count())};
 }
 
-// Functions that say what a job needs.
+// Declaring a job's storage needs.
 
 bool NodeStorage::touch_cache(std::uint64_t record, Bytes size) {
   if (!config_.has_disk || shared_.ages == nullptr) return true;
@@ -125,7 +125,7 @@ void NodeStorage::note_write(std::uint64_t record, Bytes size) {
   if (!merging_) run_compaction();
 }
 
-// Functions that wait.
+// Waiting for the disk and the log.
 
 Process NodeStorage::finish(Node::Job* job) {
   const Time since = simulation_.now();
@@ -142,7 +142,7 @@ Process NodeStorage::finish(Node::Job* job) {
 Task<bool> NodeStorage::read_disk(std::uint32_t times) {
   const std::uint32_t incarnation = node_.incarnation();
   co_await disk_slots_.take();
-  // After a crash, those who waited have no more use for their places.
+  // After a crash, queued reads release their slots without reading.
   if (node_.incarnation() == incarnation) {
     const RandomBits draw =
         disk_random_.bits({.request = access_count_++, .entity = node_.id().value});
@@ -196,7 +196,7 @@ Time NodeStorage::end_of_flush() {
   return stalls_ ? stalls_->end_of(now, takes) : now + takes;
 }
 
-// Background work: merges and snapshots.
+// Background work: compaction and snapshots.
 
 Task<bool> NodeStorage::run_background_work(Duration demand, Duration* counter) {
   while (demand > Duration{0}) {
@@ -230,12 +230,12 @@ void NodeStorage::note_change() {
   if (!saving_) take_snapshots();
 }
 
-// As with Redis' `save`, the first change after a snapshot decides that there will be another one.
+// As with Redis's `save`, the first write after a snapshot schedules the next one.
 Process NodeStorage::take_snapshots() {
   saving_ = true;
   while (unsaved_) {
     co_await simulation_.until(std::max(next_snapshot_, simulation_.now()));
-    unsaved_ = false;  // what changes from now on is left to the next one
+    unsaved_ = false;  // later writes go into the next snapshot
     next_snapshot_ = simulation_.now() + config_.snapshot_every;
     co_await run_background_work(config_.snapshot_work, &shared_.counters.snapshots);
   }

@@ -18,30 +18,30 @@
 
 namespace shardsim {
 
-/// What all nodes' storages share.
+/// State shared by the storage of all nodes.
 struct StorageShared {
   const StorageConfig& config;
   std::uint64_t seed{};
   StorageCounters counters{};
-  std::vector<Duration> disk_busy{};  ///< by node: how long its disk's places were taken, summed
-  /// The ages of records; null until a system has said what it stores.
+  std::vector<Duration> disk_busy{};  ///< by node: disk busy time, summed over queue slots
+  /// Last-access ages of records; null until set_dataset().
   std::unique_ptr<UseAges> ages{};
-  /// Gives the bytes that each node has, and those of all distinct records.
+  /// Bytes stored on each node, and total bytes of distinct records.
   struct Data {
     std::vector<double> by_node{};
     double distinct{};
   };
   std::function<Data()> count{};
   Data data{};
-  std::uint32_t counted{};  ///< how often data was counted
-  /// Merges follow from writes. So while a run leaves out the time between two samples, they stand
-  /// still; otherwise the requests of samples would meet fewer of them.
+  std::uint32_t counted{};  ///< number of recount_data() calls
+  /// Whether compaction is paused. Writes drive compaction, so it pauses while a sampled run skips
+  /// time; otherwise sampled requests would see too little of it.
   bool merges_rest{};
   std::vector<std::coroutine_handle<>> resting{};
   void pause_compaction() { merges_rest = true; }
   void resume_compaction(Simulation& simulation);
-  bool outdated{true};  ///< whether data has moved since
-  /// Says what the cluster stores, for the nodes' memories.
+  bool outdated{true};  ///< whether data has moved since the last recount_data()
+  /// Describes the stored data, for the nodes' caches.
   void set_dataset(const Popularity& popularity, double records, std::function<Data()> count_data);
   void recount_data();
 
@@ -52,15 +52,14 @@ struct StorageShared {
   void count_again() { recount_data(); }
 };
 
-/// What a node needs besides servers: its log, memory and disk, and the work that these make in the
-/// background.
+/// A node's write-ahead log, cache and disk, and their background work: compaction and snapshots.
 ///
-/// A job that reads or writes first has its turn on a server. Then it gives the server away and
-/// waits for the disk, or until its write is on disk. Node::Job::queued() includes that wait.
+/// A read or write job is first served on a core. It then releases the core and waits for its disk
+/// reads or its log flush. Node::Job::queued() includes that wait.
 ///
-/// What had not been flushed when the node crashed is lost: nobody acknowledges it. In a pause, the
-/// disk ends what it has begun, and the node answers afterwards. A node that is slow reads and
-/// flushes slowly, too.
+/// A crash loses unflushed writes, which are never acknowledged. During a pause the disk finishes
+/// started operations, and the node replies afterwards. A slowdown also applies to disk reads and
+/// flushes.
 class NodeStorage {
  public:
   NodeStorage(Simulation& simulation, Node& node, StorageShared& shared);
@@ -68,27 +67,27 @@ class NodeStorage {
   NodeStorage& operator=(const NodeStorage&) = delete;
   Simulation& simulation() { return simulation_; }
 
-  // These functions say what a job does besides its service; call one before the job is awaited.
-  /// The job reads a record of this size, or several that lie together.
+  // These functions declare a job's storage access; call one before awaiting the job.
+  /// The job reads one record, or contiguous records, of this total size.
   void read(Node::Job& job, std::uint64_t record, Bytes size);
-  /// Counts such a read, and returns how many accesses of the disk it takes. A job that reads
-  /// records in several places needs the sum of them. `before`: how much the same request has
-  /// already read of what lies before these records; the last access may have brought some of them.
+  /// Performs a cache lookup for such a read and returns the number of disk reads needed. A job
+  /// with several seeks needs their sum. `before` is the size of the preceding contiguous data that
+  /// the request has already read, whose read-ahead may cover some of these records.
   std::uint32_t look_up(std::uint64_t record, Bytes size, Bytes before = {});
-  /// The job writes a record, and is over when the record is on disk.
+  /// The job writes a record and, if there is a log, completes when the log is flushed.
   void write(Node::Job& job, std::uint64_t record, Bytes size);
-  /// The job reads data that moves, one piece after the other. With `changes`, it also stores that
-  /// data, or will delete it.
+  /// The job sequentially reads migrating data. With `changes`, it also stores or later deletes
+  /// that data.
   void stream(Node::Job& job, Bytes size, bool changes = false);
 
   bool has_log() const { return config_.has_log; }
-  /// Counts a write that has had its service already; see flushed().
+  /// Records a write whose service has already finished; see flushed().
   void note_write(std::uint64_t record, Bytes size);
-  /// Waits until what was written before is on disk; false where the node has crashed meanwhile.
+  /// Waits until earlier writes are durable; false if the node crashed meanwhile.
   Task<bool> flushed();
 
-  /// Lets a job wait for what it needs, and then resumes its process. The node calls this when the
-  /// job's service is over.
+  /// Waits for the job's disk reads and log flush, then resumes its process. The node calls this
+  /// when the job's service ends.
   Process finish(Node::Job* job);
 
  private:
@@ -104,14 +103,14 @@ class NodeStorage {
     }
     void await_resume() const noexcept {}
   };
-  /// Suspends until a flush that has not begun yet is over.
+  /// Suspends until the next flush to start has completed.
   struct NextFlush {
     NodeStorage& storage;
     bool await_ready() const noexcept { return false; }
     void await_suspend(std::coroutine_handle<> waiting) const { storage.wait_for_flush(waiting); }
     void await_resume() const noexcept {}
   };
-  /// Suspends while merges rest.
+  /// Suspends while compaction is paused.
   struct UntilCompactionResumes {
     StorageShared& shared;
     bool await_ready() const noexcept { return !shared.merges_rest; }
@@ -124,7 +123,7 @@ class NodeStorage {
   Task<bool> read_disk(std::uint32_t times);
   Task<bool> run_background_work(Duration demand, Duration* counter);
   Process run_compaction();
-  /// Notes that the node's data has changed, so that there will be a snapshot.
+  /// Records that the node's data has changed, so that there will be a snapshot.
   void note_change();
   Process take_snapshots();
   Duration slowed(Duration d) const;
@@ -138,23 +137,23 @@ class NodeStorage {
   RandomStream flush_random_;
   RandomStream disk_random_;
 
-  std::vector<std::coroutine_handle<>> unflushed_;  ///< who waits for the next flush
-  std::vector<std::coroutine_handle<>> flushing_;   ///< who waits for the one that runs
+  std::vector<std::coroutine_handle<>> unflushed_;  ///< writes that wait for the next flush
+  std::vector<std::coroutine_handle<>> flushing_;   ///< writes in the running flush
   bool flush_running_{};
-  std::uint64_t flush_count_{};  ///< number of the flush
+  std::uint64_t flush_count_{};  ///< numbers the draws of flushes
   std::optional<RandomPauses> stalls_;
 
   std::optional<NodeMemory> memory_;
-  std::uint32_t counted_{};      ///< the count of the data that memory_ knows
-  std::uint32_t incarnation_{};  ///< the node's life in which memory_ was filled
+  std::uint32_t counted_{};      ///< StorageShared::counted when memory_ was last sized
+  std::uint32_t incarnation_{};  ///< the node's incarnation in which memory_ was filled
   Permits disk_slots_;
   std::uint64_t access_count_{};
 
-  Bytes unmerged_{};     ///< written since the last merge
-  Duration to_merge_{};  ///< server time that merges still need
+  Bytes unmerged_{};     ///< bytes written since the last compaction was triggered
+  Duration to_merge_{};  ///< compaction backlog, in CPU time
   bool merging_{};
 
-  Time next_snapshot_{};  ///< none begins before
+  Time next_snapshot_{};  ///< earliest start of the next snapshot
   bool unsaved_{};        ///< whether data has changed since the last snapshot began
   bool saving_{};         ///< whether take_snapshots() runs
 };

@@ -12,9 +12,9 @@
 
 namespace shardsim {
 
-/// What each observer knows of each node from its own requests and their answers. An observer is a
-/// coordinator, or the clients of a zone. O(1). It takes 32 bytes for each observer and node, with
-/// the number of nodes rounded up to 64, 128 and so on.
+/// Per-node load statistics for replica selection, which each observer gathers from its own
+/// requests. An observer is a coordinator or the clients of a zone. O(1); 32 bytes per observer and
+/// node, with the node count rounded up to a power of two, at least 64.
 class NodeViews {
  public:
   struct View {
@@ -30,7 +30,7 @@ class NodeViews {
     return rows_[observer][node.index()];
   }
   void asked(std::size_t observer, NodeId node) { ++at(observer, node).outstanding; }
-  /// Notes that the observer no longer waits for an answer.
+  /// Records that the observer no longer waits for an answer.
   void given_up(std::size_t observer, NodeId node) { --at(observer, node).outstanding; }
   void answered(std::size_t observer, NodeId node, Duration response, Duration service,
                 std::uint32_t queue) {
@@ -60,10 +60,9 @@ class NodeViews {
   std::vector<std::vector<View>> rows_;
 };
 
-/// Circuit breakers that the clients of each zone have, one for each node or one for all. A closed
-/// breaker counts attempts; it opens after a window in which enough of them failed. While it is
-/// open, clients send nothing. After the cool-down they send one attempt as a probe: its result
-/// closes the breaker, or opens it again.
+/// The circuit breakers of each client zone: one per node, or one for all nodes. A closed breaker
+/// counts attempts per window and opens when enough of them fail. An open breaker blocks attempts.
+/// After the cool-down it admits one probe (half-open), whose result closes or reopens it.
 class CircuitBreakers {
  public:
   explicit CircuitBreakers(const BreakerConfig& config) : config_(config) {}
@@ -75,14 +74,14 @@ class CircuitBreakers {
     const Breaker& b = rows_[zone.index()][n];
     return !b.open || (now >= b.until && !b.probing);
   }
-  /// Notes that an attempt is sent; true where it is the probe of an open breaker.
+  /// Records that an attempt is sent; true if it is the probe of an open breaker.
   bool sent(ZoneId zone, NodeId node) {
     Breaker& b = at(zone, node);
     if (b.open) b.probing = true;
     return b.open;
   }
   enum class Result : std::uint8_t { good, failed, unknown };
-  /// Notes how an attempt ended; `trying` is what sent() returned for it.
+  /// Records how an attempt ended; `trying` is what sent() returned for it.
   void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
     Breaker& b = at(zone, node);
     if (probing) {
@@ -102,7 +101,7 @@ class CircuitBreakers {
 
  private:
   struct Breaker {
-    /// Until when the window lasts (closed breaker), or the cool-down (open breaker).
+    /// End of the counting window if closed, or of the cool-down if open.
     Time until{};
     std::uint32_t attempts{};
     std::uint32_t failures{};

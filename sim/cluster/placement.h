@@ -14,7 +14,7 @@ namespace shardsim {
 
 class Placement;
 
-/// What a placement knows of a node.
+/// A node as placement input: its weight and failure domains.
 struct Member {
   NodeId node{};
   double weight{1.0};  ///< share of the data that it should take, relative to the others; > 0
@@ -22,7 +22,7 @@ struct Member {
   ZoneId zone{};
 };
 
-/// The nodes that hold data from one moment on, in ascending order of NodeId.
+/// The nodes that hold data in one epoch, in ascending order of NodeId.
 struct Membership {
   std::uint32_t epoch{};
   std::vector<Member> members;
@@ -35,11 +35,11 @@ enum class Spread : std::uint8_t { node, rack, zone };
 /// What a placement is built from, besides the parameters of its strategy.
 struct PlacementInput {
   Membership membership;
-  /// How many copies each key has, 1 .. kMaxReplicas; a smaller cluster holds fewer.
+  /// Replication factor, 1 to kMaxReplicas; capped by the cluster size.
   std::size_t replicas{1};
   Spread spread{Spread::node};
-  /// Decides what is left to chance, such as tokens and orders. A node keeps its random draws over
-  /// all epochs, since they depend on (seed, NodeId), and never on the node's index.
+  /// Seeds random choices such as tokens and permutations. A node's draws are stable across epochs,
+  /// because they depend on (seed, NodeId) and never on the node's index.
   std::uint64_t seed{};
   /// A sample of the keys' positions in ascending order, by which ranges are cut. Empty if keys are
   /// spread evenly.
@@ -48,9 +48,10 @@ struct PlacementInput {
   const Placement* previous{};
 };
 
-/// How soon a request will be sent: after the next one, or next.
+/// How far ahead a prefetch is: for the request after the next, or for the next request.
 enum class PrefetchStage : std::uint8_t { after_next, next };
 
+/// The result of a placement lookup.
 struct Located {
   PartitionId partition{};
   ReplicaSet replicas{};
@@ -64,7 +65,7 @@ struct Interval {
 
 /// Maps a key to its partition and its replicas, for one membership. A placement is immutable. Its
 /// answers depend only on the key and on the input that it was built from, which includes the
-/// placement of the epoch before. Look-ups allocate nothing.
+/// placement of the epoch before. Lookups allocate nothing.
 class Placement {
  public:
   virtual ~Placement() = default;
@@ -73,8 +74,8 @@ class Placement {
   /// nodes, in distinct racks or zones as far as there are enough.
   virtual Located locate(const Key& key) const = 0;
 
-  /// Says that `key` will be looked up soon: prefetches what the look-up will read, in two steps
-  /// where an address depends on memory that must be read before.
+  /// Prefetches the memory that a lookup of `key` will read. The two stages allow for an address
+  /// that depends on an earlier load.
   virtual void prefetch(const Key& key, PrefetchStage when) const {
     static_cast<void>(key);
     static_cast<void>(when);
@@ -83,15 +84,15 @@ class Placement {
   /// The number of partitions, which is at least one. Their ids run from 0 to partitions() - 1.
   virtual std::size_t partitions() const = 0;
 
-  /// Whether neighbours in key order share partitions, so that a scan needs few of them.
+  /// Whether partitions are ranges in key order, so that a scan touches few of them.
   virtual bool keeps_order() const { return false; }
 
-  /// The replicas that hold every key of `partition`, for scans of all partitions. Empty where keys
+  /// The replicas that hold every key of `partition`, for scans of all partitions. Empty if keys
   /// of a partition differ in their replicas.
   virtual ReplicaSet replicas_of(PartitionId partition) const = 0;
 
   /// Intervals in which every key has the same replicas. They cover [0, 2^64) in ascending order
-  /// without gaps; they are intervals of positions where keeps_order(), else of hashes. Empty where
+  /// without gaps; they are intervals of positions where keeps_order(), else of hashes. Empty if
   /// a strategy has no such intervals. They serve to compute exactly what moves between two epochs,
   /// and in tests.
   struct Piece {
@@ -100,15 +101,15 @@ class Placement {
   };
   virtual std::vector<Piece> pieces() const { return {}; }
 
-  /// The sets of nodes on which copies lie, for strategies that use few of them. All sets with the
-  /// same first node are equally frequent.
+  /// The replica sets in use, for strategies that limit their number. All sets with the same first
+  /// node are equally frequent.
   virtual std::vector<ReplicaSet> copysets() const { return {}; }
 
-  /// Memory that the look-up structure takes.
+  /// Memory that the lookup structure takes.
   virtual Bytes memory() const = 0;
 };
 
-/// What Placement::partitions() and Placement::memory() give.
+/// The values of Placement::partitions() and Placement::memory().
 struct PlacementSize {
   std::size_t partitions{};
   Bytes memory{};
@@ -118,28 +119,27 @@ struct PlacementSize {
 class PlacementFactory {
  public:
   virtual ~PlacementFactory() = default;
-  /// Names the parameters, with ranges and meaning.
+  /// Describes the strategy's parameters with their ranges and help texts.
   virtual void describe(Fields& fields) = 0;
-  /// Makes a placement. Aborts where the membership is empty or a weight is not positive, which the
+  /// Makes a placement. Aborts if the membership is empty or a weight is not positive, which the
   /// checks of a config exclude.
   virtual std::unique_ptr<Placement> build(const PlacementInput& input) const = 0;
-  /// Why the strategy can't be built from this input: a sentence that names the setting to change.
-  /// nullopt where it can.
+  /// An error message that names the setting to change if the strategy cannot be built from this
+  /// input; otherwise nullopt.
   virtual std::optional<std::string> objection(const PlacementInput&) const { return {}; }
-  /// The size of what build() makes, if it is known without that. A large table takes long to fill.
+  /// The size of the placement, if known without building it; large tables are slow to build.
   virtual std::optional<PlacementSize> size(const PlacementInput&) const { return {}; }
 };
 
-/// A placement strategy as `list`, `explain`, the schema and the config know it.
+/// Registry entry of a placement strategy, used by `list`, `explain`, the schema and configs.
 struct PlacementStrategy {
   std::string_view name;                        ///< the name in configs, e.g. "ring"
   std::string_view summary;                     ///< one line that says what the strategy does
   std::string_view theory;                      ///< a line or two: expected balance, movement, cost
   std::string_view source;                      ///< the paper or product that it comes from
   std::unique_ptr<PlacementFactory> (*make)();  ///< makes a factory with default parameters
-  NameHash hash_of_name{
-      &xxhash_of_name};       ///< how the product that has this strategy hashes the names of keys
-  bool compares_all_nodes{};  ///< whether each look-up does, which takes time in large clusters
+  NameHash hash_of_name{&xxhash_of_name};       ///< key hash function of the modeled product
+  bool compares_all_nodes{};  ///< whether a lookup is O(nodes), which is slow in large clusters
 };
 
 /// Makes a factory from a struct of settings (see Fields) and a placement whose constructor takes

@@ -11,24 +11,24 @@
 
 namespace shardsim {
 
-/// A part of the topology.
+/// A region, zone or rack.
 struct FailureDomain {
   enum class Level : std::uint8_t { region, zone, rack };
   Level level{Level::region};
   std::uint32_t index{};  ///< as RegionId, ZoneId or RackId: numbered through the whole cluster
 };
 
-/// Parses "region0", "region0/zone1" or "region0/zone1/rack2". Empty where there is no such place;
-/// `why` then says so and lists the places that exist.
+/// Parses "region0", "region0/zone1" or "region0/zone1/rack2". Returns nullopt if there is no such
+/// failure domain, and sets `error` to a message that explains the valid names.
 std::optional<FailureDomain> parse_failure_domain(std::string_view text,
                                                   const TopologyConfig& topology,
                                                   std::string& error);
 
-/// Whether a name is a number, which means a node.
+/// Whether `name` is a node number rather than a failure domain.
 bool is_node_number(std::string_view name);
 
-/// A group that consists of the nodes and clients of some places and of single nodes. The clients
-/// of a zone belong to the zone and its region, but to no rack.
+/// A set of nodes and clients, built from failure domains and individual nodes. The clients of a
+/// zone belong to the zone and its region, but to no rack.
 class NodeGroup {
  public:
   explicit NodeGroup(const TopologyConfig& topology);
@@ -49,7 +49,7 @@ class NodeGroup {
   bool inverted_{};
 };
 
-/// The group that a config names by places and numbers of nodes, all of which must exist.
+/// Builds a group from failure domain names and node numbers, all of which must be valid.
 NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology);
 
 // Compatibility aliases.

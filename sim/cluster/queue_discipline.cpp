@@ -23,7 +23,7 @@ Node::Job* Node::Discipline::pop(JobList& list) {
   return job;
 }
 
-// The process of a job that has waited is resumed by an event, as it is after a service.
+// A queued job's process is resumed by an event, as after a service.
 void Node::Discipline::refuse(Node& node, Job& job, JobEnd how) {
   job.end_ = how;
   job.queued_ = node.simulation_->now() - job.arrived_;
@@ -66,8 +66,8 @@ Node::Job* Node::Discipline::take(Node& node) {
         continue;
       }
       if (config_.shedding == Shedding::codel && !job->replicates_) {
-        // The limit is that of the job's arrival: since it waits here, last_empty_ is as it was
-        // then.
+        // The limit is fixed at the job's arrival. last_empty_ is unchanged since then, because the
+        // job has been in the queue.
         const bool standing = job->arrived_ - last_empty_ > config_.interval;
         if (now - job->arrived_ > (standing ? config_.target : config_.interval)) {
           ++node.counters_.shed;

@@ -8,29 +8,28 @@
 
 namespace shardsim {
 
-/// The queue of a node that does more than first come, first served. It may serve jobs by priority,
-/// the most urgent class first, and it may drop jobs that are not worth serving.
+/// A node's queue with priorities or load shedding. Priority order serves the highest class first.
 ///
-/// - `deadline`: drops a job at its turn where its client has given up.
+/// - `deadline` shedding drops a job at dequeue if its client has timed out.
 ///
-/// - `codel`: refuses a job at its turn where it has waited too long. Its limit is set when it
-/// arrives: `target` if the queue has not been empty for `interval`, otherwise `interval` (Maurer,
+/// - `codel` shedding rejects a job at dequeue if it has waited too long. The limit is fixed on
+/// arrival: `target` if the queue has not been empty for `interval`, otherwise `interval` (Maurer,
 /// Fail at Scale, ACM Queue 13(8), 2015, "onNewRequest"; after Nichols and Jacobson's CoDel, 2012).
 ///
-/// - With priorities, a full queue refuses the oldest job of the least urgent class to make room
-/// for a more urgent one.
+/// - With priorities, a full queue evicts the oldest job of the lowest class to admit a job of a
+/// higher class.
 ///
-/// - A job whose attempt was cancelled (see Ties) is dropped at its turn.
+/// - A job whose attempt was canceled (see Ties) is dropped at dequeue.
 class Node::Discipline {
  public:
   Discipline(const QueueConfig& config, const Ties* ties) : config_(config), ties_(ties) {}
   void use(const Ties* ties) { ties_ = ties; }
 
-  /// Adds a job to the queue; false where the queue refuses it.
+  /// Adds a job to the queue; false if the queue refuses it.
   bool put(Node& node, Job& job);
-  /// Removes and returns the next job to serve; null where none is left.
+  /// Removes and returns the next job to serve; null if none is left.
   Job* take(Node& node);
-  /// Whether nobody waits for the job's result any more.
+  /// Whether the job's attempt was canceled or, with deadline shedding, has expired.
   bool is_obsolete(const Job& job, Time now) const;
   /// Ends all waiting jobs as lost.
   void lose_all(Node& node);

@@ -11,9 +11,8 @@
 
 namespace shardsim {
 
-/// The times at which something of one node stands still: its servers, or its log. Exponential
-/// times of work lie between the pauses. The seed alone decides them, so all strategies meet the
-/// same ones, and they cost no event.
+/// The random pauses of one node's cores or log, with exponential gaps between them. They depend
+/// only on the seed and the node, so all strategies see the same pauses, and they cost no events.
 class RandomPauses {
  public:
   /// `every` is the mean time from the beginning of one pause to that of the next.
@@ -24,7 +23,8 @@ class RandomPauses {
         length_(std::move(length)),
         next_(draw_pause(0, kStart)) {}
 
-  /// When work ends that begins `now` and rests during pauses. `now` never goes back.
+  /// The completion time of `work` that starts at `now` and is suspended during pauses. `now` must
+  /// not decrease between calls.
   Time end_of(Time now, Duration work) {
     while (next_.to <= now) next_ = after(next_);
     Time end = now + work;
@@ -52,7 +52,7 @@ class RandomPauses {
   NodeId node_;
   double mean_gap_ns_;
   Durations length_;
-  Pause next_;  ///< the first one that is not over
+  Pause next_;  ///< the current or next pause
 };
 
 }  // namespace shardsim

@@ -11,10 +11,9 @@
 
 namespace shardsim {
 
-/// A quantile q of the last 1,000 latencies, computed after every hundredth. The next latency
-/// exceeds it with a probability of 1 - q, to within 1/2002, whatever the distribution: of n + 1
-/// independent latencies, each is equally likely to be the k-th. Amortised O(1); 8 KB; it allocates
-/// nothing.
+/// The q-quantile of the last 1,000 latencies, recomputed every 100 samples. For any distribution,
+/// the next latency exceeds it with probability 1 - q, to within 1/2002, because each of n + 1
+/// independent samples is equally likely to have rank k. Amortized O(1); 8 KB; no allocation.
 class RecentQuantile {
  public:
   static constexpr std::size_t kLast = 1000;
@@ -28,7 +27,7 @@ class RecentQuantile {
     size_ = std::min(size_ + 1, kLast);
     if (next_ % kEvery == 0) recompute();
   }
-  /// The quantile; null while there are too few latencies for one of them to lie above it.
+  /// The quantile; empty while there are too few samples to estimate it.
   const std::optional<Duration>& value() const { return value_; }
 
  private:

@@ -19,46 +19,45 @@ struct Span {
 
   Kind kind{};
   JobEnd how{JobEnd::served};  ///< how a job ended
-  std::uint32_t cause{
-      kNone};  ///< the span that led to this one: the last that ended where this one begins
-  NodeId from{kNoNode};  ///< sender of a message; kNoNode: the client
-  NodeId at{kNoNode};    ///< receiver of a message, or node of a job; kNoNode: the client
-  Time begin{};          ///< when the message was sent, or the job arrived at the node
-  Time served{};         ///< when a server started the job
+  std::uint32_t cause{kNone};  ///< parent: the last span that ended at this span's origin
+  NodeId from{kNoNode};        ///< sender of a message; kNoNode: the client
+  NodeId at{kNoNode};          ///< receiver of a message, or node of a job; kNoNode: the client
+  Time begin{};                ///< when the message was sent, or the job arrived at the node
+  Time served{};               ///< when a core started the job
   /// When it ended; kNever if the message was lost, or was still on its way when the run ended.
   Time end{kNever};
 
   bool sent_by_client() const { return kind == Kind::message && from == kNoNode; }
 };
 
-/// An attempt after whose failure the client tried again.
+/// A failed attempt that the client retried.
 struct FailedAttempt {
   Failure why{};
   Time at{};
 };
 
-/// A time for which a node had a fault.
+/// An interval during which a node had a fault.
 struct FaultSpan {
   NodeId node{};
   NodeFault what{};
   Time begin{};
-  Time end{kNever};  ///< kNever: it lasted when the run ended
+  Time end{kNever};  ///< kNever if still active at the end of the run
 };
 
-/// Records the messages and jobs of a few chosen requests, and the faults of all nodes. The
-/// attempts of these requests carry a number (JobContext::traced); clients, nodes and the network
-/// report to this log whatever has such a number.
+/// Request tracing: records the messages and jobs of a few selected requests, and the faults of all
+/// nodes. The attempts of these requests carry a trace number (JobContext::traced), under which
+/// clients, nodes and the network report their spans.
 class SpanLog {
  public:
-  /// The number of requests that JobContext::traced can tell apart.
+  /// The number of requests that JobContext::traced can distinguish.
   static constexpr std::size_t kMaxRequests = JobContext::kMaxTraced;
 
   explicit SpanLog(std::vector<RequestId> requests);
 
-  /// The number of a request in the list, from 1; 0 where it is not in the list.
+  /// The number of a request in the list, from 1; 0 if it is not in the list.
   std::uint8_t number_of(RequestId request) const;
-  /// The spans of the request with this index, from 0: messages in the order of their sending, and
-  /// jobs in the order of their ends.
+  /// The spans of the traced request with this 0-based index: messages in send order, jobs in
+  /// completion order.
   std::span<const Span> of(std::size_t index) const { return traces_[index].spans; }
 
   /// The failures after which the client repeated the request with this index, in order of time.
@@ -67,14 +66,14 @@ class SpanLog {
   }
   std::span<const FaultSpan> faults() const { return faults_; }
 
-  /// Notes that the client tries a request again, since an attempt has failed.
+  /// Records that the client tries a request again, since an attempt has failed.
   void retried(const JobContext& context, Failure why, Time now);
-  /// Notes which faults of a node have begun or ended now.
+  /// Records which faults of a node have begun or ended now.
   void changed(NodeId node, const NodeCondition& before, const NodeCondition& after, Time now);
-  /// Notes that a message is sent; returns its number for arrived().
+  /// Records that a message is sent; returns its number for arrived().
   std::uint32_t sent(const JobContext& context, NodeId from, NodeId to, Time now);
   void arrived(std::uint32_t message, Time now);
-  /// Notes that a job is over, which arrived at the node at `begin`.
+  /// Records the completion of a job that arrived at the node at `begin`.
   void ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job, Time now);
 
   // Compatibility aliases.
@@ -83,8 +82,7 @@ class SpanLog {
  private:
   struct RequestSpans {
     std::vector<Span> spans;
-    std::vector<std::uint32_t>
-        ended;  ///< indices of the spans that have ended, in the order of their ends
+    std::vector<std::uint32_t> ended;  ///< indices of the ended spans, in order of their end
     std::vector<FailedAttempt> failures;
   };
   static std::uint32_t last_span_ended_at(const RequestSpans& trace, NodeId node, Time until);

@@ -15,8 +15,8 @@ namespace shardsim {
 class MetricSink;
 struct SystemReport;
 
-/// The system that a run simulates. It serves attempts and adapts to changes of the cluster's
-/// members.
+/// The interface of a simulated storage system: it serves client attempts on the cluster's nodes
+/// and rebalances when membership changes.
 class System {
  public:
   virtual ~System() = default;
@@ -25,15 +25,15 @@ class System {
   virtual void start() = 0;
   /// Prefetches what serving `request` will read first, since it will be sent soon.
   virtual void prefetch(const Request& request, PrefetchStage when) { expect(request, when); }
-  /// The earlier name of prefetch().
+  /// Compatibility alias of prefetch().
   virtual void expect(const Request&, PrefetchStage) {}
-  /// Starts to serve an attempt, at the moment when the client sends it. The system answers or
-  /// refuses through `client`, or stays silent; it goes on even when the client has given up.
-  /// Returns the node that the attempt was sent to; kNoNode where there was none.
+  /// Starts to serve an attempt at its send time. The system answers or refuses through `client`,
+  /// or never replies; its work continues after a client timeout. Returns the node that the attempt
+  /// was sent to, or kNoNode.
   virtual NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) = 0;
-  /// Whether an operation only reads, so that a client may send it twice.
+  /// Whether an operation is read-only, so that clients may hedge it.
   virtual bool only_reads(OperationId) const { return false; }
-  /// Whether serve() uses what clients know of the nodes (Attempt::views).
+  /// Whether serve() uses the clients' per-node load statistics (Attempt::views).
   virtual bool watches_nodes() const { return false; }
 
   /// Changes the members: nodes in `joined` are up and hold no data yet; those in `leaving` must
@@ -41,27 +41,27 @@ class System {
   virtual void change_membership(std::span<const NodeId> joined,
                                  std::span<const NodeId> leaving) = 0;
 
-  /// Is called when a node has crashed and lost its disk. The node may come back, without data.
+  /// Called when a node has crashed and lost its disk. The node may come back, without data.
   virtual void disk_lost(NodeId node) { static_cast<void>(node); }
 
-  /// What earlier systems have instead of Cluster::counters(), always in the same order.
+  /// Compatibility hook for systems that do not use Cluster::counters(). The order must be stable.
   virtual std::vector<LoadCounters> load_counters() { return {}; }
-  /// Whether something still waits to be mended after a fault, so that no time may be left out.
+  /// Whether repair after a fault is still pending; a sampled run skips no time meanwhile.
   virtual bool recovering() const { return false; }
-  /// Whether data is on its way to other nodes.
+  /// Whether a data migration is in progress.
   virtual bool moving() const { return false; }
 
-  /// Is called when the warm-up ends, before the Cluster::counters() begin anew.
+  /// Called when the warm-up ends, before Cluster::counters() are reset.
   virtual void begin_measurement() {}
   /// The present number of partitions, for metrics.
   virtual std::size_t partitions() const = 0;
-  /// Adds to the run's result what all systems with replicas count.
+  /// Fills in the statistics that are common to all replicated systems.
   virtual void report(SystemReport& report) const = 0;
   /// Describes metrics that only this system has, with their values; see
   /// SystemKind::describe_metrics.
   virtual void describe_metrics(MetricSink& sink) const { static_cast<void>(sink); }
-  /// The copies of the record that a request asks for, in each table, at the nodes that such
-  /// requests go to now. Tests use it.
+  /// For tests: the replicas of the request's record in each table, on the nodes that currently
+  /// serve it.
   virtual std::vector<HeldCopy> copies_of(const Request& request) const {
     static_cast<void>(request);
     return {};

@@ -16,15 +16,14 @@
 namespace shardsim {
 
 /// How soon reads see a write (PBS t-visibility; Bailis et al., VLDB 2012, section 3.3). Reads are
-/// grouped by the time from the last acknowledged write of their key to their own start, and each
-/// group counts how many reads saw that write or a newer one. There are four groups for each
-/// doubling from 1,024 ns to 4.9 hours; the first and the last also have what is shorter or longer.
-/// O(1), without floating point; 2 KiB.
+/// bucketed by the time since the last acknowledged write of their key, and each bucket counts the
+/// reads that saw that write or a newer one. There are four buckets per doubling from 1,024 ns to
+/// 4.9 hours; the first and last also take shorter and longer times. O(1), integer-only; 2 KiB.
 class Visibility {
  public:
   struct Bucket {
     Duration first{};
-    Duration end{};  ///< where the next group begins
+    Duration end{};  ///< start of the next bucket
     std::uint64_t reads{};
     std::uint64_t saw{};
   };
@@ -40,7 +39,7 @@ class Visibility {
       counts_[i].saw += other.counts_[i].saw;
     }
   }
-  /// The groups that have reads, in ascending order.
+  /// The non-empty buckets, in ascending order.
   std::vector<Bucket> buckets() const {
     std::vector<Bucket> all;
     for (std::size_t i = 0; i < kBuckets; ++i) {
@@ -63,7 +62,7 @@ class Visibility {
   }
 
  private:
-  static constexpr std::size_t kMinBitWidth = 11;  // how many bits 1,024 has
+  static constexpr std::size_t kMinBitWidth = 11;  // bit width of 1,024
   static constexpr std::size_t kBuckets = 1 + 4 * 34;
   struct Count {
     std::uint64_t reads{};
@@ -72,22 +71,22 @@ class Visibility {
   std::array<Count, kBuckets> counts_{};
 };
 
-/// What repaired copies that had missed writes, since the measurement began.
+/// Read repair, hinted handoff and anti-entropy statistics since the measurement began.
 struct RepairReport {
   std::uint64_t reads_that_differed{};  ///< reads whose replicas gave different versions
-  std::uint64_t read_repairs{};         ///< copies that read repair updated
+  std::uint64_t read_repairs{};         ///< replicas updated by read repair
   std::uint64_t hints_stored{};
   std::uint64_t hints_delivered{};
-  std::uint64_t hints_expired{};  ///< not made after the window, or dropped with a node that left
+  std::uint64_t hints_expired{};  ///< past the hint window, or dropped when a node left
   std::uint64_t hints_lost{};     ///< hints that were lost with a disk
-  std::uint64_t hints_waiting{};  ///< hints that wait at present
+  std::uint64_t hints_waiting{};  ///< hints currently pending
+  /// Peak of hints_waiting.
   std::uint64_t most_hints_waiting{};
   Bytes hint_bytes_waiting{};
-  std::uint64_t exchanges{};  ///< pairs of replicas that anti-entropy compared
-  std::uint64_t
-      exchanges_skipped{};  ///< comparisons that failed: a node was down, or a message was lost
+  std::uint64_t exchanges{};          ///< pairs of replicas that anti-entropy compared
+  std::uint64_t exchanges_skipped{};  ///< exchanges that failed: node down or message lost
   std::uint64_t leaves_differed{};
-  std::uint64_t keys_mended{};  ///< copies that anti-entropy updated
+  std::uint64_t keys_mended{};  ///< replicas of keys repaired by anti-entropy
   Bytes exchange_bytes{};       ///< bytes of hashes and rows that anti-entropy sent
 };
 
@@ -95,56 +94,56 @@ struct RepairReport {
 struct MoveReason {
   NodeId source{};
   NodeId destination{};
-  double fraction{};      ///< which share of all copies of keys moved for this reason
+  double fraction{};      ///< share of all key replicas that moved for this reason
   std::string reason{};   ///< why it moved, with the candidates where there was a choice
-  std::string refused{};  ///< candidates that a planner passed over, and why
+  std::string refused{};  ///< candidates that the planner rejected, and why
   std::optional<PartitionId> partition{};  ///< the partition that moved, if a planner chose one
-  bool repeated{};  ///< whether the copy had arrived at its source within repeat_window
-  /// Whether the destination had given away a copy of the partition within repeat_window.
+  bool repeated{};  ///< whether the replica had reached the source within repeat_window
+  /// Whether the destination had given up a replica of the partition within repeat_window.
   bool returned{};
 };
 
-/// A rebalance: a change of the members, or of the load that a planner noticed, with the moves that
-/// it caused.
+/// One rebalance, triggered by a membership change or by a load-based planner, with its data
+/// movement.
 struct RebalanceOperation {
   std::string cause;
   std::string planner{};
   Time start{};
   Time end{};
   bool finished{};
-  double keys_moved_fraction{};  ///< share of all copies of keys that change their node
-  double least_fraction{};       ///< the least share that any placement would have to move
-  double keys{};                 ///< number of copies of keys that move
+  double keys_moved_fraction{};  ///< share of all key replicas that change nodes
+  double least_fraction{};       ///< lower bound on that share for any placement
+  double keys{};                 ///< number of key replicas that move
   Bytes bytes_planned{};
   Bytes bytes_moved{};
   std::uint64_t chunks{};
   std::uint64_t retries{};     ///< chunks that were sent again after a crash
   std::size_t flows{};         ///< pairs of nodes between which data moves
-  std::size_t most_at_once{};  ///< the largest number of flows that ran at the same time
-  std::size_t moves{};         ///< copies of partitions that a planner moved
+  std::size_t most_at_once{};  ///< peak number of concurrent flows
+  std::size_t moves{};         ///< partition replicas that a planner moved
   std::size_t repeated{};      ///< how many of these moves have MoveReason::repeated
   std::size_t returned{};      ///< how many of these moves have MoveReason::returned
   std::size_t splits{};        ///< partitions cut in two
-  std::size_t merges{};        ///< partitions joined to their neighbour
+  std::size_t merges{};        ///< partitions joined to their neighbor
   /// Why data moved, by flow; results show the 100 largest flows.
   std::vector<MoveReason> reasons{};
 };
 
-/// What the leaders of replica groups did, in systems that have leaders. Times are summed over
+/// Leader election and routing statistics of leader-based systems. Times are summed over replica
 /// groups.
 struct LeaderReport {
   std::uint64_t elections{};
   Duration without_leader{};
   std::uint64_t redirects{};       ///< requests that arrived at another node than the leader
   std::uint64_t dropped_writes{};  ///< acknowledged writes that a later leader does not have
-  double max_over_mean{};          ///< the largest number of keys that a node leads, over the mean
+  double max_over_mean{};          ///< imbalance (max/mean) of the keys led per node
 };
 
-/// How nodes that stayed away were replaced, in the whole run.
+/// Statistics on the replacement of permanently failed nodes, for the whole run.
 struct ReplacementReport {
   std::uint64_t nodes{};     ///< nodes that were replaced
-  Duration at_risk{};        ///< how long some node's copies were missing
-  Duration longest{};        ///< the longest time for which those of one node were
+  Duration at_risk{};        ///< time during which some node's replicas were missing
+  Duration longest{};        ///< the longest such time for a single node
   std::uint64_t returned{};  ///< replaced nodes that came back
 };
 
@@ -159,16 +158,16 @@ struct SystemReport {
   std::uint64_t session_reads{};         ///< reads of keys that their session had read before
   std::uint64_t monotonic_violations{};  ///< session reads that gave an older version than before
   RepairReport repair{};
-  Bytes bytes_written{};     ///< values that clients wrote
-  Bytes bytes_stored{};      ///< values that nodes stored: all copies, and what moved
-  Bytes bytes_read{};        ///< values that clients received
-  Bytes bytes_fetched{};     ///< values that nodes read to answer clients
-  Duration unplaced_work{};  ///< server time for work that does not depend on where a key lies:
-                             ///< moves, scans of all nodes
+  Bytes bytes_written{};  ///< values that clients wrote
+  Bytes bytes_stored{};   ///< values that nodes stored: all replicas, and migrated data
+  Bytes bytes_read{};     ///< values that clients received
+  Bytes bytes_fetched{};  ///< values that nodes read to answer clients
+  /// CPU time independent of key placement: migration, scatter-gather scans.
+  Duration unplaced_work{};
   std::uint64_t unplaced_requests{};  ///< requests that nodes served as part of unplaced_work
-  Duration leaders_work{};  ///< server time for work that only the first copies of keys get
-  std::uint64_t leaders_requests{};  ///< requests that nodes served as part of leaders_work
-  /// The work of the busiest consumer of a log, which does one thing at a time. None: no log.
+  Duration leaders_work{};            ///< CPU time of work that only a key's first replica does
+  std::uint64_t leaders_requests{};   ///< requests that nodes served as part of leaders_work
+  /// Busy time of the most loaded log consumer, which is single-threaded. Empty without a log.
   std::optional<Duration> busiest_consumer{};
   std::vector<double> storage_bytes{};              ///< by node: bytes that it stores
   std::vector<std::uint64_t> partition_requests{};  ///< by partition: requests for its keys
@@ -181,16 +180,16 @@ struct SystemReport {
   double keys_without_replica_fraction{};
   std::size_t replicas{1};
   Spread spread{Spread::node};
-  /// The sets of nodes that hold copies at the end of the run; see Placement::copysets().
+  /// The replica sets at the end of the run; see Placement::copysets().
   std::vector<ReplicaSet> copysets{};
   Membership members{};  ///< the members at the end of the run
-  /// Whether the popularity of keys does not decide where requests go, since there are caches or
-  /// copies.
+  /// Whether caches or hot-key replicas divert requests, so that key popularity no longer
+  /// determines node load.
   bool diverted{};
   /// One for each mitigation, in the order of the config.
   std::vector<MitigationCounters> mitigations{};
   CapacityCounters capacity{};
-  /// The run sets this before it asks the system: without it, storage_bytes may stay empty.
+  /// Input, set before System::report(): if false, storage_bytes may stay empty.
   bool wants_storage{true};
 };
 

@@ -12,11 +12,11 @@ namespace shardsim {
 
 /// Tied requests (Dean and Barroso, The Tail at Scale, CACM 2013): a client sends two attempts of a
 /// request to two nodes that know of each other. The node that starts first sends the other a
-/// message that cancels its attempt. Where both start before that message arrives, both do the
-/// work. A cancelled job is dropped when its turn comes, at no cost.
+/// cancellation. If both start before that message arrives, both do the work. A canceled job is
+/// dropped at dequeue, at no cost.
 ///
-/// A tie ends when the client has an answer to both attempts or has given them up. Jobs that still
-/// wait then are dropped too. Allocates nothing once it is warm.
+/// A tie ends when both attempts have been answered or have timed out. Jobs still queued then are
+/// dropped too. Does not allocate in steady state.
 class Ties {
  public:
   Ties(Simulation& simulation, Network& network, std::uint64_t seed)
@@ -29,26 +29,25 @@ class Ties {
 
   /// Makes a tie and writes it into the context of its first attempt.
   void open(std::uint64_t request, std::uint16_t attempt, JobContext& context);
-  /// Notes that an attempt was sent to `node`, or to none (kNoNode). end() must follow for each
+  /// Records that an attempt was sent to `node`, or to none (kNoNode). end() must follow for each
   /// attempt.
   void sent(const JobContext& context, NodeId node);
-  /// Notes that the client no longer waits for this attempt.
+  /// Records that the client no longer waits for this attempt.
   void end(const JobContext& context);
-  /// Notes that `node` starts to work on an attempt.
+  /// Records that `node` starts to work on an attempt.
   void begun(const JobContext& context, NodeId node);
   bool is_canceled(const JobContext& context) const {
     const Tie& t = ties_[context.tie];
     return t.generation != context.tie_generation || t.sides[side(context)].called_off;
   }
-  /// How many attempts were cancelled before their work began.
+  /// How many attempts were canceled before their work began.
   std::uint64_t cancelled() const { return cancelled_; }
 
   // Compatibility aliases.
   bool called_off(const JobContext& context) const { return is_canceled(context); }
 
  private:
-  static constexpr std::size_t kInitialCapacity =
-      1024;  // number of ties for which there is room at first
+  static constexpr std::size_t kInitialCapacity = 1024;  // initial capacity of ties_
   struct Side {
     NodeId node{};
     bool sent{};

@@ -35,9 +35,9 @@ std::vector<std::int64_t> distances(const Graph& graph, std::size_t from) {
 
 }  // namespace
 
-// An edge is twice as long as what it adds to a latency, since a path between two racks climbs to a
-// common place and comes down again: half of same_zone from a rack to its zone, and so on. This
-// avoids halves of nanoseconds.
+// Edge weights are doubled to avoid half nanoseconds. A path between two racks climbs to a common
+// ancestor and descends again, so the edge from a rack to its zone contributes half of same_zone,
+// and so on.
 Topology::Topology(const TopologyConfig& t, const NetworkConfig& n)
     : racks_in_zone_(t.racks),
       zones_in_region_(t.zones),

@@ -12,18 +12,17 @@ namespace shardsim {
 /// The regions, zones and racks, and the latencies between them: the shortest paths in a graph
 /// (Boost.Graph, Dijkstra).
 ///
-/// Racks and zones without links of their own are as far from the rest as their region. So
-/// distances are kept only between regions and places with links. Memory: 8 bytes × (racks + zones
-/// + (regions + places with links)²).
+/// A rack or zone without its own links has the same distances as its region, so distances are
+/// stored only between hubs: regions and linked zones or racks. Memory: 8 bytes × (racks + zones +
+/// hubs²).
 class Topology {
  public:
-  /// Throws UsageError when a link names a place that does not exist.
+  /// Throws UsageError if a link names an unknown region, zone or rack.
   Topology(const TopologyConfig& topology, const NetworkConfig& network);
 
   std::size_t zones() const { return clients_.size(); }
   std::size_t racks() const { return racks_.size(); }
-  /// The rack of a node. Nodes are dealt to the zones in turn, and in each zone to its racks in
-  /// turn.
+  /// The rack of a node. Nodes are assigned round-robin to zones, and within a zone to racks.
   RackId rack_of(NodeId node) const;
   ZoneId zone_of(RackId rack) const { return ZoneId{racks_[rack.index()].zone}; }
   RegionId region_of(ZoneId zone) const {
@@ -35,16 +34,15 @@ class Topology {
   Duration latency(RackId from, RackId to) const {
     return from == to ? same_rack_ : between(racks_[from.index()], racks_[to.index()]);
   }
-  /// Latency of a message between clients of a zone and nodes of a rack. Clients stand outside of
-  /// the racks, as if in a rack of their own.
+  /// Latency of a message between a zone's clients and a rack's nodes. Clients count as a separate
+  /// rack of their zone.
   Duration latency(ZoneId client, RackId node) const {
     return between(clients_[client.index()], racks_[node.index()]);
   }
 
  private:
-  /// The position of a rack: its zone, and its hub. The hub is the nearest place that paths may
-  /// pass through: the rack, its zone or its region. Regions are such places, and so are places
-  /// with links.
+  /// A rack's zone and hub. The hub is the nearest of the rack itself, its zone and its region that
+  /// is a vertex of the routing graph. All regions are vertices, as are linked zones and racks.
   struct Position {
     std::uint32_t zone;
     std::uint32_t hub;

@@ -15,8 +15,8 @@
 
 namespace shardsim {
 
-/// What an operation does to records, whatever its system calls it. It decides on priorities,
-/// hedges, caches, capacity and estimates.
+/// An operation's access type, independent of its name in a system. It determines priority,
+/// hedging, caching, capacity use and load estimates.
 enum class Access : std::uint8_t { read, write, read_and_write, scan };
 
 /// An operation that clients may ask a system for.
@@ -24,8 +24,8 @@ struct Operation : Option {
   Access access{};
   double share{};  ///< default share of the requests, relative to the other operations
   bool new_key{};  ///< whether the operation writes a record under a new key
-  bool updates{};  ///< whether the operation may write a part of a record alone
-  bool several{};  ///< whether a request reads or writes the records of several keys
+  bool updates{};  ///< whether the operation may write only part of a record
+  bool several{};  ///< whether it is a multi-key operation
 };
 
 /// A group of equally popular keys: each of the `keys` keys gets `share_each` of the requests.
@@ -43,7 +43,7 @@ struct Popularity {
   double top(double n) const;
 };
 
-/// What a workload learns of its run.
+/// The run parameters from which a workload is built.
 struct WorkloadInput {
   std::uint64_t seed{};
   Duration duration{};  ///< how long the run lasts
@@ -54,28 +54,26 @@ struct WorkloadInput {
   NameHash hash_of_name{&xxhash_of_name};
 };
 
-/// The requests of a run. Every random draw depends on the request alone, so that two strategies
-/// under one seed meet the same requests.
+/// The source of a run's requests. Every random draw depends only on the seed and the request, so
+/// all strategies see the same requests under one seed.
 class Workload {
  public:
   virtual ~Workload() = default;
 
   /// For open loops: fills in the next request, in the order of intended_start; false when there
-  /// are no more. Ids count up from 0. Allocates nothing. Throws RunError where a row of a trace
+  /// are no more. Ids count up from 0. Allocates nothing. Throws RunError if a row of a trace
   /// can't be read.
   virtual bool next(Request& request) = 0;
 
-  /// Says why every request of the workload has to be simulated; empty where a run may leave out
-  /// some time with skip_to().
+  /// The reason why the workload cannot be sampled; empty if a run may skip time with skip_to().
   virtual std::string_view needs_every_request() const {
     return "this workload can't leave out requests";
   }
-  /// The expected number of requests before `t`, where a run may leave out time.
+  /// The expected number of requests before `t`, for sampled runs.
   virtual double expected_until(Time t) const {
     return mean_rate().per_second * seconds(t - kStart);
   }
-  /// Leaves out the requests before `t`, and forgets one that was drawn for later: next() goes on
-  /// from there.
+  /// Skips the requests before `t` and discards any request drawn ahead; next() continues from `t`.
   virtual void skip_to(Time t) { static_cast<void>(t); }
 
   /// For closed loops: the number of clients, and their think time. An open loop has 0 clients.
@@ -84,7 +82,7 @@ class Workload {
   /// For closed loops: fills in the request that a client sends; its id and intended_start are set
   /// already.
   virtual void draw(Request& request) = 0;
-  /// The popularity rank of the last request's key: 0 for the most popular one; nullopt where it is
+  /// The popularity rank of the last request's key: 0 for the most popular one; nullopt if it is
   /// unknown. A new key has the rank key_count().
   virtual std::optional<std::uint64_t> last_rank() const { return {}; }
 
@@ -92,8 +90,7 @@ class Workload {
   virtual const Popularity& popularity() const = 0;
   /// The number of keys: as configured, or the distinct keys of a trace.
   virtual double key_count() const = 0;
-  /// The number of records by now: those that there were at the beginning, and those that requests
-  /// have inserted.
+  /// The current number of records: the initial ones plus inserts.
   virtual double records() const { return key_count(); }
   /// The key of the i-th record, for workloads that generate their keys; nullopt for traces.
   virtual std::optional<Key> key(std::uint64_t i) const = 0;
@@ -102,49 +99,48 @@ class Workload {
   virtual std::vector<std::uint64_t> sorted_positions() const { return {}; }
   /// Whether requests insert keys that lie after all others in key order.
   virtual bool new_keys_last() const { return false; }
-  /// The name of a key for people: "key 17", or the word that a trace has for it.
+  /// The key's display name: "key 17", or its name in the trace.
   virtual std::string name_of(const Key& key) const = 0;
   /// The mean size of a stored record.
   virtual Bytes mean_value_size() const = 0;
   /// The part of a value that an update writes.
   virtual double update_share() const { return 1; }
-  /// The mean number of requests a second; 0 for closed loops.
+  /// The mean rate in requests/s; 0 for closed loops.
   virtual Rate mean_rate() const = 0;
   /// The expected share of each operation, in the order of the system's operations; they add up to
   /// 1.
   virtual std::vector<double> operation_shares() const = 0;
   /// The mean number of records that a scan asks for.
   virtual double mean_rows() const { return 1; }
-  /// The i-th key of a request for several keys, from 1 on; key 0 is `request.key`. It depends on
-  /// the request alone. Where the workload does not say otherwise, these keys are spread evenly.
+  /// The i-th key of a multi-key request, for i >= 1; key 0 is `request.key`. Depends only on the
+  /// request. By default these keys are uniformly distributed.
   virtual Key further_key(const Request& request, std::uint32_t i) const {
     const std::uint64_t id = mix64(request.key.hash, HashStream::further_key, i);
     return {.hash = id, .position = id};
   }
-  /// The number of keys that a request for several keys asks for.
+  /// The mean number of keys in a multi-key request.
   virtual double mean_keys() const { return 1; }
-  /// The duration of a replayed trace; nullopt where requests never end.
+  /// The duration of a replayed trace; nullopt if requests never end.
   virtual std::optional<Duration> length() const { return {}; }
-  /// The setting that decides how many requests come, and its value: a rate, or the speed of a
-  /// trace.
+  /// The setting that controls the offered load, and its value: an arrival rate or a trace's replay
+  /// speed.
   virtual std::pair<std::string, double> pace() const {
     return {"/workload/arrivals/rate", mean_rate().per_second};
   }
   /// The number of bad rows of a trace that were skipped so far.
   virtual std::uint64_t bad_rows() const { return 0; }
-  /// Tells the user how each file from which requests come was read, in a line each.
+  /// A one-line summary for the user of how each input file was read.
   virtual std::vector<FileRead> files_read() const { return {}; }
-  /// For traces with rounded times, in which several rows have the same time: the span over which
-  /// such rows are spread. 0 for exact times.
+  /// For traces with rounded timestamps: the interval over which rows with equal timestamps are
+  /// spread. 0 for exact timestamps.
   virtual Duration spread_over() const { return Duration{0}; }
 };
 
-/// The requests of a system whose records the workload does not know. The workload draws requests
-/// for things such as customers, devices or users, and shape() turns each into one for the system's
-/// records.
+/// Adapts a generic workload to a system's own records. The base workload draws requests for
+/// entities such as customers, devices or users, and shape() turns each into a request for records.
 class DerivedWorkload : public Workload {
  public:
-  /// `thing` names what a key stands for: "customer".
+  /// `entity` names what a key represents: "customer".
   DerivedWorkload(std::unique_ptr<Workload> base, const WorkloadInput& input,
                   std::string_view entity)
       : base_(std::move(base)), operations_(input.operations), entity_(entity) {}
@@ -184,7 +180,7 @@ class DerivedWorkload : public Workload {
   virtual double mean_rows_of(OperationId) const { return base_->mean_rows(); }
 
  protected:
-  /// Turns a request for a thing into one for the system's records.
+  /// Turns a request for an entity into a request for the system's records.
   virtual void shape(Request& request) = 0;
 
  private:
@@ -207,7 +203,7 @@ class WorkloadFactory {
   /// Sets the folder that relative paths of traces start from: that of the config file. Without it,
   /// they start from the working directory. Call it before build().
   virtual void set_base_folder(const std::string& folder) { static_cast<void>(folder); }
-  /// Makes the workload. Throws UsageError where a file is missing or a profile lacks a figure.
+  /// Builds the workload. Throws UsageError if a file is missing or a profile lacks a value.
   virtual std::unique_ptr<Workload> build(const WorkloadInput& input) const = 0;
   /// Names and contents (XXH64) of the files that results depend on, for the config's hash. Empty
   /// for generated workloads.

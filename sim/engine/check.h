@@ -4,20 +4,19 @@
 
 namespace shardsim {
 
-/// Ends the program and prints which invariant is broken, and where. It is for faults of shardsim
-/// itself: a user's mistake is a UsageError, and what goes wrong in the simulated world is part of
-/// the result.
+/// Aborts and prints the violated invariant with its source location. Only for bugs in shardsim:
+/// invalid input is a UsageError, and simulated failures are part of the result.
 [[noreturn]] void broken_invariant(const char* condition, const char* meaning,
                                    std::source_location where);
 
-/// Sets the text that broken_invariant() prints as well: simulated time, seed and config hash.
-/// Null: it prints none.
+/// Sets this thread's context for broken_invariant() to print: simulated time, seed and config
+/// hash. Null prints none.
 void set_broken_invariant_context(const char* text);
 
 }  // namespace shardsim
 
-/// Ends the program if the condition does not hold, in every build. `meaning` is a literal that
-/// says what should have held.
+/// Aborts if `condition` is false, in every build type. `meaning` is a literal that states the
+/// invariant.
 #define SHARDSIM_CHECK(condition, meaning) \
   (static_cast<bool>(condition)            \
        ? static_cast<void>(0)              \

@@ -176,18 +176,17 @@ double Distribution::draw_out_of_line(std::uint64_t bits) const {
 
 }  // namespace shardsim
 
-// Sums of many draws. Those of constant, exponential, gamma and Poisson values have a law of the
-// same family, and a mixture's is the sum of its parts'.
+// Sums of many draws. Sums of constant, exponential, gamma and Poisson values have closed-form
+// distributions, and a mixture's sum is the total of its components' sums.
 //
-// A uniform, lognormal, Pareto or Weibull sum has no simple law. Its kExactLargestValues largest
-// values are drawn one by one, which is exact. The others are independent values below the least of
-// these, and their sum is drawn as a normal number of its exact mean and variance. So heavy tails
-// are right, since they come from the largest values.
+// Uniform, lognormal, Pareto and Weibull sums have no simple closed form. The kExactLargestValues
+// largest terms are drawn exactly. The other terms are independent values below the smallest of
+// those, and their sum is approximated by a normal variate with the exact mean and variance. Heavy
+// tails are preserved because they come from the largest terms.
 //
-// The error is how far the share of the sums below a limit is off at most. Measured over millions
-// of sums, it is 0.0011 for five uniform values and 0.0037 for a dozen lognormal ones, and it falls
-// with more of them. Weibull values of a shape above 4 are skewed to the left: there it is 0.009
-// for the shape 10, and 0.015 for the largest shapes.
+// The error is the maximum CDF deviation. Measured over millions of sums, it is 0.0011 for five
+// uniform terms and 0.0037 for twelve lognormal terms, and it falls with more terms. Weibull shapes
+// above 4 are left-skewed: the error is 0.009 for shape 10 and 0.015 for the largest shapes.
 
 namespace shardsim {
 
@@ -195,7 +194,7 @@ namespace {
 
 constexpr std::uint64_t kExactLargestValues = 4;
 
-/// Marsaglia's polar method. It takes a fifth of the time of an inversion.
+/// Draws a standard normal variate by Marsaglia's polar method, five times faster than inversion.
 double normal(DrawBitGenerator& numbers) {
   for (;;) {
     const double x = 2 * unit(numbers()) - 1;
@@ -245,7 +244,7 @@ double Distribution::draw_sum(std::uint64_t n, std::uint64_t bits) const {
   }
 }
 
-/// Draws how many of the values come from each part, then the sum of each part.
+/// Draws how many of the `n` terms come from each component, then each component's sum.
 double Distribution::sum_of_mixture(std::uint64_t n, std::uint64_t bits) const {
   DrawBitGenerator numbers{bits};
   double sum = 0;
@@ -266,8 +265,8 @@ double Distribution::sum_of_mixture(std::uint64_t n, std::uint64_t bits) const {
 double Distribution::sum_of_largest_and_others(std::uint64_t n, std::uint64_t bits) const {
   DrawBitGenerator numbers{bits};
   double sum = 0;
-  // The chances to exceed the values, in ascending order, are order statistics of uniform numbers.
-  // Their logarithms are sums of exponential gaps (Rényi, 1953).
+  // The tail probabilities of the largest terms are uniform order statistics, whose logarithms are
+  // sums of exponential gaps (Rényi, 1953).
   double gaps = 0;
   double tail_probability = 0;
   std::uint64_t others = n;
@@ -283,7 +282,7 @@ double Distribution::sum_of_largest_and_others(std::uint64_t n, std::uint64_t bi
   return sum + std::max(rest, 0.0);
 }
 
-/// The value that a draw exceeds with this probability.
+/// The value that a draw exceeds with probability `tail_probability`.
 double Distribution::upper_quantile(double tail_probability) const {
   switch (kind_) {
     case Kind::uniform:
@@ -297,11 +296,10 @@ double Distribution::upper_quantile(double tail_probability) const {
   }
 }
 
-/// The moments of those values that are below upper_quantile(chance).
+/// Mean and variance of the distribution truncated at upper_quantile(tail_probability).
 Distribution::Moments Distribution::truncated_moments(double tail_probability) const {
   const double x = -portable::log(tail_probability);
-  // The mean of the values (k = 1) or of their squares (k = 2), where a value that is not below
-  // counts as 0.
+  // The k-th partial moment (k = 1 or 2): values above the cutoff count as 0.
   const auto moment = [&](int k) {
     const auto power = [k](double scale) { return k == 1 ? scale : scale * scale; };
     switch (kind_) {

@@ -14,10 +14,9 @@ namespace shardsim {
 
 struct MixturePart;
 
-/// A distribution of numbers that are not negative. A value is drawn from 64 random bits: by
-/// inversion, except for gamma, Weibull and Poisson. A Distribution has 56 bytes; copies of a
-/// mixture share its parts. Its parameters are in the unit of whoever uses it: nanoseconds in
-/// Durations, bytes in Sizes.
+/// A distribution of non-negative numbers. A value is drawn from 64 random bits, by inversion
+/// except for gamma, Weibull and Poisson. The object takes 56 bytes; copies of a mixture share its
+/// components. The caller chooses the unit: nanoseconds in Durations, bytes in Sizes.
 class Distribution {
  public:
   enum class Kind : std::uint8_t {
@@ -33,11 +32,11 @@ class Distribution {
   };
 
   static Distribution constant(double value);
-  static Distribution uniform(double min_value, double max_value);  ///< 0 <= least <= most
+  static Distribution uniform(double min_value, double max_value);  ///< 0 <= min <= max
   static Distribution exponential(double mean);                     ///< mean > 0
-  /// Mean > 0, cv > 0; cv is the standard deviation over the mean.
+  /// Requires mean > 0 and cv > 0, where cv is the coefficient of variation (stddev / mean).
   static Distribution lognormal(double mean, double cv);
-  static Distribution pareto(double min_value, double shape);  ///< least > 0, shape > 0
+  static Distribution pareto(double min_value, double shape);  ///< both must be > 0
   // Boost.Random draws the next three distributions. They need several random numbers, which are
   // derived from the 64 bits.
   static Distribution gamma(double mean, double cv);       ///< mean > 0, 0 < cv <= kMaxCv
@@ -45,15 +44,15 @@ class Distribution {
   static Distribution poisson(double mean);  ///< draws whole numbers up to 2^56; mean > 0
   static constexpr double kMaxCv = 100;
   static constexpr double kMinShape = 0.1;
-  /// A mixture: each value comes from one of the parts, chosen with a probability of its share.
-  /// There are at least two parts, none a mixture itself. Shares are above 0 and add up to 1; the
-  /// last part makes up for rounding.
+  /// A mixture: each value comes from one component, chosen with probability `share`. Requires at
+  /// least two components, none a mixture itself. Shares are positive and sum to 1; the last
+  /// component absorbs rounding errors.
   static Distribution mixture(std::vector<MixturePart> parts);
 
   Kind kind() const { return kind_; }
   double mean() const;        ///< infinite for a Pareto of shape <= 1
   double squared_cv() const;  ///< variance over mean squared; infinite for Pareto shape <= 2
-  double first() const { return a_; }          ///< the first parameter, as given to the maker
+  double first() const { return a_; }          ///< the first parameter of the factory function
   double second() const { return b_; }         ///< the second parameter; 0 if there is none
   std::span<const MixturePart> parts() const;  ///< the parts of a mixture; empty for other kinds
 
@@ -70,9 +69,9 @@ class Distribution {
     }
   }
 
-  /// Draws the sum of `n` independent values, in a time that does not grow with `n`. The sum of one
-  /// value is draw(bits). It is exact, but for a uniform, lognormal, Pareto or Weibull distribution
-  /// and more than four values; see distribution.cpp for the error.
+  /// Draws the sum of `n` independent values in O(1). For n = 1 it equals draw(bits). Exact except
+  /// for more than four uniform, lognormal, Pareto or Weibull terms; distribution.cpp states the
+  /// error.
   double draw_sum(std::uint64_t n, std::uint64_t bits) const;
 
   // Compatibility aliases.
@@ -99,24 +98,23 @@ class Distribution {
   std::shared_ptr<const std::vector<MixturePart>> parts_{};
 };
 
-/// One of the distributions that a mixture is made of.
+/// One weighted component of a mixture distribution.
 struct MixturePart {
   double share{};
   Distribution of;
 };
 
-/// Rounds `value`; gives `most` where it is larger or not a number. Casting such values is
-/// undefined behaviour, and a Pareto distribution of a tiny shape draws infinity.
+/// Rounds `value` to an integer, capped at `max_value`; NaN gives the cap too. Casting such values
+/// would be undefined behavior, and a Pareto distribution with a tiny shape can draw infinity.
 constexpr std::int64_t round_capped(double value, std::int64_t max_value) {
   const double up = value + 0.5;
   return up < static_cast<double>(max_value) ? static_cast<std::int64_t>(up) : max_value;
 }
 
-/// A distribution of spans of time; draws and the mean are at most kLongest.
+/// A distribution of durations; draws and the mean are capped at kLongest.
 class Durations {
  public:
-  /// This is 2^56 ns, or 2.3 years: longer than any run, and short enough that a hundred such spans
-  /// can be added up in a Time.
+  /// 2^56 ns, or 2.3 years: longer than any run, yet a hundred of them still fit in a Time.
   static constexpr Duration kLongest{std::int64_t{1} << 56};
 
   Durations() : Durations(Distribution::constant(0)) {}
@@ -124,7 +122,7 @@ class Durations {
   Duration draw(std::uint64_t bits) const {
     return Duration{round_capped(distribution_.draw(bits), kLongest.count())};
   }
-  /// Draws the sum of `n` independent spans; see Distribution::draw_sum().
+  /// Draws the sum of `n` independent durations; see Distribution::draw_sum().
   Duration draw_sum(std::uint64_t n, std::uint64_t bits) const {
     if (n == 1) [[likely]]
       return draw(bits);
@@ -140,8 +138,7 @@ class Durations {
 /// A distribution of sizes; draws are at least one byte and at most kLargest.
 class Sizes {
  public:
-  /// This is 2^53 bytes, or 8 PiB: small enough that a thousand such sizes can be added up in
-  /// Bytes.
+  /// 2^53 bytes, or 8 PiB: a thousand of them still fit in Bytes.
   static constexpr Bytes kLargest{std::int64_t{1} << 53};
 
   Sizes() : Sizes(Distribution::constant(1024)) {}

@@ -13,31 +13,31 @@
 
 namespace shardsim {
 
-/// Something that users should know about a config, an option or a file. Code looks at its members;
-/// only text() makes words of them.
+/// A diagnostic (error, warning or note) about a config, a command-line option or a file. Code
+/// inspects the members and never parses the formatted text().
 struct Problem {
   enum class Kind : std::uint8_t {
     error,
     warning,
     note,
     file,      ///< a note that says how a file was read
-    long_run,  ///< a note that `run` prints before it begins, since the run takes minutes or hours
+    long_run,  ///< a note printed before a run that will take minutes or hours
   };
   Kind kind{Kind::error};
-  std::string setting{};  ///< the JSON pointer of the setting; empty where it is about none
-  std::string what{};     ///< what is wrong or doubtful
-  std::string instead{};  ///< what would be right, such as "1 to 64"; may be empty
-  std::string place{};    ///< where the value stands: "file:line", or the option that gave it
+  std::string setting{};  ///< JSON pointer of the setting; empty if none is concerned
+  std::string what{};     ///< description of the problem
+  std::string instead{};  ///< suggested fix or valid range, such as "1 to 64"; may be empty
+  std::string place{};    ///< source location: "file:line", or the command-line option
 
-  /// "what is wrong; what would be right"
+  /// Formats "problem; suggested fix".
   std::string sentence() const;
-  /// "file:line: /setting: what is wrong; what would be right", without the parts that are empty.
+  /// Formats "file:line: /setting: problem; suggested fix", omitting empty parts.
   std::string text() const;
-  // NOLINTNEXTLINE(google-explicit-constructor): where programs expect the words alone
+  // NOLINTNEXTLINE(google-explicit-constructor): released programs expect a string
   operator std::string() const { return text(); }
   auto operator<=>(const Problem&) const = default;
 
-  // Released programs treat a problem as its text.
+  // Compatibility: released programs use a Problem as a string.
   bool empty() const { return text().empty(); }
   template <class Traits>
   friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
@@ -50,23 +50,23 @@ struct Problem {
   }
 };
 
-/// The error that a system or a study means by an objection. Their interface has it as a text that
-/// begins with the setting, "/store/…: what is wrong", and only this function takes that apart.
+/// Parses a validation error of a system or study, which their interfaces return as a string of the
+/// form "/store/…: problem". No other code parses these strings.
 Problem parse_objection(std::string_view objection);
 
 std::vector<std::string> texts_of(const std::vector<Problem>& problems);
 
-/// Leaves out problems that are there already. Points of a sweep share most of theirs.
+/// Removes duplicates and keeps the order. The points of a sweep report mostly the same problems.
 std::vector<Problem> unique_problems(std::vector<Problem> problems);
 
-/// A user's mistakes, all of them at once. `main` catches it and exits with status 2.
+/// Invalid user input, with all errors found. `main` catches it and exits with status 2.
 class UsageError : public std::runtime_error {
  public:
   explicit UsageError(const std::vector<Problem>& problems);
   explicit UsageError(Problem problem) : UsageError(std::vector{std::move(problem)}) {}
-  /// A mistake in the setting with this JSON pointer.
+  /// An error in the setting with this JSON pointer.
   UsageError(std::string setting, std::string what, std::string instead = {});
-  // Mistakes that are about no setting.
+  // Errors that concern no particular setting.
   explicit UsageError(std::string message) : UsageError(Problem{.what = std::move(message)}) {}
   explicit UsageError(const std::vector<std::string>& messages);
 
@@ -78,8 +78,8 @@ class UsageError : public std::runtime_error {
   std::vector<std::string> messages_;
 };
 
-/// Something that stopped a run after it had begun: a bad row of a trace, a full disk, too little
-/// memory. The exit status is 1.
+/// A failure after a run has started: a malformed trace row, a full disk, out of memory. The exit
+/// status is 1.
 class RunError : public std::runtime_error {
  public:
   explicit RunError(Problem problem)

@@ -8,10 +8,10 @@ namespace shardsim {
 namespace {
 constexpr std::size_t kMinCalendarSlots = 1024;
 constexpr std::size_t kMaxCalendarSlots = std::size_t{1} << 20;
-constexpr std::size_t kBlocks = 1024;   // in far_
-constexpr unsigned kMaxSlotShift = 50;  // the longest slot has 2^50 ns, which is 13 days
+constexpr std::size_t kBlocks = 1024;   // number of blocks in far_
+constexpr unsigned kMaxSlotShift = 50;  // a slot spans at most 2^50 ns (13 days)
 constexpr unsigned kSlotRefineBits = 3;
-constexpr std::size_t kCrowded = 16;  // a slot is crowded if it has so many events on average
+constexpr std::size_t kCrowded = 16;  // mean events per slot from which slots count as crowded
 constexpr std::size_t kMaxShiftedEvents = 256;
 constexpr unsigned kNearBits = 3;  // near_ has 2^kNearBits blocks
 
@@ -29,8 +29,8 @@ EventQueue::EventQueue()
   due_.reserve(kMinCalendarSlots);
 }
 
-// Searches from the end, since an event that is scheduled for the present moment goes behind all
-// others of that moment.
+// Searches from the end, because an event scheduled for the current time sorts after all other
+// events of that time.
 void EventQueue::insert_due(const Event& e) {
   if (2 * next_due_ > due_.size() + 64) erase_fired();
   due_.push_back(e);
@@ -38,7 +38,7 @@ void EventQueue::insert_due(const Event& e) {
   for (; i > next_due_ && e < due_[i - 1]; --i) due_[i] = due_[i - 1];
   due_[i] = e;
   if (due_.size() - i <= kMaxShiftedEvents) return;
-  // Files the events again, in shorter slots if a single slot has so many of them.
+  // Too many events were shifted: rebuild, with shorter slots if all of them share one slot.
   const bool one_slot = slot_of(due_[next_due_]) == slot_of(due_.back());
   rebuild(one_slot ? shift_ - std::min(shift_, kSlotRefineBits) : shift_, near_.last.size());
 }
@@ -137,15 +137,14 @@ std::uint64_t EventQueue::Ring::next_used(std::uint64_t i) const {
 }
 
 void EventQueue::add_chunks() {
-  // Many events may be scheduled before the first one fires, and retune() considers only events
-  // that have fired.
+  // Many events may be scheduled before the first one fires, and retune() sees only fired events.
   const std::size_t slots = near_.last.size();
   if (near_.events >= 4 * kCrowded * slots && slots < kMaxCalendarSlots &&
       shift_ >= kSlotRefineBits)
     rebuild(shift_ - kSlotRefineBits, slots << kSlotRefineBits);
   const std::size_t first = chunks_.size();
   chunks_.resize(std::max(kMinCalendarSlots, 2 * first));
-  // Reserved here, but only rebuild() and take_in() touch this memory.
+  // Reserved here, but only rebuild() and expand_block() touch this memory.
   scratch_.reserve(chunks_.size() * Chunk::kEvents);
   for (std::size_t i = chunks_.size(); i-- > first;) {
     chunks_[i].next = free_;
@@ -161,8 +160,8 @@ void EventQueue::retune() {
   if (far_pushes_ * 8 > events_drained_ + far_pushes_) {
     shift = std::min(shift + (far_pushes_ > events_drained_ ? 3 : 1), kMaxSlotShift);
   } else if (events_drained_ > kCrowded * slots_drained_ && far_pushes_ * 64 < events_drained_) {
-    // Either use more slots for the same span of time, or cover half of that span; the next call of
-    // retune() may undo the latter.
+    // Either use more slots for the same time span, or halve the span; the next retune() may undo
+    // the latter.
     const int more = std::countr_zero(slots) - std::countr_zero(now);
     shift -= std::min(shift, static_cast<unsigned>(std::max(more, 1)));
   }
@@ -173,8 +172,8 @@ void EventQueue::retune() {
 
 void EventQueue::rebuild(unsigned shift, std::size_t slots) {
   erase_fired();
-  // Events in due_ may belong to several of the new slots. All slots before the slot of the first
-  // event are over.
+  // Events in due_ may fall into several of the new slots. All slots before that of the first event
+  // are in the past.
   const std::uint64_t reached = due_.empty() ? ((now_ + 1) << shift_) - 1 : ns_of(due_.front());
   std::vector<Event> all = std::move(scratch_);
   all.assign(due_.begin(), due_.end());

@@ -12,13 +12,13 @@
 
 namespace shardsim {
 
-/// An event that waits: its time, its place among events of the same time, and what to do.
+/// A scheduled event: its time, a sequence number that breaks ties, and what to run.
 struct Event {
   Time time{};
   std::uint64_t sequence{};
   std::uintptr_t payload{};  ///< a coroutine or an Action; see Simulation
 
-  /// The order in which events leave the queue.
+  /// Firing order.
   friend bool operator<(const Event& x, const Event& y) {
     if (x.time == y.time) [[unlikely]]
       return x.sequence < y.sequence;
@@ -27,18 +27,17 @@ struct Event {
   friend bool operator>(const Event& x, const Event& y) { return y < x; }
 };
 
-/// The events that wait, in the order of (time, sequence).
+/// The pending events of a simulation, ordered by (time, sequence).
 ///
-/// It is a calendar queue (R. Brown, CACM 1988) with two levels. The near future is divided into
-/// slots of equal length, and an event is filed under its slot, unsorted. When the time reaches a
-/// slot, its few events are sorted. The time after that is divided into blocks, each as long as
-/// an eighth of the slots together, and the events of a block are filed under slots when it comes
-/// near. Events beyond the last block wait in a heap. So push and pop are O(1) whether delays are
-/// alike or not, and O(log n) at worst. The queue adapts the length and number of slots to the
-/// events; the order in which events leave does not depend on them.
+/// A two-level calendar queue (R. Brown, CACM 1988). The near future is divided into equal slots,
+/// which hold their events unsorted until the clock reaches them. Later time is divided into
+/// blocks, each spanning an eighth of all slots; a block's events are distributed into slots as it
+/// approaches. Events beyond the last block go to an overflow heap. Push and pop are O(1) for both
+/// uniform and mixed delays, and O(log n) in the worst case. Slot width and count adapt to the
+/// events without affecting the firing order.
 ///
-/// An event takes 26 to 128 bytes, depending on how full its slot is. Memory is allocated only when
-/// more events wait than ever before.
+/// An event takes 26 to 128 bytes, depending on slot occupancy. Memory is allocated only when the
+/// number of pending events reaches a new maximum.
 class EventQueue {
  public:
   EventQueue();
@@ -46,9 +45,8 @@ class EventQueue {
   bool empty() const { return size() == 0; }
   std::size_t size() const { return due_.size() - next_due_ + waiting(); }
 
-  /// The earliest events in order: at least kAhead of them, or all of the near future where there
-  /// are fewer; none if none waits.
-  /// Valid until the next push.
+  /// The earliest events in firing order: at least kAhead, or all near-future events if there are
+  /// fewer; empty only if the queue is. Valid until the next push.
   std::span<const Event> first() {
     if (due_.size() - next_due_ < kAhead && waiting() != 0) [[unlikely]]
       refill_due();
@@ -78,12 +76,12 @@ class EventQueue {
   struct alignas(64) Chunk {
     static constexpr std::uint32_t kEvents = 5;
     Event events[kEvents]{};
-    /// The next chunk, which is a full one of the same slot or one of the free list.
+    /// The next chunk: a full chunk of the same slot, or the next entry of the free list.
     std::uint32_t next{kNone};
   };
   static_assert(sizeof(Chunk) == 128);
-  /// The index of a slot's last chunk and the number of events in it, packed into one number:
-  /// filing another event then reads no other memory. kNone: the slot is empty.
+  /// Ring::last packs the index of a slot's last chunk with that chunk's event count in the low
+  /// kCountBits bits, so that an insert reads no other memory. kNone marks an empty slot.
   static constexpr unsigned kCountBits = 3;
   static constexpr std::uint32_t kCount = (1u << kCountBits) - 1;
 
@@ -92,14 +90,14 @@ class EventQueue {
   }
   std::uint64_t slot_of(const Event& e) const { return ns_of(e) >> shift_; }
 
-  /// Slots or blocks, which are used in turn; their number is a power of two.
+  /// A circular array of buckets (slots or blocks); its size is a power of two.
   struct Ring {
     explicit Ring(std::size_t size) : last(size, kNone), used(size / 64) {}
     std::size_t at(std::uint64_t i) const { return i & (last.size() - 1); }
-    /// The first one after `i` that has events. Precondition: there is one.
+    /// The first non-empty bucket after `i`. Requires that one exists.
     std::uint64_t next_used(std::uint64_t i) const;
-    std::vector<std::uint32_t> last;  ///< the last chunk of each, packed; see kCountBits
-    std::vector<std::uint64_t> used;  ///< one bit each: whether it has events
+    std::vector<std::uint32_t> last;  ///< each bucket's last chunk, packed; see kCountBits
+    std::vector<std::uint64_t> used;  ///< bitmap of non-empty buckets
     std::size_t events{};
   };
   void insert_into(Ring& ring, std::uint64_t i, const Event& e) {
@@ -120,40 +118,40 @@ class EventQueue {
     ring.last[at] = last + 1;
     ++ring.events;
   }
-  /// How many events wait that are not in due_.
+  /// Number of pending events outside due_.
   std::size_t waiting() const { return near_.events + far_.events + overflow_.size(); }
 
   void insert_due(const Event& e);
-  /// Frees the places in due_ of events that have left.
+  /// Erases the events that have already fired from due_.
   void erase_fired();
   /// Moves slots to due_ until first() has enough events, or none is left.
   void refill_due();
   void drain_next_slot();
   /// Removes the events of a slot or block and appends them to `to`.
   void drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to);
-  /// Prefetches the next chunk of the slot whose turn comes next.
+  /// Prefetches the next chunk of the slot that will be drained next.
   void prefetch_next_chunk() {
     prefetch_chunk_ = chunks_[prefetch_chunk_].next;
     if (prefetch_chunk_ != kNone) prefetch_lines(&chunks_[prefetch_chunk_], 2);
   }
-  /// Files an event under its block, or puts it into the heap.
+  /// Inserts an event beyond the near slots into its block or the overflow heap.
   void push_far(const Event& e);
   std::uint64_t block_of(std::uint64_t slot) const { return slot >> block_bits_; }
-  /// Sets the present slot. When that is in another block, takes in what has come near.
+  /// Sets the current slot. On entering a new block, moves approaching events into slots.
   void advance(std::uint64_t slot);
-  /// Takes events out of the heap that are no longer beyond the last block.
+  /// Moves events that now fall within the blocks out of the overflow heap.
   void refill_from_overflow();
-  /// Files the events of a block under slots.
+  /// Distributes the events of a block into slots.
   void expand_block(std::uint64_t block);
-  /// Makes room for one more event; uses more and shorter slots when they are crowded.
+  /// Grows the chunk pool; switches to more and shorter slots if they are crowded.
   void add_chunks();
-  /// Chooses the length and number of slots anew, from what happened since the last call.
+  /// Adapts slot width and count to the statistics gathered since the last call.
   void retune();
   void rebuild(unsigned shift, std::size_t slots);
 
-  std::vector<Event> due_;  ///< events of slots up to now_, sorted; those from next_due_ on wait
+  std::vector<Event> due_;  ///< sorted events of slots up to now_; pending from next_due_ on
   std::size_t next_due_{};
-  std::vector<Event> scratch_;  ///< a buffer for rebuild() and take_in()
+  std::vector<Event> scratch_;  ///< buffer for rebuild() and expand_block()
   std::uint64_t now_{};         ///< the current slot; slot 0 begins at the start of the run
   unsigned shift_{10};          ///< a slot is 2^shift_ ns long
   unsigned block_bits_;         ///< a block has 2^block_bits_ slots
@@ -162,14 +160,13 @@ class EventQueue {
   Ring far_;                    ///< the blocks after them
   LargeVector<Chunk> chunks_;
   std::uint32_t free_{kNone};
-  std::uint32_t prefetch_chunk_{
-      kNone};  ///< the chunk of the next slot to prefetch when an event leaves
+  std::uint32_t prefetch_chunk_{kNone};  ///< chunk of the next slot to prefetch on the next pop
   /// Events beyond the last block.
   std::priority_queue<Event, std::vector<Event>, std::greater<>> overflow_;
-  // The members below count what has happened since the last call of retune().
+  // Statistics since the last retune().
   std::size_t slots_drained_{};
-  std::size_t events_drained_{};  ///< events that left their slots
-  std::size_t far_pushes_{};      ///< events that were filed under blocks, or went to the heap
+  std::size_t events_drained_{};  ///< events moved from slots to due_
+  std::size_t far_pushes_{};      ///< events pushed to blocks or the overflow heap
   std::size_t next_retune_{};
 };
 

@@ -23,7 +23,7 @@ std::byte* FramePool::carve_slab(std::size_t bytes) {
     left_ = std::max(bytes, kChunk);
     chunks_.push_back({static_cast<std::byte*>(allocate_large(left_)), left_});
     reserved_ += left_;
-    slabs_.reserve(slabs_.size() + 2 * kChunk / kSlab);  // for all that are cut from it
+    slabs_.reserve(slabs_.size() + 2 * kChunk / kSlab);  // for all slabs of the new chunk
   }
   const Chunk& last = chunks_.back();
   left_ -= bytes;

@@ -9,19 +9,19 @@
 
 namespace shardsim {
 
-/// Memory for coroutine frames and for the small states that they share. It keeps a free list for
-/// each size class, and never returns memory before the pool ends, so that a simulation allocates
-/// nothing once it is warm.
+/// A pool allocator for coroutine frames and the small states that they share. It keeps a free list
+/// per size class and frees memory only in its destructor, so a simulation does not allocate in
+/// steady state.
 ///
-/// It also knows which blocks hold a process that nobody awaits. So the processes that are still
-/// suspended at the end of a run can be destroyed without a list that every process would join and
-/// leave; such a list cost two cache misses a process.
+/// The pool also marks the blocks of root (detached) processes. Processes still suspended at the
+/// end of a run can thus be destroyed without a list of live processes, which would cost two cache
+/// misses per process.
 class FramePool {
  public:
   FramePool() = default;
   FramePool(const FramePool&) = delete;
   FramePool& operator=(const FramePool&) = delete;
-  /// Aborts where a block is still in use, since a frame must not outlive its simulation.
+  /// Aborts if a block is still in use: a frame must not outlive its simulation.
   ~FramePool();
 
   /// At least `bytes` bytes, aligned to 16. O(1), no allocation once warm.
@@ -36,7 +36,7 @@ class FramePool {
     return allocate_slow(c);
   }
 
-  /// Returns a block that allocate() gave. The block knows its pool.
+  /// Frees a block from allocate(). The block's header identifies its pool.
   static void release(void* memory) noexcept {
     Block* block = header(memory);
     FramePool& pool = *block->pool;
@@ -46,7 +46,7 @@ class FramePool {
     --pool.in_use_;
   }
 
-  /// Marks the frame of a process that nobody awaits.
+  /// Marks the frame of a root process, which no other coroutine awaits.
   static void mark_root(std::coroutine_handle<> frame) noexcept {
     header(frame.address())->root = true;
   }
@@ -82,7 +82,7 @@ class FramePool {
     std::size_t block_bytes;
     std::size_t blocks;
   };
-  /// Memory that slabs are cut from: see allocate_large().
+  /// Backing memory for slabs, from allocate_large().
   struct Chunk {
     std::byte* memory;
     std::size_t bytes;

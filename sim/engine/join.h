@@ -16,16 +16,16 @@ namespace shardsim {
 
 /// How a wait for the first k answers of n branches ended.
 enum class Joined : std::uint8_t {
-  reached,    ///< k branches answered
+  reached,    ///< so many branches refused that k answers are impossible
   refused,    ///< so many branches refused that k can't answer any more
-  timed_out,  ///< the time-out came first
-  abandoned,  ///< every branch ended without an answer or a refusal, and there is no time-out
+  timed_out,  ///< the timeout came first
+  abandoned,  ///< every branch ended without an answer or a refusal, and there is no timeout
 };
 
-/// Lets a process wait for the first `need` answers of several branches. A branch that answers
-/// later, or after a time-out, still runs to its end and costs its time: branches and waiter share
-/// a pooled state that lives as long as any of them. One process may wait; after a time-out it may
-/// wait again.
+/// A k-of-n wait (quorum): a process waits for the first `need` answers of several branches. A
+/// branch that answers late, or after a timeout, still runs to completion and uses its resources;
+/// branches and waiter share a pooled state that lives as long as any of them. Only one process may
+/// wait; after a timeout it may wait again.
 ///
 ///   Join<Version> quorum{simulation, read_quorum};
 ///   for (NodeId node : replicas) read_replica(node, key, quorum.branch());
@@ -33,8 +33,8 @@ enum class Joined : std::uint8_t {
 template <class Answer>
   requires std::is_trivially_copyable_v<Answer>
 class Join {
-  // The members that an answer needs come first and share a cache line: a join spends most of its
-  // time on waiting for memory.
+  // The members that answer() touches come first and share a cache line, because joins are bound by
+  // memory latency.
   struct State : Action {
     Simulation* simulation{};
     std::uint32_t branches{};     ///< branches that have neither answered, refused nor ended
@@ -43,7 +43,7 @@ class Join {
     std::uint32_t how : 2 {};  ///< how the wait ended, as a Joined
     std::uint32_t answered : 31 {};
     std::uint32_t owned : 1 {1};
-    Timeout* timeout{};  ///< null while no time-out runs
+    Timeout* timeout{};  ///< null while no timeout runs
     void end(Joined outcome) { how = static_cast<std::uint8_t>(outcome) & 3U; }
     Answer* answers() { return reinterpret_cast<Answer*>(this + 1); }
   };
@@ -66,7 +66,7 @@ class Join {
     release(state_);
   }
 
-  /// One branch's end of the join. It calls answer() or refuse() once, or neither.
+  /// The handle through which one branch reports. Call answer() or refuse() at most once.
   class Branch {
    public:
     Branch() = default;  ///< a branch without a join: whatever is reported to it is dropped
@@ -85,7 +85,7 @@ class Join {
       }
       leave(s);
     }
-    /// Reports that the branch has failed. It does not count towards `need`.
+    /// Reports that the branch has failed. It does not count toward `need`.
     void refuse() {
       State* s = std::exchange(state_, nullptr);
       if (s == nullptr) return;
@@ -145,7 +145,7 @@ class Join {
   std::span<const Answer> answers() const { return {state_->answers(), state_->answered}; }
 
  private:
-  // Whether the wait is over before it begins. If so, notes how it ended.
+  // Whether the outcome is known before the wait begins; if so, records it.
   static bool already_decided(State* s, bool timed) {
     if (s->answered >= s->need) {
       s->end(Joined::reached);
@@ -165,7 +165,7 @@ class Join {
     if (s->timeout != nullptr) std::exchange(s->timeout, nullptr)->cancel();
     std::exchange(s->process, {}).resume();
   }
-  // A branch leaves after the waiter has run, since the waiter may destroy the join.
+  // A branch detaches only after the waiter has run, because the waiter may destroy the join.
   static void leave(State* s) {
     // The last branch ends and too few have answered: nothing else would wake the waiter.
     if (s->branches == 1 && s->answered < s->need && s->timeout == nullptr &&

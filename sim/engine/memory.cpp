@@ -41,8 +41,8 @@ void reuse_memory() {
   constexpr int kMiB = 1024 * 1024;
   mallopt(M_TRIM_THRESHOLD, std::numeric_limits<int>::max());
   mallopt(M_MMAP_THRESHOLD, 32 * kMiB);  // the largest value that the library accepts
-  // Much memory is requested at once, so that it comes in large pages. Under a limit, such a
-  // request would fail while there is still room for what is needed.
+  // A large top pad lets the heap use huge pages. Under a memory limit, the padded request could
+  // fail although the actual allocation would fit.
   for (const auto resource : {RLIMIT_DATA, RLIMIT_AS}) {
     rlimit limit{};
     if (getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY) return;

@@ -7,16 +7,15 @@
 
 namespace shardsim {
 
-/// An allocator for large tables that are read at random. A processor remembers the addresses of
-/// some thousand pages only; a large table has more pages of 4 KiB, and looking up a page takes as
-/// long as reading it. So memory from 256 KiB on is requested in pages of 2 MiB. This is a hint,
-/// which the operating system may ignore. All memory begins at a cache line.
+/// Allocates memory for large, randomly accessed tables. The TLB holds only a few thousand pages,
+/// and a TLB miss costs as much as the read itself, so allocations of 256 KiB or more request 2 MiB
+/// huge pages. The operating system may ignore that hint. All memory is cache-line aligned.
 void* allocate_large(std::size_t bytes);
 void free_large(void* memory, std::size_t bytes) noexcept;
 
-/// Lets the process keep up to 2 GiB of freed memory for later allocations. The operating system
-/// clears every page that it hands out, so each run would pay again for the same memory. Single
-/// tables of 32 MiB or more still go back to the system.
+/// Lets malloc retain up to 2 GiB of freed memory. The operating system zeroes every page that it
+/// hands out, a cost that each run would otherwise pay again. Allocations of 32 MiB or more are
+/// still returned to the system.
 void reuse_memory();
 
 template <class T>
@@ -50,9 +49,8 @@ inline void prefetch_lines(const void* address, std::size_t lines) {
   }
 }
 
-/// Prefetches the memory where a record will be appended to a table soon. Nobody has used that
-/// memory lately, and since a processor completes stores in order, all later stores would wait for
-/// it.
+/// Prefetches the memory of upcoming appends to `table`. That memory is cold, and because stores
+/// retire in order, a cache miss on it would stall all later stores.
 template <class Table>
 void prefetch_end(const Table& table) {
   // How many records to look ahead; the address may lie behind the table's memory.
@@ -61,8 +59,8 @@ void prefetch_end(const Table& table) {
   prefetch_line(reinterpret_cast<const void*>(first + (table.size() + kAhead) * sizeof(table[0])));
 }
 
-/// Prefetches the frame of a process that will go on soon. Its lines then arrive together, not one
-/// after the other.
+/// Prefetches the frame of a process that is about to resume, so that its cache lines load in
+/// parallel.
 inline void prefetch_frame(const void* frame) {
   constexpr std::size_t kLines = 5;  // measured with 3 to 10 lines: more than 5 did not help
   prefetch_lines(frame, kLines);

@@ -8,8 +8,8 @@
 
 namespace shardsim {
 
-/// Lets a limited number of processes go on at once: `co_await permits.take();`, and afterwards
-/// `permits.give_back();`. The others wait, and go on in the order in which they came.
+/// A counting semaphore for simulated processes: `co_await permits.take();`, then
+/// `permits.give_back();`. Waiters resume in FIFO order.
 class Permits {
  public:
   Permits(Simulation& simulation, std::size_t count) : simulation_(simulation), free_(count) {}

@@ -4,13 +4,12 @@
 #include <cstdint>
 #include <limits>
 
-/// Logarithm and exponential that give the same bits on every machine. Those of libm differ by
-/// processor in the last bit, which changes the rank of a key where there are 1e9 keys. They use
-/// plain double arithmetic without fused operations, are within 2 units in the last place, and take
-/// about 10 ns.
+/// Logarithm and exponential that are bit-identical on every machine. libm's results differ between
+/// processors in the last bit, which changes the drawn key rank with 1e9 keys. These functions use
+/// plain double arithmetic without FMA, are accurate to 2 ULP, and take about 10 ns.
 namespace shardsim::portable {
 
-// Has 33 bits, so its product with an exponent is exact.
+// The high 33 bits of ln 2, so that its product with an exponent is exact.
 inline constexpr double kLn2High = 0x1.62e42fee00000p-1;
 inline constexpr double kLn2Low = 0x1.a39ef35793c76p-33;
 

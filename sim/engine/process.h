@@ -44,11 +44,11 @@ struct Pooled {
 
 }  // namespace frames
 
-/// A coroutine that nobody awaits, such as a request at its client. It starts when it is called,
-/// runs until it first suspends, and frees its frame when it ends. Its parameters are values, or
-/// refer to what lives as long as the run. It must be a member of something that has
-/// `simulation()`, or take that as its first parameter. Coroutine lambdas must capture nothing. An
-/// exception that leaves a process ends the program.
+/// A detached coroutine, such as a request at its client. It starts when called, runs until it
+/// first suspends, and frees its frame when it ends. Its parameters must be values or refer to
+/// objects that outlive the run. It must be a member of an object that has `simulation()`, or take
+/// such an object as its first parameter. Coroutine lambdas must not capture. An exception that
+/// escapes a process propagates out of Simulation::run().
 struct Process {
   struct promise_type : frames::Pooled {
     Process get_return_object() noexcept {
@@ -78,7 +78,7 @@ class [[nodiscard("a task runs only when it is awaited")]] Task {
       bool await_ready() const noexcept { return false; }
       void await_suspend(std::coroutine_handle<promise_type> task) const noexcept {
         // Resumes the waiter directly. Symmetric transfer overflows the stack with g++ 12 where it
-        // does not optimise.
+        // does not optimize.
         const auto next = task.promise().continuation;
         if (!next) return;
         prefetch_frame(next.address());

@@ -8,9 +8,9 @@
 
 namespace shardsim {
 
-/// What a draw is for. This is part of the key of every draw, so that no two purposes share
-/// numbers. The numbers of purposes are fixed, since old results depend on them: a new purpose gets
-/// a new number.
+/// The purpose of a random draw. It is part of every draw's key, so that purposes have independent
+/// streams. Results depend on the numeric values: never change one, and give a new purpose a new
+/// value.
 enum class Purpose : std::uint32_t {
   arrival = 1,
   operation = 2,
@@ -18,36 +18,35 @@ enum class Purpose : std::uint32_t {
   value_size = 4,
   scan_length = 5,
   route = 6,    ///< which coordinator and which replicas a request asks
-  service = 7,  ///< how long a job keeps a server busy
+  service = 7,  ///< service time of a job
   network = 8,  ///< jitter and loss of a message
   backoff = 9,
   think_time = 10,
   identity = 11,   ///< the hashes of keys
-  placement = 12,  ///< tokens of a ring and the like
-  chance = 13,     ///< the ideal hashes with which the metric `chance` is computed
+  placement = 12,  ///< placement randomness, such as ring tokens
+  chance = 13,     ///< the random-hash baseline (metric `chance`)
   failure = 14,
   rebalance = 15,
   sampling = 16,
   zone = 17,
-  election = 40,  ///< how long a follower waits for its leader
-  catch_up = 41,  ///< what is sent to a follower that was away
-  salt = 31,      ///< which part or copy of a hot key a request asks for
-  flash = 32,     ///< which key is hot for a while, and which requests ask for it
-  drift = 33,     ///< which key takes over a rank of popularity, and when
-  order = 50,     ///< which order a customer means
-  event = 51,     ///< what page an event is about, and how late it comes
-  shard = 52,     ///< which shard of a listed cluster a request goes to, and which key of it
-  flush = 60,     ///< how long a flush of a node's log takes
-  stall = 61,     ///< when a node's log stands still
-  disk = 62,      ///< how long a node reads from its disk
-  pause = 63,     ///< when a node's servers stand still, and for how long
+  election = 40,  ///< election timeout of a follower
+  catch_up = 41,  ///< catch-up traffic to a lagging follower
+  salt = 31,      ///< which salted part or replica of a hot key a request uses
+  flash = 32,     ///< flash crowds: the hot key and the requests for it
+  drift = 33,     ///< popularity drift: which key takes over a rank, and when
+  order = 50,     ///< which order a customer's request refers to
+  event = 51,     ///< the page and the lateness of an analytics event
+  shard = 52,     ///< the shard and key of a request, given a list of shards
+  flush = 60,     ///< duration of a write-ahead log flush
+  stall = 61,     ///< times of write-ahead log stalls
+  disk = 62,      ///< duration of a disk read
+  pause = 63,     ///< times and lengths of stop-the-world pauses
   test = 1000,
 };
 
-/// Number `n` of the sequence that SplitMix64 gives from `value` on: 64 bits that look random,
-/// where neighbouring values and neighbouring numbers share no structure. For each `n`, it is a
-/// bijection. Source: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators",
-/// OOPSLA 2014.
+/// The `n`-th output of SplitMix64 seeded with `value`: 64 pseudorandom bits, uncorrelated for
+/// adjacent `value` or `n`. A bijection for each fixed `n`. Source: Steele, Lea and Flood, "Fast
+/// Splittable Pseudorandom Number Generators", OOPSLA 2014.
 constexpr std::uint64_t mix64(std::uint64_t value, std::uint64_t n) {
   std::uint64_t z = value + 0x9e3779b97f4a7c15u * n;
   z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9u;
@@ -55,23 +54,23 @@ constexpr std::uint64_t mix64(std::uint64_t value, std::uint64_t n) {
   return z ^ (z >> 31);
 }
 
-/// What a record's hash is mixed for, so that two decisions about one record do not follow from the
-/// same bits: where its second copy lies and when it moves, say. A use that draws several times
-/// takes the numbers after its own.
+/// Independent streams derived from a record's hash, so that two decisions about one record (say,
+/// where its second replica is and when it migrates) use different bits. A stream with several
+/// draws uses the numbers that follow its own.
 ///
-/// Numbers are fixed, since results depend on them; a new use gets one that leaves a billion draws
-/// to the one before it.
+/// Results depend on the numeric values: never change one, and start a new stream a billion after
+/// the last.
 enum class HashStream : std::uint64_t {
-  scatter = 1,                  ///< what follows from a name: a video's creator, a window's place
-  copy = 1'000'000'000,         ///< where further copies lie, from draw 1 on
-  copyset = 2'000'000'000,      ///< which of a node's copysets has the key
-  tree_leaf = 3'000'000'000,    ///< the leaf of a Merkle tree that a key belongs to
+  scatter = 1,                ///< values derived from an id: a video's creator, a window's position
+  copy = 1'000'000'000,       ///< nodes of additional replicas, from draw 1 on
+  copyset = 2'000'000'000,    ///< which of a node's copysets has the key
+  tree_leaf = 3'000'000'000,  ///< the leaf of a Merkle tree that a key belongs to
   move_order = 4'000'000'000,   ///< in which order keys move to a new node
-  stand_in = 5'000'000'000,     ///< which nodes keep hints for a replica that is down
-  salt = 6'000'000'000,         ///< further names of a salted key, from draw 1 on
-  further_key = 7'000'000'000,  ///< the other keys of a request for several, from draw 1 on
-  last_use = 8'000'000'000,     ///< how long before the run a record was used last
-  place = 9'000'000'000,        ///< where the n-th look-up of a scan begins, from draw 1 on
+  stand_in = 5'000'000'000,     ///< fallback nodes that store hints for a down replica
+  salt = 6'000'000'000,         ///< additional names of a salted key, from draw 1 on
+  further_key = 7'000'000'000,  ///< the other keys of a multi-key request, from draw 1 on
+  last_use = 8'000'000'000,     ///< time of a record's last access before the run
+  place = 9'000'000'000,        ///< start of a scan's n-th seek, from draw 1 on
 };
 constexpr std::uint64_t mix64(std::uint64_t value, HashStream stream, std::uint64_t draw = 0) {
   return mix64(value, static_cast<std::uint64_t>(stream) + draw);
@@ -83,7 +82,7 @@ struct RandomBits {
   std::uint64_t b{};
 };
 
-/// Names a draw by its request (or another entity), the attempt and the replica.
+/// Identifies a random draw by request (or other entity), attempt and replica.
 struct DrawKey {
   std::uint64_t request{};
   std::uint32_t entity{};
@@ -91,9 +90,10 @@ struct DrawKey {
   std::uint16_t replica{};
 };
 
-/// Stateless random numbers: the answer depends on (seed, purpose, key of the draw) and on nothing
-/// that happened before, so that two strategies under one seed meet the same world whatever order
-/// things happen in. Philox4x32-10 (Salmon et al., SC 2011) from Random123; about 10 ns a draw.
+/// A counter-based random number generator: the output depends only on (seed, purpose, DrawKey),
+/// never on earlier draws. Two strategies run with one seed therefore see the same random inputs in
+/// any event order (common random numbers). Uses Philox4x32-10 (Salmon et al., SC 2011) from
+/// Random123; about 10 ns per draw.
 class RandomStream {
  public:
   RandomStream(std::uint64_t seed, Purpose purpose)
@@ -127,11 +127,11 @@ inline double exponential(std::uint64_t bits) { return -std::log(unit(bits)); }
 
 /// Draws a standard normal number by inversion (with Boost.Math's erfc_inv); takes about 60 ns.
 double standard_normal(std::uint64_t bits);
-/// The number that a standard normal number is below with this probability.
+/// The inverse CDF of the standard normal distribution.
 double normal_quantile(double probability);
 
-/// As many random numbers as a draw takes, all derived from the draw's bits. Boost.Random takes
-/// them from here too.
+/// A UniformRandomBitGenerator seeded with the bits of one draw, for samplers that need several
+/// random numbers, including those of Boost.Random.
 class DrawBitGenerator {
  public:
   using result_type = std::uint64_t;

@@ -7,25 +7,25 @@
 
 namespace shardsim {
 
-/// From the time `at` of a run on, events come at this rate.
+/// One step of a piecewise-constant rate: `rate` applies from time `at` of the run.
 struct RateStep {
   Duration at{};
   Rate rate{};
   bool operator==(const RateStep&) const = default;
 };
 
-/// How a rate changes during a run. The first step begins at 0, and the last one never ends. The
-/// steps are in a config, or in a file that it names. Without both, the rate does not change.
+/// A piecewise-constant rate schedule, given inline or in a file. The first step starts at 0 and
+/// the last never ends. With neither steps nor a file, the rate is constant.
 struct RateSteps {
   std::vector<RateStep> steps{};
   std::string file{};
   bool any() const { return !steps.empty() || !file.empty(); }
 };
 
-/// Says what is wrong with steps; empty if nothing is.
+/// Returns an error message if the steps are invalid, else an empty string.
 std::string validate_rate_steps(const std::vector<RateStep>& steps);
 
-/// The mean over the first `run` of the time. Requires steps that validate_rate_steps() finds good.
+/// The mean rate over [0, run). Requires steps that pass validate_rate_steps().
 Rate mean_rate(const std::vector<RateStep>& steps, Duration run);
 
 // Compatibility aliases.

@@ -31,8 +31,8 @@ void TimeoutList::head_is_due(Action& self) {
   auto& list = static_cast<TimeoutList&>(self);
   list.armed_ = false;
   Timeout* head = list.sentinel_.next_;
-  // The time-out for which this event was scheduled may have been cancelled. The one that is first
-  // now has its own place in the order.
+  // The timeout for which this event was scheduled may have been canceled. The current head then
+  // needs its own event, to keep its position in the event order.
   if (head != &list.sentinel_ && head->deadline_ == list.simulation_.now() &&
       head->sequence_ == list.simulation_.current_sequence()) {
     head->cancel();
@@ -50,10 +50,9 @@ TimeoutList& Simulation::timeouts(Duration duration) {
   return *timeouts_.emplace_back(std::make_unique<TimeoutList>(*this, duration));
 }
 
-// The frames of thousands of requests do not fit into a processor's caches, and one frame is found
-// only by following pointers from another. So the simulation follows these pointers ahead, one step
-// for each event that runs: first to the event, then to the frame that it resumes, then to the
-// frame that this one will wake.
+// The frames of thousands of in-flight requests do not fit in the CPU caches, and reaching a frame
+// takes pointer chasing. Prefetching is therefore pipelined, one pointer per executed event: first
+// the event's target, then the frame that it resumes, then the frame that this one will wake.
 inline void Simulation::prefetch_ahead(std::span<const Event> next) {
   static_assert(EventQueue::kAhead == 5);
   if (next.size() < EventQueue::kAhead) return;

@@ -14,20 +14,20 @@ namespace shardsim {
 
 class Simulation;
 
-/// An event that calls a function. The object must live until then. The simulation prefetches
-/// `process`; see Simulation::prefetch_ahead().
+/// An event that calls a function. The object must live until the event fires. The simulation
+/// prefetches `process`; see Simulation::prefetch_ahead().
 struct Action {
   void (*run)(Action&){};
   std::coroutine_handle<> process{};  ///< the process that the function resumes, if any
 };
 
-/// An action whose process will probably wake another process.
+/// An action whose process will probably wake another process; both frames are prefetched.
 struct Relay : Action {
-  const Action* next{};  ///< leads to that other process, if there is one
+  const Action* next{};  ///< the action of the process to be woken; may be null
 };
 
-/// A running time-out. It is a link of a TimeoutList and unlinks itself when it ends, so cancelling
-/// is O(1).
+/// A pending timeout: an intrusive node of a TimeoutList. It unlinks itself on destruction, and
+/// canceling is O(1).
 class Timeout {
  public:
   Timeout() = default;
@@ -51,17 +51,17 @@ class Timeout {
   Action* action_{};
 };
 
-/// All running time-outs of one duration. They expire in the order in which they began, so a linked
-/// list holds them and only its first one needs an event. Most time-outs are cancelled, and
-/// beginning or cancelling one costs a link. One that expires does so at its place in the order of
-/// events.
+/// All pending timeouts of one duration. They expire in FIFO order, so they form a linked list and
+/// only the head needs a scheduled event. Most timeouts are canceled; starting or canceling one
+/// only updates links. An expiring timeout fires in the same order as an event scheduled at its
+/// start would.
 class TimeoutList final : private Action {
  public:
   TimeoutList(Simulation& simulation, Duration duration);
   TimeoutList(const TimeoutList&) = delete;
   TimeoutList& operator=(const TimeoutList&) = delete;
   Duration duration() const { return duration_; }
-  /// Fires `action` after the list's duration unless `timeout` is cancelled or ends before.
+  /// Fires `action` after the list's duration unless `timeout` is canceled or destroyed first.
   void begin(Timeout& timeout, Action& action);
 
  private:
@@ -69,13 +69,15 @@ class TimeoutList final : private Action {
   void arm();
   Simulation& simulation_;
   Duration duration_;
-  Timeout sentinel_;  ///< head and tail of the list, which is a ring
+  Timeout sentinel_;  ///< sentinel of the circular list
   bool armed_{};
 };
 
-/// The virtual time and the events that advance it. A simulation runs in one thread. Its processes
-/// (process.h) take their frames from its pool; those that are still suspended at the end are
-/// destroyed with it.
+/// The discrete-event engine: a virtual clock and a queue of events, executed on one thread in
+/// (time, sequence) order, so runs are deterministic. Simulated activities are coroutines
+/// (process.h) that wait with `co_await`, for a delay, a quorum (join.h) or a semaphore
+/// (permits.h), and get their randomness from counter-based streams (random.h). Their frames come
+/// from the simulation's pool; processes still suspended at the end are destroyed with it.
 class Simulation {
  public:
   Simulation() = default;
@@ -100,7 +102,7 @@ class Simulation {
   }
   void schedule(Time at, Action& action) { schedule(at, take_sequence(), action); }
 
-  /// Schedules an action with a place in the order that take_sequence() gave earlier.
+  /// Schedules an action with a sequence number reserved earlier by take_sequence().
   void schedule(Time at, std::uint64_t sequence, Action& action) {
     queue_.push({at, sequence, reinterpret_cast<std::uintptr_t>(&action) | kActionTag});
   }
@@ -113,7 +115,7 @@ class Simulation {
   /// The sequence number of the running event.
   std::uint64_t current_sequence() const { return current_sequence_; }
 
-  /// The list of time-outs of this duration. It is made at the first call and kept for the run.
+  /// The timeout list for this duration, created on first use and kept for the run.
   TimeoutList& timeouts(Duration duration);
 
   /// Runs all events up to and including `end`; now() is then `end`, or earlier after stop().
@@ -156,7 +158,7 @@ class Simulation {
   bool stopped_{};
   bool ending_{};
   EventQueue queue_;
-  // timeouts_ is declared before the pool, since frames may cancel time-outs when they are
+  // timeouts_ is declared before the pool, since frames may cancel timeouts when they are
   // destroyed.
   std::vector<std::unique_ptr<TimeoutList>> timeouts_;
   FramePool frames_;

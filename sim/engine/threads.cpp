@@ -45,7 +45,7 @@ void on_threads(std::size_t threads, const std::function<void(std::size_t)>& wor
   try {
     for (std::size_t i = 1; i < threads; ++i) others.emplace_back(guarded, i);
   } catch (const std::exception&) {
-    // The system refuses further threads, so those that run do all the work.
+    // No more threads can be created; the running ones do all the work.
   }
   guarded(0);
   for (std::thread& other : others) other.join();

@@ -5,18 +5,16 @@
 
 namespace shardsim {
 
-/// The number of threads to use: `asked`, but never more than four for each core, since more would
-/// take memory and gain nothing. 0 means one for each core in the process's CPU affinity mask.
+/// The number of threads to use: `requested`, capped at four per core, because more would only cost
+/// memory. 0 means one per core in the process's CPU affinity mask.
 std::size_t effective_thread_count(std::size_t requested);
 
-/// Calls `work(0)` to `work(threads - 1)` in parallel, the first one in the caller's thread, and
-/// returns when all have ended. Where the system refuses further threads there are fewer calls, so
-/// each call must take its tasks one by one from a shared counter. Throws the first exception that
-/// leaves a call.
+/// Calls `work(0)` to `work(threads - 1)` in parallel, the first on the caller's thread, and waits
+/// for all. If thread creation fails there are fewer calls, so each call must pull its tasks from a
+/// shared counter. Rethrows the first exception of any call.
 void on_threads(std::size_t threads, const std::function<void(std::size_t)>& work);
 
-/// Calls `work(0)` to `work(tasks - 1)` on effective_thread_count(`jobs`), and returns when all
-/// have ended.
+/// Calls `work(0)` to `work(tasks - 1)` on effective_thread_count(jobs) threads and waits for all.
 void in_parallel(std::size_t tasks, std::size_t jobs, const std::function<void(std::size_t)>& work);
 
 // Compatibility aliases.

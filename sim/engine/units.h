@@ -17,7 +17,7 @@ struct SimClock {
   static constexpr bool is_steady = true;
 };
 
-/// A span of virtual time, in nanoseconds; literals read as they look (`5ms`).
+/// A duration of virtual time in nanoseconds; chrono literals such as `5ms` convert to it.
 using Duration = SimClock::duration;
 
 /// A moment of virtual time, counted from the start of the run.
@@ -32,7 +32,7 @@ using namespace std::chrono_literals;
 constexpr double seconds(Duration d) { return static_cast<double>(d.count()) * 1e-9; }
 constexpr double microseconds(Duration d) { return static_cast<double>(d.count()) * 1e-3; }
 
-/// An identifier of its own type, so that it can't be mistaken for another: `Id<struct NodeTag>`.
+/// A strongly typed identifier: `Id<struct NodeTag>`.
 template <class Tag, class Rep = std::uint32_t>
 struct Id {
   Rep value{};
@@ -57,7 +57,7 @@ struct Bytes {
   }
 };
 
-/// Events a second.
+/// Events per second.
 struct Rate {
   double per_second{};
   constexpr Rate() = default;
@@ -65,7 +65,7 @@ struct Rate {
   constexpr auto operator<=>(const Rate&) const = default;
 };
 
-/// Bits a second through an interface; zero means unlimited.
+/// Bandwidth of a network interface in bit/s; zero means unlimited.
 struct Bandwidth {
   double bits_per_second{};
   constexpr Bandwidth() = default;
@@ -73,7 +73,7 @@ struct Bandwidth {
   constexpr auto operator<=>(const Bandwidth&) const = default;
 };
 
-/// How long an interface of bandwidth `b` is busy with `size`; zero where it is unlimited.
+/// The time to transmit `size` at bandwidth `b`; zero if the bandwidth is unlimited.
 constexpr Duration transmission(Bytes size, Bandwidth b) {
   if (b.bits_per_second <= 0) return Duration{0};
   return Duration{

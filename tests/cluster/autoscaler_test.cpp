@@ -1,6 +1,6 @@
-// Goal: an autoscaler lets as many nodes join as the target asks for, after their boot; it removes
-// the youngest ones, and stays within its bounds. Method: nodes that are busy for a known part of
-// the time, and a system that only notes which nodes come and go.
+// Goal: the autoscaler adds the nodes that the target utilization needs after their boot time,
+// removes the newest nodes first, and respects its bounds. Method: nodes with known utilization,
+// and a system that only records membership changes.
 #include "sim/cluster/autoscaler.h"
 
 #include <gtest/gtest.h>

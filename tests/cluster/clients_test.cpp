@@ -1,6 +1,6 @@
-// Goal: clients retry, respect the retry budget, hedge and open circuit breakers as their settings
-// say, and every request ends once. Method: a system whose nodes answer each attempt as a function
-// of the test says. Each mechanism is compared with the same run without it.
+// Goal: clients retry, respect the retry budget, hedge and open circuit breakers as configured, and
+// every request ends exactly once. Method: a system with scripted replies. Each mechanism is
+// compared with the same run without it.
 #include "sim/cluster/clients.h"
 
 #include <gtest/gtest.h>
@@ -274,7 +274,7 @@ TEST(Clients, HedgeRateIsOneMinusQuantileAtAnyLatencyScale) {
     Duration min_latency;
     double mean_ns;
   };
-  // In the second distribution, all latencies are within some per cent of each other.
+  // In the second distribution, all latencies are within a few percent of each other.
   for (const Scale& scale : {Scale{0ns, 1e6}, {500us, 5e3}, {35ms, 1e5}, {0ns, 2e4}, {3us, 1e8}}) {
     for (const double quantile : {0.9, 0.95, 0.99}) {
       c.hedge.quantile = quantile;
@@ -310,7 +310,7 @@ TEST(RecentQuantile, CoversLastThousandSamplesAndUpdatesEveryHundred) {
   const RandomStream random_stream{5, Purpose::test};
   std::vector<Duration> all;
   for (std::uint64_t i = 1; i <= 5000; ++i) {
-    // The level of the latencies changes, so that old samples in the window would show.
+    // The latency scale changes, which would expose stale samples in the window.
     const double x = exponential(random_stream.bits({i}).a) * (i <= 2500 ? 1e9 : 1e4);
     all.push_back(Duration{static_cast<std::int64_t>(x)});
     q.add(all.back());

@@ -1,6 +1,6 @@
-// Goal: silent nodes are detected at the time that the detector's formula gives, by all nodes that
-// the silence concerns and by no others. Oracle: Cassandra's formula, whose gaps are exponential:
-// phi = 8 is reached 8 ln 10 = 18.42 mean gaps after the last heartbeat.
+// Goal: unresponsive nodes are marked down at the time given by the detector's formula, and only by
+// the observers that lose their heartbeats. Oracle: Cassandra's formula with exponential gaps: phi
+// = 8 is reached 8 ln 10 = 18.42 mean gaps after the last heartbeat.
 #include <gtest/gtest.h>
 
 #include "sim/cluster/cluster.h"
@@ -37,7 +37,7 @@ TEST(PhiAccrual, SuspectsEighteenMeanIntervalsAfterTheLastHeartbeat) {
         ++n;
       }
     }
-    // On average, silences begin in the middle of an interval; on a grid of 1/100, to within 1/200.
+    // On average a failure starts mid-interval; on a grid of 1/100, to within 1/200.
     EXPECT_NEAR(sum / n, detection_delay - 0.5, 0.0051);
   }
 }

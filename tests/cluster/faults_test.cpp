@@ -1,7 +1,7 @@
-// Goal: faults of nodes do what they say and overlap without disturbing each other. Random faults
-// are as frequent and as long as their config says, and the same under every strategy. Method:
-// single nodes and clusters with exact times; a closed form for the time that units have failed
-// (two exponential phases in turn); whole runs to compare strategies.
+// Goal: node faults have their documented effects and overlap independently. Random faults have the
+// configured frequency and duration, and are identical under every strategy. Method: exact times on
+// single nodes and clusters; the closed-form downtime of an alternating renewal process with
+// exponential phases; full runs to compare strategies.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -197,7 +197,7 @@ TEST(OverlappingFaults, LargestActiveSlowdownFactorApplies) {
   EXPECT_EQ(takes(), 10ns);
 }
 
-/// A system that only notes whose disk was lost.
+/// A system that only records which nodes lost their disk.
 class NoSystem final : public System {
  public:
   std::vector<NodeId> lost;
@@ -260,9 +260,9 @@ TEST(Outage, CrashesOnlyItsFailureDomainAndEndsAfterDuration) {
 }
 
 TEST(RandomFaults, DowntimeMatchesRenewalFormulaWithin4_9Sigma) {
-  // A unit has exponential phases with the means m (working) and r (failed) in turn, and begins
-  // with a working one. It has failed for r / (m + r) × (T - t (1 - exp(-T / t))), t = m r / (m +
-  // r), on average. The variance tends to 2 m² r² T / (m + r)³ from below.
+  // A unit alternates between exponential uptimes of mean m and downtimes of mean r, starting up.
+  // Its expected downtime is r / (m + r) × (T - t (1 - exp(-T / t))) with t = m r / (m + r). The
+  // variance tends to 2 m² r² T / (m + r)³ from below.
   struct Case {
     FaultScope of;
     double units;

@@ -39,7 +39,7 @@ Process stream(Cluster& cluster, NodeId from, NodeId to, int chunks, std::vector
   ends.push_back(cluster.simulation().now());
 }
 
-/// When a message arrives that shares the network with no other.
+/// The arrival time of a message on an otherwise idle network.
 template <class From, class To>
 Time uncontended_arrival_time(From from, To to, Bytes size) {
   Simulation s;

@@ -1,6 +1,6 @@
-// Goal: a node's memory has the records that an LRU cache of the same size has, and begins as days
-// of requests would have left it. Method: a list that is an LRU cache, and Che's approximation
-// worked out from its own formula.
+// Goal: a node's cache holds the same records as an exact LRU cache of equal size, and starts in
+// steady state. Method: a list-based reference LRU, and an independent evaluation of Che's
+// approximation.
 #include "sim/cluster/node_memory.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@
 namespace shardsim::stored {
 namespace {
 
-/// The slow and obvious way.
+/// Reference LRU cache.
 class Lru {
  public:
   explicit Lru(std::size_t records) : capacity_(records) {}
@@ -58,11 +58,11 @@ RC_GTEST_PROP(NodeMemory, MatchesExactLruCacheAfterCrash, ()) {
   }
 }
 
-/// 20,000 records whose popularity falls as their rank to the power of 0.9.
+/// 20,000 records with Zipf(0.9) popularity.
 struct Skewed {
   static constexpr std::size_t kRecords = 20'000;
   Popularity popularity;
-  std::vector<double> up_to;  ///< the shares of all records up to this rank
+  std::vector<double> up_to;  ///< cumulative share by rank
 
   Skewed() {
     double sum = 0;
@@ -98,11 +98,11 @@ struct Skewed {
   }
 };
 
-// A memory that forgets draws anew for the records that it has forgotten, so its misses also depend
-// on which of the popular ones these are: worked out from the popularities, that is a standard
-// deviation of up to 0.017. So each window is the mean of 25 memories with other records, with
-// 0.0034 and, for its 100,000 uses, 0.0016: the bound of 0.02 is exceeded by chance less than once
-// in 10^6 runs. All draws are fixed, so there is no false alarm.
+// Last accesses of untracked records are redrawn, so the miss ratio depends on which popular
+// records are untracked; the popularities give a standard deviation of up to 0.017. Each window
+// therefore averages 25 caches with different records, which leaves 0.0034, plus 0.0016 from its
+// 100,000 accesses. The bound of 0.02 is exceeded at random less than once in 10^6 runs. All draws
+// are fixed, so the test is not flaky.
 TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
   constexpr std::size_t kWindows = 5;
   constexpr std::uint64_t kMemories = 25;
@@ -112,7 +112,7 @@ TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
   for (const std::size_t fits : {200U, 2'000U, 12'000U}) {
     const double expected = skewed.misses(static_cast<double>(fits));
     EXPECT_NEAR(ages.misses(static_cast<double>(fits) / Skewed::kRecords), expected, 0.003);
-    // The second kind of memory forgets most of what was used.
+    // With the second limit, most accessed records are untracked.
     for (const std::size_t max_tracked : {NodeMemory::kMaxTracked, std::size_t{500}}) {
       std::array<double, kWindows> missed{};
       std::uint64_t use = 0;
@@ -149,7 +149,7 @@ TEST(NodeMemory, LongScanEvictsHotRecords) {
   const UseAges ages{skewed.popularity, Skewed::kRecords};
   NodeMemory memory{ages, Bytes{1000 * 2'000}};
   memory.set_data_size(1000.0 * Skewed::kRecords, 1);
-  memory.use(record_hash(0), Bytes{1000});  // chance decides whether it was there from the start
+  memory.use(record_hash(0), Bytes{1000});  // the first access may hit or miss
   EXPECT_TRUE(memory.use(record_hash(0), Bytes{1000}));
   memory.use(record_hash(1'000'000), Bytes{1000 * 2'000});
   EXPECT_FALSE(memory.use(record_hash(0), Bytes{1000}));

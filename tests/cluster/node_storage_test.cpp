@@ -1,6 +1,6 @@
-// Goal: a write is over with a flush that began after it, a miss waits for the disk and not for a
-// server, crashes lose what was not flushed, and commits come as fast as PostgreSQL's did. Method:
-// times worked out by hand, and recorded measurements.
+// Goal: a write completes with a flush that started after it, a cache miss waits for the disk
+// without holding a core, crashes lose unflushed writes, and commit performance matches
+// PostgreSQL's. Method: analytically derived times, and recorded measurements.
 #include "sim/cluster/node_storage.h"
 
 #include <gtest/gtest.h>
@@ -125,7 +125,7 @@ TEST(BackgroundWork, CompactionCpuTimeIsProportionalToBytesWritten) {
   std::vector<Access> done(1024);
   for (Access& d : done) write(rig.simulation, rig, at(0us), 0us, d);
   rig.simulation.run();
-  // 1,024 writes of 100 bytes are nine merges of 10,300 bytes, and some that wait for the next one.
+  // 1,024 writes of 100 bytes trigger nine compactions of 10,300 bytes; the rest stay pending.
   EXPECT_NEAR(seconds(rig.shared.counters.merged), 9 * 0.0100586, 1e-6);
 }
 
@@ -145,13 +145,13 @@ TEST(BackgroundWork, SnapshotRunsOncePerIntervalWithWrites) {
   const Time first = rig.simulation.now() - 30ms;
   EXPECT_LT(first, at(10s));
   EXPECT_EQ(snapshots(), 1);
-  // These two share the next one.
+  // These two writes share the next snapshot.
   write(rig.simulation, rig, first + 1s, 0us, done[1]);
   write(rig.simulation, rig, first + 7s, 0us, done[2]);
   rig.simulation.run();
   EXPECT_EQ(rig.simulation.now(), first + 10s + 30ms);
   EXPECT_EQ(snapshots(), 2);
-  // The interval is over long ago. What is written while a snapshot is made is left to the next.
+  // The interval has long elapsed. A write during a snapshot goes into the next one.
   write(rig.simulation, rig, first + 60s, 0us, done[3]);
   write(rig.simulation, rig, first + 60s + 10ms, 0us, done[4]);
   rig.simulation.run();
@@ -202,8 +202,8 @@ Process commit(Simulation& s, StorageNode& rig, Time when, std::uint64_t n, doub
   latency_us = microseconds(s.now() - when);
 }
 
-// The quantiles rest on 20,000 commits and more; those of other seeds differ by less than 5% (p90)
-// and 15% (p99), and the bounds are further away than that.
+// The quantiles come from at least 20,000 commits. Other seeds change them by less than 5% (p90)
+// and 15% (p99), which the bounds allow for.
 TEST(PostgreSql, TailLatencyMatchesMeasurementUpTo70PercentLoad) {
   struct Measured {
     double rate;

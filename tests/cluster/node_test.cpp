@@ -1,6 +1,5 @@
-// Goal: a node serves jobs first come, first served on its servers, and a crash loses the jobs that
-// it should lose. Method: a simple model that computes the ends of jobs from their arrivals (Kiefer
-// and Wolfowitz).
+// Goal: a node serves jobs in FIFO order on its cores, and a crash loses exactly the running and
+// queued jobs. Method: the Kiefer-Wolfowitz recurrence computes completion times from arrivals.
 #include "sim/cluster/node.h"
 
 #include <gtest/gtest.h>
@@ -118,7 +117,7 @@ TEST(Node, CrashLosesRunningAndQueuedJobsAndRestartIsEmpty) {
   EXPECT_EQ(node.counters().busy_ns, 15) << "five before the crash, ten after";
 }
 
-// Work whose client has given up counts as wasted while it is done, and never more than was worked.
+// Work past the client's deadline accrues as wasted during its service and never exceeds busy time.
 TEST(Node, WastedWorkAccruesDuringService) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
@@ -154,8 +153,8 @@ TEST(Node, SlowdownAffectsOnlyJobsStartedLater) {
   EXPECT_EQ(done[1].when, Time{40ns});
 }
 
-/// Two jobs, the second of which follows at once, and what happens between the two. They belong to
-/// a request, or to background work where there is no context.
+/// The outcomes of two back-to-back jobs. They belong to a request, or to background work if the
+/// context is null.
 struct ConsecutiveJobs {
   Done first{};
   Done second{};

@@ -1,4 +1,4 @@
-// Goal: a message across a cut is lost, only in the direction of the cut, and clients are on the
+// Goal: a network partition drops messages only in the configured direction, and clients are on the
 // side of their zone. Random loss has the configured probability.
 #include <gtest/gtest.h>
 

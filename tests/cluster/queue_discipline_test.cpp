@@ -1,5 +1,5 @@
-// Goal: a node serves, drops and refuses jobs as its discipline says, and counts wasted work.
-// Method: jobs at given times on one server, beside the same jobs first come, first served.
+// Goal: a node serves, drops and rejects jobs according to its queue discipline, and counts wasted
+// work. Method: jobs with fixed arrival times on one core, compared with the same jobs under FIFO.
 #include "sim/cluster/queue_discipline.h"
 
 #include <gtest/gtest.h>
@@ -149,7 +149,7 @@ TEST(Discipline, CrashLosesQueuedJobs) {
   for (const Planned& t : tasks) EXPECT_EQ(t.served.end, JobEnd::lost);
 }
 
-// Two busy nodes; the two attempts of a pair wait at one each.
+// Two busy nodes, each with one attempt of a tied pair in its queue.
 struct Tied {
   Simulation s;
   ClusterConfig config = [] {

@@ -1,6 +1,6 @@
-// Goal: the distance between places is the shortest path through the tree of places and its links,
-// and knowing it takes little memory, however many places there are. Method: every pair of places
-// in small random topologies, compared with the algorithm of Floyd and Warshall.
+// Goal: latency is the shortest path through the region/zone/rack tree and its extra links, and
+// large topologies take little memory. Method: all pairs in small random topologies, compared with
+// Floyd-Warshall.
 #include "sim/cluster/topology.h"
 
 #include <gtest/gtest.h>
@@ -100,7 +100,8 @@ TEST(Topology, LatencyIsShortestPathForRandomLinks) {
         const Duration shortest{distance[t.regions + zones + from][rack] / 2};
         ASSERT_EQ(topology.latency(RackId{from}, RackId{to}), from == to ? n.same_rack : shortest);
       }
-      for (std::uint32_t zone = 0; zone < zones; ++zone) {  // clients: half of same_zone from it
+      // Clients are same_zone / 2 from their zone.
+      for (std::uint32_t zone = 0; zone < zones; ++zone) {
         const Duration shortest{(distance[t.regions + zone][rack] + n.same_zone.count()) / 2};
         ASSERT_EQ(topology.latency(ZoneId{zone}, RackId{to}), shortest);
       }

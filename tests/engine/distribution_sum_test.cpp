@@ -1,6 +1,6 @@
-// Goal: n pieces of work take as long as the sum of n draws, and to draw that sum takes no longer
-// for more of them. Method: 400,000 sums are compared with the law that they have, or where there
-// is no closed form with as many sums that are added up draw by draw.
+// Goal: draw_sum(n) has the distribution of a sum of n draws and takes O(1) time. Method: 400,000
+// sums are compared with their exact distribution or, without a closed form, with as many
+// explicitly added sums.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,8 +19,8 @@ namespace {
 
 constexpr std::uint64_t kSeed = 1;
 constexpr std::size_t kSums = 400'000;
-// By the inequality of Dvoretzky, Kiefer, Wolfowitz and Massart, sums of the right law are further
-// than this from their distribution function once in 10^6 times.
+// By the Dvoretzky-Kiefer-Wolfowitz-Massart inequality, the empirical CDF of correct sums deviates
+// by more than this once in 10^6 runs.
 const double kDkwBound = std::sqrt(std::log(2e6) / (2.0 * kSums));
 // The error of draw_sum() where it is an approximation, as distribution.cpp states it.
 constexpr double kError = 0.005;
@@ -33,8 +33,8 @@ std::vector<double> sums(const Distribution& d, std::uint64_t n) {
   return all;
 }
 
-/// The largest distance between the share of the sums that are at most x and `chance`(x), where x
-/// is every 40th sum.
+/// The Kolmogorov-Smirnov distance between the sums and `reference_cdf`, evaluated at every 40th
+/// sum.
 template <class Chance>
 double ks_distance(const std::vector<double>& sums, const Chance& reference_cdf) {
   double max_distance = 0;
@@ -87,7 +87,7 @@ TEST(SumsOfDraws, ExponentialSumsFollowGamma) {
     EXPECT_NEAR(square, variance,
                 4.9 * variance * std::sqrt((2 + 6 / static_cast<double>(n)) / kSums))
         << n;
-    // Of the sums, 1% are above the law's p99, give or take 4.9 standard deviations.
+    // 1% of the sums exceed the exact p99, within 4.9 standard deviations.
     const double p99 = boost::math::quantile(law, 0.99);
     const auto above = static_cast<double>(all.end() - std::ranges::upper_bound(all, p99));
     EXPECT_NEAR(above / kSums, 0.01, 4.9 * std::sqrt(0.01 * 0.99 / kSums)) << n;

@@ -104,8 +104,9 @@ TEST(Mixtures, BoundaryBitsMapToComponentExtremes) {
   EXPECT_NEAR(two.draw(UINT64_MAX), 4, 1e-12);
 }
 
-/// The largest distance between the draws and a distribution function. By the inequality of
-/// Dvoretzky, Kiefer, Wolfowitz and Massart it is above sqrt(ln(2e6) / 2n) once in 1e6 times.
+/// Expects the Kolmogorov-Smirnov distance between the draws and `law` to be below sqrt(ln(2e6) /
+/// 2n), which fails once in 1e6 runs by the Dvoretzky-Kiefer-Wolfowitz-Massart inequality. Also
+/// compares the moments.
 template <class Law>
 void expect_matches_distribution(const Distribution& d, const Law& law,
                                  bool whole_numbers = false) {

@@ -1,5 +1,4 @@
-// Goal: events leave in the order of (time, sequence). Method: the same events in a sorted
-// container.
+// Goal: events pop in (time, sequence) order. Method: the same events in a sorted container.
 #include "sim/engine/event_queue.h"
 
 #include <gtest/gtest.h>
@@ -36,8 +35,7 @@ TEST(EventQueue, SimultaneousEventsPopInSchedulingOrder) {
   }
 }
 
-// There are so many events that the queue changes its slots before the first one leaves, more than
-// once.
+// So many events are pushed that the queue resizes its slots several times before the first pop.
 TEST(EventQueue, KeepsOrderWhenResizedBeforeFirstPop) {
   EventQueue queue;
   std::set<std::pair<Time, std::uint64_t>> reference;

@@ -65,8 +65,7 @@ TEST(PortableMath, IsBitIdenticalAcrossPlatforms) {
     checksum = checksum * 31 + std::bit_cast<std::uint64_t>(portable::log(u));
     checksum = checksum * 31 + std::bit_cast<std::uint64_t>(portable::exp(20 * u));
   }
-  // This number is no closed form. g++ and clang gave the same, with -O0 and -O3, with and without
-  // FMA.
+  // A recorded checksum. g++ and clang agree on it at -O0 and -O3, with and without FMA.
   EXPECT_EQ(checksum, 18238969222199337116u);
 }
 

@@ -1,5 +1,5 @@
-// Goal: processes, joins and time-outs do what their headers say, and leak no memory however they
-// end.
+// Goal: processes, joins and timeouts meet their documented contracts and leak no memory however
+// they end.
 #include "sim/engine/process.h"
 
 #include <gtest/gtest.h>
@@ -203,7 +203,7 @@ RC_GTEST_PROP(Join, EndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFirst, ()) {
   std::ranges::sort(sorted);
   const int kth = sorted[need - 1];
   s.run();
-  // At equal times, what was scheduled first comes first, and branches begin before the time-out.
+  // At equal times, what was scheduled first comes first, and branches begin before the timeout.
   RC_ASSERT(w.how == (kth <= timeout ? Joined::reached : Joined::timed_out));
   RC_ASSERT(w.when == at(std::min(kth, timeout)));
   RC_ASSERT(s.frames().in_use() == 0u);
@@ -243,7 +243,7 @@ TEST(TimeoutList, FiresInSameOrderAsScheduledEvents) {
 
 RC_GTEST_PROP(TimeoutList, FiresAtDeadlineUnlessCanceled,
               (const std::vector<std::pair<std::uint8_t, std::uint8_t>>& script)) {
-  // Each entry begins a time-out at a given time and cancels it a while later.
+  // Each entry begins a timeout at a given time and cancels it a while later.
   Simulation s;
   std::vector<std::unique_ptr<Timeout>> timeouts;
   std::vector<Time> fired(script.size(), kNever);

@@ -9,8 +9,7 @@
 
 namespace shardsim {
 
-inline constexpr double kOracleSignificance =
-    1e-6;  ///< probability of a false alarm in one comparison
+inline constexpr double kOracleSignificance = 1e-6;  ///< significance level of one comparison
 
 /// Asserts that the mean of a correlated series agrees with theory. It takes the means of 50
 /// batches, which are independent since a batch is far longer than the correlation time, and uses

@@ -1,6 +1,6 @@
-// Goal: confidence intervals contain the true value as often as they claim. Equal points are rarely
-// called different, and different points usually are. Method: many small scenarios whose true
-// values are known. Bounds: a binomial count exceeds them with a probability below 1e-6.
+// Goal: confidence intervals have their nominal coverage. Equal points rarely differ significantly,
+// and different points usually do. Method: many small scenarios with known true values. Bounds: a
+// binomial count exceeds them with a probability below 1e-6.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,11 +18,11 @@ namespace shardsim {
 namespace {
 
 constexpr std::uint32_t kScenarios = 1000;
-// Of 1,000 events of probability 0.95 at least 914 happen, of probability 0.05 at most 86.
+// In 1,000 trials, at least 914 succeed at p = 0.95 and at most 86 at p = 0.05.
 constexpr std::uint32_t kMinCovered = 914;
 constexpr std::uint32_t kMaxFalsePositives = 86;
 
-/// Draws normally distributed numbers. The arguments say what a number is for.
+/// Draws standard normal numbers, keyed by the arguments.
 class Normals {
  public:
   double operator()(std::uint64_t scenario, std::uint32_t what, std::uint16_t run) const {
@@ -63,8 +63,8 @@ TEST(Evidence, ConfidenceIntervalsHaveNominalCoverage) {
   EXPECT_GE(ratios, kMinCovered);
 }
 
-/// The largest share of ten nodes on a ring, over the mean. Its distribution is skewed, as for hot
-/// spots.
+/// The load imbalance (max/mean) of a ten-node ring. Its distribution is skewed, like that of
+/// hot-spot metrics.
 double ring_imbalance(std::uint64_t seed) {
   static const std::unique_ptr<PlacementFactory> ring = [] {
     for (const PlacementStrategy* s : built_in_placements()) {
@@ -118,8 +118,8 @@ TEST(Evidence, PredictionsNarrowIntervalsAndKeepCoverage) {
   EXPECT_LT(narrower, 0.5);
 }
 
-/// Counts the scenarios that call three equal points different, if they check after as many runs
-/// as run_until_decided() does.
+/// Counts the scenarios in which the third point, whose mean is higher by `more`, differs
+/// significantly from the other two, with the interim looks of run_until_decided().
 std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   const Normals draw;
   const std::vector<std::uint32_t> looks = looks_until(32);
@@ -161,20 +161,20 @@ TEST(Evidence, PointsThatCannotBeToldApartShareALetter) {
       {{around(1), wide, around(3)}, {"a", "ab", "b"}},
       {{{.values = {1}}, {.values = {2}}}, {"", ""}},
       {{{.values = {5, 5}}, {.values = {5, 5}}, {.values = {6, 6}}}, {"a", "a", "b"}},
-      // "Never" in each run of one, in none of the other; and in some.
+      // Infinity ("never") in every run of one point, then in only some runs.
       {{{.values = {INFINITY, INFINITY}}, {.values = {5, 6}}}, {"b", "a"}},
       {{{.values = {INFINITY, 5}}, {.values = {5, 6}}}, {"a", "a"}},
-      // Higher under each of six seeds: 2 / 2^6. Under one of them it was not: 14 / 2^6.
+      // Sign test: higher under all six seeds gives p = 2 / 2^6; under five, p = 14 / 2^6.
       {{{.values = {INFINITY, 9, 9, 9, 9, 9}}, {.values = {5, 5, 5, 5, 5, 5}}}, {"b", "a"}},
       {{{.values = {INFINITY, 9, 9, 9, 9, 4}}, {.values = {5, 5, 5, 5, 5, 5}}}, {"a", "a"}},
-      // Mostly lower, but once "never"; and never more often, though it stands first.
+      // Mostly lower but infinite once; then both infinite under one seed, which counts as a tie.
       {{{.values = {INFINITY, 4, 4, 4, 4, 4, 4, 4}}, {.values = {5, 5, 5, 5, 5, 5, 5, 5}}},
        {"a", "a"}},
       {{{.values = {INFINITY, INFINITY, 9, 9, 9, 9}}, {.values = {INFINITY, 5, 5, 5, 5, 5}}},
        {"a", "a"}},
       {{{.values = {INFINITY, INFINITY, 9, 9, 9, 9, 9}}, {.values = {INFINITY, 5, 5, 5, 5, 5, 5}}},
        {"b", "a"}},
-      // Unknown, beside "never".
+      // NaN (unknown) against infinity.
       {{{.values = {INFINITY, INFINITY}}, {.values = {NAN, NAN}}}, {"a", "a"}},
   };
   for (const Case& c : cases) EXPECT_EQ(letters_of(c.points, 0.05), c.letters);

@@ -1,10 +1,10 @@
 // Balance and movement of placements against closed forms.
 //
-// Where chance decides (tokens, keys), a mean over independent seeds or a count over independent
+// For random quantities (tokens, keys), a mean over independent seeds or a count over independent
 // keys is compared with its exact expectation. Bounds are kSigmas standard errors: of the binomial
-// or Beta distribution where its variance is known, else of the sample of seeds. 5.5 sigma is a
-// two-sided 4e-8, so that all comparisons of this file together fail by chance less than once in
-// 1e5 runs with other seeds. Sources of the forms: the papers named at each test.
+// or Beta distribution if its variance is known, else of the sample of seeds. 5.5 sigma is a
+// two-sided 4e-8, so with other seeds the whole file would fail spuriously less than once in 1e5
+// runs. Each test cites the source of its formula.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -39,7 +39,7 @@ struct Mean {
   double standard_error() const { return std::sqrt((squares / n - mean() * mean()) / (n - 1)); }
 };
 
-// Share of the key space that each node has first copies of, exactly.
+// The exact share of the key space for which each node is the first replica.
 std::map<NodeId, double> shares(const Placement& placement) {
   std::map<NodeId, double> share;
   std::uint64_t first = 0;
@@ -58,7 +58,7 @@ double squared_cv(const std::map<NodeId, double>& share, std::size_t nodes) {
 }
 
 // A node's share with v virtual nodes is Beta(v, (n-1)v): CV^2 = (n-1)/(nv+1). Lamping and Veach's
-// table has the same figures for n = 1000.
+// table has the same values for n = 1000.
 TEST(RingOracle, ShareVarianceMatchesBetaDistribution) {
   struct Row {
     std::uint32_t nodes;
@@ -81,7 +81,7 @@ TEST(RingOracle, ShareVarianceMatchesBetaDistribution) {
 }
 
 // An ideal hash and keys of popularity p: CV^2 = (n-1)*S2 + (1-S2)*C with S2 = sum of p^2 and C the
-// squared CV of the shares: 0 where they are even, (n-1)/(nv+1) on a ring.
+// squared CV of the shares: 0 if they are even, (n-1)/(nv+1) on a ring.
 TEST(SkewLaw, HoldsForEveryHashStrategy) {
   constexpr std::uint32_t kNodes = 20;
   constexpr std::uint32_t kVirtualNodes = 16;
@@ -111,7 +111,7 @@ TEST(SkewLaw, HoldsForEveryHashStrategy) {
         load[placement->locate(keys[i]).replicas[0]] += popularity[i];
       }
       measured.add(squared_cv(load, kNodes));
-      // The floor that no placement beats: the hottest key lies somewhere.
+      // Lower bound for any placement: some node holds the hottest key.
       double max_load = 0;
       for (const auto& [node, x] : load) max_load = std::max(max_load, x);
       ASSERT_GE(max_load, popularity[0]);
@@ -129,7 +129,7 @@ Movement moved(const PlacementFactory& factory, const PlacementInput& before,
   return movement(*factory.build(before), *factory.build(after), keys);
 }
 
-// kKeys independent keys, each of which moves one of its copies with probability p.
+// kKeys independent keys, each of which moves one of its `rf` replicas with probability p.
 void expect_binomial(double fraction, double p, double rf = 1) {
   EXPECT_NEAR(fraction, p / rf, kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(kKeys)) / rf);
 }
@@ -145,8 +145,8 @@ TEST(ModuloOracle, MovesNearlyEverything) {
                   100.0 / 101);
 }
 
-// Lamping and Veach: n to n+1 moves 1/(n+1). When the member at place k of n leaves, those behind
-// it move up by one bucket, and of the last bucket's keys 1/(n-1) stay by chance.
+// Lamping and Veach: n to n+1 moves 1/(n+1). When the member at index k of n leaves, later members
+// shift by one bucket, and 1/(n-1) of the last bucket's keys happen to stay.
 TEST(JumpOracle, MovesMinimumOnJoinAndShiftsBucketsOnLeave) {
   const auto jump = strategy("jump");
   const auto ten = cluster_of(10);
@@ -161,9 +161,9 @@ TEST(JumpOracle, MovesMinimumOnJoinAndShiftsBucketsOnLeave) {
   }
 }
 
-// Two copies: the new node gets one with probability 2/(n+1). Both the first copy's jump and all
-// those up to the second's may go to it, p = 1/(n+1) each; then another old node steps in:
-// p^2 (1-1/n) / (1-p/n) * (n-2)/n.
+// With RF 2, the new node gets a replica with probability 2/(n+1). Both the first replica's jump
+// and all jumps up to the second's may land on it, with p = 1/(n+1) each; another existing node
+// then takes over, with probability p^2 (1-1/n) / (1-p/n) * (n-2)/n.
 TEST(JumpOracle, RarelyMovesSecondReplicasBetweenExistingNodes) {
   const double n = 10;
   const double p = 1 / (n + 1);
@@ -173,7 +173,7 @@ TEST(JumpOracle, RarelyMovesSecondReplicasBetweenExistingNodes) {
   expect_binomial(m.moved_between_survivors, between, 2);
 }
 
-// ln n + 0.5772 + 1/(2n) iterations on average are what makes it cheap; here: the buckets are even.
+// A chi-square test that jump hash fills its buckets evenly.
 TEST(JumpOracle, SharesAreEven) {
   constexpr std::uint32_t kBuckets = 50;
   std::vector<double> count(kBuckets, 0);
@@ -187,7 +187,7 @@ TEST(JumpOracle, SharesAreEven) {
   EXPECT_NEAR(std::cbrt(chi_square / freedom), 1 - variance, kSigmas * std::sqrt(variance));
 }
 
-// With R copies the new node gets one of R/(n+1) of the keys; a leaver had one of R/n.
+// With R replicas, a new node gets a replica of R/(n+1) of the keys; a leaving node held R/n.
 TEST(RendezvousOracle, MovesMinimumFractionOfKeys) {
   const auto rendezvous = strategy("rendezvous");
   for (const std::size_t rf : {1u, 3u}) {
@@ -307,16 +307,16 @@ TEST(RangeOracle, FollowsWeightsToWithinOneRange) {
   }
 }
 
-// No placement moves less than the least; those that promise it move no more, chance aside.
+// No placement moves less data than the lower bound, apart from sampling error.
 TEST(EveryPlacement, MovesNoLessThanLowerBound) {
   const auto from = cluster_of(10);
   for (const auto& to : {cluster_of(11), cluster_of(15), without(from, 3)}) {
     const double lower_bound = least_fraction(from.membership, to.membership, 1);
     for (const PlacementStrategy* s : built_in_placements()) {
-      // Some nodes have next to nothing there: multi_probe_test.cpp has the exact shares.
+      // multi_probe leaves some nodes almost empty; multi_probe_test.cpp checks its exact shares.
       if (s->name == "multi_probe") continue;
       const double fraction = moved(*s->make(), from, to).keys_moved_fraction;
-      // A ring's and a range's shares are what they are; of keys a sample is counted.
+      // For rings the error comes from random token shares; for others, from the key sample.
       const bool is_ring = s->name == "ring" || s->name == "ketama";
       const double standard_error = is_ring ? std::sqrt(lower_bound / (11 * 128))
                                             : std::sqrt(lower_bound / static_cast<double>(kKeys));

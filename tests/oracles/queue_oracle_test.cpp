@@ -1,8 +1,7 @@
-// Goal: queues of nodes and networks behave as theory says. Method: simulations are compared with
-// closed forms. A false alarm has a probability of 1e-6 for each comparison, which is 4.9 standard
-// errors. The error comes from the means of 50 batches of a long run, each far longer than the
-// correlation time. The distribution of latencies is compared by a Kolmogorov-Smirnov test on
-// uncorrelated samples.
+// Goal: node and network queues match queueing theory. Method: simulations are compared with closed
+// forms, at a significance level of 1e-6 per comparison (4.9 standard errors). Errors come from 50
+// batch means of a long run, each batch far longer than the correlation time. The latency
+// distribution is checked with a Kolmogorov-Smirnov test on uncorrelated samples.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -59,7 +58,7 @@ TEST(Queue, MeanSojournWithPausesMatchesMG1WithBreakdowns) {
     station.simulation.run();
     const double r = length.mean() * 1e-9;
     const double r2 = r * r * (1 + length.squared_cv());
-    const double breakdowns = paused / (1 - paused) / r;  // in a second without any
+    const double breakdowns = paused / (1 - paused) / r;  // per second of uptime
     // A service together with the pauses within it.
     const double c = 1e-3 / (1 - paused);
     const double c2 = c * c * (1 + service.squared_cv()) + breakdowns * 1e-3 * r2;
@@ -151,12 +150,12 @@ TEST(Queue, TandemLatencyMatchesBurkesTheorem) {
   Tandem out;
   tandem_source(cluster, out, 1'000'000);
   s.run();
-  // Departures of M/M/1 are Poisson, so the second node is M/M/1 too; jitter and the interfaces at
-  // 0.5% utilisation keep them so but for less than the bound.
+  // Departures of M/M/1 are Poisson, so the second node is M/M/1 too. Jitter and the interfaces, at
+  // 0.5% utilization, perturb this by less than the bound.
   expect_mean(out.times, 2 * (10e-6 + 300e-6 + 50e-6) + 2 * 1e-3 / (1 - 0.5), "tandem");
 }
 
-// At a byte a nanosecond, with no latency: what is left of a message's time it waited.
+// At one byte per nanosecond and zero latency, the queue wait is the elapsed time minus the size.
 Process upload(Cluster& cluster, Bytes size, std::vector<double>& waits) {
   const Time began = cluster.simulation().now();
   const bool arrived = co_await cluster.network().send(ZoneId{0}, NodeId{0}, size, 1);

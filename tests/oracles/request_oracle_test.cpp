@@ -1,8 +1,7 @@
-// Goal: a request spends as much time in the store as queueing theory says. Method: the store has a
-// single node with the only copy, and the network takes no time. So a request takes the time that
-// the server needs to coordinate it and to execute its operation, or both operations of a
-// read_modify_write. Waits and total times are compared with closed forms; batch_means.h has the
-// bounds.
+// Goal: a request's time in the store matches queueing theory. Method: one node, RF 1 and a
+// zero-latency network, so a request's service is its coordination plus its operation, or both
+// operations of a read_modify_write. Waits and total times are compared with closed forms;
+// batch_means.h has the bounds.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -30,7 +29,7 @@
 namespace shardsim {
 namespace {
 
-constexpr double kMean = 1e-3;  // seconds of a get's or a put's own service, which is exponential
+constexpr double kMean = 1e-3;  // mean exponential service time of a get or put, in seconds
 constexpr OperationId kPut{1};
 constexpr OperationId kModify{4};
 
@@ -81,8 +80,8 @@ class OneNode final : public System {
     EXPECT_EQ(busy_, (*cluster_)[NodeId{0}].counters().busy_ns);
   }
   std::vector<double> took;                   ///< in seconds
-  std::array<std::vector<double>, 5> queued;  ///< the same, by operation
-  std::vector<double> refused;                ///< 1 or 0
+  std::array<std::vector<double>, 5> queued;  ///< queue waits in seconds, by operation
+  std::vector<double> refused;                ///< by request: 1 if rejected, else 0
 
   void start() override {}
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override {
@@ -130,7 +129,7 @@ class OneNode final : public System {
   std::unique_ptr<System> store_;
 };
 
-/// A request's whole service: constant, then so many exponential stages.
+/// A request's total service time: a constant plus a number of exponential stages.
 struct Stages {
   double constant{};
   int exponential{1};
@@ -138,8 +137,8 @@ struct Stages {
   double square() const { return mean() * mean() + exponential * kMean * kMean; }
 };
 
-/// What an arrival waits on average for those in service: Pollaczek and Khinchin's term for one
-/// server, Erlang's for several that are exponential.
+/// The mean residual work that an arrival waits for: the Pollaczek-Khinchine term for one server,
+/// or the Erlang C term for several exponential servers.
 double residual(double rate, const Stages& s, std::uint32_t servers) {
   if (servers == 1) return rate * s.square() / 2;
   return erlang_c(rate * s.mean(), servers) * s.mean() / servers;
@@ -193,7 +192,7 @@ TEST(Request, PriorityQueueWaitMatchesCobham) {
 }
 
 TEST(Request, RejectionRateMatchesErlangB) {
-  // Which holds for any service time: here a request coordinates and then reads or writes.
+  // Erlang B holds for any service time distribution; here it is coordination plus a read or write.
   const std::uint32_t servers = 4;
   const double load = 3;
   OneNode node{{.servers = servers,
@@ -207,13 +206,13 @@ TEST(Request, RejectionRateMatchesErlangB) {
 }
 
 TEST(Request, ReadModifyWriteTakesTwoIndependentServices) {
-  // So many servers that nobody waits: the sum of two exponential times is Gamma's.
+  // With enough cores that nothing queues, latency is a sum of two exponentials: a gamma variate.
   OneNode node{{.servers = 4096, .rate = 10'000, .modify = true}};
   node.run(200'000);
   std::ranges::sort(node.took);
   const double n = static_cast<double>(node.took.size());
   const boost::math::gamma_distribution<> two{2, kMean};
-  // How many answers came before a quantile of theirs is a binomial count: 4.9 errors.
+  // The number of latencies below a quantile is binomial; the bound is 4.9 standard errors.
   for (const double p : {0.5, 0.99}) {
     const double error = 4.9 * std::sqrt(p * (1 - p) / n);
     const double found = node.took[static_cast<std::size_t>(p * n)];
@@ -223,8 +222,8 @@ TEST(Request, ReadModifyWriteTakesTwoIndependentServices) {
 }
 
 TEST(Request, QuorumLatencyIsOrderStatisticOfHeterogeneousReplicas) {
-  // Three replicas that never queue, of speeds 1, 2 and 4: the R-th answer of independent
-  // exponential times. By inclusion and exclusion over who has not answered yet.
+  // Three replicas with speeds 1, 2 and 4 that never queue: latency is the R-th order statistic of
+  // independent exponentials, computed by inclusion-exclusion.
   const std::array<double, 3> rate{1 / kMean, 2 / kMean, 4 / kMean};
   const auto moment = [](double r, int power) { return power == 1 ? 1 / r : 2 / (r * r); };
   const auto of_quorum = [&](int quorum, int power) {

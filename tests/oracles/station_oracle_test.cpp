@@ -1,6 +1,6 @@
-// Goal: not only mean waits agree with theory, but also the tail of waits, full queues, servers
-// that break down, clients that wait for their answer, and retries. Method: simulations are
-// compared with closed forms by batch means; batch_means.h has the bounds.
+// Goal: wait-time tails, finite queues, server breakdowns, closed-loop clients and retries match
+// queueing theory. Method: simulations are compared with closed forms by batch means; batch_means.h
+// has the bounds.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -30,7 +30,7 @@ TEST(Station, WaitTailOfMMcMatchesErlangC) {
            1'500'000);
     station.simulation.run();
     const double waiting = erlang_c(load * servers, servers);
-    const double drained = servers * (1 - load) / kService;  // a second
+    const double drained = servers * (1 - load) / kService;  // per second
     for (const double tail : {0.1, 0.02}) {
       const double threshold = std::log(waiting / tail) / drained;
       expect_share_above(station.waits, threshold, tail, "M/M/c");
@@ -69,7 +69,8 @@ TEST(Station, RejectionRateMatchesMMcKBlocking) {
     source(station.simulation, station, gap_for(load, servers), Distribution::exponential(1e6),
            600'000);
     station.simulation.run();
-    // Birth and death: customers n with weight a^n / (n! up to the servers, then servers each).
+    // Birth-death chain: state n has weight a^n / n! up to c servers, then a factor a / c per
+    // state.
     double weight = 1;
     double sum = 1;
     for (std::uint32_t n = 1; n <= servers + queue; ++n) {
@@ -94,7 +95,7 @@ Process breakdowns(Simulation& s, Node& node, double up_ns, double down_ns, Time
 }
 
 TEST(Station, SojournWithBreakdownsMatchesMarkovChain) {
-  // Rates a service time: arrivals, services, breakdowns, repairs.
+  // Rates per mean service time: arrivals, services, breakdowns, repairs.
   const double arrive = 0.5;
   const double serve = 1;
   const double fail = 0.01;
@@ -105,8 +106,8 @@ TEST(Station, SojournWithBreakdownsMatchesMarkovChain) {
   breakdowns(station.simulation, station.node, 1e6 / fail, 1e6 / repair,
              kStart + Duration{static_cast<std::int64_t>(2e6 / arrive * 1e6)});
   station.simulation.run();
-  // White and Christie, Queuing with preemptive priorities or with breakdown, 1958: the mean number
-  // of customers; over the arrival rate, their mean time (Little).
+  // White and Christie, Queuing with preemptive priorities or with breakdown, 1958, give the mean
+  // number of customers; Little's law turns it into the mean sojourn time.
   const double off = fail + repair;
   const double customers =
       arrive * (off * off + fail * serve) / (off * (repair * serve - arrive * off));
@@ -188,7 +189,7 @@ TEST(Station, ClosedLoopLatencyMatchesMachineRepairmanModel) {
     Clients all{station.simulation, system, workload, {.timeout = 100s}, 1, completions};
     all.start(kStart + 600s);
     station.simulation.run();
-    // Birth and death on the number of clients that wait or are served.
+    // Birth-death chain over the number of clients that are queued or in service.
     double weight = 1;
     double waiting = 0;
     double sending = clients / think;

@@ -2,8 +2,8 @@
 // constants.
 //
 // Method: draws are compared with exact probabilities by a chi-square test at p >= 1e-6, over cells
-// of at least 20 expected draws. Moments must be within 5.5 standard errors (a false alarm has a
-// probability of 4e-8), which follow from the closed form of the variance.
+// of at least 20 expected draws. Moments must be within 5.5 standard errors (significance level
+// 4e-8), computed from the closed-form variance.
 #include <gtest/gtest.h>
 
 #include <boost/math/distributions/chi_squared.hpp>
@@ -72,8 +72,8 @@ TEST(Zipf, RanksFollowTheExactProbabilities) {
   for (const double s : {0.0, 0.5, 0.99, 1.0, 1.2, 2.5}) {
     for (const std::uint64_t n : {10u, 10'000u, 1'000'000'000u}) {
       const Zipf zipf{n, s};
-      // Each rank of the head alone where 20 draws of it are expected, the rest in cells twice as
-      // wide each time.
+      // Each top rank gets its own cell while it expects 20 draws; then cell widths double as
+      // needed.
       std::vector<Cell> cells;
       const double total = harmonic(0, static_cast<double>(n), s);
       for (std::uint64_t first = 0, width = 1; first < n;) {
@@ -161,7 +161,7 @@ TEST(Popularity, SharesSumToOneAndDecreaseForEveryDistribution) {
       for (const PopularityGroup& g : p.groups) {
         keys += g.keys;
         share += g.keys * g.share_each;
-        // At the seam of two ways to work a share out the last digits may rise.
+        // Where two formulas for the share meet, rounding may cause a tiny increase.
         EXPECT_LE(g.share_each, before * (1 + 1e-6) + 1e-15);
         before = g.share_each;
       }
@@ -172,7 +172,7 @@ TEST(Popularity, SharesSumToOneAndDecreaseForEveryDistribution) {
 }
 
 TEST(Ycsb, HashMatchesYcsbFnv) {
-  // Utils.fnvhash64: FNV-1a over eight bytes, least first, then Math.abs. Worked out by hand from
+  // Utils.fnvhash64: FNV-1a over eight bytes, least significant first, then Math.abs. Derived from
   // the FNV offset basis and prime: for 0 it is |basis * prime^8 mod 2^64|, since xor with 0 does
   // nothing.
   std::uint64_t zero = 0xcbf29ce484222325u;
@@ -235,7 +235,7 @@ TEST(Ycsb, TheHottestKeysShareHardlyDependsOnTheKeyCount) {
     c.count = n;
     c.distribution = KeyDistribution::ycsb_scrambled;
     const auto keys = make_key_draw(c, 7);
-    // 1/zeta, and of the rest what falls on the same key: 1/n of it by an ideal hash.
+    // 1/zeta, plus the 1/n of the remaining items that an ideal hash maps to the same key.
     const double expected = 0.03778 + 0.9622 / static_cast<double>(n);
     EXPECT_NEAR(keys->popularity().top(1), expected, 2e-4) << n;
     const std::uint64_t hottest = YcsbZipfian::fnv(0) % n;
@@ -345,7 +345,8 @@ TEST(OnOff, PhaseRatesAndMeanRateMatchConfig) {
   c.on = Durations{Distribution::constant(1e9)};
   c.off = Durations{Distribution::constant(3e9)};
   c.off_ratio = 0.2;
-  // 4000 a cycle of 4 s: on at x, off at 0.2 x: x + 3 * 0.2 x = 4000, x = 2500.
+  // 4000 requests per 4 s cycle, at rate x when on and 0.2 x when off: x + 3 * 0.2 x = 4000, so x =
+  // 2500.
   const auto arrivals = make_arrivals(c, 9);
   double on = 0;
   double off = 0;
@@ -388,7 +389,7 @@ TEST(Diurnal, CountsFollowTheSine) {
     chi += (counts[static_cast<std::size_t>(i)] - expected) *
            (counts[static_cast<std::size_t>(i)] - expected) / expected;
   }
-  EXPECT_GE(p_value(chi, kParts), 1e-6);  // the total is free as well
+  EXPECT_GE(p_value(chi, kParts), 1e-6);  // the total is not fixed, so all kParts are free
   EXPECT_NEAR(mean_rate(c, 10s).per_second, 1000, 1e-9);
   // A quarter from the peak on: 1 + 0.8 * 2 / pi.
   EXPECT_NEAR(mean_rate(c, 2500ms).per_second, 1000 * (1 + 0.8 * 4 / turn), 1e-6);
