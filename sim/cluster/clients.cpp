@@ -328,7 +328,7 @@ void Clients::on_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_
 }
 
 bool Clients::may_retry(const Attempt& failed, Failure why) {
-  static_assert(ClientConfig::kMaxRetries <= UINT8_MAX, "they are numbered");
+  static_assert(ClientConfig::kMaxRetries <= UINT8_MAX, "Attempt::number has 8 bits");
   if (failed.number >= config_.retries) return false;
   if (config_.retry_budget.on &&
       !tracking_->budgets[failed.request.zone.index()].take(simulation_.now())) {

@@ -15,37 +15,38 @@ namespace shardsim {
 namespace {
 
 // Sources that several costs share. "Measured" means: on one busy core of an AMD EPYC.
-constexpr std::string_view kClientsKnow = "Clients find the node of each key by themselves.";
-constexpr std::string_view kEcho = "Measured: a message to a server that only sends it back.";
+constexpr std::string_view kClientsKnow = "Clients route each key to its node themselves.";
+constexpr std::string_view kEcho = "Measured: one message to an echo server.";
 constexpr std::string_view kKafka =
-    "At most: three brokers with six cores each stored 2,024,032 records of 100 bytes a second, in "
-    "three copies (www.besthub.dev/articles/kafka-benchmark-producer-and-consumer-throughput-"
-    "replication-message-size-and-latency-analysis-c432e2c91271).";
+    "Upper bound: three brokers with six cores each stored 2,024,032 records/s of 100 bytes at RF "
+    "3 "
+    "(www.besthub.dev/articles/"
+    "kafka-benchmark-producer-and-consumer-throughput-replication-message-size-and-latency-"
+    "analysis-c432e2c91271).";
 constexpr std::string_view kRule = "Rule of thumb.";
-constexpr std::string_view kMoved = "As a further record of 1 KiB.";
-constexpr std::string_view kWithRecord = "Part of what a record costs, which was measured whole.";
+constexpr std::string_view kMoved = "Same as an additional batched record of 1 KiB.";
+constexpr std::string_view kWithRecord = "Included in the measured per-record cost.";
 constexpr std::string_view kScylla =
     "Rule of thumb: 80 µs of processor time (ScyllaDB's benchmark guide) and an NVMe read.";
 constexpr std::string_view kCassandraWrite =
-    "Rule of thumb for Cassandra: 3,000 to 5,000 writes a second and core.";
+    "Rule of thumb for Cassandra: 3,000 to 5,000 writes/s per core.";
 constexpr std::string_view kPartitionsApart =
-    "As much as the first: Cassandra sends a command for each partition (StorageProxy.java).";
-constexpr std::string_view kIterator =
-    "Rule of thumb: an LSM iterator makes a million rows a second.";
+    "Same as the first record: Cassandra sends one command per partition (StorageProxy.java).";
+constexpr std::string_view kIterator = "Rule of thumb: an LSM iterator reads a million rows/s.";
 constexpr std::string_view kCockroachModel =
     "github.com/cockroachdb/cockroach, pkg/multitenant/tenantcostmodel/ecpu_model.go, "
     "DefaultEstimatedCPUModel.";
 constexpr std::string_view kCockroachBuckets =
-    "Fitted to a measurement: 61,860 operations a second on 40 cores, and 23,033 where each read "
-    "asks ten hash buckets (CockroachDB's RFC on hash-sharded indexes, pull request 41974).";
+    "Fitted to a measurement: 61,860 ops/s on 40 cores, and 23,033 ops/s when each read fans out "
+    "to ten hash buckets (CockroachDB's RFC on hash-sharded indexes, pull request 41974).";
 constexpr std::string_view kRedis = "Measured: Redis 7.0.15, values of 1 KiB.";
 constexpr std::string_view kRedisSet = "Measured: Redis 7.0.15, values of 100 bytes.";
 constexpr std::string_view kPostgres = "Measured: PostgreSQL 15, a row by its primary key.";
 constexpr std::string_view kMemcached =
-    "gist.github.com/dormando/3088511: version 1.4.13 gave 478,000 keys a second on four threads "
-    "one by one, and 3.6 million where each message asked for 50.";
+    "gist.github.com/dormando/3088511: version 1.4.13 served 478,000 keys/s on four threads with "
+    "single gets, and 3.6 million keys/s in batches of 50.";
 constexpr std::string_view kRocksGet =
-    "4.1 µs for a get and 2.2 µs for each of 32 together, all cached "
+    "4.1 µs for a get and 2.2 µs per key in a batch of 32, all cached "
     "(github.com/facebook/rocksdb/pull/5464), and 8.3 µs for the message.";
 constexpr std::string_view kRocksPut =
     "2.5 µs for a write (github.com/meta/rocksdb/wiki/RocksJava-Performance-on-Flash-Storage), and "
@@ -58,7 +59,7 @@ constexpr Cost kAppend{3us, kKafka};
 constexpr std::array<Database, 8> kDatabases{{
     {.name = "cassandra",
      .summary = "Cassandra, ScyllaDB and other stores on disk",
-     .service = {.coordinate = {20us, "Chosen."},
+     .service = {.coordinate = {20us, "Assumed."},
                  .get = {190us, kScylla},
                  .multi_get = {190us, kPartitionsApart},
                  .put = {250us, kCassandraWrite},
@@ -69,7 +70,7 @@ constexpr std::array<Database, 8> kDatabases{{
                  .scan_row = {1us, kIterator},
                  .read_kib = {10us, kCockroachModel},
                  .write_kib = {50us, kCockroachModel},
-                 .stream = {30us, "Chosen."}}},
+                 .stream = {30us, "Assumed."}}},
     {.name = "redis",
      .summary = "Redis, Valkey: all data in memory",
      .service = {.coordinate = {0us, kClientsKnow},
@@ -88,7 +89,7 @@ constexpr std::array<Database, 8> kDatabases{{
      .summary = "PostgreSQL and other relational databases, with a commit for each write",
      .service = {.coordinate = {8'300ns, kEcho},
                  .get = {38us, kPostgres},
-                 .multi_get = {10us, "Measured: PostgreSQL 15, a row less a `select $1`."},
+                 .multi_get = {10us, "Measured: PostgreSQL 15, a row lookup minus a `select $1`."},
                  .put = {142us, "Measured: PostgreSQL 15, an update and its commit."},
                  .multi_put = {7'300ns, "Measured: PostgreSQL 15, inserts in one transaction."},
                  .append = kAppend,
@@ -103,44 +104,46 @@ constexpr std::array<Database, 8> kDatabases{{
      .service = {.coordinate = {0us, kClientsKnow},
                  .get = {8'400ns, kMemcached},
                  .multi_get = {960ns, kMemcached},
-                 .put = {8'400ns, "As a get."},
-                 .multi_put = {960ns, "As a get."},
+                 .put = {8'400ns, "Same as a get."},
+                 .multi_put = {960ns, "Same as a get."},
                  .append = kAppend,
-                 .scan = {8'400ns, "As a get."},
+                 .scan = {8'400ns, "Same as a get."},
                  .multi_scan = {960ns, "As for a get."},
-                 .scan_row = {960ns, "As a get."},
+                 .scan_row = {960ns, "Same as a get."},
                  .read_kib = {0us, kWithRecord},
                  .write_kib = {0us, kWithRecord},
                  .stream = {960ns, kMoved}}},
     {.name = "rocksdb",
      .summary = "A server around RocksDB, with its data in the cache",
-     .service = {.coordinate = {8'300ns, kEcho},
-                 .get = {12'400ns, kRocksGet},
-                 .multi_get = {2'100ns, kRocksGet},
-                 .put = {10'800ns, kRocksPut},
-                 .multi_put = {2'500ns, kRocksPut},
-                 .append = kAppend,
-                 .scan = {14'700ns,
-                          "32 threads made 4 to 6 million range scans a second (github.com/meta/"
-                          "rocksdb/wiki/RocksDB-In-Memory-Workload-Performance-Benchmarks), and "
-                          "8.3 µs for the message."},
-                 .multi_scan = {2'100ns, "As for a get."},
-                 .scan_row = {1us, kIterator},
-                 .read_kib = {0us, kWithRecord},
-                 .write_kib = {0us, kWithRecord},
-                 .stream = {2'500ns, kMoved}}},
+     .service =
+         {.coordinate = {8'300ns, kEcho},
+          .get = {12'400ns, kRocksGet},
+          .multi_get = {2'100ns, kRocksGet},
+          .put = {10'800ns, kRocksPut},
+          .multi_put = {2'500ns, kRocksPut},
+          .append = kAppend,
+          .scan =
+              {14'700ns,
+               "32 threads ran 4 to 6 million range scans/s "
+               "(github.com/meta/rocksdb/wiki/RocksDB-In-Memory-Workload-Performance-Benchmarks), "
+               "and 8.3 µs for the message."},
+          .multi_scan = {2'100ns, "As for a get."},
+          .scan_row = {1us, kIterator},
+          .read_kib = {0us, kWithRecord},
+          .write_kib = {0us, kWithRecord},
+          .stream = {2'500ns, kMoved}}},
     {.name = "kafka",
      .summary = "Kafka and other logs",
      .service =
          {.coordinate = {0us, kClientsKnow},
-          .get = {9'400ns, "A message that asks for one record."},
-          .multi_get = {1'100ns, "One thread reads 940,521 records a second (as for append)."},
-          .put = {11'300ns, "A message that brings one record."},
+          .get = {9'400ns, "A fetch request for one record."},
+          .multi_get = {1'100ns, "One thread reads 940,521 records/s (same source as append)."},
+          .put = {11'300ns, "A produce request with one record."},
           .multi_put = kAppend,
           .append = kAppend,
           .scan = {8'300ns, kEcho},
           .multi_scan = {1'100ns, "As for a get."},
-          .scan_row = {1'100ns, "One thread reads 940,521 records a second (as for append)."},
+          .scan_row = {1'100ns, "One thread reads 940,521 records/s (same source as append)."},
           .read_kib = {0us, kWithRecord},
           .write_kib = {0us, kWithRecord},
           .stream = {3us, kMoved}}},
@@ -149,7 +152,7 @@ constexpr std::array<Database, 8> kDatabases{{
      .service = {.coordinate = {20us, "As for cassandra."},
                  .get = {190us, "As for cassandra: a message and a look-up."},
                  .multi_get = {1'100ns, "As for a scan."},
-                 .put = {250us, "As for cassandra: a point that comes alone costs a message."},
+                 .put = {250us, "As for cassandra: an unbatched point costs one message."},
                  .multi_put = {250us, "As for cassandra."},
                  .append = kAppend,
                  .scan = {150us, "As for cassandra: a message, and finding the first block."},
@@ -157,8 +160,8 @@ constexpr std::array<Database, 8> kDatabases{{
                                 "A query of one series takes 4.5 µs, and of a hundred 112 µs "
                                 "(github.com/prometheus/prometheus/pull/18049)."},
                  .scan_row = {12ns, kXor},
-                 .read_kib = {0us, "Part of what a point costs."},
-                 .write_kib = {50us, "As for cassandra: 0.8 µs a point of 16 bytes."},
+                 .read_kib = {0us, "Included in the per-point cost."},
+                 .write_kib = {50us, "As for cassandra: 0.8 µs per 16-byte point."},
                  .stream = {30us, "As for cassandra."}}},
     {.name = "cockroachdb",
      .summary = "CockroachDB and others that run SQL over a distributed store",
@@ -168,7 +171,7 @@ constexpr std::array<Database, 8> kDatabases{{
                  .put = {560us, kCockroachModel},
                  .multi_put = {110us, kCockroachModel},
                  .append = kAppend,
-                 .scan = {305us, "As a get."},
+                 .scan = {305us, "Same as a get."},
                  .multi_scan = {22us, kCockroachModel},
                  .scan_row = {1us, kIterator},
                  .read_kib = {11us, kCockroachModel},
@@ -177,7 +180,7 @@ constexpr std::array<Database, 8> kDatabases{{
 }};
 
 constexpr std::string_view kStalls =
-    "Fitted to the p99 of 580 to 4,169 updates a second, measured at PostgreSQL 15.";
+    "Fitted to the p99 measured on PostgreSQL 15 at 580 to 4,169 updates/s.";
 constexpr LogCosts kPostgresLog{.flush = {117us, "Measured: PostgreSQL 15, a flush of its log."},
                                 .stall = {5ms, kStalls},
                                 .stall_every = {80ms, kStalls}};
@@ -243,7 +246,7 @@ std::span<const Option> database_options() {
 
 std::size_t database_named(std::string_view name) {
   const auto found = std::ranges::find(kDatabases, name, &Database::name);
-  SHARDSIM_CHECK(found != kDatabases.end(), "a system names a database that there is");
+  SHARDSIM_CHECK(found != kDatabases.end(), "a system names a known database");
   return static_cast<std::size_t>(found - kDatabases.begin());
 }
 

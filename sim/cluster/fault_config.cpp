@@ -15,21 +15,21 @@ namespace shardsim {
 namespace {
 
 constexpr std::array<Option, 2> kDisks{{
-    {"kept", "what was stored is there again when the node is"},
-    {"lost", "the node comes back with nothing"},
+    {"kept", "the node restarts with its data"},
+    {"lost", "the node restarts with an empty disk"},
 }};
 constexpr std::array<Option, 4> kScopes{{
-    {"node", "each node by itself"},
+    {"node", "each node independently"},
     {"rack", "all nodes of a rack at once"},
     {"zone", "all nodes of a zone at once"},
     {"region", "all nodes of a region at once"},
 }};
 constexpr std::array<Option, 5> kRandomFaults{{
-    {"crash", "queues are lost, what was stored stays"},
-    {"crash_and_lose_disk", "what was stored is lost too"},
-    {"pause", "nothing is served or answered for a while, nothing is forgotten"},
-    {"slow", "service takes longer by `factor`"},
-    {"cut_off", "the nodes reach nobody, and nobody them"},
+    {"crash", "queued jobs are lost, stored data survives"},
+    {"crash_and_lose_disk", "stored data is lost too"},
+    {"pause", "the node freezes and later resumes without losing state"},
+    {"slow", "service times are multiplied by `factor`"},
+    {"cut_off", "the nodes are isolated from the network"},
 }};
 
 /// Replaces node names with node numbers. An all-digit name is already a number.
@@ -62,8 +62,8 @@ void describe_nodes(Fields& f, std::span<const std::string> node_names, std::str
 }  // namespace
 
 void PartitionConfig::describe(Fields& f) {
-  f.field("from", from, "One side: places (\"region0/zone1\") and numbers of nodes.");
-  f.field("to", to, "The other side; left out: everybody else.");
+  f.field("from", from, "One side: failure domains (\"region0/zone1\") and node numbers.");
+  f.field("to", to, "The other side; if omitted, all other nodes and clients.");
   f.field("one_way", one_way, "Only messages from `from` to `to` are lost.");
   if (from.empty()) {
     f.objection("from", "a partition needs a side, such as [\"region0/zone1\"] or [3, 17]");
@@ -71,40 +71,41 @@ void PartitionConfig::describe(Fields& f) {
 }
 
 void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
-  f.field("at", at, "When, from the start of the run.");
-  f.field("add_nodes", add_nodes, "This many nodes join, numbered on from the last one.",
+  f.field("at", at, "Time of the event, from the start of the run.");
+  f.field("add_nodes", add_nodes, "Number of nodes to add; they get the next free node numbers.",
           {1, 100'000});
-  describe_nodes(f, node_names, "remove", remove, "These nodes hand over their data, then leave.");
+  describe_nodes(f, node_names, "remove", remove,
+                 "Nodes to decommission: they hand over their data, then leave.");
   describe_nodes(f, node_names, "crash", crash,
-                 "These nodes stop: their queues are lost, what was stored stays.");
-  f.field("outage", outage, "All nodes of these places crash, as in [\"region0/zone1\"].");
-  f.choice("disk", disk, kDisks, "What a crash or an outage leaves of what was stored.");
+                 "Nodes that crash: queued jobs are lost, stored data survives.");
+  f.field("outage", outage,
+          "Regions, zones or racks whose nodes all crash, as in [\"region0/zone1\"].");
+  f.choice("disk", disk, kDisks, "Whether stored data survives the crash or outage.");
   describe_nodes(f, node_names, "pause", pause,
-                 "These nodes serve and answer nothing, and go on later where they stopped.");
-  describe_nodes(f, node_names, "slow", slow, "These nodes serve slower by `factor`.");
-  f.field("factor", factor, "How much longer service takes on slow nodes.", {0, 1e6, true});
-  describe_nodes(f, node_names, "cut_off", cut_off, "These nodes reach nobody, and nobody them.");
-  f.optional_object("partition", has_partition, "Two sides that do not reach each other.",
+                 "Nodes that freeze, and later resume where they stopped.");
+  describe_nodes(f, node_names, "slow", slow, "Nodes that slow down by `factor`.");
+  f.field("factor", factor, "Service time multiplier on slow nodes.", {0, 1e6, true});
+  describe_nodes(f, node_names, "cut_off", cut_off, "Nodes that are isolated from the network.");
+  f.optional_object("partition", has_partition, "A network partition between two sides.",
                     [&](Fields& inner) { inner.add(partition); });
   resolve_node_names(partition.from, node_names);
   resolve_node_names(partition.to, node_names);
-  f.field("loss", loss, "Each message is lost with this probability, besides /cluster/network.",
+  f.field("loss", loss, "Message loss probability, in addition to that of /cluster/network.",
           {0, 1, true});
   describe_nodes(f, node_names, "nodes", nodes,
-                 "Only messages to and from these nodes are lost; left out: all.");
+                 "Limits `loss` to messages to and from these nodes; if omitted, all messages.");
   describe_nodes(f, node_names, "restore", restore,
-                 "All faults of these nodes end: up again, at full speed.");
+                 "Nodes whose faults all end: they are up again at full speed.");
   describe_nodes(
       f, node_names, "resize", resize,
-      "These nodes become larger, without a stop: they have `servers`, `speed` and `weight` from "
-      "then on.");
-  f.field("servers", size.servers, "Of resized nodes; as in /cluster/node.", {1, 4096});
-  f.field("speed", size.speed, "Of resized nodes: service takes 1/speed of the time.",
-          {0, 1e6, true});
+      "Nodes to scale up without downtime, to the given `servers`, `speed` and `weight`.");
+  f.field("servers", size.servers, "New number of cores of the resized nodes.", {1, 4096});
+  f.field("speed", size.speed,
+          "New CPU speed of the resized nodes: service times are divided by it.", {0, 1e6, true});
   f.field("weight", size.weight,
-          "Of resized nodes, as in /cluster/node: data moves until they have their share.",
+          "New placement weight of the resized nodes; data is rebalanced to match.",
           {0, 1e6, true});
-  f.field("for", lasting, "A fault ends by itself after this long; left out: with the run.",
+  f.field("for", lasting, "Duration of the fault; if omitted, it lasts until the end of the run.",
           {Duration{1}, Duration::max()});
   const int kinds = (add_nodes ? 1 : 0) + (remove.empty() ? 0 : 1) + (crash.empty() ? 0 : 1) +
                     (outage.empty() ? 0 : 1) + (pause.empty() ? 0 : 1) + (slow.empty() ? 0 : 1) +
@@ -121,8 +122,7 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   }
   if (loss && *loss >= 1) {
     f.objection("loss",
-                "a network that loses everything is a partition or nodes that are cut_off, "
-                "which detectors see; below 1");
+                "for total loss use partition or cut_off, which failure detectors notice; below 1");
   }
   if (slow.empty()) f.without_effect("factor", "the event slows no node");
   if (crash.empty() && outage.empty()) f.without_effect("disk", "no node crashes");
@@ -131,24 +131,24 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
       f.without_effect(name, "the event resizes no node");
     }
   } else if (!size.servers && !size.speed && !size.weight) {
-    f.objection("resize", "nothing of the nodes changes; set servers, speed or weight");
+    f.objection("resize", "the resize changes nothing; set servers, speed or weight");
   }
   if (!loss) f.without_effect("nodes", "the event has no \"loss\"");
   if (add_nodes || !remove.empty() || !restore.empty() || !resize.empty()) {
-    f.without_effect("for", "only faults end by themselves");
+    f.without_effect("for", "only faults have a duration");
   }
 }
 
 void FaultConfig::describe(Fields& f) {
-  f.choice("of", of, kScopes, "What fails at once.");
-  f.choice("what", what, kRandomFaults, "How it fails.");
-  f.field("mtbf", mtbf, "Mean time from the end of one failure to the next; exponential.",
+  f.choice("of", of, kScopes, "Failure domain that fails as a unit.");
+  f.choice("what", what, kRandomFaults, "Failure mode.");
+  f.field("mtbf", mtbf,
+          "Mean time between failures, from recovery to the next failure; exponential.",
           {Duration{1}, Duration::max()});
-  f.field("mttr", mttr, "Mean time that a failure lasts; exponential.",
-          {Duration{1}, Duration::max()});
-  f.field("factor", factor, "How much longer service takes on slow nodes.", {0, 1e6, true});
-  f.field("from", from, "No failure begins before.");
-  f.field("until", until, "No failure begins from then on; those that began end by themselves.");
+  f.field("mttr", mttr, "Mean time to repair; exponential.", {Duration{1}, Duration::max()});
+  f.field("factor", factor, "Service time multiplier on slow nodes.", {0, 1e6, true});
+  f.field("from", from, "Earliest time at which a failure may start.");
+  f.field("until", until, "No failure starts after this time; ongoing failures run their course.");
   if (!mtbf) {
     f.objection("mtbf",
                 "a random fault needs the mean time between failures of one unit, such as "
@@ -216,10 +216,10 @@ class FaultCheck {
     constexpr double kMaxFailuresPerUnit = 1e5;
     const double each_s = seconds(c.mtbf.value_or(duration_)) + seconds(c.mttr.value_or(duration_));
     if (seconds(duration_) <= kMaxFailuresPerUnit * each_s) return;
-    report("mtbf",
-           fmt::format("each {} would fail {:.2g} times in the run; at least {}",
-                       c.of == FaultScope::node ? "node" : "place", seconds(duration_) / each_s,
-                       readable_us(seconds(duration_) / kMaxFailuresPerUnit * 1e6)));
+    report("mtbf", fmt::format("each {} would fail {:.2g} times in the run; at least {}",
+                               c.of == FaultScope::node ? "node" : "failure domain",
+                               seconds(duration_) / each_s,
+                               readable_us(seconds(duration_) / kMaxFailuresPerUnit * 1e6)));
   }
   std::vector<Problem> take_problems() { return std::move(problems_); }
 
@@ -237,7 +237,7 @@ class FaultCheck {
       report(what, fmt::format("there is no node {} at that time; nodes are numbered 0 to {}", n,
                                removed_.size() - 1));
     } else if (removed_[n]) {
-      report(what, fmt::format("node {} has left the cluster before", n));
+      report(what, fmt::format("node {} has already left the cluster", n));
     }
   }
   void check_nodes(std::string_view what, std::vector<std::uint32_t> all) {
@@ -245,16 +245,16 @@ class FaultCheck {
     std::ranges::sort(all);
     const auto twice = std::ranges::adjacent_find(all);
     if (twice != all.end())
-      report(what, fmt::format("node {} stands twice; once is enough", *twice));
+      report(what, fmt::format("node {} is listed twice; list it once", *twice));
   }
   void check_resize(const EventConfig& e) {
     for (const std::uint32_t n : e.resize) {
       if (!e.size.servers || n >= servers_.size()) continue;
       if (*e.size.servers < servers_[n]) {
         report("servers",
-               fmt::format("node {} has {} at that time, and nodes only become larger; at "
-                           "least {}",
-                           n, servers_[n], servers_[n]));
+               fmt::format(
+                   "node {} has {} cores at that time, and nodes can only scale up; at least {}", n,
+                   servers_[n], servers_[n]));
       }
       servers_[n] = *e.size.servers;
     }
@@ -274,10 +274,10 @@ class FaultCheck {
         twice = twice || before.has(NodeId{n}, racks_.rack_of(NodeId{n}));
       }
       if (!has_nodes)
-        report("outage", fmt::format("no node stands in \"{}\"; a place with nodes", name));
-      if (twice) {
         report("outage",
-               fmt::format("\"{}\" lies in a place that is named before; once is enough", name));
+               fmt::format("\"{}\" has no nodes; choose a region, zone or rack with nodes", name));
+      if (twice) {
+        report("outage", fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
       }
       before.add(*domain);
     }
@@ -301,9 +301,10 @@ class FaultCheck {
         check_node(what, n);
         if (problems_.size() > errors) continue;
         one.add(NodeId{n});
-        if (overlap(one, all)) report(what, fmt::format("node {} stands twice; once is enough", n));
+        if (overlap(one, all))
+          report(what, fmt::format("node {} is listed twice; list it once", n));
         if (other != nullptr && overlap(one, *other)) {
-          report(what, fmt::format("node {} is on the other side too; one side each", n));
+          report(what, fmt::format("node {} is on the other side too; put it on one side only", n));
         }
         all.add(NodeId{n});
         continue;
@@ -312,11 +313,11 @@ class FaultCheck {
       if (!domain) continue;
       one.add(*domain);
       if (overlap(one, all)) {
-        report(what,
-               fmt::format("\"{}\" overlaps with what is named before; once is enough", name));
+        report(what, fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
       }
       if (other != nullptr && overlap(one, *other)) {
-        report(what, fmt::format("\"{}\" overlaps with the other side; one side each", name));
+        report(what, fmt::format("\"{}\" overlaps with the other side; the sides must be disjoint",
+                                 name));
       }
       all.add(*domain);
     }

@@ -8,19 +8,22 @@ void QueueConfig::describe(Fields& f) {
   static constexpr std::array<Option, 2> kOrders{
       {{"fifo", "first come, first served"},
        {"priority",
-        "writes before reads before scans before moves of data; a full queue refuses "
-        "the least urgent"}}};
+        "writes, then reads, then scans, then data migration; a full queue rejects the lowest "
+        "priority"}}};
   static constexpr std::array<Option, 3> kShedding{
-      {{"none", "what waits is served, however late"},
-       {"deadline", "what its client has given up is dropped at its turn"},
+      {{"none", "every queued job is served, however late"},
+       {"deadline", "jobs whose client has timed out are dropped at dequeue"},
        {"codel",
-        "a queue that has not been empty for codel_interval refuses what waited longer "
-        "than codel_target (Maurer, Fail at Scale, 2015)"}}};
+        "a queue that has not been empty for codel_interval rejects jobs that waited longer than "
+        "codel_target (Maurer, Fail at Scale, 2015)"}}};
   f.choice("queue_order", order, kOrders, "Which waiting job is served next.");
-  f.choice("shedding", shedding, kShedding, "What a node refuses though its queue has room.");
-  f.field("codel_target", target, "Longest wait in a queue that does not get empty.",
+  f.choice("shedding", shedding, kShedding,
+           "Load shedding policy, applied before the queue is full.");
+  f.field("codel_target", target, "Maximum queue wait while there is a standing queue.",
           {Duration{1}, Duration::max()});
-  f.field("codel_interval", interval, "Longest wait otherwise, and how soon a queue stands.",
+  f.field("codel_interval", interval,
+          "Maximum queue wait otherwise; a queue that stays non-empty for this long is a standing "
+          "queue.",
           {Duration{1}, Duration::max()});
   if (shedding != Shedding::codel) {
     for (const char* name : {"codel_target", "codel_interval"}) {
@@ -40,14 +43,15 @@ constexpr Range<Duration> kNodeIntervalRange{Duration{1'000}, Duration::max()};
 
 void PausesConfig::describe(Fields& f) {
   f.optional_object(
-      "pauses", on, "All servers stand still now and then, and all that is queued waits.",
+      "pauses", on, "Random stop-the-world pauses of all cores, as from garbage collection.",
       [this](Fields& pauses) {
         pauses.field("every", every, "Mean time from the beginning of one pause to the next.",
                      kNodeIntervalRange);
-        pauses.field("length", length, "Of one pause.");
+        pauses.field("length", length, "Length of one pause.");
         if (length.mean() >= every) {
-          pauses.objection("length",
-                           "the node would stand still for ever; on average shorter than ./every");
+          pauses.objection(
+              "length",
+              "the node would be paused forever; the mean length must be shorter than ./every");
         }
       });
 }
@@ -57,48 +61,47 @@ StorageConfig::StorageConfig()
 
 void StorageConfig::describe(Fields& f) {
   f.optional_object(
-      "log", has_log, "Writes are acknowledged when they are on disk, many with one flush.",
+      "log", has_log,
+      "Write-ahead log with group commit: writes are acknowledged once they are flushed.",
       [this](Fields& log) {
-        log.field("flush", flush,
-                  "One flush; it takes all that wait, and the next one begins when it is over.");
-        log.field("stall", stall, "Now and then the disk takes nothing for this long.");
+        log.field(
+            "flush", flush,
+            "Duration of one flush; it covers all waiting writes, and flushes run one at a time.");
+        log.field("stall", stall, "Length of an occasional stall of the log's disk.");
         log.field("stall_every", stall_every, "Mean time from one stall to the next.",
                   kNodeIntervalRange);
         if (stall == Duration{0})
           log.without_effect("stall_every", "there are no stalls (./stall)");
         if (stall >= stall_every) {
-          log.objection("stall", "the log would stand still for ever; shorter than ./stall_every");
+          log.objection("stall", "the log would be stalled forever; shorter than ./stall_every");
         }
       });
   f.field("memory", memory,
-          "For records; those that were unused for longest are on disk alone. 0: all fit.");
-  f.optional_object("disk", has_disk, "Where records are read that are not in memory.",
-                    [this](Fields& disk) {
-                      disk.field("read", read, "One access: a record, or 128 KiB of a scan.");
-                      disk.field("places", places, "Accesses at once; others wait.", {1, 65536});
-                    });
+          "Size of the LRU record cache; evicted records are read from disk. 0: all records fit.");
+  f.optional_object("disk", has_disk, "The disk that serves cache misses.", [this](Fields& disk) {
+    disk.field("read", read, "Latency of one disk read: a record, or 128 KiB of a scan.");
+    disk.field("places", places, "Queue depth: concurrent disk reads; further reads wait.",
+               {1, 65536});
+  });
   f.optional_object(
-      "compaction", compacts,
-      "Tables are merged in the background, on the servers that requests need.",
+      "compaction", compacts, "Background compaction, which competes with requests for cores.",
       [this](Fields& merges) {
-        merges.field("every", merge_every, "A merge begins when so much has been written.",
+        merges.field("every", merge_every, "Bytes written that trigger a compaction.",
                      {Bytes{1024}, Bytes{INT64_MAX}});
-        merges.field("write_kib", merge_kib,
-                     "Server time for each KiB that was written, over all its merges.");
+        merges.field("write_kib", merge_kib, "Total compaction CPU time per KiB written.");
       });
-  f.optional_object(
-      "snapshot", takes_snapshots,
-      "All data is written to a file now and then, by the servers that requests need.",
-      [this](Fields& snapshot) {
-        snapshot.field("every", snapshot_every,
-                       "From one snapshot to the next, if data has changed meanwhile.",
-                       kNodeIntervalRange);
-        snapshot.field("work", snapshot_work, "Server time of one snapshot.");
-      });
+  f.optional_object("snapshot", takes_snapshots,
+                    "Periodic snapshots of all data, which compete with requests for cores.",
+                    [this](Fields& snapshot) {
+                      snapshot.field("every", snapshot_every,
+                                     "Interval between snapshots, if data has changed.",
+                                     kNodeIntervalRange);
+                      snapshot.field("work", snapshot_work, "CPU time of one snapshot.");
+                    });
   if (has_disk && memory.count == 0) {
     f.objection("disk",
-                "all records are in memory, so nothing would ever be read from disk: say how much "
-                "memory there is (./memory, such as \"64GiB\")");
+                "all records are in memory, so the disk would never be read; set the cache size "
+                "(./memory, such as \"64GiB\")");
   }
 }
 

@@ -23,7 +23,7 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text, const T
                                                   std::string& error) {
   const auto fail = [&](const std::string& reason) {
     error = fmt::format(
-        "{} in \"{}\"; places are written \"region0\", \"region0/zone1\" or "
+        "{} in \"{}\"; failure domains are written \"region0\", \"region0/zone1\" or "
         "\"region0/zone1/rack2\"",
         reason, text);
     return std::nullopt;
@@ -38,7 +38,7 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text, const T
     rest.remove_prefix(std::min(rest.size(), part.size() + 1));
     const auto& [word, count] = levels[depth];
     if (!part.starts_with(word) || !all_digits(part.substr(word.size()))) {
-      return fail(fmt::format("no such place \"{}\"", part));
+      return fail(fmt::format("unknown failure domain \"{}\"", part));
     }
     index[depth] = static_cast<std::uint32_t>(std::stoul(std::string(part.substr(word.size()))));
     if (index[depth] >= count) {
@@ -49,7 +49,7 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text, const T
     }
     ++depth;
   }
-  if (depth == 0 || !rest.empty()) return fail("no place");
+  if (depth == 0 || !rest.empty()) return fail("no valid failure domain");
   const std::uint32_t zone = index[0] * t.zones + index[1];
   if (depth == 1) return FailureDomain{FailureDomain::Level::region, index[0]};
   if (depth == 2) return FailureDomain{FailureDomain::Level::zone, zone};
@@ -96,7 +96,7 @@ NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& 
       continue;
     }
     const std::optional<FailureDomain> domain = parse_failure_domain(name, topology, error);
-    SHARDSIM_CHECK(domain.has_value(), "places are checked before the run");
+    SHARDSIM_CHECK(domain.has_value(), "failure domains are validated before the run");
     group.add(*domain);
   }
   return group;

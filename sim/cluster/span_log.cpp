@@ -9,7 +9,8 @@ namespace shardsim {
 
 SpanLog::SpanLog(std::vector<RequestId> requests)
     : requests_(std::move(requests)), traces_(requests_.size()) {
-  SHARDSIM_CHECK(requests_.size() <= kMaxRequests, "context can tell so many requests apart");
+  SHARDSIM_CHECK(requests_.size() <= kMaxRequests,
+                 "JobContext::traced can number all traced requests");
 }
 
 std::uint8_t SpanLog::number_of(RequestId request) const {

@@ -34,7 +34,7 @@ inline constexpr std::size_t kMaxReplicas = 8;
 class ReplicaSet {
  public:
   constexpr void push_back(NodeId node) {
-    SHARDSIM_CHECK(size_ < kMaxReplicas, "a replica set holds at most kMostReplicas nodes");
+    SHARDSIM_CHECK(size_ < kMaxReplicas, "a replica set holds at most kMaxReplicas nodes");
     nodes_[size_++] = node;
   }
   constexpr bool contains(NodeId node) const {

@@ -15,7 +15,7 @@ void broken_invariant(const char* condition, const char* meaning, std::source_lo
   std::fprintf(stderr, "shardsim: internal error at %s:%u: %s (%s)\n", where.file_name(),
                static_cast<unsigned>(where.line()), meaning, condition);
   if (context != nullptr) std::fprintf(stderr, "  in %s\n", context);
-  std::fprintf(stderr, "  This is a fault of shardsim, not of your input.\n");
+  std::fprintf(stderr, "  This is a bug in shardsim, not an error in your input.\n");
   std::abort();
 }
 

@@ -23,7 +23,7 @@ Distribution Distribution::constant(double value) { return {Kind::constant, valu
 
 Distribution Distribution::uniform(double min_value, double max_value) {
   SHARDSIM_CHECK(0 <= min_value && min_value <= max_value,
-                 "a uniform distribution runs from least to most");
+                 "a uniform distribution has 0 <= min <= max");
   return {Kind::uniform, min_value, max_value};
 }
 
@@ -42,7 +42,7 @@ Distribution Distribution::lognormal(double mean, double cv) {
 }
 
 Distribution Distribution::pareto(double min_value, double shape) {
-  SHARDSIM_CHECK(min_value > 0 && shape > 0, "a Pareto has a positive least value and shape");
+  SHARDSIM_CHECK(min_value > 0 && shape > 0, "a Pareto has a positive minimum and shape");
   return {Kind::pareto, min_value, shape};
 }
 
@@ -67,7 +67,7 @@ Distribution Distribution::mixture(std::vector<MixturePart> parts) {
   SHARDSIM_CHECK(parts.size() >= 2, "a mixture has at least two parts");
   for (const MixturePart& p : parts) {
     SHARDSIM_CHECK(0 < p.share && p.share < 1, "a part of a mixture has a share between 0 and 1");
-    SHARDSIM_CHECK(p.of.kind() != Kind::mixture, "a part of a mixture is no mixture");
+    SHARDSIM_CHECK(p.of.kind() != Kind::mixture, "mixtures are not nested");
   }
   Distribution d{Kind::mixture, 0, 0};
   d.parts_ = std::make_shared<const std::vector<MixturePart>>(std::move(parts));

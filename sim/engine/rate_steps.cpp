@@ -5,7 +5,7 @@
 namespace shardsim {
 
 std::string validate_rate_steps(const std::vector<RateStep>& steps) {
-  if (steps.empty()) return "there is no step; at least one, at 0s";
+  if (steps.empty()) return "the list of steps is empty; give at least one, at 0s";
   if (steps.front().at != Duration{0}) return "the first step must be at 0s, when the run begins";
   for (std::size_t i = 1; i < steps.size(); ++i) {
     if (steps[i].at <= steps[i - 1].at) return "each step must be later than the one before it";

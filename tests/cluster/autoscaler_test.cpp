@@ -79,7 +79,8 @@ TEST(Autoscaler, AddsNodesToReachTargetUtilization) {
   AutoscaledCluster g{kEager};
   keep_nodes_busy(g.cluster, 0.8, kStart + 4s);
   g.simulation.run_until(kStart + 2900ms);
-  EXPECT_TRUE(g.membership.joined.empty()) << "they boot for two seconds after the first look";
+  EXPECT_TRUE(g.membership.joined.empty())
+      << "new nodes boot for two seconds after the first evaluation";
   g.simulation.run_until(kStart + 4s);
   EXPECT_EQ(g.membership.joined, (std::vector{NodeId{4}, NodeId{5}, NodeId{6}}));  // 4 * 0.8 / 0.5
   EXPECT_EQ(g.autoscaler.tally().nodes, 7u);
@@ -106,7 +107,7 @@ TEST(Autoscaler, ScalesUpImmediatelyAndDownOnlyAfterCoolDown) {
   g.simulation.run_until(kStart + 15s);
   EXPECT_TRUE(g.membership.left.empty()) << "the load ended 9 s ago, and the cool-down is 10 s";
   g.simulation.run_until(kStart + 18s);
-  EXPECT_EQ(g.membership.left.size(), 1 + joined) << "down to the least, which is 3";
+  EXPECT_EQ(g.membership.left.size(), 1 + joined) << "down to min_nodes, which is 3";
 }
 
 TEST(Autoscaler, DoesNotScaleWithinToleranceOfTarget) {

@@ -86,7 +86,7 @@ TEST(Detection, DetectsCrashPauseAndIsolationButNotSlowdown) {
     o.at(10s);
     EXPECT_EQ(o.cluster.detection().suspected, 1u);
     o.cluster.end_fault(NodeId{1}, FaultId{1});
-    EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1})) << "believed at once";
+    EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1})) << "marked up immediately";
     EXPECT_EQ(o.cluster.detection().suspected, 1u);
     EXPECT_EQ(o.cluster.detection().taken, 3s);
   }
@@ -123,7 +123,7 @@ TEST(Detection, EachSideOfPartitionMarksOnlyOtherSideDown) {
   EXPECT_TRUE(o.cluster.believed_up(ZoneId{0}, NodeId{0}));
   EXPECT_FALSE(o.cluster.believed_up(ZoneId{0}, NodeId{1}));
   EXPECT_FALSE(o.cluster.believed_up(ZoneId{2}, NodeId{3}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0})) << "the cluster at large hears of it";
+  EXPECT_TRUE(o.cluster.believed_up(NodeId{0})) << "the node is still up cluster-wide";
   o.cluster.network().change_faults([](NetworkFaults& f) { f.end(FaultId{1}); });
   EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
 }

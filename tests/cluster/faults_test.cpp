@@ -441,7 +441,7 @@ TEST(FailingRun, ReportsKeysWithoutLiveReplicaAtEnd) {
                 .at("faults")
                 .at("keys_without_replica_fraction"),
             0)
-      << "copies are spread over racks";
+      << "replicas are spread over racks";
 }
 
 }  // namespace

@@ -194,7 +194,7 @@ TEST(Node, FollowUpJobOfRequestKeepsItsCore) {
     job(s, node, kStart, 10ns, other);
     s.run();
     EXPECT_EQ(done.first.when, Time{10ns});
-    EXPECT_EQ(done.second.when, Time{request ? 15ns : 25ns}) << "the background lets others in";
+    EXPECT_EQ(done.second.when, Time{request ? 15ns : 25ns}) << "background work yields the core";
     EXPECT_EQ(other.when, Time{request ? 25ns : 20ns});
     EXPECT_EQ(node.counters().busy_ns, 25);
     EXPECT_EQ(node.busy_servers(), 0u);

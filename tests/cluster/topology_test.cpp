@@ -126,7 +126,7 @@ TEST(Topology, LinkToUnknownZoneReportsValidNames) {
   } catch (const UsageError& e) {
     EXPECT_STREQ(e.what(),
                  "/cluster/topology/links/0/from: there are 2 zones, numbered from 0, so no "
-                 "\"zone2\" in \"region0/zone2\"; places are written \"region0\", "
+                 "\"zone2\" in \"region0/zone2\"; failure domains are written \"region0\", "
                  "\"region0/zone1\" or \"region0/zone1/rack2\"");
   }
 }

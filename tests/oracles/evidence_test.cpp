@@ -114,7 +114,7 @@ TEST(Evidence, PredictionsNarrowIntervalsAndKeepCoverage) {
     narrower += with.within / without.within / kScenarios;
   }
   EXPECT_GE(covered, kMinCovered);
-  EXPECT_GE(alone, 900u) << "Student's t of a skewed figure";
+  EXPECT_GE(alone, 900u) << "Student's t on a skewed metric";
   EXPECT_LT(narrower, 0.5);
 }
 
