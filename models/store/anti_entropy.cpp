@@ -7,15 +7,16 @@ namespace shardsim {
 
 namespace {
 // How often a round checks whether exchanges that last longer than the interval are over.
-constexpr Duration kStragglers = 100ms;
+constexpr Duration kExchangePollInterval = 100ms;
 constexpr char kDone = 'd';
-constexpr char kGivenUp = 'g';
-constexpr std::int64_t kHash = 16;  // size of a node of the hash tree in a message, in bytes
-constexpr std::uint64_t kRowsAJob = 1024;
-constexpr std::int64_t kChunk = std::int64_t{64} * 1024;
+constexpr char kAborted = 'g';
+constexpr std::int64_t kTreeHashBytes =
+    16;  // size of a node of the hash tree in a message, in bytes
+constexpr std::uint64_t kRowsPerHashJob = 1024;
+constexpr std::int64_t kRepairChunkBytes = std::int64_t{64} * 1024;
 // With more keys than these, the share of keys that two nodes have in common is estimated from a
 // sample of this size.
-constexpr std::size_t kKeysInTrees = 1u << 16;
+constexpr std::size_t kOverlapSampleKeys = 1u << 16;
 
 std::uint64_t leaf_of(const Key& key, std::uint32_t depth) {
   // Leaves are filled evenly whatever range of hashes two nodes share.
@@ -29,14 +30,14 @@ AntiEntropy::AntiEntropy(Shards& shards, std::uint64_t seed)
 }
 
 void AntiEntropy::start() {
-  if (config_.has_anti_entropy) rounds();
+  if (config_.has_anti_entropy) run_rounds();
 }
 
-Process AntiEntropy::rounds() {
+Process AntiEntropy::run_rounds() {
   const Duration interval = config_.anti_entropy.interval;
   for (;;) {
     const Time began = simulation_.now();
-    plan();
+    plan_round();
     for (std::size_t i = 0; i < pairs_.size(); ++i) {
       const double part = static_cast<double>(i) / static_cast<double>(pairs_.size());
       const double wait = part * static_cast<double>(interval.count());
@@ -46,26 +47,26 @@ Process AntiEntropy::rounds() {
     }
     // The exchanges of a round use shared_ until they end, so it must not change before.
     if (began + interval > simulation_.now()) co_await simulation_.until(began + interval);
-    while (running_ > 0) co_await simulation_.delay(kStragglers);
+    while (active_exchanges_ > 0) co_await simulation_.delay(kExchangePollInterval);
   }
 }
 
-void AntiEntropy::count_shares() {
-  shares_.clear();
-  counted_ = shards_.epoch();
-  const std::vector<Key> keys = shards_.key_sample(kKeysInTrees);
+void AntiEntropy::estimate_overlaps() {
+  overlaps_.clear();
+  overlaps_epoch_ = shards_.epoch();
+  const std::vector<Key> keys = shards_.key_sample(kOverlapSampleKeys);
   for (const Key& key : keys) {
     const ReplicaSet replicas = shards_.route(key).replicas;
     for (std::size_t i = 0; i < replicas.size(); ++i) {
       for (std::size_t j = i + 1; j < replicas.size(); ++j) {
-        shares_[pair_of(replicas[i], replicas[j])] += 1 / static_cast<double>(keys.size());
+        overlaps_[pair_of(replicas[i], replicas[j])] += 1 / static_cast<double>(keys.size());
       }
     }
   }
 }
 
-void AntiEntropy::plan() {
-  if (counted_ != shards_.epoch()) count_shares();
+void AntiEntropy::plan_round() {
+  if (overlaps_epoch_ != shards_.epoch()) estimate_overlaps();
   const Versions& versions = shards_.versions();
   shared_.clear();
   for (Versions::Index record = 0; record < versions.size(); ++record) {
@@ -76,14 +77,14 @@ void AntiEntropy::plan() {
       for (std::size_t j = i + 1; j < replicas.size(); ++j) {
         const std::uint64_t pair = pair_of(replicas[i], replicas[j]);
         shared_.push_back({pair, leaf, record});
-        shares_.try_emplace(pair, 0);  // adds pairs of nodes that share none of the sampled keys
+        overlaps_.try_emplace(pair, 0);  // adds pairs of nodes that share none of the sampled keys
       }
     }
   }
   std::ranges::sort(shared_);
   pairs_.clear();
   std::size_t next = 0;
-  for (const auto& [nodes, share] : shares_) {
+  for (const auto& [nodes, share] : overlaps_) {
     Pair& pair = pairs_.emplace_back();
     pair.a = NodeId{static_cast<std::uint32_t>(nodes >> 32)};
     pair.b = NodeId{static_cast<std::uint32_t>(nodes)};
@@ -96,41 +97,41 @@ void AntiEntropy::plan() {
 }
 
 Process AntiEntropy::exchange(Pair pair) {
-  ++running_;
+  ++active_exchanges_;
   Join<char> trees{simulation_, 2};
-  hash(pair.a, pair.rows, trees.branch());
-  hash(pair.b, pair.rows, trees.branch());
+  build_tree(pair.a, pair.rows, trees.branch());
+  build_tree(pair.b, pair.rows, trees.branch());
   co_await trees.first();
-  bool whole = true;
-  for (const char hashed : trees.answers()) whole = whole && hashed != kGivenUp;
-  if (whole) {
-    const Difference difference = compare(pair);
+  bool completed = true;
+  for (const char hashed : trees.answers()) completed = completed && hashed != kAborted;
+  if (completed) {
+    const Difference difference = diff_trees(pair);
     // Hashes to send: the root, and both children of every node on the way to a leaf that differs.
     const std::uint32_t depth = config_.anti_entropy.depth;
     const std::uint64_t nodes = std::min<std::uint64_t>(
         (std::uint64_t{2} << depth) - 1, 1 + std::uint64_t{2} * depth * difference.leaves);
-    whole =
-        co_await send(pair.b, pair.a, kHeader + Bytes{kHash * static_cast<std::int64_t>(nodes)});
-    if (whole && difference.leaves > 0) {
-      const double in_a_leaf =
+    completed = co_await send(pair.b, pair.a,
+                              kHeader + Bytes{kTreeHashBytes * static_cast<std::int64_t>(nodes)});
+    if (completed && difference.leaves > 0) {
+      const double rows_per_leaf =
           static_cast<double>(pair.rows) / std::ldexp(1, static_cast<int>(depth));
-      const double rows = std::max(in_a_leaf * static_cast<double>(difference.leaves),
+      const double rows = std::max(rows_per_leaf * static_cast<double>(difference.leaves),
                                    static_cast<double>(difference.written.size()));
       const Bytes size{
           static_cast<std::int64_t>(rows * static_cast<double>(shards_.record_size().count) + 0.5)};
-      whole = co_await mend(pair.a, pair.b, difference, size);
-      if (whole) whole = co_await mend(pair.b, pair.a, difference, size);
+      completed = co_await repair_rows(pair.a, pair.b, difference, size);
+      if (completed) completed = co_await repair_rows(pair.b, pair.a, difference, size);
     }
     counters_.leaves_differed += difference.leaves;
   }
-  ++(whole ? counters_.exchanges : counters_.exchanges_skipped);
-  --running_;
+  ++(completed ? counters_.exchanges : counters_.exchanges_skipped);
+  --active_exchanges_;
 }
 
-Process AntiEntropy::hash(NodeId node, std::uint64_t rows, Join<char>::Branch hashed) {
+Process AntiEntropy::build_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed) {
   std::uint64_t done = 0;
   while (done < rows) {
-    const std::uint64_t now = std::min(kRowsAJob, rows - done);
+    const std::uint64_t now = std::min(kRowsPerHashJob, rows - done);
     const ReplicaRequest request = next_request(node, node);
     const Duration all = work(costs_.scan, request, DrawFor::exchange) +
                          work_on(now, costs_.scan_row, request, DrawFor::hashed_row) +
@@ -141,10 +142,10 @@ Process AntiEntropy::hash(NodeId node, std::uint64_t rows, Join<char>::Branch ha
     shards_.work().unplaced += job.service();
     done += now;
   }
-  hashed.answer(done == rows ? kDone : kGivenUp);
+  hashed.answer(done == rows ? kDone : kAborted);
 }
 
-AntiEntropy::Difference AntiEntropy::compare(const Pair& pair) const {
+AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
   Difference difference;
   const Versions& versions = shards_.versions();
   for (std::size_t first = pair.first; first < pair.last;) {
@@ -163,15 +164,16 @@ AntiEntropy::Difference AntiEntropy::compare(const Pair& pair) const {
 
 Task<bool> AntiEntropy::send(NodeId from, NodeId to, Bytes size) {
   if (!cluster_[from].up()) co_return false;
-  const RandomBits chance = network_chance(next_request(from, to), DrawFor::exchange);
-  Network::Message hop = network_.send(from, to, size, chance.a);
+  const RandomBits bits = network_chance(next_request(from, to), DrawFor::exchange);
+  Network::Message hop = network_.send(from, to, size, bits.a);
   const bool arrived = co_await hop;
   counters_.exchange_bytes += size;
   co_return arrived;
 }
 
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters): exchange() keeps it
-Task<bool> AntiEntropy::mend(NodeId from, NodeId to, const Difference& difference, Bytes size) {
+Task<bool> AntiEntropy::repair_rows(NodeId from, NodeId to, const Difference& difference,
+                                    Bytes size) {
   // Sends the versions that the sender has now. What it gets meanwhile is left to another round.
   std::vector<Version> versions;
   versions.reserve(difference.written.size());
@@ -179,7 +181,7 @@ Task<bool> AntiEntropy::mend(NodeId from, NodeId to, const Difference& differenc
     versions.push_back(shards_.versions().held(record, from));
   }
   for (std::int64_t done = 0; done < size.count;) {
-    const Bytes chunk{std::min(kChunk, size.count - done)};
+    const Bytes chunk{std::min(kRepairChunkBytes, size.count - done)};
     const auto kib = static_cast<std::uint64_t>((chunk.count + 1023) / 1024);
     const Duration reading = work_on(kib, costs_.stream, next_request(from, to), DrawFor::exchange);
     Node::Job read = cluster_[from].serve(reading);

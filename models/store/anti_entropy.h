@@ -32,11 +32,11 @@ class AntiEntropy final : public ReplicaWork {
 
  private:
   /// A written record that two nodes share.
-  struct Shared {
+  struct SharedRecord {
     std::uint64_t pair{};
     std::uint64_t leaf{};
     Versions::Index record{};
-    auto operator<=>(const Shared&) const = default;
+    auto operator<=>(const SharedRecord&) const = default;
   };
   /// Two nodes that share keys, the number of rows they share, and which entries of shared_ are
   /// theirs.
@@ -56,24 +56,26 @@ class AntiEntropy final : public ReplicaWork {
     return (static_cast<std::uint64_t>(std::min(a, b).value) << 32) | std::max(a, b).value;
   }
 
-  Process rounds();
-  void count_shares();
-  void plan();
+  Process run_rounds();
+  void estimate_overlaps();
+  void plan_round();
   Process exchange(Pair pair);
-  Process hash(NodeId node, std::uint64_t rows, Join<char>::Branch hashed);
-  Difference compare(const Pair& pair) const;
+  Process build_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed);
+  Difference diff_trees(const Pair& pair) const;
   Task<bool> send(NodeId from, NodeId to, Bytes size);
-  Task<bool> mend(NodeId from, NodeId to, const Difference& difference, Bytes size);
-  ReplicaRequest next_request(NodeId from, NodeId to) { return {{.request = steps_++}, from, to}; }
+  Task<bool> repair_rows(NodeId from, NodeId to, const Difference& difference, Bytes size);
+  ReplicaRequest next_request(NodeId from, NodeId to) {
+    return {{.request = next_request_id_++}, from, to};
+  }
 
   const RepairConfig& config_;
-  std::map<std::uint64_t, double>
-      shares_;  ///< by pair of nodes: share of all keys that both have, in the epoch `counted_`
-  std::uint32_t counted_{UINT32_MAX};
-  std::vector<Shared> shared_;  ///< records that the present round compares
+  std::map<std::uint64_t, double> overlaps_;  ///< by pair of nodes: share of all keys that both
+                                              ///< have, in the epoch `overlaps_epoch_`
+  std::uint32_t overlaps_epoch_{UINT32_MAX};
+  std::vector<SharedRecord> shared_;  ///< records that the present round compares
   std::vector<Pair> pairs_;
-  std::size_t running_{};
-  std::uint64_t steps_{};
+  std::size_t active_exchanges_{};
+  std::uint64_t next_request_id_{};
   RepairReport counters_{};
 };
 

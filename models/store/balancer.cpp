@@ -15,11 +15,11 @@ namespace shardsim {
 namespace {
 
 // The largest number of requests whose places are kept between two looks; a power of two.
-constexpr std::size_t kMostSampled = 1u << 16;
+constexpr std::size_t kMaxSampledRequests = 1u << 16;
 // The largest number of keys that are sampled to measure the bytes of ranges.
-constexpr std::size_t kKeysWeighed = 1u << 18;
+constexpr std::size_t kMaxSizeSampleKeys = 1u << 18;
 
-SplitRule rule_of(const RebalanceConfig& c) {
+SplitRule split_rule_of(const RebalanceConfig& c) {
   SplitRule rule;
   if (c.split.on) {
     rule.above_bytes = static_cast<double>(c.split.above_bytes.count);
@@ -34,7 +34,7 @@ SplitRule rule_of(const RebalanceConfig& c) {
 }
 
 // Finds the index in `partitions` of each partition number.
-std::vector<std::size_t> rows_by_number(const std::vector<MeasuredPartition>& partitions) {
+std::vector<std::size_t> index_by_partition_id(const std::vector<MeasuredPartition>& partitions) {
   std::vector<std::size_t> rows;
   for (std::size_t row = 0; row < partitions.size(); ++row) {
     const std::size_t number = partitions[row].piece.located.partition.index();
@@ -44,8 +44,9 @@ std::vector<std::size_t> rows_by_number(const std::vector<MeasuredPartition>& pa
   return rows;
 }
 
-void carry_out(const std::vector<PlannedMove>& moves, std::vector<MeasuredPartition>& partitions) {
-  const std::vector<std::size_t> rows = rows_by_number(partitions);
+void apply_planned_moves(const std::vector<PlannedMove>& moves,
+                         std::vector<MeasuredPartition>& partitions) {
+  const std::vector<std::size_t> rows = index_by_partition_id(partitions);
   for (const PlannedMove& m : moves) {
     replace_node(partitions[rows[m.partition.index()]].piece.located.replicas, m.from, m.to);
   }
@@ -57,44 +58,45 @@ Balancer::Balancer(const TableView& table)
     : table_(table),
       config_(table.config.rebalance),
       kind_(config_.planner_kind()),
-      rule_(rule_of(config_)),
+      rule_(split_rule_of(config_)),
       history_(config_.repeat_window) {}
 
 void Balancer::sample(const Key& key, PartitionId partition, Duration work) {
   if (partition.index() >= work_since_.size()) work_since_.resize(partition.index() + 1);
   work_since_[partition.index()] += work;
-  if (asked_.empty()) asked_.resize(kMostSampled);
+  if (sampled_keys_.empty()) sampled_keys_.resize(kMaxSampledRequests);
   const KeyScheme& scheme = table_.scheme;
   const Key placed = scheme.composite() ? scheme.partition_key(key) : key;
-  asked_[asked_in_all_++ % kMostSampled] =
+  sampled_keys_[sampled_count_++ % kMaxSampledRequests] =
       table_.now.placement->keeps_order() ? placed.position : placed.hash;
 }
 
-std::optional<PlannedEpoch> Balancer::look(bool idle) {
-  take_rates();
-  std::vector<std::uint64_t> asked(
-      asked_.begin(),
-      asked_.begin() + static_cast<std::ptrdiff_t>(std::min(asked_in_all_, asked_.size())));
-  asked_in_all_ = 0;
+std::optional<PlannedEpoch> Balancer::evaluate(bool idle) {
+  update_rates();
+  std::vector<std::uint64_t> sampled(
+      sampled_keys_.begin(), sampled_keys_.begin() + static_cast<std::ptrdiff_t>(std::min(
+                                                         sampled_count_, sampled_keys_.size())));
+  sampled_count_ = 0;
   const bool resizes = config_.split.on || config_.merge.on;
-  const bool asleep = config_.by == BalanceBy::load &&
-                      std::ranges::all_of(rates_, [](double rate) { return rate == 0; });
-  if (!idle || (asleep && !resizes)) return {};
-  std::ranges::sort(asked);
-  const Partitions before = measured();
+  const bool no_load = config_.by == BalanceBy::load &&
+                       std::ranges::all_of(rates_, [](double rate) { return rate == 0; });
+  if (!idle || (no_load && !resizes)) return {};
+  std::ranges::sort(sampled);
+  const Partitions before = measure_partitions();
   Resized resized{.partitions = before};
   if (resizes) {
-    resized = resize_partitions(before, rule_, asked, stored_);
+    resized = resize_partitions(before, rule_, sampled, stored_positions_);
   }
   std::vector<PlannedMove> moves;
   if (config_.by != BalanceBy::membership) {
-    moves = ask(planned(resized.partitions), table_.now.membership, config_.moves_at_once);
+    moves = run_planner(planner_partitions(resized.partitions), table_.now.membership,
+                        config_.moves_at_once);
   }
   if (moves.empty() && resized.splits + resized.merges == 0) return {};
-  carry_out(moves, resized.partitions);
+  apply_planned_moves(moves, resized.partitions);
   Membership members = table_.now.membership;
   ++members.epoch;
-  PlannedEpoch next = epoch(members, before, resized.partitions, moves);
+  PlannedEpoch next = make_epoch(members, before, resized.partitions, moves);
   next.log.splits = resized.splits;
   next.log.merges = resized.merges;
   next.log.cause = moves.empty()                      ? "sizes of partitions"
@@ -104,10 +106,10 @@ std::optional<PlannedEpoch> Balancer::look(bool idle) {
 }
 
 PlannedEpoch Balancer::plan_members(const Membership& next) {
-  if (rates_.empty()) take_rates();
-  const Partitions before = measured();
-  std::vector<PlannedPartition> partitions = planned(before);
-  const std::vector<PlannedNode> nodes = nodes_of(next);
+  if (rates_.empty()) update_rates();
+  const Partitions before = measure_partitions();
+  std::vector<PlannedPartition> partitions = planner_partitions(before);
+  const std::vector<PlannedNode> nodes = planner_nodes(next);
   const ReplicationConfig& replication = table_.config.replication;
   std::vector<PlannedMove> moves =
       repair(partitions, nodes, replication.replicas, replication.spread);
@@ -117,26 +119,26 @@ PlannedEpoch Balancer::plan_members(const Membership& next) {
   }
   // The cool-down is ignored here, since a new member has to get its share at once.
   for (PlannedPartition& p : partitions) p.cooling = false;
-  std::vector<PlannedMove> further = ask(partitions, next, 0);
-  carry_out(further, after);
+  std::vector<PlannedMove> further = run_planner(partitions, next, 0);
+  apply_planned_moves(further, after);
   for (PlannedMove& m : further) moves.push_back(std::move(m));
-  PlannedEpoch planned_for = epoch(next, before, after, moves);
+  PlannedEpoch planned_for = make_epoch(next, before, after, moves);
   // A copy that moves again because members change does not count as a repeated move.
   planned_for.log.repeated = 0;
   for (MoveReason& reason : planned_for.log.reasons) reason.repeated = false;
   return planned_for;
 }
 
-void Balancer::note(const std::vector<MoveReason>& flows) {
+void Balancer::record_flows(const std::vector<MoveReason>& flows) {
   for (const MoveReason& flow : flows) {
     history_.shift(flow.source, flow.destination, flow.fraction);
   }
 }
 
-void Balancer::take_rates() {
+void Balancer::update_rates() {
   const Time now = clock();
-  if (requests_ == nullptr || now <= looked_at_) return;
-  const double elapsed = seconds(now - looked_at_);
+  if (requests_ == nullptr || now <= evaluated_at_) return;
+  const double elapsed = seconds(now - evaluated_at_);
   const LargeVector<std::uint64_t>& requests = requests_->counts();
   requests_before_.resize(requests.size());
   rates_.assign(requests.size(), 0);
@@ -148,13 +150,13 @@ void Balancer::take_rates() {
   for (Duration& work : work_since_) {
     work_.push_back(seconds(std::exchange(work, Duration{0})) / elapsed);
   }
-  looked_at_ = now;
+  evaluated_at_ = now;
 }
 
-Balancer::Partitions Balancer::measured() const {
+Balancer::Partitions Balancer::measure_partitions() const {
   Partitions partitions;
   for (const Placement::Piece& piece :
-       table_.scheme.of_partition_keys(table_.now.made())->pieces()) {
+       table_.scheme.unwrap_placement(table_.now.planned_placement())->pieces()) {
     MeasuredPartition& p = partitions.emplace_back();
     p.piece = piece;
     const std::size_t number = piece.located.partition.index();
@@ -169,30 +171,32 @@ void Balancer::measure_bytes(Partitions& partitions) const {
   const double all = table_.keys.count() * static_cast<double>(table_.record_size.count);
   const bool by_hash = !table_.now.placement->keeps_order();
   constexpr double kGrown = 1.01;  // a sample of fewer records is out of date
-  if (!by_hash && table_.keys.count() > kGrown * stored_of_) {
-    stored_of_ = table_.keys.count();
-    stored_.clear();
-    for (const Key& key : table_.keys.take(kKeysWeighed)) stored_.push_back(key.position);
-    std::ranges::sort(stored_);
+  if (!by_hash && table_.keys.count() > kGrown * key_count_at_sample_) {
+    key_count_at_sample_ = table_.keys.count();
+    stored_positions_.clear();
+    for (const Key& key : table_.keys.take(kMaxSizeSampleKeys))
+      stored_positions_.push_back(key.position);
+    std::ranges::sort(stored_positions_);
   }
   if (by_hash && table_.scheme.composite()) {
     // Records that share a partition key lie together, so hashes do not tell how many there are.
-    const std::vector<std::size_t> rows = rows_by_number(partitions);
-    const std::vector<Key> keys = table_.keys.take(kKeysWeighed);
+    const std::vector<std::size_t> rows = index_by_partition_id(partitions);
+    const std::vector<Key> keys = table_.keys.take(kMaxSizeSampleKeys);
     for (const Key& key : keys) {
-      const PartitionId partition = table_.now.made()->locate(key).partition;
+      const PartitionId partition = table_.now.planned_placement()->locate(key).partition;
       partitions[rows[partition.index()]].bytes += all / static_cast<double>(keys.size());
     }
     return;
   }
   std::uint64_t first = 0;
-  auto from = stored_.begin();
+  auto from = stored_positions_.begin();
   for (MeasuredPartition& p : partitions) {
     if (by_hash) {
       p.bytes = (static_cast<double>(p.piece.last - first) + 1) * 0x1p-64 * all;
     } else {
-      const auto to = std::ranges::upper_bound(from, stored_.end(), p.piece.last);
-      p.bytes = static_cast<double>(to - from) / static_cast<double>(stored_.size()) * all;
+      const auto to = std::ranges::upper_bound(from, stored_positions_.end(), p.piece.last);
+      p.bytes =
+          static_cast<double>(to - from) / static_cast<double>(stored_positions_.size()) * all;
       from = to;
     }
     first = p.piece.last + 1;
@@ -213,7 +217,7 @@ double Balancer::load_of(const MeasuredPartition& p) const {
   return table_.created != nullptr && p.bytes == 0 ? 0 : 1;
 }
 
-std::vector<PlannedPartition> Balancer::planned(const Partitions& partitions) const {
+std::vector<PlannedPartition> Balancer::planner_partitions(const Partitions& partitions) const {
   const Time now = clock();
   std::vector<PlannedPartition> planned;
   planned.reserve(partitions.size());
@@ -225,7 +229,7 @@ std::vector<PlannedPartition> Balancer::planned(const Partitions& partitions) co
   return planned;
 }
 
-std::vector<PlannedNode> Balancer::nodes_of(const Membership& membership) const {
+std::vector<PlannedNode> Balancer::planner_nodes(const Membership& membership) const {
   std::vector<PlannedNode> nodes;
   nodes.reserve(membership.members.size());
   for (const Member& m : membership.members) {
@@ -236,35 +240,36 @@ std::vector<PlannedNode> Balancer::nodes_of(const Membership& membership) const 
   return nodes;
 }
 
-std::vector<PlannedMove> Balancer::ask(const std::vector<PlannedPartition>& partitions,
-                                       const Membership& membership, std::size_t most_moves) const {
+std::vector<PlannedMove> Balancer::run_planner(const std::vector<PlannedPartition>& partitions,
+                                               const Membership& membership,
+                                               std::size_t max_moves) const {
   if (!plans()) return {};
-  const std::vector<PlannedNode> nodes = nodes_of(membership);
+  const std::vector<PlannedNode> nodes = planner_nodes(membership);
   return kind_.plan({.partitions = partitions,
                      .nodes = nodes,
                      .spread = table_.config.replication.spread,
                      .threshold = config_.threshold,
-                     .most_moves = most_moves});
+                     .most_moves = max_moves});
 }
 
-PlannedEpoch Balancer::epoch(const Membership& members, const Partitions& before,
-                             const Partitions& after, const std::vector<PlannedMove>& moves) {
+PlannedEpoch Balancer::make_epoch(const Membership& members, const Partitions& before,
+                                  const Partitions& after, const std::vector<PlannedMove>& moves) {
   PlannedEpoch next;
   next.log.planner = kind_.name;
-  tell(before, after, moves, next.log);
+  log_moves(before, after, moves, next.log);
   std::vector<Placement::Piece> pieces;
   pieces.reserve(after.size());
   for (const MeasuredPartition& p : after) pieces.push_back(p.piece);
   next.epoch.membership = members;
-  next.epoch.placement = table_.scheme.whole(
+  next.epoch.placement = table_.scheme.wrap_placement(
       table_.created != nullptr
           ? table_.created->place(pieces, members)
           : std::make_shared<PartitionMap>(pieces, table_.now.placement->keeps_order()));
   return next;
 }
 
-void Balancer::tell(const Partitions& before, const Partitions& after,
-                    const std::vector<PlannedMove>& moves, RebalanceOperation& log) {
+void Balancer::log_moves(const Partitions& before, const Partitions& after,
+                         const std::vector<PlannedMove>& moves, RebalanceOperation& log) {
   std::map<std::pair<PartitionId, NodeId>, const PlannedMove*> why;
   // If a copy moved several times, the last move counts.
   for (const PlannedMove& m : moves) why[{m.partition, m.to}] = &m;
@@ -280,11 +285,11 @@ void Balancer::tell(const Partitions& before, const Partitions& after,
   // Walks both maps in ascending order, by intervals that lie in one partition of each.
   for (std::size_t b = 0, a = 0; b < before.size() && a < after.size();) {
     const MeasuredPartition& old = before[b];
-    const MeasuredPartition& now_is = after[a];
-    const MeasuredPartition& part = old.bytes < now_is.bytes ? old : now_is;
-    const PartitionId id = now_is.piece.located.partition;
+    const MeasuredPartition& current = after[a];
+    const MeasuredPartition& part = old.bytes < current.bytes ? old : current;
+    const PartitionId id = current.piece.located.partition;
     for (const SlotMove& m :
-         pair_replicas(old.piece.located.replicas, now_is.piece.located.replicas)) {
+         pair_replicas(old.piece.located.replicas, current.piece.located.replicas)) {
       MoveReason& reason = log.reasons.emplace_back();
       reason = {.source = m.from, .destination = m.to, .fraction = share(part.bytes, bytes)};
       reason.partition = id;
@@ -304,9 +309,9 @@ void Balancer::tell(const Partitions& before, const Partitions& after,
       log.repeated += verdict.repeated ? 1 : 0;
       log.returned += verdict.returned ? 1 : 0;
     }
-    const std::uint64_t last = std::min(old.piece.last, now_is.piece.last);
+    const std::uint64_t last = std::min(old.piece.last, current.piece.last);
     if (old.piece.last == last) ++b;
-    if (now_is.piece.last == last) ++a;
+    if (current.piece.last == last) ++a;
   }
 }
 

@@ -45,30 +45,34 @@ class Balancer {
   void start(const Tally& partition_requests) { requests_ = &partition_requests; }
   /// Measures all partitions. If the table is `idle`, so that moves can begin, and there is a
   /// better epoch with the same members, returns that epoch.
-  std::optional<PlannedEpoch> look(bool idle);
+  std::optional<PlannedEpoch> evaluate(bool idle);
   /// Plans the next epoch, which has these members. Call it only if plans(), or if partitions are
   /// listed or created over time. Then the planner `minimal` moves only what lies on nodes that
   /// leave.
   PlannedEpoch plan_members(const Membership& next);
   /// Adds moves that the placement strategy planned to the history, from which thrash() comes.
-  void note(const std::vector<MoveReason>& flows);
+  void record_flows(const std::vector<MoveReason>& flows);
   /// The share of moves that were undone; see MoveHistory::thrash().
   double thrash() const { return history_.thrash(); }
 
+  // Compatibility aliases.
+  std::optional<PlannedEpoch> look(bool idle) { return evaluate(idle); }
+  void note(const std::vector<MoveReason>& flows) { record_flows(flows); }
+
  private:
   using Partitions = std::vector<MeasuredPartition>;
-  void take_rates();
-  Partitions measured() const;
+  void update_rates();
+  Partitions measure_partitions() const;
   void measure_bytes(Partitions& partitions) const;
   double load_of(const MeasuredPartition& p) const;
-  std::vector<PlannedPartition> planned(const Partitions& partitions) const;
-  std::vector<PlannedNode> nodes_of(const Membership& membership) const;
-  std::vector<PlannedMove> ask(const std::vector<PlannedPartition>& partitions,
-                               const Membership& membership, std::size_t most_moves) const;
-  PlannedEpoch epoch(const Membership& members, const Partitions& before, const Partitions& after,
-                     const std::vector<PlannedMove>& moves);
-  void tell(const Partitions& before, const Partitions& after,
-            const std::vector<PlannedMove>& moves, RebalanceOperation& log);
+  std::vector<PlannedPartition> planner_partitions(const Partitions& partitions) const;
+  std::vector<PlannedNode> planner_nodes(const Membership& membership) const;
+  std::vector<PlannedMove> run_planner(const std::vector<PlannedPartition>& partitions,
+                                       const Membership& membership, std::size_t max_moves) const;
+  PlannedEpoch make_epoch(const Membership& members, const Partitions& before,
+                          const Partitions& after, const std::vector<PlannedMove>& moves);
+  void log_moves(const Partitions& before, const Partitions& after,
+                 const std::vector<PlannedMove>& moves, RebalanceOperation& log);
 
   Time clock() const { return table_.cluster.simulation().now(); }
 
@@ -86,13 +90,13 @@ class Balancer {
   /// between the last two looks, in seconds.
   std::vector<Duration> work_since_;
   std::vector<double> work_;
-  Time looked_at_{};
+  Time evaluated_at_{};
   /// The places of the keys that requests asked for since the last look.
-  std::vector<std::uint64_t> asked_;
-  std::size_t asked_in_all_{};
+  std::vector<std::uint64_t> sampled_keys_;
+  std::size_t sampled_count_{};
   /// Positions of sampled keys, ascending; empty until ranges are measured.
-  mutable std::vector<std::uint64_t> stored_;
-  mutable double stored_of_{};  ///< how many records there were then
+  mutable std::vector<std::uint64_t> stored_positions_;
+  mutable double key_count_at_sample_{};  ///< how many records there were then
 };
 
 }  // namespace shardsim

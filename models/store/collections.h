@@ -53,18 +53,18 @@ class Collections {
 /// collection.
 class KeysInCollections final : public Keys {
  public:
-  KeysInCollections(const Workload& workload, Collections places)
-      : workload_(workload), places_(places) {}
+  KeysInCollections(const Workload& workload, Collections collections)
+      : workload_(workload), collections_(collections) {}
   double count() const override { return workload_.key_count(); }
   std::optional<Key> key(std::uint64_t i) const override {
     const std::optional<Key> key = workload_.key(i);
-    return key ? std::optional{places_.key(key->hash, key->hash)} : key;
+    return key ? std::optional{collections_.key(key->hash, key->hash)} : key;
   }
   double partition_keys() const override { return count(); }
 
  private:
   const Workload& workload_;
-  Collections places_;
+  Collections collections_;
 };
 
 }  // namespace shardsim

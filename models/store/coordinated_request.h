@@ -57,11 +57,6 @@ struct CoordinatedRequest {
   }
 };
 
-// Earlier names, for programs that still use them.
-using Home = Route;
-using Call = CoordinatedRequest;
-using Outcome = Reply;
-
 /// A write to a table: of a record, or of several records of one partition; see Table::put().
 struct Write {
   Table* table{};
@@ -69,5 +64,10 @@ struct Write {
   Bytes size{};  ///< size of all records together
   std::uint16_t records{1};
 };
+
+// Compatibility aliases.
+using Home = Route;
+using Call = CoordinatedRequest;
+using Outcome = Reply;
 
 }  // namespace shardsim

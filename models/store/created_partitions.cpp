@@ -35,8 +35,8 @@ class CreatedPartitions::Map final : public Placement {
     return all;
   }
   Bytes memory() const override {
-    constexpr std::size_t kOfNode = 48 + sizeof(ReplicaSet);
-    return Bytes{static_cast<std::int64_t>(rows_.size() * (sizeof(Piece) + kOfNode))};
+    constexpr std::size_t kEntryOverhead = 48 + sizeof(ReplicaSet);
+    return Bytes{static_cast<std::int64_t>(rows_.size() * (sizeof(Piece) + kEntryOverhead))};
   }
 
  private:
@@ -54,14 +54,14 @@ std::shared_ptr<const Placement> CreatedPartitions::place(std::span<const Placem
 }
 
 void CreatedPartitions::create(std::span<const Key> partition_keys) {
-  std::vector<double> has = partitions_by_node();
-  std::vector<double> has_new(has.size());
+  std::vector<double> total_counts = partitions_by_node();
+  std::vector<double> batch_counts(total_counts.size());
   for (const Key& key : partition_keys) {
-    if (created_ % rule_.at_once == 0) std::ranges::fill(has_new, 0);
-    const Located located{PartitionId{created_++}, choose(has, has_new)};
+    if (created_ % rule_.at_once == 0) std::ranges::fill(batch_counts, 0);
+    const Located located{PartitionId{created_++}, choose_replicas(total_counts, batch_counts)};
     for (const NodeId node : located.replicas) {
-      has[node.index()] += 1;
-      has_new[node.index()] += 1;
+      total_counts[node.index()] += 1;
+      batch_counts[node.index()] += 1;
     }
     for (const std::weak_ptr<Map>& map : maps_) {
       if (const std::shared_ptr<Map> alive = map.lock()) alive->add(key.hash, located);
@@ -71,23 +71,23 @@ void CreatedPartitions::create(std::span<const Key> partition_keys) {
 
 std::vector<double> CreatedPartitions::partitions_by_node() const {
   const std::size_t first = created_ > rule_.kept ? created_ - rule_.kept : 0;
-  std::vector<double> has(cluster_.size(), 0);
+  std::vector<double> total_counts(cluster_.size(), 0);
   const std::shared_ptr<Map> newest = maps_.back().lock();
   SHARDSIM_CHECK(newest != nullptr, "the newest placement is in use");
   for (const Placement::Piece& piece : newest->pieces()) {
     if (piece.located.partition.index() < first) continue;
-    for (const NodeId node : piece.located.replicas) has[node.index()] += 1;
+    for (const NodeId node : piece.located.replicas) total_counts[node.index()] += 1;
   }
-  return has;
+  return total_counts;
 }
 
-ReplicaSet CreatedPartitions::choose(const std::vector<double>& has,
-                                     const std::vector<double>& has_new) const {
+ReplicaSet CreatedPartitions::choose_replicas(const std::vector<double>& total_counts,
+                                              const std::vector<double>& batch_counts) const {
   // Elasticsearch's weights of all shards of a node and of those of the same index
   // (BalancedShardsAllocator.java). So a node that has joined does not get all new ones.
-  constexpr double kOfAll = 0.45;
-  constexpr double kOfNew = 0.55;
-  const auto near = [&](const Member& a, const Member& b) {
+  constexpr double kTotalWeight = 0.45;
+  constexpr double kBatchWeight = 0.55;
+  const auto same_domain = [&](const Member& a, const Member& b) {
     return (spread_ == Spread::zone && a.zone == b.zone) ||
            (spread_ == Spread::rack && a.rack == b.rack);
   };
@@ -95,17 +95,18 @@ ReplicaSet CreatedPartitions::choose(const std::vector<double>& has,
   std::vector<Member> others;
   while (others.size() < std::min(replicas_, members_.members.size())) {
     const Member* best = nullptr;
-    std::tuple<bool, std::ptrdiff_t, double> least;
+    std::tuple<bool, std::ptrdiff_t, double> min_cost;
     for (const Member& m : members_.members) {
       if (chosen.contains(m.node)) continue;
       const std::tuple<bool, std::ptrdiff_t, double> cost{
           !cluster_.believed_up(m.node),
-          std::ranges::count_if(others, [&](const Member& o) { return near(o, m); }),
-          rule_.by_weight ? has[m.node.index()] / m.weight
-                          : kOfAll * has[m.node.index()] + kOfNew * has_new[m.node.index()]};
-      if (best != nullptr && cost >= least) continue;
+          std::ranges::count_if(others, [&](const Member& o) { return same_domain(o, m); }),
+          rule_.by_weight ? total_counts[m.node.index()] / m.weight
+                          : kTotalWeight * total_counts[m.node.index()] +
+                                kBatchWeight * batch_counts[m.node.index()]};
+      if (best != nullptr && cost >= min_cost) continue;
       best = &m;
-      least = cost;
+      min_cost = cost;
     }
     SHARDSIM_CHECK(best != nullptr, "fewer copies than nodes leave a node without one");
     others.push_back(*best);

@@ -36,7 +36,8 @@ class CreatedPartitions {
   /// How many partitions with data each node has.
   std::vector<double> partitions_by_node() const;
   /// `has_new` counts the partitions that are created together with this one.
-  ReplicaSet choose(const std::vector<double>& has, const std::vector<double>& has_new) const;
+  ReplicaSet choose_replicas(const std::vector<double>& total_counts,
+                             const std::vector<double>& batch_counts) const;
 
   const Cluster& cluster_;
   CreationRule rule_;

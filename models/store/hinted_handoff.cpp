@@ -7,10 +7,10 @@ namespace shardsim {
 
 namespace {
 // A batch is one message and one job of the replica, short enough to let other work in between.
-constexpr std::size_t kMostHints = 64;
-constexpr std::int64_t kMostBytes = std::int64_t{64} * 1024;
+constexpr std::size_t kMaxHintsPerBatch = 64;
+constexpr std::int64_t kMaxHintBatchBytes = std::int64_t{64} * 1024;
 // To how many replicas a node hands hints over at once: Cassandra's max_hints_delivery_threads.
-constexpr std::size_t kThreads = 2;
+constexpr std::size_t kHintDeliveryThreads = 2;
 }  // namespace
 
 HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
@@ -27,8 +27,8 @@ HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
 }
 
 template <class Observer>
-bool HintedHandoff::stand_in(Observer by, const Key& key, const ReplicaSet& replicas, std::size_t n,
-                             NodeId& node) const {
+bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet& replicas,
+                                  std::size_t n, NodeId& node) const {
   const std::vector<Member>& members = shards_.membership().members;
   const std::size_t count = members.size();
   // The order consists of random draws; nodes that come again are skipped. Should the draws miss
@@ -49,17 +49,18 @@ bool HintedHandoff::stand_in(Observer by, const Key& key, const ReplicaSet& repl
   return false;
 }
 
-template bool HintedHandoff::stand_in(NodeId, const Key&, const ReplicaSet&, std::size_t,
-                                      NodeId&) const;
-template bool HintedHandoff::stand_in(ZoneId, const Key&, const ReplicaSet&, std::size_t,
-                                      NodeId&) const;
+template bool HintedHandoff::find_fallback(NodeId, const Key&, const ReplicaSet&, std::size_t,
+                                           NodeId&) const;
+template bool HintedHandoff::find_fallback(ZoneId, const Key&, const ReplicaSet&, std::size_t,
+                                           NodeId&) const;
 
-ReplicaSet HintedHandoff::healthy(NodeId self, const Key& key, const ReplicaSet& replicas) const {
+ReplicaSet HintedHandoff::sloppy_replicas(NodeId self, const Key& key,
+                                          const ReplicaSet& replicas) const {
   ReplicaSet nodes;
   std::size_t down = 0;
   for (const NodeId replica : replicas) {
     NodeId node = replica;
-    if (cluster_.believed_up(self, replica) || stand_in(self, key, replicas, down++, node)) {
+    if (cluster_.believed_up(self, replica) || find_fallback(self, key, replicas, down++, node)) {
       nodes.push_back(node);
     }
   }
@@ -68,10 +69,10 @@ ReplicaSet HintedHandoff::healthy(NodeId self, const Key& key, const ReplicaSet&
 
 Process HintedHandoff::write(ReplicaRequest request, NodeId target, Version version,
                              Join<Reply>::Branch quorum) {
-  const RandomBits chance = network_chance(request, DrawFor::hint);
+  const RandomBits bits = network_chance(request, DrawFor::hint);
   const Time sent = simulation_.now();
   Network::Message hop =
-      network_.send(request.from, request.to, kHeader + request.size, chance.a, &request.context);
+      network_.send(request.from, request.to, kHeader + request.size, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
@@ -81,37 +82,37 @@ Process HintedHandoff::write(ReplicaRequest request, NodeId target, Version vers
   if (job.silent()) co_return;
   if (job.served()) {
     shards_.work().stored += request.size;
-    keep(request.to, target, {request.record, version, request.size});
+    store_hint(request.to, target, {request.record, version, request.size});
   }
-  hop = network_.send(request.to, request.from, kHeader, chance.b, &request.context);
+  hop = network_.send(request.to, request.from, kHeader, bits.b, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   answer_coordinator(reply_of(job, version), sent, quorum);
 }
 
-void HintedHandoff::keep(NodeId holder, NodeId target, const Hint& hint) {
+void HintedHandoff::store_hint(NodeId holder, NodeId target, const Hint& hint) {
   if (holder.index() >= holders_.size()) holders_.resize(holder.index() + 1);
-  Waiting& waiting = holders_[holder.index()].for_target[target];
+  HintQueue& waiting = holders_[holder.index()].for_target[target];
   waiting.hints.push_back(hint);
-  Kept& kept = kept_[place(hint.record, holder)];
-  kept.newest = std::max(kept.newest, hint.version);
-  ++kept.hints;
+  HintSummary& summary = summaries_[summary_key(hint.record, holder)];
+  summary.newest = std::max(summary.newest, hint.version);
+  ++summary.hints;
   ++counters_.hints_stored;
   ++counters_.hints_waiting;
   counters_.most_hints_waiting = std::max(counters_.most_hints_waiting, counters_.hints_waiting);
   counters_.hint_bytes_waiting += hint.value;
-  if (!std::exchange(waiting.handing_over, true)) hand_over(holder, target);
+  if (!std::exchange(waiting.delivery_running, true)) deliver_hints(holder, target);
 }
 
-void HintedHandoff::forget(NodeId holder, const Hint& hint) {
-  const auto kept = kept_.find(place(hint.record, holder));
-  if (--kept->second.hints == 0) kept_.erase(kept);
+void HintedHandoff::release_hint(NodeId holder, const Hint& hint) {
+  const auto summary = summaries_.find(summary_key(hint.record, holder));
+  if (--summary->second.hints == 0) summaries_.erase(summary);
   --counters_.hints_waiting;
   counters_.hint_bytes_waiting = counters_.hint_bytes_waiting - hint.value;
 }
 
 Version HintedHandoff::held(Versions::Index record, NodeId holder) const {
-  const auto kept = kept_.find(place(record, holder));
-  return kept == kept_.end() ? Version{} : kept->second.newest;
+  const auto summary = summaries_.find(summary_key(record, holder));
+  return summary == summaries_.end() ? Version{} : summary->second.newest;
 }
 
 std::vector<Version> HintedHandoff::held_anywhere() const {
@@ -130,31 +131,31 @@ void HintedHandoff::disk_lost(NodeId holder) {
   if (holder.index() >= holders_.size()) return;
   ++holders_[holder.index()].disk;
   for (const auto& [target, waiting] : holders_[holder.index()].for_target) {
-    drop(holder, target, counters_.hints_lost);
+    drop_hints(holder, target, counters_.hints_lost);
   }
 }
 
 bool HintedHandoff::makes_hint(NodeId target) {
-  const bool past = !sloppy_ && cluster_.condition(target).silent() &&
-                    simulation_.now() - cluster_.down_since(target) >
-                        shards_.config().replication.repair.hint_window;
-  if (past) ++counters_.hints_expired;
-  return !past;
+  const bool expired = !sloppy_ && cluster_.condition(target).silent() &&
+                       simulation_.now() - cluster_.down_since(target) >
+                           shards_.config().replication.repair.hint_window;
+  if (expired) ++counters_.hints_expired;
+  return !expired;
 }
 
-void HintedHandoff::drop(NodeId holder, NodeId target, std::uint64_t& count) {
+void HintedHandoff::drop_hints(NodeId holder, NodeId target, std::uint64_t& count) {
   std::deque<Hint>& hints = holders_[holder.index()].for_target[target].hints;
   count += hints.size();
-  for (const Hint& hint : hints) forget(holder, hint);
+  for (const Hint& hint : hints) release_hint(holder, hint);
   hints.clear();
 }
 
-Process HintedHandoff::hand_over(NodeId holder, NodeId target) {
+Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
   const RepairConfig& config = shards_.config().replication.repair;
-  Permits& threads = threads_.try_emplace(holder, simulation_, kThreads).first->second;
+  Permits& threads = threads_.try_emplace(holder, simulation_, kHintDeliveryThreads).first->second;
   for (;;) {
     co_await simulation_.delay(config.hint_interval);
-    if (cluster_.left_at(target) != kNever) drop(holder, target, counters_.hints_expired);
+    if (cluster_.left_at(target) != kNever) drop_hints(holder, target, counters_.hints_expired);
     if (holders_[holder.index()].for_target[target].hints.empty()) break;
     co_await threads.take();
     for (;;) {
@@ -169,7 +170,7 @@ Process HintedHandoff::hand_over(NodeId holder, NodeId target) {
     }
     threads.give_back();
   }
-  holders_[holder.index()].for_target[target].handing_over = false;
+  holders_[holder.index()].for_target[target].delivery_running = false;
 }
 
 Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
@@ -182,21 +183,21 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
   Bytes size = kHeader;
   Duration writing{};
   for (const Hint& hint : hints) {
-    if (batch.size() == kMostHints || size.count >= kMostBytes) break;
+    if (batch.size() == kMaxHintsPerBatch || size.count >= kMaxHintBatchBytes) break;
     ReplicaRequest one = request;
     one.draws.replica = static_cast<std::uint16_t>(batch.size());
     writing += work(costs_.put, one, DrawFor::hints_written) + costs_.writing(hint.value);
     size += hint.value;
     batch.push_back(hint);
   }
-  const RandomBits chance = network_chance(request, DrawFor::hints_written);
+  const RandomBits bits = network_chance(request, DrawFor::hints_written);
   const auto kib = static_cast<std::uint64_t>((size.count + 1023) / 1024);
   const Duration reading = work_on(kib, costs_.stream, request, DrawFor::hints_read);
   Node::Job read = cluster_[holder].serve(reading);
   streams(read, holder, size);
   if (const bool served = co_await read; !served) co_return Bytes{};
   shards_.work().unplaced += read.service();
-  Network::Message hop = network_.send(holder, target, size, chance.a);
+  Network::Message hop = network_.send(holder, target, size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return Bytes{};
   Node::Job written = cluster_[target].serve(writing);
   if (stores_) {
@@ -209,14 +210,14 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
     shards_.versions().apply(hint.record, target, hint.version);
     shards_.work().stored += hint.value;
   }
-  hop = network_.send(target, holder, kHeader, chance.b);
+  hop = network_.send(target, holder, kHeader, bits.b);
   if (const bool arrived = co_await hop; !arrived) co_return Bytes{};
   if (holders_[holder.index()].disk != disk) co_return Bytes{};
   // The delivered hints are still the first ones: new hints are appended, and nobody else removes
   // any.
   std::deque<Hint>& left = holders_[holder.index()].for_target[target].hints;
   for (const Hint& hint : batch) {
-    forget(holder, hint);
+    release_hint(holder, hint);
     left.pop_front();
   }
   counters_.hints_delivered += batch.size();

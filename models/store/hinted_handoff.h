@@ -46,12 +46,12 @@ class HintedHandoff final : public ReplicaWork {
 
   /// The nodes that a sloppy quorum asks: the replicas, with a stand-in for each one that `self`
   /// believes to be down. If the cluster has too few nodes, some stand-ins are missing.
-  ReplicaSet healthy(NodeId self, const Key& key, const ReplicaSet& replicas) const;
+  ReplicaSet sloppy_replicas(NodeId self, const Key& key, const ReplicaSet& replicas) const;
   /// Finds the stand-in for the n-th replica, from 0, that an observer (a node, or the clients of a
   /// zone) believes to be down; false where there is none.
   template <class Observer>
-  bool stand_in(Observer by, const Key& key, const ReplicaSet& replicas, std::size_t n,
-                NodeId& node) const;
+  bool find_fallback(Observer by, const Key& key, const ReplicaSet& replicas, std::size_t n,
+                     NodeId& node) const;
 
   /// Sends a write for `target` to the stand-in request.to, which keeps it and then answers
   /// `quorum`.
@@ -69,6 +69,16 @@ class HintedHandoff final : public ReplicaWork {
   /// Whether hints wait for a node that is up.
   bool delivering() const;
 
+  // Compatibility aliases.
+  ReplicaSet healthy(NodeId self, const Key& key, const ReplicaSet& replicas) const {
+    return sloppy_replicas(self, key, replicas);
+  }
+  template <class Observer>
+  bool stand_in(Observer by, const Key& key, const ReplicaSet& replicas, std::size_t n,
+                NodeId& node) const {
+    return find_fallback(by, key, replicas, n, node);
+  }
+
  private:
   struct Hint {
     Versions::Index record{};
@@ -76,34 +86,34 @@ class HintedHandoff final : public ReplicaWork {
     Bytes value{};
   };
   /// The hints that a node keeps for one replica, the oldest first.
-  struct Waiting {
+  struct HintQueue {
     std::deque<Hint> hints;
-    bool handing_over{};
+    bool delivery_running{};
   };
   struct Holder {
-    std::map<NodeId, Waiting> for_target;
+    std::map<NodeId, HintQueue> for_target;
     std::uint32_t disk{};  ///< how many disks the node has lost
   };
-  struct Kept {
+  struct HintSummary {
     Version newest{};
     std::uint32_t hints{};
   };
-  static std::uint64_t place(Versions::Index record, NodeId holder) {
+  static std::uint64_t summary_key(Versions::Index record, NodeId holder) {
     return (static_cast<std::uint64_t>(holder.value) << 32) | record;
   }
-  void keep(NodeId holder, NodeId target, const Hint& hint);
-  void forget(NodeId holder, const Hint& hint);
+  void store_hint(NodeId holder, NodeId target, const Hint& hint);
+  void release_hint(NodeId holder, const Hint& hint);
   /// Drops all hints for `target`, and adds their number to `count`.
-  void drop(NodeId holder, NodeId target, std::uint64_t& count);
-  Process hand_over(NodeId holder, NodeId target);
+  void drop_hints(NodeId holder, NodeId target, std::uint64_t& count);
+  Process deliver_hints(NodeId holder, NodeId target);
   /// Delivers the oldest hints for `target`; returns the number of bytes, 0 where it failed.
   Task<Bytes> send_batch(NodeId holder, NodeId target);
 
   bool on_;
   bool sloppy_;
   std::vector<Holder> holders_;  ///< indexed by node
-  std::unordered_map<std::uint64_t, Kept>
-      kept_;  ///< by holder and record; never iterated over, since its order is not fixed
+  std::unordered_map<std::uint64_t, HintSummary>
+      summaries_;  ///< by holder and record; never iterated over, since its order is not fixed
   std::map<NodeId, Permits> threads_;  ///< by holder: to hand hints to a replica
   std::uint64_t batches_{};
   RepairReport counters_{};

@@ -76,16 +76,17 @@ std::uint64_t KeyScheme::last_of(std::uint64_t collection) const {
 Key KeyScheme::partition_key(const Key& key) const {
   // The hash is scattered, so that neighbouring collections lie anywhere.
   const std::uint64_t scattered = mix64(seed_, collection(key.position) + 1);
-  return {.hash = (key.position & kept_) | (scattered & ~kept_), .position = key.position};
+  return {.hash = (key.position & prefix_mask_) | (scattered & ~prefix_mask_),
+          .position = key.position};
 }
 
-std::shared_ptr<const Placement> KeyScheme::whole(
+std::shared_ptr<const Placement> KeyScheme::wrap_placement(
     std::shared_ptr<const Placement> placement) const {
   if (!composite()) return placement;
   return std::make_shared<CompositePlacement>(*this, std::move(placement));
 }
 
-std::shared_ptr<const Placement> KeyScheme::of_partition_keys(
+std::shared_ptr<const Placement> KeyScheme::unwrap_placement(
     const std::shared_ptr<const Placement>& placement) const {
   if (!composite() || placement == nullptr) return placement;
   return static_cast<const CompositePlacement&>(*placement).inner();

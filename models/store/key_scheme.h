@@ -35,11 +35,11 @@ class KeyScheme {
   /// 2^bits equal parts of the key order has an equal part of the hashes, too.
   static KeyScheme in_parts(std::uint64_t n, int bits) {
     KeyScheme parts{n};
-    parts.kept_ = ~(UINT64_MAX >> bits);
+    parts.prefix_mask_ = ~(UINT64_MAX >> bits);
     return parts;
   }
   /// The same scheme with other places, as another hash of the same keys would give them.
-  KeyScheme drawn_anew(std::uint64_t seed) const {
+  KeyScheme reseeded(std::uint64_t seed) const {
     KeyScheme other = *this;
     other.seed_ = seed;
     return other;
@@ -59,16 +59,26 @@ class KeyScheme {
 
   /// Makes a placement of records from a placement of partition keys; returns the same placement if
   /// keys are whole.
-  std::shared_ptr<const Placement> whole(std::shared_ptr<const Placement> placement) const;
-  /// Does the reverse of whole().
-  std::shared_ptr<const Placement> of_partition_keys(
+  std::shared_ptr<const Placement> wrap_placement(std::shared_ptr<const Placement> placement) const;
+  /// Does the reverse of wrap_placement().
+  std::shared_ptr<const Placement> unwrap_placement(
       const std::shared_ptr<const Placement>& placement) const;
+
+  // Compatibility aliases.
+  KeyScheme drawn_anew(std::uint64_t seed) const { return reseeded(seed); }
+  std::shared_ptr<const Placement> whole(const std::shared_ptr<const Placement>& p) const {
+    return wrap_placement(p);
+  }
+  std::shared_ptr<const Placement> of_partition_keys(
+      const std::shared_ptr<const Placement>& p) const {
+    return unwrap_placement(p);
+  }
 
  private:
   explicit KeyScheme(std::uint64_t collections) : collections_(collections) {}
   std::uint64_t collections_{};  ///< the number of collections; 0 if keys are whole
   std::uint64_t seed_{};
-  std::uint64_t kept_{};  ///< the bits of a position that the hash of a partition key keeps
+  std::uint64_t prefix_mask_{};  ///< the bits of a position that the hash of a partition key keeps
 };
 
 }  // namespace shardsim

@@ -54,9 +54,9 @@ class KeySample {
   double count() const { return keys_.count(); }
   /// Calls f(key) for at most `most` keys, evenly spread over their numbers.
   template <class F>
-  void each(std::size_t most, F&& f) const {
+  void each(std::size_t max_keys, F&& f) const {
     const double all = count();
-    const auto n = static_cast<std::uint64_t>(std::min(all, static_cast<double>(most)));
+    const auto n = static_cast<std::uint64_t>(std::min(all, static_cast<double>(max_keys)));
     const double step = all / static_cast<double>(n);
     bool any = false;
     for (std::uint64_t i = 0; i < n; ++i) {
@@ -75,12 +75,13 @@ class KeySample {
   }
   /// The keys that each() finds; never empty. If nothing is known about them, as for an index over
   /// the keys of a trace, they are spread evenly.
-  std::vector<Key> take(std::size_t most) const {
+  std::vector<Key> take(std::size_t max_keys) const {
     std::vector<Key> keys;
-    keys.reserve(static_cast<std::size_t>(std::min(count(), static_cast<double>(most))));
-    each(most, [&](const Key& key) { keys.push_back(key); });
+    keys.reserve(static_cast<std::size_t>(std::min(count(), static_cast<double>(max_keys))));
+    each(max_keys, [&](const Key& key) { keys.push_back(key); });
     if (!keys.empty()) return keys;
-    const auto n = static_cast<std::uint64_t>(std::clamp(count(), 1.0, static_cast<double>(most)));
+    const auto n =
+        static_cast<std::uint64_t>(std::clamp(count(), 1.0, static_cast<double>(max_keys)));
     for (std::uint64_t i = 0; i < n; ++i) {
       keys.push_back({.hash = UINT64_MAX / n * i, .position = UINT64_MAX / n * i});
     }

@@ -6,16 +6,16 @@
 namespace shardsim {
 
 namespace {
-// A request fails after this many turns; see at_leader().
-constexpr std::uint16_t kMostTurns = 16;
+// A request fails after this many turns; see serve_at_leader().
+constexpr std::uint16_t kMaxLeaderTries = 16;
 }  // namespace
 
 LeaderBased::LeaderBased(Shards& shards, std::uint64_t seed)
     : Replication(shards, seed),
       config_(shards.config().replication),
       route_(seed, Purpose::route),
-      transfer_chance_(seed, Purpose::catch_up),
-      leadership_(shards, seed, [this](std::uint32_t group) { took_office(group); }) {
+      transfer_random_(seed, Purpose::catch_up),
+      leadership_(shards, seed, [this](std::uint32_t group) { on_new_leader(group); }) {
   cluster_.counters().add(redirects_);
 }
 
@@ -35,9 +35,10 @@ ReplicaGroup& LeaderBased::group_of(GroupRef& ref, const Key& key) {
 
 // Functions that serve requests.
 
-std::uint16_t LeaderBased::in_turn(std::uint16_t turn, const ReplicaSet& members, NodeId node) {
-  const auto place = std::ranges::find(members, node) - members.begin();
-  return static_cast<std::uint16_t>(turn * kMostReplicas + static_cast<std::size_t>(place));
+std::uint16_t LeaderBased::draw_index(std::uint16_t try_number, const ReplicaSet& members,
+                                      NodeId node) {
+  const auto index = std::ranges::find(members, node) - members.begin();
+  return static_cast<std::uint16_t>(try_number * kMostReplicas + static_cast<std::size_t>(index));
 }
 
 bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const {
@@ -83,46 +84,46 @@ bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
 
 Task<Reply> LeaderBased::get(CoordinatedRequest coordinated, Route route, Bytes size) {
   if (messages_.collecting() && config_.leader.reads != LeaderReads::read_index) [[unlikely]]
-    return with_others(coordinated, route, size, false);
+    return serve_batched(coordinated, route, size, false);
   if (config_.leader.reads != LeaderReads::follower) {
-    return at_leader(coordinated, route, size, false, 0);
+    return serve_at_leader(coordinated, route, size, false, 0);
   }
-  return at_follower(coordinated, route, size);
+  return read_at_follower(coordinated, route, size);
 }
 
 Task<Reply> LeaderBased::put(CoordinatedRequest coordinated, Route route, Bytes size) {
   if (messages_.collecting()) [[unlikely]]
-    return with_others(coordinated, route, size, true);
-  return at_leader(coordinated, route, size, true, 0);
+    return serve_batched(coordinated, route, size, true);
+  return serve_at_leader(coordinated, route, size, true, 0);
 }
 
-Task<Reply> LeaderBased::at_leader(CoordinatedRequest coordinated, Route route, Bytes size,
-                                   bool write, std::uint16_t turn) {
-  const Expected expected = write ? Expected{} : expectation(coordinated, route.key);
+Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size,
+                                         bool write, std::uint16_t try_number) {
+  const Expected expected = write ? Expected{} : read_expectation(coordinated, route.key);
   Reply reply{.failure = Failure::unavailable};
   NodeId here = coordinated.coordinator;
-  for (; turn < kMostTurns; ++turn) {
+  for (; try_number < kMaxLeaderTries; ++try_number) {
     leadership_.refresh();
     Time since = simulation_.now();
     Located where = located(route);
     NodeId leader;
     if (!leadership_.leader(where, leader)) {
       const std::uint32_t group = leadership_.find_or_add(where);
-      const std::uint32_t life = cluster_[here].life();
-      if (const bool someone = co_await leadership_.elected(group); !someone) break;
-      if (cluster_[here].life() != life) co_return failed(Joined::abandoned);
+      const std::uint32_t incarnation = cluster_[here].life();
+      if (const bool has_leader = co_await leadership_.elected(group); !has_leader) break;
+      if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
       reply.parts.queue += simulation_.now() - since;
       continue;
     }
     if (!has_quorum(here, where.replicas, write)) break;
     ReplicaRequest request = request_to_replica(coordinated, size);
-    request.draws.replica = in_turn(turn, where.replicas, leader);
+    request.draws.replica = draw_index(try_number, where.replicas, leader);
     request.from = here;
     request.to = leader;
     if (leader != here) {
       ++redirects_;
-      const RandomBits chance = network_chance(request, DrawFor::forward);
-      Network::Message hop = network_.send(here, leader, write ? kHeader + size : kHeader, chance.a,
+      const RandomBits bits = network_chance(request, DrawFor::forward);
+      Network::Message hop = network_.send(here, leader, write ? kHeader + size : kHeader, bits.a,
                                            &coordinated.context());
       if (const bool arrived = co_await hop; !arrived) co_return failed(Joined::abandoned);
       reply.parts.network += simulation_.now() - since;
@@ -132,9 +133,9 @@ Task<Reply> LeaderBased::at_leader(CoordinatedRequest coordinated, Route route, 
     if (!write && config_.leader.reads == LeaderReads::read_index) {
       const Time confirmed = leadership_.confirm(leadership_.find_or_add(where));
       if (confirmed == kNever) break;
-      const std::uint32_t life = cluster_[here].life();
+      const std::uint32_t incarnation = cluster_[here].life();
       co_await simulation_.until(confirmed);
-      if (cluster_[here].life() != life) co_return failed(Joined::abandoned);
+      if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
       reply.parts.straggler += simulation_.now() - since;
     }
     cluster_[here].count_request();
@@ -159,16 +160,16 @@ Task<Reply> LeaderBased::at_leader(CoordinatedRequest coordinated, Route route, 
     if (!leadership_.leader(where, leader) || leader != here) continue;
     if (!write) {
       shards_.work().fetched += size;
-      reply.version = readable(where, route.key, here, simulation_.now()).value;
+      reply.version = readable_version(where, route.key, here, simulation_.now()).value;
       reply.failure = Failure::none;
       break;
     }
     since = simulation_.now();
-    const std::uint32_t life = cluster_[here].life();
+    const std::uint32_t incarnation = cluster_[here].life();
     CommitWait wait;
-    reply.version = append(request, route.key, turn, where, wait).value;
+    reply.version = append(request, route.key, try_number, where, wait).value;
     const bool committed = co_await wait;
-    if (cluster_[here].life() != life) co_return failed(Joined::abandoned);
+    if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
     // The new leader or epoch does not have the entry, so it must be written again.
     if (!committed) continue;
@@ -179,9 +180,9 @@ Task<Reply> LeaderBased::at_leader(CoordinatedRequest coordinated, Route route, 
   if (here != coordinated.coordinator) {
     const Time since = simulation_.now();
     const bool value = !write && reply.failure == Failure::none;
-    const RandomBits chance = network_chance(request_to_replica(coordinated, size), DrawFor::back);
+    const RandomBits bits = network_chance(request_to_replica(coordinated, size), DrawFor::back);
     Network::Message hop =
-        network_.send(here, coordinated.coordinator, value ? kHeader + size : kHeader, chance.a,
+        network_.send(here, coordinated.coordinator, value ? kHeader + size : kHeader, bits.a,
                       &coordinated.context());
     if (const bool arrived = co_await hop; !arrived) co_return failed(Joined::abandoned);
     reply.parts.network += simulation_.now() - since;
@@ -192,68 +193,69 @@ Task<Reply> LeaderBased::at_leader(CoordinatedRequest coordinated, Route route, 
   co_return reply;
 }
 
-Task<Reply> LeaderBased::with_others(CoordinatedRequest coordinated, Route route, Bytes size,
-                                     bool write) {
+Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route route, Bytes size,
+                                       bool write) {
   leadership_.refresh();
   const NodeId from = coordinated.coordinator;
   Located where = located(route);
   const bool follows =
-      !write && config_.leader.reads == LeaderReads::follower && fresh(where, from);
+      !write && config_.leader.reads == LeaderReads::follower && is_fresh(where, from);
   NodeId to = from;
   if (!follows && (!leadership_.leader(where, to) || !has_quorum(from, where.replicas, write))) {
-    Reply alone = co_await at_leader(coordinated, route, size, write, 0);
+    Reply alone = co_await serve_at_leader(coordinated, route, size, write, 0);
     co_return alone;
   }
-  const Expected expected = write ? Expected{} : expectation(coordinated, route.key);
+  const Expected expected = write ? Expected{} : read_expectation(coordinated, route.key);
   ReplicaRequest request = request_to_replica(coordinated, size);
-  request.draws.replica = in_turn(0, where.replicas, to);
+  request.draws.replica = draw_index(0, where.replicas, to);
   request.to = to;
   const Time sent = simulation_.now();
-  SharedMessages::Place place =
-      messages_.place(request, route.key, write ? costs_.put : costs_.get);
-  if (const bool there = co_await place.job(); !there) co_return failed(Joined::abandoned);
-  Reply reply = place.reply();
+  SharedMessages::Slot slot =
+      messages_.reserve_slot(request, route.key, write ? costs_.put : costs_.get);
+  if (const bool there = co_await slot.job(); !there) co_return failed(Joined::abandoned);
+  Reply reply = slot.reply();
   leadership_.refresh();
   where = located(route);
   NodeId leader{kNoNode};
-  const bool serves = reply.good() && (follows ? fresh(where, to)
+  const bool serves = reply.good() && (follows ? is_fresh(where, to)
                                                : leadership_.leader(where, leader) && leader == to);
   if (serves && write) {
-    const std::uint32_t life = cluster_[to].life();
+    const std::uint32_t incarnation = cluster_[to].life();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     const Time since = simulation_.now();
     request.from = to;
     CommitWait wait;
     reply.version = append(request, route.key, 0, where, wait).value;
     const bool committed = co_await wait;
-    if (cluster_[to].life() != life) co_return failed(Joined::abandoned);
+    if (cluster_[to].life() != incarnation) co_return failed(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
     if (committed) count_write(route.key, size, Version{reply.version});
     const Time answered = simulation_.now();
-    const std::uint64_t chance =
+    const std::uint64_t bits =
         network_chance(request_to_replica(coordinated, size), DrawFor::back).a;
     // Each write is acknowledged when it is committed, so the answers don't go together.
-    const bool heard = co_await network_.send(to, from, kHeader, chance, &coordinated.context());
+    const bool heard = co_await network_.send(to, from, kHeader, bits, &coordinated.context());
     if (!heard) co_return failed(Joined::abandoned);
     reply.parts.network += simulation_.now() - answered;
     if (committed) co_return reply;
   } else {
     if (serves) {
       if (!follows) {
-        shards_.work().led += reply.parts.service / place.records();
+        shards_.work().led += reply.parts.service / slot.records();
         ++shards_.work().led_reads;
       }
       shards_.work().fetched += size;
-      reply.version =
-          readable(where, route.key, to, follows ? heard(where, to) : simulation_.now()).value;
+      reply.version = readable_version(where, route.key, to,
+                                       follows ? last_leader_contact(where, to) : simulation_.now())
+                          .value;
     }
-    const bool back = co_await place.answer(serves ? size : Bytes{0});
+    const bool back = co_await slot.answer(serves ? size : Bytes{0});
     if (!back) co_return failed(Joined::abandoned);
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     if (serves) count_read(coordinated, route.key, size, expected, reply);
     if (serves || !reply.good()) co_return reply;
   }
-  const Reply again = co_await at_leader(coordinated, route, size, write, 1);
+  const Reply again = co_await serve_at_leader(coordinated, route, size, write, 1);
   co_return again.after(reply);
 }
 
@@ -263,8 +265,8 @@ bool LeaderBased::has_quorum(NodeId self, const ReplicaSet& members, bool write)
   return there >= Leadership::majority(members.size());
 }
 
-LeaderBased::Expected LeaderBased::expectation(const CoordinatedRequest& coordinated,
-                                               const Key& key) const {
+LeaderBased::Expected LeaderBased::read_expectation(const CoordinatedRequest& coordinated,
+                                                    const Key& key) const {
   return observer_.read_begins(coordinated.request(), shards_.versions().find(key),
                                simulation_.now());
 }
@@ -282,7 +284,8 @@ void LeaderBased::count_write(const Key& key, Bytes size, Version written) {
   shards_.work().written += size;
 }
 
-Version LeaderBased::readable(const Located& where, const Key& key, NodeId node, Time known) const {
+Version LeaderBased::readable_version(const Located& where, const Key& key, NodeId node,
+                                      Time known) const {
   const Versions::Index record = shards_.versions().find(key);
   if (record == Versions::kAbsent) return {};
   const Version held = shards_.versions().held(record, node);
@@ -291,21 +294,21 @@ Version LeaderBased::readable(const Located& where, const Key& key, NodeId node,
   const ReplicaGroup& g = leadership_[group];
   // Followers may have committed an entry before their leader has it on disk. It knows of it,
   // though.
-  const bool knows_all = stores_ && g.members[g.leader] == node && leadership_.in_office(g);
-  return g.log.visible(held, knows_all ? g.log.end() : g.log.stored(g.place_of(node)), known);
+  const bool knows_all = stores_ && g.members[g.leader] == node && leadership_.has_active_leader(g);
+  return g.log.visible(held, knows_all ? g.log.end() : g.log.stored(g.index_of(node)), known);
 }
 
 // Functions that serve reads at followers.
 
-Task<Reply> LeaderBased::at_follower(CoordinatedRequest coordinated, Route route, Bytes size) {
+Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route route, Bytes size) {
   leadership_.refresh();
   const NodeId here = coordinated.coordinator;
   Reply reply;
-  if (const Located group = located(route); fresh(group, here)) {
-    const Expected expected = expectation(coordinated, route.key);
+  if (const Located group = located(route); is_fresh(group, here)) {
+    const Expected expected = read_expectation(coordinated, route.key);
     cluster_[here].count_request();
     ReplicaRequest request = request_to_replica(coordinated, size);
-    request.draws.replica = in_turn(0, group.replicas, here);
+    request.draws.replica = draw_index(0, group.replicas, here);
     Node::Job job = cluster_[here].serve(work(costs_.get, request) + costs_.reading(size),
                                          &coordinated.context());
     if (stores_) [[unlikely]]
@@ -320,20 +323,21 @@ Task<Reply> LeaderBased::at_follower(CoordinatedRequest coordinated, Route route
     reply.parts.service = job.service();
     leadership_.refresh();
     const Located where = located(route);
-    if (fresh(where, here)) {
+    if (is_fresh(where, here)) {
       shards_.work().fetched += size;
-      reply.version = readable(where, route.key, here, heard(where, here)).value;
+      reply.version =
+          readable_version(where, route.key, here, last_leader_contact(where, here)).value;
       count_read(coordinated, route.key, size, expected, reply);
       co_return reply;
     }
   }
-  Reply forwarded = co_await at_leader(coordinated, route, size, false, 1);
+  Reply forwarded = co_await serve_at_leader(coordinated, route, size, false, 1);
   forwarded.parts.queue += reply.parts.queue;
   forwarded.parts.service += reply.parts.service;
   co_return forwarded;
 }
 
-Time LeaderBased::heard(const Located& where, NodeId node) const {
+Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   const Time now = simulation_.now();
   NodeId leader;
   const bool in_office = leadership_.leader(where, leader);
@@ -343,14 +347,14 @@ Time LeaderBased::heard(const Located& where, NodeId node) const {
   if (group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
     leader = g.members[g.leader];
-    written = g.heard[g.place_of(node)];
+    written = g.heard[g.index_of(node)];
   }
   // Heartbeats are not simulated. This computes when the last one arrived.
-  const Duration way =
+  const Duration latency =
       cluster_.topology().latency(cluster_[leader].setup().rack, cluster_[node].setup().rack);
   const std::int64_t beat = config_.leader.heartbeat.count();
   const std::int64_t phase = std::int64_t{where.partition.value} * 7919 % beat;
-  Time last = now - way;
+  Time last = now - latency;
   if (!in_office) last = std::min(last, cluster_.down_since(leader));
   if (cluster_.network().cut()) {
     last = std::min(last, cluster_.network().faults().silent_since(NetworkEnd{cluster_[leader]},
@@ -360,12 +364,12 @@ Time LeaderBased::heard(const Located& where, NodeId node) const {
   return std::max(written, kStart + Duration{since / beat * beat + (since > 0 ? phase : 0)});
 }
 
-bool LeaderBased::fresh(const Located& where, NodeId node) const {
+bool LeaderBased::is_fresh(const Located& where, NodeId node) const {
   if (!where.replicas.contains(node)) return false;
-  Time until = heard(where, node);
+  Time until = last_leader_contact(where, node);
   if (const std::uint32_t group = leadership_.find(where); group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
-    until = g.log.fresh_until(g.log.stored(g.place_of(node)), until);
+    until = g.log.fresh_until(g.log.stored(g.index_of(node)), until);
   }
   return simulation_.now() - until <= config_.leader.max_staleness;
 }
@@ -373,17 +377,18 @@ bool LeaderBased::fresh(const Located& where, NodeId node) const {
 // Functions for members that lack entries.
 
 void LeaderBased::disk_lost(NodeId node) {
-  for (const std::uint32_t group : leadership_.lose_disk(node)) fall_behind(group, node);
+  for (const std::uint32_t group : leadership_.lose_disk(node)) mark_lagging(group, node);
 }
 
-void LeaderBased::took_office(std::uint32_t group) {
+void LeaderBased::on_new_leader(std::uint32_t group) {
   ReplicaGroup& g = leadership_[group];
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const bool current = g.log.stored(m) == g.log.end() && g.log.acknowledged(m) == g.log.end() &&
                          cluster_[g.members[m]].up();
-    if (m != g.leader && !current) fall_behind(group, g.members[m]);
+    if (m != g.leader && !current) mark_lagging(group, g.members[m]);
   }
-  if (g.leader != 0 && config_.leader.return_leaders_every && !returning_leaders_) return_leaders();
+  if (g.leader != 0 && config_.leader.return_leaders_every && !restoring_leaders_)
+    restore_preferred_leaders();
   commit({group, leadership_.generation()});
 }
 

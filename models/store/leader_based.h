@@ -56,75 +56,76 @@ class LeaderBased final : public Replication {
   Located located(const Route& route) const;
 
   // Functions that serve requests.
-  Task<Reply> at_leader(CoordinatedRequest coordinated, Route route, Bytes size, bool write,
-                        std::uint16_t turn);
-  Task<Reply> at_follower(CoordinatedRequest coordinated, Route route, Bytes size);
+  Task<Reply> serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size, bool write,
+                              std::uint16_t try_number);
+  Task<Reply> read_at_follower(CoordinatedRequest coordinated, Route route, Bytes size);
   /// Does what get() and put() do, in a message that the request's records for a node share. A
   /// record goes its own way where its group has no leader, or another one than the coordinator
   /// knew.
-  Task<Reply> with_others(CoordinatedRequest coordinated, Route route, Bytes size, bool write);
+  Task<Reply> serve_batched(CoordinatedRequest coordinated, Route route, Bytes size, bool write);
   /// DrawKey::replica of a request to a member. It differs by turn, so that each try has its own
   /// random draws.
-  static std::uint16_t in_turn(std::uint16_t turn, const ReplicaSet& members, NodeId node);
+  static std::uint16_t draw_index(std::uint16_t try_number, const ReplicaSet& members, NodeId node);
   bool has_quorum(NodeId self, const ReplicaSet& members, bool write) const;
   using Expected = ConsistencyObserver::Expected;
-  Expected expectation(const CoordinatedRequest& coordinated, const Key& key) const;
+  Expected read_expectation(const CoordinatedRequest& coordinated, const Key& key) const;
   void count_read(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   const Expected& expected, Reply& read);
   void count_write(const Key& key, Bytes size, Version written);
   /// The version that a member may give to a reader, if it knows what was committed by `known`.
-  Version readable(const Located& where, const Key& key, NodeId node, Time known) const;
+  Version readable_version(const Located& where, const Key& key, NodeId node, Time known) const;
   /// The time up to which a member knows what its leader has committed.
-  Time heard(const Located& where, NodeId node) const;
-  bool fresh(const Located& where, NodeId node) const;
+  Time last_leader_contact(const Located& where, NodeId node) const;
+  bool is_fresh(const Located& where, NodeId node) const;
 
   // Functions that write to the log.
-  Version append(ReplicaRequest request, const Key& key, std::uint16_t turn, const Located& where,
-                 CommitWait& wait);
+  Version append(ReplicaRequest request, const Key& key, std::uint16_t try_number,
+                 const Located& where, CommitWait& wait);
   /// Notes that the leader has an entry on disk, once its node has flushed its log.
-  Process flush_own(ReplicaRequest request, Key key, Version version, GroupRef ref);
-  Process hand_on(ReplicaRequest request, Key key, Version version, GroupRef ref, NodeId heir);
+  Process flush_leader_log(ReplicaRequest request, Key key, Version version, GroupRef ref);
+  Process forward_entry(ReplicaRequest request, Key key, Version version, GroupRef ref,
+                        NodeId new_owner);
   Process write_follower(ReplicaRequest request, Key key, Version version, GroupRef ref);
   /// Does what write_follower() does, in a message that the request's records share.
-  Process follow_with_others(ReplicaRequest request, Key key, Version version, GroupRef ref);
+  Process write_follower_batched(ReplicaRequest request, Key key, Version version, GroupRef ref);
   /// Writes an entry at the follower request.to, which was asked at `sent`. Returns false if a
   /// later leader has dropped the entry, or the node is no longer a member.
-  bool takes(const ReplicaRequest& request, const Key& key, Version version, GroupRef& ref,
-             Time sent);
+  bool accept_entry(const ReplicaRequest& request, const Key& key, Version version, GroupRef& ref,
+                    Time sent);
   /// Notes that `node`, and the node that its copy is moving to, have an entry on disk. Returns how
   /// much of the log the node now has; 0 where it lacks an earlier entry, or the log no longer has
   /// this one.
-  std::uint64_t hold(GroupRef ref, NodeId node, Version version);
-  void leader_holds(GroupRef ref);
-  bool commits_next(const ReplicaGroup& g) const;
+  std::uint64_t mark_stored(GroupRef ref, NodeId node, Version version);
+  void ack_leader_entries(GroupRef ref);
+  bool can_commit_next(const ReplicaGroup& g) const;
   void commit(GroupRef ref);
-  void hear_of(GroupRef ref, NodeId leader, NodeId member, std::uint64_t upto);
+  void on_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t upto);
 
   // Functions for members that lack entries.
-  void took_office(std::uint32_t group);
-  void forget_old_groups();
+  void on_new_leader(std::uint32_t group);
+  void drop_stale_groups();
   /// Notes that `node` lacks entries of the group. It gets them when it is up again.
-  void fall_behind(std::uint32_t group, NodeId node);
-  Process follow(NodeId node);
+  void mark_lagging(std::uint32_t group, NodeId node);
+  Process catch_up_loop(NodeId node);
   Task<bool> catch_up(GroupRef ref, NodeId node);
   /// Lets the first members of groups lead them again, until all of them do.
-  Process return_leaders();
+  Process restore_preferred_leaders();
   Task<bool> transfer(NodeId from, NodeId to, Bytes size);
-  Task<bool> take(GroupRef ref, NodeId node, Version version);
+  Task<bool> apply_missing_entry(GroupRef ref, NodeId node, Version version);
   void stop_waiting_for(NodeId node);
   /// Names new random draws for each try of background work. With the same draws, a message that is
   /// lost once would be lost for ever.
-  DrawKey in_background() { return {.request = ++transfers_, .attempt = kBackgroundDraws}; }
+  DrawKey next_background_draws() { return {.request = ++transfers_, .attempt = kBackgroundDraws}; }
 
   const ReplicationConfig& config_;
   RandomStream route_;
-  RandomStream transfer_chance_;
+  RandomStream transfer_random_;
   Leadership leadership_;
   /// By node: the groups in which the node lacks entries.
-  std::vector<std::vector<std::uint32_t>> behind_;
-  std::vector<bool> following_;  ///< by node: whether follow() runs for the node
-  std::uint32_t lists_of_{};     ///< the generation of the groups in behind_
-  bool returning_leaders_{};     ///< whether return_leaders() runs
+  std::vector<std::vector<std::uint32_t>> lagging_groups_;
+  std::vector<bool> catching_up_;       ///< by node: whether catch_up_loop() runs for the node
+  std::uint32_t lagging_generation_{};  ///< the generation of the groups in lagging_groups_
+  bool restoring_leaders_{};            ///< whether restore_preferred_leaders() runs
   std::uint64_t last_write_{};
   std::uint64_t transfers_{};
   std::uint64_t redirects_{};

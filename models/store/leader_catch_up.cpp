@@ -7,60 +7,60 @@ namespace shardsim {
 
 namespace {
 // The longest wait between two tries to reach a member that stays silent.
-constexpr Duration kRarely{1'000'000'000};
+constexpr Duration kMaxCatchUpBackoff{1'000'000'000};
 }  // namespace
 
-void LeaderBased::forget_old_groups() {
-  if (lists_of_ == leadership_.generation()) return;
-  lists_of_ = leadership_.generation();
-  for (auto& groups : behind_) groups.clear();
+void LeaderBased::drop_stale_groups() {
+  if (lagging_generation_ == leadership_.generation()) return;
+  lagging_generation_ = leadership_.generation();
+  for (auto& groups : lagging_groups_) groups.clear();
 }
 
-void LeaderBased::fall_behind(std::uint32_t group, NodeId node) {
-  forget_old_groups();
+void LeaderBased::mark_lagging(std::uint32_t group, NodeId node) {
+  drop_stale_groups();
   ReplicaGroup& g = leadership_[group];
-  const std::size_t place = g.place_of(node);
-  if (place == g.members.size() || (g.behind >> place & 1u) != 0) return;
-  g.behind = static_cast<std::uint8_t>(g.behind | 1u << place);
-  if (node.index() >= behind_.size()) {
-    behind_.resize(cluster_.size());
-    following_.resize(cluster_.size());
+  const std::size_t member_index = g.index_of(node);
+  if (member_index == g.members.size() || (g.behind >> member_index & 1u) != 0) return;
+  g.behind = static_cast<std::uint8_t>(g.behind | 1u << member_index);
+  if (node.index() >= lagging_groups_.size()) {
+    lagging_groups_.resize(cluster_.size());
+    catching_up_.resize(cluster_.size());
   }
-  behind_[node.index()].push_back(group);
-  if (!following_[node.index()]) follow(node);
+  lagging_groups_[node.index()].push_back(group);
+  if (!catching_up_[node.index()]) catch_up_loop(node);
 }
 
-Process LeaderBased::follow(NodeId node) {
-  following_[node.index()] = true;
+Process LeaderBased::catch_up_loop(NodeId node) {
+  catching_up_[node.index()] = true;
   Duration pause = config_.leader.heartbeat;
   std::vector<std::uint32_t> groups;
-  while (!behind_[node.index()].empty()) {
+  while (!lagging_groups_[node.index()].empty()) {
     co_await simulation_.delay(pause);
     leadership_.refresh();
-    forget_old_groups();
+    drop_stale_groups();
     if (!cluster_[node].up()) {
       if (cluster_.believed_up(node)) continue;
       stop_waiting_for(node);
-      pause = std::min(pause * 2, kRarely);
+      pause = std::min(pause * 2, kMaxCatchUpBackoff);
       continue;
     }
     pause = config_.leader.heartbeat;
     const std::uint32_t generation = leadership_.generation();
     groups.clear();
-    groups.swap(behind_[node.index()]);
+    groups.swap(lagging_groups_[node.index()]);
     for (const std::uint32_t group : groups) {
       leadership_[group].behind = static_cast<std::uint8_t>(
-          leadership_[group].behind & ~(1u << leadership_[group].place_of(node)));
+          leadership_[group].behind & ~(1u << leadership_[group].index_of(node)));
     }
     for (const std::uint32_t group : groups) {
       const bool done = co_await catch_up({group, generation}, node);
       leadership_.refresh();
-      forget_old_groups();
+      drop_stale_groups();
       if (generation != leadership_.generation()) break;
-      if (!done) fall_behind(group, node);
+      if (!done) mark_lagging(group, node);
     }
   }
-  following_[node.index()] = false;
+  catching_up_[node.index()] = false;
 }
 
 Task<bool> LeaderBased::catch_up(GroupRef ref, NodeId node) {
@@ -68,24 +68,24 @@ Task<bool> LeaderBased::catch_up(GroupRef ref, NodeId node) {
   std::vector<Version> missing;
   for (;;) {
     ReplicaGroup& g = leadership_[ref.group];
-    if (!leadership_.in_office(g)) {
+    if (!leadership_.has_active_leader(g)) {
       leadership_.begin_election(ref.group);
       co_return false;
     }
     const NodeId leader = g.members[g.leader];
-    const std::size_t place = g.place_of(node);
-    const std::uint64_t stored = g.log.stored(place);
+    const std::size_t member_index = g.index_of(node);
+    const std::uint64_t stored = g.log.stored(member_index);
     if (leader == node ||
-        (stored >= std::min(goal, g.log.end()) && g.log.acknowledged(place) >= stored)) {
-      g.out = static_cast<std::uint8_t>(g.out & ~(1u << place));
-      g.empty = static_cast<std::uint8_t>(g.empty & ~(1u << place));
+        (stored >= std::min(goal, g.log.end()) && g.log.acknowledged(member_index) >= stored)) {
+      g.out = static_cast<std::uint8_t>(g.out & ~(1u << member_index));
+      g.empty = static_cast<std::uint8_t>(g.empty & ~(1u << member_index));
       co_return true;
     }
     Bytes size = kHeader;
     missing.clear();
     for (std::uint64_t i = std::max(stored, g.log.begin());
          i < g.log.end() && size < shards_.config().rebalance.chunk; ++i) {
-      if ((g.log[i].held >> place & 1u) != 0) continue;
+      if ((g.log[i].held >> member_index & 1u) != 0) continue;
       missing.push_back(g.log[i].version);
       size += g.log[i].size;
     }
@@ -94,30 +94,30 @@ Task<bool> LeaderBased::catch_up(GroupRef ref, NodeId node) {
     for (const Version version : missing) {
       leadership_.refresh();
       if (ref.generation != leadership_.generation()) co_return false;
-      const bool taken = co_await take(ref, node, version);
+      const bool taken = co_await apply_missing_entry(ref, node, version);
       if (!taken) co_return false;
     }
-    const RandomBits chance = transfer_chance_.bits({.request = ++transfers_});
-    const bool told = co_await network_.send(node, leader, kHeader, chance.a);
+    const RandomBits bits = transfer_random_.bits({.request = ++transfers_});
+    const bool told = co_await network_.send(node, leader, kHeader, bits.a);
     leadership_.refresh();
     if (!told || ref.generation != leadership_.generation()) co_return false;
     ReplicaGroup& now = leadership_[ref.group];
-    hear_of(ref, leader, node, now.log.stored(now.place_of(node)));
+    on_follower_ack(ref, leader, node, now.log.stored(now.index_of(node)));
     if (ref.generation != leadership_.generation()) co_return false;
   }
 }
 
 Task<bool> LeaderBased::transfer(NodeId from, NodeId to, Bytes size) {
-  const RandomBits chance = transfer_chance_.bits({.request = ++transfers_});
-  const RandomBits at_target = transfer_chance_.bits({.request = transfers_, .replica = 1});
+  const RandomBits bits = transfer_random_.bits({.request = ++transfers_});
+  const RandomBits at_target = transfer_random_.bits({.request = transfers_, .replica = 1});
   const auto kib = static_cast<std::uint64_t>((size.count + 1023) / 1024);
   if (kib > 0) {
-    Node::Job read = cluster_[from].serve_beyond_queue(costs_.stream.draw_sum(kib, chance.b));
+    Node::Job read = cluster_[from].serve_beyond_queue(costs_.stream.draw_sum(kib, bits.b));
     streams(read, from, size);
     if (const bool served = co_await read; !served) co_return false;
     shards_.work().unplaced += read.service();
   }
-  const bool there = co_await network_.send(from, to, size + kHeader, chance.a);
+  const bool there = co_await network_.send(from, to, size + kHeader, bits.a);
   if (!there || kib == 0) co_return there;
   Node::Job taken = cluster_[to].serve_beyond_queue(costs_.stream.draw_sum(kib, at_target.b));
   streams(taken, to, size, true);
@@ -126,7 +126,7 @@ Task<bool> LeaderBased::transfer(NodeId from, NodeId to, Bytes size) {
   co_return true;
 }
 
-Task<bool> LeaderBased::take(GroupRef ref, NodeId node, Version version) {
+Task<bool> LeaderBased::apply_missing_entry(GroupRef ref, NodeId node, Version version) {
   ReplicaGroup& g = leadership_[ref.group];
   const std::uint64_t i = g.log.find(version);
   // A new leader has dropped the entry, so there is nothing to take.
@@ -135,20 +135,20 @@ Task<bool> LeaderBased::take(GroupRef ref, NodeId node, Version version) {
   const Bytes size = g.log[i].size;
   shards_.versions().apply(record, node, version);
   shards_.work().stored += size;
-  NodeId heir;
-  if (has_heir(record, node, heir)) {
+  NodeId new_owner;
+  if (find_new_owner(record, node, new_owner)) {
     const ReplicaRequest request{
-        .draws = in_background(), .from = node, .to = node, .size = size, .record = record};
-    const bool passed = co_await pass_on(request, heir, version);
+        .draws = next_background_draws(), .from = node, .to = node, .size = size, .record = record};
+    const bool passed = co_await forward_write(request, new_owner, version);
     leadership_.refresh();
     if (!passed || ref.generation != leadership_.generation()) co_return false;
   }
-  hold(ref, node, version);
+  mark_stored(ref, node, version);
   co_return true;
 }
 
-Process LeaderBased::return_leaders() {
-  returning_leaders_ = true;
+Process LeaderBased::restore_preferred_leaders() {
+  restoring_leaders_ = true;
   for (Duration pause = *config_.leader.return_leaders_every;;) {
     co_await simulation_.delay(pause);
     leadership_.refresh();
@@ -161,25 +161,26 @@ Process LeaderBased::return_leaders() {
       const ReplicaGroup& group = leadership_[g];
       // If the leader has crashed, the next request elects another one, which may begin this again.
       const bool gone = cluster_[group.members[group.leader]].life() != group.life;
-      if (group.leader == 0 || gone || (!moving && leadership_.hand_back(g))) continue;
+      if (group.leader == 0 || gone || (!moving && leadership_.restore_preferred_leader(g)))
+        continue;
       away = true;
       soon = soon || (!moving && cluster_[leadership_[g].members[0]].up());
     }
     if (!away && generation == leadership_.generation()) break;
     pause = soon ? config_.leader.heartbeat : *config_.leader.return_leaders_every;
   }
-  returning_leaders_ = false;
+  restoring_leaders_ = false;
 }
 
 void LeaderBased::stop_waiting_for(NodeId node) {
   if (config_.majority_commits() || config_.leader.commit == PrimaryCommit::none) return;
-  const std::vector<std::uint32_t> groups = behind_[node.index()];
+  const std::vector<std::uint32_t> groups = lagging_groups_[node.index()];
   const std::uint32_t generation = leadership_.generation();
   for (const std::uint32_t group : groups) {
     if (generation != leadership_.generation()) return;
     ReplicaGroup& g = leadership_[group];
-    if (!leadership_.in_office(g)) continue;
-    g.out = static_cast<std::uint8_t>(g.out | 1u << g.place_of(node));
+    if (!leadership_.has_active_leader(g)) continue;
+    g.out = static_cast<std::uint8_t>(g.out | 1u << g.index_of(node));
     commit({group, generation});
   }
 }

@@ -24,7 +24,7 @@ bool Leaderless::choose(const Attempt& attempt, const Route& route, NodeId& coor
   const ZoneId client = attempt.request.zone;
   const std::size_t up = believed_up(client, replicas);
   if (up == 0) {
-    return handoff_.sloppy() && handoff_.stand_in(client, route.key, replicas, 0, coordinator);
+    return handoff_.sloppy() && handoff_.find_fallback(client, route.key, replicas, 0, coordinator);
   }
   if (choice_.informed() || attempt.picky())
     return choice_.coordinator(attempt, replicas, coordinator);
@@ -53,13 +53,13 @@ Task<Reply> Leaderless::get(CoordinatedRequest coordinated, Route route, Bytes s
   const auto expected = observer_.read_begins(coordinated.request(), record, simulation_.now());
 
   Join<Reply> quorum{simulation_, need};
-  const ReadRepair::Part repair =
-      ask_healthy(request_to_replica(coordinated, size, record), route, need, quorum);
+  const ReadRepair::Handle repair =
+      send_reads(request_to_replica(coordinated, size, record), route, need, quorum);
   const Joined how = co_await quorum.first();
   if (how != Joined::reached) co_return failed(how);
   const Time answered = simulation_.now();
   if (repair.differs()) [[unlikely]] {
-    if (const bool mended = co_await repair_.mend(&repair); !mended)
+    if (const bool repaired = co_await repair_.repair_stale(&repair); !repaired)
       co_return failed(Joined::abandoned);
   }
   shards_.work().read += size;
@@ -82,22 +82,23 @@ std::size_t Leaderless::reachable(NodeId self, const Key& key, const ReplicaSet&
   const std::size_t up = believed_up(self, replicas);
   if (up == replicas.size() || !handoff_.sloppy()) [[likely]]
     return up;
-  return handoff_.healthy(self, key, replicas).size();
+  return handoff_.sloppy_replicas(self, key, replicas).size();
 }
 
-ReadRepair::Part Leaderless::ask_healthy(const ReplicaRequest& request, const Route& route,
-                                         std::size_t need, Join<Reply>& quorum) {
+ReadRepair::Handle Leaderless::send_reads(const ReplicaRequest& request, const Route& route,
+                                          std::size_t need, Join<Reply>& quorum) {
   if (handoff_.sloppy()) [[unlikely]] {
-    return ask_replicas(request, route.key,
-                        handoff_.healthy(request.from, route.key, route.replicas), need, quorum);
+    return send_reads_to(request, route.key,
+                         handoff_.sloppy_replicas(request.from, route.key, route.replicas), need,
+                         quorum);
   }
-  return ask_replicas(request, route.key, route.replicas, need, quorum);
+  return send_reads_to(request, route.key, route.replicas, need, quorum);
 }
 
-ReadRepair::Part Leaderless::ask_replicas(ReplicaRequest request, const Key& key,
-                                          const ReplicaSet& replicas, std::size_t need,
-                                          Join<Reply>& quorum) {
-  ReadRepair::Part repair = repair_.watch(request, key);
+ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& key,
+                                             const ReplicaSet& replicas, std::size_t need,
+                                             Join<Reply>& quorum) {
+  ReadRepair::Handle repair = repair_.watch(request, key);
   request.context = claiming(request.context);
   // Asks all replicas, or only as many as the quorum needs. In that case it asks the coordinator,
   // if it is a replica, and then the others, beginning with a random one.
@@ -111,9 +112,9 @@ ReadRepair::Part Leaderless::ask_replicas(ReplicaRequest request, const Key& key
       // Coordinators prefer nodes that answer fast. A message with many keys takes long at any
       // node, so its time is not noted.
       if (messages_.collecting()) [[unlikely]] {
-        read_with_others(request, key, quorum.branch(), repair.another());
+        read_replica_batched(request, key, quorum.branch(), repair.another());
       } else {
-        watch_replica(request, key, quorum.branch(), repair.another());
+        read_replica_timed(request, key, quorum.branch(), repair.another());
       }
     }
     return repair;
@@ -129,7 +130,7 @@ ReadRepair::Part Leaderless::ask_replicas(ReplicaRequest request, const Key& key
       --left;
       request.draws.replica = static_cast<std::uint16_t>(replica);
       if (messages_.collecting()) [[unlikely]] {
-        read_with_others(request, key, quorum.branch(), repair.another());
+        read_replica_batched(request, key, quorum.branch(), repair.another());
       } else {
         read_replica(request, key, quorum.branch(), repair.another());
       }
@@ -139,10 +140,10 @@ ReadRepair::Part Leaderless::ask_replicas(ReplicaRequest request, const Key& key
 }
 
 Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                                 ReadRepair::Part repair) {
+                                 ReadRepair::Handle repair) {
   std::uint64_t back{};
   const Time sent = simulation_.now();
-  Network::Message hop = send_question(request, kHeader, back);
+  Network::Message hop = send_request(request, kHeader, back);
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve(
@@ -155,30 +156,30 @@ Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::B
   hop = network_.send(request.to, request.from, job.served() ? kHeader + request.size : kHeader,
                       back, &request.context);
   hop.will_wake(quorum.waiter());
-  const Version version = held(key, request.record, request.to);
+  const Version version = version_at(key, request.record, request.to);
   if (const bool arrived = co_await hop; !arrived) co_return;
   if (job.served()) repair.found(request.to, version);
   answer_coordinator(reply_of(job, version), sent, quorum);
 }
 
-Process Leaderless::read_with_others(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                                     ReadRepair::Part repair) {
+Process Leaderless::read_replica_batched(ReplicaRequest request, Key key,
+                                         Join<Reply>::Branch quorum, ReadRepair::Handle repair) {
   const Time sent = simulation_.now();
-  SharedMessages::Place place = messages_.place(request, key, costs_.get);
-  if (const bool there = co_await place.job(); !there) co_return;
+  SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
+  if (const bool there = co_await slot.job(); !there) co_return;
   if (left_while_reading(request.to)) co_return;
-  const bool served = place.reply().good();
+  const bool served = slot.reply().good();
   if (served) shards_.work().fetched += request.size;
-  const Version version = held(key, request.record, request.to);
-  if (const bool heard = co_await place.answer(served ? request.size : Bytes{0}); !heard) co_return;
+  const Version version = version_at(key, request.record, request.to);
+  if (const bool heard = co_await slot.answer(served ? request.size : Bytes{0}); !heard) co_return;
   if (served) repair.found(request.to, version);
-  Reply reply = place.reply();
+  Reply reply = slot.reply();
   reply.version = version.value;
   answer_coordinator(reply, sent, quorum);
 }
 
-Process Leaderless::watch_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                                  ReadRepair::Part repair) {
+Process Leaderless::read_replica_timed(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
+                                       ReadRepair::Handle repair) {
   const Time sent = simulation_.now();
   views_.asked(request.from.index(), request.to);
   Join<Reply> answer{simulation_, 1};
@@ -208,7 +209,7 @@ Task<Reply> Leaderless::put(CoordinatedRequest coordinated, Route route, Bytes s
   const Version version{++last_version_};
   const Versions::Index record = shards_.versions().find_or_add(route.key);
   Join<Reply> quorum{simulation_, need};
-  tell_replicas(request_to_replica(coordinated, size, record), route, version, quorum);
+  send_writes(request_to_replica(coordinated, size, record), route, version, quorum);
   const Joined how = co_await quorum.first();
   if (how != Joined::reached) co_return failed(how);
   observer_.write_acknowledged(record, version, simulation_.now());
@@ -216,20 +217,20 @@ Task<Reply> Leaderless::put(CoordinatedRequest coordinated, Route route, Bytes s
   co_return joined_reply(quorum);
 }
 
-void Leaderless::tell_replicas(ReplicaRequest request, const Route& route, Version version,
-                               Join<Reply>& quorum) {
+void Leaderless::send_writes(ReplicaRequest request, const Route& route, Version version,
+                             Join<Reply>& quorum) {
   std::size_t down = 0;
   for (std::size_t i = 0; i < route.replicas.size(); ++i) {
     request.draws.replica = static_cast<std::uint16_t>(i);
     request.to = route.replicas[i];
     if (cluster_.believed_up(request.from, request.to)) {
       if (messages_.collecting()) [[unlikely]] {
-        write_with_others(request, version, shards_.epoch(), quorum.branch());
+        write_replica_batched(request, version, shards_.epoch(), quorum.branch());
       } else {
         write_replica(request, version, shards_.epoch(), quorum.branch());
       }
     } else if (handoff_.on() && handoff_.makes_hint(request.to)) {
-      hint(request, route, down++, version, quorum);
+      send_hint(request, route, down++, version, quorum);
     }
   }
 }
@@ -238,60 +239,64 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
                                   Join<Reply>::Branch quorum) {
   std::uint64_t back{};
   const Time sent = simulation_.now();
-  Network::Message hop = send_question(request, kHeader + request.size, back);
-  if (const bool arrived = co_await hop; !arrived) co_return missed(request, version, sent);
+  Network::Message hop = send_request(request, kHeader + request.size, back);
+  if (const bool arrived = co_await hop; !arrived)
+    co_return on_write_timeout(request, version, sent);
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
       work(costs_.put, request) + costs_.writing(request.size), &request.context);
   writes(job, request);
   co_await job;
-  if (job.silent()) co_return missed(request, version, sent);
-  const bool taken = job.served() && takes(request, version, epoch);
-  if (NodeId heir; taken && has_heir(request.record, request.to, heir)) {
-    if (const bool ok = co_await pass_on(request, heir, version); !ok)
-      co_return missed(request, version, sent);
+  if (job.silent()) co_return on_write_timeout(request, version, sent);
+  const bool applied = job.served() && apply_if_owner(request, version, epoch);
+  if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
+    if (const bool ok = co_await forward_write(request, new_owner, version); !ok)
+      co_return on_write_timeout(request, version, sent);
   }
   hop = network_.send(request.to, request.from, kHeader, back, &request.context);
   hop.will_wake(quorum.waiter());
-  if (const bool arrived = co_await hop; !arrived) co_return missed(request, version, sent);
-  if (taken) {
+  if (const bool arrived = co_await hop; !arrived)
+    co_return on_write_timeout(request, version, sent);
+  if (applied) {
     answer_coordinator(reply_of(job, version), sent, quorum);
   } else {
     quorum.refuse();
-    if (!job.served()) missed(request, version, sent);
+    if (!job.served()) on_write_timeout(request, version, sent);
   }
 }
 
-Process Leaderless::write_with_others(ReplicaRequest request, Version version, std::uint32_t epoch,
-                                      Join<Reply>::Branch quorum) {
+Process Leaderless::write_replica_batched(ReplicaRequest request, Version version,
+                                          std::uint32_t epoch, Join<Reply>::Branch quorum) {
   const Time sent = simulation_.now();
-  SharedMessages::Place place =
-      messages_.place(request, shards_.versions().key(request.record), costs_.put, true);
-  if (const bool there = co_await place.job(); !there) co_return missed(request, version, sent);
-  Reply reply = place.reply();
+  SharedMessages::Slot slot =
+      messages_.reserve_slot(request, shards_.versions().key(request.record), costs_.put, true);
+  if (const bool there = co_await slot.job(); !there)
+    co_return on_write_timeout(request, version, sent);
+  Reply reply = slot.reply();
   reply.version = version.value;
-  const bool taken = reply.good() && takes(request, version, epoch);
+  const bool applied = reply.good() && apply_if_owner(request, version, epoch);
   bool heard = false;
-  if (NodeId heir; taken && has_heir(request.record, request.to, heir)) {
-    heard = co_await pass_on(request, heir, version);
+  if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
+    heard = co_await forward_write(request, new_owner, version);
     // The others have been answered by now.
     if (heard) {
       heard = co_await network_.send(request.to, request.from, kHeader, network_chance(request).b,
                                      &request.context);
     }
   } else {
-    heard = co_await place.answer(Bytes{0});
+    heard = co_await slot.answer(Bytes{0});
   }
-  if (!heard) co_return missed(request, version, sent);
-  if (taken) {
+  if (!heard) co_return on_write_timeout(request, version, sent);
+  if (applied) {
     answer_coordinator(reply, sent, quorum);
   } else {
     quorum.refuse();
-    if (!reply.good()) missed(request, version, sent);
+    if (!reply.good()) on_write_timeout(request, version, sent);
   }
 }
 
-bool Leaderless::takes(const ReplicaRequest& request, Version version, std::uint32_t epoch) {
+bool Leaderless::apply_if_owner(const ReplicaRequest& request, Version version,
+                                std::uint32_t epoch) {
   const Versions::Index record = request.record;
   if (epoch != shards_.epoch() &&
       !shards_.route(shards_.versions().key(record)).replicas.contains(request.to)) {
@@ -302,32 +307,32 @@ bool Leaderless::takes(const ReplicaRequest& request, Version version, std::uint
   return true;
 }
 
-void Leaderless::missed(const ReplicaRequest& request, Version version, Time sent) {
-  if (handoff_.on()) hint_late(request, version, sent);
+void Leaderless::on_write_timeout(const ReplicaRequest& request, Version version, Time sent) {
+  if (handoff_.on()) hint_after_timeout(request, version, sent);
 }
 
-Process Leaderless::hint_late(ReplicaRequest request, Version version, Time sent) {
-  const std::uint32_t life = cluster_[request.from].life();
+Process Leaderless::hint_after_timeout(ReplicaRequest request, Version version, Time sent) {
+  const std::uint32_t incarnation = cluster_[request.from].life();
   co_await simulation_.until(std::max(simulation_.now(), sent + kWriteTimeout));
-  if (!cluster_[request.from].up() || cluster_[request.from].life() != life) co_return;
+  if (!cluster_[request.from].up() || cluster_[request.from].life() != incarnation) co_return;
   const NodeId target = request.to;
   const Key key = shards_.versions().key(request.record);
   const ReplicaSet replicas = shards_.route(key).replicas;
   if (!replicas.contains(target) || !handoff_.makes_hint(target)) co_return;
-  if (!handoff_.stand_in(request.from, key, replicas, 0, request.to)) co_return;
+  if (!handoff_.find_fallback(request.from, key, replicas, 0, request.to)) co_return;
   request.context = {};  // the client's deadline is over
   handoff_.write(request, target, version, {});
 }
 
-void Leaderless::hint(ReplicaRequest request, const Route& route, std::size_t down, Version version,
-                      Join<Reply>& quorum) {
+void Leaderless::send_hint(ReplicaRequest request, const Route& route, std::size_t down,
+                           Version version, Join<Reply>& quorum) {
   const NodeId target = request.to;
-  if (!handoff_.stand_in(request.from, route.key, route.replicas, down, request.to)) return;
+  if (!handoff_.find_fallback(request.from, route.key, route.replicas, down, request.to)) return;
   handoff_.write(request, target, version,
                  handoff_.sloppy() ? quorum.branch() : Join<Reply>::Branch{});
 }
 
-Version Leaderless::held(const Key& key, Versions::Index record, NodeId node) const {
+Version Leaderless::version_at(const Key& key, Versions::Index record, NodeId node) const {
   const Versions& versions = shards_.versions();
   if (record == Versions::kAbsent)
     record = versions.find(key);  // the key may have been written meanwhile

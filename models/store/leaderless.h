@@ -37,45 +37,46 @@ class Leaderless final : public Replication {
   std::size_t reachable(NodeId self, const Key& key, const ReplicaSet& replicas) const;
   /// Asks the record's replicas for its version. With sloppy quorums, stand-ins answer for replicas
   /// that are down.
-  ReadRepair::Part ask_healthy(const ReplicaRequest& request, const Route& route, std::size_t need,
-                               Join<Reply>& quorum);
-  ReadRepair::Part ask_replicas(ReplicaRequest request, const Key& key, const ReplicaSet& replicas,
-                                std::size_t need, Join<Reply>& quorum);
+  ReadRepair::Handle send_reads(const ReplicaRequest& request, const Route& route, std::size_t need,
+                                Join<Reply>& quorum);
+  ReadRepair::Handle send_reads_to(ReplicaRequest request, const Key& key,
+                                   const ReplicaSet& replicas, std::size_t need,
+                                   Join<Reply>& quorum);
   /// The reply to a read whose quorum had answered at the time `answered`; counts whether it is
   /// stale.
   Reply reply_to_read(const Request& request, const Key& key,
                       const ConsistencyObserver::Expected& expected, const Join<Reply>& quorum,
                       Time answered);
   Process read_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                       ReadRepair::Part repair);
+                       ReadRepair::Handle repair);
   /// Does what read_replica() does, in a message that the request's records share.
-  Process read_with_others(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                           ReadRepair::Part repair);
+  Process read_replica_batched(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
+                               ReadRepair::Handle repair);
   /// Does what read_replica() does, and notes how fast the replica answers, for coordinators that
   /// choose replicas by their speed.
-  Process watch_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                        ReadRepair::Part repair);
+  Process read_replica_timed(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
+                             ReadRepair::Handle repair);
   /// Sends a write to all replicas, and hints for those that are down.
-  void tell_replicas(ReplicaRequest request, const Route& route, Version version,
-                     Join<Reply>& quorum);
+  void send_writes(ReplicaRequest request, const Route& route, Version version,
+                   Join<Reply>& quorum);
   Process write_replica(ReplicaRequest request, Version version, std::uint32_t epoch,
                         Join<Reply>::Branch quorum);
   /// Does what write_replica() does, in a message that the request's records share.
-  Process write_with_others(ReplicaRequest request, Version version, std::uint32_t epoch,
-                            Join<Reply>::Branch quorum);
+  Process write_replica_batched(ReplicaRequest request, Version version, std::uint32_t epoch,
+                                Join<Reply>::Branch quorum);
   /// Writes the version at request.to, unless that node no longer owns the key: its coordinator may
   /// have chosen the replicas in an earlier epoch.
-  bool takes(const ReplicaRequest& request, Version version, std::uint32_t epoch);
+  bool apply_if_owner(const ReplicaRequest& request, Version version, std::uint32_t epoch);
   /// Called when a replica will never acknowledge a write. The coordinator finds that out when the
   /// write times out, and leaves a hint then.
-  void missed(const ReplicaRequest& request, Version version, Time sent);
-  Process hint_late(ReplicaRequest request, Version version, Time sent);
-  void hint(ReplicaRequest request, const Route& route, std::size_t down, Version version,
-            Join<Reply>& quorum);
+  void on_write_timeout(const ReplicaRequest& request, Version version, Time sent);
+  Process hint_after_timeout(ReplicaRequest request, Version version, Time sent);
+  void send_hint(ReplicaRequest request, const Route& route, std::size_t down, Version version,
+                 Join<Reply>& quorum);
 
   /// The version of a key that `node` has. `record` may be kAbsent, where nobody had written the
   /// key when the read began.
-  Version held(const Key& key, Versions::Index record, NodeId node) const;
+  Version version_at(const Key& key, Versions::Index record, NodeId node) const;
 
   const ReplicationConfig& config_;
   RandomStream route_;

@@ -7,12 +7,12 @@
 namespace shardsim {
 
 Leadership::Leadership(Shards& shards, std::uint64_t seed,
-                       std::function<void(std::uint32_t)> took_office)
+                       std::function<void(std::uint32_t)> on_new_leader)
     : shards_(shards),
       cluster_(shards.cluster()),
       config_(shards.config().replication),
-      chance_(seed, Purpose::election),
-      took_office_(std::move(took_office)),
+      random_(seed, Purpose::election),
+      on_new_leader_(std::move(on_new_leader)),
       epoch_(shards.epoch()) {
   cluster_.counters().after_warmup([this] {
     counters_ = {};
@@ -47,28 +47,28 @@ ReplicaGroup& Leadership::add(const GroupId& id) {
   g.partition = id.partition;
   g.members = id.members;
   g.term = first_term_;
-  g.life = epoch_life(id.members[0]);
+  g.life = incarnation_at_epoch_start(id.members[0]);
   return g;
 }
 
 void Leadership::learn(const Located& where, NodeId node) {
   const std::uint32_t group = find(where);
   if (group == kNone || !groups_[group]->members.contains(node)) return;
-  groups_[group]->known = static_cast<std::uint8_t>(groups_[group]->place_of(node));
+  groups_[group]->known = static_cast<std::uint8_t>(groups_[group]->index_of(node));
 }
 
 bool Leadership::leader(const Located& where, NodeId& node) const {
   if (const std::uint32_t group = find(where); group != kNone) {
     const ReplicaGroup& g = *groups_[group];
     node = g.members[g.leader];
-    return in_office(g);
+    return has_active_leader(g);
   }
   node = where.replicas[0];
-  return cluster_[node].up() && cluster_[node].life() == epoch_life(node) &&
+  return cluster_[node].up() && cluster_[node].life() == incarnation_at_epoch_start(node) &&
          !steps_down(where.replicas, 0);
 }
 
-bool Leadership::in_touch(NodeId a, NodeId b) const {
+bool Leadership::connected(NodeId a, NodeId b) const {
   if (!cluster_[a].up() || !cluster_[b].up()) return false;
   if (a == b || !cluster_.network().cut()) return true;
   const NetworkFaults& faults = cluster_.network().faults();
@@ -77,7 +77,7 @@ bool Leadership::in_touch(NodeId a, NodeId b) const {
   return !faults.cut_between(one, other) && !faults.cut_between(other, one);
 }
 
-Time Leadership::alone_since(const ReplicaSet& members, std::size_t leader) const {
+Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) const {
   const NetworkFaults& faults = cluster_.network().faults();
   const NetworkEnd self{cluster_[members[leader]]};
   std::array<Time, kMostReplicas>
@@ -112,20 +112,20 @@ Time Leadership::confirm(std::uint32_t group) {
   const Time now = cluster_.simulation().now();
   if (now < g.round_begins) return g.round_ends;
   const NodeId self = g.members[g.leader];
-  std::array<Duration, kMostReplicas> ways{};
-  ways.fill(Duration::max());
+  std::array<Duration, kMostReplicas> latencies{};
+  latencies.fill(Duration::max());
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const NodeId node = g.members[m];
-    if (!in_touch(self, node)) continue;
-    ways[m] = node == self ? Duration{0}
-                           : cluster_.topology().latency(cluster_[self].setup().rack,
-                                                         cluster_[node].setup().rack);
+    if (!connected(self, node)) continue;
+    latencies[m] = node == self ? Duration{0}
+                                : cluster_.topology().latency(cluster_[self].setup().rack,
+                                                              cluster_[node].setup().rack);
   }
-  std::ranges::sort(ways);
-  const Duration way = ways[majority(g.members.size()) - 1];
-  if (way == Duration::max()) return kNever;
+  std::ranges::sort(latencies);
+  const Duration latency = latencies[majority(g.members.size()) - 1];
+  if (latency == Duration::max()) return kNever;
   g.round_begins = std::max(now, g.round_ends);
-  g.round_ends = g.round_begins + 2 * way;
+  g.round_ends = g.round_begins + 2 * latency;
   return g.round_ends;
 }
 
@@ -138,7 +138,7 @@ bool Leadership::begin_election(std::uint32_t group) {
   const bool cut_off = leader.up() && leader.life() == g.life;
   if (g.lost_at == kNever) {
     g.lost_at =
-        cut_off ? alone_since(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
+        cut_off ? quorum_lost_at(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
   }
   if (!could_elect(g)) {
     if (cut_off) g.lost_at = kNever;  // the leader may continue when the cut is over
@@ -152,14 +152,14 @@ bool Leadership::begin_election(std::uint32_t group) {
 
 Process Leadership::elect(std::uint32_t group) {
   const std::uint32_t generation = generation_;
-  Race race = begin_race(*groups_[group]);
+  ElectionState election = initial_election_state(*groups_[group]);
   // Suspends once, so that the process that began the election is among those that wait for its
   // end.
   co_await simulation().delay(Duration{0});
   for (;;) {
     if (generation != generation_) co_return;
     ReplicaGroup& g = *groups_[group];
-    if (in_office(g)) break;  // the leader had only been silent, so no election is needed
+    if (has_active_leader(g)) break;  // the leader had only been silent, so no election is needed
     if (!could_elect(g)) {
       g.hopeless_at = simulation().now();
       break;
@@ -168,50 +168,51 @@ Process Leadership::elect(std::uint32_t group) {
     for (std::size_t m = 0; m < g.members.size(); ++m) {
       if (!cluster_[g.members[m]].up()) continue;
       if (!config_.majority_commits() && !may_lead(g, m)) continue;
-      if (candidate == kMostReplicas || race.timer[m] < race.timer[candidate]) candidate = m;
+      if (candidate == kMostReplicas || election.timer[m] < election.timer[candidate])
+        candidate = m;
     }
-    if (race.timer[candidate] > simulation().now()) {
-      co_await simulation().until(race.timer[candidate]);
+    if (election.timer[candidate] > simulation().now()) {
+      co_await simulation().until(election.timer[candidate]);
       continue;
     }
     Time won_at{};
-    if (!ask_for_votes(g, race, candidate, won_at)) continue;
-    const std::uint32_t life = cluster_[g.members[candidate]].life();
+    if (!request_votes(g, election, candidate, won_at)) continue;
+    const std::uint32_t incarnation = cluster_[g.members[candidate]].life();
     if (won_at > simulation().now()) {
       co_await simulation().until(won_at);
       if (generation != generation_) co_return;
     }
     const Node& winner = cluster_[groups_[group]->members[candidate]];
-    if (!winner.up() || winner.life() != life) continue;
-    take_office(group, candidate, race.term[candidate], won_at);
+    if (!winner.up() || winner.life() != incarnation) continue;
+    become_leader(group, candidate, election.term[candidate], won_at);
     co_return;
   }
   groups_[group]->electing = false;
-  if (in_office(*groups_[group])) groups_[group]->lost_at = kNever;
-  wake(group);
+  if (has_active_leader(*groups_[group])) groups_[group]->lost_at = kNever;
+  resume_waiters(group);
 }
 
-Leadership::Race Leadership::begin_race(const ReplicaGroup& g) const {
-  Race race;
+Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup& g) const {
+  ElectionState election;
   const Time lost = std::max(g.lost_at, g.hopeless_at);
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    race.term[m] = race.voted[m] = g.term;
-    race.timer[m] = lost + patience(g, m, g.term + 1);
+    election.term[m] = election.voted[m] = g.term;
+    election.timer[m] = lost + election_timeout(g, m, g.term + 1);
   }
   // The old leader waits longer than the others, since it has come back only now.
-  race.timer[g.leader] += config_.leader.election_timeout_max;
-  return race;
+  election.timer[g.leader] += config_.leader.election_timeout_max;
+  return election;
 }
 
-bool Leadership::ask_for_votes(const ReplicaGroup& g, Race& race, std::size_t candidate,
-                               Time& won_at) const {
+bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
+                               std::size_t candidate, Time& won_at) const {
   const std::size_t n = g.members.size();
   const std::size_t need = config_.majority_commits() ? majority(n) : 1;
   const NodeId self = g.members[candidate];
-  const Time asked = race.timer[candidate];
-  const std::uint32_t term = ++race.term[candidate];
-  race.voted[candidate] = term;
-  race.timer[candidate] = asked + patience(g, candidate, term + 1);
+  const Time asked = election.timer[candidate];
+  const std::uint32_t term = ++election.term[candidate];
+  election.voted[candidate] = term;
+  election.timer[candidate] = asked + election_timeout(g, candidate, term + 1);
   std::array<Time, kMostReplicas> votes{};
   std::size_t granted = 0;
   votes[granted++] = asked;
@@ -220,26 +221,26 @@ bool Leadership::ask_for_votes(const ReplicaGroup& g, Race& race, std::size_t ca
     if (m == candidate) continue;
     // Asking for a vote and answering takes two messages, whose time is computed here.
     static_cast<void>(cluster_.network().send(self, node, Bytes{100}, 0));
-    if (!in_touch(self, node)) continue;
-    const Duration way =
+    if (!connected(self, node)) continue;
+    const Duration latency =
         cluster_.topology().latency(cluster_[self].setup().rack, cluster_[node].setup().rack);
-    if (race.timer[m] < asked + way && race.term[m] < term)
+    if (election.timer[m] < asked + latency && election.term[m] < term)
       continue;  // this member becomes a candidate before the request arrives
-    if (race.term[m] > term) {
-      race.term[candidate] = std::max(race.term[candidate], race.term[m]);
+    if (election.term[m] > term) {
+      election.term[candidate] = std::max(election.term[candidate], election.term[m]);
       continue;
     }
-    race.term[m] = term;
+    election.term[m] = term;
     static_cast<void>(cluster_.network().send(node, self, Bytes{100}, 0));
     if ((g.empty >> m & 1u) != 0)
       continue;  // the member lost its disk, and with it the memory of its votes, so it can't vote
-    if (race.voted[m] == term || g.log.stored(m) > g.log.stored(candidate)) continue;
-    race.voted[m] = term;
-    race.timer[m] = asked + way + patience(g, m, term + 1);
+    if (election.voted[m] == term || g.log.stored(m) > g.log.stored(candidate)) continue;
+    election.voted[m] = term;
+    election.timer[m] = asked + latency + election_timeout(g, m, term + 1);
     // Inserts the vote so that votes stay in the order of their arrival.
     std::size_t at = granted++;
-    for (; votes[at - 1] > asked + 2 * way; --at) votes[at] = votes[at - 1];
-    votes[at] = asked + 2 * way;
+    for (; votes[at - 1] > asked + 2 * latency; --at) votes[at] = votes[at - 1];
+    votes[at] = asked + 2 * latency;
   }
   if (granted < need || !may_lead(g, candidate)) return false;
   won_at = votes[need - 1];
@@ -265,27 +266,29 @@ bool Leadership::could_elect(const ReplicaGroup& g) const {
     std::size_t votes = 0;
     for (std::size_t m = 0; m < n; ++m) {
       const bool may_vote = (g.empty >> m & 1u) == 0 && g.log.stored(m) <= g.log.stored(c);
-      votes += may_vote && in_touch(g.members[c], g.members[m]) ? 1 : 0;
+      votes += may_vote && connected(g.members[c], g.members[m]) ? 1 : 0;
     }
     if (votes >= need) return true;
   }
   return false;
 }
 
-Duration Leadership::patience(const ReplicaGroup& g, std::size_t member, std::uint32_t term) const {
-  const Duration least = config_.leader.election_timeout_min;
-  const Duration width = config_.leader.election_timeout_max - least;
+Duration Leadership::election_timeout(const ReplicaGroup& g, std::size_t member,
+                                      std::uint32_t term) const {
+  const Duration min_timeout = config_.leader.election_timeout_min;
+  const Duration width = config_.leader.election_timeout_max - min_timeout;
   const std::uint64_t who = (std::uint64_t{g.partition.value} << 32) | g.members[member].value;
-  const RandomBits bits = chance_.bits({.request = who, .entity = term});
-  return least + Duration{static_cast<std::int64_t>(
-                     below(bits.a, static_cast<std::uint64_t>(width.count()) + 1))};
+  const RandomBits bits = random_.bits({.request = who, .entity = term});
+  return min_timeout + Duration{static_cast<std::int64_t>(
+                           below(bits.a, static_cast<std::uint64_t>(width.count()) + 1))};
 }
 
-void Leadership::take_office(std::uint32_t group, std::size_t member, std::uint32_t term, Time at) {
+void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uint32_t term,
+                               Time at) {
   ReplicaGroup& g = *groups_[group];
-  drop_what_it_lacks(g, member);
+  truncate_log_to(g, member);
   ++counters_.elections;
-  count_without(g.lost_at, at, counters_);
+  add_leaderless_time(g.lost_at, at, counters_);
   g.leader = static_cast<std::uint8_t>(member);
   g.life = cluster_[g.members[member]].life();
   g.term = term;
@@ -297,24 +300,25 @@ void Leadership::take_office(std::uint32_t group, std::size_t member, std::uint3
   // nothing.
   g.log.forget_acknowledgements();
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (in_touch(g.members[member], g.members[m])) g.log.acknowledge(m, g.log.stored(m));
+    if (connected(g.members[member], g.members[m])) g.log.acknowledge(m, g.log.stored(m));
   }
-  took_office_(group);
-  wake(group);
+  on_new_leader_(group);
+  resume_waiters(group);
 }
 
-bool Leadership::hand_back(std::uint32_t group) {
+bool Leadership::restore_preferred_leader(std::uint32_t group) {
   const ReplicaGroup& g = *groups_[group];
   if (g.leader == 0) return true;
   const bool complete = ((g.empty | g.out) & 1u) == 0 && g.log.stored(0) == g.log.end();
-  if (g.electing || !complete || !in_office(g) || !in_touch(g.members[g.leader], g.members[0])) {
+  if (g.electing || !complete || !has_active_leader(g) ||
+      !connected(g.members[g.leader], g.members[0])) {
     return false;
   }
-  take_office(group, 0, g.term + 1, simulation().now());
+  become_leader(group, 0, g.term + 1, simulation().now());
   return true;
 }
 
-void Leadership::drop_what_it_lacks(ReplicaGroup& g, std::size_t member) {
+void Leadership::truncate_log_to(ReplicaGroup& g, std::size_t member) {
   std::vector<CommitWait*> dropped;
   while (g.log.end() > g.log.stored(member)) {
     const LogEntry entry = g.log.drop_last();
@@ -325,7 +329,7 @@ void Leadership::drop_what_it_lacks(ReplicaGroup& g, std::size_t member) {
   for (CommitWait* waiting : dropped) waiting->decide(false);
 }
 
-void Leadership::wake(std::uint32_t group) {
+void Leadership::resume_waiters(std::uint32_t group) {
   for (const std::coroutine_handle<> process : std::exchange(groups_[group]->waiting, {})) {
     process.resume();
   }
@@ -358,10 +362,10 @@ std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
   for (auto& [group, entries] : forgotten) {
     ReplicaGroup& g = *groups_[group];
     if (g.members.size() == 1) continue;  // no other member has the lost data
-    const std::size_t place = g.place_of(node);
+    const std::size_t member_index = g.index_of(node);
     std::ranges::sort(entries, {}, &LogEntry::version);
-    g.log.lose(place, g.members.size(), std::move(entries));
-    g.empty = static_cast<std::uint8_t>(g.empty | 1u << place);
+    g.log.lose(member_index, g.members.size(), std::move(entries));
+    g.empty = static_cast<std::uint8_t>(g.empty | 1u << member_index);
     groups.push_back(group);
   }
   return groups;
@@ -372,16 +376,16 @@ std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
 void Leadership::begin_epoch() {
   epoch_ = shards_.epoch();
   ++generation_;
-  epoch_life_.clear();
+  epoch_incarnations_.clear();
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-    epoch_life_.push_back(cluster_[NodeId{i}].life());
+    epoch_incarnations_.push_back(cluster_[NodeId{i}].life());
   }
   for (const auto& g : groups_) first_term_ = std::max(first_term_, g->term + 1);
   index_.clear();
-  rehome(std::exchange(groups_, {}));
+  migrate_logs(std::exchange(groups_, {}));
 }
 
-void Leadership::rehome(const std::vector<std::unique_ptr<ReplicaGroup>>& before) {
+void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& before) {
   // An entry that is committed, but not on all disks, continues in the record's new group. An entry
   // that is not committed is undone everywhere, and its request starts again.
   Versions& versions = shards_.versions();
@@ -399,7 +403,7 @@ void Leadership::rehome(const std::vector<std::unique_ptr<ReplicaGroup>>& before
       if (entry.waiting != nullptr) dropped.push_back(entry.waiting);
     }
     waiting.insert(waiting.end(), g->waiting.begin(), g->waiting.end());
-    if (g->lost_at != kNever) count_without(g->lost_at, simulation().now(), counters_);
+    if (g->lost_at != kNever) add_leaderless_time(g->lost_at, simulation().now(), counters_);
   }
   std::ranges::sort(kept, {}, &LogEntry::version);
   for (LogEntry& entry : kept) {
@@ -413,13 +417,13 @@ void Leadership::rehome(const std::vector<std::unique_ptr<ReplicaGroup>>& before
       }
     }
   }
-  for (const auto& g : groups_) begin_with_leader(*g);
-  for (std::uint32_t i = 0; i < groups_.size(); ++i) took_office_(i);
+  for (const auto& g : groups_) assign_initial_leader(*g);
+  for (std::uint32_t i = 0; i < groups_.size(); ++i) on_new_leader_(i);
   for (CommitWait* wait : dropped) wait->decide(false);
   for (const std::coroutine_handle<> process : waiting) process.resume();
 }
 
-void Leadership::begin_with_leader(ReplicaGroup& g) {
+void Leadership::assign_initial_leader(ReplicaGroup& g) {
   // Chooses the member that is up and has the most entries. Before the epoch began, it got the
   // entries that it had lacked.
   std::size_t best = 0;
@@ -445,14 +449,14 @@ void Leadership::begin_with_leader(ReplicaGroup& g) {
 ElectionCounters Leadership::counters() const {
   ElectionCounters c = counters_;
   for (const auto& g : groups_) {
-    if (g->lost_at != kNever && !in_office(*g)) {
-      count_without(g->lost_at, cluster_.simulation().now(), c);
+    if (g->lost_at != kNever && !has_active_leader(*g)) {
+      add_leaderless_time(g->lost_at, cluster_.simulation().now(), c);
     }
   }
   return c;
 }
 
-void Leadership::count_without(Time from, Time to, ElectionCounters& counters) const {
+void Leadership::add_leaderless_time(Time from, Time to, ElectionCounters& counters) const {
   from = std::max(from, measured_from_);
   if (to > from) counters.without_leader += to - from;
 }
@@ -461,12 +465,12 @@ double Leadership::balance() const {
   constexpr std::size_t kKeys = 1u << 17;
   std::vector<double> led(cluster_.size(), 0);
   double all = 0;
-  double most = 0;
+  double max_led = 0;
   for (const Key& key : shards_.key_sample(kKeys)) {
     NodeId node;
     if (!leader(shards_.placement().locate(key), node)) continue;
     all += 1;
-    most = std::max(most, led[node.index()] += 1);
+    max_led = std::max(max_led, led[node.index()] += 1);
   }
   // If no group has a leader, there is no balance to compute.
   if (all == 0) return std::numeric_limits<double>::quiet_NaN();
@@ -474,7 +478,7 @@ double Leadership::balance() const {
   for (const Member& m : shards_.membership().members) led[m.node.index()] += 1;
   const auto nodes =
       static_cast<double>(led.size()) - static_cast<double>(std::ranges::count(led, 0.0));
-  return most / (all / nodes);
+  return max_led / (all / nodes);
 }
 
 }  // namespace shardsim

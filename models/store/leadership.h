@@ -49,11 +49,14 @@ struct ReplicaGroup {
   std::vector<std::coroutine_handle<>>
       waiting{};  ///< requests that wait for the end of the election
 
-  std::size_t place_of(NodeId node) const {
+  std::size_t index_of(NodeId node) const {
     std::size_t i = 0;
     while (i < members.size() && members[i] != node) ++i;
     return i;
   }
+
+  // Compatibility aliases.
+  std::size_t place_of(NodeId node) const { return index_of(node); }
 };
 
 /// Knows the leader of each group, and simulates terms and elections (Raft, sections 5.2 and
@@ -61,7 +64,7 @@ struct ReplicaGroup {
 ///
 /// A group's first leader is the first node in its preference order, so leaders are spread as
 /// evenly as first copies. It stays the leader until the node is lost, and gets the role back only
-/// by hand_back(). A group has state only after its first write or the loss of its
+/// by restore_preferred_leader(). A group has state only after its first write or the loss of its
 /// leader. An election is computed when a request or a waiting write meets a group without a
 /// leader. Its time-outs count from the loss, so the election is over at once where enough time has
 /// passed. Votes take the latency of the topology. Where the network is cut, only members vote that
@@ -70,7 +73,7 @@ class Leadership : public CountedByCluster {
  public:
   /// Calls `took_office(group)` when a group has a new leader, and for each group at the start of
   /// an epoch.
-  Leadership(Shards& shards, std::uint64_t seed, std::function<void(std::uint32_t)> took_office);
+  Leadership(Shards& shards, std::uint64_t seed, std::function<void(std::uint32_t)> on_new_leader);
   Leadership(const Leadership&) = delete;
   Leadership& operator=(const Leadership&) = delete;
   Simulation& simulation() { return cluster_.simulation(); }
@@ -94,7 +97,7 @@ class Leadership : public CountedByCluster {
   void learn(const Located& where, NodeId node);
   /// Finds the present leader; false where there is none.
   bool leader(const Located& where, NodeId& node) const;
-  bool in_office(const ReplicaGroup& g) const {
+  bool has_active_leader(const ReplicaGroup& g) const {
     const Node& node = cluster_[g.members[g.leader]];
     return node.up() && node.life() == g.life && !steps_down(g.members, g.leader);
   }
@@ -128,7 +131,7 @@ class Leadership : public CountedByCluster {
   /// Lets the first member lead the group again, if it is up and has all entries, so that it wins
   /// the vote that the leader asks it to call (Ongaro's thesis, section 3.10). That takes no time
   /// here. Returns whether the first member leads.
-  bool hand_back(std::uint32_t group);
+  bool restore_preferred_leader(std::uint32_t group);
 
   /// Notes that the node has lost its disk. In every group with writes it now lacks all entries,
   /// and can't vote until it has got them again or a new epoch begins. Returns these groups.
@@ -142,6 +145,10 @@ class Leadership : public CountedByCluster {
   /// The largest number of keys that a node leads, over the mean; estimated from a sample of keys.
   double balance() const;
 
+  // Compatibility aliases.
+  bool in_office(const ReplicaGroup& g) const { return has_active_leader(g); }
+  bool hand_back(std::uint32_t group) { return restore_preferred_leader(group); }
+
  private:
   struct GroupId {
     PartitionId partition{};
@@ -153,55 +160,56 @@ class Leadership : public CountedByCluster {
   };
   /// The state of an election: the term that each member knows, and when its election time-out
   /// ends.
-  struct Race {
+  struct ElectionState {
     std::array<Time, kMostReplicas> timer{};
     std::array<std::uint32_t, kMostReplicas> term{};
     std::array<std::uint32_t, kMostReplicas> voted{};
   };
 
   /// Whether both nodes are up and messages pass in both directions.
-  bool in_touch(NodeId a, NodeId b) const;
+  bool connected(NodeId a, NodeId b) const;
   /// Since when a leader has reached no majority; kNever if it reaches one now.
-  Time alone_since(const ReplicaSet& members, std::size_t leader) const;
+  Time quorum_lost_at(const ReplicaSet& members, std::size_t leader) const;
   /// Ends the lease of a leader that has heard from no majority for the least election time-out.
   /// Others may then elect a new one (Ongaro's thesis, section 6.2).
   bool steps_down(const ReplicaSet& members, std::size_t leader) const {
     if (!cluster_.network().cut()) [[likely]]
       return false;
-    const Time alone = alone_since(members, leader);
+    const Time alone = quorum_lost_at(members, leader);
     return alone != kNever &&
            cluster_.simulation().now() >= alone + config_.leader.election_timeout_min;
   }
 
   ReplicaGroup& add(const GroupId& id);
   void begin_epoch();
-  void rehome(const std::vector<std::unique_ptr<ReplicaGroup>>& before);
-  void begin_with_leader(ReplicaGroup& g);
-  std::uint32_t epoch_life(NodeId node) const {
-    return node.index() < epoch_life_.size() ? epoch_life_[node.index()] : 0;
+  void migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& before);
+  void assign_initial_leader(ReplicaGroup& g);
+  std::uint32_t incarnation_at_epoch_start(NodeId node) const {
+    return node.index() < epoch_incarnations_.size() ? epoch_incarnations_[node.index()] : 0;
   }
 
   Process elect(std::uint32_t group);
-  Race begin_race(const ReplicaGroup& g) const;
+  ElectionState initial_election_state(const ReplicaGroup& g) const;
   /// Lets a candidate ask for votes. Returns whether it has won, and when the deciding vote came.
-  bool ask_for_votes(const ReplicaGroup& g, Race& race, std::size_t candidate, Time& won_at) const;
+  bool request_votes(const ReplicaGroup& g, ElectionState& election, std::size_t candidate,
+                     Time& won_at) const;
   bool may_lead(const ReplicaGroup& g, std::size_t member) const;
   bool could_elect(const ReplicaGroup& g) const;
-  Duration patience(const ReplicaGroup& g, std::size_t member, std::uint32_t term) const;
-  void take_office(std::uint32_t group, std::size_t member, std::uint32_t term, Time at);
-  void drop_what_it_lacks(ReplicaGroup& g, std::size_t member);
-  void wake(std::uint32_t group);
-  void count_without(Time from, Time to, ElectionCounters& counters) const;
+  Duration election_timeout(const ReplicaGroup& g, std::size_t member, std::uint32_t term) const;
+  void become_leader(std::uint32_t group, std::size_t member, std::uint32_t term, Time at);
+  void truncate_log_to(ReplicaGroup& g, std::size_t member);
+  void resume_waiters(std::uint32_t group);
+  void add_leaderless_time(Time from, Time to, ElectionCounters& counters) const;
 
   Shards& shards_;
   Cluster& cluster_;
   const ReplicationConfig& config_;
-  RandomStream chance_;
-  std::function<void(std::uint32_t)> took_office_;
+  RandomStream random_;
+  std::function<void(std::uint32_t)> on_new_leader_;
   std::uint32_t epoch_{};
   std::uint32_t generation_{};
   std::uint32_t first_term_{1};
-  std::vector<std::uint32_t> epoch_life_;  ///< life() of each node when the epoch began
+  std::vector<std::uint32_t> epoch_incarnations_;  ///< life() of each node when the epoch began
   std::vector<std::unique_ptr<ReplicaGroup>> groups_;
   std::unordered_map<GroupId, std::uint32_t, GroupHash>
       index_;  ///< never iterated over, since the order of its entries is not fixed

@@ -11,7 +11,7 @@ Outbox::Outbox(Service& service, Duration interval) : service_(service), interva
 
 Simulation& Outbox::simulation() const { return service_.simulation(); }
 
-Time Outbox::next_read(NodeId node) const {
+Time Outbox::next_poll(NodeId node) const {
   // Each node reads its outbox at its own time within the interval, not all at once.
   const auto interval = static_cast<std::uint64_t>(interval_.count());
   const Duration first{static_cast<std::int64_t>(below(spread_bits(node.value), interval))};
@@ -22,11 +22,11 @@ Time Outbox::next_read(NodeId node) const {
 Task<Duration> Outbox::deliver(Attempt* attempt, NodeId node, std::span<const Write> writes) {
   *attempt = Service::follow_up(*attempt);
   const Time written = simulation().now();
-  ++owed_;
+  ++pending_;
   lag_.begin(written);
-  co_await simulation().until(next_read(node));
-  for (const Write& write : writes) co_await service_.put_until_taken(attempt, write, interval_);
-  --owed_;
+  co_await simulation().until(next_poll(node));
+  for (const Write& write : writes) co_await service_.put_with_retries(attempt, write, interval_);
+  --pending_;
   co_return lag_.end(written, simulation().now());
 }
 

@@ -24,24 +24,25 @@ class Outbox : public CountedByCluster {
   /// `node`. Returns how long it took. The outbox changes the attempt; `writes` must outlive the
   /// task.
   Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes);
-  /// Compatibility alias of deliver().
-  Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {
-    return deliver(attempt, node, writes);
-  }
 
   /// Number of records whose writes are not all delivered.
-  std::uint64_t owed() const { return owed_; }
+  std::uint64_t owed() const { return pending_; }
   /// How long it took to deliver the writes of the other records.
   const Histogram& lag() const { return lag_.ended(); }
   /// The same of all records, of which some may wait forever.
   KaplanMeier lag_of_all() const { return lag_.at(simulation().now()); }
 
+  // Compatibility aliases.
+  Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {
+    return deliver(attempt, node, writes);
+  }
+
  private:
-  Time next_read(NodeId node) const;
+  Time next_poll(NodeId node) const;
 
   Service& service_;
   Duration interval_;
-  std::uint64_t owed_{};
+  std::uint64_t pending_{};
   Lag lag_;
 };
 

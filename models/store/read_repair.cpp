@@ -10,76 +10,76 @@ ReadRepair::ReadRepair(Shards& shards, std::uint64_t seed)
   cluster_.counters().add(reads_that_differed_, repairs_);
 }
 
-ReadRepair::Part ReadRepair::begin(const ReplicaRequest& request, const Key& key) {
+ReadRepair::Handle ReadRepair::begin(const ReplicaRequest& request, const Key& key) {
   void* memory = simulation_.frames().allocate(sizeof(Read));
-  return Part{new (memory) Read{.owner = this,
-                                .simulation = &simulation_,
-                                .request = request,
-                                .life = cluster_[request.from].life(),
-                                .key = key}};
+  return Handle{new (memory) Read{.owner = this,
+                                  .simulation = &simulation_,
+                                  .request = request,
+                                  .incarnation = cluster_[request.from].life(),
+                                  .key = key}};
 }
 
-ReadRepair::Part ReadRepair::Part::another() const {
-  if (read_ != nullptr) ++read_->holds;
-  return Part{read_};
+ReadRepair::Handle ReadRepair::Handle::another() const {
+  if (read_ != nullptr) ++read_->references;
+  return Handle{read_};
 }
 
-void ReadRepair::Part::note(NodeId node, Version version) {
+void ReadRepair::Handle::record_answer(NodeId node, Version version) {
   if (read_->answers < kMostReplicas) read_->answer[read_->answers++] = {node, version};
 }
 
-void ReadRepair::Part::leave() {
+void ReadRepair::Handle::release_reference() {
   Read* read = std::exchange(read_, nullptr);
-  if (--read->holds > 0) return;
+  if (--read->references > 0) return;
   // At the end of a run, the store is destroyed before the processes that are left.
-  if (!read->simulation->ending()) read->owner->compare(*read);
+  if (!read->simulation->ending()) read->owner->repair_in_background(*read);
   read->~Read();
   FramePool::release(read);
 }
 
 Version ReadRepair::Read::newest() const {
   Version newest{};
-  for (const Answer& a : given()) newest = std::max(newest, a.version);
+  for (const Answer& a : received()) newest = std::max(newest, a.version);
   return newest;
 }
 
 bool ReadRepair::Read::differs() const {
-  return std::ranges::any_of(given(),
+  return std::ranges::any_of(received(),
                              [newest = newest()](const Answer& a) { return a.version < newest; });
 }
 
-ReplicaSet ReadRepair::outdated(const Read& read) const {
+ReplicaSet ReadRepair::stale_replicas(const Read& read) const {
   // Stand-ins need no repair, only replicas do.
   const ReplicaSet replicas = shards_.route(read.key).replicas;
-  ReplicaSet outdated;
-  for (const Answer& a : read.given()) {
-    if (a.version < read.newest() && replicas.contains(a.node)) outdated.push_back(a.node);
+  ReplicaSet stale;
+  for (const Answer& a : read.received()) {
+    if (a.version < read.newest() && replicas.contains(a.node)) stale.push_back(a.node);
   }
-  return outdated;
+  return stale;
 }
 
-Task<bool> ReadRepair::mend(const Part* part) {
-  Read& read = *part->read_;
-  count(read);
-  const ReplicaSet replicas = outdated(read);
+Task<bool> ReadRepair::repair_stale(const Handle* handle) {
+  Read& read = *handle->read_;
+  count_mismatch(read);
+  const ReplicaSet replicas = stale_replicas(read);
   Join<char> written{simulation_, replicas.size()};
-  for (const NodeId replica : replicas) update(read, replica, written.branch());
+  for (const NodeId replica : replicas) repair_replica(read, replica, written.branch());
   const Joined how = co_await written.first();
   co_return how == Joined::reached;
 }
 
-void ReadRepair::compare(Read& read) {
+void ReadRepair::repair_in_background(Read& read) {
   const NodeId self = read.request.from;
-  if (!cluster_[self].up() || cluster_[self].life() != read.life || !read.differs()) return;
-  count(read);
-  for (const NodeId replica : outdated(read)) update(read, replica, {});
+  if (!cluster_[self].up() || cluster_[self].life() != read.incarnation || !read.differs()) return;
+  count_mismatch(read);
+  for (const NodeId replica : stale_replicas(read)) repair_replica(read, replica, {});
 }
 
-void ReadRepair::count(Read& read) {
+void ReadRepair::count_mismatch(Read& read) {
   if (!std::exchange(read.counted, true)) ++reads_that_differed_;
 }
 
-void ReadRepair::update(Read& read, NodeId replica, Join<char>::Branch written) {
+void ReadRepair::repair_replica(Read& read, NodeId replica, Join<char>::Branch written) {
   const Version newest = read.newest();
   std::ranges::find(read.answer, replica, &Answer::node)->version = newest;
   const ReplicaSet replicas = shards_.route(read.key).replicas;
@@ -92,8 +92,8 @@ void ReadRepair::update(Read& read, NodeId replica, Join<char>::Branch written) 
 
 Process ReadRepair::write_back(ReplicaRequest request, Key key, Version version,
                                Join<char>::Branch written) {
-  const RandomBits chance = network_chance(request, DrawFor::read_repair);
-  Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, chance.a);
+  const RandomBits bits = network_chance(request, DrawFor::read_repair);
+  Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Node::Job job = cluster_[request.to].serve_beyond_queue(
       work(costs_.put, request, DrawFor::read_repair) + costs_.writing(request.size));
@@ -106,7 +106,7 @@ Process ReadRepair::write_back(ReplicaRequest request, Key key, Version version,
     shards_.work().stored += request.size;
     ++repairs_;
   }
-  hop = network_.send(request.to, request.from, kHeader, chance.b);
+  hop = network_.send(request.to, request.from, kHeader, bits.b);
   if (const bool arrived = co_await hop; arrived) written.answer('w');
 }
 

@@ -23,22 +23,22 @@ class ReadRepair final : public ReplicaWork {
   ReadRepair(Shards& shards, std::uint64_t seed);
 
   /// A reference to a read that is being observed. Each request to a replica has one; when the last
-  /// reference ends, the answers are compared. A default Part observes nothing.
-  class Part {
+  /// reference ends, the answers are compared. A default Handle observes nothing.
+  class Handle {
    public:
-    Part() = default;
-    Part(Part&& o) noexcept : read_(std::exchange(o.read_, nullptr)) {}
-    Part& operator=(Part&&) = delete;
-    ~Part() {
+    Handle() = default;
+    Handle(Handle&& o) noexcept : read_(std::exchange(o.read_, nullptr)) {}
+    Handle& operator=(Handle&&) = delete;
+    ~Handle() {
       if (read_ != nullptr) [[unlikely]]
-        leave();
+        release_reference();
     }
     /// Makes another reference to the same read.
-    Part another() const;
+    Handle another() const;
     /// Notes the version that `node` gave.
     void found(NodeId node, Version version) {
       if (read_ != nullptr) [[unlikely]]
-        note(node, version);
+        record_answer(node, version);
     }
 
     /// Whether the answers so far differ.
@@ -46,24 +46,28 @@ class ReadRepair final : public ReplicaWork {
 
    private:
     friend class ReadRepair;
-    explicit Part(Read* read) : read_(read) {}
-    void note(NodeId node, Version version);
-    void leave();
+    explicit Handle(Read* read) : read_(read) {}
+    void record_answer(NodeId node, Version version);
+    void release_reference();
     Read* read_{};
   };
 
-  /// Begins to observe a read, before the coordinator sends its requests; gives an empty Part where
-  /// read repair is off.
-  Part watch(const ReplicaRequest& request, const Key& key) {
-    return on_ ? begin(request, key) : Part{};
+  /// Begins to observe a read, before the coordinator sends its requests; gives an empty Handle
+  /// where read repair is off.
+  Handle watch(const ReplicaRequest& request, const Key& key) {
+    return on_ ? begin(request, key) : Handle{};
   }
 
   /// Writes the newest version to the replicas that gave an older one. Gives false where one of
   /// them does not acknowledge it.
-  Task<bool> mend(const Part* part);
+  Task<bool> repair_stale(const Handle* handle);
 
   std::uint64_t reads_that_differed() const { return reads_that_differed_; }
   std::uint64_t repairs() const { return repairs_; }
+
+  // Compatibility aliases.
+  using Part = Handle;
+  Task<bool> mend(const Handle* handle) { return repair_stale(handle); }
 
  private:
   struct Answer {
@@ -74,25 +78,25 @@ class ReadRepair final : public ReplicaWork {
     ReadRepair* owner{};
     Simulation* simulation{};
     ReplicaRequest request{};  ///< the request that all replicas get
-    std::uint32_t life{};
-    std::uint32_t holds{1};
+    std::uint32_t incarnation{};
+    std::uint32_t references{1};
     Key key{};
     std::uint32_t answers{};
     std::array<Answer, kMostReplicas> answer{};
     bool counted{};  ///< among the reads that differed
 
-    std::span<const Answer> given() const { return {answer.data(), answers}; }
+    std::span<const Answer> received() const { return {answer.data(), answers}; }
     Version newest() const;
     bool differs() const;
   };
-  Part begin(const ReplicaRequest& request, const Key& key);
+  Handle begin(const ReplicaRequest& request, const Key& key);
   /// The replicas that gave an older version than others did.
-  ReplicaSet outdated(const Read& read) const;
-  void compare(Read& read);
-  void count(Read& read);
+  ReplicaSet stale_replicas(const Read& read) const;
+  void repair_in_background(Read& read);
+  void count_mismatch(Read& read);
   /// Writes the newest version to a replica that gave an older one, and notes in `read` that it has
   /// it.
-  void update(Read& read, NodeId replica, Join<char>::Branch written);
+  void repair_replica(Read& read, NodeId replica, Join<char>::Branch written);
   Process write_back(ReplicaRequest request, Key key, Version version, Join<char>::Branch written);
 
   bool on_;

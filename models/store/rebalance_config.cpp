@@ -14,7 +14,7 @@ const PlannerKind& RebalanceConfig::planner_kind() const { return *built_in_plan
 
 namespace {
 
-constexpr std::array<Option, 3> kBy{
+constexpr std::array<Option, 3> kBalanceByOptions{
     {{"membership", "the number of partitions, when nodes join or leave"},
      {"storage", "the bytes stored; looked at every interval too"},
      {"load", "the requests served; looked at every interval too"}}};
@@ -56,7 +56,7 @@ void describe_merge(MergeConfig& c, Fields& f) {
   }
 }
 
-void check_minimal(const RebalanceConfig& c, Fields& f) {
+void check_minimal_planner(const RebalanceConfig& c, Fields& f) {
   static constexpr const char* kWhy =
       "the planner \"minimal\" leaves it to the placement strategy (./planner)";
   if (c.by != BalanceBy::membership) {
@@ -86,7 +86,7 @@ void RebalanceConfig::describe(Fields& f) {
           "never. CockroachDB waits 5min, HDFS 10.5min, Elasticsearch 1min.",
           {Duration{1'000'000}, Duration::max()});
   f.choice("planner", planner, planner_options(), "Who decides what moves where.");
-  f.choice("by", by, kBy, "What is evened out.");
+  f.choice("by", by, kBalanceByOptions, "What is evened out.");
   f.field("interval", interval, "How often loads and sizes are looked at.",
           {Duration{1'000'000}, Duration::max()});
   f.field("threshold", threshold,
@@ -104,7 +104,7 @@ void RebalanceConfig::describe(Fields& f) {
                     [this](Fields& inner) { describe_merge(merge, inner); });
   const PlannerKind& chosen = planner_kind();
   if (chosen.plan == nullptr) {
-    check_minimal(*this, f);
+    check_minimal_planner(*this, f);
     return;
   }
   if (!chosen.keeps_threshold) {
@@ -113,7 +113,7 @@ void RebalanceConfig::describe(Fields& f) {
           name, fmt::format("the planner \"{}\" (./planner) moves whatever helps", chosen.name));
     }
   }
-  if (!looks()) {
+  if (!is_periodic()) {
     f.without_effect("interval", "only changes of membership are acted on (./by)");
     f.without_effect("cool_down", "only changes of membership are acted on (./by)");
   }

@@ -53,8 +53,11 @@ struct RebalanceConfig {
 
   const PlannerKind& planner_kind() const;
   /// Whether a planner looks at loads and sizes every `interval`.
-  bool looks() const { return by != BalanceBy::membership || split.on || merge.on; }
+  bool is_periodic() const { return by != BalanceBy::membership || split.on || merge.on; }
   void describe(Fields& f);
+
+  // Compatibility aliases.
+  bool looks() const { return is_periodic(); }
 };
 
 /// Adds an objection to the `store` section for settings that do not work with this placement

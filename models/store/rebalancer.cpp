@@ -18,10 +18,10 @@ namespace shardsim {
 
 namespace {
 // A sender sends a chunk again after this time if the chunk was lost or a node was down.
-constexpr Duration kRetry = 100ms;
+constexpr Duration kChunkRetryDelay = 100ms;
 // How many chunks of one sender may be under way. With chunks of 64 KiB, that is enough to send 100
 // MB/s to another region, 35 ms away.
-constexpr std::size_t kMostUnderWay = 64;
+constexpr std::size_t kMaxChunksInFlight = 64;
 
 std::uint64_t in_kib(Bytes size) { return static_cast<std::uint64_t>((size.count + 1023) / 1024); }
 
@@ -67,12 +67,12 @@ class PartlyMoved final : public Placement {
 
   Located locate(const Key& key) const override {
     const Located after = after_->locate(key);
-    const std::uint64_t place = move_order(key);
+    const std::uint64_t rank = move_order(key);
     return {
         after.partition,
         holders_between(before_->locate(key).replicas, after.replicas, [&](NodeId from, NodeId to) {
           const auto moved = progress_.find({from, to});
-          return moved != progress_.end() && (place < moved->second || moved->second == UINT64_MAX);
+          return moved != progress_.end() && (rank < moved->second || moved->second == UINT64_MAX);
         })};
   }
   std::size_t partitions() const override { return after_->partitions(); }
@@ -95,7 +95,7 @@ Rebalancer::Rebalancer(const TableView& table, Versions& versions, TableWork& wo
       config_(table.config.rebalance),
       versions_(versions),
       work_(work),
-      chance_(seed, Purpose::rebalance) {}
+      random_(seed, Purpose::rebalance) {}
 
 const Rebalancer::Flow* Rebalancer::flow_of(NodeId source, NodeId destination) const {
   const auto found = flow_index_.find(pair_of(source, destination));
@@ -103,34 +103,35 @@ const Rebalancer::Flow* Rebalancer::flow_of(NodeId source, NodeId destination) c
 }
 
 ReplicaSet Rebalancer::holders(const Key& key, const ReplicaSet& before) const {
-  const std::uint64_t place = move_order(key);
+  const std::uint64_t rank = move_order(key);
   return holders_between(before, next_.placement->locate(key).replicas,
                          [&](NodeId from, NodeId to) {
                            // If there is no flow, no sampled key goes from this node to that one.
                            // The few other keys that do are cut over when the epoch changes.
                            const Flow* flow = flow_of(from, to);
-                           return flow != nullptr && lies_before(place, flow->moved);
+                           return flow != nullptr && precedes(rank, flow->moved);
                          });
 }
 
-bool Rebalancer::heir(const Key& key, Versions::Index record, NodeId node, NodeId& heir) {
+bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId node,
+                              NodeId& new_owner) {
   const ReplicaSet before = table_.now.placement->locate(key).replicas;
   const ReplicaSet after = next_.placement->locate(key).replicas;
-  const std::uint64_t place = move_order(key);
+  const std::uint64_t rank = move_order(key);
   bool found = false;
   for (const SlotMove& m : pair_replicas(before, after)) {
-    if (m.from != node && !given_up(m.from)) continue;
+    if (m.from != node && !is_dead(m.from)) continue;
     Flow* flow = flow_of(m.from, m.to);
     if (m.from != node) {  // the source can't pass the write on, so it goes with the chunk
-      if (flow != nullptr && !lies_before(place, flow->moved)) flow->late.insert({place, record});
+      if (flow != nullptr && !precedes(rank, flow->moved)) flow->late.insert({rank, record});
       continue;
     }
     // Keys too rare to be sampled have no flow, so their writes go to both nodes from the start.
-    if (flow == nullptr || lies_before(place, flow->read)) {
-      heir = m.to;
+    if (flow == nullptr || precedes(rank, flow->read)) {
+      new_owner = m.to;
       found = true;
     } else {
-      flow->late.insert({place, record});
+      flow->late.insert({rank, record});
     }
   }
   return found;
@@ -150,16 +151,16 @@ void Rebalancer::begin(PlannedEpoch planned) {
 }
 
 Task<Epoch> Rebalancer::move() {
-  const std::size_t n = senders();
+  const std::size_t n = concurrent_senders();
   Join<char> all{simulation(), n};
-  for (std::size_t i = 0; i < n; ++i) send_assigned(all.branch());
+  for (std::size_t i = 0; i < n; ++i) run_sender(all.branch());
   co_await all.first();
   log_.back().end = simulation().now();
   log_.back().finished = true;
-  co_return reached();
+  co_return finish_epoch();
 }
 
-Epoch Rebalancer::reached() {
+Epoch Rebalancer::finish_epoch() {
   Epoch epoch = std::exchange(next_, {});
   const bool all = std::ranges::all_of(flows_, [](const Flow& f) { return f.moved == kEnd; });
   SHARDSIM_CHECK(all || interrupted_, "only an interruption leaves keys where they were");
@@ -178,13 +179,13 @@ Epoch Rebalancer::reached() {
   return epoch;
 }
 
-std::size_t Rebalancer::senders() const {
+std::size_t Rebalancer::concurrent_senders() const {
   std::size_t senders = 0;
   for (std::size_t i = 0; i < assignments_.size(); ++i) {
     senders += i == 0 || assignments_[i].sender != assignments_[i - 1].sender ? 1 : 0;
   }
-  const std::size_t most = config_.moves_at_once;
-  return most == 0 ? senders : std::min(senders, most);
+  const std::size_t limit = config_.moves_at_once;
+  return limit == 0 ? senders : std::min(senders, limit);
 }
 
 void Rebalancer::begin_flows(RebalanceOperation& log, std::span<const Key> keys) {
@@ -220,7 +221,7 @@ void Rebalancer::collect_written() {
     const Key key = versions_.key(i);
     const ReplicaSet before = table_.now.placement->locate(key).replicas;
     versions_.keep_only(i, {before.begin(), before.end()});
-    const std::uint64_t place = move_order(key);
+    const std::uint64_t rank = move_order(key);
     for (const SlotMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
       auto [at, fresh] = flow_index_.try_emplace(pair_of(m.from, m.to), flows_.size());
       if (fresh) {  // no sampled key goes from this node to that one, so there is no flow yet
@@ -228,7 +229,7 @@ void Rebalancer::collect_written() {
         flow.source = m.from;
         flow.destination = m.to;
       }
-      flows_[at->second].written.emplace_back(place, i);
+      flows_[at->second].written.emplace_back(rank, i);
     }
   }
   std::ranges::sort(flows_, {}, [](const Flow& f) { return pair_of(f.source, f.destination); });
@@ -243,7 +244,7 @@ void Rebalancer::assign_chunks(std::span<const Key> keys) {
   next_assignment_ = next_sender_ = 0;
   const std::vector<SenderShare> shares = choose_senders(
       *table_.now.placement, *next_.placement, keys, [&](NodeId n) { return up(n); },
-      [&](NodeId n) { return given_up(n); });
+      [&](NodeId n) { return is_dead(n); });
   auto share = shares.begin();
   for (std::size_t i = 0; i < flows_.size(); ++i) {
     Flow& flow = flows_[i];
@@ -271,12 +272,12 @@ void Rebalancer::assign_chunks(std::span<const Key> keys) {
   std::ranges::stable_sort(assignments_, {}, &Assignment::sender);
 }
 
-Duration Rebalancer::pace(const Flow& flow) const {
+Duration Rebalancer::chunk_interval(const Flow& flow) const {
   return Duration{static_cast<std::int64_t>(static_cast<double>(flow.chunk.count) * 1e9 /
                                             static_cast<double>(config_.throttle.count))};
 }
 
-Process Rebalancer::send_assigned(Join<char>::Branch done) {
+Process Rebalancer::run_sender(Join<char>::Branch done) {
   // One process sends all that is assigned to one node, and then takes the next node.
   while (!interrupted_ && next_assignment_ < assignments_.size()) {
     const std::size_t first = next_assignment_;
@@ -288,121 +289,123 @@ Process Rebalancer::send_assigned(Join<char>::Branch done) {
     const std::size_t count = next_assignment_ - first;
     const std::size_t turn = next_sender_++;
     const RandomBits start =
-        chance_.bits({.request = next_.membership.epoch, .entity = sender.value + 1});
-    const Duration pause = pace(flows_[assignments_[first + turn % count].flow]);
-    may_send_[sender] =
+        random_.bits({.request = next_.membership.epoch, .entity = sender.value + 1});
+    const Duration pause = chunk_interval(flows_[assignments_[first + turn % count].flow]);
+    next_send_time_[sender] =
         simulation().now() +
         Duration{static_cast<std::int64_t>(unit(start.a) * static_cast<double>(pause.count()))};
     log_.back().most_at_once = std::max(log_.back().most_at_once, ++sending_);
-    Permits under_way{simulation(), kMostUnderWay};
+    Permits in_flight{simulation(), kMaxChunksInFlight};
     std::deque<Assignment> left;
     for (std::size_t i = 0; i < count; ++i) {
       left.push_back(assignments_[first + (turn + i) % count]);
     }
-    for (std::size_t put_off = 0; !interrupted_ && !left.empty();) {
+    for (std::size_t deferred = 0; !interrupted_ && !left.empty();) {
       Assignment next = left.front();
       left.pop_front();
-      co_await send(&next, &under_way);
+      co_await send(&next, &in_flight);
       if (next.chunks > 0) {  // a node is down, so the others come first
         left.push_back(next);
-        if (++put_off < left.size()) continue;
-        co_await simulation().delay(kRetry);
-        put_off = 0;
+        if (++deferred < left.size()) continue;
+        co_await simulation().delay(kChunkRetryDelay);
+        deferred = 0;
         continue;
       }
-      put_off = 0;
+      deferred = 0;
       // To take all permits is to wait until every chunk has been applied. That is done after the
       // last flow, and after each one if the number of flows at once is limited.
       if (!left.empty() && config_.moves_at_once == 0) continue;
-      for (std::size_t n = 0; n < kMostUnderWay; ++n) co_await under_way.take();
-      for (std::size_t n = 0; n < kMostUnderWay; ++n) under_way.give_back();
+      for (std::size_t n = 0; n < kMaxChunksInFlight; ++n) co_await in_flight.take();
+      for (std::size_t n = 0; n < kMaxChunksInFlight; ++n) in_flight.give_back();
     }
     // Moves that were interrupted end first: each of them gives its permit back to `under_way`,
     // which must not be gone by then.
-    for (std::size_t n = 0; interrupted_ && n < kMostUnderWay; ++n) co_await under_way.take();
+    for (std::size_t n = 0; interrupted_ && n < kMaxChunksInFlight; ++n) co_await in_flight.take();
     --sending_;
   }
   done.answer('d');
 }
 
-Task<char> Rebalancer::send(Assignment* assigned, Permits* under_way) {
+Task<char> Rebalancer::send(Assignment* assigned, Permits* in_flight) {
   Flow& flow = flows_[assigned->flow];
   const std::uint64_t step = UINT64_MAX / flow.chunks;
   for (; assigned->chunks > 0 && !interrupted_; --assigned->chunks) {
-    assigned->sender = sender_now(flow, assigned->sender, assigned->holders);
-    if (!can_go(flow, assigned->sender)) break;
-    co_await under_way->take();
+    assigned->sender = current_sender(flow, assigned->sender, assigned->holders);
+    if (!can_send(flow, assigned->sender)) break;
+    co_await in_flight->take();
     const NodeId sender =
-        up(assigned->sender) || given_up(flow.source) ? assigned->sender : flow.source;
-    Time& may_send = may_send_[sender];
-    const Time begin = std::max(may_send, simulation().now());
-    may_send = begin + pace(flow);
+        up(assigned->sender) || is_dead(flow.source) ? assigned->sender : flow.source;
+    Time& next_send = next_send_time_[sender];
+    const Time begin = std::max(next_send, simulation().now());
+    next_send = begin + chunk_interval(flow);
     co_await simulation().until(begin);
     const std::uint64_t c = flow.begun++;
     SHARDSIM_CHECK(c < flow.chunks, "each chunk has one sender");
     send_chunk(assigned->flow,
                {sender, step * c, c + 1 == flow.chunks ? kEnd : step * (c + 1), assigned->holders},
-               under_way);
+               in_flight);
   }
-  co_await simulation().until(std::max(may_send_[assigned->sender], simulation().now()));
+  co_await simulation().until(std::max(next_send_time_[assigned->sender], simulation().now()));
   co_return 'd';
 }
 
-Process Rebalancer::send_chunk(std::size_t flow, Chunk chunk, Permits* under_way) {
+Process Rebalancer::send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight) {
   for (;;) {
     const bool applied = co_await try_chunk(flow, chunk);
     if (applied || interrupted_) break;
     ++log_.back().retries;
-    co_await simulation().delay(kRetry);
-    chunk.sender = sender_now(flows_[flow], chunk.sender, chunk.holders);
-    if (!up(chunk.sender) && !given_up(flows_[flow].source)) chunk.sender = flows_[flow].source;
+    co_await simulation().delay(kChunkRetryDelay);
+    chunk.sender = current_sender(flows_[flow], chunk.sender, chunk.holders);
+    if (!up(chunk.sender) && !is_dead(flows_[flow].source)) chunk.sender = flows_[flow].source;
   }
-  under_way->give_back();
+  in_flight->give_back();
 }
 
 Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
   Cluster& cluster = table_.cluster;
   Flow& flow = flows_[i];
   const NodeId to = flow.destination;
-  if (!can_go(flow, chunk.sender)) co_return false;
-  if (given_up(chunk.sender)) {  // no node has a copy any more
+  if (!can_send(flow, chunk.sender)) co_return false;
+  if (is_dead(chunk.sender)) {  // no node has a copy any more
     apply(flow, chunk, {});
     co_return true;
   }
-  const std::uint32_t life = cluster[to].life();
+  const std::uint32_t incarnation = cluster[to].life();
   const std::uint64_t number = chunks_++;
-  const RandomBits bits = chance_.bits({.request = number});
-  const RandomBits at_target = chance_.bits({.request = number, .replica = 1});
+  const RandomBits bits = random_.bits({.request = number});
+  const RandomBits at_target = random_.bits({.request = number, .replica = 1});
   const Durations& each = cluster.config().node.service.stream;
   const std::uint64_t kib = in_kib(flow.chunk);
 
-  if (const bool read = co_await work_at(chunk.sender, each.draw_sum(kib, bits.b), flow.chunk);
+  if (const bool read =
+          co_await run_chunk_job(chunk.sender, each.draw_sum(kib, bits.b), flow.chunk);
       !read)
     co_return false;
-  if (!up(flow.source) && !given_up(flow.source)) co_return false;
-  const Contents sent = contents(flow, chunk);
+  if (!up(flow.source) && !is_dead(flow.source)) co_return false;
+  const Contents sent = read_chunk(flow, chunk);
   if (const bool there = co_await cluster.network().send(chunk.sender, to, flow.chunk, bits.a);
       !there)
     co_return false;
   if (chunk.sender != flow.source) {
-    const NodeId source = given_up(flow.source) ? chunk.sender : flow.source;
-    const bool there = co_await send_newer(i, source, sent.newer_at_source, number);
+    const NodeId source = is_dead(flow.source) ? chunk.sender : flow.source;
+    const bool there = co_await send_newer_versions(i, source, sent.newer_at_source, number);
     if (!there) co_return false;
   }
-  if (const bool taken = co_await work_at(to, each.draw_sum(kib, at_target.b), flow.chunk); !taken)
+  if (const bool taken = co_await run_chunk_job(to, each.draw_sum(kib, at_target.b), flow.chunk);
+      !taken)
     co_return false;
-  if (cluster[to].life() != life) co_return false;
+  if (cluster[to].life() != incarnation) co_return false;
   apply(flow, chunk, sent.records);
   co_return true;
 }
 
-Task<bool> Rebalancer::send_newer(std::size_t i, NodeId source, std::int64_t records,
-                                  std::uint64_t chunk) {
-  const RandomBits bits = chance_.bits({.request = chunk, .replica = 2});
+Task<bool> Rebalancer::send_newer_versions(std::size_t i, NodeId source, std::int64_t records,
+                                           std::uint64_t chunk) {
+  const RandomBits bits = random_.bits({.request = chunk, .replica = 2});
   const Bytes size{table_.record_size.count * records};
   const Durations& each = table_.cluster.config().node.service.stream;
   if (records > 0) {
-    const bool read = co_await work_at(source, each.draw_sum(in_kib(size), bits.b), size);
+    const bool read = co_await run_chunk_job(source, each.draw_sum(in_kib(size), bits.b), size);
     if (!read) co_return false;
   }
   if (!up(source)) co_return false;
@@ -411,65 +414,68 @@ Task<bool> Rebalancer::send_newer(std::size_t i, NodeId source, std::int64_t rec
   co_return there;
 }
 
-Task<bool> Rebalancer::work_at(NodeId node, Duration demand, Bytes size) {
+Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration demand, Bytes size) {
   Node& worker = table_.cluster[node];
-  Permits& places = places_.try_emplace(node, simulation(), worker.setup().servers).first->second;
-  co_await places.take();
+  Permits& slots =
+      chunk_slots_.try_emplace(node, simulation(), worker.setup().servers).first->second;
+  co_await slots.take();
   Node::Job job = worker.serve(demand);
   if (NodeStorage* storage = worker.storage()) storage->stream(job, size, true);
   const bool served = co_await job;
-  places.give_back();
+  slots.give_back();
   if (served) work_.unplaced += job.service();
   co_return served;
 }
 
-NodeId Rebalancer::sender_now(const Flow& flow, NodeId sender, const ReplicaSet& holders) const {
-  if (!given_up(flow.source) || up(sender)) return sender;
+NodeId Rebalancer::current_sender(const Flow& flow, NodeId sender,
+                                  const ReplicaSet& holders) const {
+  if (!is_dead(flow.source) || up(sender)) return sender;
   const NodeId* other = std::ranges::find_if(holders, [&](NodeId node) { return up(node); });
   return other == holders.end() ? sender : *other;
 }
 
-Version Rebalancer::at_source(const Flow& flow, Versions::Index record) const {
-  if (!given_up(flow.source)) return versions_.held(record, flow.source);
+Version Rebalancer::source_version(const Flow& flow, Versions::Index record) const {
+  if (!is_dead(flow.source)) return versions_.held(record, flow.source);
   Version newest{};
   for (const NodeId node : table_.now.placement->locate(versions_.key(record)).replicas) {
-    if (!given_up(node)) newest = std::max(newest, versions_.held(record, node));
+    if (!is_dead(node)) newest = std::max(newest, versions_.held(record, node));
   }
   return newest;
 }
 
-Rebalancer::Contents Rebalancer::contents(Flow& flow, const Chunk& chunk) {
+Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   // The chunk has the versions that the source and the sender hold at this moment. Later writes
-  // reach the destination by heir().
+  // reach the destination by must_forward().
   flow.read = std::max(flow.read, chunk.until);
   Contents sent;
   const auto take = [&](auto at, auto end) {
-    for (; at != end && lies_before(at->first, chunk.until); ++at) {
-      const Version source_has = at_source(flow, at->second);
+    for (; at != end && precedes(at->first, chunk.until); ++at) {
+      const Version source_has = source_version(flow, at->second);
       const Version sender_has = versions_.held(at->second, chunk.sender);
       sent.records.emplace_back(at->second, std::max(source_has, sender_has));
       sent.newer_at_source += source_has > sender_has ? 1 : 0;
     }
   };
-  take(std::ranges::lower_bound(flow.written, Place{chunk.from, 0}), flow.written.end());
+  take(std::ranges::lower_bound(flow.written, OrderedRecord{chunk.from, 0}), flow.written.end());
   take(flow.late.lower_bound({chunk.from, 0}), flow.late.end());
   return sent;
 }
 
-void Rebalancer::apply(Flow& flow, const Chunk& chunk, const std::vector<Sent>& sent) {
+void Rebalancer::apply(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent) {
   SHARDSIM_CHECK(chunk.from >= flow.moved && !flow.ahead.contains(chunk.from),
                  "a chunk is applied once");
   for (const auto& [record, version] : sent) {
     // If a new leader has withdrawn the write meanwhile, the source is back at the one before.
-    const Version now = versions_.withdrawn(version) ? at_source(flow, record) : version;
+    const Version now = versions_.withdrawn(version) ? source_version(flow, record) : version;
     versions_.apply(record, flow.destination, now);
   }
   const auto late = flow.late.lower_bound({chunk.from, 0});
-  const auto later = std::find_if(
-      late, flow.late.end(), [&](const Place& p) { return !lies_before(p.first, chunk.until); });
-  if (given_up(flow.source)) {
+  const auto later = std::find_if(late, flow.late.end(), [&](const OrderedRecord& p) {
+    return !precedes(p.first, chunk.until);
+  });
+  if (is_dead(flow.source)) {
     for (auto at = late; at != later; ++at) {
-      versions_.apply(at->second, flow.destination, at_source(flow, at->second));
+      versions_.apply(at->second, flow.destination, source_version(flow, at->second));
     }
   }
   flow.late.erase(late, later);

@@ -68,7 +68,7 @@ class Rebalancer {
 
   /// Call this when `node` has just applied a write of `key` while records move. It returns true if
   /// the write must reach another node, `heir`, before it is acknowledged.
-  bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& heir);
+  bool must_forward(const Key& key, Versions::Index record, NodeId node, NodeId& new_owner);
 
   /// Works out what must move to reach the next epoch. From then on, moving() is true.
   void begin(PlannedEpoch planned);
@@ -79,17 +79,22 @@ class Rebalancer {
   void interrupt() { interrupted_ = true; }
   /// Says whether the node is given up: not to be waited for.
   void give_up(NodeId node, bool gone) {
-    if (node.index() >= given_up_.size()) given_up_.resize(node.index() + 1);
-    given_up_[node.index()] = gone;
+    if (node.index() >= dead_.size()) dead_.resize(node.index() + 1);
+    dead_[node.index()] = gone;
   }
 
   const std::vector<RebalanceOperation>& log() const { return log_; }
 
+  // Compatibility aliases.
+  bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& to) {
+    return must_forward(key, record, node, to);
+  }
+
  private:
   /// A record and its place in the order.
-  using Place = std::pair<std::uint64_t, Versions::Index>;
+  using OrderedRecord = std::pair<std::uint64_t, Versions::Index>;
   /// A record and the version that a chunk has of it.
-  using Sent = std::pair<Versions::Index, Version>;
+  using SentVersion = std::pair<Versions::Index, Version>;
   struct Flow {
     NodeId source{};
     NodeId destination{};
@@ -102,9 +107,9 @@ class Rebalancer {
     /// Chunks that were applied before an earlier one: where each begins and ends.
     std::map<std::uint64_t, std::uint64_t> ahead;
     /// Records that were written before the move, in their order.
-    std::vector<Place> written;
+    std::vector<OrderedRecord> written;
     /// Records that were written since the move began, in their order.
-    std::set<Place> late;
+    std::set<OrderedRecord> late;
   };
   /// The keys of a flow from one place in the order up to, and without, another.
   struct Chunk {
@@ -115,7 +120,7 @@ class Rebalancer {
   };
   /// What a chunk has of records that were written.
   struct Contents {
-    std::vector<Sent> records;
+    std::vector<SentVersion> records;
     std::int64_t newer_at_source{};  ///< records of which the source has newer versions
   };
   /// The number of chunks of a flow that a node sends.
@@ -127,9 +132,7 @@ class Rebalancer {
   };
   /// As the end of a chunk: after the last place.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
-  static bool lies_before(std::uint64_t place, std::uint64_t end) {
-    return place < end || end == kEnd;
-  }
+  static bool precedes(std::uint64_t rank, std::uint64_t end) { return rank < end || end == kEnd; }
   static std::uint64_t pair_of(NodeId source, NodeId destination) {
     return (static_cast<std::uint64_t>(source.value) << 32) | destination.value;
   }
@@ -142,57 +145,56 @@ class Rebalancer {
   void begin_flows(RebalanceOperation& log, std::span<const Key> keys);
   void collect_written();
   void assign_chunks(std::span<const Key> keys);
-  std::size_t senders() const;
-  bool given_up(NodeId node) const {
-    return node.index() < given_up_.size() && given_up_[node.index()];
-  }
-  bool up(NodeId node) const { return table_.cluster[node].up() && !given_up(node); }
+  std::size_t concurrent_senders() const;
+  bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
+  bool up(NodeId node) const { return table_.cluster[node].up() && !is_dead(node); }
   /// Whether chunks of the flow can go now, if `sender` sends them.
-  bool can_go(const Flow& flow, NodeId sender) const {
-    const bool source = given_up(flow.source) ? up(sender) || given_up(sender) : up(flow.source);
+  bool can_send(const Flow& flow, NodeId sender) const {
+    const bool source = is_dead(flow.source) ? up(sender) || is_dead(sender) : up(flow.source);
     return source && up(flow.destination);
   }
   /// The node that sends now. If the source is given up, any holder that is up takes over from a
   /// sender that is down; else the source does, later.
-  NodeId sender_now(const Flow& flow, NodeId sender, const ReplicaSet& holders) const;
+  NodeId current_sender(const Flow& flow, NodeId sender, const ReplicaSet& holders) const;
   /// The version that counts as that of the flow's source. For a source that is given up, it is the
   /// newest one that another node has.
-  Version at_source(const Flow& flow, Versions::Index record) const;
-  Epoch reached();
+  Version source_version(const Flow& flow, Versions::Index record) const;
+  Epoch finish_epoch();
   /// The time between the beginnings of two chunks of this flow at one sender.
-  Duration pace(const Flow& flow) const;
-  Process send_assigned(Join<char>::Branch done);
+  Duration chunk_interval(const Flow& flow) const;
+  Process run_sender(Join<char>::Branch done);
   /// Begins to send the assigned chunks, one after the other; each has a permit until it is
   /// applied. Leaves chunks over if the source or the destination is down.
-  Task<char> send(Assignment* assigned, Permits* under_way);
-  Process send_chunk(std::size_t flow, Chunk chunk, Permits* under_way);
+  Task<char> send(Assignment* assigned, Permits* in_flight);
+  Process send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight);
   Task<bool> try_chunk(std::size_t flow, Chunk chunk);
   /// Lets the source send the records of a chunk of which it has newer versions than the sender.
-  Task<bool> send_newer(std::size_t flow, NodeId source, std::int64_t records, std::uint64_t chunk);
-  Contents contents(Flow& flow, const Chunk& chunk);
-  void apply(Flow& flow, const Chunk& chunk, const std::vector<Sent>& sent);
+  Task<bool> send_newer_versions(std::size_t flow, NodeId source, std::int64_t records,
+                                 std::uint64_t chunk);
+  Contents read_chunk(Flow& flow, const Chunk& chunk);
+  void apply(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent);
   /// Lets a server of the node work on a chunk; false where it did not.
-  Task<bool> work_at(NodeId node, Duration demand, Bytes size);
+  Task<bool> run_chunk_job(NodeId node, Duration demand, Bytes size);
 
   const TableView table_;
   const RebalanceConfig& config_;
   Versions& versions_;
   TableWork& work_;
-  RandomStream chance_;
+  RandomStream random_;
   Epoch next_;  ///< empty while nothing moves
   /// Sorted by source and destination.
   std::vector<Flow> flows_;
   /// Where in flows_ the flow of a pair of nodes is; never iterated, since its order is arbitrary.
   std::unordered_map<std::uint64_t, std::size_t> flow_index_;
-  std::vector<Assignment> assignments_;  ///< sorted by sender
-  std::size_t next_assignment_{};        ///< the first one of the next sender
-  std::size_t next_sender_{};            ///< how many senders have begun
-  std::size_t sending_{};                ///< how many senders are sending
-  std::map<NodeId, Time> may_send_;      ///< when a node's throttle lets it begin another chunk
-  std::map<NodeId, Permits> places_;     ///< for the chunks that a node works on
+  std::vector<Assignment> assignments_;    ///< sorted by sender
+  std::size_t next_assignment_{};          ///< the first one of the next sender
+  std::size_t next_sender_{};              ///< how many senders have begun
+  std::size_t sending_{};                  ///< how many senders are sending
+  std::map<NodeId, Time> next_send_time_;  ///< when a node's throttle lets it begin another chunk
+  std::map<NodeId, Permits> chunk_slots_;  ///< for the chunks that a node works on
   std::uint64_t chunks_{};
   bool interrupted_{};
-  std::vector<bool> given_up_;  ///< by node
+  std::vector<bool> dead_;  ///< by node
   std::vector<RebalanceOperation> log_;
 };
 

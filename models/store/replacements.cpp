@@ -10,10 +10,10 @@ Replacements::Replacements(Cluster& cluster, const StoreConfig& config, Table ta
 
 void Replacements::start() {
   if (!config_.rebalance.replace_after) return;
-  cluster_.watch_silence([this](NodeId node) { hear(node); });
+  cluster_.watch_silence([this](NodeId node) { on_silence_change(node); });
 }
 
-void Replacements::hear(NodeId node) {
+void Replacements::on_silence_change(NodeId node) {
   if (cluster_.left_at(node) != kNever) return;
   if (node.index() >= nodes_.size()) nodes_.resize(cluster_.size());
   Absence& absence = nodes_[node.index()];
@@ -21,28 +21,28 @@ void Replacements::hear(NodeId node) {
   if (silent(node)) {
     if (absence.since != kNever) return;
     absence.since = now;
-    if (absent_++ == 0) any_since_ = now;
-    wait_for(node, now);
+    if (absent_++ == 0) at_risk_since_ = now;
+    await_replacement(node, now);
     return;
   }
-  end(absence);
+  end_absence(absence);
   if (!std::exchange(absence.given_up, false)) return;
   ++report_.returned;
   table_.take_back(node);
 }
 
-Process Replacements::wait_for(NodeId node, Time silent_since) {
-  const Duration patience = *config_.rebalance.replace_after;
-  co_await simulation().until(silent_since + patience);
+Process Replacements::await_replacement(NodeId node, Time silent_since) {
+  const Duration timeout = *config_.rebalance.replace_after;
+  co_await simulation().until(silent_since + timeout);
   // Nobody gives a node up before its silence is noticed, nor while too few others are left.
   while (cluster_.left_at(node) == kNever && silent(node) && !given_up(node) &&
          cluster_.down_since(node) == silent_since) {
-    give_up_all();
-    if (!given_up(node)) co_await simulation().delay(patience);
+    replace_overdue_nodes();
+    if (!given_up(node)) co_await simulation().delay(timeout);
   }
 }
 
-void Replacements::give_up_all() {
+void Replacements::replace_overdue_nodes() {
   const Time now = simulation().now();
   std::vector<NodeId> due;
   std::size_t left = 0;
@@ -63,22 +63,22 @@ void Replacements::give_up_all() {
 void Replacements::moved(const Membership& now) {
   for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
     const bool has_data = std::ranges::binary_search(now.members, NodeId{i}, {}, &Member::node);
-    if (!has_data) end(nodes_[i]);
+    if (!has_data) end_absence(nodes_[i]);
   }
 }
 
-void Replacements::end(Absence& absence) {
+void Replacements::end_absence(Absence& absence) {
   if (absence.since == kNever) return;
   const Time now = simulation().now();
   report_.longest = std::max(report_.longest, now - std::exchange(absence.since, kNever));
-  if (--absent_ == 0) report_.at_risk += now - any_since_;
+  if (--absent_ == 0) report_.at_risk += now - at_risk_since_;
 }
 
 std::optional<ReplacementReport> Replacements::report() const {
   if (!config_.rebalance.replace_after) return {};
   ReplacementReport report = report_;
   const Time now = cluster_.simulation().now();
-  if (absent_ > 0) report.at_risk += now - any_since_;
+  if (absent_ > 0) report.at_risk += now - at_risk_since_;
   for (const Absence& absence : nodes_) {
     if (absence.since != kNever) report.longest = std::max(report.longest, now - absence.since);
   }

@@ -43,19 +43,19 @@ class Replacements {
     Time since{kNever};  ///< since when copies of the node are missing; kNever if none are
     bool given_up{};
   };
-  void hear(NodeId node);
-  Process wait_for(NodeId node, Time silent_since);
+  void on_silence_change(NodeId node);
+  Process await_replacement(NodeId node, Time silent_since);
   bool silent(NodeId node) const { return cluster_.condition(node).silent(); }
   /// Gives up all nodes whose time is over, if enough others are left.
-  void give_up_all();
-  void end(Absence& absence);
+  void replace_overdue_nodes();
+  void end_absence(Absence& absence);
 
   Cluster& cluster_;
   const StoreConfig& config_;
   Table table_;
   std::vector<Absence> nodes_;
   std::uint32_t absent_{};  ///< nodes whose copies are missing
-  Time any_since_{};        ///< since when there is such a node
+  Time at_risk_since_{};    ///< since when there is such a node
   ReplacementReport report_{};
 };
 

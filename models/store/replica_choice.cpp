@@ -6,16 +6,16 @@ namespace {
 
 using View = NodeViews::View;
 
-double equal(const View&, Duration) { return 0; }
-double distance(const View&, Duration latency) { return static_cast<double>(latency.count()); }
-double outstanding(const View& seen, Duration) { return seen.outstanding; }
+double constant_score(const View&, Duration) { return 0; }
+double latency_score(const View&, Duration latency) { return static_cast<double>(latency.count()); }
+double outstanding_score(const View& seen, Duration) { return seen.outstanding; }
 
 /// The score of C3 (Suresh, Canini, Schmid and Feldmann, NSDI 2015, section 3.1): R - 1/mu +
 /// q^3/mu, where R is the response time and 1/mu the service time. The length q of the queue is
 /// estimated as 1 + w * outstanding requests + the queue that answers report. The weight w is the
 /// number of clients in the paper, and 1 here, since an observer stands for all clients of its
 /// zone. The rate control of section 3.2 is left out.
-double c3(const View& seen, Duration) {
+double c3_score(const View& seen, Duration) {
   const double queue = 1 + seen.outstanding + seen.queue;
   return seen.response_ns - seen.service_ns + queue * queue * queue * seen.service_ns;
 }
@@ -29,11 +29,11 @@ constexpr std::array<Option, 5> kOptions{{
     {"c3", "by response times, and queue and service times that answers report (C3, NSDI 2015)"},
 }};
 constexpr std::array<ReplicaRank, kOptions.size()> kRanks{{
-    {1, false, equal},
-    {kAll, false, distance},
-    {2, true, outstanding},
-    {kAll, true, outstanding},
-    {kAll, true, c3},
+    {1, false, constant_score},
+    {kAll, false, latency_score},
+    {2, true, outstanding_score},
+    {kAll, true, outstanding_score},
+    {kAll, true, c3_score},
 }};
 
 }  // namespace
@@ -47,18 +47,18 @@ std::size_t ReplicaChoice::pick(std::size_t n, RandomBits bits, const Score& sco
   const std::size_t compared = kRanks[strategy_].compared;
   if (compared == 1 || n == 1) return first;
   std::size_t best = first;
-  double least = score(first);
-  const auto look = [&](std::size_t i) {
+  double min_score = score(first);
+  const auto consider = [&](std::size_t i) {
     const double s = score(i);
-    if (s < least) {
-      least = s;
+    if (s < min_score) {
+      min_score = s;
       best = i;
     }
   };
   if (compared == 2) {
-    look((first + 1 + below(bits.b, n - 1)) % n);
+    consider((first + 1 + below(bits.b, n - 1)) % n);
   } else {
-    for (std::size_t i = 1; i < n; ++i) look((first + i) % n);
+    for (std::size_t i = 1; i < n; ++i) consider((first + i) % n);
   }
   return best;
 }
@@ -83,8 +83,8 @@ bool ReplicaChoice::coordinator(const Attempt& attempt, const ReplicaSet& replic
     chosen = last_resort;
     return last_resort != kNoNode;
   }
-  static const NodeViews kNothing;
-  const NodeViews& views = attempt.views != nullptr ? *attempt.views : kNothing;
+  static const NodeViews kNoViews;
+  const NodeViews& views = attempt.views != nullptr ? *attempt.views : kNoViews;
   const DrawFor what = informed() ? DrawFor::best_node : DrawFor::choice;
   const RandomBits bits = draws_.bits(draw_for(attempt.draws(), what));
   chosen = candidates[pick(candidates.size(), bits, [&](std::size_t i) {
@@ -95,11 +95,11 @@ bool ReplicaChoice::coordinator(const Attempt& attempt, const ReplicaSet& replic
   return true;
 }
 
-ReplicaChoice::Places ReplicaChoice::replicas(NodeId self, const DrawKey& draws,
-                                              const ReplicaSet& replicas, std::size_t count,
-                                              const NodeViews& views) const {
-  Places chosen;
-  Places others;
+ReplicaChoice::Indices ReplicaChoice::replicas(NodeId self, const DrawKey& draws,
+                                               const ReplicaSet& replicas, std::size_t count,
+                                               const NodeViews& views) const {
+  Indices chosen;
+  Indices others;
   for (std::size_t i = 0; i < replicas.size(); ++i) {
     if (!cluster_.believed_up(self, replicas[i])) continue;
     (replicas[i] == self ? chosen : others).push_back(i);
@@ -114,7 +114,7 @@ ReplicaChoice::Places ReplicaChoice::replicas(NodeId self, const DrawKey& draws,
           cluster_.topology().latency(here, cluster_[node].setup().rack));
     });
     chosen.push_back(others.begin()[best]);
-    Places rest;
+    Indices rest;
     for (std::size_t i = 0; i < others.size(); ++i) {
       if (i != best) rest.push_back(others.begin()[i]);
     }

@@ -43,19 +43,22 @@ class ReplicaChoice {
 
   /// The replicas that a coordinator asks, as indices into `replicas`. The coordinator itself comes
   /// first where it is a replica. They are fewer than `count` where fewer are believed to be up.
-  class Places {
+  class Indices {
    public:
-    void push_back(std::size_t place) { places_[size_++] = static_cast<std::uint16_t>(place); }
-    const std::uint16_t* begin() const { return places_.data(); }
-    const std::uint16_t* end() const { return places_.data() + size_; }
+    void push_back(std::size_t index) { indices_[size_++] = static_cast<std::uint16_t>(index); }
+    const std::uint16_t* begin() const { return indices_.data(); }
+    const std::uint16_t* end() const { return indices_.data() + size_; }
     std::size_t size() const { return size_; }
 
    private:
-    std::array<std::uint16_t, kMostReplicas> places_{};
+    std::array<std::uint16_t, kMostReplicas> indices_{};
     std::size_t size_{};
   };
-  Places replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas, std::size_t count,
-                  const NodeViews& views) const;
+  Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas, std::size_t count,
+                   const NodeViews& views) const;
+
+  // Compatibility aliases.
+  using Places = Indices;
 
  private:
   template <class Score>

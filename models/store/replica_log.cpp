@@ -26,7 +26,7 @@ void ReplicaLog::hold(std::uint64_t i, std::size_t member) {
   while (stored < end() && ((*this)[stored].held & bit) != 0) ++stored;
 }
 
-std::uint64_t ReplicaLog::handed_on(std::size_t member) const {
+std::uint64_t ReplicaLog::forwarded_until(std::size_t member) const {
   std::uint64_t i = std::max(acknowledged_[member], base_);
   while (i < stored_[member] && ((*this)[i].owed >> member & 1u) == 0) ++i;
   return i;
@@ -81,8 +81,8 @@ void ReplicaLog::trim(std::size_t members, Time before) {
     ++head_;
     ++base_;
   }
-  constexpr std::size_t kFewEnough = 64;
-  if (head_ < kFewEnough || head_ * 2 < entries_.size()) return;
+  constexpr std::size_t kMinToCompact = 64;
+  if (head_ < kMinToCompact || head_ * 2 < entries_.size()) return;
   entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(head_));
   head_ = 0;
 }

@@ -80,7 +80,7 @@ class ReplicaLog {
   /// Notes that `member` has entry `i` on disk.
   void hold(std::uint64_t i, std::size_t member);
   /// The first entry that `member` still has to pass on to the node that its copy is moving to.
-  std::uint64_t handed_on(std::size_t member) const;
+  std::uint64_t forwarded_until(std::size_t member) const;
   /// Notes that the leader has heard that `member` has all entries before `upto`.
   void acknowledge(std::size_t member, std::uint64_t upto) {
     acknowledged_[member] = std::max(acknowledged_[member], upto);
@@ -107,6 +107,9 @@ class ReplicaLog {
   /// heard all that happened by `heard`. It is earlier than `heard` where the member lacks a
   /// committed entry.
   Time fresh_until(std::uint64_t upto, Time heard) const;
+
+  // Compatibility aliases.
+  std::uint64_t handed_on(std::size_t member) const { return forwarded_until(member); }
 
  private:
   std::vector<LogEntry> entries_;

@@ -25,7 +25,7 @@ class ReplicaWork : public CountedByCluster {
         costs_(shards.costs()),
         stores_(shards.cluster().storage() != nullptr),
         service_(seed, Purpose::service),
-        chance_(seed, Purpose::network) {}
+        network_random_(seed, Purpose::network) {}
   ReplicaWork(const ReplicaWork&) = delete;
   ReplicaWork& operator=(const ReplicaWork&) = delete;
   Simulation& simulation() { return simulation_; }
@@ -91,7 +91,7 @@ class ReplicaWork : public CountedByCluster {
   /// the other.
   void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
     if (stores_) [[unlikely]]
-      streams_stored(job, node, size, changes);
+      add_stream_io(job, node, size, changes);
   }
 
   /// Whether a node has left the cluster, with all its data, while a read waited for its disk.
@@ -119,15 +119,16 @@ class ReplicaWork : public CountedByCluster {
   }
 
   /// Whether the record is moving from `node` to another node, which must then also get a write
-  /// that `node` has just taken; see Rebalancer::heir.
-  bool has_heir(Versions::Index record, NodeId node, NodeId& heir) {
+  /// that `node` has just taken; see Rebalancer::must_forward().
+  bool find_new_owner(Versions::Index record, NodeId node, NodeId& new_owner) {
     return shards_.rebalancer().moving() &&
-           shards_.rebalancer().heir(shards_.versions().key(record), record, node, heir);
+           shards_.rebalancer().must_forward(shards_.versions().key(record), record, node,
+                                             new_owner);
   }
   /// Passes a write on from request.to to `heir`. Gives true when `heir` has taken it and
   /// request.to has not crashed meanwhile.
-  Task<bool> pass_on(const ReplicaRequest& request, NodeId heir, Version version) {
-    return passing_on(request, heir, version);
+  Task<bool> forward_write(const ReplicaRequest& request, NodeId new_owner, Version version) {
+    return forward_write_task(request, new_owner, version);
   }
 
   /// The number of these replicas that an observer (a node, or the clients of a zone) believes to
@@ -143,14 +144,14 @@ class ReplicaWork : public CountedByCluster {
 
   RandomBits network_chance(const ReplicaRequest& request,
                             DrawFor what = DrawFor::operation) const {
-    return chance_.bits(draw_for(request.draws, what));
+    return network_random_.bits(draw_for(request.draws, what));
   }
   /// Sends a request to its replica. `back` gets the random bits for the way back, so that the
   /// replica's frame need not keep more.
-  Network::Message send_question(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
-    const RandomBits chance = network_chance(request);
-    back = chance.b;
-    return network_.send(request.from, request.to, size, chance.a, &request.context);
+  Network::Message send_request(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
+    const RandomBits bits = network_chance(request);
+    back = bits.b;
+    return network_.send(request.from, request.to, size, bits.a, &request.context);
   }
   /// The time that a replica works for the records of a request: `service` for the first one, and
   /// what a further one of the same message costs for each other.
@@ -161,12 +162,12 @@ class ReplicaWork : public CountedByCluster {
   /// The same for `n` look-ups, rows or KiB. Each of them takes a random time of its own.
   Duration work_on(std::uint64_t n, const Durations& service, const ReplicaRequest& request,
                    DrawFor what = DrawFor::operation) const {
-    const std::uint64_t chance = work_chance(request, what);
+    const std::uint64_t bits = work_chance(request, what);
     if (n == 1) [[likely]]
-      return service.draw(chance);
+      return service.draw(bits);
     const Durations& further = costs_.further(service);
-    if (&further == &service || n == 0) return service.draw_sum(n, chance);
-    return service.draw(chance) + further.draw_sum(n - 1, mix64(chance, 1));
+    if (&further == &service || n == 0) return service.draw_sum(n, bits);
+    return service.draw(bits) + further.draw_sum(n - 1, mix64(bits, 1));
   }
   std::uint64_t work_chance(const ReplicaRequest& request, DrawFor what) const {
     return service_.bits(draw_for(request.draws, what)).a;
@@ -182,14 +183,25 @@ class ReplicaWork : public CountedByCluster {
   void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size);
   void writes_stored(Node::Job& job, NodeId node, Versions::Index record, Bytes size);
 
+  // Compatibility aliases.
+  bool has_heir(Versions::Index record, NodeId node, NodeId& to) {
+    return find_new_owner(record, node, to);
+  }
+  Task<bool> pass_on(const ReplicaRequest& request, NodeId to, Version version) {
+    return forward_write(request, to, version);
+  }
+  Network::Message send_question(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
+    return send_request(request, size, back);
+  }
+
  private:
-  void streams_stored(Node::Job& job, NodeId node, Bytes size, bool changes);
-  // Only pass_on() may call this coroutine. It takes `request` by value, and another coroutine that
-  // called it would keep room for that copy in its own frame.
-  Task<bool> passing_on(ReplicaRequest request, NodeId heir, Version version);
+  void add_stream_io(Node::Job& job, NodeId node, Bytes size, bool changes);
+  // Only forward_write() may call this coroutine. It takes `request` by value, and another
+  // coroutine that called it would keep room for that copy in its own frame.
+  Task<bool> forward_write_task(ReplicaRequest request, NodeId new_owner, Version version);
 
   RandomStream service_;
-  RandomStream chance_;
+  RandomStream network_random_;
 };
 
 }  // namespace shardsim

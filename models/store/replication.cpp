@@ -35,28 +35,30 @@ void ReplicaWork::writes_stored(Node::Job& job, NodeId node, Versions::Index rec
   cluster_[node].storage()->write(job, shards_.versions().key(record).hash, size);
 }
 
-void ReplicaWork::streams_stored(Node::Job& job, NodeId node, Bytes size, bool changes) {
+void ReplicaWork::add_stream_io(Node::Job& job, NodeId node, Bytes size, bool changes) {
   cluster_[node].storage()->stream(job, size, changes);
 }
 
-Task<bool> ReplicaWork::passing_on(ReplicaRequest request, NodeId heir, Version version) {
-  const RandomBits chance = network_chance(request, DrawFor::pass_on);
-  const std::uint32_t life = cluster_[request.to].life();
-  if (const bool ok = co_await network_.send(request.to, heir, kHeader + request.size, chance.a,
+Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_owner,
+                                           Version version) {
+  const RandomBits bits = network_chance(request, DrawFor::pass_on);
+  const std::uint32_t incarnation = cluster_[request.to].life();
+  if (const bool ok = co_await network_.send(request.to, new_owner, kHeader + request.size, bits.a,
                                              &request.context);
       !ok)
     co_return false;
   const Duration demand =
       work(costs_.put, request, DrawFor::pass_on) + costs_.writing(request.size);
-  Node::Job job = cluster_[heir].serve_beyond_queue(demand, &request.context);
-  if (stores_) writes_stored(job, heir, request.record, request.size);
+  Node::Job job = cluster_[new_owner].serve_beyond_queue(demand, &request.context);
+  if (stores_) writes_stored(job, new_owner, request.record, request.size);
   if (const bool served = co_await job; !served) co_return false;
-  shards_.versions().apply(request.record, heir, version);
+  shards_.versions().apply(request.record, new_owner, version);
   shards_.work().stored += request.size;
-  if (const bool ok = co_await network_.send(heir, request.to, kHeader, chance.b, &request.context);
+  if (const bool ok =
+          co_await network_.send(new_owner, request.to, kHeader, bits.b, &request.context);
       !ok)
     co_return false;
-  co_return cluster_[request.to].life() == life;
+  co_return cluster_[request.to].life() == incarnation;
 }
 
 }  // namespace shardsim

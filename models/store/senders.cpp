@@ -10,7 +10,7 @@ namespace shardsim {
 
 namespace {
 
-struct Part {
+struct SenderPart {
   NodeId source{};
   NodeId destination{};
   NodeId sender{};
@@ -20,21 +20,23 @@ struct Part {
 
 /// Lets another holder send a part if it then still has less to send than the present sender.
 /// `to_send` has how much each node has to send.
-bool hand_over(Part& part, std::vector<double>& to_send, const std::function<bool(NodeId)>& up) {
-  NodeId least = part.sender;
+bool reassign_to_idler_holder(SenderPart& part, std::vector<double>& to_send,
+                              const std::function<bool(NodeId)>& up) {
+  NodeId idlest = part.sender;
   for (const NodeId node : part.holders) {
-    if (to_send[node.index()] < to_send[least.index()] && up(node)) least = node;
+    if (to_send[node.index()] < to_send[idlest.index()] && up(node)) idlest = node;
   }
-  if (to_send[least.index()] + part.amount >= to_send[part.sender.index()]) return false;
+  if (to_send[idlest.index()] + part.amount >= to_send[part.sender.index()]) return false;
   to_send[part.sender.index()] -= part.amount;
-  to_send[least.index()] += part.amount;
-  part.sender = least;
+  to_send[idlest.index()] += part.amount;
+  part.sender = idlest;
   return true;
 }
 
 /// Finds another sender for a part whose source is given up: the holder with the least to send, if
 /// possible one that is up.
-void replace_sender(Part& part, std::vector<double>& to_send, const std::function<bool(NodeId)>& up,
+void replace_sender(SenderPart& part, std::vector<double>& to_send,
+                    const std::function<bool(NodeId)>& up,
                     const std::function<bool(NodeId)>& given_up) {
   const NodeId source = part.sender;
   for (const NodeId node : part.holders) {
@@ -52,7 +54,7 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
                                         std::span<const Key> keys,
                                         const std::function<bool(NodeId)>& up,
                                         const std::function<bool(NodeId)>& given_up) {
-  std::vector<Part> parts;
+  std::vector<SenderPart> parts;
   std::vector<double> to_send;
   each_part(before, after, keys, [&](const MovedPart& p) {
     for (const SlotMove& m : pair_replicas(p.before, p.after)) {
@@ -63,18 +65,18 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
       to_send[m.from.index()] += parts.back().amount;
     }
   });
-  for (Part& part : parts) {
+  for (SenderPart& part : parts) {
     if (given_up(part.sender)) replace_sender(part, to_send, up, given_up);
   }
   // Each hand-over brings two nodes closer together, so a few rounds leave little to gain.
-  constexpr int kMostRounds = 16;
+  constexpr int kMaxRounds = 16;
   bool changed = true;
-  for (int round = 0; changed && round < kMostRounds; ++round) {
+  for (int round = 0; changed && round < kMaxRounds; ++round) {
     changed = false;
-    for (Part& part : parts) changed = hand_over(part, to_send, up) || changed;
+    for (SenderPart& part : parts) changed = reassign_to_idler_holder(part, to_send, up) || changed;
   }
 
-  std::ranges::stable_sort(parts, {}, [](const Part& p) {
+  std::ranges::stable_sort(parts, {}, [](const SenderPart& p) {
     return std::tuple{p.source, p.destination, p.sender};
   });
   std::vector<SenderShare> shares;

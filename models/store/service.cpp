@@ -24,12 +24,12 @@ Priority priority_of(Access a) {
 
 Bytes rows_size(const Request& r) { return Bytes{r.value_size.count * std::int64_t{r.rows}}; }
 
-Bytes question_size(const Operation& o, const Request& r) {
+Bytes client_request_size(const Operation& o, const Request& r) {
   const std::int64_t written = writes(o.access) ? (o.several ? r.rows : 1) : 0;
   return kHeader + Bytes{r.written_size().count * written};
 }
 
-Bytes answer_size(Access a, const Request& r, const Reply& reply) {
+Bytes client_reply_size(Access a, const Request& r, const Reply& reply) {
   return !reply.good() || writes(a) ? kHeader : kHeader + rows_size(r);
 }
 
@@ -57,21 +57,21 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
       input_(input),
       operations_(operations),
       service_(input.seed, Purpose::service),
-      chance_(input.seed, Purpose::network),
+      network_random_(input.seed, Purpose::network),
       mitigations_(config.mitigations, cluster_, path_, operations, input.workload.key_count(),
                    input.seed),
       capacity_(mitigations_.capacity()) {
   cluster_.use_storage(input.seed);
   cluster_.counters().after_warmup([this] {
-    for (const auto& capacity : further_capacity_) capacity->begin_measurement();
-    names_seen_ = {};
+    for (const auto& capacity : secondary_capacity_) capacity->begin_measurement();
+    salted_read_corrections_ = {};
   });
 }
 
 Table& Service::add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme, bool log) {
-  used_parts_.push_back(1);
+  working_set_fractions_.push_back(1);
   if (capacity_ != nullptr && !tables_.empty()) {
-    further_capacity_.push_back(std::make_unique<Capacity>(capacity_->config()));
+    secondary_capacity_.push_back(std::make_unique<Capacity>(capacity_->config()));
   }
   return *tables_.emplace_back(std::make_unique<Table>(
       TableSetup{.cluster = cluster_,
@@ -82,14 +82,14 @@ Table& Service::add_table(const Keys& keys, Bytes record_size, const KeyScheme& 
                  .scheme = scheme,
                  .log = log,
                  .closed_loop = input_.workload.closed_loop_clients() > 0,
-                 .let_go = [this](NodeId node) { let_go(node); },
+                 .let_go = [this](NodeId node) { release_node(node); },
                  .steady_log = log && input_.steady,
                  .like = tables_.empty() ? nullptr : &tables_[0]->shards()}));
 }
 
-void Service::use_part(const Table& table, double part) {
+void Service::set_working_set(const Table& table, double part) {
   const auto at = std::ranges::find(tables_, &table, &std::unique_ptr<Table>::get);
-  used_parts_[static_cast<std::size_t>(at - tables_.begin())] = part;
+  working_set_fractions_[static_cast<std::size_t>(at - tables_.begin())] = part;
 }
 
 // Functions that bring a request to its coordinator, and the reply back.
@@ -105,11 +105,11 @@ NodeId Service::serve(const Attempt& attempt, Join<Reply>::Branch client) {
     return send(attempt, std::move(client));
   sent_ = 0;
   first->serve(attempt, std::move(client));
-  return sent_ == 1 ? asked_ : kNoNode;
+  return sent_ == 1 ? last_coordinator_ : kNoNode;
 }
 
 void Service::Path::serve(const Attempt& attempt, Join<Reply>::Branch client) {
-  service_.asked_ = service_.send(attempt, std::move(client));
+  service_.last_coordinator_ = service_.send(attempt, std::move(client));
   ++service_.sent_;
 }
 
@@ -131,12 +131,12 @@ NodeId Service::send(const Attempt& attempt, Join<Reply>::Branch client) {
 Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
                         Join<Reply>::Branch client) {
   std::uint64_t back{};
-  Network::Message hop = send_to(coordinator, attempt, back);
+  Network::Message hop = send_to_coordinator(coordinator, attempt, back);
   if (const bool there = co_await hop; !there) co_return;
 
   const Time arrived = simulation().now();
   const std::uint32_t life = cluster_[coordinator].life();
-  Node::Job routing = cluster_[coordinator].serve(coordination(attempt), &attempt.context);
+  Node::Job routing = cluster_[coordinator].serve(coordination_time(attempt), &attempt.context);
   route.table->prefetch(route.key);
   // A request without work for the coordinator need not queue.
   if (routing.service() > 0ns) co_await routing;
@@ -147,7 +147,7 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
     if (admits(attempt.request, route)) {
       const CoordinatedRequest coordinated{
           .attempt = &attempt, .route = &route, .coordinator = coordinator};
-      Task<Reply> work = begin(coordinated);
+      Task<Reply> work = dispatch(coordinated);
       reply = co_await work;
       performed(coordinated, reply);
     } else {
@@ -161,7 +161,7 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
   reply.parts.network += arrived - attempt.sent;
   attempt.sent = simulation().now();  // from here on, this is the time at which the reply was sent
   reply.waiting = cluster_[coordinator].queue_length();
-  hop = answer(coordinator, attempt, reply, back);
+  hop = send_reply(coordinator, attempt, reply, back);
   hop.will_wake(client.waiter());
   if (const bool heard = co_await hop; !heard) co_return;
   reply.parts.network += simulation().now() - attempt.sent;
@@ -173,27 +173,28 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
 void Service::performed(const CoordinatedRequest&, const Reply&) {}
 void Service::written_by(const Request&, std::vector<Write>&) const {}
 
-Network::Message Service::send_to(NodeId coordinator, Attempt& attempt, std::uint64_t& back) {
+Network::Message Service::send_to_coordinator(NodeId coordinator, Attempt& attempt,
+                                              std::uint64_t& back) {
   const Request& r = attempt.request;
   attempt.context.priority = priority_of(access_of(r));
-  const RandomBits chance = chance_.bits(draw_for(attempt.draws(), DrawFor::coordination));
-  back = chance.b;
+  const RandomBits bits = network_random_.bits(draw_for(attempt.draws(), DrawFor::coordination));
+  back = bits.b;
   return cluster_.network().send(r.zone, coordinator,
-                                 question_size(operations_[r.operation.index()], r), chance.a,
+                                 client_request_size(operations_[r.operation.index()], r), bits.a,
                                  &attempt.context);
 }
 
-Network::Message Service::answer(NodeId coordinator, const Attempt& attempt, const Reply& reply,
-                                 std::uint64_t chance) {
+Network::Message Service::send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
+                                     std::uint64_t bits) {
   const Request& r = attempt.request;
   const Access access = access_of(r);
-  return cluster_.network().send(coordinator, r.zone, answer_size(access, r, reply), chance,
+  return cluster_.network().send(coordinator, r.zone, client_reply_size(access, r, reply), bits,
                                  &attempt.context);
 }
 
-Duration Service::coordination(const Attempt& attempt) const {
-  const RandomBits chance = service_.bits(draw_for(attempt.draws(), DrawFor::coordination));
-  return cluster_.config().node.service.coordinate.draw(chance.a);
+Duration Service::coordination_time(const Attempt& attempt) const {
+  const RandomBits bits = service_.bits(draw_for(attempt.draws(), DrawFor::coordination));
+  return cluster_.config().node.service.coordinate.draw(bits.a);
 }
 
 void Service::count_routing(const Route& route, const Attempt& attempt, Duration service) {
@@ -203,14 +204,14 @@ void Service::count_routing(const Route& route, const Attempt& attempt, Duration
 
 bool Service::admits(const Request& r, const Route& home) {
   if (capacity_ == nullptr) return true;
-  // Each name and each key is admitted by itself; see ask().
+  // Each name and each key is admitted by itself; see access_key().
   if (r.names > 1 || operations_[r.operation.index()].several) return true;
   const Time now = simulation().now();
   const CapacityUnits cost =
       cost_of(access_of(r), r, rows_size(r), capacity_->config().consistent_reads);
   if (tables_.size() == 1) return capacity_->admit(r.key, cost, now);
 
-  const auto place = [](const Table* table, const Key& key) {
+  const auto partition_key_of = [](const Table* table, const Key& key) {
     return table->shards().partition_key(key);
   };
   written_.clear();
@@ -220,12 +221,14 @@ bool Service::admits(const Request& r, const Route& home) {
   };
   for (const Write& w : written_) {
     Capacity& own = capacity_of(w.table);
-    const Key key = place(w.table, w.key);
+    const Key key = partition_key_of(w.table, w.key);
     if (!own.would_admit(key, units(w), now)) return own.admit(key, units(w), now);
   }
   const CapacityUnits read{.reads = cost.reads, .writes = 0};
-  if (!capacity_of(home.table).admit(place(home.table, home.key), read, now)) return false;
-  for (const Write& w : written_) capacity_of(w.table).take(place(w.table, w.key), units(w));
+  if (!capacity_of(home.table).admit(partition_key_of(home.table, home.key), read, now))
+    return false;
+  for (const Write& w : written_)
+    capacity_of(w.table).take(partition_key_of(w.table, w.key), units(w));
   return true;
 }
 
@@ -233,7 +236,7 @@ Capacity& Service::capacity_of(const Table* table) {
   const auto at = std::ranges::find(tables_, table, &std::unique_ptr<Table>::get);
   return at == tables_.begin()
              ? *capacity_
-             : *further_capacity_[static_cast<std::size_t>(at - tables_.begin()) - 1];
+             : *secondary_capacity_[static_cast<std::size_t>(at - tables_.begin()) - 1];
 }
 
 bool Service::admits(const Request& r, const Key& key) {
@@ -245,13 +248,13 @@ bool Service::admits(const Request& r, const Key& key) {
 
 // Functions that read or write several records at once.
 
-Task<Reply> Service::begin(const CoordinatedRequest& coordinated) {
+Task<Reply> Service::dispatch(const CoordinatedRequest& coordinated) {
   const Request& r = coordinated.request();
   if (r.names == 1) [[likely]]
     return perform(coordinated);
   keys_.clear();
   for (std::uint32_t i = 0; i < r.names; ++i) keys_.push_back(Salted::name(r.key, i, r.names));
-  return each_key(coordinated, coordinated.route->table);
+  return scatter_gather(coordinated, coordinated.route->table);
 }
 
 Task<Reply> Service::all_keys(const CoordinatedRequest& coordinated, Table& table) {
@@ -260,30 +263,30 @@ Task<Reply> Service::all_keys(const CoordinatedRequest& coordinated, Table& tabl
   keys_.push_back(r.key);
   for (std::uint32_t i = 1; i < r.rows; ++i) keys_.push_back(input_.workload.further_key(r, i));
   mitigations_.spread(keys_, *coordinated.attempt, !writes(access_of(r)));
-  return each_key(coordinated, &table);
+  return scatter_gather(coordinated, &table);
 }
 
-std::uint32_t Service::partitions_of_keys(const Table& table) {
+std::uint32_t Service::count_partitions_touched(const Table& table) {
   partitions_.clear();
   for (const Key& key : keys_) partitions_.push_back(table.shards().route(key).partition);
   std::ranges::sort(partitions_, {}, &PartitionId::value);
   return static_cast<std::uint32_t>(std::ranges::unique(partitions_).begin() - partitions_.begin());
 }
 
-Task<Reply> Service::each_key(CoordinatedRequest coordinated, Table* table) {
-  const std::uint32_t partitions = partitions_of_keys(*table);
+Task<Reply> Service::scatter_gather(CoordinatedRequest coordinated, Table* table) {
+  const std::uint32_t partitions = count_partitions_touched(*table);
   Join<Reply> all{simulation(), keys_.size()};
   table->collect();
-  for (const Key& key : keys_) ask(coordinated, table, key, all.branch());
+  for (const Key& key : keys_) access_key(coordinated, table, key, all.branch());
   table->send();
   co_await all.first();
-  Reply reply = whole(coordinated.request(), all);
+  Reply reply = merge_replies(coordinated.request(), all);
   reply.partitions_touched = partitions;
   co_return reply;
 }
 
-Process Service::ask(CoordinatedRequest coordinated, Table* table, Key key,
-                     Join<Reply>::Branch done) {
+Process Service::access_key(CoordinatedRequest coordinated, Table* table, Key key,
+                            Join<Reply>::Branch done) {
   const Request& r = coordinated.request();
   Reply reply{.failure = Failure::throttled};
   if (admits(r, key)) {
@@ -297,7 +300,7 @@ Process Service::ask(CoordinatedRequest coordinated, Table* table, Key key,
   done.answer(reply);
 }
 
-Reply Service::whole(const Request& request, const Join<Reply>& all) {
+Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
   Reply reply = all.answers().back();
   std::int64_t good = 0;
   std::int64_t stale = 0;
@@ -315,10 +318,10 @@ Reply Service::whole(const Request& request, const Join<Reply>& all) {
   if (request.names == 1) return reply;
   // The store has counted a read for each name. The whole read is stale if one of its parts is.
   const std::int64_t read = reply.good() ? 1 : 0;
-  names_seen_.reads += read - good;
-  names_seen_.bytes_read += (read - good) * request.value_size.count;
-  names_seen_.stale_reads += (read != 0 && stale > 0 ? 1 : 0) - stale;
-  names_seen_.staleness += (read != 0 ? reply.stale : 0ns) - staleness;
+  salted_read_corrections_.reads += read - good;
+  salted_read_corrections_.bytes_read += (read - good) * request.value_size.count;
+  salted_read_corrections_.stale_reads += (read != 0 && stale > 0 ? 1 : 0) - stale;
+  salted_read_corrections_.staleness += (read != 0 ? reply.stale : 0ns) - staleness;
   return reply;
 }
 
@@ -352,14 +355,14 @@ Attempt Service::follow_up(const Attempt& attempt) {
   return own;
 }
 
-bool Service::sends(const Attempt& attempt, Route& source, NodeId& from) const {
+bool Service::choose_sender(const Attempt& attempt, Route& source, NodeId& from) const {
   source.look_up();
   // The node may be down although nobody has noticed it yet.
   return source.table->choose(attempt, source, false, from) && cluster_[from].up();
 }
 
-Task<std::uint32_t> Service::put_until_taken(Attempt* attempt, Write write, Duration wait,
-                                             Route* source) {
+Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Duration wait,
+                                              Route* source) {
   Route route{write.table, write.key};
   Duration pause = wait;
   for (std::uint32_t tries = 1;; ++tries) {
@@ -367,13 +370,13 @@ Task<std::uint32_t> Service::put_until_taken(Attempt* attempt, Write write, Dura
     NodeId node{kNoNode};
     route.look_up();
     bool there = write.table->choose(*attempt, route, false, node) &&
-                 (source == nullptr ? cluster_[node].up() : sends(*attempt, *source, from));
+                 (source == nullptr ? cluster_[node].up() : choose_sender(*attempt, *source, from));
     if (there && source != nullptr) {
       // The coordinator works as much for this write as for that of a client.
       const DrawKey draw = draw_for(attempt->draws(attempt->next_step()), DrawFor::coordination);
       const Duration work = cluster_.config().node.service.coordinate.draw(service_.bits(draw).a);
       there = co_await cluster_.network().send(from, node, kHeader + write.size,
-                                               chance_.bits(draw).a, &attempt->context);
+                                               network_random_.bits(draw).a, &attempt->context);
       if (there) {
         write.table->prefetch(write.key);
         there = co_await cluster_[node].serve(work, &attempt->context);
@@ -388,9 +391,9 @@ Task<std::uint32_t> Service::put_until_taken(Attempt* attempt, Write write, Dura
     ++attempt->number;
     attempt->failed = node;  // the next try goes to another one
     // Waits longer after each try, since an overloaded store would never recover otherwise.
-    constexpr Duration kLongest = std::chrono::seconds{10};
+    constexpr Duration kMaxBackoff = std::chrono::seconds{10};
     co_await simulation().until(simulation().now() + pause);
-    pause = std::max(wait, std::min(2 * pause, kLongest));
+    pause = std::max(wait, std::min(2 * pause, kMaxBackoff));
   }
 }
 
@@ -399,20 +402,21 @@ Task<std::uint32_t> Service::put_until_taken(Attempt* attempt, Write write, Dura
 void Service::start() {
   if (StorageShared* storage = cluster_.storage()) {
     storage->know(input_.workload.popularity(), input_.workload.key_count(),
-                  [this] { return used_data(); });
+                  [this] { return working_set(); });
   }
   for (const auto& table : tables_) table->start();
 }
 
-StorageShared::Data Service::used_data() const {
+StorageShared::Data Service::working_set() const {
   StorageShared::Data all;
   for (std::size_t t = 0; t < tables_.size(); ++t) {
     const Shards& shards = tables_[t]->shards();
     const std::vector<double> bytes = shards.storage_bytes();
     all.by_node.resize(std::max(all.by_node.size(), bytes.size()));
-    for (std::size_t i = 0; i < bytes.size(); ++i) all.by_node[i] += used_parts_[t] * bytes[i];
-    all.distinct +=
-        used_parts_[t] * shards.key_count() * static_cast<double>(shards.record_size().count);
+    for (std::size_t i = 0; i < bytes.size(); ++i)
+      all.by_node[i] += working_set_fractions_[t] * bytes[i];
+    all.distinct += working_set_fractions_[t] * shards.key_count() *
+                    static_cast<double>(shards.record_size().count);
   }
   return all;
 }
@@ -421,9 +425,9 @@ void Service::change_membership(std::span<const NodeId> joined, std::span<const 
   for (const auto& table : tables_) table->change_membership(joined, leaving);
 }
 
-void Service::let_go(NodeId node) {
-  if (let_go_by_.size() <= node.index()) let_go_by_.resize(node.index() + 1);
-  if (++let_go_by_[node.index()] == tables_.size()) cluster_.leave(node);
+void Service::release_node(NodeId node) {
+  if (released_by_.size() <= node.index()) released_by_.resize(node.index() + 1);
+  if (++released_by_[node.index()] == tables_.size()) cluster_.leave(node);
 }
 
 void Service::disk_lost(NodeId node) {
@@ -474,8 +478,8 @@ void Service::report(SystemReport& report) const {
   report.copysets = first.placement().copysets();
   report.members = first.membership();
   mitigations_.report(report);
-  for (const auto& capacity : further_capacity_) add(capacity->counters(), report.capacity);
-  Mitigations::correct(report, names_seen_);
+  for (const auto& capacity : secondary_capacity_) add(capacity->counters(), report.capacity);
+  Mitigations::correct(report, salted_read_corrections_);
 }
 
 std::vector<HeldCopy> Service::copies_of(const Request& request) const {

@@ -62,7 +62,7 @@ class Service : public System {
   Table& add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme, bool log = false);
 
   /// Says which part of a table's data requests read or write. Only that is ever in memory.
-  void use_part(const Table& table, double part);
+  void set_working_set(const Table& table, double part);
 
   /// Begins all `writes` at once and waits for them. The reply has the times of the slowest, and
   /// fails where one of them fails. `writes` are read when the task begins.
@@ -75,8 +75,8 @@ class Service : public System {
   /// The attempt must come from follow_up(). With a `source`, a node that holds that record sends
   /// the write to a coordinator, as a client would; without one, the coordinator itself begins it.
   /// `source` must outlive the task.
-  Task<std::uint32_t> put_until_taken(Attempt* attempt, Write write, Duration wait,
-                                      Route* source = nullptr);
+  Task<std::uint32_t> put_with_retries(Attempt* attempt, Write write, Duration wait,
+                                       Route* source = nullptr);
   /// An attempt for work that follows from `attempt` in the background: without a deadline, and
   /// with no regard to what clients know of the nodes.
   static Attempt follow_up(const Attempt& attempt);
@@ -85,23 +85,31 @@ class Service : public System {
 
   Cluster& cluster_;
 
+  // Compatibility aliases.
+  void use_part(const Table& table, double part) { set_working_set(table, part); }
+  Task<std::uint32_t> put_until_taken(Attempt* attempt, Write write, Duration wait,
+                                      Route* source = nullptr) {
+    return put_with_retries(attempt, write, wait, source);
+  }
+
  private:
   friend class Outbox;
 
   /// Begins to perform a request: as perform() does, or under all names of a salted key.
-  Task<Reply> begin(const CoordinatedRequest& coordinated);
+  Task<Reply> dispatch(const CoordinatedRequest& coordinated);
   /// Reads or writes the records of keys_ at once.
-  Task<Reply> each_key(CoordinatedRequest coordinated, Table* table);
-  std::uint32_t partitions_of_keys(const Table& table);
-  Process ask(CoordinatedRequest coordinated, Table* table, Key key, Join<Reply>::Branch done);
-  Reply whole(const Request& request, const Join<Reply>& all);
+  Task<Reply> scatter_gather(CoordinatedRequest coordinated, Table* table);
+  std::uint32_t count_partitions_touched(const Table& table);
+  Process access_key(CoordinatedRequest coordinated, Table* table, Key key,
+                     Join<Reply>::Branch done);
+  Reply merge_replies(const Request& request, const Join<Reply>& all);
 
   /// The last step of an attempt's way, after all mitigations.
   class Path final : public RouterStep {
    public:
     explicit Path(Service& service) : service_(service) {}
     void serve(const Attempt& attempt, Join<Reply>::Branch client) override;
-    NodeId asked() const override { return service_.asked_; }
+    NodeId asked() const override { return service_.last_coordinator_; }
     bool reads_names() const override { return true; }
     Acknowledged acknowledged(const Key& key) const override;
 
@@ -112,45 +120,46 @@ class Service : public System {
   Process put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done);
   /// Chooses the node that sends a write which follows from the record `source`; false where there
   /// is none.
-  bool sends(const Attempt& attempt, Route& source, NodeId& from) const;
+  bool choose_sender(const Attempt& attempt, Route& source, NodeId& from) const;
   NodeId send(const Attempt& attempt, Join<Reply>::Branch client);
   /// The way of an attempt from its sending to its reply. It waits for the message to the
   /// coordinator, for the coordinator's queue, for perform(), and for the message back.
   Process handle(Attempt attempt, Route route, NodeId coordinator, Join<Reply>::Branch client);
   // Functions that handle() calls.
 
-  Network::Message send_to(NodeId coordinator, Attempt& attempt, std::uint64_t& back);
-  Network::Message answer(NodeId coordinator, const Attempt& attempt, const Reply& reply,
-                          std::uint64_t chance);
-  Duration coordination(const Attempt& attempt) const;
+  Network::Message send_to_coordinator(NodeId coordinator, Attempt& attempt, std::uint64_t& back);
+  Network::Message send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
+                              std::uint64_t bits);
+  Duration coordination_time(const Attempt& attempt) const;
   void count_routing(const Route& route, const Attempt& attempt, Duration service);
   bool admits(const Request& request, const Route& home);
   bool admits(const Request& request, const Key& key);
   Capacity& capacity_of(const Table* table);
   /// How much data the nodes have that requests use, for their memories.
-  StorageShared::Data used_data() const;
-  void let_go(NodeId node);
+  StorageShared::Data working_set() const;
+  void release_node(NodeId node);
 
   const StoreConfig& config_;
   const SystemInput input_;
   std::span<const Operation> operations_;
   std::vector<std::unique_ptr<Table>> tables_;
-  std::vector<double> used_parts_;  ///< by table; see use_part()
+  std::vector<double> working_set_fractions_;  ///< by table; see set_working_set()
   std::vector<std::uint32_t>
-      let_go_by_;  ///< by node: how many tables no longer have data on the node
+      released_by_;  ///< by node: how many tables no longer have data on the node
   RandomStream service_;
-  RandomStream chance_;
+  RandomStream network_random_;
   Path path_{*this};
   std::vector<Key>
-      keys_;  ///< what each_key() is to ask for; a member so that requests allocate nothing
-  std::vector<PartitionId> partitions_;  ///< the same, for partitions_of_keys()
-  ClientView names_seen_{};  ///< what clients saw where one read asked for several names
-  NodeId asked_{kNoNode};    ///< the node to which a mitigation has sent an attempt last
-  std::uint32_t sent_{};     ///< how often mitigations have sent the last attempt, or parts of it
+      keys_;  ///< what scatter_gather() is to ask for; a member so that requests allocate nothing
+  std::vector<PartitionId> partitions_;  ///< the same, for count_partitions_touched()
+  ClientView
+      salted_read_corrections_{};     ///< what clients saw where one read asked for several names
+  NodeId last_coordinator_{kNoNode};  ///< the node to which a mitigation has sent an attempt last
+  std::uint32_t sent_{};  ///< how often mitigations have sent the last attempt, or parts of it
   Mitigations mitigations_;
   Capacity* capacity_;  ///< that of the first table; null if none is limited
   /// As DynamoDB's global indexes, each further table has as much capacity as the first.
-  std::vector<std::unique_ptr<Capacity>> further_capacity_;
+  std::vector<std::unique_ptr<Capacity>> secondary_capacity_;
   std::vector<Write>
       written_;  ///< what a request writes; a member so that requests allocate nothing
 };
@@ -185,7 +194,7 @@ struct OperationOf {
 
 /// What users know of the operations in a system's table, for its SystemKind.
 template <class S, class Drawn, std::size_t N>
-constexpr std::array<Operation, N> known_of(const OperationOf<S, Drawn> (&table)[N]) {
+constexpr std::array<Operation, N> public_operations(const OperationOf<S, Drawn> (&table)[N]) {
   std::array<Operation, N> known;
   for (std::size_t i = 0; i < N; ++i) {
     const auto& [name, meaning, use, share, home, perform, drawn] = table[i];
@@ -211,5 +220,11 @@ class ServiceByTable : public Service {
  private:
   S& self() { return static_cast<S&>(*this); }
 };
+
+// Compatibility aliases.
+template <class S, class Drawn, std::size_t N>
+constexpr std::array<Operation, N> known_of(const OperationOf<S, Drawn> (&table)[N]) {
+  return public_operations(table);
+}
 
 }  // namespace shardsim

@@ -37,7 +37,7 @@ struct Listing {
   std::vector<Row> rows{};
 
   /// The first column whose words are one of these names.
-  std::optional<std::size_t> named(Names names) const {
+  std::optional<std::size_t> column_named(Names names) const {
     for (const std::string_view name : names) {
       for (std::size_t i = 0; i < columns.size(); ++i) {
         if (fmt::format("{}", fmt::join(words_in(columns[i]), " ")) == name) return i;
@@ -46,7 +46,7 @@ struct Listing {
     return {};
   }
   /// The first column that has one of these words, and none of the others.
-  std::optional<std::size_t> with_word(Names words, Names others = {}) const {
+  std::optional<std::size_t> column_with_word(Names words, Names others = {}) const {
     const auto has = [](const Words& all, Names some) {
       return std::ranges::find_first_of(all, some) != all.end();
     };
@@ -57,16 +57,16 @@ struct Listing {
     return {};
   }
   std::optional<std::size_t> shard() const {
-    return named({"range id", "shard id", "partition id", "region id", "tablet id", "shard",
-                  "partition", "region", "range", "tablet", "slot", "id"});
+    return column_named({"range id", "shard id", "partition id", "region id", "tablet id", "shard",
+                         "partition", "region", "range", "tablet", "slot", "id"});
   }
   std::optional<std::size_t> node() const {
-    return named({"replica", "node", "node name", "node id", "server", "host", "node host", "ip",
-                  "address", "instance", "broker", "member"});
+    return column_named({"replica", "node", "node name", "node id", "server", "host", "node host",
+                         "ip", "address", "instance", "broker", "member"});
   }
   /// Reads a column of sizes or loads, such as 1.2gb, "1,5 GiB" or 1.204.000. Of these only the
   /// ratios matter, so a unit that all of them share may be any word.
-  std::vector<double> amounts(std::size_t column, const std::string& name) const;
+  std::vector<double> read_amounts(std::size_t column, const std::string& name) const;
 };
 
 Words split(std::string_view text, std::string_view between) {
@@ -79,7 +79,7 @@ Words split(std::string_view text, std::string_view between) {
   return parts;
 }
 
-std::vector<double> Listing::amounts(std::size_t column, const std::string& name) const {
+std::vector<double> Listing::read_amounts(std::size_t column, const std::string& name) const {
   const auto digits = [&](const Row& row) {
     const std::string_view text = row.fields[column];
     return trimmed_field(text.substr(0, text.find_last_of("0123456789") + 1));
@@ -115,7 +115,7 @@ std::vector<double> Listing::amounts(std::size_t column, const std::string& name
 /// Puts each word of a line below the title with which it begins or ends. A copy that is being made
 /// has no size yet, so the words after that would be one column too far to the left. Where a word
 /// stands below no title, all stay in their order.
-Words below_titles(std::string_view line, std::string_view titles, const Words& words) {
+Words align_to_headers(std::string_view line, std::string_view titles, const Words& words) {
   const Words columns = split(titles, " \t");
   Words placed(columns.size());
   std::size_t column = 0;
@@ -160,7 +160,7 @@ Listing read_aligned(LineReader& lines) {
       table = std::move(titled);
       continue;
     }
-    if (fields.size() < table.columns.size()) fields = below_titles(text, titles, fields);
+    if (fields.size() < table.columns.size()) fields = align_to_headers(text, titles, fields);
     fields.resize(table.columns.size());
     table.rows.push_back({line.number, std::move(fields)});
   }
@@ -182,7 +182,7 @@ Listing read_separated(const std::string& path, const std::string& name) {
 }
 
 /// The name with all its numbers in the same length, so that node 10 comes after node 9.
-std::string by_number(const std::string& name) {
+std::string natural_sort_key(const std::string& name) {
   std::string key;
   for (std::size_t i = 0; i < name.size();) {
     std::size_t end = i;
@@ -196,9 +196,9 @@ std::string by_number(const std::string& name) {
 }
 
 /// Collects the copies of shards, and numbers shards and nodes.
-class Collector {
+class ShardCollector {
  public:
-  explicit Collector(const std::string& name) : name_(name) {}
+  explicit ShardCollector(const std::string& name) : name_(name) {}
 
   struct Entry {
     std::string name{};
@@ -224,7 +224,7 @@ class Collector {
     ShardList list{.product = product};
     std::map<std::string, std::string> names;
     for (const Entry& e : entries_) {
-      for (const std::string& node : e.nodes) names.emplace(by_number(node), node);
+      for (const std::string& node : e.nodes) names.emplace(natural_sort_key(node), node);
     }
     std::map<std::string, std::uint32_t> numbers;
     for (const auto& [key, node] : names) {
@@ -233,7 +233,7 @@ class Collector {
     }
     double size = 0;
     double load = 0;
-    std::map<std::size_t, std::size_t> with_copies;
+    std::map<std::size_t, std::size_t> replica_count_frequency;
     for (const Entry& e : entries_) {
       if (e.nodes.empty()) {
         throw UsageError(fmt::format("{}: shard {} is at no node; leave out shards without a copy",
@@ -241,19 +241,19 @@ class Collector {
       }
       size += e.size;
       load += e.load;
-      ++with_copies[e.nodes.size()];
+      ++replica_count_frequency[e.nodes.size()];
       ShardList::Shard& shard = list.shards.emplace_back();
       shard = {.name = e.name, .size = e.size, .load = e.load};
       for (const std::string& node : e.nodes) shard.nodes.push_back(numbers.at(node));
     }
-    const auto usual = std::ranges::max_element(with_copies, {},
+    const auto usual = std::ranges::max_element(replica_count_frequency, {},
                                                 [](const auto& counted) { return counted.second; });
     list.copies = static_cast<std::uint32_t>(usual->first);
     list.has_loads = load > 0;
     // An empty shard still has a place of its own, smaller than that of any shard with data.
-    const double least = size > 0 ? size / static_cast<double>(entries_.size()) * 1e-9 : 1;
+    const double min_size = size > 0 ? size / static_cast<double>(entries_.size()) * 1e-9 : 1;
     for (ShardList::Shard& shard : list.shards) {
-      shard.size = std::max(shard.size, least);
+      shard.size = std::max(shard.size, min_size);
       if (!list.has_loads) shard.load = shard.size;
     }
     return list;
@@ -279,24 +279,25 @@ ShardList from_table(const Listing& table, const std::string& name) {
                     "_cat/shards?v prints it, not {}",
                     name, shard ? "the nodes" : "the shards", fmt::join(table.columns, ", ")));
   }
-  const auto index = table.named({"index"});
-  const auto leader = table.named({"lease holder", "leader", "primary"});
-  const auto role = table.named({"prirep", "role", "type"});
+  const auto index = table.column_named({"index"});
+  const auto leader = table.column_named({"lease holder", "leader", "primary"});
+  const auto role = table.column_named({"prirep", "role", "type"});
   const auto either = [](auto first, auto second) { return first ? first : second; };
   const auto size =
-      either(table.named({"store", "dataset"}),
-             table.with_word({"size", "byte", "kb", "mb", "gb", "mib", "gib"}, {"request"}));
-  const auto load = either(table.named({"search query total"}),
-                           table.with_word({"qps", "load", "rate", "request", "query", "querie"},
-                                           {"time", "current", "size", "byte"}));
+      either(table.column_named({"store", "dataset"}),
+             table.column_with_word({"size", "byte", "kb", "mb", "gb", "mib", "gib"}, {"request"}));
+  const auto load =
+      either(table.column_named({"search query total"}),
+             table.column_with_word({"qps", "load", "rate", "request", "query", "querie"},
+                                    {"time", "current", "size", "byte"}));
   const std::vector<double> none(table.rows.size());
-  const std::vector<double> sizes = size ? table.amounts(*size, name) : none;
-  const std::vector<double> loads = load ? table.amounts(*load, name) : none;
-  Collector all{name};
+  const std::vector<double> sizes = size ? table.read_amounts(*size, name) : none;
+  const std::vector<double> loads = load ? table.read_amounts(*load, name) : none;
+  ShardCollector all{name};
   for (std::size_t i = 0; i < table.rows.size(); ++i) {
     const Words& fields = table.rows[i].fields;
     if (fields[*shard].empty()) continue;
-    Collector::Entry& entry =
+    ShardCollector::Entry& entry =
         all.shard((index ? fields[*index] + "/" : std::string{}) + fields[*shard]);
     // Each copy of a shard has its own size, and its own share of the requests.
     entry.size = std::max(entry.size, sizes[i]);
@@ -304,17 +305,17 @@ ShardList from_table(const Listing& table, const std::string& name) {
     const bool primary = role && is_primary(fields[*role]);
     const std::string& nodes = fields[*node];
     for (const std::string& one : split(nodes.substr(0, nodes.find(" ->")), "{}[]();, ")) {
-      Collector::add_node(entry, one, primary || (leader && one == fields[*leader]));
+      ShardCollector::add_node(entry, one, primary || (leader && one == fields[*leader]));
     }
   }
-  return all.finish(table.named({"prirep"})         ? ListedBy::elasticsearch
-                    : table.named({"lease holder"}) ? ListedBy::cockroachdb
-                                                    : ListedBy::others);
+  return all.finish(table.column_named({"prirep"})         ? ListedBy::elasticsearch
+                    : table.column_named({"lease holder"}) ? ListedBy::cockroachdb
+                                                           : ListedBy::others);
 }
 
 /// The words of a reply that redis-cli prints in any of its formats: with or without quotes,
 /// perhaps with types, numbers of list entries (`1)`, or `1#` in RESP3) and arrows, or as JSON.
-Words words_of_reply(LineReader& lines) {
+Words tokenize_redis_reply(LineReader& lines) {
   Words words;
   for (TextLine line; lines.next(line);) {
     const std::string_view text = line.text();
@@ -332,7 +333,7 @@ Words words_of_reply(LineReader& lines) {
   return words;
 }
 
-double slots_in(const std::string& first, const std::string& last) {
+double slot_count(const std::string& first, const std::string& last) {
   double a = 0;
   double b = 0;
   static_cast<void>(NumberColumn{}.read(first, a));
@@ -342,14 +343,14 @@ double slots_in(const std::string& first, const std::string& last) {
 
 /// Reads the reply to CLUSTER SHARDS: names and values in turn.
 ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
-  const Words words = words_of_reply(lines);
-  Collector all{name};
+  const Words words = tokenize_redis_reply(lines);
+  ShardCollector all{name};
   for (auto at = std::ranges::find(words, "slots"); at != words.end();) {
     std::string slots;
     double size = 0;
     for (++at; words.end() - at > 1 && *at != "nodes"; at += 2) {
       slots += fmt::format("{}{}-{}", slots.empty() ? "" : ",", at[0], at[1]);
-      size += slots_in(at[0], at[1]);
+      size += slot_count(at[0], at[1]);
     }
     const auto end = std::find(at, words.end(), "slots");
     while (!slots.empty() && (at = std::find(at, end, "id")) != end) {
@@ -361,10 +362,10 @@ ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
       const bool primary = is_primary(value("role"));
       const std::string port = value("port").empty() ? value("tls-port") : value("port");
       if (primary || value("health") != "fail") {
-        Collector::Entry& entry = all.shard(slots);
+        ShardCollector::Entry& entry = all.shard(slots);
         entry.size = size;
-        Collector::add_node(entry, value("ip").empty() ? value("id") : value("ip") + ":" + port,
-                            primary);
+        ShardCollector::add_node(
+            entry, value("ip").empty() ? value("id") : value("ip") + ":" + port, primary);
       }
       at = next;
     }
@@ -376,25 +377,25 @@ ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
 /// Reads the reply to CLUSTER NODES, a node a line: its id, address, flags, its master's id, four
 /// more words, and the slots of a master.
 ShardList from_cluster_nodes(LineReader& lines, const std::string& name) {
-  std::map<std::string, Collector::Entry> masters;
+  std::map<std::string, ShardCollector::Entry> masters;
   for (TextLine line; lines.next(line);) {
     const Words words = split(line.text(), " \t\"");
     if (words.size() < 8) continue;
     const Words flags = split(words[2], ",");
     const bool master = std::ranges::count(flags, "master") > 0;
     if (!master && std::ranges::count(flags, "fail") > 0) continue;
-    Collector::Entry& entry = masters[master ? words[0] : words[3]];
+    ShardCollector::Entry& entry = masters[master ? words[0] : words[3]];
     const std::string node = words[1].substr(0, words[1].find_first_of("@,"));
-    Collector::add_node(entry, node, master);
+    ShardCollector::add_node(entry, node, master);
     for (std::size_t i = 8; i < words.size(); ++i) {
       if (words[i].starts_with('[')) continue;  // a slot that moves is also among the others
       entry.name += (entry.name.empty() ? "" : ",") + words[i];
       const std::size_t to = words[i].find('-');
       entry.size +=
-          slots_in(words[i].substr(0, to), words[i].substr(to == words[i].npos ? 0 : to + 1));
+          slot_count(words[i].substr(0, to), words[i].substr(to == words[i].npos ? 0 : to + 1));
     }
   }
-  Collector all{name};
+  ShardCollector all{name};
   for (const auto& [id, entry] : masters) {
     if (!entry.name.empty()) all.shard(entry.name) = entry;
   }

@@ -20,14 +20,14 @@ namespace {
 // forget them if no record moves, no leader looks up versions by number, and no anti-entropy
 // compares copies. Read repair does not matter, since no read asks for a single event. Nor do
 // hints, since no node is believed to be down in a steady run.
-std::size_t log_copies(const TableSetup& t) {
+std::size_t prunable_log_replicas(const TableSetup& t) {
   const ReplicationConfig& r = t.config.replication;
   const bool forgets = t.steady_log && r.leaderless() && !r.repair.has_anti_entropy &&
-                       !t.config.rebalance.looks() && r.replicas <= Versions::kMostLogCopies;
+                       !t.config.rebalance.is_periodic() && r.replicas <= Versions::kMaxLogReplicas;
   return forgets ? std::min<std::size_t>(r.replicas, t.cluster.size()) : 0;
 }
 
-std::string cause_of(std::size_t joined, std::size_t leaving, bool replaces) {
+std::string membership_change_cause(std::size_t joined, std::size_t leaving, bool replaces) {
   const auto nodes = [](std::size_t n) {
     return fmt::format("{} {}", n, n == 1 ? "node" : "nodes");
   };
@@ -45,21 +45,21 @@ Shards::Shards(const TableSetup& setup)
       costs_(setup.log ? setup.cluster.config().node.service.of_log()
                        : setup.cluster.config().node.service),
       keys_(setup.keys),
-      key_scheme_(setup.scheme.drawn_anew(setup.seed)),
-      created_(creation()),
-      versions_(log_copies(setup)),
+      key_scheme_(setup.scheme.reseeded(setup.seed)),
+      created_(make_created_partitions()),
+      versions_(prunable_log_replicas(setup)),
       rebalancer_(view(), versions_, work_, setup.seed),
       balancer_(view()),
       replacements_(cluster_, config_,
                     {.replace = [this](std::span<const NodeId> nodes) { replace(nodes); },
-                     .take_back = [this](NodeId node) { take_back(node); },
-                     .leaves = [this](NodeId node) { return leaves(node); }}) {
+                     .take_back = [this](NodeId node) { rejoin(node); },
+                     .leaves = [this](NodeId node) { return is_leaving(node); }}) {
   Membership first;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     first.members.push_back(cluster_.member(NodeId{i}));
   }
   auto placement = first_placement(placement_input(first));
-  adopt({std::move(first), std::move(placement)});
+  install_epoch({std::move(first), std::move(placement)});
 }
 
 TableView Shards::view() const {
@@ -78,7 +78,7 @@ PlacementInput Shards::placement_input(const Membership& membership) const {
           .spread = config_.replication.spread,
           .seed = setup_.seed,
           .sorted_positions = setup_.keys.sorted_positions(),
-          .previous = key_scheme_.of_partition_keys(now_.made()).get()};
+          .previous = key_scheme_.unwrap_placement(now_.planned_placement()).get()};
 }
 
 std::shared_ptr<const Placement> Shards::build_placement(const PlacementInput& input) const {
@@ -86,11 +86,11 @@ std::shared_ptr<const Placement> Shards::build_placement(const PlacementInput& i
   // Copysets and planners decide themselves where partitions lie, also those of a log.
   const bool decided =
       config_.replication.in_copysets() || config_.rebalance.planner_kind().plan != nullptr;
-  if (even == 0 || decided) return key_scheme_.whole(config_.place(input));
-  return key_scheme_.whole(std::make_shared<EvenPartitions>(even, input));
+  if (even == 0 || decided) return key_scheme_.wrap_placement(config_.place(input));
+  return key_scheme_.wrap_placement(std::make_shared<EvenPartitions>(even, input));
 }
 
-std::unique_ptr<CreatedPartitions> Shards::creation() const {
+std::unique_ptr<CreatedPartitions> Shards::make_created_partitions() const {
   const std::optional<CreationRule> rule = setup_.keys.creation();
   if (!rule) return nullptr;
   return std::make_unique<CreatedPartitions>(cluster_, *rule, config_.replication.replicas,
@@ -101,7 +101,7 @@ std::shared_ptr<const Placement> Shards::first_placement(const PlacementInput& i
   if (created_ != nullptr) {
     std::shared_ptr<const Placement> first = created_->place({}, input.membership);
     create_partitions(setup_.keys.creation()->at_start);
-    return key_scheme_.whole(std::move(first));
+    return key_scheme_.wrap_placement(std::move(first));
   }
   if (const std::shared_ptr<const ShardList> list = config_.listed()) {
     return std::make_shared<PartitionMap>(
@@ -116,40 +116,40 @@ std::shared_ptr<const Placement> Shards::first_placement(const PlacementInput& i
       like->setup_.keys.even_partitions() != setup_.keys.even_partitions()) {
     return build_placement(input);
   }
-  return key_scheme_.whole(like->key_scheme_.of_partition_keys(like->now_.placement));
+  return key_scheme_.wrap_placement(like->key_scheme_.unwrap_placement(like->now_.placement));
 }
 
 void Shards::create_partitions(std::span<const Key> records) {
   std::vector<Key> partition_keys;
   for (const Key& record : records) partition_keys.push_back(key_scheme_.partition_key(record));
   created_->create(partition_keys);
-  whole_scans_.clear();
+  full_scans_.clear();
 }
 
-void Shards::adopt(Epoch next) {
+void Shards::install_epoch(Epoch next) {
   now_ = std::move(next);
   if (StorageShared* storage = cluster_.storage()) storage->outdated = true;
-  whole_scans_.clear();
+  full_scans_.clear();
   ranges_.clear();
-  if (now_.placement->keeps_order()) ranges_ = now_.made()->pieces();
+  if (now_.placement->keeps_order()) ranges_ = now_.planned_placement()->pieces();
 }
 
-const Shards::WholeScan& Shards::whole_scan(NodeId self) const {
+const Shards::FullScan& Shards::full_scan(NodeId self) const {
   down_.clear();
   if (!cluster_.all_heard()) {
     for (const Member& m : now_.membership.members) {
       if (!cluster_.believed_up(self, m.node)) down_.push_back(m.node);
     }
   }
-  const auto known = std::ranges::find(whole_scans_, down_, &WholeScan::down);
-  if (known != whole_scans_.end()) return *known;
-  constexpr std::size_t kMostKept = 16;
-  if (whole_scans_.size() == kMostKept) whole_scans_.erase(whole_scans_.begin());
-  whole_scans_.push_back({down_, asked_without(down_)});
-  return whole_scans_.back();
+  const auto known = std::ranges::find(full_scans_, down_, &FullScan::down);
+  if (known != full_scans_.end()) return *known;
+  constexpr std::size_t kMaxCachedScans = 16;
+  if (full_scans_.size() == kMaxCachedScans) full_scans_.erase(full_scans_.begin());
+  full_scans_.push_back({down_, scan_targets_excluding(down_)});
+  return full_scans_.back();
 }
 
-std::vector<NodeId> Shards::asked_without(const std::vector<NodeId>& down) const {
+std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& down) const {
   const auto up = [&](NodeId node) { return !std::ranges::binary_search(down, node); };
   std::vector<char> needed(cluster_.size());
   bool any = false;
@@ -162,7 +162,8 @@ std::vector<NodeId> Shards::asked_without(const std::vector<NodeId>& down) const
     any = true;
   }
   // Where the keys of a partition differ in their copies, every node has some of them.
-  if (!any && down.size() >= config_.replication.replicas && without_copy(up) > 0) return {};
+  if (!any && down.size() >= config_.replication.replicas && unavailable_fraction(up) > 0)
+    return {};
   std::vector<NodeId> asked;
   for (const Member& m : now_.membership.members) {
     if (any ? needed[m.node.index()] != 0 : up(m.node)) asked.push_back(m.node);
@@ -180,7 +181,7 @@ bool Shards::scan_parts(NodeId self, const Key& first, const Key& last, std::uin
     }
     // The placement scatters neighbours, so each node that is needed looks for its part of the
     // rows.
-    const std::vector<NodeId>& asked = whole_scan(self).asked;
+    const std::vector<NodeId>& asked = full_scan(self).asked;
     const std::uint64_t n = asked.size();
     for (std::uint64_t i = 0; i < n; ++i) {
       parts.push_back(
@@ -244,9 +245,10 @@ std::vector<double> Shards::storage_bytes() const {
   const double placed = key_scheme_.composite() ? setup_.keys.partition_keys() : key_count();
   const double copies =  // the expected copies of a key at one node
       config_.replication.replicas / static_cast<double>(now_.membership.members.size());
-  if (shares_will_do(placed, placed * copies) && !now_.placement->keeps_order() && !now_.goal) {
+  if (hash_shares_suffice(placed, placed * copies) && !now_.placement->keeps_order() &&
+      !now_.goal) {
     const std::vector<Placement::Piece> pieces =
-        key_scheme_.of_partition_keys(now_.placement)->pieces();
+        key_scheme_.unwrap_placement(now_.placement)->pieces();
     std::uint64_t first = 0;
     for (const Placement::Piece& piece : pieces) {
       const double share = (static_cast<double>(piece.last - first) + 1) * 0x1p-64;
@@ -263,9 +265,9 @@ std::vector<double> Shards::storage_bytes() const {
   };
   // With composite keys a smaller sample will do, since records that share a partition key lie
   // together.
-  const double most =
-      key_scheme_.composite() ? std::min(kMostCounted, kManyCopies / copies) : kMostCounted;
-  keys_.each(static_cast<std::size_t>(most), [&](const Key& key) {
+  const double max_keys =
+      key_scheme_.composite() ? std::min(kMaxCountedKeys, kManyCopies / copies) : kMaxCountedKeys;
+  keys_.each(static_cast<std::size_t>(max_keys), [&](const Key& key) {
     Key& slot = next[counted % next.size()];
     if (counted >= next.size()) count(slot);
     slot = key;
@@ -305,11 +307,11 @@ std::uint64_t Shards::writes_lost(std::span<const Version> kept_for_others) cons
 }
 
 template <class Up>
-double Shards::without_copy(const Up& up) const {
-  constexpr std::size_t kMostAsked = 1u << 16;
+double Shards::unavailable_fraction(const Up& up) const {
+  constexpr std::size_t kMaxSampledKeys = 1u << 16;
   std::size_t asked = 0;
   std::size_t without = 0;
-  keys_.each(kMostAsked, [&](const Key& key) {
+  keys_.each(kMaxSampledKeys, [&](const Key& key) {
     ++asked;
     without += std::ranges::none_of(route(key).replicas, up) ? 1 : 0;
   });
@@ -319,12 +321,12 @@ double Shards::without_copy(const Up& up) const {
 double Shards::without_replica_fraction() const {
   const auto up = [this](NodeId node) { return cluster_[node].up(); };
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-    if (!up(NodeId{i})) return without_copy(up);
+    if (!up(NodeId{i})) return unavailable_fraction(up);
   }
   return 0;
 }
 
-void Shards::let_go(NodeId node) const {
+void Shards::release_node(NodeId node) const {
   if (setup_.let_go) {
     setup_.let_go(node);
   } else {
@@ -335,40 +337,40 @@ void Shards::let_go(NodeId node) const {
 void Shards::start(const Tally& partition_requests) {
   balancer_.start(partition_requests);
   replacements_.start();
-  if (balancer_.plans() && config_.rebalance.looks()) balance();
+  if (balancer_.plans() && config_.rebalance.is_periodic()) balancer_loop();
 }
 
-Process Shards::balance() {
+Process Shards::balancer_loop() {
   for (;;) {
     co_await simulation().delay(config_.rebalance.interval);
-    look();
+    run_balancer();
   }
 }
 
-void Shards::look() {
-  std::optional<PlannedEpoch> planned = balancer_.look(idle());
+void Shards::run_balancer() {
+  std::optional<PlannedEpoch> planned = balancer_.evaluate(idle());
   if (planned) change_epochs(std::move(*planned));
 }
 
 void Shards::change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) {
   MemberChange change{{joined.begin(), joined.end()}, {leaving.begin(), leaving.end()}};
-  if (changing_ || !leaves_some(change)) {
-    waiting_.push_back(std::move(change));
+  if (changing_ || !keeps_a_member(change)) {
+    queued_changes_.push_back(std::move(change));
   } else {
     change_epochs(plan(change));
   }
 }
 
-bool Shards::leaves(NodeId node) const {
+bool Shards::is_leaving(NodeId node) const {
   const auto has = [node](const std::vector<NodeId>& nodes) {
     return std::ranges::find(nodes, node) != nodes.end();
   };
-  return has(leavers_) || std::ranges::any_of(waiting_, [&](const MemberChange& later) {
+  return has(leavers_) || std::ranges::any_of(queued_changes_, [&](const MemberChange& later) {
            return !later.replaces && has(later.leaving);
          });
 }
 
-bool Shards::leaves_some(const MemberChange& change) const {
+bool Shards::keeps_a_member(const MemberChange& change) const {
   return change.replaces || std::ranges::any_of(now_.membership.members, [&](const Member& m) {
            return std::ranges::find(change.leaving, m.node) == change.leaving.end();
          });
@@ -379,16 +381,16 @@ void Shards::replace(std::span<const NodeId> nodes) {
   MemberChange change{.joined = {}, .leaving = {nodes.begin(), nodes.end()}, .replaces = true};
   if (!changing_) return static_cast<void>(change_epochs(plan(change)));
   // Moves to or from a node that is given up would never end, so all moves are planned anew.
-  if (!waiting_.empty() && waiting_.front().replaces) {
-    std::vector<NodeId>& all = waiting_.front().leaving;
+  if (!queued_changes_.empty() && queued_changes_.front().replaces) {
+    std::vector<NodeId>& all = queued_changes_.front().leaving;
     all.insert(all.end(), nodes.begin(), nodes.end());
   } else {
-    waiting_.insert(waiting_.begin(), std::move(change));
+    queued_changes_.insert(queued_changes_.begin(), std::move(change));
   }
   rebalancer_.interrupt();
 }
 
-void Shards::take_back(NodeId node) {
+void Shards::rejoin(NodeId node) {
   rebalancer_.give_up(node, false);
   change_membership(std::array{node}, {});
 }
@@ -403,7 +405,7 @@ PlannedEpoch Shards::plan(const MemberChange& change) {
   std::vector<NodeId> joined = change.joined;
   if (change.replaces && next.members.size() < config_.replication.replicas) {
     // Too few are left, so those that are about to join do it now.
-    for (const MemberChange& later : waiting_) {
+    for (const MemberChange& later : queued_changes_) {
       joined.insert(joined.end(), later.joined.begin(), later.joined.end());
     }
   }
@@ -426,7 +428,8 @@ PlannedEpoch Shards::plan(const MemberChange& change) {
     planned.epoch.placement = build_placement(placement_input(next));
     planned.epoch.membership = std::move(next);
   }
-  planned.log.cause = cause_of(change.joined.size(), change.leaving.size(), change.replaces);
+  planned.log.cause =
+      membership_change_cause(change.joined.size(), change.leaving.size(), change.replaces);
   return planned;
 }
 
@@ -434,27 +437,27 @@ Process Shards::change_epochs(PlannedEpoch next) {
   changing_ = true;
   for (;;) {
     rebalancer_.begin(std::move(next));
-    if (!balancer_.plans()) balancer_.note(rebalancer_.log().back().reasons);
+    if (!balancer_.plans()) balancer_.record_flows(rebalancer_.log().back().reasons);
     Task<Epoch> move = rebalancer_.move();
     Epoch reached = co_await move;
     if (!reached.goal) {
-      for (const NodeId node : std::exchange(leavers_, {})) let_go(node);
+      for (const NodeId node : std::exchange(leavers_, {})) release_node(node);
       replacements_.moved(reached.membership);
     }
-    adopt(std::move(reached));
-    std::optional<PlannedEpoch> after = plan_waiting();
+    install_epoch(std::move(reached));
+    std::optional<PlannedEpoch> after = plan_next_queued();
     if (!after) break;
     next = std::move(*after);
   }
   changing_ = false;
 }
 
-std::optional<PlannedEpoch> Shards::plan_waiting() {
+std::optional<PlannedEpoch> Shards::plan_next_queued() {
   const auto change = std::ranges::find_if(
-      waiting_, [this](const MemberChange& later) { return leaves_some(later); });
-  if (change == waiting_.end()) return {};
+      queued_changes_, [this](const MemberChange& later) { return keeps_a_member(later); });
+  if (change == queued_changes_.end()) return {};
   std::optional<PlannedEpoch> planned = plan(*change);
-  waiting_.erase(change);
+  queued_changes_.erase(change);
   return planned;
 }
 

@@ -106,14 +106,14 @@ class Shards {
   /// Whether a node's exact share of the hash space is good enough to tell how many bytes it has.
   /// That is so if chance changes a node's number of copies by less than half a percent, or if
   /// there are too many keys to count.
-  static bool shares_will_do(double keys, double copies_of_node) {
-    return copies_of_node > kManyCopies || keys > kMostCounted;
+  static bool hash_shares_suffice(double keys, double replicas_per_node) {
+    return replicas_per_node > kManyCopies || keys > kMaxCountedKeys;
   }
   static constexpr double kManyCopies = 1u << 16;
-  static constexpr double kMostCounted = 1u << 20;
+  static constexpr double kMaxCountedKeys = 1u << 20;
 
   /// The keys over which things are counted: all of them if there are few, else a fixed sample.
-  std::vector<Key> key_sample(std::size_t most) const { return keys_.take(most); }
+  std::vector<Key> key_sample(std::size_t max_keys) const { return keys_.take(max_keys); }
   /// Bytes stored by each node: by the exact shares of the placement, or counted over all keys, or
   /// over a sample of up to a million.
   std::vector<double> storage_bytes() const;
@@ -140,6 +140,12 @@ class Shards {
   /// Whether no records move, and no moves wait for others to end.
   bool idle() const { return !changing_; }
 
+  // Compatibility aliases.
+  static constexpr double kMostCounted = kMaxCountedKeys;
+  static bool shares_will_do(double keys, double replicas) {
+    return hash_shares_suffice(keys, replicas);
+  }
+
  private:
   struct MemberChange {
     std::vector<NodeId> joined;
@@ -147,28 +153,28 @@ class Shards {
     bool replaces{};  ///< the leaving nodes are given up, and can't hand anything over
   };
   /// Whether a node is leaving, or will when other moves are over.
-  bool leaves(NodeId node) const;
+  bool is_leaving(NodeId node) const;
   /// Whether any member stays. Otherwise the change waits until another node has joined: members
   /// that were to stay may have been given up.
-  bool leaves_some(const MemberChange& change) const;
+  bool keeps_a_member(const MemberChange& change) const;
   /// Plans the first waiting change that can begin, and takes it out of the list.
-  std::optional<PlannedEpoch> plan_waiting();
+  std::optional<PlannedEpoch> plan_next_queued();
   PlacementInput placement_input(const Membership& membership) const;
   std::shared_ptr<const Placement> build_placement(const PlacementInput& input) const;
   bool scan_collections(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
                         std::vector<ScanPart>& parts) const;
   /// The nodes that a scan of all partitions asks while some nodes are believed to be down.
-  struct WholeScan {
+  struct FullScan {
     std::vector<NodeId> down;
     std::vector<NodeId> asked;  ///< empty if all copies of some keys are down
   };
-  const WholeScan& whole_scan(NodeId self) const;
-  std::vector<NodeId> asked_without(const std::vector<NodeId>& down) const;
+  const FullScan& full_scan(NodeId self) const;
+  std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down) const;
   /// The fraction of keys that have no copy at a node for which `up(node)` is true, measured over a
   /// sample if keys are many.
   template <class Up>
-  double without_copy(const Up& up) const;
-  std::unique_ptr<CreatedPartitions> creation() const;
+  double unavailable_fraction(const Up& up) const;
+  std::unique_ptr<CreatedPartitions> make_created_partitions() const;
   std::shared_ptr<const Placement> first_placement(const PlacementInput& input);
   TableView view() const;
   PlannedEpoch plan(const MemberChange& change);
@@ -176,14 +182,14 @@ class Shards {
   /// meantime.
   Process change_epochs(PlannedEpoch next);
   /// Lets the balancer look once in every interval, and begins at once what it plans.
-  Process balance();
-  void look();
-  void adopt(Epoch next);
-  void let_go(NodeId node) const;
+  Process balancer_loop();
+  void run_balancer();
+  void install_epoch(Epoch next);
+  void release_node(NodeId node) const;
   /// Lets others make the copies of these nodes again, before anything else moves.
   void replace(std::span<const NodeId> nodes);
   /// Lets a node join again that was replaced and now answers: it gets its share of the records.
-  void take_back(NodeId node);
+  void rejoin(NodeId node);
 
   Cluster& cluster_;
   const StoreConfig& config_;
@@ -196,15 +202,15 @@ class Shards {
   /// The placement's intervals; empty if it does not keep the order of keys.
   std::vector<Placement::Piece> ranges_;
   /// Scans of all partitions in this epoch, the newest last. Few sets of nodes are down in turn.
-  mutable std::vector<WholeScan> whole_scans_;
-  mutable std::vector<NodeId> down_;  ///< a buffer of whole_scan()
+  mutable std::vector<FullScan> full_scans_;
+  mutable std::vector<NodeId> down_;  ///< a buffer of full_scan()
   TableWork work_;
   Versions versions_;
   Rebalancer rebalancer_;
   Balancer balancer_;
   Replacements replacements_;
-  std::vector<MemberChange> waiting_;  ///< changes that came while records moved
-  std::vector<NodeId> leavers_;        ///< nodes that leave the cluster when all has moved
+  std::vector<MemberChange> queued_changes_;  ///< changes that came while records moved
+  std::vector<NodeId> leavers_;               ///< nodes that leave the cluster when all has moved
   bool changing_{};
 };
 

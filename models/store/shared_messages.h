@@ -25,14 +25,14 @@ class SharedMessages final : public ReplicaWork {
  public:
   using ReplicaWork::ReplicaWork;
 
-  class Place {
+  class Slot {
    public:
     /// Waits for the next event in the life of a message.
     struct Wait {
-      Place& place;
+      Slot& slot;
       bool await_ready() const noexcept { return false; }
-      void await_suspend(std::coroutine_handle<> process) const { place.wait(process); }
-      bool await_resume() const { return place.message_->arrived; }
+      void await_suspend(std::coroutine_handle<> process) const { slot.wait(process); }
+      bool await_resume() const { return slot.message_->arrived; }
     };
     /// Waits until the node has done, or refused, the job; false where it will not answer.
     Wait job() { return {*this}; }
@@ -48,14 +48,14 @@ class SharedMessages final : public ReplicaWork {
 
    private:
     friend class SharedMessages;
-    Place(Message* message, const Key& key, Bytes size)
+    Slot(Message* message, const Key& key, Bytes size)
         : message_(message), record_(key.hash), size_(size) {}
     void wait(std::coroutine_handle<> process);
     Message* message_;
     std::uint64_t record_;  ///< hash of the record's key
     Bytes size_;
     std::coroutine_handle<> process_{};
-    Place* next_{};
+    Slot* next_{};
   };
 
   bool collecting() const { return collecting_; }
@@ -67,8 +67,15 @@ class SharedMessages final : public ReplicaWork {
   /// that comes alone: costs_.get or costs_.put. With `replicates`, the job is one of
   /// Node::serve_beyond_queue(), and a write is over when it is in the node's log. Otherwise
   /// whoever writes sees to that, as a leader does.
-  Place place(const ReplicaRequest& request, const Key& key, const Durations& cost,
-              bool replicates = false);
+  Slot reserve_slot(const ReplicaRequest& request, const Key& key, const Durations& cost,
+                    bool replicates = false);
+
+  // Compatibility aliases.
+  using Place = Slot;
+  Slot place(const ReplicaRequest& request, const Key& key, const Durations& cost,
+             bool replicates = false) {
+    return reserve_slot(request, key, cost, replicates);
+  }
 
  private:
   struct Message {
@@ -79,29 +86,30 @@ class SharedMessages final : public ReplicaWork {
     bool arrived{};
     Reply reply{};
     Bytes answer{};  ///< size of the values that go back
-    Place* first{};  ///< who waits, in the order in which they came
-    Place** last{&first};
+    Slot* first{};   ///< who waits, in the order in which they came
+    Slot** last{&first};
     Message* next{};  ///< the next of those that are not sent yet
-    std::coroutine_handle<> carrier{};
+    std::coroutine_handle<> transmitter{};
   };
   struct UntilSent {
     Message& message;
     bool await_ready() const noexcept { return false; }
-    void await_suspend(std::coroutine_handle<> process) const { message.carrier = process; }
+    void await_suspend(std::coroutine_handle<> process) const { message.transmitter = process; }
     void await_resume() const noexcept {}
   };
   /// Whether the record may share this message.
-  static bool fits(const Message& m, const ReplicaRequest& request, const Durations& cost);
+  static bool can_share(const Message& m, const ReplicaRequest& request, const Durations& cost);
   /// Brings a message to its node, and the answer back. It sets `made` before it first waits.
-  Process carry(Message** made);
-  static void wake(Message& message);
+  Process transmit(Message** created);
+  static void resume_waiters(Message& message);
   /// Says what the message's job needs of the node's log, memory and disk.
-  void needs_storage(const Message& message, Node::Job& job);
+  void add_storage_demand(const Message& message, Node::Job& job);
 
   bool collecting_{};
   Message* unsent_{};
   Message** last_unsent_{&unsent_};
-  std::vector<Message*> to_;  ///< by node: the last message to it that is not sent yet, or null
+  std::vector<Message*>
+      open_batches_;  ///< by node: the last message to it that is not sent yet, or null
 };
 
 }  // namespace shardsim

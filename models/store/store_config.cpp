@@ -83,7 +83,7 @@ void AntiEntropyConfig::describe(Fields& f) {
           {0, 24});
 }
 
-void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t asked_by_a_read,
+void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t replicas_per_read,
                      Fields& f) {
   f.field(
       "read_repair", c.read_repair,
@@ -122,7 +122,7 @@ void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t aske
   if (replicas == 1) {
     f.without_effect("read_repair", "there is one copy of each record (./replicas)");
     f.without_effect("anti_entropy", "there is one copy of each record (./replicas)");
-  } else if (asked_by_a_read == 1) {
+  } else if (replicas_per_read == 1) {
     f.without_effect("read_repair",
                      "a read asks one replica and has nothing to compare its answer with (./"
                      "read_quorum, ./read_from)");
@@ -164,7 +164,7 @@ void describe_quorums(ReplicationConfig& c, Fields& f) {
 
 /// The number of failure domains of this kind that have a node. Nodes fill zones in turn, and the
 /// racks of a zone in turn.
-std::uint64_t places(const ClusterConfig& cluster, Spread spread) {
+std::uint64_t failure_domain_count(const ClusterConfig& cluster, Spread spread) {
   const TopologyConfig& t = cluster.topology;
   const std::uint64_t zones = std::uint64_t{t.regions} * t.zones;
   if (spread == Spread::node) return cluster.nodes;
@@ -174,7 +174,7 @@ std::uint64_t places(const ClusterConfig& cluster, Spread spread) {
 /// The widest kind of failure domain of which there are enough for all copies.
 Spread widest_spread(const ClusterConfig& cluster, std::uint32_t copies) {
   for (const Spread spread : {Spread::zone, Spread::rack}) {
-    if (places(cluster, spread) >= std::min(copies, cluster.nodes)) return spread;
+    if (failure_domain_count(cluster, spread) >= std::min(copies, cluster.nodes)) return spread;
   }
   return Spread::node;
 }
@@ -186,16 +186,16 @@ void describe_spread(ReplicationConfig& c, const ClusterConfig& cluster, Fields&
        {"zone", "in distinct zones, as far as there are enough"}}};
   // The settings are described more than once, e.g. to write the resolved config. Later visits must
   // keep what the user chose.
-  const bool usual = c.spread == c.usual_spread;
+  const bool is_default = c.spread == c.usual_spread;
   c.usual_spread = widest_spread(cluster, c.replicas);
-  if (usual) c.spread = c.usual_spread;
+  if (is_default) c.spread = c.usual_spread;
   f.choice("spread", c.spread, kSpread,
            "Failure domains that copies of a record do not share; where there are fewer than "
            "copies, they hold as many as each other, to within one. By default the widest of which "
            "there are enough for all copies.");
   if (c.replicas == 1) {
     f.without_effect("spread", "there is one copy of each record (./replicas)");
-  } else if (c.spread != Spread::node && places(cluster, c.spread) == 1) {
+  } else if (c.spread != Spread::node && failure_domain_count(cluster, c.spread) == 1) {
     f.without_effect("spread", fmt::format("all nodes are in one {} (/cluster/topology)",
                                            c.spread == Spread::zone ? "zone" : "rack"));
   }
@@ -244,27 +244,27 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
 namespace {
 
 /// How copies are kept in step in the product that has listed its shards.
-ReplicationConfig usual_replication(const ShardList& list) {
-  ReplicationConfig usual{.replicas = list.copies,
-                          .read_quorum = list.copies / 2 + 1,
-                          .write_quorum = list.copies / 2 + 1};
+ReplicationConfig product_replication_defaults(const ShardList& list) {
+  ReplicationConfig defaults{.replicas = list.copies,
+                             .read_quorum = list.copies / 2 + 1,
+                             .write_quorum = list.copies / 2 + 1};
   switch (list.product) {
     case ListedBy::others:
       break;
     case ListedBy::elasticsearch:  // a search asks one copy, and all copies have each write
-      usual.read_quorum = 1;
-      usual.write_quorum = list.copies;
-      usual.read_from = ReadFrom::quorum;
+      defaults.read_quorum = 1;
+      defaults.write_quorum = list.copies;
+      defaults.read_from = ReadFrom::quorum;
       break;
     case ListedBy::cockroachdb:
-      usual.scheme = ReplicationScheme::raft;
+      defaults.scheme = ReplicationScheme::raft;
       break;
     case ListedBy::redis:  // only masters answer, and don't wait for their replicas
-      usual.scheme = ReplicationScheme::primary_backup;
-      usual.leader.commit = PrimaryCommit::none;
+      defaults.scheme = ReplicationScheme::primary_backup;
+      defaults.leader.commit = PrimaryCommit::none;
       break;
   }
-  return usual;
+  return defaults;
 }
 
 }  // namespace
@@ -275,8 +275,8 @@ StoreConfig::StoreConfig(std::span<const PlacementStrategy* const> placements)
     options_.push_back({placements[i]->name, placements[i]->summary});
     if (placements[i]->name == "ring") strategy_ = i;
   }
-  made_ = strategy_;
-  placement_ = placements_[made_]->make();
+  factory_strategy_ = strategy_;
+  placement_ = placements_[factory_strategy_]->make();
 }
 
 void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
@@ -284,8 +284,8 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
            [this](std::size_t chosen) -> Fields::Describe {
              strategy_ = chosen;
              // The factory has the parameters that were read, so a second visit must keep it.
-             if (made_ != chosen) placement_ = placements_[chosen]->make();
-             made_ = chosen;
+             if (factory_strategy_ != chosen) placement_ = placements_[chosen]->make();
+             factory_strategy_ = chosen;
              return [factory = placement_.get()](Fields& inner) { factory->describe(inner); };
            });
   f.optional_object("shards", shards.on, "An existing cluster with which the run begins.",
@@ -300,10 +300,10 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
                         inner.objection("file", "no file is named; such as \"shards.csv\"");
                       }
                     });
-  if (shards.on && !shards.file.empty() && usual_for_ != shards.path()) {
-    usual_for_ = shards.path();  // later visits must keep what the user chose
+  if (shards.on && !shards.file.empty() && defaults_path_ != shards.path()) {
+    defaults_path_ = shards.path();  // later visits must keep what the user chose
     try {
-      replication = usual_replication(*listed());
+      replication = product_replication_defaults(*listed());
     } catch (const std::runtime_error&) {
       // objections() says what is wrong with the file
     }
@@ -356,7 +356,7 @@ PlacementSize StoreConfig::size(const PlacementInput& input) const {
 namespace {
 
 /// The members at the start, with their weights only. Classes of nodes take the last numbers.
-Membership weights_of(const ClusterConfig& cluster) {
+Membership initial_weights(const ClusterConfig& cluster) {
   Membership m;
   for (std::uint32_t i = 0; i < cluster.nodes; ++i) {
     m.members.push_back({.node = NodeId{i}, .weight = cluster.node.weight});
@@ -373,16 +373,16 @@ Membership weights_of(const ClusterConfig& cluster) {
 }  // namespace
 
 std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) const {
-  std::vector<std::string> wrong;
+  std::vector<std::string> problems;
   PlacementInput input;
-  input.membership = weights_of(cluster);
+  input.membership = initial_weights(cluster);
   input.replicas = replication.replicas;
   if (const auto text = placement_->objection(input)) {
-    wrong.push_back("/store/placement: " + *text);
+    problems.push_back("/store/placement: " + *text);
   }
   const auto quorum = [&](std::string_view name, std::uint32_t need) {
     if (need <= cluster.nodes || !replication.leaderless()) return;
-    wrong.push_back(fmt::format(
+    problems.push_back(fmt::format(
         "/store/replication/{}: {} replicas can't answer in a cluster of {} "
         "{} (/cluster/nodes); at most {}",
         name, need, cluster.nodes, cluster.nodes == 1 ? "node" : "nodes", cluster.nodes));
@@ -393,21 +393,21 @@ std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) c
     quorum("write_quorum", replication.write_quorum);
   }
   if (cluster.autoscaling.on && cluster.autoscaling.min_nodes < replication.replicas) {
-    wrong.push_back(
+    problems.push_back(
         fmt::format("/cluster/autoscaling/min_nodes: {} nodes can't hold {} copies of each record "
                     "(/store/replication/replicas); at least {}",
                     cluster.autoscaling.min_nodes, replication.replicas, replication.replicas));
   }
   if (const std::shared_ptr<const ShardList> list = listed()) {
     if (cluster.nodes < list->nodes.size()) {
-      wrong.push_back(fmt::format(
+      problems.push_back(fmt::format(
           "/store/shards/file: there are shards on {} nodes, from {} to {}, and the cluster has {} "
           "(/cluster/nodes); at least {}",
           list->nodes.size(), list->nodes.front(), list->nodes.back(), cluster.nodes,
           list->nodes.size()));
     }
     if (replication.replicas != list->copies) {
-      wrong.push_back(
+      problems.push_back(
           fmt::format("/store/replication/replicas: most shards have {} in the file "
                       "(/store/shards), not {}; {}",
                       list->copies == 1 ? "1 copy" : fmt::format("{} copies", list->copies),
@@ -416,38 +416,38 @@ std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) c
   }
   if (const std::optional<Duration>& after = rebalance.replace_after) {
     if (replication.replicas == 1) {
-      wrong.push_back(
+      problems.push_back(
           "/store/rebalance/replace_after: there is one copy of each record, and nothing to make a "
           "lost one from (/store/replication/replicas); at least 2");
     } else if (cluster.nodes <= replication.replicas) {
-      wrong.push_back(fmt::format(
+      problems.push_back(fmt::format(
           "/store/rebalance/replace_after: {} {} a copy of each record, and no other is there to "
           "take the place of one (/cluster/nodes); at least {}",
           cluster.nodes, cluster.nodes == 1 ? "node has" : "nodes have", replication.replicas + 1));
     }
     if (cluster.detector == DetectorKind::timeout && *after < cluster.failure_detection) {
-      wrong.push_back(
+      problems.push_back(
           fmt::format("/store/rebalance/replace_after: by {} nobody has noticed that a node is "
                       "silent (/cluster/failure_detection); at least {}",
                       text_of(*after), text_of(cluster.failure_detection)));
     }
   }
   if (replication.repair.hinted_handoff && cluster.nodes <= replication.replicas) {
-    wrong.push_back(fmt::format(
+    problems.push_back(fmt::format(
         "/store/replication/hinted_handoff: {} nodes are all replicas of every key, and none is "
         "left to keep hints (/cluster/nodes); at least {}",
         cluster.nodes, replication.replicas + 1));
   }
-  return wrong;
+  return problems;
 }
 
 std::string StoreConfig::ShardsConfig::path() const { return path_from(folder, file); }
 
 std::shared_ptr<const ShardList> StoreConfig::listed() const {
   if (!shards.on || shards.file.empty()) return nullptr;
-  if (listed_ == nullptr || listed_in_ != shards.path()) {
-    listed_in_ = shards.path();
-    listed_ = std::make_shared<ShardList>(read_shard_list(listed_in_, shards.file));
+  if (listed_ == nullptr || listed_path_ != shards.path()) {
+    listed_path_ = shards.path();
+    listed_ = std::make_shared<ShardList>(read_shard_list(listed_path_, shards.file));
   }
   return listed_;
 }

@@ -68,8 +68,8 @@ struct RepairConfig {
 };
 
 /// Describes these settings beside those of the replication, not in an object of their own.
-/// `replicas` and `asked_by_a_read` decide which of them can have an effect.
-void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t asked_by_a_read,
+/// `replicas` and `replicas_per_read` decide which of them can have an effect.
+void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t replicas_per_read,
                      Fields& f);
 
 /// Which replicas a read asks: all, of which the first answers count, or only as many as its
@@ -142,11 +142,11 @@ class StoreConfig {
   std::span<const PlacementStrategy* const> placements_;
   std::vector<Option> options_;
   std::size_t strategy_{};
-  std::size_t made_{};  ///< the strategy that made placement_
+  std::size_t factory_strategy_{};  ///< the strategy that made placement_
   std::unique_ptr<PlacementFactory> placement_;
   mutable std::shared_ptr<const ShardList> listed_;
-  mutable std::string listed_in_;  ///< the path of the file that was read
-  std::string usual_for_;          ///< the list whose product gave `replication` its defaults
+  mutable std::string listed_path_;  ///< the path of the file that was read
+  std::string defaults_path_;        ///< the list whose product gave `replication` its defaults
 };
 
 }  // namespace shardsim

@@ -18,7 +18,7 @@ std::string StoreFactory::store_needs_every_request(bool faults) const {
     return "a measure against hot keys learns from all of them (/store/mitigations)";
   }
   if (store_.mitigations.limits_capacity()) return "capacity has a memory (/store/capacity)";
-  if (store_.rebalance.looks()) {
+  if (store_.rebalance.is_periodic()) {
     return "what moves, splits or merges depends on them (/store/rebalance)";
   }
   if (faults && store_.rebalance.replace_after) {
@@ -36,8 +36,8 @@ std::string StoreFactory::store_needs_every_request(bool faults) const {
   return {};
 }
 
-void StoreFactory::refuse_what_knows_keys(Fields& f, std::string_view system,
-                                          std::string_view records, Allowed allowed) const {
+void StoreFactory::reject_per_key_settings(Fields& f, std::string_view system,
+                                           std::string_view records, Allowed allowed) const {
   f.without_effect("key_scheme",
                    fmt::format("{} have their own (/{}/partition_by)", records, system));
   if (!allowed.planners && store_.rebalance.planner_kind().plan != nullptr) {
@@ -99,11 +99,11 @@ std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
 namespace {
 
 // The largest number of partitions that a strategy can be configured to begin with.
-constexpr double kMostPartitions = 1u << 24;
+constexpr double kMaxInitialPartitions = 1u << 24;
 // Measured: the memory for a partition's counters and metrics, and for what a planner lists at each
 // look.
-constexpr double kBytesOfPartition = 50;
-constexpr double kBytesOfPlannedPartition = 500;
+constexpr double kBytesPerPartition = 50;
+constexpr double kBytesPerPlannedPartition = 500;
 
 /// The weight of a node. Nodes with the highest numbers belong to the classes that the config
 /// lists.
@@ -118,8 +118,9 @@ double weight_of(std::uint32_t node, const ClusterConfig& cluster) {
 
 /// What a placement over `nodes` nodes is built from. Their weights are like those of the cluster's
 /// nodes.
-PlacementInput input_of(std::uint32_t nodes, const StoreConfig& store, const ClusterConfig& cluster,
-                        const Workload& workload, std::uint64_t seed = 0) {
+PlacementInput scaled_placement_input(std::uint32_t nodes, const StoreConfig& store,
+                                      const ClusterConfig& cluster, const Workload& workload,
+                                      std::uint64_t seed = 0) {
   PlacementInput input{.membership = {},
                        .replicas = store.replication.replicas,
                        .spread = store.replication.spread,
@@ -141,24 +142,24 @@ PlacementInput input_of(std::uint32_t nodes, const StoreConfig& store, const Clu
 /// Between how many pairs of nodes data moves when one joins: each of them sends some to the new
 /// node, or each to all others. A small cluster tells which. If even its table takes long to fill,
 /// the second is assumed.
-double flows_of_join(const StoreConfig& store, const ClusterConfig& cluster,
-                     const Workload& workload) {
+double estimate_join_flows(const StoreConfig& store, const ClusterConfig& cluster,
+                           const Workload& workload) {
   constexpr std::uint32_t kSmall = 16;
   constexpr std::size_t kLargeTable = 1u << 20;
   const double nodes = cluster.nodes;
-  const double most =
+  const double max_flows =
       std::min(nodes * nodes, double{Rebalancer::kKeysCounted} * store.replication.replicas);
-  const PlacementInput small = input_of(kSmall, store, cluster, workload);
-  if (store.size(small).partitions > kLargeTable) return most;
+  const PlacementInput small = scaled_placement_input(kSmall, store, cluster, workload);
+  if (store.size(small).partitions > kLargeTable) return max_flows;
   std::vector<Key> keys;
   for (std::uint64_t i = 0; i < 4096; ++i) {
     keys.push_back({.hash = spread_bits(i), .position = UINT64_MAX / 4096 * i});
   }
   const auto before = store.place(small);
-  PlacementInput joined = input_of(kSmall + 1, store, cluster, workload);
+  PlacementInput joined = scaled_placement_input(kSmall + 1, store, cluster, workload);
   joined.previous = before.get();
   const std::size_t flows = movement(*before, *store.place(joined), keys).flows.size();
-  return flows <= std::size_t{4} * kSmall ? nodes : most;
+  return flows <= std::size_t{4} * kSmall ? nodes : max_flows;
 }
 
 /// The number of partitions at the end of a run in which each partition above the limit is cut in
@@ -168,8 +169,8 @@ double partitions_after_splits(double partitions, double bytes, const RebalanceC
   const auto above = static_cast<double>(c.split.above_bytes.count);
   if (!c.split.on || above <= 0 || bytes <= above * partitions) return partitions;
   const double needed = std::ceil(std::log2(bytes / partitions / above));
-  const double looks = std::floor(seconds(duration) / seconds(c.interval));
-  return partitions * std::exp2(std::min(needed, looks));
+  const double intervals = std::floor(seconds(duration) / seconds(c.interval));
+  return partitions * std::exp2(std::min(needed, intervals));
 }
 
 /// Refuses a memory that has no room for a single record, or not for all data where there is no
@@ -200,18 +201,19 @@ void check_memory(const StoreConfig& store, const ClusterConfig& cluster,
 
 }  // namespace
 
-SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const Workload& workload,
-                   Duration duration) {
+SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cluster,
+                               const Workload& workload, Duration duration) {
   check_memory(store, cluster, workload);
   // Estimates the memory by a straight line through the sizes of two small clusters. If the cluster
   // itself is as small as that, its own size is measured.
   constexpr std::uint32_t kSmall = 16;
   const std::uint32_t nodes = std::min(cluster.nodes, kSmall);
-  const PlacementSize small = store.size(input_of(nodes, store, cluster, workload));
+  const PlacementSize small = store.size(scaled_placement_input(nodes, store, cluster, workload));
   auto partitions = static_cast<double>(small.partitions);
   auto memory = static_cast<double>(small.memory.count);
   if (cluster.nodes > kSmall) {
-    const PlacementSize half = store.size(input_of(kSmall / 2, store, cluster, workload));
+    const PlacementSize half =
+        store.size(scaled_placement_input(kSmall / 2, store, cluster, workload));
     const double more = (cluster.nodes - nodes) / (kSmall / 2.0);
     partitions += more * (partitions - static_cast<double>(half.partitions));
     memory += more * (memory - static_cast<double>(half.memory.count));
@@ -221,7 +223,7 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
   const double keys = workload.key_count();
   const double bytes = keys * static_cast<double>(workload.mean_value_size().count);
   size.partitions = partitions_after_splits(partitions, bytes, store.rebalance, duration);
-  if (size.partitions > std::max(partitions, kMostPartitions)) {
+  if (size.partitions > std::max(partitions, kMaxInitialPartitions)) {
     throw UsageError(
         "/store/rebalance/split/above_bytes",
         fmt::format(
@@ -230,20 +232,21 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
             readable_bytes(static_cast<double>(store.rebalance.split.above_bytes.count)),
             readable_count(size.partitions)),
         fmt::format("at least {}, for at most {}",
-                    readable_bytes(std::ceil(2 * bytes / kMostPartitions)),
-                    readable_count(kMostPartitions)));
+                    readable_bytes(std::ceil(2 * bytes / kMaxInitialPartitions)),
+                    readable_count(kMaxInitialPartitions)));
   }
   const bool planned = store.rebalance.planner_kind().plan != nullptr;
   size.memory.push_back(
       {size.partitions > partitions ? "/store/rebalance/split" : "/store/placement",
        readable_count(size.partitions) + " partitions",
-       memory + size.partitions * (planned ? kBytesOfPlannedPartition : kBytesOfPartition)});
+       memory + size.partitions * (planned ? kBytesPerPlannedPartition : kBytesPerPartition)});
   // Between few nodes, and beside very many partitions, moves take next to no memory. With so many
   // partitions even a small cluster might not fit into it.
   constexpr std::uint32_t kManyNodes = 100;
-  constexpr double kManyForNode = 1024;
-  if (cluster.nodes > kManyNodes && partitions <= kManyForNode * cluster.nodes && !planned) {
-    size.flows = flows_of_join(store, cluster, workload);
+  constexpr double kManyPartitionsPerNode = 1024;
+  if (cluster.nodes > kManyNodes && partitions <= kManyPartitionsPerNode * cluster.nodes &&
+      !planned) {
+    size.flows = estimate_join_flows(store, cluster, workload);
   }
   const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
   size.memory.push_back({"/store/mitigations",
@@ -252,34 +255,35 @@ SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const
   return size;
 }
 
-double skew_of(const StoreConfig& store, const ClusterConfig& cluster, const Workload& workload,
-               std::uint64_t seed) {
+double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& cluster,
+                                const Workload& workload, std::uint64_t seed) {
   const Popularity& popularity = workload.popularity();
   if (popularity.groups.empty() || !workload.key(0)) return NAN;
-  const PlacementInput input = input_of(cluster.nodes, store, cluster, workload, seed);
+  const PlacementInput input =
+      scaled_placement_input(cluster.nodes, store, cluster, workload, seed);
   const auto placement =
-      KeyScheme{store.key_scheme, workload.key_count()}.whole(store.place(input));
+      KeyScheme{store.key_scheme, workload.key_count()}.wrap_placement(store.place(input));
   std::vector<double> loads(cluster.nodes);
   // The hottest keys decide which node is the hottest. The others are assumed to be spread evenly.
-  constexpr std::uint64_t kLooked = 1000;
+  constexpr std::uint64_t kHottestKeys = 1000;
   std::uint64_t key = 0;
   double placed = 0;
   for (const PopularityGroup& g : popularity.groups) {
-    for (double i = 0; i < g.keys && key < kLooked; ++i, ++key) {
+    for (double i = 0; i < g.keys && key < kHottestKeys; ++i, ++key) {
       const ReplicaSet replicas = placement->locate(*workload.key(key)).replicas;
       const double each = g.share_each / static_cast<double>(replicas.size());
       for (const NodeId node : replicas) loads[node.index()] += each;
       placed += g.share_each;
     }
-    if (key == kLooked) break;
+    if (key == kHottestKeys) break;
   }
   double weight = 0;
   for (const Member& m : input.membership.members) weight += m.weight;
-  double most = 0;
+  double max_load = 0;
   for (const Member& m : input.membership.members) {
-    most = std::max(most, loads[m.node.index()] / m.weight);
+    max_load = std::max(max_load, loads[m.node.index()] / m.weight);
   }
-  return most * weight + (1 - placed);
+  return max_load * weight + (1 - placed);
 }
 
 }  // namespace shardsim

@@ -9,12 +9,12 @@ namespace shardsim {
 
 /// SystemFactory::size() of a table. The memory of a large placement is estimated from two small
 /// ones. Throws UsageError where splits would make more partitions than any strategy can have.
-SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster, const Workload& workload,
-                   Duration duration);
+SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cluster,
+                               const Workload& workload, Duration duration);
 
 /// SystemFactory::foreseen_skew() of a table whose keys are the workload's.
-double skew_of(const StoreConfig& store, const ClusterConfig& cluster, const Workload& workload,
-               std::uint64_t seed);
+double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& cluster,
+                                const Workload& workload, std::uint64_t seed);
 
 /// The base of the factories of all systems with tables: it reads the `store` section. A system's
 /// factory derives from it and builds the system.
@@ -53,7 +53,7 @@ class StoreFactory : public SystemFactory {
   /// The size of a store that has one table with the workload's keys.
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
-    return size_of(store_, cluster, workload, duration);
+    return estimate_store_size(store_, cluster, workload, duration);
   }
   /// Remedies for all stores (other placements, other reads, mitigations), then those of the
   /// system.
@@ -78,16 +78,32 @@ class StoreFactory : public SystemFactory {
     bool planners{};
     bool capacity{};
   };
+  void reject_per_key_settings(Fields& f, std::string_view system, std::string_view records,
+                               Allowed allowed) const;
+
+  StoreConfig store_;
+
+  // Compatibility aliases.
   void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
-                              Allowed allowed) const;
-  /// Compatibility overload. It is a template so that `{}` still selects `Allowed`.
+                              Allowed allowed) const {
+    reject_per_key_settings(f, system, records, allowed);
+  }
+  /// A template, so that `{}` still selects `Allowed`.
   template <std::convertible_to<bool> Flag = bool>
   void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
                               Flag planners = false) const {
-    refuse_what_knows_keys(f, system, records, Allowed{.planners = static_cast<bool>(planners)});
+    reject_per_key_settings(f, system, records, Allowed{.planners = static_cast<bool>(planners)});
   }
-
-  StoreConfig store_;
 };
+
+// Compatibility aliases.
+inline SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster,
+                          const Workload& workload, Duration duration) {
+  return estimate_store_size(store, cluster, workload, duration);
+}
+inline double skew_of(const StoreConfig& store, const ClusterConfig& cluster,
+                      const Workload& workload, std::uint64_t seed) {
+  return estimate_store_imbalance(store, cluster, workload, seed);
+}
 
 }  // namespace shardsim

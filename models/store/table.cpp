@@ -13,7 +13,7 @@ Bytes rows_size(Bytes row, std::uint32_t rows) { return Bytes{row.count * std::i
 }  // namespace
 
 Task<Reply> Scans::range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                         Bytes row, std::uint32_t sums) {
+                         Bytes row, std::uint32_t max_result_rows) {
   parts_.clear();
   if (!shards_.scan_parts(coordinated.coordinator, first, last, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
@@ -21,9 +21,10 @@ Task<Reply> Scans::range(CoordinatedRequest coordinated, Key first, Key last, st
   // Kept here, since parts_ may belong to another scan after the wait.
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  ask_parts(coordinated, row, sums, answers);
+  send_parts(coordinated, row, max_result_rows, answers);
   const Joined how = co_await answers.first();
-  co_return gathered(rows_size(row, rows), static_cast<std::uint32_t>(parts), how, answers);
+  co_return merge_scan_replies(rows_size(row, rows), static_cast<std::uint32_t>(parts), how,
+                               answers);
 }
 
 Task<Reply> Scans::each(CoordinatedRequest coordinated, std::span<const Key> places,
@@ -47,25 +48,27 @@ Task<Reply> Scans::each(CoordinatedRequest coordinated, std::span<const Key> pla
   }
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  ask_parts(coordinated, row, UINT32_MAX, answers);
+  send_parts(coordinated, row, UINT32_MAX, answers);
   const Joined how = co_await answers.first();
-  co_return gathered(rows_size(row, rows), static_cast<std::uint32_t>(asked), how, answers);
+  co_return merge_scan_replies(rows_size(row, rows), static_cast<std::uint32_t>(asked), how,
+                               answers);
 }
 
-void Scans::ask_parts(const CoordinatedRequest& coordinated, Bytes row, std::uint32_t sums,
-                      Join<Reply>& answers) {
+void Scans::send_parts(const CoordinatedRequest& coordinated, Bytes row,
+                       std::uint32_t max_result_rows, Join<Reply>& answers) {
   // A replica finds the rows in memory if this scan, by its first key, has read them lately.
   ReplicaRequest request = request_to_replica(
       coordinated, row, static_cast<Versions::Index>(coordinated.request().key.hash));
   request.context = claiming(request.context);
   for (const Shards::ScanPart& part : parts_) {
     request.to = part.node;
-    ask_part(request, part, sums, answers.branch());
+    scan_part(request, part, max_result_rows, answers.branch());
     ++request.draws.replica;
   }
 }
 
-Reply Scans::gathered(Bytes all_rows, std::uint32_t parts, Joined how, const Join<Reply>& answers) {
+Reply Scans::merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
+                                const Join<Reply>& answers) {
   if (how != Joined::reached) return failed(how);
   shards_.work().read += all_rows;
   Reply reply = joined_reply(answers);
@@ -73,8 +76,8 @@ Reply Scans::gathered(Bytes all_rows, std::uint32_t parts, Joined how, const Joi
   return reply;
 }
 
-void Scans::reads_page(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
-                       std::uint32_t from, std::uint32_t page) {
+void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
+                        std::uint32_t from, std::uint32_t page) {
   NodeStorage& storage = *cluster_[request.to].storage();
   const std::uint32_t until = from + page;
   const std::uint64_t rows = part.rows;
@@ -96,41 +99,40 @@ void Scans::reads_page(Node::Job& job, const ReplicaRequest& request, const Shar
   job.accesses(std::min(accesses, Node::Job::kMostAccesses));
 }
 
-Process Scans::ask_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t sums,
-                        Join<Reply>::Branch all) {
-  const RandomBits chance = network_chance(request);
+Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,
+                         std::uint32_t max_result_rows, Join<Reply>::Branch all) {
+  const RandomBits bits = network_chance(request);
   const Time sent = simulation_.now();
-  Network::Message hop =
-      network_.send(request.from, request.to, kHeader, chance.a, &request.context);
+  Network::Message hop = network_.send(request.from, request.to, kHeader, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   ++shards_.work().scan_parts;
   Duration demand = work_on(part.places, costs_.scan, request);
-  std::uint64_t rows_chance = work_chance(request, DrawFor::scanned_row);
+  std::uint64_t rows_bits = work_chance(request, DrawFor::scanned_row);
   Reply reply;
   for (std::uint32_t left = part.rows;;) {
     const std::uint32_t page = std::min(left, shards_.config().scan_page);
-    demand += costs_.scan_row.draw_sum(page, rows_chance) +
+    demand += costs_.scan_row.draw_sum(page, rows_bits) +
               costs_.reading(request.size) * std::int64_t{page};
     Node::Job job = cluster_[request.to].serve(demand, &request.context);
     if (stores_) [[unlikely]]
-      reads_page(job, request, part, part.rows - left, page);
+      add_page_io(job, request, part, part.rows - left, page);
     co_await job;
     if (job.silent()) co_return;
     reply = reply_of(job).after(reply);
     left -= page;
     if (left == 0 || !reply.good()) break;
     demand = Duration{0};
-    rows_chance = mix64(rows_chance, 1);
+    rows_bits = mix64(rows_bits, 1);
     // Gives the server to other jobs between two pages.
     co_await simulation_.until(simulation_.now());
   }
-  const Bytes found = rows_size(request.size, std::min(part.rows, sums));
+  const Bytes found = rows_size(request.size, std::min(part.rows, max_result_rows));
   if (reply.good()) {
     shards_.work().fetched += found;
     shards_.work().unplaced += reply.parts.service;
   }
-  hop = network_.send(request.to, request.from, reply.good() ? kHeader + found : kHeader, chance.b,
+  hop = network_.send(request.to, request.from, reply.good() ? kHeader + found : kHeader, bits.b,
                       &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   answer_coordinator(reply, sent, all);

@@ -19,25 +19,26 @@ class Scans final : public ReplicaWork {
  public:
   using ReplicaWork::ReplicaWork;
 
-  /// Scans the partitions that hold rows from `first` to `last`. Each of them sends `sums` rows at
-  /// most.
+  /// Scans the partitions that hold rows from `first` to `last`. Each of them sends
+  /// `max_result_rows` rows at most.
   Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                    Bytes row, std::uint32_t sums = UINT32_MAX);
+                    Bytes row, std::uint32_t max_result_rows = UINT32_MAX);
   /// Looks up all these keys, each for an equal part of the rows, with one message for each node.
   /// `places` are read before the task suspends.
   Task<Reply> each(CoordinatedRequest coordinated, std::span<const Key> places, std::uint32_t rows,
                    Bytes row);
 
  private:
-  void ask_parts(const CoordinatedRequest& coordinated, Bytes row, std::uint32_t sums,
-                 Join<Reply>& answers);
-  Reply gathered(Bytes all_rows, std::uint32_t parts, Joined how, const Join<Reply>& answers);
+  void send_parts(const CoordinatedRequest& coordinated, Bytes row, std::uint32_t max_result_rows,
+                  Join<Reply>& answers);
+  Reply merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
+                           const Join<Reply>& answers);
   /// Says what a page of a part needs of the node's memory and disk: the rows `from` to
   /// `from + page`, in all places that have some of them.
-  void reads_page(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
-                  std::uint32_t from, std::uint32_t page);
-  Process ask_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t sums,
-                   Join<Reply>::Branch all);
+  void add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
+                   std::uint32_t from, std::uint32_t page);
+  Process scan_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t max_result_rows,
+                    Join<Reply>::Branch all);
 
   std::vector<Shards::ScanPart> parts_;  ///< a buffer, kept so that a scan allocates nothing
 };
@@ -60,16 +61,16 @@ class Table : public CountedByCluster {
                   std::uint16_t records = 1) {
     return replication_->get(
         coordinated.next_step(records),
-        arrive(coordinated, key,
-               [&] { return costs().mean(costs().get, records) + costs().reading(size); }),
+        route_and_count(coordinated, key,
+                        [&] { return costs().mean(costs().get, records) + costs().reading(size); }),
         size);
   }
   Task<Reply> put(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
     return replication_->put(
         coordinated.next_step(records),
-        arrive(coordinated, key,
-               [&] { return costs().mean(costs().put, records) + costs().writing(size); }),
+        route_and_count(coordinated, key,
+                        [&] { return costs().mean(costs().put, records) + costs().writing(size); }),
         size);
   }
   /// From collect() on until send(), the records that a request gets or puts at the same node share
@@ -82,7 +83,7 @@ class Table : public CountedByCluster {
   /// all partitions.
   Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first, const Key& last,
                    std::uint32_t rows, Bytes row) {
-    arrive(coordinated, first, [&] { return scanning(rows, row); });
+    route_and_count(coordinated, first, [&] { return mean_scan_time(rows, row); });
     return scans_.range(coordinated.next_step(), first, last, rows, row);
   }
   /// Reads rows only from the partitions that have these keys, with a look-up for each key. A key
@@ -91,18 +92,18 @@ class Table : public CountedByCluster {
                         std::uint32_t rows, Bytes row) {
     for (std::size_t i = 0, next = 0; i < places.size(); i = next) {
       while (next < places.size() && places[next] == places[i]) ++next;
-      arrive(coordinated, places[i], [&] {
-        return scanning(rows / places.size(), row) * static_cast<std::int64_t>(next - i);
+      route_and_count(coordinated, places[i], [&] {
+        return mean_scan_time(rows / places.size(), row) * static_cast<std::int64_t>(next - i);
       });
     }
     return scans_.each(coordinated.next_step(), places, rows, row);
   }
-  /// Reads rows from every partition. Where the nodes add up what they find, each sends `sums` rows
-  /// at most.
+  /// Reads rows from every partition. Where the nodes add up what they find, each sends
+  /// `max_result_rows` rows at most.
   Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row,
-                       std::uint32_t sums = UINT32_MAX) {
+                       std::uint32_t max_result_rows = UINT32_MAX) {
     return scans_.range(coordinated.next_step(), {.hash = 0, .position = 0},
-                        {.hash = UINT64_MAX, .position = UINT64_MAX}, rows, row, sums);
+                        {.hash = UINT64_MAX, .position = UINT64_MAX}, rows, row, max_result_rows);
   }
 
   /// Chooses the node that a client sends a request to; see Replication.
@@ -112,7 +113,6 @@ class Table : public CountedByCluster {
   }
   /// Prefetches the record of `key`, since an operation on it will begin soon.
   void prefetch(const Key& key) const { shards_.versions().prefetch(key); }
-  void expect(const Key& key) const { prefetch(key); }  ///< the earlier name
   /// Where the record of `key` is now.
   Route route(const Key& key) {
     Route found{this, key};
@@ -132,12 +132,15 @@ class Table : public CountedByCluster {
   const Shards& shards() const { return shards_; }
   const Replication& replication() const { return *replication_; }
 
+  // Compatibility aliases.
+  void expect(const Key& key) const { prefetch(key); }
+
  private:
   /// Finds where the record of an operation is now. It reuses the client's route where that leads
   /// to the same record, since a look-up takes longer than the comparison.
   /// `work` gives the mean processor time that the operation takes a replica.
   template <class Work>
-  Route arrive(const CoordinatedRequest& coordinated, const Key& key, const Work& work) {
+  Route route_and_count(const CoordinatedRequest& coordinated, const Key& key, const Work& work) {
     Route route = coordinated.route->leads_to(*this, key) ? *coordinated.route : Route{this, key};
     route.look_up();
     partition_requests_.add(route.partition.value);
@@ -146,7 +149,7 @@ class Table : public CountedByCluster {
     return route;
   }
   const ServiceConfig& costs() { return shards_.costs(); }
-  Duration scanning(std::uint64_t rows, Bytes row) {
+  Duration mean_scan_time(std::uint64_t rows, Bytes row) {
     return costs().scan.mean() +
            (costs().scan_row.mean() + costs().reading(row)) * static_cast<std::int64_t>(rows);
   }

@@ -29,7 +29,12 @@ struct Epoch {
   std::shared_ptr<const Placement> goal{};
 
   /// The placement as the strategy or the planner made it.
-  const std::shared_ptr<const Placement>& made() const { return goal ? goal : placement; }
+  const std::shared_ptr<const Placement>& planned_placement() const {
+    return goal ? goal : placement;
+  }
+
+  // Compatibility aliases.
+  const std::shared_ptr<const Placement>& made() const { return planned_placement(); }
 };
 
 /// The next epoch of a table, and what the report says about the moves to it.
@@ -60,36 +65,36 @@ struct TableWork {
 /// reads them.
 class Tally {
  public:
-  explicit Tally(std::size_t things) : counts_(things) {}
+  explicit Tally(std::size_t size) : counts_(size) {}
 
   /// Counts one occurrence. If `thing` is larger than all numbers before, the table grows.
-  void add(std::uint32_t thing) {
-    notes_[noted_++] = thing;
-    if (noted_ == notes_.size()) settle();
+  void add(std::uint32_t id) {
+    pending_[pending_count_++] = id;
+    if (pending_count_ == pending_.size()) flush();
   }
   const LargeVector<std::uint64_t>& counts() const {
-    settle();
+    flush();
     return counts_;
   }
 
   /// The counts, to be changed for time that the run leaves out.
   LoadCounters load_counters() {
-    settle();
+    flush();
     return std::as_writable_bytes(std::span{counts_});
   }
 
  private:
-  void settle() const {
-    for (const std::uint32_t thing : std::span{notes_}.first(std::exchange(noted_, 0))) {
-      if (thing >= counts_.size()) [[unlikely]]
-        counts_.resize(std::size_t{thing} + 1);
-      ++counts_[thing];
+  void flush() const {
+    for (const std::uint32_t id : std::span{pending_}.first(std::exchange(pending_count_, 0))) {
+      if (id >= counts_.size()) [[unlikely]]
+        counts_.resize(std::size_t{id} + 1);
+      ++counts_[id];
     }
   }
 
   mutable LargeVector<std::uint64_t> counts_;
-  mutable std::array<std::uint32_t, 32> notes_{};
-  mutable std::size_t noted_{};
+  mutable std::array<std::uint32_t, 32> pending_{};
+  mutable std::size_t pending_count_{};
 };
 
 /// What the balancer and the rebalancer of a table know of it. Only Shards changes the epoch.

@@ -8,11 +8,11 @@
 namespace shardsim {
 
 namespace {
-constexpr std::uint32_t kFirstPlaces = 4096;
+constexpr std::uint32_t kInitialRingSlots = 4096;
 }  // namespace
 
 VersionLog::VersionLog(std::size_t copies)
-    : copies_(copies), mask_(kFirstPlaces - 1), newest_(kFirstPlaces) {}
+    : copies_(copies), mask_(kInitialRingSlots - 1), newest_(kInitialRingSlots) {}
 
 VersionRecord* VersionLog::find(Index i) {
   VersionRecord& newest = newest_[i & mask_];
@@ -31,18 +31,18 @@ VersionLog::Index VersionLog::add(const Key& key) {
   const Index i = number(key);
   SHARDSIM_CHECK(i != VersionRecord::kNone, "a log has fewer than 2^32 records");
   end_ = std::max<std::size_t>(end_, i + std::size_t{1});
-  if ((i & mask_) == 0 && 4 * std::exchange(displaced_, 0) > newest_.size()) widen();
-  VersionRecord& place = newest_[i & mask_];
-  if (needed(place)) {
-    older_.insert_or_assign(number(place.key), place);
+  if ((i & mask_) == 0 && 4 * std::exchange(displaced_, 0) > newest_.size()) grow_ring();
+  VersionRecord& slot = newest_[i & mask_];
+  if (is_incomplete(slot)) {
+    older_.insert_or_assign(number(slot.key), slot);
     ++displaced_;
   }
-  place = {};
-  place.key = key;
+  slot = {};
+  slot.key = key;
   return i;
 }
 
-void VersionLog::widen() {
+void VersionLog::grow_ring() {
   LargeVector<VersionRecord> wider(2 * newest_.size());
   mask_ = static_cast<Index>(wider.size() - 1);
   for (const VersionRecord& r : newest_) {
@@ -51,7 +51,7 @@ void VersionLog::widen() {
   newest_ = std::move(wider);
 }
 
-bool VersionLog::needed(const VersionRecord& record) const {
+bool VersionLog::is_incomplete(const VersionRecord& record) const {
   if (record.key == Key{}) return false;  // the place is empty
   const Version newest = record.acknowledged();
   for (std::size_t i = 0; i < copies_; ++i) {
@@ -61,17 +61,17 @@ bool VersionLog::needed(const VersionRecord& record) const {
 }
 
 namespace {
-constexpr std::size_t kFirstSlots = 1024;
+constexpr std::size_t kInitialIndexSlots = 1024;
 }  // namespace
 
-KeyIndex::KeyIndex() : mask_(kFirstSlots - 1), slots_(kFirstSlots) {}
+KeyIndex::KeyIndex() : mask_(kInitialIndexSlots - 1), slots_(kInitialIndexSlots) {}
 
 void KeyIndex::add(std::uint64_t hash, std::uint32_t number) {
   while (!put({number, hash}, slots_)) grow();
 }
 
 bool KeyIndex::put(const Slot& slot, LargeVector<Slot>& slots) {
-  for (std::size_t i = 0; i < kNear; ++i) {
+  for (std::size_t i = 0; i < kMaxProbes; ++i) {
     Slot& s = slots[(slot.hash() + i) & (slots.size() - 1)];
     if (!s.free()) continue;
     s = slot;
@@ -92,14 +92,14 @@ void KeyIndex::grow() {
 }
 
 namespace {
-constexpr std::size_t kMost = std::size_t{1} << 31;
+constexpr std::size_t kMaxWrittenKeys = std::size_t{1} << 31;
 
 /// Makes room for one more record. When a vector grows, it copies everything to new pages, which
 /// the system has to clear first. So a table of medium size gets eight times its room at once;
 /// pages that are never written take no memory. They do count against the process's limit, so
 /// larger tables only double.
 template <class Records>
-void make_room(Records& records) {
+void reserve_for_append(Records& records) {
   constexpr std::size_t kSmall = std::size_t{256} * 1024;
   constexpr std::size_t kLarge = std::size_t{16} * 1024 * 1024;
   if (records.size() < records.capacity()) return;
@@ -116,12 +116,12 @@ Versions::Versions(std::size_t log_copies) {
 Versions::Index Versions::find_or_add(const Key& key) {
   if (const Index found = find(key); found != kAbsent) return found;
   if (forgets()) {
-    if (log_->displaces(key)) settle();
+    if (log_->displaces(key)) flush();
     return log_->add(key);
   }
-  SHARDSIM_CHECK(records_.size() < kMost, "at most 2^31 keys are written in a run");
+  SHARDSIM_CHECK(records_.size() < kMaxWrittenKeys, "at most 2^31 keys are written in a run");
   const Index index = static_cast<Index>(records_.size());
-  make_room(records_);
+  reserve_for_append(records_);
   records_.emplace_back().key = key;
   prefetch_end(records_);
   index_.add(key.hash, index);
@@ -140,24 +140,24 @@ void Versions::each_holder(VersionRecord& record, F&& f) const {
   }
 }
 
-void Versions::go_through_notes() const {
-  const auto notes = std::span{notes_}.first(std::exchange(noted_, 0));
-  for (const Note& note : notes) prefetch(note.record);
-  for (const Note& note : notes) {
-    SHARDSIM_CHECK(note.record < size(), "only written keys have versions");
-    VersionRecord* const record = forgets() ? log_->find(note.record) : &records_[note.record];
+void Versions::apply_pending() const {
+  const auto updates = std::span{pending_}.first(std::exchange(pending_count_, 0));
+  for (const Update& update : updates) prefetch(update.record);
+  for (const Update& update : updates) {
+    SHARDSIM_CHECK(update.record < size(), "only written keys have versions");
+    VersionRecord* const record = forgets() ? log_->find(update.record) : &records_[update.record];
     if (record == nullptr) continue;
-    if (note.node != kNoNode) {
-      take(*record, note.node, note.version);
-    } else if (note.version > record->acknowledged()) {
-      record->set(VersionRecord::kHolders, note.version);
-      record->acknowledged_at = note.acknowledged_at;
+    if (update.node != kNoNode) {
+      store_version(*record, update.node, update.version);
+    } else if (update.version > record->acknowledged()) {
+      record->set(VersionRecord::kHolders, update.version);
+      record->acknowledged_at = update.acknowledged_at;
     }
-    if (forgets()) log_->forget_if_complete(note.record, *record);
+    if (forgets()) log_->forget_if_complete(update.record, *record);
   }
 }
 
-void Versions::take(VersionRecord& record, NodeId node, Version version) const {
+void Versions::store_version(VersionRecord& record, NodeId node, Version version) const {
   SHARDSIM_CHECK(version.value >> kBits == 0, "a version has 48 bits");
   for (std::size_t i = 0; i < VersionRecord::kHolders; ++i) {
     if (record.node[i] == kNoNode) {
@@ -180,7 +180,7 @@ void Versions::take(VersionRecord& record, NodeId node, Version version) const {
 }
 
 Version Versions::held(Index index, NodeId node) const {
-  settle();
+  flush();
   const VersionRecord& record = this->record(index);
   for (std::size_t i = 0; i < VersionRecord::kHolders; ++i) {
     if (record.node[i] == node) return record.version(i);
@@ -194,7 +194,7 @@ Version Versions::held(Index index, NodeId node) const {
 void Versions::withdraw(Index index, Version version, Version previous) {
   SHARDSIM_CHECK(!forgets(), "a log that forgets loses nothing");
   SHARDSIM_CHECK(previous < version, "a withdrawn write gives way to an earlier one");
-  settle();
+  flush();
   withdrawn_.insert(version);
   each_holder(records_[index], [&](NodeId, Version& held) {
     if (held == version) held = previous;
@@ -203,7 +203,7 @@ void Versions::withdraw(Index index, Version version, Version previous) {
 
 void Versions::keep_only(Index index, std::span<const NodeId> keep) {
   SHARDSIM_CHECK(!forgets(), "a log that forgets loses nothing");
-  settle();
+  flush();
   VersionRecord& record = records_[index];
   std::vector<Holder> kept;
   bool all = true;
@@ -217,11 +217,11 @@ void Versions::keep_only(Index index, std::span<const NodeId> keep) {
   if (all) return;
   record.node = VersionRecord{}.node;
   record.more = kAbsent;
-  for (const Holder& h : kept) take(record, h.node, h.version);
+  for (const Holder& h : kept) store_version(record, h.node, h.version);
 }
 
 void Versions::lose(NodeId node) {
-  settle();
+  flush();
   std::vector<NodeId> others;
   for (Index i = 0; i < records_.size(); ++i) {
     others.clear();

@@ -66,11 +66,11 @@ class VersionLog {
   void prefetch(Index i) const { prefetch_line(&newest_[i & mask_]); }
 
   /// Whether a new record would take the place of one that some node lacks.
-  bool displaces(const Key& key) const { return needed(newest_[number(key) & mask_]); }
+  bool displaces(const Key& key) const { return is_incomplete(newest_[number(key) & mask_]); }
   Index add(const Key& key);
   /// Forgets the record if it is an older one that all nodes have.
   void forget_if_complete(Index i, const VersionRecord& record) {
-    if (&record != &newest_[i & mask_] && !needed(record)) older_.erase(i);
+    if (&record != &newest_[i & mask_] && !is_incomplete(record)) older_.erase(i);
   }
 
   /// One more than the greatest number of a record.
@@ -81,8 +81,8 @@ class VersionLog {
 
  private:
   const VersionRecord& older(Index i) const;
-  bool needed(const VersionRecord& record) const;
-  void widen();
+  bool is_incomplete(const VersionRecord& record) const;
+  void grow_ring();
 
   std::size_t copies_;
   Index mask_;  ///< the bits of a record's number that say where in newest_ the record is
@@ -103,7 +103,7 @@ class KeyIndex {
   KeyIndex();
 
   std::uint32_t find(std::uint64_t hash) const {
-    for (std::size_t i = 0; i < kNear; ++i) {
+    for (std::size_t i = 0; i < kMaxProbes; ++i) {
       const Slot& s = slots_[(hash + i) & mask_];
       if (s.number == kAbsent || s.hash() == hash) return s.number;
     }
@@ -116,7 +116,7 @@ class KeyIndex {
   std::size_t bytes() const { return slots_.capacity() * sizeof(Slot); }
 
  private:
-  static constexpr std::size_t kNear = 64;
+  static constexpr std::size_t kMaxProbes = 64;
   struct Slot {
     std::uint32_t number{kAbsent};
     std::uint32_t low{};  ///< the two halves of the hash
@@ -144,7 +144,7 @@ class KeyIndex {
 /// Each written key has one record with the versions of all its holders, since a request touches
 /// them together: that is one cache miss for the index, and one for the record. Records keep their
 /// numbers for good. In a run in which no node loses or hands over anything, a log's records may be
-/// forgotten once all nodes have them: see VersionLog, and log_copies() in shards.cpp.
+/// forgotten once all nodes have them: see VersionLog, and prunable_log_replicas() in shards.cpp.
 ///
 /// A write does not wait until its record comes from memory. It is noted first. When 32 notes have
 /// gathered, or when somebody reads, the records of all notes are fetched at once and changed.
@@ -153,10 +153,10 @@ class Versions {
   using Index = std::uint32_t;
   static constexpr Index kAbsent = VersionRecord::kNone;
   static constexpr unsigned kBits = 48;
-  static constexpr std::size_t kMostLogCopies = VersionRecord::kHolders;
+  static constexpr std::size_t kMaxLogReplicas = VersionRecord::kHolders;
 
-  /// `log_copies`: on how many nodes each record of a log is, at most kMostLogCopies; 0: this is no
-  /// log, or one that forgets nothing.
+  /// `log_copies`: on how many nodes each record of a log is, at most kMaxLogReplicas; 0: this is
+  /// no log, or one that forgets nothing.
   explicit Versions(std::size_t log_copies = 0);
 
   /// The number of a key's record; kAbsent if the key was never written.
@@ -188,7 +188,7 @@ class Versions {
   void apply(Index record, NodeId node, Version version) {
     if (withdrawn(version)) [[unlikely]]
       return;
-    note({record, node, version, {}});
+    buffer_update({record, node, version, {}});
   }
   /// Sets nodes that hold `version` back to `previous`, since a later leader does not know of the
   /// write. Messages that are still on their way with the version change nothing any more.
@@ -198,15 +198,15 @@ class Versions {
   }
   /// The newest version that a client was told is stored.
   Version acknowledged(Index record) const {
-    settle();
+    flush();
     return this->record(record).acknowledged();
   }
   Time acknowledged_at(Index record) const {
-    settle();
+    flush();
     return this->record(record).acknowledged_at;
   }
   void acknowledge(Index record, Version version, Time now) {
-    note({record, kNoNode, version, now});
+    buffer_update({record, kNoNode, version, now});
   }
 
   /// Whether this is a log that forgets.
@@ -223,6 +223,9 @@ class Versions {
   /// The memory that all records and indexes take.
   Bytes memory() const;
 
+  // Compatibility aliases.
+  static constexpr std::size_t kMostLogCopies = kMaxLogReplicas;
+
  private:
   /// A node that holds a key, but finds no room in the key's record.
   struct Holder {
@@ -231,21 +234,21 @@ class Versions {
     std::uint32_t next{kAbsent};  ///< the next holder of the same record, in overflow_
   };
   /// A version that a node took. With kNoNode, a version that was acknowledged to a client.
-  struct Note {
+  struct Update {
     Index record{};
     NodeId node{};
     Version version{};
     Time acknowledged_at{};
   };
-  void note(const Note& note) {
-    notes_[noted_++] = note;
-    if (noted_ == notes_.size()) go_through_notes();
+  void buffer_update(const Update& update) {
+    pending_[pending_count_++] = update;
+    if (pending_count_ == pending_.size()) apply_pending();
   }
-  void settle() const {
-    if (noted_ > 0) go_through_notes();
+  void flush() const {
+    if (pending_count_ > 0) apply_pending();
   }
-  void go_through_notes() const;
-  void take(VersionRecord& record, NodeId node, Version version) const;
+  void apply_pending() const;
+  void store_version(VersionRecord& record, NodeId node, Version version) const;
   const VersionRecord& record(Index i) const { return forgets() ? (*log_)[i] : records_[i]; }
   /// Calls f(node, version) for each holder; f may change the version.
   template <class F>
@@ -256,8 +259,8 @@ class Versions {
   KeyIndex index_;
   mutable LargeVector<VersionRecord> records_;
   mutable LargeVector<Holder> overflow_;
-  mutable std::array<Note, 32> notes_{};
-  mutable std::size_t noted_{};
+  mutable std::array<Update, 32> pending_{};
+  mutable std::size_t pending_count_{};
   std::set<Version> withdrawn_;
 };
 

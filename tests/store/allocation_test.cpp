@@ -48,7 +48,7 @@ const std::vector<std::string> kProtected{kStall,
 class Allocation : public testing::TestWithParam<std::vector<std::string>> {};
 INSTANTIATE_TEST_SUITE_P(PlainAndProtected, Allocation, testing::Values(kPlain, kProtected));
 
-TEST_P(Allocation, NoneInAMillionRequestsOnceEveryKeyIsWritten) {
+TEST_P(Allocation, SteadyStateRequestsDoNotAllocate) {
   const ConfigFile config = config_from_text(
       kSteady, "steady", ConfigOverrides{.set = GetParam(), .seed = {}}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 31s);

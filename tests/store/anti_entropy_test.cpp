@@ -12,7 +12,7 @@
 namespace shardsim {
 namespace {
 
-RepairConfig rounds(Duration interval, std::uint32_t depth = 10) {
+RepairConfig anti_entropy_every(Duration interval, std::uint32_t depth = 10) {
   return {.has_anti_entropy = true, .anti_entropy = {.interval = interval, .depth = depth}};
 }
 
@@ -23,49 +23,49 @@ void crash_and_heal(SmallStore& store, std::uint64_t seed) {
   for (std::uint64_t i = 0; i < 5; ++i) {
     const RandomBits bits = RandomStream{seed, Purpose::test}.bits({i});
     const NodeId node{static_cast<std::uint32_t>(below(bits.a, 6))};
-    store.pass(100ms);
+    store.advance(100ms);
     store.cluster().crash(node);
-    store.pass(Duration{static_cast<std::int64_t>(below(bits.b, 250'000'000))});
+    store.advance(Duration{static_cast<std::int64_t>(below(bits.b, 250'000'000))});
     store.cluster().restore(node);
   }
-  store.pass(kStart + 3s - store.simulation().now());
+  store.advance(kStart + 3s - store.simulation().now());
 }
 
-TEST(AntiEntropy, MakesAllReplicasAgreeWithinARoundOfTheLastFault) {
+TEST(AntiEntropy, ReplicasConvergeWithinOneRoundAfterLastFault) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     SmallStore without{{.seed = seed}};
     crash_and_heal(without, seed);
-    without.pass(20s);
-    EXPECT_GT(without.disagreements(), 10u) << "crashes leave replicas behind";
+    without.advance(20s);
+    EXPECT_GT(without.divergent_keys(), 10u) << "crashes leave replicas behind";
 
     // All nodes are up from 3 s on. A round begins at 5 s and is over at 10 s.
-    SmallStore store{{.repair = rounds(5s), .seed = seed}};
+    SmallStore store{{.repair = anti_entropy_every(5s), .seed = seed}};
     crash_and_heal(store, seed);
-    EXPECT_GT(store.disagreements(), 10u);
+    EXPECT_GT(store.divergent_keys(), 10u);
     const std::uint64_t skipped = store.report().repair.exchanges_skipped;
-    store.pass(8s);
-    EXPECT_EQ(store.disagreements(), 0u) << "seed " << seed;
+    store.advance(8s);
+    EXPECT_EQ(store.divergent_keys(), 0u) << "seed " << seed;
     const RepairReport r = store.report().repair;
     EXPECT_GT(r.keys_mended, 10u);
     EXPECT_GE(r.leaves_differed, 10u);
     EXPECT_EQ(r.exchanges_skipped, skipped) << "none since all are up";
-    store.pass(10s);
+    store.advance(10s);
     EXPECT_EQ(store.report().repair.keys_mended, r.keys_mended) << "there is nothing left to mend";
     EXPECT_EQ(store.report().repair.leaves_differed, r.leaves_differed);
   }
 }
 
 /// A store in which one replica has missed a write, after a round in which all pairs agreed.
-std::int64_t bytes_of_a_round_for_one_key(std::uint32_t depth) {
-  SmallStore store{{.repair = rounds(10s, depth), .keys = 1024}};
+std::int64_t round_bytes_with_one_stale_key(std::uint32_t depth) {
+  SmallStore store{{.repair = anti_entropy_every(10s, depth), .keys = 1024}};
   const NodeId last = store.replicas(kKey)[2];
   store.crash(last);
   store.put(kKey);
   store.cluster().restore(last);
-  store.pass(kStart + 10s - store.simulation().now());
+  store.advance(kStart + 10s - store.simulation().now());
   const RepairReport before = store.report().repair;
   EXPECT_EQ(store.held(kKey, last), Version{});
-  store.pass(10s);
+  store.advance(10s);
   const RepairReport after = store.report().repair;
   EXPECT_EQ(store.held(kKey, last), Version{1});
   EXPECT_EQ(after.keys_mended, 1u) << "by the first of the two that have it";
@@ -74,23 +74,23 @@ std::int64_t bytes_of_a_round_for_one_key(std::uint32_t depth) {
   return after.exchange_bytes.count - before.exchange_bytes.count;
 }
 
-TEST(AntiEntropy, SendsTheRowsOfTheLeavesThatDiffer) {
+TEST(AntiEntropy, SendsRowsOfDifferingMerkleLeaves) {
   // Fifteen pairs send a root of 16 bytes with a header of 100. For the leaf that differs they send
   // both children on each level, 32 bytes, and its rows in both directions, 1,024 bytes each. With
   // a single leaf, these are all rows that a pair shares, some 1024 x 3 / 15, give or take a half,
   // as rings are uneven. With 1,024 leaves they are less than a row on average, and the written
   // one.
   const std::int64_t roots = 15 * 116;
-  EXPECT_EQ(bytes_of_a_round_for_one_key(10), roots + 10 * 32 + 2 * 1024);
-  const std::int64_t all = bytes_of_a_round_for_one_key(0) - roots;
+  EXPECT_EQ(round_bytes_with_one_stale_key(10), roots + 10 * 32 + 2 * 1024);
+  const std::int64_t all = round_bytes_with_one_stale_key(0) - roots;
   EXPECT_GT(all, 2 * 1024 * 100);
   EXPECT_LT(all, 2 * 1024 * 320);
 }
 
-TEST(AntiEntropy, TakesTheTimeOfAScanOfAllSharedRowsAtBothEnds) {
-  SmallStore store{{.repair = rounds(10s), .keys = 1024}};
+TEST(AntiEntropy, ChargesBothNodesForScanningSharedRows) {
+  SmallStore store{{.repair = anti_entropy_every(10s), .keys = 1024}};
   std::int64_t busy = 0;
-  store.pass(10s - 1ms);
+  store.advance(10s - 1ms);
   for (std::uint32_t i = 0; i < 6; ++i) busy += store.cluster()[NodeId{i}].counters().busy_ns;
   // 3,072 pairs of copies are read at both ends. By default a row of 1 KiB takes 11 us, and a seek
   // 150 us.
@@ -101,16 +101,16 @@ TEST(AntiEntropy, TakesTheTimeOfAScanOfAllSharedRowsAtBothEnds) {
   EXPECT_LT(static_cast<double>(busy) * 1e-9, 3 * (rows + seeks));
 }
 
-TEST(AntiEntropy, GivesUpAnExchangeWithANodeThatIsDownAndComesBackToIt) {
-  SmallStore store{{.repair = rounds(5s)}};
+TEST(AntiEntropy, SkipsDownNodeAndRepairsItInALaterRound) {
+  SmallStore store{{.repair = anti_entropy_every(5s)}};
   const NodeId last = store.replicas(kKey)[2];
   store.crash(last);
   store.put(kKey);
-  store.pass(kStart + 10s - store.simulation().now());
+  store.advance(kStart + 10s - store.simulation().now());
   EXPECT_EQ(store.report().repair.exchanges_skipped, 10u) << "five pairs in two rounds";
   EXPECT_EQ(store.held(kKey, last), Version{});
   store.cluster().restore(last);
-  store.pass(5s);
+  store.advance(5s);
   EXPECT_EQ(store.held(kKey, last), Version{1});
 }
 

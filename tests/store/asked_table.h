@@ -5,10 +5,10 @@
 namespace shardsim {
 
 /// A table with the workload's keys. The test sends its requests itself.
-class AskedTable {
+class TestTable {
  public:
-  AskedTable(Cluster& cluster, const StoreConfig& config, const Workload& workload,
-             std::uint64_t seed)
+  TestTable(Cluster& cluster, const StoreConfig& config, const Workload& workload,
+            std::uint64_t seed)
       : keys_(workload),
         table_({.cluster = cluster,
                 .config = config,
@@ -35,7 +35,7 @@ class AskedTable {
   /// Performs the attempt's get or put at `coordinator`. `route` is what the client knew. The
   /// caller must keep the attempt until the task ends.
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters)
-  Task<Reply> ask(bool write, NodeId coordinator, Attempt& attempt, Route route) {
+  Task<Reply> execute(bool write, NodeId coordinator, Attempt& attempt, Route route) {
     const Request& r = attempt.request;
     const CoordinatedRequest coordinated{
         .attempt = &attempt, .route = &route, .coordinator = coordinator};

@@ -19,7 +19,7 @@
 namespace shardsim {
 namespace {
 
-Request asking(std::uint64_t key, std::uint64_t id = 0, std::uint32_t zone = 0) {
+Request request_for(std::uint64_t key, std::uint64_t id = 0, std::uint32_t zone = 0) {
   Request r;
   r.id = RequestId{id};
   r.key = {.hash = key, .position = key};
@@ -29,17 +29,17 @@ Request asking(std::uint64_t key, std::uint64_t id = 0, std::uint32_t zone = 0) 
 constexpr Time at(Duration d) { return kStart + d; }
 using Sessions = ConsistencyObserver::Sessions;
 
-TEST(ConsistencyObserver, CallsAReadStaleThatIsOlderThanWhatWasAcknowledgedBeforeItBegan) {
+TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::none};
-  const Versions::Index record = versions.find_or_add(asking(1).key);
+  const Versions::Index record = versions.find_or_add(request_for(1).key);
   observer.write_acknowledged(record, Version{5}, at(10ms));
-  const auto expected = observer.read_begins(asking(1), record, at(12ms));
+  const auto expected = observer.read_begins(request_for(1), record, at(12ms));
   // The read need not give what is acknowledged after it began.
   observer.write_acknowledged(record, Version{6}, at(13ms));
-  observer.read_answers(asking(1), asking(1).key, expected, Version{5}, at(20ms));
+  observer.read_answers(request_for(1), request_for(1).key, expected, Version{5}, at(20ms));
   EXPECT_EQ(observer.counters().stale_reads, 0u);
-  observer.read_answers(asking(1), asking(1).key, expected, Version{4}, at(20ms));
+  observer.read_answers(request_for(1), request_for(1).key, expected, Version{4}, at(20ms));
   EXPECT_EQ(observer.counters().reads, 2u);
   EXPECT_EQ(observer.counters().stale_reads, 1u);
   EXPECT_EQ(observer.counters().staleness, Duration{10ms});
@@ -51,22 +51,22 @@ TEST(ConsistencyObserver, CallsAReadStaleThatIsOlderThanWhatWasAcknowledgedBefor
   EXPECT_EQ(buckets[0].saw, 1u);
 }
 
-TEST(ConsistencyObserver, ExpectsNothingOfAKeyOfWhichNoWriteWasAcknowledged) {
+TEST(ConsistencyObserver, RecordsNoVisibilityForUnwrittenKey) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::none};
-  const auto expected = observer.read_begins(asking(1), Versions::kAbsent, at(1ms));
-  observer.read_answers(asking(1), asking(1).key, expected, Version{}, at(2ms));
+  const auto expected = observer.read_begins(request_for(1), Versions::kAbsent, at(1ms));
+  observer.read_answers(request_for(1), request_for(1).key, expected, Version{}, at(2ms));
   EXPECT_EQ(observer.counters().reads, 1u);
   EXPECT_TRUE(observer.counters().visibility.buckets().empty());
 }
 
-TEST(ConsistencyObserver, CountsReadsThatGoBackInTimeBySession) {
+TEST(ConsistencyObserver, CountsMonotonicReadViolationsPerSession) {
   for (const Sessions sessions : {Sessions::of_clients, Sessions::of_zones, Sessions::none}) {
     Versions versions;
     ConsistencyObserver observer{versions, sessions};
-    const Versions::Index record = versions.find_or_add(asking(1).key);
+    const Versions::Index record = versions.find_or_add(request_for(1).key);
     const auto read = [&](std::uint64_t client, std::uint32_t zone, std::uint64_t version) {
-      const Request r = asking(1, (client << 32) | version, zone);
+      const Request r = request_for(1, (client << 32) | version, zone);
       const auto expected = observer.read_begins(r, record, at(1ms));
       observer.read_answers(r, r.key, expected, Version{version}, at(2ms));
     };
@@ -82,18 +82,18 @@ TEST(ConsistencyObserver, CountsReadsThatGoBackInTimeBySession) {
   }
 }
 
-TEST(ConsistencyObserver, DoesNotCallItGoingBackWhenReadsOverlap) {
+TEST(ConsistencyObserver, ConcurrentReadsDoNotViolateMonotonicity) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::of_zones};
-  const Versions::Index record = versions.find_or_add(asking(1).key);
-  const auto first = observer.read_begins(asking(1), record, at(1ms));
-  const auto second = observer.read_begins(asking(1), record, at(1ms));
-  observer.read_answers(asking(1), asking(1).key, first, Version{2}, at(2ms));
-  observer.read_answers(asking(1), asking(1).key, second, Version{1}, at(3ms));
+  const Versions::Index record = versions.find_or_add(request_for(1).key);
+  const auto first = observer.read_begins(request_for(1), record, at(1ms));
+  const auto second = observer.read_begins(request_for(1), record, at(1ms));
+  observer.read_answers(request_for(1), request_for(1).key, first, Version{2}, at(2ms));
+  observer.read_answers(request_for(1), request_for(1).key, second, Version{1}, at(3ms));
   EXPECT_EQ(observer.counters().monotonic_violations, 0u);
 }
 
-TEST(Visibility, HasBucketsOfAQuarterOfAnOctaveWithoutGaps) {
+TEST(Visibility, BucketsAreContiguousQuarterOctaves) {
   for (std::size_t b = 0; b < 136; ++b) {
     const Duration first = Visibility::first_of(b);
     const Duration end = Visibility::first_of(b + 1);
@@ -113,7 +113,8 @@ RunResult run_of(const std::string& text) {
 }
 
 /// A run of a minute in which always one of six nodes is down, for three seconds each.
-std::string crashing(std::uint32_t read, std::uint32_t write, const std::string& more = "") {
+std::string rolling_crash_config(std::uint32_t read, std::uint32_t write,
+                                 const std::string& more = "") {
   std::string events;
   for (int i = 0; i < 8; ++i) {
     events += fmt::format(R"({}{{ "at": "{}s", "crash": [{}], "for": "3s" }})", i == 0 ? "" : ", ",
@@ -129,18 +130,19 @@ std::string crashing(std::uint32_t read, std::uint32_t write, const std::string&
                      read, write, more, events);
 }
 
-TEST(StrictQuorums, ThatOverlapShowTheNewestAcknowledgedWriteThroughCrashes) {
+TEST(StrictQuorums, ReturnNoStaleReadsDuringCrashes) {
   for (const auto& [read, write] : {std::pair{2u, 2u}, std::pair{3u, 1u}, std::pair{1u, 3u}}) {
-    const Numbers m = numbers_of(run_of(crashing(read, write)).metrics);
+    const Numbers m = numbers_of(run_of(rolling_crash_config(read, write)).metrics);
     EXPECT_GT(m.at("/metrics/replication/reads"), 30'000);
     EXPECT_EQ(m.at("/metrics/replication/stale_reads"), 0) << read << " " << write;
     EXPECT_EQ(m.at("/metrics/replication/acknowledged_writes_lost"), 0);
   }
 }
 
-TEST(PartialQuorums, ShowStaleReadsAndEachRepairMakesThemFewer) {
+TEST(PartialQuorums, EachRepairMechanismReducesStaleReads) {
   const auto stale = [](const std::string& more) {
-    return numbers_of(run_of(crashing(1, 1, more)).metrics).at("/metrics/replication/stale_reads");
+    return numbers_of(run_of(rolling_crash_config(1, 1, more)).metrics)
+        .at("/metrics/replication/stale_reads");
   };
   const double nothing = stale("");
   EXPECT_GT(nothing, 1000);
@@ -155,19 +157,19 @@ TEST(PartialQuorums, ShowStaleReadsAndEachRepairMakesThemFewer) {
   fewer(R"(, "anti_entropy": { "interval": "2s", "depth": 10 })");
 }
 
-TEST(Sessions, OfAClosedLoopGoBackInTimeOnlyWithPartialQuorums) {
-  const auto back = [](std::uint32_t read, std::uint32_t write) {
-    std::string text = crashing(read, write, R"(, "observe_sessions": true)");
+TEST(Sessions, OnlyPartialQuorumsViolateMonotonicReads) {
+  const auto session_metrics = [](std::uint32_t read, std::uint32_t write) {
+    std::string text = rolling_crash_config(read, write, R"(, "observe_sessions": true)");
     const std::string open = R"("arrivals": { "rate": 2000 })";
     text.replace(
         text.find(open), open.size(),
         R"("arrivals": { "process": "closed_loop", "clients": 50, "think_time": "20ms" })");
     return numbers_of(run_of(text).metrics);
   };
-  const Numbers strict = back(3, 3);
+  const Numbers strict = session_metrics(3, 3);
   EXPECT_GT(strict.at("/metrics/replication/session_reads"), 1000);
   EXPECT_EQ(strict.at("/metrics/replication/monotonic_violations"), 0);
-  const Numbers partial = back(1, 1);
+  const Numbers partial = session_metrics(1, 1);
   EXPECT_GT(partial.at("/metrics/replication/monotonic_violations"), 10);
 }
 
@@ -195,7 +197,7 @@ RunResult pbs_run(std::uint32_t read, std::uint32_t write) {
 
 /// The largest distance between the mean of n values in [0, 1] and its expectation p, by
 /// Bernstein's inequality for a probability of 1e-8.
-double slack(double p, double n) {
+double bernstein_bound(double p, double n) {
   const double l = std::log(2e8);
   return std::sqrt(2 * p * (1 - p) * l / n) + 2 * l / (3 * n);
 }
@@ -203,9 +205,9 @@ double slack(double p, double n) {
 /// Compares, by the age of the write, how many reads saw it with the probability chance(t). More
 /// may see it, since some meet another write of the key: there is one every 40 ms, and an operation
 /// waits for another node for some 0.6 ms.
-template <class Chance>
-void expect_agreement(const RunResult& run, double trials, const Chance& chance) {
-  constexpr double kAnother = 0.6 / 40;
+template <class Probability>
+void expect_agreement(const RunResult& run, double trials, const Probability& probability) {
+  constexpr double kOverlappingWrite = 0.6 / 40;
   const nlohmann::json metrics = nlohmann::json::parse(run.metrics);
   int compared = 0;
   for (const nlohmann::json& row : metrics.at("replication").at("reads_by_age")) {
@@ -214,17 +216,19 @@ void expect_agreement(const RunResult& run, double trials, const Chance& chance)
     const double reads = row[2];
     const double saw = row[3];
     if (reads < 200 || to > 8000) continue;
-    const double least = chance(from);
-    const double most = chance(to);
-    EXPECT_GE(saw / reads, least - slack(least, reads) - slack(least, trials)) << from << " us";
-    EXPECT_LE(saw / reads, most + slack(most, reads) + slack(most, trials) + kAnother)
+    const double lower = probability(from);
+    const double upper = probability(to);
+    EXPECT_GE(saw / reads, lower - bernstein_bound(lower, reads) - bernstein_bound(lower, trials))
+        << from << " us";
+    EXPECT_LE(saw / reads, upper + bernstein_bound(upper, reads) + bernstein_bound(upper, trials) +
+                               kOverlappingWrite)
         << from << " us";
     ++compared;
   }
   EXPECT_GE(compared, 10);
 }
 
-TEST(Pbs, TheSimulatorAgreesWithTheMonteCarloOfItsModel) {
+TEST(Pbs, SimulatedStalenessMatchesMonteCarloStudy) {
   for (const auto& [read, write] : {std::pair{1u, 1u}, std::pair{2u, 1u}, std::pair{1u, 2u}}) {
     SCOPED_TRACE(fmt::format("R = {}, W = {}", read, write));
     const nlohmann::json study =
@@ -233,25 +237,25 @@ TEST(Pbs, TheSimulatorAgreesWithTheMonteCarloOfItsModel) {
                 "write_quorum": {}, "coordinator": "replica" }} }})",
                                                  read, write))
                                   .metrics);
-    const auto chance = [&study](double us) {
+    const auto probability = [&study](double us) {
       double p = study.at("consistent").at("at_0");
       for (const nlohmann::json& point : study.at("consistent_by_t")) {
         if (point[0] <= us) p = point[1];
       }
       return p;
     };
-    expect_agreement(pbs_run(read, write), 400'000, chance);
+    expect_agreement(pbs_run(read, write), 400'000, probability);
   }
 }
 
-TEST(Pbs, TheSimulatorAgreesWithTheClosedFormOfOneOutOfThree) {
+TEST(Pbs, SimulatedStalenessMatchesClosedFormForN3R1W1) {
   // The read asks the node that was written first, or the write has reached the other node.
-  const auto chance = [](double us) {
+  const auto probability = [](double us) {
     const double pareto = us < 235 ? 0 : 1 - std::pow(235 / us, 10.0);
     const double reached = 0.9122 * pareto + 0.0878 * (1 - std::exp(-us / 602.4096));
     return (1 + 2 * reached) / 3;
   };
-  expect_agreement(pbs_run(1, 1), 1e12, chance);
+  expect_agreement(pbs_run(1, 1), 1e12, probability);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::uint16_t kKinds = 32;  // more kinds than DrawFor has
 
-std::vector<std::uint16_t> all_names() {
+std::vector<std::uint16_t> all_attempt_names() {
   std::vector<std::uint16_t> names;
   Attempt attempt;
   for (std::uint32_t n = 0; n <= ClientConfig::kMostRetries; ++n) {
@@ -33,26 +33,26 @@ std::vector<std::uint16_t> all_names() {
   return names;
 }
 
-TEST(Draws, EachRetryHedgeAndSaltHasItsOwnName) {
-  const std::vector<std::uint16_t> names = all_names();
+TEST(Draws, EachRetryHedgeAndSaltHasADistinctDrawKey) {
+  const std::vector<std::uint16_t> names = all_attempt_names();
   EXPECT_EQ(std::set<std::uint16_t>(names.begin(), names.end()).size(), names.size());
   EXPECT_EQ(std::ranges::count(names, kBackgroundDraws), 0) << "the name of background work";
 }
 
-TEST(Draws, NoTwoOfARequestAreTheSame) {
+TEST(Draws, AllDrawsOfARequestAreDistinct) {
   const RandomStream stream{1, Purpose::service};
   std::vector<std::pair<std::uint64_t, std::uint64_t>> drawn;
-  const std::vector<std::uint16_t> names = all_names();
+  const std::vector<std::uint16_t> names = all_attempt_names();
   const auto draw = [&](const DrawKey& draws, std::uint16_t kind) {
     const RandomBits bits = stream.bits(draw_for(draws, static_cast<DrawFor>(kind)));
     drawn.emplace_back(bits.a, bits.b);
   };
   // Draws for all attempts, and for some of them also all kinds of work at many steps and replicas.
   for (std::size_t i = 0; i < names.size(); ++i) {
-    const std::uint16_t most = i % 1000 == 0 ? 12 : 1;
+    const std::uint16_t limit = i % 1000 == 0 ? 12 : 1;
     const std::uint16_t kinds = i % 1000 == 0 ? kKinds : 2;
-    for (std::uint16_t step = 0; step < most; ++step) {
-      for (std::uint16_t replica = 0; replica < most; ++replica) {
+    for (std::uint16_t step = 0; step < limit; ++step) {
+      for (std::uint16_t replica = 0; replica < limit; ++replica) {
         for (std::uint16_t kind = 0; kind < kinds; ++kind) {
           draw({7, std::uint32_t{step} << kDrawForBits, names[i], replica}, kind);
         }
@@ -63,7 +63,7 @@ TEST(Draws, NoTwoOfARequestAreTheSame) {
   EXPECT_EQ(std::ranges::adjacent_find(drawn), drawn.end());
 }
 
-TEST(Draws, EachTableOperationHasItsOwnNumber) {
+TEST(Draws, EachTableOperationHasADistinctStepNumber) {
   Attempt attempt;
   const std::uint16_t first = attempt.next_step();
   EXPECT_NE(attempt.next_step(), first);

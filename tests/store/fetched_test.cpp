@@ -8,12 +8,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Fetched, IsKeptForAWhileByTheNodeThatAskedUntilItCrashes) {
+TEST(Fetched, EntriesArePerNodeAndEndWithTtlOrCrash) {
   Simulation simulation;
   ClusterConfig config;
   config.nodes = 3;
   Cluster cluster{simulation, config};
-  Fetched fetched{10s, cluster};
+  NodeFetchCache fetched{10s, cluster};
   const NodeId node{1};
   fetched.keep(node, 7, kStart, 42);
   ASSERT_NE(fetched.find(node, 7, kStart + 9s), nullptr);

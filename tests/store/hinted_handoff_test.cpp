@@ -13,21 +13,21 @@
 namespace shardsim {
 namespace {
 
-RepairConfig hints(bool sloppy = false) {
+RepairConfig hint_config(bool sloppy = false) {
   return {.hinted_handoff = true, .sloppy_quorum = sloppy, .hint_interval = 1s};
 }
 
-TEST(HintedHandoff, DeliversWhatAReplicaMissed) {
+TEST(HintedHandoff, DeliversMissedWritesToRecoveredReplica) {
   for (const bool on : {true, false}) {
-    SmallStore store{{.repair = on ? hints() : RepairConfig{}}};
+    SmallStore store{{.repair = on ? hint_config() : RepairConfig{}}};
     const NodeId last = store.replicas(kKey)[2];
     store.crash(last);
     EXPECT_EQ(store.put(kKey).failure, Failure::none);
-    store.pass(5s);
+    store.advance(5s);
     EXPECT_EQ(store.report().repair.hints_waiting, on ? 1u : 0u) << "it is down still";
     store.cluster().restore(last);
     EXPECT_EQ(store.held(kKey, last), Version{});
-    store.pass(2s);
+    store.advance(2s);
     EXPECT_EQ(store.held(kKey, last), on ? Version{1} : Version{});
     const RepairReport r = store.report().repair;
     EXPECT_EQ(r.hints_stored, on ? 1u : 0u);
@@ -37,41 +37,41 @@ TEST(HintedHandoff, DeliversWhatAReplicaMissed) {
   }
 }
 
-TEST(HintedHandoff, KeepsAWriteThatTimedOutBeforeTheReplicaWasKnownToBeDown) {
+TEST(HintedHandoff, StoresHintWhenWriteTimesOutBeforeFailureIsDetected) {
   // Cassandra's coordinators hint such writes too, after write_request_timeout: 2 s.
   bool coordinated = false;
   for (std::uint64_t seed = 1; seed <= 20 && !coordinated; ++seed) {
-    SmallStore store{{.repair = hints(), .seed = seed}};
+    SmallStore store{{.repair = hint_config(), .seed = seed}};
     const NodeId last = store.replicas(kKey)[2];
     store.cluster().crash(last);
     // The client may have chosen the node that is down.
     coordinated = store.put(kKey).failure == Failure::none;
     if (!coordinated) continue;
-    store.pass(1700ms);
+    store.advance(1700ms);
     EXPECT_EQ(store.report().repair.hints_stored, 0u);
-    store.pass(200ms);
+    store.advance(200ms);
     EXPECT_EQ(store.report().repair.hints_stored, 1u);
     store.cluster().restore(last);
-    store.pass(2s);
+    store.advance(2s);
     EXPECT_EQ(store.held(kKey, last), Version{1});
   }
   EXPECT_TRUE(coordinated);
 }
 
-TEST(HintedHandoff, CountsTowardsAWriteQuorumOnlyWhereItIsSloppy) {
+TEST(HintedHandoff, HintsCountTowardWriteQuorumOnlyIfSloppy) {
   for (const bool sloppy : {true, false}) {
-    SmallStore store{{.write_quorum = 3, .repair = hints(sloppy)}};
+    SmallStore store{{.write_quorum = 3, .repair = hint_config(sloppy)}};
     store.crash(store.replicas(kKey)[1]);
     EXPECT_EQ(store.put(kKey).failure, sloppy ? Failure::none : Failure::unavailable);
   }
 }
 
-TEST(HintedHandoff, ServesKeysAllOfWhoseReplicasAreDownWhereQuorumsAreSloppy) {
+TEST(HintedHandoff, SloppyQuorumServesKeyWithAllReplicasDown) {
   for (const bool sloppy : {true, false}) {
-    SmallStore store{{.repair = hints(sloppy)}};
+    SmallStore store{{.repair = hint_config(sloppy)}};
     const ReplicaSet replicas = store.replicas(kKey);
     for (const NodeId node : replicas) store.cluster().crash(node);
-    store.pass(60ms);
+    store.advance(60ms);
     EXPECT_EQ(store.put(kKey).failure, sloppy ? Failure::none : Failure::unavailable);
     const Reply read = store.get(kKey);
     EXPECT_EQ(read.failure, sloppy ? Failure::none : Failure::unavailable);
@@ -81,16 +81,16 @@ TEST(HintedHandoff, ServesKeysAllOfWhoseReplicasAreDownWhereQuorumsAreSloppy) {
     for (const NodeId node : replicas) store.cluster().restore(node);
     EXPECT_EQ(store.get(kKey).version, 0u) << "a sloppy quorum breaks R + W > N";
     EXPECT_EQ(store.report().stale_reads, 1u) << "and the run says so";
-    store.pass(3s);
+    store.advance(3s);
     EXPECT_EQ(store.get(kKey).version, 1u);
     for (const NodeId node : replicas) EXPECT_EQ(store.held(kKey, node), Version{1});
   }
 }
 
-TEST(HintedHandoff, LosesHintsWithTheirHoldersDisk) {
-  SmallStore store{{.repair = hints(true)}};
+TEST(HintedHandoff, HintsAreLostWithHoldersDisk) {
+  SmallStore store{{.repair = hint_config(true)}};
   for (const NodeId node : store.replicas(kKey)) store.cluster().crash(node);
-  store.pass(60ms);
+  store.advance(60ms);
   EXPECT_EQ(store.put(kKey).failure, Failure::none);
   EXPECT_EQ(store.report().acknowledged_writes_lost, 0u);
   for (std::uint32_t i = 0; i < store.cluster().size(); ++i) {
@@ -100,49 +100,49 @@ TEST(HintedHandoff, LosesHintsWithTheirHoldersDisk) {
   EXPECT_EQ(store.report().repair.hints_waiting, 0u);
   EXPECT_EQ(store.report().acknowledged_writes_lost, 1u);
   for (const NodeId node : store.replicas(kKey)) store.cluster().restore(node);
-  store.pass(5s);
+  store.advance(5s);
   for (const NodeId node : store.replicas(kKey)) EXPECT_EQ(store.held(kKey, node), Version{});
 }
 
-TEST(HintedHandoff, MakesNoNewHintsForAReplicaThatWasDownForTheWholeWindow) {
+TEST(HintedHandoff, StoresNoNewHintsAfterHintWindow) {
   // As in Cassandra, where max_hint_window ends the making of hints, and not those that there are.
   for (const Duration window : {Duration{5s}, Duration{1h}}) {
-    RepairConfig config = hints();
+    RepairConfig config = hint_config();
     config.hint_window = window;
     SmallStore store{{.repair = config}};
     const NodeId last = store.replicas(kKey)[2];
     store.crash(last);
     store.put(kKey);
-    store.pass(10s);
+    store.advance(10s);
     store.put(kKey);
     store.cluster().restore(last);
-    store.pass(5s);
+    store.advance(5s);
     EXPECT_EQ(store.held(kKey, last), Version{window == 1h ? 2U : 1U});
     EXPECT_EQ(store.report().repair.hints_expired, window == 1h ? 0u : 1u);
     EXPECT_EQ(store.report().repair.hints_waiting, 0u);
   }
 }
 
-TEST(HintedHandoff, OfAHolderThatIsDownWaitForItAndSurviveItsCrash) {
-  SmallStore store{{.repair = hints()}};
+TEST(HintedHandoff, HintsSurviveCrashOfTheirHolder) {
+  SmallStore store{{.repair = hint_config()}};
   const NodeId last = store.replicas(kKey)[2];
   store.crash(last);
   store.put(kKey);
   for (std::uint32_t i = 0; i < store.cluster().size(); ++i) store.cluster().crash(NodeId{i});
   store.cluster().restore(last);
-  store.pass(5s);
+  store.advance(5s);
   EXPECT_EQ(store.held(kKey, last), Version{}) << "nobody is there to hand it over";
   for (std::uint32_t i = 0; i < store.cluster().size(); ++i) {
     if (NodeId{i} != last) store.cluster().restore(NodeId{i});
   }
-  store.pass(2s);
+  store.advance(2s);
   EXPECT_EQ(store.held(kKey, last), Version{1});
 }
 
-TEST(HintedHandoff, IsThrottled) {
+TEST(HintedHandoff, DeliveryIsThrottled) {
   // Some 300 of 400 keys have the node among their three replicas of four nodes, which makes 100
   // KiB for each stand-in.
-  RepairConfig config = hints();
+  RepairConfig config = hint_config();
   config.hint_interval = 100ms;
   config.hint_throttle = Bytes{10 * 1024};
   SmallStore store{{.nodes = 4, .repair = config, .keys = 4000}};
@@ -155,7 +155,7 @@ TEST(HintedHandoff, IsThrottled) {
   const Time begun = store.simulation().now();
   while (store.report().repair.hints_waiting > 0) {
     ASSERT_LT(store.simulation().now(), begun + 10min);
-    store.pass(100ms);
+    store.advance(100ms);
   }
   // Cassandra's hinted_handoff_throttle is shared by all nodes that send to one: three nodes
   // together deliver 10 KiB a second. The pause after a node's last batch doesn't count.
@@ -166,8 +166,8 @@ TEST(HintedHandoff, IsThrottled) {
   EXPECT_GT(all, 25);
 }
 
-TEST(HintedHandoff, GivesEachOfTwoReplicasThatAreBackTheWholeThrottle) {
-  RepairConfig config = hints();
+TEST(HintedHandoff, ThrottleAppliesPerTargetReplica) {
+  RepairConfig config = hint_config();
   config.hint_interval = 100ms;
   config.hint_throttle = Bytes{10 * 1024};
   SmallStore store{{.nodes = 12, .repair = config, .keys = 4000}};
@@ -178,7 +178,7 @@ TEST(HintedHandoff, GivesEachOfTwoReplicasThatAreBackTheWholeThrottle) {
   const Time begun = store.simulation().now();
   while (store.report().repair.hints_waiting > 0) {
     ASSERT_LT(store.simulation().now(), begun + 10min);
-    store.pass(100ms);
+    store.advance(100ms);
   }
   // Ten of the eleven other nodes have hints for each of the two, so it takes half of the time that
   // one after the other would, and a tenth more; the fullest stand-in has somewhat more than
@@ -186,8 +186,8 @@ TEST(HintedHandoff, GivesEachOfTwoReplicasThatAreBackTheWholeThrottle) {
   EXPECT_LT(seconds(store.simulation().now() - begun), 0.8 * all);
 }
 
-TEST(StandIns, AreTheSameForAllAreNoReplicasAndSpreadOverTheOthers) {
-  SmallStore store{{.nodes = 20, .repair = hints(true)}};
+TEST(StandIns, FallbackNodesAreDeterministicNonReplicasAndEvenlySpread) {
+  SmallStore store{{.nodes = 20, .repair = hint_config(true)}};
   HintedHandoff handoff{store.shards(), 1};
   std::vector<int> taken(20);
   for (std::uint64_t i = 0; i < 1000; ++i) {
@@ -196,8 +196,8 @@ TEST(StandIns, AreTheSameForAllAreNoReplicasAndSpreadOverTheOthers) {
     for (std::size_t n = 0; n < 3; ++n) {
       NodeId first;
       NodeId again;
-      ASSERT_TRUE(handoff.stand_in(NodeId{0}, store.key(i), replicas, n, first));
-      ASSERT_TRUE(handoff.stand_in(NodeId{0}, store.key(i), replicas, n, again));
+      ASSERT_TRUE(handoff.find_fallback(NodeId{0}, store.key(i), replicas, n, first));
+      ASSERT_TRUE(handoff.find_fallback(NodeId{0}, store.key(i), replicas, n, again));
       EXPECT_EQ(first, again);
       EXPECT_FALSE(all.contains(first));
       all.push_back(first);
@@ -208,11 +208,11 @@ TEST(StandIns, AreTheSameForAllAreNoReplicasAndSpreadOverTheOthers) {
   for (const int n : taken) EXPECT_NEAR(n, 50, 34);
 }
 
-TEST(StandIns, RunOutInASmallCluster) {
-  SmallStore store{{.nodes = 4, .repair = hints(true)}};
+TEST(StandIns, WriteFailsWithTooFewFallbackNodes) {
+  SmallStore store{{.nodes = 4, .repair = hint_config(true)}};
   const ReplicaSet replicas = store.replicas(kKey);
   for (const NodeId node : replicas) store.cluster().crash(node);
-  store.pass(60ms);
+  store.advance(60ms);
   EXPECT_EQ(store.put(kKey).failure, Failure::unavailable) << "one node can't be two of three";
 }
 

@@ -27,7 +27,7 @@ constexpr const char* kEvenKeys = R"("keys": {"count": 100000, "distribution": "
 
 // One of the five nodes is alone in its zone, so it has a copy of every key: a third of all copies,
 // where the mean is a fifth.
-TEST(HotspotBounds, KnowThatDistinctZonesLoadASmallZoneMore) {
+TEST(HotspotBounds, AccountForZoneSpreadOverUnequalZones) {
   const auto h = hotspots(R"("nodes": 5)", R"("replicas": 3, "spread": "zone")", kEvenKeys);
   for (const char* load : {"node", "node_requests", "storage"}) {
     EXPECT_NEAR(h[load]["best"], 5.0 / 3, 1e-4) << load;
@@ -42,7 +42,7 @@ TEST(HotspotBounds, KnowThatDistinctZonesLoadASmallZoneMore) {
 // Where leaders answer all reads, three copies are as good as one. `chance` is a mean over 500 or
 // more hashes whose results differ by 0.3 at most, so 4.9 standard errors of the difference of two
 // such means are 0.1.
-TEST(HotspotBounds, KnowThatALeaderHasAllReads) {
+TEST(HotspotBounds, AccountForLeaderOnlyReads) {
   const char* hot =
       R"("keys": {"count": 100000, "distribution": {"zipf": 0.99}}, "mix": {"get": 1})";
   const auto leaders = hotspots("", R"("scheme": "raft")", hot);
@@ -59,7 +59,7 @@ TEST(HotspotBounds, KnowThatALeaderHasAllReads) {
 
 // The hottest of a million keys has a share of 0.0005, a hundred of 200,000 requests. A thousand
 // counters of the hottest keys can't tell that from chance.
-TEST(HotspotBounds, OfTheHottestKeyAreNotAboveWhatItHas) {
+TEST(HotspotBounds, KeyLowerBoundDoesNotExceedMeasuredImbalance) {
   const ConfigFile file = config_from_text(R"({"duration": "5s", "cluster": {"nodes": 20},
       "workload": {"arrivals": {"rate": "40k/s"},
                    "keys": {"count": "1M", "distribution": {"zipf": 0.5}}}})",
@@ -70,7 +70,7 @@ TEST(HotspotBounds, OfTheHottestKeyAreNotAboveWhatItHas) {
 }
 
 // Every node serves a part of every scan, whatever the key.
-TEST(HotspotBounds, KnowThatScansOfAllNodesAreEven) {
+TEST(HotspotBounds, LowerBoundIsOneForScatterGatherScans) {
   const auto h =
       hotspots(R"("nodes": 100)", "",
                R"("keys": {"count": 100000, "distribution": {"zipf": 1.2}}, "mix": {"scan": 1})");

@@ -25,7 +25,7 @@ std::unique_ptr<Placement> ring_of(std::uint32_t nodes) {
   return nullptr;
 }
 
-TEST(KeyScheme, CutsKeyOrderIntoCollectionsWithoutGaps) {
+TEST(KeyScheme, CollectionsCoverKeySpaceWithoutGaps) {
   for (const double keys : {1.0, 7.0, 1000.0, 1001.0, 1e9}) {
     const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, keys};
     std::uint64_t position = 0;
@@ -39,9 +39,9 @@ TEST(KeyScheme, CutsKeyOrderIntoCollectionsWithoutGaps) {
   }
 }
 
-TEST(KeyScheme, OfCompositeKeysPlacesACollectionTogetherAndScattersCollections) {
+TEST(KeyScheme, CompositeKeysColocateEachCollectionAndScatterDifferentOnes) {
   const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, 1000};
-  const auto placement = scheme.whole(ring_of(20));
+  const auto placement = scheme.wrap_placement(ring_of(20));
   std::vector<bool> used(20, false);
   for (std::uint64_t c = 0; c < 100; ++c) {
     const std::uint64_t last = scheme.last_of(c);
@@ -53,15 +53,15 @@ TEST(KeyScheme, OfCompositeKeysPlacesACollectionTogetherAndScattersCollections) 
   }
   // With a hundred collections, 12 of 20 nodes stay empty with a probability far below 1e-6.
   EXPECT_GT(std::ranges::count(used, true), 8);
-  EXPECT_EQ(scheme.of_partition_keys(placement)->partitions(), placement->partitions());
+  EXPECT_EQ(scheme.unwrap_placement(placement)->partitions(), placement->partitions());
 }
 
 // 2,000 collections and 20 nodes: a collection stays by chance with a probability of 1/20. Six
 // standard errors are 0.03.
-TEST(KeyScheme, PlacesCollectionsElsewhereUnderEachSeed) {
+TEST(KeyScheme, CollectionPlacementDependsOnSeed) {
   const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, 20'000};
-  const auto one = scheme.drawn_anew(1).whole(ring_of(20));
-  const auto other = scheme.drawn_anew(2).whole(ring_of(20));
+  const auto one = scheme.reseeded(1).wrap_placement(ring_of(20));
+  const auto other = scheme.reseeded(2).wrap_placement(ring_of(20));
   int same = 0;
   for (std::uint64_t c = 0; c < 2000; ++c) {
     const Key key{.hash = c, .position = scheme.last_of(c)};
@@ -71,8 +71,8 @@ TEST(KeyScheme, PlacesCollectionsElsewhereUnderEachSeed) {
 }
 
 // Each of 20 ranges has one salt, so nodes are as even as the devices' shares of the salts.
-TEST(KeyScheme, KeepsSaltsInKeyOrderSoThatEachRangeHasOne) {
-  const auto most_over_mean = [](const std::string& system) {
+TEST(KeyScheme, SaltPrefixSpreadsWritesEvenlyOverRanges) {
+  const auto max_over_mean = [](const std::string& system) {
     const std::string text = R"({ "duration": "2s", "warmup": "500ms", "cluster": { "nodes": 20 },
       "store": { "placement": { "strategy": "range", "partitions": 20 },
                  "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -87,22 +87,22 @@ TEST(KeyScheme, KeepsSaltsInKeyOrderSoThatEachRangeHasOne) {
   for (const char* by : {R"("partition_by": "device")", R"("partition_by": "device_and_window")",
                          R"("partition_by": "window", "fixed_salts": true)"}) {
     const std::string salted = std::string{by} + R"(, "salts": 20 })";
-    EXPECT_LT(most_over_mean(R"("mix": { "write": 1 } }, "system": "time_series",
+    EXPECT_LT(max_over_mean(R"("mix": { "write": 1 } }, "system": "time_series",
                                 "time_series": { )" +
-                             salted),
+                            salted),
               1.17)
         << by;
   }
-  EXPECT_LT(most_over_mean(R"("mix": { "place": 1 } }, "system": "orders",
+  EXPECT_LT(max_over_mean(R"("mix": { "place": 1 } }, "system": "orders",
                               "orders": { "partition_by": "time", "time_shards": 20 })"),
             1.17);
   // Where keys begin with the time, the newest window is one range.
-  EXPECT_GT(most_over_mean(R"("mix": { "write": 1 } }, "system": "time_series",
+  EXPECT_GT(max_over_mean(R"("mix": { "write": 1 } }, "system": "time_series",
                               "time_series": { "partition_by": "window" })"),
             15);
 }
 
-Numbers scans_with(const std::string& key_scheme, const std::string& events = "") {
+Numbers scan_metrics(const std::string& key_scheme, const std::string& events = "") {
   const std::string text = R"({
     "name": "scans", "duration": "5s", "warmup": "1s", "cluster": { "nodes": 16 },
     "store": { "key_scheme": )" +
@@ -115,18 +115,18 @@ Numbers scans_with(const std::string& key_scheme, const std::string& events = ""
       run_scenario(config_from_text(text, "scans", {}, built_in()).scenario(0)).metrics);
 }
 
-TEST(KeyScheme, OfCompositeKeysKeepsScansOnFewNodes) {
-  EXPECT_EQ(scans_with(R"("whole")").at("/metrics/ops/scan/partitions_touched"), 16);
+TEST(KeyScheme, CompositeKeysKeepScansOnFewNodes) {
+  EXPECT_EQ(scan_metrics(R"("whole")").at("/metrics/ops/scan/partitions_touched"), 16);
   // 50 neighbours lie in one collection of 1000 keys; 49 times in 1000 they lie in two.
-  const Numbers m = scans_with(R"({ "scheme": "composite", "sort_keys": 1000 })");
+  const Numbers m = scan_metrics(R"({ "scheme": "composite", "sort_keys": 1000 })");
   // 1600 scans: 5 standard errors of a share of 0.049 are 0.027.
   EXPECT_NEAR(m.at("/metrics/ops/scan/partitions_touched"), 1.049, 0.027);
   EXPECT_EQ(m.at("/metrics/requests/failed/total"), 0);
 }
 
-TEST(KeyScheme, OfCompositeKeysMovesLittleWhenANodeJoins) {
-  const Numbers m = scans_with(R"({ "scheme": "composite", "sort_keys": 1000 })",
-                               R"({ "at": "2s", "add_nodes": 1 })");
+TEST(KeyScheme, CompositeKeysMoveLittleDataOnJoin) {
+  const Numbers m = scan_metrics(R"({ "scheme": "composite", "sort_keys": 1000 })",
+                                 R"({ "at": "2s", "add_nodes": 1 })");
   EXPECT_LT(m.at("/metrics/rebalance/keys_moved_over_all"), 0.2);
   EXPECT_GT(m.at("/metrics/rebalance/keys_moved_over_all"), 0.01);
   EXPECT_EQ(m.at("/metrics/replication/acknowledged_writes_lost"), 0);

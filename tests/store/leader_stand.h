@@ -34,16 +34,16 @@ struct LeaderSetup {
 };
 
 /// A reply that a client got.
-struct LeaderAnswer {
+struct LeaderReply {
   Time at{};
   Key key{};
   Reply reply{};
 };
 
 /// A store with leaders. The test sends every request and sees every reply.
-class LeaderStand {
+class LeaderFixture {
  public:
-  explicit LeaderStand(const LeaderSetup& setup)
+  explicit LeaderFixture(const LeaderSetup& setup)
       : placements_(built_in_placements()),
         config_(placements_),
         workload_({.seed = setup.seed, .keys = setup.keys, .put_share = 0.5}) {
@@ -67,7 +67,7 @@ class LeaderStand {
     config_.replication.leader.max_staleness = setup.max_staleness;
     config_.rebalance.throttle = Bytes{20'000'000};
     cluster_ = std::make_unique<Cluster>(simulation_, cluster_config_);
-    table_ = std::make_unique<AskedTable>(*cluster_, config_, workload_, setup.seed);
+    table_ = std::make_unique<TestTable>(*cluster_, config_, workload_, setup.seed);
   }
 
   Simulation& simulation() { return simulation_; }
@@ -90,8 +90,8 @@ class LeaderStand {
     return node;
   }
 
-  std::vector<LeaderAnswer> puts;  ///< in the order of their replies
-  std::vector<LeaderAnswer> gets;
+  std::vector<LeaderReply> puts;  ///< in the order of their replies
+  std::vector<LeaderReply> gets;
 
   /// Sends a request to the node `to`.
   Process send(bool write, Key key, std::uint64_t id, NodeId to) {
@@ -100,22 +100,22 @@ class LeaderStand {
     attempt.request.key = key;
     attempt.request.value_size = Bytes{1000};
     const Route route = table_->route(key);
-    const std::uint32_t life = cluster_->operator[](to).life();
+    const std::uint32_t incarnation = cluster_->operator[](to).life();
     Reply reply;
-    reply = co_await table_->ask(write, to, attempt, route);
+    reply = co_await table_->execute(write, to, attempt, route);
     // A node that has crashed meanwhile sends no reply.
-    if (reply.silent() || cluster_->operator[](to).life() != life) co_return;
+    if (reply.silent() || cluster_->operator[](to).life() != incarnation) co_return;
     (write ? puts : gets).push_back({simulation_.now(), key, reply});
   }
   /// Sends `rate` requests a second at random times to nodes that are up, until `end`.
   Process load(double rate, double put_share, Time end) {
-    const RandomStream chance{workload_seed_, Purpose::test};
+    const RandomStream random{workload_seed_, Purpose::test};
     for (;; ++sent_) {
-      const RandomBits gap = chance.bits({sent_, 1});
+      const RandomBits gap = random.bits({sent_, 1});
       co_await simulation_.delay(
           Duration{static_cast<std::int64_t>(exponential(gap.a) * 1e9 / rate + 0.5)});
       if (simulation_.now() >= end) co_return;
-      const RandomBits what = chance.bits({sent_, 2});
+      const RandomBits what = random.bits({sent_, 2});
       const Key k = key(below(gap.b, static_cast<std::uint64_t>(workload_.key_count())));
       Attempt attempt;
       attempt.request.id = RequestId{sent_};
@@ -136,7 +136,7 @@ class LeaderStand {
 
   /// Reads every written key. Returns how many replies were older than the newest acknowledged
   /// version.
-  std::uint64_t read_everything_back() {
+  std::uint64_t count_stale_on_read_back() {
     gets.clear();
     const std::size_t records = shards().versions().size();
     for (Versions::Index i = 0; i < records; ++i) {
@@ -145,13 +145,13 @@ class LeaderStand {
     }
     simulation_.run_until(simulation_.now() + 10s);
     EXPECT_EQ(gets.size(), records) << "every key answers";
-    std::uint64_t wrong = 0;
-    for (const LeaderAnswer& a : gets) {
+    std::uint64_t stale = 0;
+    for (const LeaderReply& a : gets) {
       EXPECT_EQ(a.reply.failure, Failure::none);
       const Versions::Index i = shards().versions().find(a.key);
-      wrong += a.reply.version < shards().versions().acknowledged(i).value ? 1 : 0;
+      stale += a.reply.version < shards().versions().acknowledged(i).value ? 1 : 0;
     }
-    return wrong;
+    return stale;
   }
 
  private:
@@ -163,34 +163,34 @@ class LeaderStand {
   std::uint64_t sent_{};
   Simulation simulation_;
   std::unique_ptr<Cluster> cluster_;
-  std::unique_ptr<AskedTable> table_;
+  std::unique_ptr<TestTable> table_;
 };
 
 /// Lets nodes crash at random times under load. They come back with their disk or without it.
 inline void crash_under_load(const LeaderSetup& setup, std::uint64_t i, std::size_t crashes,
                              Disk disk = Disk::kept) {
   SCOPED_TRACE("instant " + std::to_string(i));
-  LeaderStand stand{setup};
-  const RandomStream chance{2025, Purpose::test};
-  stand.load(4000, 0.6, kStart + 1200ms);
+  LeaderFixture fixture{setup};
+  const RandomStream random{2025, Purpose::test};
+  fixture.load(4000, 0.6, kStart + 1200ms);
   for (std::size_t c = 0; c < crashes; ++c) {
-    const RandomBits bits = chance.bits({i, static_cast<std::uint32_t>(c)});
-    stand.run_until(kStart + Duration{300'000'000} * static_cast<std::int64_t>(c + 1) +
-                    Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
+    const RandomBits bits = random.bits({i, static_cast<std::uint32_t>(c)});
+    fixture.run_until(kStart + Duration{300'000'000} * static_cast<std::int64_t>(c + 1) +
+                      Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
     const NodeId node{static_cast<std::uint32_t>(below(bits.b, setup.nodes))};
     if (disk == Disk::lost) {
-      stand.crash_and_lose_disk(node);
+      fixture.crash_and_lose_disk(node);
     } else {
-      stand.cluster().crash(node);
+      fixture.cluster().crash(node);
     }
-    stand.run_until(stand.simulation().now() + 250ms);
-    stand.cluster().restore(node);
+    fixture.run_until(fixture.simulation().now() + 250ms);
+    fixture.cluster().restore(node);
   }
-  stand.run_until(kStart + 4s);
-  ASSERT_EQ(stand.read_everything_back(), 0u);
-  ASSERT_EQ(stand.shards().writes_lost(), 0u);
-  ASSERT_EQ(stand.report().dropped_writes, 0u);
-  ASSERT_GT(stand.puts.size(), 1000u);
+  fixture.run_until(kStart + 4s);
+  ASSERT_EQ(fixture.count_stale_on_read_back(), 0u);
+  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
+  ASSERT_EQ(fixture.report().dropped_writes, 0u);
+  ASSERT_GT(fixture.puts.size(), 1000u);
 }
 
 }  // namespace shardsim

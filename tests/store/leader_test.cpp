@@ -19,10 +19,10 @@ namespace {
 
 // Acknowledgements.
 
-std::size_t inversions(const std::vector<LeaderAnswer>& answers) {
+std::size_t inversions(const std::vector<LeaderReply>& answers) {
   std::size_t n = 0;
   std::uint64_t newest{};
-  for (const LeaderAnswer& a : answers) {
+  for (const LeaderReply& a : answers) {
     if (a.reply.failure != Failure::none) continue;
     n += a.reply.version < newest ? 1 : 0;
     newest = std::max(newest, a.reply.version);
@@ -32,36 +32,37 @@ std::size_t inversions(const std::vector<LeaderAnswer>& answers) {
 
 TEST(Leader, AcknowledgesInLogOrderThoughFollowersAnswerOutOfOrder) {
   // All writes are to one key, so they share a group, and several are always on their way.
-  LeaderStand stand{
+  LeaderFixture fixture{
       {.nodes = 5, .replicas = 5, .keys = 1, .jitter = Durations{Distribution::exponential(50e3)}}};
-  stand.load(3000, 1, kStart + 2s);
-  stand.run_until(kStart + 3s);
-  ASSERT_EQ(stand.puts.size(), stand.sent());
-  EXPECT_EQ(inversions(stand.puts), 0u);
+  fixture.load(3000, 1, kStart + 2s);
+  fixture.run_until(kStart + 3s);
+  ASSERT_EQ(fixture.puts.size(), fixture.sent());
+  EXPECT_EQ(inversions(fixture.puts), 0u);
   // Writes that are acknowledged together with an earlier one, for which they had to wait. Without
   // the order of the log they would have been acknowledged before it.
   std::size_t together = 0;
-  for (std::size_t i = 1; i < stand.puts.size(); ++i) {
-    together += stand.puts[i].at == stand.puts[i - 1].at ? 1 : 0;
+  for (std::size_t i = 1; i < fixture.puts.size(); ++i) {
+    together += fixture.puts[i].at == fixture.puts[i - 1].at ? 1 : 0;
   }
-  EXPECT_GT(together, stand.puts.size() / 20);
+  EXPECT_GT(together, fixture.puts.size() / 20);
 }
 
 /// The mean latency of writes that are sent to the leader one after the other.
-Process write_in_turn(LeaderStand& stand, std::uint64_t n, std::vector<double>& latencies) {
-  const Key key = stand.key(0);
-  const NodeId leader = stand.leader(key);
+Process write_sequentially(LeaderFixture& fixture, std::uint64_t n,
+                           std::vector<double>& latencies) {
+  const Key key = fixture.key(0);
+  const NodeId leader = fixture.leader(key);
   for (std::uint64_t i = 0; i < n; ++i) {
-    const Time sent = stand.simulation().now();
-    stand.send(true, key, i, leader);
-    co_await stand.simulation().delay(100ms);  // far longer than a write takes
-    EXPECT_EQ(stand.puts.size(), 1u);
-    latencies.push_back(seconds(stand.puts[0].at - sent));
-    stand.puts.clear();
+    const Time sent = fixture.simulation().now();
+    fixture.send(true, key, i, leader);
+    co_await fixture.simulation().delay(100ms);  // far longer than a write takes
+    EXPECT_EQ(fixture.puts.size(), 1u);
+    latencies.push_back(seconds(fixture.puts[0].at - sent));
+    fixture.puts.clear();
   }
 }
 
-TEST(Leader, CommitTakesTheLeadersWriteAndTheOrderStatisticOfItsFollowers) {
+TEST(Leader, CommitLatencyIsLeaderWritePlusFollowerOrderStatistic) {
   struct Case {
     LeaderSetup setup;
     double services;  // mean, in units of one exponential service
@@ -77,11 +78,11 @@ TEST(Leader, CommitTakesTheLeadersWriteAndTheOrderStatisticOfItsFollowers) {
   // The k-th of n exponentials of mean 1 is 1/n + … + 1/(n-k+1) on average.
   for (const Case& c : {Case{three, 1 + 1.0 / 2, 1}, Case{five, 1 + 1.0 / 4 + 1.0 / 3, 1},
                         Case{all, 1 + 1.0 / 2 + 1.0, 1}, Case{none, 1, 0}}) {
-    LeaderStand stand{c.setup};
+    LeaderFixture fixture{c.setup};
     std::vector<double> latencies;
     constexpr std::uint64_t kWrites = 20'000;
-    write_in_turn(stand, kWrites, latencies);
-    stand.run_until(kStart + 100ms * kWrites + 1s);
+    write_sequentially(fixture, kWrites, latencies);
+    fixture.run_until(kStart + 100ms * kWrites + 1s);
     ASSERT_EQ(latencies.size(), kWrites);
     double mean = 0;
     for (const double x : latencies) mean += x / kWrites;
@@ -95,34 +96,35 @@ TEST(Leader, CommitTakesTheLeadersWriteAndTheOrderStatisticOfItsFollowers) {
 // Elections.
 
 /// The time from a leader's crash to the reply to a write that had to wait for the next leader.
-Duration failover(std::uint64_t seed) {
-  LeaderStand stand{{.seed = seed, .latency = 1us, .put = Durations{Distribution::constant(1e3)}}};
-  const Key key = stand.key(0);
-  const NodeId first = stand.leader(key);
-  stand.run_until(kStart + 1s);
-  stand.cluster().crash(first);
-  const NodeId follower = stand.where(key).replicas[1];
-  stand.send(true, key, 1, follower);
-  stand.run_until(kStart + 4s);
-  EXPECT_EQ(stand.puts.size(), 1u);
-  if (stand.puts.size() != 1) return Duration{};
-  EXPECT_EQ(stand.puts[0].reply.failure, Failure::none);
-  EXPECT_NE(stand.leader(key), first);
-  EXPECT_EQ(stand.report().elections, 1u);
-  return stand.puts[0].at - (kStart + 1s);
+Duration failover_time(std::uint64_t seed) {
+  LeaderFixture fixture{
+      {.seed = seed, .latency = 1us, .put = Durations{Distribution::constant(1e3)}}};
+  const Key key = fixture.key(0);
+  const NodeId first = fixture.leader(key);
+  fixture.run_until(kStart + 1s);
+  fixture.cluster().crash(first);
+  const NodeId follower = fixture.where(key).replicas[1];
+  fixture.send(true, key, 1, follower);
+  fixture.run_until(kStart + 4s);
+  EXPECT_EQ(fixture.puts.size(), 1u);
+  if (fixture.puts.size() != 1) return Duration{};
+  EXPECT_EQ(fixture.puts[0].reply.failure, Failure::none);
+  EXPECT_NE(fixture.leader(key), first);
+  EXPECT_EQ(fixture.report().elections, 1u);
+  return fixture.puts[0].at - (kStart + 1s);
 }
 
-TEST(Leader, FailoverTakesTheShorterOfTwoUniformTimeouts) {
+TEST(Leader, FailoverTimeIsMinimumOfTwoElectionTimeouts) {
   constexpr std::size_t kTrials = 2000;
   // The messages: votes, perhaps a forward and its reply, and the write at the leader and at a
   // follower.
-  constexpr Duration kAround = 10us;
+  constexpr Duration kMessageOverhead = 10us;
   double sum = 0;
   double squares = 0;
   for (std::uint64_t seed = 1; seed <= kTrials; ++seed) {
-    const Duration took = failover(seed);
+    const Duration took = failover_time(seed);
     ASSERT_GE(took, 150ms);
-    ASSERT_LE(took, 300ms + kAround);
+    ASSERT_LE(took, 300ms + kMessageOverhead);
     sum += seconds(took);
     squares += seconds(took) * seconds(took);
   }
@@ -134,78 +136,78 @@ TEST(Leader, FailoverTakesTheShorterOfTwoUniformTimeouts) {
   EXPECT_NEAR(variance, 0.150 * 0.150 / 18, 4.9 * std::sqrt(1.4 / kTrials) * 0.150 * 0.150 / 18);
 }
 
-TEST(Leader, ThatComesBackIsAFollowerAndItsUncommittedWritesAreGone) {
-  LeaderStand stand{{.latency = 1ms, .put = Durations{Distribution::constant(1e3)}}};
-  const Key key = stand.key(0);
-  const NodeId first = stand.leader(key);
-  stand.send(true, key, 1, first);
-  stand.run_until(kStart + 1s);
-  ASSERT_EQ(stand.puts.size(), 1u);
-  const std::uint64_t committed = stand.puts[0].reply.version;
-  stand.send(true, key, 2, first);
-  stand.run_until(kStart + 1s + 500us);  // written by the leader, on its way to the followers
-  Versions& versions = stand.shards().versions();
+TEST(Leader, RestartedLeaderBecomesFollowerAndLosesUncommittedWrites) {
+  LeaderFixture fixture{{.latency = 1ms, .put = Durations{Distribution::constant(1e3)}}};
+  const Key key = fixture.key(0);
+  const NodeId first = fixture.leader(key);
+  fixture.send(true, key, 1, first);
+  fixture.run_until(kStart + 1s);
+  ASSERT_EQ(fixture.puts.size(), 1u);
+  const std::uint64_t committed = fixture.puts[0].reply.version;
+  fixture.send(true, key, 2, first);
+  fixture.run_until(kStart + 1s + 500us);  // written by the leader, on its way to the followers
+  Versions& versions = fixture.shards().versions();
   const Versions::Index record = versions.find(key);
   ASSERT_GT(versions.held(record, first), Version{committed});
-  stand.cluster().crash(first);
+  fixture.cluster().crash(first);
   // Messages that are on their way still arrive, so the followers restart and lose them.
-  for (const NodeId node : stand.where(key).replicas) stand.cluster().crash(node);
-  stand.run_until(kStart + 1100ms);
-  for (const NodeId node : stand.where(key).replicas) {
-    if (node != first) stand.cluster().restore(node);
+  for (const NodeId node : fixture.where(key).replicas) fixture.cluster().crash(node);
+  fixture.run_until(kStart + 1100ms);
+  for (const NodeId node : fixture.where(key).replicas) {
+    if (node != first) fixture.cluster().restore(node);
   }
-  stand.send(false, key, 3, stand.where(key).replicas[1]);
-  stand.run_until(kStart + 3s);
-  ASSERT_EQ(stand.gets.size(), 1u);
-  EXPECT_EQ(stand.gets[0].reply.version, committed);
-  stand.cluster().restore(first);
-  stand.run_until(kStart + 5s);
-  EXPECT_NE(stand.leader(key), first);
+  fixture.send(false, key, 3, fixture.where(key).replicas[1]);
+  fixture.run_until(kStart + 3s);
+  ASSERT_EQ(fixture.gets.size(), 1u);
+  EXPECT_EQ(fixture.gets[0].reply.version, committed);
+  fixture.cluster().restore(first);
+  fixture.run_until(kStart + 5s);
+  EXPECT_NE(fixture.leader(key), first);
   EXPECT_EQ(versions.held(record, first), Version{committed});
-  EXPECT_EQ(stand.puts.size(), 1u) << "the second write was never acknowledged";
+  EXPECT_EQ(fixture.puts.size(), 1u) << "the second write was never acknowledged";
 }
 
-TEST(Leader, WithoutAMajorityNothingIsAnsweredAndWithItAllIsAgain) {
-  LeaderStand stand{{}};
-  const Key key = stand.key(0);
-  const ReplicaSet members = stand.where(key).replicas;
-  stand.cluster().crash(members[1]);
-  stand.cluster().crash(members[2]);
-  stand.run_until(kStart + 1s);
-  stand.send(true, key, 1, members[0]);
-  stand.send(false, key, 2, members[0]);
-  stand.run_until(kStart + 2s);
-  ASSERT_EQ(stand.puts.size(), 1u);
-  EXPECT_EQ(stand.puts[0].reply.failure, Failure::unavailable);
-  ASSERT_EQ(stand.gets.size(), 1u);
-  EXPECT_EQ(stand.gets[0].reply.failure, Failure::unavailable) << "its lease is over";
-  stand.cluster().restore(members[2]);
-  stand.send(true, key, 3, members[0]);
-  stand.run_until(kStart + 3s);
-  ASSERT_EQ(stand.puts.size(), 2u);
-  EXPECT_EQ(stand.puts[1].reply.failure, Failure::none);
+TEST(Leader, GroupIsUnavailableUntilMajorityReturns) {
+  LeaderFixture fixture{{}};
+  const Key key = fixture.key(0);
+  const ReplicaSet members = fixture.where(key).replicas;
+  fixture.cluster().crash(members[1]);
+  fixture.cluster().crash(members[2]);
+  fixture.run_until(kStart + 1s);
+  fixture.send(true, key, 1, members[0]);
+  fixture.send(false, key, 2, members[0]);
+  fixture.run_until(kStart + 2s);
+  ASSERT_EQ(fixture.puts.size(), 1u);
+  EXPECT_EQ(fixture.puts[0].reply.failure, Failure::unavailable);
+  ASSERT_EQ(fixture.gets.size(), 1u);
+  EXPECT_EQ(fixture.gets[0].reply.failure, Failure::unavailable) << "its lease is over";
+  fixture.cluster().restore(members[2]);
+  fixture.send(true, key, 3, members[0]);
+  fixture.run_until(kStart + 3s);
+  ASSERT_EQ(fixture.puts.size(), 2u);
+  EXPECT_EQ(fixture.puts[1].reply.failure, Failure::none);
 }
 
-TEST(Leader, OfficesStayWhereElectionsBroughtThem) {
-  LeaderStand stand{{.nodes = 6, .keys = 2000}};
-  const double at_first = stand.leadership().balance();
+TEST(Leader, LeadershipDoesNotReturnToRestartedNode) {
+  LeaderFixture fixture{{.nodes = 6, .keys = 2000}};
+  const double at_first = fixture.leadership().balance();
   EXPECT_LT(at_first, 1.5) << "as even as the placement's first copies";
-  stand.load(2000, 0.5, kStart + 4s);
-  stand.run_until(kStart + 1s);
-  stand.cluster().crash(NodeId{0});
-  stand.run_until(kStart + 3s);
-  stand.cluster().restore(NodeId{0});
-  stand.run_until(kStart + 5s);
+  fixture.load(2000, 0.5, kStart + 4s);
+  fixture.run_until(kStart + 1s);
+  fixture.cluster().crash(NodeId{0});
+  fixture.run_until(kStart + 3s);
+  fixture.cluster().restore(NodeId{0});
+  fixture.run_until(kStart + 5s);
   std::size_t led = 0;
   for (std::uint64_t i = 0; i < 2000; ++i) {
     NodeId node;
-    const bool someone = stand.leadership().leader(stand.where(stand.key(i)), node);
+    const bool someone = fixture.leadership().leader(fixture.where(fixture.key(i)), node);
     led += someone && node == NodeId{0} ? 1 : 0;
   }
   EXPECT_EQ(led, 0u) << "no office came back";
-  EXPECT_GT(stand.leadership().balance(), at_first);
-  EXPECT_GT(stand.report().elections, 50u);
-  EXPECT_GT(stand.report().without_leader, 150ms * stand.report().elections);
+  EXPECT_GT(fixture.leadership().balance(), at_first);
+  EXPECT_GT(fixture.report().elections, 50u);
+  EXPECT_GT(fixture.report().without_leader, 150ms * fixture.report().elections);
 }
 
 // Durability.
@@ -227,28 +229,28 @@ TEST(Leader, AcknowledgedWritesOfASynchronousPrimarySurviveCrashesAtAnyOf100Inst
   }
 }
 
-TEST(Leader, AsynchronousBackupsLoseAcknowledgedWritesAtAFailoverAndTheLossIsCounted) {
+TEST(Leader, AsynchronousFailoverLosesAndCountsAcknowledgedWrites) {
   const auto lost = [](ReplicationScheme scheme, PrimaryCommit commit) {
-    LeaderStand stand{{.scheme = scheme, .commit = commit, .latency = 5ms}};
-    stand.load(4000, 1, kStart + 1s);
-    stand.run_until(kStart + 1s);
-    stand.cluster().crash(NodeId{0});
-    stand.run_until(kStart + 1s + 3ms);
+    LeaderFixture fixture{{.scheme = scheme, .commit = commit, .latency = 5ms}};
+    fixture.load(4000, 1, kStart + 1s);
+    fixture.run_until(kStart + 1s);
+    fixture.cluster().crash(NodeId{0});
+    fixture.run_until(kStart + 1s + 3ms);
     // Restarts both nodes, so that writes in the backup's queue are lost as well.
-    stand.cluster().crash(NodeId{1});
-    stand.cluster().crash(NodeId{2});
-    stand.run_until(kStart + 1100ms);
-    stand.cluster().restore(NodeId{1});
-    stand.cluster().restore(NodeId{2});
+    fixture.cluster().crash(NodeId{1});
+    fixture.cluster().crash(NodeId{2});
+    fixture.run_until(kStart + 1100ms);
+    fixture.cluster().restore(NodeId{1});
+    fixture.cluster().restore(NodeId{2});
     for (std::uint64_t i = 0; i < 500; ++i) {
-      stand.send(false, stand.key(i), 1'000'000 + i, NodeId{1});
+      fixture.send(false, fixture.key(i), 1'000'000 + i, NodeId{1});
     }
-    stand.run_until(kStart + 4s);
-    stand.cluster().restore(NodeId{0});
-    stand.run_until(kStart + 6s);
-    EXPECT_EQ(stand.gets.size(), 500u);
-    const std::uint64_t gone = stand.shards().writes_lost();
-    EXPECT_GE(stand.report().dropped_writes, gone) << "later writes of a key may hide a loss";
+    fixture.run_until(kStart + 4s);
+    fixture.cluster().restore(NodeId{0});
+    fixture.run_until(kStart + 6s);
+    EXPECT_EQ(fixture.gets.size(), 500u);
+    const std::uint64_t gone = fixture.shards().writes_lost();
+    EXPECT_GE(fixture.report().dropped_writes, gone) << "later writes of a key may hide a loss";
     return gone;
   };
   EXPECT_GT(lost(ReplicationScheme::primary_backup, PrimaryCommit::none), 0u);
@@ -256,14 +258,14 @@ TEST(Leader, AsynchronousBackupsLoseAcknowledgedWritesAtAFailoverAndTheLossIsCou
   EXPECT_EQ(lost(ReplicationScheme::raft, PrimaryCommit::all), 0u);
 }
 
-TEST(Leader, AFollowerThatWasDownTakesWhatItMissedThoughNothingIsWrittenAnyMore) {
-  LeaderStand stand{{}};
-  const Key key = stand.key(0);
-  const NodeId follower = stand.where(key).replicas[2];
-  stand.cluster().crash(follower);
-  stand.load(1000, 1, kStart + 2s);
-  stand.run_until(kStart + 3s);
-  Versions& versions = stand.shards().versions();
+TEST(Leader, RestartedFollowerCatchesUpWithoutNewWrites) {
+  LeaderFixture fixture{{}};
+  const Key key = fixture.key(0);
+  const NodeId follower = fixture.where(key).replicas[2];
+  fixture.cluster().crash(follower);
+  fixture.load(1000, 1, kStart + 2s);
+  fixture.run_until(kStart + 3s);
+  Versions& versions = fixture.shards().versions();
   std::size_t missing = 0;
   const auto count = [&] {
     missing = 0;
@@ -272,49 +274,49 @@ TEST(Leader, AFollowerThatWasDownTakesWhatItMissedThoughNothingIsWrittenAnyMore)
     }
   };
   count();
-  EXPECT_GT(stand.puts.size(), 1000u);
+  EXPECT_GT(fixture.puts.size(), 1000u);
   EXPECT_EQ(missing, versions.size());
   const std::uint64_t bytes =
-      static_cast<std::uint64_t>(stand.cluster().network().counters().bytes);
-  stand.cluster().restore(follower);
-  stand.run_until(kStart + 8s);
+      static_cast<std::uint64_t>(fixture.cluster().network().counters().bytes);
+  fixture.cluster().restore(follower);
+  fixture.run_until(kStart + 8s);
   count();
   EXPECT_EQ(missing, 0u);
-  EXPECT_GE(static_cast<std::uint64_t>(stand.cluster().network().counters().bytes) - bytes,
-            stand.puts.size() * 1000)
+  EXPECT_GE(static_cast<std::uint64_t>(fixture.cluster().network().counters().bytes) - bytes,
+            fixture.puts.size() * 1000)
       << "what it missed went over the network";
 }
 
 // Reads that a majority confirms.
 
-TEST(ReadIndex, ReadsWaitForARoundThatBeginsAfterThemAndShareIt) {
-  LeaderStand stand{{.reads = LeaderReads::read_index, .latency = 5ms}};
-  const Key key = stand.key(0);
+TEST(ReadIndex, ConcurrentReadsShareTheNextHeartbeatRound) {
+  LeaderFixture fixture{{.reads = LeaderReads::read_index, .latency = 5ms}};
+  const Key key = fixture.key(0);
   std::uint64_t id = 0;
   for (const Duration at : {1ms, 3ms, 7ms, 30ms}) {
-    stand.run_until(kStart + at);
-    stand.send(false, key, ++id, stand.leader(key));
+    fixture.run_until(kStart + at);
+    fixture.send(false, key, ++id, fixture.leader(key));
   }
-  stand.run_until(kStart + 1s);
+  fixture.run_until(kStart + 1s);
   std::vector<Duration> waits;
-  for (const LeaderAnswer& get : stand.gets) waits.push_back(get.reply.parts.straggler);
+  for (const LeaderReply& get : fixture.gets) waits.push_back(get.reply.parts.straggler);
   std::ranges::sort(waits);
   // Rounds take 10 ms, and begin at 1, 11 and 30 ms.
   EXPECT_EQ(waits, (std::vector<Duration>{10ms, 10ms, 14ms, 18ms}));
 }
 
-TEST(ReadIndex, ALeaderWithoutAMajorityAnswersNoReadWhileALeaseWould) {
+TEST(ReadIndex, FailsWithoutMajorityWhileLeaseReadSucceeds) {
   for (const LeaderReads reads : {LeaderReads::read_index, LeaderReads::leader}) {
-    LeaderStand stand{{.reads = reads}};
-    const Key key = stand.key(0);
-    const NodeId leader = stand.leader(key);
-    for (const NodeId node : stand.where(key).replicas) {
-      if (node != leader) stand.cluster().crash(node);
+    LeaderFixture fixture{{.reads = reads}};
+    const Key key = fixture.key(0);
+    const NodeId leader = fixture.leader(key);
+    for (const NodeId node : fixture.where(key).replicas) {
+      if (node != leader) fixture.cluster().crash(node);
     }
-    stand.send(false, key, 1, leader);
-    stand.run_until(kStart + 1s);
-    ASSERT_EQ(stand.gets.size(), 1u);
-    EXPECT_EQ(stand.gets[0].reply.failure,
+    fixture.send(false, key, 1, leader);
+    fixture.run_until(kStart + 1s);
+    ASSERT_EQ(fixture.gets.size(), 1u);
+    EXPECT_EQ(fixture.gets[0].reply.failure,
               reads == LeaderReads::leader ? Failure::none : Failure::unavailable);
   }
 }
@@ -327,25 +329,25 @@ struct FollowerReads {
   std::uint64_t redirects{};
 };
 FollowerReads read_followers(Duration bound) {
-  LeaderStand stand{{.reads = LeaderReads::follower,
-                     .max_staleness = bound,
-                     .keys = 50,
-                     .latency = 2ms,
-                     .jitter = Durations{Distribution::exponential(1e6)}}};
-  stand.load(3000, 0.5, kStart + 4s);
-  stand.run_until(kStart + 1s);
-  stand.cluster().crash(NodeId{1});
-  stand.run_until(kStart + 2s);
-  stand.cluster().restore(NodeId{1});
-  stand.run_until(kStart + 6s);
+  LeaderFixture fixture{{.reads = LeaderReads::follower,
+                         .max_staleness = bound,
+                         .keys = 50,
+                         .latency = 2ms,
+                         .jitter = Durations{Distribution::exponential(1e6)}}};
+  fixture.load(3000, 0.5, kStart + 4s);
+  fixture.run_until(kStart + 1s);
+  fixture.cluster().crash(NodeId{1});
+  fixture.run_until(kStart + 2s);
+  fixture.cluster().restore(NodeId{1});
+  fixture.run_until(kStart + 6s);
   FollowerReads found;
-  found.redirects = stand.report().redirects;
-  for (const LeaderAnswer& get : stand.gets) {
+  found.redirects = fixture.report().redirects;
+  for (const LeaderReply& get : fixture.gets) {
     if (get.reply.failure != Failure::none) continue;
     std::uint64_t newest{};
     std::uint64_t due{};  // the read must give this version or a newer one, since it was
                           // acknowledged long ago
-    for (const LeaderAnswer& put : stand.puts) {
+    for (const LeaderReply& put : fixture.puts) {
       if (!(put.key == get.key) || put.reply.failure != Failure::none) continue;
       // A forwarded read shows the state at the time when the reply left the leader.
       if (put.at < get.at - get.reply.parts.network) {
@@ -362,7 +364,7 @@ FollowerReads read_followers(Duration bound) {
   return found;
 }
 
-TEST(Leader, FollowersAnswerNoOlderThanTheirBoundAndForwardWhereTheyCannot) {
+TEST(Leader, FollowerReadsMeetStalenessBoundOrAreForwarded) {
   const FollowerReads loose = read_followers(500ms);
   const FollowerReads tight = read_followers(60ms);
   EXPECT_GT(loose.reads, 4000u);
@@ -374,39 +376,39 @@ TEST(Leader, FollowersAnswerNoOlderThanTheirBoundAndForwardWhereTheyCannot) {
 
 void move_under_load(std::uint64_t i, bool join, bool crash) {
   SCOPED_TRACE("move " + std::to_string(i));
-  LeaderStand stand{
+  LeaderFixture fixture{
       {.strategy = i % 2 == 0 ? "ring" : "modulo", .seed = i + 1, .nodes = 5, .keys = 2000}};
-  stand.load(4000, 0.6, kStart + 1500ms);
-  stand.run_until(kStart + 300ms);
+  fixture.load(4000, 0.6, kStart + 1500ms);
+  fixture.run_until(kStart + 300ms);
   NodeId moving{2};
   if (join) {
-    moving = stand.cluster().add_node();
-    stand.shards().change_membership(std::array{moving}, {});
+    moving = fixture.cluster().add_node();
+    fixture.shards().change_membership(std::array{moving}, {});
   } else {
-    stand.shards().change_membership({}, std::array{moving});
+    fixture.shards().change_membership({}, std::array{moving});
   }
   if (crash) {
     const RandomBits bits = RandomStream{2026, Purpose::test}.bits({i});
-    stand.run_until(kStart + 300ms +
-                    Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
+    fixture.run_until(kStart + 300ms +
+                      Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
     const NodeId old{static_cast<std::uint32_t>(bits.b >> 1) % 5};
     const NodeId crashed = (bits.b & 1) != 0 ? moving : old;
-    stand.cluster().crash(crashed);
-    stand.run_until(stand.simulation().now() + 400ms);
-    stand.cluster().restore(crashed);
+    fixture.cluster().crash(crashed);
+    fixture.run_until(fixture.simulation().now() + 400ms);
+    fixture.cluster().restore(crashed);
   }
-  stand.run_until(kStart + 6s);
-  ASSERT_FALSE(stand.shards().rebalancer().moving());
-  ASSERT_EQ(stand.read_everything_back(), 0u);
-  ASSERT_EQ(stand.shards().writes_lost(), 0u);
-  ASSERT_EQ(stand.report().dropped_writes, 0u);
+  fixture.run_until(kStart + 6s);
+  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  ASSERT_EQ(fixture.count_stale_on_read_back(), 0u);
+  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
+  ASSERT_EQ(fixture.report().dropped_writes, 0u);
   if (!crash) {
-    ASSERT_EQ(stand.puts.size() + stand.gets.size() > 0, true);
-    for (const LeaderAnswer& a : stand.puts) ASSERT_EQ(a.reply.failure, Failure::none);
+    ASSERT_EQ(fixture.puts.size() + fixture.gets.size() > 0, true);
+    for (const LeaderReply& a : fixture.puts) ASSERT_EQ(a.reply.failure, Failure::none);
   }
 }
 
-TEST(Leader, JoinsAndLeavesUnderLoadLoseNothingAndFailNothing) {
+TEST(Leader, JoinAndLeaveUnderLoadLoseAndFailNoWrites) {
   for (std::uint64_t i = 0; i < 4 && !HasFatalFailure(); ++i) move_under_load(i, i < 2, false);
 }
 TEST(Leader, CommittedWritesSurviveACrashInAMoveAtAnyOf200Instants) {
@@ -415,53 +417,53 @@ TEST(Leader, CommittedWritesSurviveACrashInAMoveAtAnyOf200Instants) {
 
 // Cuts.
 
-std::ptrdiff_t acknowledged(const LeaderStand& stand) {
-  return std::ranges::count(stand.puts, Failure::none,
-                            [](const LeaderAnswer& a) { return a.reply.failure; });
+std::ptrdiff_t acknowledged(const LeaderFixture& fixture) {
+  return std::ranges::count(fixture.puts, Failure::none,
+                            [](const LeaderReply& a) { return a.reply.failure; });
 }
 
 TEST(CutOffLeader, StepsDownAndTheMajorityElectsAnother) {
-  LeaderStand stand{{.nodes = 5, .replicas = 5, .keys = 1}};
-  const Key key = stand.key(0);
-  const NodeId old = stand.leader(key);
-  stand.send(true, key, 1, old);
-  stand.run_until(kStart + 1s);
-  ASSERT_EQ(acknowledged(stand), 1);
+  LeaderFixture fixture{{.nodes = 5, .replicas = 5, .keys = 1}};
+  const Key key = fixture.key(0);
+  const NodeId old = fixture.leader(key);
+  fixture.send(true, key, 1, old);
+  fixture.run_until(kStart + 1s);
+  ASSERT_EQ(acknowledged(fixture), 1);
 
-  stand.cluster().begin_fault(old, NodeFault::cut_off, FaultId{1});
-  stand.send(true, key, 2,
-             old);  // the old leader takes the write, and no other member ever gets it
-  stand.run_until(kStart + 1s + 100ms);
-  EXPECT_EQ(stand.leader(key), old) << "for the least election time-out its lease holds";
-  stand.run_until(kStart + 3s);
-  const NodeId next = stand.leader(key);
+  fixture.cluster().begin_fault(old, NodeFault::cut_off, FaultId{1});
+  fixture.send(true, key, 2,
+               old);  // the old leader takes the write, and no other member ever gets it
+  fixture.run_until(kStart + 1s + 100ms);
+  EXPECT_EQ(fixture.leader(key), old) << "for the least election time-out its lease holds";
+  fixture.run_until(kStart + 3s);
+  const NodeId next = fixture.leader(key);
   EXPECT_NE(next, old);
-  EXPECT_EQ(acknowledged(stand), 1) << "what no majority has is not acknowledged";
-  stand.send(true, key, 3, next);
-  stand.run_until(kStart + 4s);
-  ASSERT_EQ(acknowledged(stand), 2);
+  EXPECT_EQ(acknowledged(fixture), 1) << "what no majority has is not acknowledged";
+  fixture.send(true, key, 3, next);
+  fixture.run_until(kStart + 4s);
+  ASSERT_EQ(acknowledged(fixture), 2);
 
-  stand.cluster().end_fault(old, FaultId{1});
-  stand.run_until(kStart + 6s);
-  EXPECT_EQ(stand.leader(key), next) << "an office does not move back";
-  EXPECT_EQ(stand.read_everything_back(), 0u);
-  EXPECT_EQ(stand.report().dropped_writes, 0u);
+  fixture.cluster().end_fault(old, FaultId{1});
+  fixture.run_until(kStart + 6s);
+  EXPECT_EQ(fixture.leader(key), next) << "an office does not move back";
+  EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
+  EXPECT_EQ(fixture.report().dropped_writes, 0u);
 }
 
-TEST(CutOffMinority, CostsALeaderNothing) {
-  LeaderStand stand{{.nodes = 5, .replicas = 5, .keys = 1}};
-  const Key key = stand.key(0);
-  const NodeId leader = stand.leader(key);
-  const ReplicaSet members = stand.where(key).replicas;
+TEST(CutOffMinority, LeaderKeepsServingWithoutElection) {
+  LeaderFixture fixture{{.nodes = 5, .replicas = 5, .keys = 1}};
+  const Key key = fixture.key(0);
+  const NodeId leader = fixture.leader(key);
+  const ReplicaSet members = fixture.where(key).replicas;
   for (std::uint32_t i = 3; i < 5; ++i) {
-    stand.cluster().begin_fault(members[i], NodeFault::cut_off, FaultId{i});
+    fixture.cluster().begin_fault(members[i], NodeFault::cut_off, FaultId{i});
   }
-  stand.run_until(kStart + 3s);
-  EXPECT_EQ(stand.leader(key), leader);
-  stand.send(true, key, 1, leader);
-  stand.run_until(kStart + 4s);
-  EXPECT_EQ(stand.puts.size(), 1u);
-  EXPECT_EQ(stand.report().elections, 0u);
+  fixture.run_until(kStart + 3s);
+  EXPECT_EQ(fixture.leader(key), leader);
+  fixture.send(true, key, 1, leader);
+  fixture.run_until(kStart + 4s);
+  EXPECT_EQ(fixture.puts.size(), 1u);
+  EXPECT_EQ(fixture.report().elections, 0u);
 }
 
 }  // namespace

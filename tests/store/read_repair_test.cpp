@@ -23,7 +23,7 @@ std::unique_ptr<SmallStore> with_a_stale_replica(const SmallStore::Setup& setup)
   return store;
 }
 
-TEST(ReadRepair, MendsTheReplicaThatWasOlder) {
+TEST(ReadRepair, RepairsStaleReplica) {
   const auto store = with_a_stale_replica({.repair = {.read_repair = true}});
   const std::int64_t stored = store->shards().work().stored.count;
   EXPECT_EQ(store->get(kKey).version, 2u);
@@ -33,7 +33,7 @@ TEST(ReadRepair, MendsTheReplicaThatWasOlder) {
   EXPECT_EQ(store->shards().work().stored.count - stored, 1024) << "a repair is a write";
 }
 
-TEST(ReadRepair, LeavesItAsItIsWhereItIsOff) {
+TEST(ReadRepair, ReplicaStaysStaleWhenDisabled) {
   const auto store = with_a_stale_replica({});
   EXPECT_EQ(store->get(kKey).version, 2u);
   EXPECT_EQ(store->held(kKey, store->replicas(kKey)[2]), Version{1});
@@ -42,7 +42,7 @@ TEST(ReadRepair, LeavesItAsItIsWhereItIsOff) {
 
 /// Leaves a version at one replica that no quorum has acknowledged, and reads the key 20 times from
 /// quorums of two. Returns whether a read found an older version than one before.
-bool goes_back_in_time(bool read_repair, std::uint64_t seed) {
+bool violates_monotonic_reads(bool read_repair, std::uint64_t seed) {
   SmallStore store{
       {.read_from = ReadFrom::quorum, .repair = {.read_repair = read_repair}, .seed = seed}};
   const ReplicaSet replicas = store.replicas(kKey);
@@ -60,19 +60,19 @@ bool goes_back_in_time(bool read_repair, std::uint64_t seed) {
   return false;
 }
 
-TEST(ReadRepair, LetsNoReadByAQuorumGoBackInTime) {
+TEST(ReadRepair, MakesQuorumReadsMonotonic) {
   // Cassandra calls that monotonic quorum reads. Without repair, a read misses the newest version
   // where it asks the two other replicas: a third of all reads, so 20 in a row find no older one
   // after a newer one in less than one case of 100.
   int back = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    EXPECT_FALSE(goes_back_in_time(true, seed)) << "seed " << seed;
-    back += goes_back_in_time(false, seed) ? 1 : 0;
+    EXPECT_FALSE(violates_monotonic_reads(true, seed)) << "seed " << seed;
+    back += violates_monotonic_reads(false, seed) ? 1 : 0;
   }
   EXPECT_GT(back, 10);
 }
 
-TEST(ReadRepair, HoldsUpAReadWhoseQuorumDiffersUntilItIsMended) {
+TEST(ReadRepair, BlocksReadUntilQuorumIsRepaired) {
   const auto duration = [](bool read_repair) {
     SmallStore store{{.read_quorum = 3, .repair = {.read_repair = read_repair}}};
     const Versions::Index record = store.shards().versions().find_or_add(store.key(kKey));
@@ -88,16 +88,16 @@ TEST(ReadRepair, HoldsUpAReadWhoseQuorumDiffersUntilItIsMended) {
   EXPECT_LT(more, 5ms);
 }
 
-TEST(ReadRepair, WaitsForAnswersThatComeAfterTheQuorum) {
+TEST(ReadRepair, RepairsReplicaThatRepliesAfterQuorum) {
   const auto store = with_a_stale_replica({.read_quorum = 1, .repair = {.read_repair = true}});
   const NodeId last = store->replicas(kKey)[2];
   store->cluster()[last].slow_down(100);
   EXPECT_EQ(store->get(kKey).version, 2u) << "one of the others answers first";
-  store->pass(1s);
+  store->advance(1s);
   EXPECT_EQ(store->held(kKey, last), Version{2});
 }
 
-TEST(ReadRepair, DoesNotWaitForTheSilent) {
+TEST(ReadRepair, DoesNotWaitForUnresponsiveReplica) {
   // One replica has just crashed, but the coordinator still asks it. Its silence ends the
   // observation of the read as an answer would.
   const auto store = with_a_stale_replica({.read_quorum = 1, .repair = {.read_repair = true}});
@@ -113,7 +113,7 @@ TEST(ReadRepair, DoesNotWaitForTheSilent) {
   EXPECT_EQ(store->held(kKey, replicas[2]), Version{2});
 }
 
-TEST(ReadRepair, WritesNothingWhereAllAgree) {
+TEST(ReadRepair, WritesNothingWhenReplicasAgree) {
   SmallStore store{{.repair = {.read_repair = true}}};
   for (std::uint64_t i = 0; i < 20; ++i) {
     store.put(i);
@@ -123,24 +123,24 @@ TEST(ReadRepair, WritesNothingWhereAllAgree) {
   EXPECT_EQ(store.report().repair.read_repairs, 0u);
 }
 
-TEST(ReadRepair, OfAHundredKeysMendsThoseThatWereReadAndNoOthers) {
+TEST(ReadRepair, RepairsOnlyKeysThatAreRead) {
   SmallStore store{{.repair = {.read_repair = true}}};
   const NodeId down{3};
   store.crash(down);
   for (std::uint64_t i = 0; i < 100; ++i) store.put(i);
   store.cluster().restore(down);
-  std::uint64_t mended = 0;
+  std::uint64_t repaired = 0;
   for (std::uint64_t i = 0; i < 100; ++i) {
     if (!store.replicas(i).contains(down)) continue;
     EXPECT_EQ(store.held(i, down), Version{});
     if (i % 2 == 0) continue;
     store.get(i);
     EXPECT_EQ(store.held(i, down), store.acknowledged(i));
-    ++mended;
+    ++repaired;
   }
-  EXPECT_GT(mended, 10u);
-  EXPECT_EQ(store.report().repair.read_repairs, mended);
-  EXPECT_GT(store.disagreements(), 10u) << "those that nobody read";
+  EXPECT_GT(repaired, 10u);
+  EXPECT_EQ(store.report().repair.read_repairs, repaired);
+  EXPECT_GT(store.divergent_keys(), 10u) << "those that nobody read";
 }
 
 }  // namespace

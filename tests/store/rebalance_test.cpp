@@ -25,7 +25,7 @@
 namespace shardsim {
 namespace {
 
-TEST(SplitConfig, HasTheRateAtWhichReadsTakeTheProcessorTimeThatCockroachDbAllows) {
+TEST(SplitConfig, DefaultRateMatchesCockroachDbCpuThreshold) {
   // kv.range_split.load_cpu_threshold is 500 ms a second since version 23.1.
   const ServiceConfig costs;
   const Duration read = costs.get.mean() + costs.reading(Bytes{1024});
@@ -33,7 +33,7 @@ TEST(SplitConfig, HasTheRateAtWhichReadsTakeTheProcessorTimeThatCockroachDbAllow
 }
 
 /// How often a single range is split that gets 4,000 requests a second of this kind.
-std::uint64_t splits(const char* operation, const char* limit) {
+std::uint64_t count_splits(const char* operation, const char* limit) {
   const std::string text = fmt::format(
       R"({{ "system": "kv_store", "duration": "6s", "cluster": {{ "nodes": 3 }},
             "store": {{ "placement": {{ "strategy": "range", "partitions": 1 }},
@@ -51,17 +51,17 @@ std::uint64_t splits(const char* operation, const char* limit) {
   return all;
 }
 
-TEST(SplitConfig, SplitsByProcessorTimeWhatCostsMore) {
+TEST(SplitConfig, CpuThresholdSplitsWritesMoreOftenThanReads) {
   // 4,000 reads take 0.8 s of a server in a second, which one split halves to 0.4 s. As many writes
   // take 1.2 s, so each half is split again. By their number, both are split once.
   constexpr const char* kTime = R"("above_rate": 0, "above_processor_time": "500ms")";
-  EXPECT_EQ(splits("get", kTime), 1u);
-  EXPECT_EQ(splits("put", kTime), 3u);
-  EXPECT_EQ(splits("get", R"("above_rate": 2500)"), 1u);
-  EXPECT_EQ(splits("put", R"("above_rate": 2500)"), 1u);
+  EXPECT_EQ(count_splits("get", kTime), 1u);
+  EXPECT_EQ(count_splits("put", kTime), 3u);
+  EXPECT_EQ(count_splits("get", R"("above_rate": 2500)"), 1u);
+  EXPECT_EQ(count_splits("put", R"("above_rate": 2500)"), 1u);
 }
 
-struct NoLog final : RequestLog {
+struct CountingLog final : RequestLog {
   std::uint64_t offered_{}, done{}, failed{};
   void offered(const Request&) override { ++offered_; }
   void finished(const Attempt&, const Reply& reply, Time) override {
@@ -70,7 +70,7 @@ struct NoLog final : RequestLog {
 };
 
 /// A store under load that works like kv_store, but gives a test access to all its parts.
-class Stand final : public System {
+class RebalanceFixture final : public System {
  public:
   struct Setup {
     std::string strategy{"ring"};
@@ -82,7 +82,7 @@ class Stand final : public System {
     RebalanceConfig rebalance{};
     NodeConfig node{};
   };
-  explicit Stand(const Setup& setup)
+  explicit RebalanceFixture(const Setup& setup)
       : placements_(built_in_placements()),
         config_(placements_),
         workload_({.seed = setup.seed, .rate = 4'000, .keys = setup.keys, .put_share = 0.6}) {
@@ -100,7 +100,7 @@ class Stand final : public System {
     config_.rebalance = setup.rebalance;
     config_.rebalance.throttle = setup.throttle;
     cluster_ = std::make_unique<Cluster>(simulation_, cluster_config_);
-    table_ = std::make_unique<AskedTable>(*cluster_, config_, workload_, setup.seed);
+    table_ = std::make_unique<TestTable>(*cluster_, config_, workload_, setup.seed);
     (*table_)->start();
     clients_ = std::make_unique<Clients>(
         simulation_, *this, workload_, ClientConfig{.timeout = 200ms, .retries = 1, .backoff = 5ms},
@@ -111,7 +111,7 @@ class Stand final : public System {
   Cluster& cluster() { return *cluster_; }
   Shards& shards() { return (*table_)->shards(); }
   const Shards& shards() const { return std::as_const(*table_)->shards(); }
-  NoLog& log() { return log_; }
+  CountingLog& log() { return log_; }
   ReplicaSet replicas(std::uint64_t i) const { return shards().route(*workload_.key(i)).replicas; }
   void send_until(Time end) { clients_->start(end); }
 
@@ -135,19 +135,19 @@ class Stand final : public System {
 
   /// Reads every written key through a quorum. Returns how many replies were older than the newest
   /// acknowledged version.
-  std::uint64_t read_everything_back() {
-    wrong_ = 0;
+  std::uint64_t count_stale_on_read_back() {
+    stale_ = 0;
     read_ = 0;
     for (Versions::Index i = 0; i < shards().versions().size(); ++i) read_back(i);
     simulation_.run_until(simulation_.now() + 60s);
     EXPECT_EQ(read_, shards().versions().size()) << "every key answers";
-    return wrong_;
+    return stale_;
   }
 
  private:
   Process handle(Attempt attempt, Route route, NodeId self, Join<Reply>::Branch client) {
     Reply reply;
-    reply = co_await table_->ask(attempt.request.operation.value != 0, self, attempt, route);
+    reply = co_await table_->execute(attempt.request.operation.value != 0, self, attempt, route);
     if (reply.silent() || !(*cluster_)[self].up()) co_return;
     client.answer(Reply{.failure = reply.failure});
   }
@@ -159,22 +159,22 @@ class Stand final : public System {
     // Spread over time, so that no queue overflows.
     co_await simulation_.delay(Duration{std::int64_t{i} * 200'000});
     Route route = table_->route(attempt.request.key);
-    const Reply reply = co_await table_->ask(false, route.replicas[0], attempt, route);
+    const Reply reply = co_await table_->execute(false, route.replicas[0], attempt, route);
     EXPECT_EQ(reply.failure, Failure::none);
     ++read_;
-    wrong_ += reply.version < shards().versions().acknowledged(i).value ? 1 : 0;
+    stale_ += reply.version < shards().versions().acknowledged(i).value ? 1 : 0;
   }
 
   std::vector<const PlacementStrategy*> placements_;
   StoreConfig config_;
   ClusterConfig cluster_config_;
   UniformWorkload workload_;
-  NoLog log_;
+  CountingLog log_;
   Simulation simulation_;
   std::unique_ptr<Cluster> cluster_;
-  std::unique_ptr<AskedTable> table_;
+  std::unique_ptr<TestTable> table_;
   std::unique_ptr<Clients> clients_;
-  std::uint64_t wrong_{};
+  std::uint64_t stale_{};
   std::uint64_t read_{};
 };
 
@@ -184,49 +184,50 @@ INSTANTIATE_TEST_SUITE_P(Placements, Moves,
                          [](const auto& i) { return i.param; });
 
 TEST_P(Moves, AJoinUnderLoadLosesNoAcknowledgedWrite) {
-  Stand stand{{.strategy = GetParam()}};
-  stand.send_until(kStart + 6s);
-  stand.simulation().run_until(kStart + 1s);
-  const NodeId joined = stand.cluster().add_node();
-  stand.change_membership(std::array{joined}, {});
-  stand.simulation().run_until(kStart + 8s);
-  ASSERT_FALSE(stand.shards().rebalancer().moving());
-  const RebalanceOperation& log = stand.shards().rebalancer().log().front();
+  RebalanceFixture fixture{{.strategy = GetParam()}};
+  fixture.send_until(kStart + 6s);
+  fixture.simulation().run_until(kStart + 1s);
+  const NodeId joined = fixture.cluster().add_node();
+  fixture.change_membership(std::array{joined}, {});
+  fixture.simulation().run_until(kStart + 8s);
+  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  const RebalanceOperation& log = fixture.shards().rebalancer().log().front();
   EXPECT_GT(log.end, kStart + 1s);
   EXPECT_NEAR(static_cast<double>(log.bytes_moved.count),
               static_cast<double>(log.bytes_planned.count),
               0.01 * static_cast<double>(log.bytes_planned.count))
       << "data moved equals data planned";
   EXPECT_GE(log.keys_moved_fraction, 0.9 * log.least_fraction);
-  EXPECT_EQ(stand.read_everything_back(), 0u);
-  EXPECT_EQ(stand.shards().writes_lost(), 0u);
-  EXPECT_EQ(stand.log().failed, 0u);
+  EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
+  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
+  EXPECT_EQ(fixture.log().failed, 0u);
 }
 
 TEST_P(Moves, ALeaveUnderLoadLosesNoAcknowledgedWrite) {
-  Stand stand{{.strategy = GetParam()}};
-  stand.send_until(kStart + 6s);
-  stand.simulation().run_until(kStart + 1s);
-  stand.change_membership({}, std::array{NodeId{2}});
-  stand.simulation().run_until(kStart + 8s);
-  ASSERT_FALSE(stand.shards().rebalancer().moving());
-  EXPECT_NE(stand.cluster().left_at(NodeId{2}), kNever);
-  EXPECT_EQ(stand.read_everything_back(), 0u);
-  EXPECT_EQ(stand.shards().writes_lost(), 0u);
+  RebalanceFixture fixture{{.strategy = GetParam()}};
+  fixture.send_until(kStart + 6s);
+  fixture.simulation().run_until(kStart + 1s);
+  fixture.change_membership({}, std::array{NodeId{2}});
+  fixture.simulation().run_until(kStart + 8s);
+  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  EXPECT_NE(fixture.cluster().left_at(NodeId{2}), kNever);
+  EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
+  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
 }
 
-TEST(Moves, FillAllNewNodesAtOnceInTheTimeThatTheThrottleTakes) {
+TEST(Moves, FillNewNodesInParallelAtThrottleRate) {
   // A chunk of 64 KiB takes a server 1.28 ms, so a new node with two servers takes 102 MB/s. Six
   // sources send 120 MB/s: too much for one new node, and little more than half of what two new
   // nodes take.
   NodeConfig node;
   node.servers = 2;
   node.service.stream = Durations{Distribution::constant(20e3)};
-  Stand stand{
+  RebalanceFixture fixture{
       {.strategy = "rendezvous", .keys = 200'000, .throttle = Bytes{20'000'000}, .node = node}};
-  stand.change_membership(std::array{stand.cluster().add_node(), stand.cluster().add_node()}, {});
-  stand.simulation().run_until(kStart + 5s);
-  const RebalanceOperation& move = stand.shards().rebalancer().log().front();
+  fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
+                            {});
+  fixture.simulation().run_until(kStart + 5s);
+  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
   ASSERT_TRUE(move.finished);
   // The new nodes get two eighths of three copies of 200,000 KiB.
   const double ideal = 2.0 / 8 * 3 * 200'000 * 1024 / 120e6;
@@ -238,11 +239,12 @@ TEST(Moves, TakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
   NodeConfig node;
   node.service.stream = Durations{Distribution::constant(5e3)};
   for (const std::int64_t throttle : {25'000'000, 100'000'000}) {
-    Stand stand{
+    RebalanceFixture fixture{
         {.strategy = "rendezvous", .keys = 400'000, .throttle = Bytes{throttle}, .node = node}};
-    stand.change_membership(std::array{stand.cluster().add_node(), stand.cluster().add_node()}, {});
-    stand.simulation().run_until(kStart + 5s);
-    const RebalanceOperation& move = stand.shards().rebalancer().log().front();
+    fixture.change_membership(
+        std::array{fixture.cluster().add_node(), fixture.cluster().add_node()}, {});
+    fixture.simulation().run_until(kStart + 5s);
+    const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
     ASSERT_TRUE(move.finished);
     // Six sources send the new nodes' two eighths of three copies of 400,000 KiB.
     const double ideal = 2.0 / 8 * 3 * 400'000 * 1024 / (6 * static_cast<double>(throttle));
@@ -250,35 +252,37 @@ TEST(Moves, TakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
   }
 }
 
-TEST(Moves, TakeAsLongAsAllHoldersTogetherNeedAtTheirThrottles) {
+TEST(Moves, UseCombinedThrottleOfAllReplicas) {
   // On a ring of random tokens, the nodes that give copies up do not have equal shares. But each
   // part of the data lies on three nodes, so that the six can send equally much.
-  Stand stand{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
-  stand.change_membership(std::array{stand.cluster().add_node(), stand.cluster().add_node()}, {});
-  stand.simulation().run_until(kStart + 10s);
-  const RebalanceOperation& move = stand.shards().rebalancer().log().front();
+  RebalanceFixture fixture{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
+  fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
+                            {});
+  fixture.simulation().run_until(kStart + 10s);
+  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
   ASSERT_TRUE(move.finished);
   const double shortest = static_cast<double>(move.bytes_moved.count) / (6 * 20e6);
   EXPECT_NEAR(seconds(move.end - move.start), shortest, 0.05 * shortest);
 }
 
-TEST(Moves, OfANodeThatLeavesAreSentByAllWhoHaveItsData) {
-  Stand stand{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
-  stand.change_membership({}, std::array{NodeId{2}});
-  stand.simulation().run_until(kStart + 10s);
-  const RebalanceOperation& move = stand.shards().rebalancer().log().front();
+TEST(Moves, LeavingNodesDataIsSentByAllReplicas) {
+  RebalanceFixture fixture{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
+  fixture.change_membership({}, std::array{NodeId{2}});
+  fixture.simulation().run_until(kStart + 10s);
+  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
   ASSERT_TRUE(move.finished);
   const double shortest = static_cast<double>(move.bytes_moved.count) / (6 * 20e6);
   EXPECT_NEAR(seconds(move.end - move.start), shortest, 0.05 * shortest);
 }
 
-TEST(Moves, GoOnBetweenNodesThatAreUp) {
+TEST(Moves, DownSourceBlocksOnlyItsOwnFlows) {
   // What node 0 gives up must wait for it, and nothing else may.
-  Stand stand{{.strategy = "ring"}};
-  stand.cluster().crash(NodeId{0});
-  stand.change_membership(std::array{stand.cluster().add_node(), stand.cluster().add_node()}, {});
-  stand.simulation().run_until(kStart + 10s);
-  const RebalanceOperation& move = stand.shards().rebalancer().log().front();
+  RebalanceFixture fixture{{.strategy = "ring"}};
+  fixture.cluster().crash(NodeId{0});
+  fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
+                            {});
+  fixture.simulation().run_until(kStart + 10s);
+  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
   EXPECT_FALSE(move.finished);
   double all = 0;
   double waits = 0;
@@ -292,40 +296,40 @@ TEST(Moves, GoOnBetweenNodesThatAreUp) {
               0.001 * planned);
 }
 
-TEST(Moves, BringWhatOnlyTheLeavingHolderHasToTheNewOne) {
+TEST(Moves, PreserveNumberOfUpToDateReplicas) {
   // While a node is down, writes reach two of three replicas, so each of these two copies counts.
   // Node 0 misses writes, comes back, and has nothing to give up when node 1 leaves. So it sends
   // much of the data that it has in common with node 1.
-  Stand stand{{.strategy = "ring"}};
-  stand.send_until(kStart + 2s);
-  stand.simulation().run_until(kStart + 500ms);
-  stand.cluster().crash(NodeId{0});
-  stand.simulation().run_until(kStart + 2500ms);
-  stand.cluster().restore(NodeId{0});
-  const Versions& versions = stand.shards().versions();
+  RebalanceFixture fixture{{.strategy = "ring"}};
+  fixture.send_until(kStart + 2s);
+  fixture.simulation().run_until(kStart + 500ms);
+  fixture.cluster().crash(NodeId{0});
+  fixture.simulation().run_until(kStart + 2500ms);
+  fixture.cluster().restore(NodeId{0});
+  const Versions& versions = fixture.shards().versions();
   const auto copies = [&](Versions::Index i) {
-    const ReplicaSet replicas = stand.shards().route(versions.key(i)).replicas;
+    const ReplicaSet replicas = fixture.shards().route(versions.key(i)).replicas;
     return std::ranges::count_if(
         replicas, [&](NodeId n) { return versions.held(i, n) >= versions.acknowledged(i); });
   };
   std::vector<std::ptrdiff_t> before;
   for (Versions::Index i = 0; i < versions.size(); ++i) before.push_back(copies(i));
   ASSERT_GT(std::ranges::count(before, 2), 1000);
-  stand.change_membership({}, std::array{NodeId{1}});
-  stand.simulation().run_until(kStart + 10s);
-  ASSERT_TRUE(stand.shards().idle());
+  fixture.change_membership({}, std::array{NodeId{1}});
+  fixture.simulation().run_until(kStart + 10s);
+  ASSERT_TRUE(fixture.shards().idle());
   for (Versions::Index i = 0; i < versions.size(); ++i) ASSERT_GE(copies(i), before[i]);
 }
 
-TEST(Moves, StartAtATimeOfItsOwnAtEachSender) {
+TEST(Moves, SendersStartAtStaggeredTimes) {
   // 60 nodes send 164 KiB each to a new node, in three chunks of 56 KB, one chunk every 56 ms.
-  Stand stand{
+  RebalanceFixture fixture{
       {.strategy = "rendezvous", .nodes = 60, .keys = 200'000, .throttle = Bytes{1'000'000}}};
-  stand.change_membership(std::array{stand.cluster().add_node()}, {});
-  stand.simulation().run_until(kStart + 28ms);
+  fixture.change_membership(std::array{fixture.cluster().add_node()}, {});
+  fixture.simulation().run_until(kStart + 28ms);
   int begun = 0;
   for (std::uint32_t i = 0; i < 60; ++i) {
-    begun += stand.cluster()[NodeId{i}].counters().jobs > 0 ? 1 : 0;
+    begun += fixture.cluster()[NodeId{i}].counters().jobs > 0 ? 1 : 0;
   }
   EXPECT_NEAR(begun, 30, 4.9 * std::sqrt(60 * 0.5 * 0.5));
 }
@@ -334,23 +338,24 @@ TEST(Moves, StartAtATimeOfItsOwnAtEachSender) {
 void crash_at_instant(std::uint64_t i) {
   SCOPED_TRACE("instant " + std::to_string(i));
   const RandomBits bits = RandomStream{2024, Purpose::test}.bits({i});
-  Stand stand{{.strategy = i % 2 == 0 ? "ring" : "modulo", .seed = i + 1, .keys = 2'000}};
-  stand.send_until(kStart + 1500ms);
-  stand.simulation().run_until(kStart + 300ms);
-  const NodeId joined = stand.cluster().add_node();
-  stand.change_membership(std::array{joined}, {});
+  RebalanceFixture fixture{
+      {.strategy = i % 2 == 0 ? "ring" : "modulo", .seed = i + 1, .keys = 2'000}};
+  fixture.send_until(kStart + 1500ms);
+  fixture.simulation().run_until(kStart + 300ms);
+  const NodeId joined = fixture.cluster().add_node();
+  fixture.change_membership(std::array{joined}, {});
   // The move takes some 50 to 300 ms. The crash falls into it, at the new node or at an old one.
-  stand.simulation().run_until(kStart + 300ms +
-                               Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
+  fixture.simulation().run_until(kStart + 300ms +
+                                 Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
   const NodeId old{static_cast<std::uint32_t>(bits.b >> 1) % 6};
   const NodeId crashed = (bits.b & 1) != 0 ? joined : old;
-  stand.cluster().crash(crashed);
-  stand.simulation().run_until(stand.simulation().now() + 400ms);
-  stand.cluster().restore(crashed);
-  stand.simulation().run_until(kStart + 5s);
-  ASSERT_FALSE(stand.shards().rebalancer().moving());
-  ASSERT_EQ(stand.read_everything_back(), 0u) << "node " << crashed.value << " crashed";
-  ASSERT_EQ(stand.shards().writes_lost(), 0u);
+  fixture.cluster().crash(crashed);
+  fixture.simulation().run_until(fixture.simulation().now() + 400ms);
+  fixture.cluster().restore(crashed);
+  fixture.simulation().run_until(kStart + 5s);
+  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  ASSERT_EQ(fixture.count_stale_on_read_back(), 0u) << "node " << crashed.value << " crashed";
+  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
 }
 
 TEST(Moves, AcknowledgedWritesSurviveACrashOfEitherEndAtAnyOf200Instants) {
@@ -362,7 +367,7 @@ TEST(MovesSlow, AcknowledgedWritesSurviveACrashOfEitherEndAtAnyOf2000OtherInstan
 
 /// The settings of a planner that reacts to every change of the load, and runs often: copies move
 /// all the time.
-RebalanceConfig restless(BalanceBy by = BalanceBy::load) {
+RebalanceConfig aggressive_rebalancing(BalanceBy by = BalanceBy::load) {
   RebalanceConfig c;
   while (c.planner_kind().name != "greedy") ++c.planner;
   c.by = by;
@@ -375,11 +380,11 @@ class PlannedMoves : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Maps, PlannedMoves, testing::Values("slots", "range", "directory"),
                          [](const auto& i) { return i.param; });
 
-TEST_P(PlannedMoves, ByLoadMoveWhatTheyPlannedAndLoseNoAcknowledgedWrite) {
-  Stand stand{{.strategy = GetParam(), .rebalance = restless()}};
-  stand.send_until(kStart + 3s);
-  stand.simulation().run_until(kStart + 3s);
-  const auto& log = stand.shards().rebalancer().log();
+TEST_P(PlannedMoves, LoadBalancingMovesPlannedBytesAndLosesNoWrite) {
+  RebalanceFixture fixture{{.strategy = GetParam(), .rebalance = aggressive_rebalancing()}};
+  fixture.send_until(kStart + 3s);
+  fixture.simulation().run_until(kStart + 3s);
+  const auto& log = fixture.shards().rebalancer().log();
   ASSERT_GT(log.size(), 5u);
   for (const RebalanceOperation& o : log) {
     if (!o.finished) continue;
@@ -392,34 +397,35 @@ TEST_P(PlannedMoves, ByLoadMoveWhatTheyPlannedAndLoseNoAcknowledgedWrite) {
     EXPECT_LE(o.most_at_once, 8u);
     EXPECT_EQ(o.reasons.size(), o.moves);
   }
-  EXPECT_EQ(stand.log().failed, 0u);
-  EXPECT_EQ(stand.shards().writes_lost(), 0u);
-  for (const Member& m : stand.shards().membership().members) EXPECT_LT(m.node.value, 6u);
+  EXPECT_EQ(fixture.log().failed, 0u);
+  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
+  for (const Member& m : fixture.shards().membership().members) EXPECT_LT(m.node.value, 6u);
 }
 
-TEST_P(PlannedMoves, FillANodeThatJoinsAndEmptyOneThatLeaves) {
-  Stand stand{{.strategy = GetParam(), .rebalance = restless(BalanceBy::membership)}};
-  stand.send_until(kStart + 4s);
-  stand.simulation().run_until(kStart + 500ms);
-  const NodeId joined = stand.cluster().add_node();
-  stand.change_membership(std::array{joined}, {});
-  stand.change_membership({}, std::array{NodeId{2}, NodeId{4}});
-  stand.simulation().run_until(kStart + 15s);
-  ASSERT_TRUE(stand.shards().idle());
-  const auto& log = stand.shards().rebalancer().log();
+TEST_P(PlannedMoves, FillJoiningNodeAndDrainLeavingNodes) {
+  RebalanceFixture fixture{
+      {.strategy = GetParam(), .rebalance = aggressive_rebalancing(BalanceBy::membership)}};
+  fixture.send_until(kStart + 4s);
+  fixture.simulation().run_until(kStart + 500ms);
+  const NodeId joined = fixture.cluster().add_node();
+  fixture.change_membership(std::array{joined}, {});
+  fixture.change_membership({}, std::array{NodeId{2}, NodeId{4}});
+  fixture.simulation().run_until(kStart + 15s);
+  ASSERT_TRUE(fixture.shards().idle());
+  const auto& log = fixture.shards().rebalancer().log();
   ASSERT_EQ(log.size(), 2u);
   // Nodes have equal numbers of partitions, so what must move is known to within one partition a
   // node.
   EXPECT_NEAR(log[0].keys_moved_fraction, log[0].least_fraction, 0.02);
-  EXPECT_NE(stand.cluster().left_at(NodeId{2}), kNever);
-  EXPECT_NE(stand.cluster().left_at(NodeId{4}), kNever);
-  for (const Placement::Piece& piece : stand.shards().placement().pieces()) {
+  EXPECT_NE(fixture.cluster().left_at(NodeId{2}), kNever);
+  EXPECT_NE(fixture.cluster().left_at(NodeId{4}), kNever);
+  for (const Placement::Piece& piece : fixture.shards().placement().pieces()) {
     ASSERT_EQ(piece.located.replicas.size(), 3u);
     ASSERT_FALSE(piece.located.replicas.contains(NodeId{2}));
     ASSERT_FALSE(piece.located.replicas.contains(NodeId{4}));
   }
-  EXPECT_EQ(stand.read_everything_back(), 0u);
-  EXPECT_EQ(stand.shards().writes_lost(), 0u);
+  EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
+  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
 }
 
 /// Lets copies move by load all the time, while a node crashes at a random time and comes back.
@@ -427,38 +433,39 @@ void crash_while_balancing(std::uint64_t i) {
   SCOPED_TRACE("instant " + std::to_string(i));
   const RandomBits bits = RandomStream{2025, Purpose::test}.bits({i});
   const char* strategy = std::array{"slots", "range", "directory"}[i % 3];
-  Stand stand{{.strategy = strategy, .seed = i + 1, .keys = 2'000, .rebalance = restless()}};
-  stand.send_until(kStart + 1s);
-  stand.simulation().run_until(kStart + 200ms +
-                               Duration{static_cast<std::int64_t>(below(bits.a, 400'000'000))});
+  RebalanceFixture fixture{
+      {.strategy = strategy, .seed = i + 1, .keys = 2'000, .rebalance = aggressive_rebalancing()}};
+  fixture.send_until(kStart + 1s);
+  fixture.simulation().run_until(kStart + 200ms +
+                                 Duration{static_cast<std::int64_t>(below(bits.a, 400'000'000))});
   const NodeId crashed{static_cast<std::uint32_t>(below(bits.b, 6))};
-  stand.cluster().crash(crashed);
-  stand.simulation().run_until(stand.simulation().now() + 300ms);
-  stand.cluster().restore(crashed);
-  stand.simulation().run_until(kStart + 4s);
-  ASSERT_GT(stand.shards().rebalancer().log().size(), 3u);
-  ASSERT_EQ(stand.read_everything_back(), 0u) << "node " << crashed.value << " crashed";
-  ASSERT_EQ(stand.shards().writes_lost(), 0u);
+  fixture.cluster().crash(crashed);
+  fixture.simulation().run_until(fixture.simulation().now() + 300ms);
+  fixture.cluster().restore(crashed);
+  fixture.simulation().run_until(kStart + 4s);
+  ASSERT_GT(fixture.shards().rebalancer().log().size(), 3u);
+  ASSERT_EQ(fixture.count_stale_on_read_back(), 0u) << "node " << crashed.value << " crashed";
+  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
 }
 
-TEST(PlannedMoves, AcknowledgedWritesSurviveACrashAtAnyOf30InstantsWhileLoadMoves) {
+TEST(PlannedMoves, AcknowledgedWritesSurviveACrashAtAnyOf30InstantsWhileBalancing) {
   for (std::uint64_t i = 0; i < 30 && !HasFatalFailure(); ++i) crash_while_balancing(i);
 }
 TEST(PlannedMovesSlow, AcknowledgedWritesSurviveACrashAtAnyOf300OtherInstants) {
   for (std::uint64_t i = 30; i < 330 && !HasFatalFailure(); ++i) crash_while_balancing(i);
 }
 
-TEST(MovesAtOnce, LimitTheFlowsOfAChangeThatTheStrategyPlans) {
+TEST(MovesAtOnce, LimitsConcurrentSendersOnMembershipChange) {
   RebalanceConfig few;
   few.moves_at_once = 2;
-  Stand stand{{.strategy = "ring", .rebalance = few}};
-  stand.send_until(kStart + 1s);
-  stand.simulation().run_until(kStart + 200ms);
-  stand.change_membership({}, std::array{NodeId{0}, NodeId{1}, NodeId{2}});
-  stand.simulation().run_until(kStart + 20s);
-  ASSERT_TRUE(stand.shards().idle());
-  EXPECT_EQ(stand.shards().rebalancer().log().front().most_at_once, 2u);
-  EXPECT_EQ(stand.read_everything_back(), 0u);
+  RebalanceFixture fixture{{.strategy = "ring", .rebalance = few}};
+  fixture.send_until(kStart + 1s);
+  fixture.simulation().run_until(kStart + 200ms);
+  fixture.change_membership({}, std::array{NodeId{0}, NodeId{1}, NodeId{2}});
+  fixture.simulation().run_until(kStart + 20s);
+  ASSERT_TRUE(fixture.shards().idle());
+  EXPECT_EQ(fixture.shards().rebalancer().log().front().most_at_once, 2u);
+  EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
 }
 
 }  // namespace

@@ -38,53 +38,54 @@ std::string metrics_of(const std::vector<std::string>& set) {
 }
 Numbers numbers(const std::vector<std::string>& set) { return numbers_of(metrics_of(set)); }
 
-std::vector<std::string> choice(const std::string& name, std::vector<std::string> more = {}) {
+std::vector<std::string> with_replica_choice(const std::string& name,
+                                             std::vector<std::string> more = {}) {
   more.push_back("store.replication.replica_choice=" + name);
   return more;
 }
-double answered(const Numbers& m) { return m.at("/metrics/replication/availability"); }
+double availability(const Numbers& m) { return m.at("/metrics/replication/availability"); }
 
-TEST(ReplicaChoice, ThatSeesQueuesGoesRoundASlowNode) {
+TEST(ReplicaChoice, LoadAwareStrategiesAvoidSlowNode) {
   // A ninth of the reads wait for a queue that grows by 0.8 s a second, until they time out.
-  EXPECT_LT(answered(numbers(choice("random"))), 1 - 0.9 / 9);
+  EXPECT_LT(availability(numbers(with_replica_choice("random"))), 1 - 0.9 / 9);
   for (const char* name : {"two_choices", "least_outstanding", "c3"}) {
-    EXPECT_GT(answered(numbers(choice(name))), 0.999) << name;
+    EXPECT_GT(availability(numbers(with_replica_choice(name))), 0.999) << name;
   }
 }
 
 // One of nine nodes answers nobody in time, and nobody takes it for dead. A third of the retries
 // that went to any replica would meet it again: 600 requests would fail.
-TEST(ReplicaChoice, OfARetryIsNotTheNodeThatHasJustFailed) {
+TEST(ReplicaChoice, RetryAvoidsNodeThatJustFailed) {
   const std::vector<std::string> one_retry{
       "cluster.classes=[]", "events=[{\"at\": \"1s\", \"slow\": [8], \"factor\": 10000}]",
       "clients.timeout=60ms", "clients.retries=1", "workload.arrivals.rate=900"};
   for (const char* name : {"random", "two_choices"}) {
-    const Numbers m = numbers(choice(name, one_retry));
+    const Numbers m = numbers(with_replica_choice(name, one_retry));
     EXPECT_GT(m.at("/metrics/clients/retries"), 50) << name;
-    EXPECT_EQ(answered(m), 1) << name;
+    EXPECT_EQ(availability(m), 1) << name;
   }
 }
 
-TEST(ReplicaChoice, AmongTheOtherReplicasOfAQuorumSeesQueuesToo) {
+TEST(ReplicaChoice, CoordinatorAvoidsSlowReplicaInQuorumReads) {
   // Clients avoid the slow node as coordinator. But then every second read of its keys would ask it
   // as the other replica.
   const std::vector<std::string> two{"store.replication.read_quorum=2",
                                      "workload.arrivals.rate=2000"};
-  EXPECT_LT(answered(numbers(choice("random", two))), 0.9);
-  EXPECT_GT(answered(numbers(choice("c3", two))), 0.999);
+  EXPECT_LT(availability(numbers(with_replica_choice("random", two))), 0.9);
+  EXPECT_GT(availability(numbers(with_replica_choice("c3", two))), 0.999);
 }
 
-TEST(ReplicaChoice, OfTheNearestKeepsReadsInTheirZone) {
+TEST(ReplicaChoice, NearestKeepsReadsInClientZone) {
   // There is one replica in each zone, so two in three random choices go to another zone.
   const std::vector<std::string> even{"cluster.classes=[]"};
   const auto crossing = [](const Numbers& m) {
     return m.at("/metrics/network/cross_zone_messages") / m.at("/metrics/network/messages");
   };
-  EXPECT_NEAR(crossing(numbers(choice("random", even))), 2.0 / 3, 0.02);
-  EXPECT_EQ(crossing(numbers(choice("nearest", even))), 0);
+  EXPECT_NEAR(crossing(numbers(with_replica_choice("random", even))), 2.0 / 3, 0.02);
+  EXPECT_EQ(crossing(numbers(with_replica_choice("nearest", even))), 0);
 }
 
-TEST(Hedge, ThatIsNeverSentChangesNothing) {
+TEST(Hedge, UntriggeredHedgeLeavesMetricsUnchanged) {
   // Attempts end before a hedge would be sent.
   const std::vector<std::string> calm{"cluster.classes=[]"};
   std::vector<std::string> hedged = calm;
@@ -94,7 +95,7 @@ TEST(Hedge, ThatIsNeverSentChangesNothing) {
   EXPECT_EQ(metrics_of(calm), metrics_of(hedged));
 }
 
-TEST(Hedge, SavesTheTailOfASlowNodeAndTiesSaveItsWork) {
+TEST(Hedge, MasksSlowNodeAndCancellationDropsDuplicateWork) {
   const std::vector<std::string> untied{"clients.hedge.after=5ms", "clients.hedge.at_most_extra=1",
                                         "clients.hedge.cancel=false",
                                         "workload.arrivals.rate=2500"};
@@ -103,9 +104,9 @@ TEST(Hedge, SavesTheTailOfASlowNodeAndTiesSaveItsWork) {
   const Numbers without = numbers({"workload.arrivals.rate=2500"});
   const Numbers with = numbers(untied);
   const Numbers cancelling = numbers(tied);
-  EXPECT_LT(answered(without), 0.95);
-  EXPECT_GT(answered(with), 0.999);
-  EXPECT_GT(answered(cancelling), 0.999);
+  EXPECT_LT(availability(without), 0.95);
+  EXPECT_GT(availability(with), 0.999);
+  EXPECT_GT(availability(cancelling), 0.999);
   EXPECT_GT(with.at("/metrics/clients/hedges_won"), 500);
   EXPECT_EQ(with.at("/metrics/clients/called_off"), 0);
   EXPECT_GT(cancelling.at("/metrics/clients/called_off"), 500);
@@ -114,7 +115,7 @@ TEST(Hedge, SavesTheTailOfASlowNodeAndTiesSaveItsWork) {
   EXPECT_EQ(with.at("/metrics/clients/jobs_dropped"), 0);
 }
 
-TEST(Protection, TogetherKeepsTheBooksThroughCrashesAndLoss) {
+TEST(Protection, RequestAccountingHoldsWithAllFeaturesUnderFaults) {
   const std::vector<std::string> all{
       "clients.timeout=50ms",
       "clients.retries=3",
@@ -134,7 +135,7 @@ TEST(Protection, TogetherKeepsTheBooksThroughCrashesAndLoss) {
       "events=[{\"at\": \"2500ms\", \"crash\": [2], \"for\": \"1s\"}, "
       "{\"at\": \"3s\", \"slow\": [4], \"factor\": 30, \"for\": \"1s\"}]"};
   for (const char* name : {"random", "two_choices", "c3"}) {
-    const Numbers m = numbers(choice(name, all));
+    const Numbers m = numbers(with_replica_choice(name, all));
     EXPECT_GT(m.at("/metrics/clients/retries"), 100) << name;
     EXPECT_GT(m.at("/metrics/clients/hedges"), 100) << name;
     EXPECT_GT(m.at("/metrics/clients/breaker_openings"), 0) << name;

@@ -7,7 +7,7 @@
 namespace shardsim {
 namespace {
 
-TEST(ReplicaLog, StoresInOrderCommitsInOrderAndForgetsWhatIsOver) {
+TEST(ReplicaLog, StoresAndCommitsInOrderAndTrimsReplicatedEntries) {
   ReplicaLog log;
   const std::uint64_t first = ReplicaLog::kFirst;
   for (std::uint64_t v = 1; v <= 4; ++v) {
@@ -40,7 +40,7 @@ TEST(ReplicaLog, StoresInOrderCommitsInOrderAndForgetsWhatIsOver) {
   EXPECT_EQ(log.stored(0), first + 3);
 }
 
-TEST(ReplicaLog, RecallsForALostDiskWhatAllHadAndItHadForgotten) {
+TEST(ReplicaLog, RestoresTrimmedEntriesAfterDiskLoss) {
   ReplicaLog log;
   for (std::uint64_t v = 1; v <= 3; ++v) {
     log.append({.version = Version{v}, .record = static_cast<Versions::Index>(v % 2)});

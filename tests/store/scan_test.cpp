@@ -36,7 +36,7 @@ Numbers metrics_of(const std::string& strategy, const std::string& mix, const st
   return numbers_of(run_scenario(config.scenario(0)).metrics);
 }
 
-TEST(Scans, GoAroundNodesThatAreKnownToBeDown) {
+TEST(Scans, AvoidNodesMarkedDown) {
   const std::string down = R"({ "at": "1s", "crash": [1, 4] })";
   for (const char* strategy : {"ring", "range"}) {
     const Numbers m = metrics_of(strategy, R"({ "scan": 1 })", down);
@@ -45,7 +45,7 @@ TEST(Scans, GoAroundNodesThatAreKnownToBeDown) {
   }
 }
 
-TEST(Scans, FailAtOnceWhereAllReplicasOfSomeKeysAreDown) {
+TEST(Scans, FailFastWhenSomeKeysHaveNoLiveReplica) {
   const std::string down = R"({ "at": "1s", "crash": [0, 1, 2, 3, 4] })";
   const Numbers m = metrics_of("ring", R"({ "scan": 1 })", down);
   EXPECT_EQ(m.at("/metrics/requests/completed"), 0);
@@ -53,7 +53,7 @@ TEST(Scans, FailAtOnceWhereAllReplicasOfSomeKeysAreDown) {
 }
 
 // Every range has copies in three zones, so any number of nodes of one zone may be down.
-TEST(Scans, AskNodesThatTogetherHaveACopyOfEachKeyUnlessAKeyHasLostAll) {
+TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
   constexpr Spread kSpreads[] = {Spread::node, Spread::zone};
   std::uint32_t refused = 0;
   std::uint32_t answered = 0;
@@ -73,7 +73,7 @@ TEST(Scans, AskNodesThatTogetherHaveACopyOfEachKeyUnlessAKeyHasLostAll) {
     const UniformWorkload workload{{.seed = seed, .keys = 2000}};
     Simulation simulation;
     Cluster cluster{simulation, nodes};
-    AskedTable table{cluster, config, workload, seed};
+    TestTable table{cluster, config, workload, seed};
 
     // Half of the time the nodes that are down are those of one zone.
     std::vector<NodeId> up;
@@ -108,7 +108,7 @@ TEST(Scans, AskNodesThatTogetherHaveACopyOfEachKeyUnlessAKeyHasLostAll) {
   EXPECT_GT(refused, 20u);
 }
 
-TEST(Scans, AskNoNodeThatStoresNothing) {
+TEST(Scans, SkipNodesWithoutData) {
   const std::string text = R"({
     "duration": "1s", "cluster": { "nodes": 24 },
     "store": { "placement": { "strategy": "directory", "partitions": 5 },
@@ -119,7 +119,7 @@ TEST(Scans, AskNoNodeThatStoresNothing) {
   EXPECT_EQ(m.at("/metrics/ops/scan/partitions_touched"), 5);
 }
 
-TEST(Cost, CountsWhatNodesStoreAndReadForEachByteOfTheClients) {
+TEST(Cost, ReportsReadAndWriteAmplification) {
   // A write goes to three copies, and a read asks all three; a scan reads each row once.
   const Numbers m = metrics_of("ring", R"({ "get": 0.5, "put": 0.5 })", "");
   EXPECT_NEAR(m.at("/metrics/cost/write_amplification"), 3, 0.02);

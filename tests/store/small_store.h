@@ -45,7 +45,7 @@ class SmallStore final : public System {
                            .spread = Spread::node,
                            .repair = setup.repair};
     cluster_ = std::make_unique<Cluster>(simulation_, cluster_config_);
-    table_ = std::make_unique<AskedTable>(*cluster_, config_, workload_, setup.seed);
+    table_ = std::make_unique<TestTable>(*cluster_, config_, workload_, setup.seed);
     clients_ = std::make_unique<Clients>(
         simulation_, *this, workload_, ClientConfig{.timeout = 200ms, .retries = 1, .backoff = 5ms},
         setup.seed, log_);
@@ -61,11 +61,11 @@ class SmallStore final : public System {
 
   Key key(std::uint64_t i) const { return *workload_.key(i); }
   ReplicaSet replicas(std::uint64_t i) const { return shards().route(key(i)).replicas; }
-  void pass(Duration d) { simulation_.run_until(simulation_.now() + d); }
+  void advance(Duration d) { simulation_.run_until(simulation_.now() + d); }
   /// Crashes a node and waits until all others know it.
   void crash(NodeId node) {
     cluster_->crash(node);
-    pass(60ms);
+    advance(60ms);
   }
   Version held(std::uint64_t i, NodeId node) const {
     const Versions::Index record = shards().versions().find(key(i));
@@ -75,7 +75,7 @@ class SmallStore final : public System {
     return shards().versions().acknowledged(shards().versions().find(key(i)));
   }
   /// The number of written keys whose replicas have different versions.
-  std::uint64_t disagreements() const {
+  std::uint64_t divergent_keys() const {
     std::uint64_t keys = 0;
     for (Versions::Index r = 0; r < shards().versions().size(); ++r) {
       const ReplicaSet all = shards().route(shards().versions().key(r)).replicas;
@@ -127,12 +127,12 @@ class SmallStore final : public System {
     NodeId self;
     if (!table_->choose(attempt, false, self)) return {.failure = Failure::unavailable};
     perform(attempt, route, self, write, &reply);
-    pass(200ms);
+    advance(200ms);
     return reply;
   }
   Process perform(Attempt attempt, Route route, NodeId self, bool write, Reply* out) {
     Reply reply;
-    reply = co_await table_->ask(write, self, attempt, route);
+    reply = co_await table_->execute(write, self, attempt, route);
     *out = reply;
   }
   Process serve_client(Attempt attempt, Join<Reply>::Branch client) {
@@ -143,7 +143,7 @@ class SmallStore final : public System {
       co_return;
     }
     Reply reply;
-    reply = co_await table_->ask(attempt.request.operation.value == 1, self, attempt, route);
+    reply = co_await table_->execute(attempt.request.operation.value == 1, self, attempt, route);
     if (!reply.silent() && (*cluster_)[self].up()) client.answer(Reply{.failure = reply.failure});
   }
 
@@ -154,7 +154,7 @@ class SmallStore final : public System {
   Log log_;
   Simulation simulation_;
   std::unique_ptr<Cluster> cluster_;
-  std::unique_ptr<AskedTable> table_;
+  std::unique_ptr<TestTable> table_;
   std::unique_ptr<Clients> clients_;
   std::uint64_t operations_{};
 };

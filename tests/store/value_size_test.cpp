@@ -16,7 +16,7 @@ namespace shardsim {
 namespace {
 
 /// Interfaces carry 100 MB a second, and a message takes 100 us each way. Scans have 10 rows.
-constexpr const char* kNothingDrawn = R"({
+constexpr const char* kDeterministicConfig = R"({
   "name": "sizes", "duration": "20s",
   "cluster": { "nodes": 1, "topology": { "zones": 1, "racks": 1 },
     "network": { "same_rack": "100us", "same_zone": "100us", "jitter": "0s", "bandwidth": "800Mbit/s" },
@@ -31,10 +31,11 @@ constexpr const char* kNothingDrawn = R"({
 Scenario scenario(const std::string& operation, int bytes, std::vector<std::string> set = {}) {
   set.push_back(fmt::format("workload.mix={{\"{}\": 1}}", operation));
   set.push_back(fmt::format("workload.value_size={}", bytes));
-  return config_from_text(kNothingDrawn, "sizes", {.set = set, .seed = {}}, built_in()).scenario(0);
+  return config_from_text(kDeterministicConfig, "sizes", {.set = set, .seed = {}}, built_in())
+      .scenario(0);
 }
 
-TEST(ValueSize, TakesItsTimeOnceAtInterfacesAndOnceAtAServer) {
+TEST(ValueSize, AddsTransferTimeAndCpuTimeOnceEach) {
   for (const int bytes : {100, 1024, 1'000'000}) {
     const double kib = bytes / 1024.0;
     // In microseconds: both ways, and the 100 bytes that every message has in addition.
@@ -53,7 +54,7 @@ TEST(ValueSize, TakesItsTimeOnceAtInterfacesAndOnceAtAServer) {
   }
 }
 
-TEST(ValueSize, OfAnUpdateIsThePartThatItWrites) {
+TEST(ValueSize, PartialUpdateIsChargedOnlyForWrittenBytes) {
   constexpr double kKib = 20'000 / 1024.0;
   const auto mean = [](const char* operation) {
     const Scenario e = scenario(operation, 20'000, {"workload.update_share=0.1"});

@@ -24,14 +24,15 @@ struct Draws {
   std::uint64_t next{};
 };
 
-struct Plain {
+struct ReferenceRecord {
   std::map<NodeId, Version> held;
   Version acknowledged;
   Time acknowledged_at;
 };
 
-void agree(const Versions& versions, const std::map<Versions::Index, Plain>& plain) {
-  for (const auto& [record, p] : plain) {
+void assert_matches_reference(const Versions& versions,
+                              const std::map<Versions::Index, ReferenceRecord>& reference) {
+  for (const auto& [record, p] : reference) {
     for (std::uint32_t n = 0; n < 8; ++n) {
       const auto at = p.held.find(NodeId{n});
       ASSERT_EQ(versions.held(record, NodeId{n}), at == p.held.end() ? Version{} : at->second)
@@ -44,15 +45,15 @@ void agree(const Versions& versions, const std::map<Versions::Index, Plain>& pla
 
 class VersionsOf : public testing::TestWithParam<bool> {};
 INSTANTIATE_TEST_SUITE_P(Keys, VersionsOf, testing::Values(false, true), [](const auto& i) {
-  return i.param ? "ThatFollowEachOther" : "AtRandom";
+  return i.param ? "SequentialHashes" : "RandomHashes";
 });
 
-TEST_P(VersionsOf, AreThoseOfAPlainMap) {
+TEST_P(VersionsOf, RandomOperationsMatchReferenceMap) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     SCOPED_TRACE(seed);
     Draws draws{seed};
     Versions versions;
-    std::map<Versions::Index, Plain> plain;
+    std::map<Versions::Index, ReferenceRecord> reference;
     std::set<Version> withdrawn;  // no node takes these again
     std::uint64_t written = 0;
     for (int step = 0; step < 20'000; ++step) {
@@ -63,7 +64,7 @@ TEST_P(VersionsOf, AreThoseOfAPlainMap) {
       const Versions::Index record = versions.find_or_add(key);
       ASSERT_EQ(versions.find(key), record);
       ASSERT_EQ(versions.key(record), key);
-      Plain& p = plain[record];
+      ReferenceRecord& p = reference[record];
       const NodeId node{static_cast<std::uint32_t>(draws.below(8))};
       const std::uint64_t what = draws.below(1'000);
       if (what < 700) {
@@ -93,16 +94,16 @@ TEST_P(VersionsOf, AreThoseOfAPlainMap) {
             p.held, [&](const auto& h) { return std::ranges::find(keep, h.first) == keep.end(); });
       } else {
         versions.lose(node);
-        for (auto& [r, other] : plain) other.held.erase(node);
+        for (auto& [r, other] : reference) other.held.erase(node);
       }
-      if (step % 1'000 == 0) agree(versions, plain);
+      if (step % 1'000 == 0) assert_matches_reference(versions, reference);
     }
-    agree(versions, plain);
-    EXPECT_EQ(versions.size(), plain.size());
+    assert_matches_reference(versions, reference);
+    EXPECT_EQ(versions.size(), reference.size());
   }
 }
 
-TEST(Versions, OfAMillionKeysThatFollowEachOtherTakeLittleMoreThanTheirRecords) {
+TEST(Versions, SequentialKeysUseAtMost77BytesEach) {
   Versions versions;
   constexpr std::uint64_t kKeys = 1'000'000;
   for (std::uint64_t i = 0; i < kKeys; ++i) versions.find_or_add({.hash = i, .position = 0});
@@ -113,7 +114,7 @@ TEST(Versions, OfAMillionKeysThatFollowEachOtherTakeLittleMoreThanTheirRecords) 
 
 // More writes are under way at once than the log has places for at first. They end in any order,
 // and some never do.
-TEST(Versions, OfALogForgetWhatAllNodesHave) {
+TEST(Versions, LogPrunesOnlyFullyReplicatedRecords) {
   constexpr std::size_t kCopies = 3;
   std::size_t forgotten = 0;
   std::size_t again = 0;
@@ -121,22 +122,22 @@ TEST(Versions, OfALogForgetWhatAllNodesHave) {
     SCOPED_TRACE(seed);
     Draws draws{seed};
     Versions versions{kCopies};
-    std::map<Versions::Index, Plain> plain;
-    std::vector<Key> under_way;
+    std::map<Versions::Index, ReferenceRecord> reference;
+    std::vector<Key> in_flight;
     for (int step = 0; step < 100'000; ++step) {
       if (draws.below(5) == 0) {
-        const std::uint64_t number = plain.size() + 1;
+        const std::uint64_t number = reference.size() + 1;
         const Key key{.hash = draws.below(7) << 40 | number, .position = 1};
         ASSERT_EQ(versions.find_or_add(key), number);
         ASSERT_EQ(versions.find(key), number);
         ASSERT_EQ(versions.key(static_cast<Versions::Index>(number)), key);
-        under_way.push_back(key);
-        plain[static_cast<Versions::Index>(number)];
+        in_flight.push_back(key);
+        reference[static_cast<Versions::Index>(number)];
       }
-      if (under_way.empty()) continue;
-      const Key& key = under_way[draws.below(under_way.size())];
+      if (in_flight.empty()) continue;
+      const Key& key = in_flight[draws.below(in_flight.size())];
       const auto record = static_cast<Versions::Index>(key.hash);
-      Plain& p = plain[record];
+      ReferenceRecord& p = reference[record];
       if (draws.below(20) == 0 && versions.find(key) == Versions::kAbsent) {
         ASSERT_EQ(versions.find_or_add(key), record);
         p = {};
@@ -158,8 +159,8 @@ TEST(Versions, OfALogForgetWhatAllNodesHave) {
     }
     // Where the log differs from the map, it has forgotten the event. It may do so only with events
     // that every node has.
-    std::map<Versions::Index, Plain> kept;
-    for (const auto& [record, p] : plain) {
+    std::map<Versions::Index, ReferenceRecord> kept;
+    for (const auto& [record, p] : reference) {
       if (versions.key(record) != Key{}) {
         kept[record] = p;
         continue;
@@ -170,8 +171,8 @@ TEST(Versions, OfALogForgetWhatAllNodesHave) {
       for (const auto& [node, version] : p.held) ASSERT_EQ(versions.held(record, node), Version{});
       ASSERT_EQ(versions.acknowledged(record), Version{});
     }
-    agree(versions, kept);
-    EXPECT_EQ(versions.size(), plain.size() + 1);
+    assert_matches_reference(versions, kept);
+    EXPECT_EQ(versions.size(), reference.size() + 1);
   }
   EXPECT_GT(forgotten, 1'000u);
   EXPECT_GT(again, 1'000u);
