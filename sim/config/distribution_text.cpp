@@ -55,8 +55,7 @@ Parsed<Distribution> parse_mixture(
     Parsed<Distribution> of = one(*part.find("of"));
     if (!of.value) return of;
     if (of.value->kind() == Distribution::Kind::mixture) {
-      return distribution_error(
-          "a mixture's part can't be a mixture; list its parts beside the others");
+      return distribution_error("mixtures can't be nested; list all parts in one mixture");
     }
     sum += *share.value;
     parts.push_back({*share.value, *std::move(of.value)});
@@ -84,14 +83,13 @@ Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view kin
 
 Parsed<Distribution> parse_uniform(const JsonValue& v, QuantityParser value) {
   if (!v.is_array() || v.elements.size() != 2) {
-    return distribution_error(fmt::format("a uniform needs [least, most], not {}", compact(v)));
+    return distribution_error(fmt::format("a uniform needs [min, max], not {}", compact(v)));
   }
   const Parsed<double> min = value(v.elements[0]);
   const Parsed<double> max = value(v.elements[1]);
   if (!min.value || !max.value) return {.wrong = min.value ? max.wrong : min.wrong};
   if (*min.value < 0 || *min.value > *max.value) {
-    return distribution_error(fmt::format(
-        "a uniform runs from its least to its most, both at least 0; not {}", compact(v)));
+    return distribution_error(fmt::format("a uniform needs 0 <= min <= max, not {}", compact(v)));
   }
   return {.value = Distribution::uniform(*min.value, *max.value)};
 }

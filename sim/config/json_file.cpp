@@ -137,26 +137,26 @@ class SyntaxErrorDiagnoser {
   auto open_bracket_line() const { return line_at(text_, open_.back()); }
 
   std::string unexpected_end_message() const {
-    if (open_.empty()) return "there is nothing in it";
+    if (open_.empty()) return "the input is empty";
     const bool object = text_[open_.back()] == '{';
-    return fmt::format("it ends before the {} that begins on line {} is closed; \"{}\" is missing",
-                       object ? "object" : "list", open_bracket_line(), object ? '}' : ']');
+    return fmt::format(
+        "unexpected end of input: the {} that begins on line {} is not closed; \"{}\" is missing",
+        object ? "object" : "list", open_bracket_line(), object ? '}' : ']');
   }
 
   JsonSyntaxError string_literal_error() const {
     const char here = stop_offset_ + 1 < text_.size() ? text_[stop_offset_] : '\n';
     if (here == '\n' || here == '\r') {
-      return {token_.begin, "the text that begins here has no closing \" on its line"};
+      return {token_.begin, "the string that starts here has no closing \" on its line"};
     }
     if (static_cast<unsigned char>(here) < ' ') {
-      return {stop_offset_,
-              "a control character stands in text; write it with a backslash, such as \\t"};
+      return {stop_offset_, "unescaped control character in a string; use an escape such as \\t"};
     }
     if (here < 0 || text_[stop_offset_ - 1] < 0)
       return {stop_offset_, "this character is not UTF-8"};
     return {stop_offset_,
-            "a backslash in text is followed by one of \" \\ / b f n r t, or by u and four digits "
-            "of a character's number"};
+            "invalid escape; a backslash must be followed by one of \" \\ / b f n r t, or by u and "
+            "four hex digits"};
   }
 
   /// The error message for a token that is not allowed at its position.
@@ -165,40 +165,40 @@ class SyntaxErrorDiagnoser {
     const bool closing = first == '}' || first == ']';
     const bool in_object = !open_.empty() && text_[open_.back()] == '{';
     if (previous_ == Previous::comma && (closing || first == ',')) {
-      return "the comma before this has nothing behind it; take it away";
+      return "extra comma before this; remove it";
     }
     if (std::string other = foreign_syntax_message(text_.substr(token_.begin)); !other.empty())
       return other;
     if (previous_ == Previous::key) return "a colon is missing between a key and its value";
     if (previous_ == Previous::value) {
-      if (open_.empty()) return "something stands behind the end";
+      if (open_.empty()) return "unexpected content after the top-level value";
       if (closing) {
         return fmt::format("\"{}\" closes what \"{}\" on line {} opened", first,
                            text_[open_.back()], open_bracket_line());
       }
       return in_object && is_letter(first)
-                 ? "a comma is missing before this, and a key stands in double quotes"
+                 ? "a comma is missing before this, and keys need double quotes"
                  : "a comma is missing before this";
     }
     const bool key = in_object && previous_ != Previous::colon;
     if (token_.kind != Token::Kind::word) {
-      return key ? "a key in double quotes should stand here" : "a value should stand here";
+      return key ? "expected a key in double quotes" : "expected a value";
     }
     const std::string_view shown = token_text().substr(0, 40);
-    return key ? fmt::format("a key stands in double quotes: \"{}\"", shown)
+    return key ? fmt::format("keys need double quotes: \"{}\"", shown)
                : invalid_value_message(shown);
   }
 
   /// The error message if `rest` starts with another language's syntax, such as a # comment;
   /// otherwise empty.
   static std::string foreign_syntax_message(std::string_view rest) {
-    if (rest.starts_with('\'')) return "text stands in double quotes, not in single ones";
+    if (rest.starts_with('\'')) return "strings need double quotes, not single quotes";
     if (rest.starts_with('#')) return "a comment begins with // or /*, not with #";
     if (rest.starts_with('/')) return "a comment begins with // or /*";
     if (rest.starts_with(';')) return "values are separated by commas, not by semicolons";
     for (const std::string_view quote : {"“", "”", "„", "‘", "’"}) {
       if (rest.starts_with(quote)) {
-        return fmt::format("text stands in straight double quotes, not in {}", quote);
+        return fmt::format("strings need straight double quotes, not {}", quote);
       }
     }
     return {};
@@ -209,7 +209,8 @@ class SyntaxErrorDiagnoser {
     const char first = shown.front();
     if (is_letter(first) || first == '_' || first == '$') {
       return fmt::format(
-          "{} is not a value; text stands in double quotes, other words are true, false and null",
+          "{} is not a value; strings need double quotes; the only bare words are true, false and "
+          "null",
           shown);
     }
     if (std::isinf(JsonValue::of_number(std::string{shown}).number()) &&
@@ -221,9 +222,9 @@ class SyntaxErrorDiagnoser {
     const std::string_view all = rest.substr(0, rest.find_first_of(",]} \t\r\n"));
     if (is_json_digit(first) && all.size() < 20 && !is_json_digit(all.back()) &&
         all.back() != '.') {
-      return fmt::format("a value with a unit stands in double quotes: \"{}\"", all);
+      return fmt::format("a value with a unit needs double quotes: \"{}\"", all);
     }
-    return fmt::format("{} is not a number; one looks like 1, -0.5 or 2e9", shown);
+    return fmt::format("{} is not a valid number such as 1, -0.5 or 2e9", shown);
   }
 
   std::string_view text_;
@@ -324,13 +325,14 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
   bool key(string_t& k) override {
     key_ = k;
     if (stack_.back()->members.size() == kMaxObjectKeys) {
-      add_error(progress_.line,
-                fmt::format("an object has more than {} keys: no config", kMaxObjectKeys));
+      add_error(
+          progress_.line,
+          fmt::format("an object has more than {} keys, too many for a config", kMaxObjectKeys));
       return false;
     }
     if (const JsonValue* first = stack_.back()->find(k)) {
       add_error(progress_.line,
-                fmt::format("\"{}\" stands twice in one object (first on line {})", k, first->line),
+                fmt::format("\"{}\" is a duplicate key (first on line {})", k, first->line),
                 "keep one");
     }
     return true;

@@ -52,7 +52,7 @@ void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
         if (i > 0) out += indent > 0 ? "," : ", ";
         line(depth + 1);
         SHARDSIM_CHECK(v.find(v.members[i].first) == &v.members[i].second,
-                       "no key stands twice in an object");
+                       "object keys are unique");
         out += quoted(v.members[i].first) + ": ";
         append_json(v.members[i].second, indent, depth + 1, out);
       }
@@ -219,7 +219,7 @@ void set_value(JsonValue& root, std::string_view path, JsonValue value) {
   const std::string pointer = as_pointer(path);
   if (static_cast<std::size_t>(std::ranges::count(pointer, '/')) > kMaxJsonDepth) {
     throw UsageError(
-        fmt::format("{}… is more than {} steps deep", pointer.substr(0, 40), kMaxJsonDepth));
+        fmt::format("{}… is more than {} levels deep", pointer.substr(0, 40), kMaxJsonDepth));
   }
   JsonValue* at = &root;
   std::size_t begin = 1;

@@ -159,8 +159,7 @@ Parsed<double> amount_to_double(const JsonValue& v, const Amount& a) {
                       .instead = "at most 1.8e308"}};
   }
   if (x == 0 && !a.number.digits.empty()) {
-    return {
-        .wrong = {.what = fmt::format("{} is too small for a number that is not 0", compact(v))}};
+    return {.wrong = {.what = fmt::format("{} is too small; it underflows to 0", compact(v))}};
   }
   return {.value = x};
 }
@@ -378,10 +377,8 @@ Parsed<Duration> parse_duration(const JsonValue& v) {
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = scaled(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
-    return {.wrong =
-                wrong_type_error(v,
-                                 "a whole number of nanoseconds, the finest that simulated time is "
-                                 "counted in")};
+    return {.wrong = wrong_type_error(
+                v, "a whole number of nanoseconds, the resolution of simulated time")};
   }
   if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
     return {.wrong = duration_too_long_error(v)};

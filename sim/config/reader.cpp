@@ -92,7 +92,7 @@ class Reader final : public Fields {
         const bool quoted = j->text == "true" || j->text == "false";
         report_error(name, *j,
                      fmt::format("{} is not true or false{}", compact(*j),
-                                 quoted ? ", which stand without quotes" : ""));
+                                 quoted ? "; remove the quotes" : ""));
       }
     }
     record_value(name, j, v ? "true" : "false");
@@ -115,7 +115,7 @@ class Reader final : public Fields {
       if (j->is_string()) {
         v = j->text;
       } else {
-        report_error(name, *j, fmt::format("{} is not text in quotes", compact(*j)));
+        report_error(name, *j, fmt::format("{} is not a quoted string", compact(*j)));
       }
     }
     record_value(name, j, compact(JsonValue::of_string(v)));

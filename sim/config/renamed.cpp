@@ -92,8 +92,7 @@ void apply_setting_renames(JsonValue& config, const std::string& file) {
     if (old_member == siblings.end()) continue;
     if (value_at(config, name.now) != nullptr) {
       throw UsageError(
-          fmt::format("{}: {}: is an earlier name of {}, which is set as well; one of "
-                      "the two",
+          fmt::format("{}: {}: is a deprecated alias of {}, which is also set; keep only one",
                       source_of(old_member->second, file), name.before, name.now));
     }
     JsonValue value = std::move(old_member->second);

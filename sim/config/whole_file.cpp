@@ -64,7 +64,7 @@ void throw_if_input_file(const std::filesystem::path& path) {
   const std::lock_guard lock{read.mutex};
   if (!read.files.contains({info.st_dev, info.st_ino})) return;
   throw UsageError(fmt::format(
-      "{}: this command reads the file, so it does not write over it; write to another one",
+      "{}: refusing to overwrite an input file of this command; choose another output path",
       path.string()));
 }
 
@@ -264,8 +264,8 @@ std::string read_whole(const std::filesystem::path& path) {
   while (file.read(block.data(), block.size()) || file.gcount() > 0) {
     text.append(block.data(), static_cast<std::size_t>(file.gcount()));
     if (text.size() > max_bytes) {
-      throw UsageError(
-          fmt::format("{}: more than {} MiB: no config or result", path.string(), max_bytes >> 20));
+      throw UsageError(fmt::format("{}: more than {} MiB, too large for a config or result",
+                                   path.string(), max_bytes >> 20));
     }
   }
   if (file.bad()) throw unreadable(errno);

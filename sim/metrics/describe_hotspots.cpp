@@ -64,57 +64,60 @@ void describe_loads(const Hotspot& h, MetricSink& sink) {
     x = std::move(quantiles);
   }
   sink.text("loads_by", listed ? "id" : "quantile",
-            "What `loads` lists: every one in the order of ids, or 1,000 quantiles, ascending.");
+            "Layout of `loads`: one entry per id, or 1,000 ascending quantiles.");
   sink.numbers("loads", x, h.load_meaning);
 }
 
 void describe_hottest(const std::vector<HottestEntry>& hottest, const char* load_meaning,
                       bool in_percent, const HotspotLabels& labels, MetricSink& sink) {
-  sink.list("hottest", hottest, "The ten with the largest load.", [&](const HottestEntry& p) {
-    sink.integer("id", p.id, "Its number.");
-    sink.called("", labels.title + " max id");
-    sink.text("name", p.name, "Its name or place.");
-    sink.called("", labels.title + " max name");
-    sink.number("load", p.load, load_meaning);
-    sink.called(labels.hottest, labels.title + " max load");
-    if (in_percent) sink.in_percent();
-    sink.number("share", p.share, "Its share of all load.", kFraction);
-    sink.called(labels.hottest_share, labels.title + " max share");
-  });
+  sink.list("hottest", hottest, "The ten most loaded nodes, partitions or keys.",
+            [&](const HottestEntry& p) {
+              sink.integer("id", p.id, "The node id, partition id or key hash.");
+              sink.called("", labels.title + " max id");
+              sink.text("name", p.name, "The name, or for a node its location.");
+              sink.called("", labels.title + " max name");
+              sink.number("load", p.load, load_meaning);
+              sink.called(labels.hottest, labels.title + " max load");
+              if (in_percent) sink.in_percent();
+              sink.number("share", p.share, "Fraction of the total load.", kFraction);
+              sink.called(labels.hottest_share, labels.title + " max share");
+            });
 }
 
 void describe_imbalance_and_baselines(double max_over_mean, double lower_bound, double chance,
                                       const HotspotLabels& labels, MetricSink& sink) {
   sink.members_called(labels.title);
-  sink.number("max_over_mean", max_over_mean, "The largest load over the mean; 1 is even.",
+  sink.number("max_over_mean", max_over_mean, "Load imbalance (max/mean); 1 is perfectly balanced.",
               kAtLeastOne);
-  sink.called("the hottest " + labels.phrase + " over the mean", labels.title + " max/mean");
+  sink.called("the " + labels.phrase + " imbalance (max/mean)", labels.title + " max/mean");
   sink.number("best", lower_bound,
-              "No placement can be below this max_over_mean with the expected load, the same "
-              "replicas, spread, leaders and weights.",
+              "Lower bound on max_over_mean for any placement with the same expected load, "
+              "replication factor, failure domain spread, leaders and weights.",
               kAtLeastOne);
-  sink.called("the best possible hottest " + labels.phrase + " over the mean");
-  sink.number("chance", chance, "The max_over_mean that an ideal hash shows by luck, on average.",
+  sink.called("the lower bound on " + labels.phrase + " imbalance");
+  sink.number("chance", chance,
+              "Random-hash baseline: the expected max_over_mean of an ideal hash function.",
               kAtLeastOne);
-  sink.called("an ideal hash's hottest " + labels.phrase + " over the mean");
+  sink.called("the " + labels.phrase + " imbalance of a random hash");
 }
 
 void describe_hotspot(const Hotspot& h, MetricSink& sink) {
   const Imbalance i = imbalance(h.loads, h.weights);
   describe_imbalance_and_baselines(i.max_over_mean, h.lower_bound, h.chance, h.labels, sink);
   sink.number("mean", i.mean, h.load_meaning);
-  sink.called("the mean load of a " + h.labels.phrase);
+  sink.called("the mean " + h.labels.phrase);
   if (h.in_percent) sink.in_percent();
   sink.number("max", i.max_over_mean * i.mean, h.load_meaning);
   sink.called(h.labels.hottest);
   if (h.in_percent) sink.in_percent();
-  sink.number("cv", i.cv, "Standard deviation over mean.");
-  sink.called("the load's coefficient of variation by " + h.labels.phrase);
-  sink.number("gini", i.gini, "Gini coefficient: 0 is even, 1 all on one.", kFraction);
-  sink.number("jain", i.jain, "Jain's fairness: 1 is even, 1/n all on one.", kFraction);
+  sink.number("cv", i.cv, "Coefficient of variation: standard deviation / mean.");
+  sink.called("the coefficient of variation of " + h.labels.phrase);
+  sink.number("gini", i.gini,
+              "Gini coefficient: 0 if balanced, near 1 if all load is concentrated.", kFraction);
+  sink.number("jain", i.jain,
+              "Jain's fairness index: 1 if balanced, 1/n if all load is concentrated.", kFraction);
   sink.more_is_better();
-  sink.number("p99_over_p50", i.p99_over_p50, "The 99th percentile of loads over their median.",
-              kAtLeastOne);
+  sink.number("p99_over_p50", i.p99_over_p50, "p99 load divided by median load.", kAtLeastOne);
   std::vector<HottestEntry> hottest;
   for (const Imbalance::Hot& hot : i.hottest) {
     hottest.push_back({hot.index, h.name_of ? h.name_of(hot.index) : "", hot.x, hot.share});
@@ -225,8 +228,9 @@ void describe_keys(const MetricsInput& input, const Popularity& popularity, Metr
   const double expected = expected_share * popularity.key_count;
   // The hottest key has at least the mean number of requests.
   const double hottest = top.empty() ? kUnknown : std::max(top[0].share, 1 / popularity.key_count);
-  const HotspotLabels labels{
-      .title = "key", .phrase = "key", .hottest_share = "the hottest key's share of the requests"};
+  const HotspotLabels labels{.title = "key",
+                             .phrase = "key load",
+                             .hottest_share = "the hottest key's share of the requests"};
   // Key popularity is independent of placement, so both baselines equal the expected value.
   describe_imbalance_and_baselines(hottest * popularity.key_count, expected, expected, labels,
                                    sink);
@@ -238,11 +242,10 @@ void describe_keys(const MetricsInput& input, const Popularity& popularity, Metr
         {k.key.hash, input.key_name ? input.key_name(k.key) : "", k.share * offered, k.share});
   }
   sink.number("count_error", error,
-              "The most by which one of these shares may be off: the sketch that counts keys is "
-              "certain of no more (Space-Saving).",
+              "Maximum absolute error of the key shares, as guaranteed by the Space-Saving sketch.",
               kFraction);
-  describe_hottest(entries, "Requests for it in the window, as the best estimate.", false, labels,
-                   sink);
+  describe_hottest(entries, "Estimated requests for the key in the measurement window.", false,
+                   labels, sink);
 }
 
 /// Input for the two imbalance baselines: the metrics `best` (lower bound) and `chance` (random
@@ -346,52 +349,52 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
     return i < input.node_places.size() ? input.node_places[i] : std::string();
   };
 
-  Hotspot busy{
-      .labels = {.title = "node", .phrase = "node", .hottest = "the load of the hottest node"},
-      .load_meaning = "Utilisation: busy server time over server time.",
-      .in_percent = true,
-      .loads = nodes.busy_s,
-      .weights = nodes.capacity_s,
-      .over_capacity_s = nodes.over_capacity_s,
-      .name_of = location_of};
+  Hotspot busy{.labels = {.title = "node",
+                          .phrase = "node load",
+                          .hottest = "the CPU utilization of the most loaded node"},
+               .load_meaning = "CPU utilization: busy core time / available core time.",
+               .in_percent = true,
+               .loads = nodes.busy_s,
+               .weights = nodes.capacity_s,
+               .over_capacity_s = nodes.over_capacity_s,
+               .name_of = location_of};
   set_imbalance_baselines(
       busy, placed_load,
       baseline_input_of(rules, nodes, nodes.busy_s, seconds(input.system.unplaced_work),
                         seconds(input.system.leaders_work), failed),
       nodes.weights, input);
-  sink.object("node", "Busy time of nodes over what they offered while they were members.", [&] {
+  sink.object("node", "CPU utilization of nodes while they were cluster members.", [&] {
     describe_hotspot(busy, sink);
-    sink.number("over_capacity_s", busy.over_capacity_s,
-                "Node-seconds in which a node's servers were busy at least 95% of the time, by "
-                "whole intervals of the timeline.");
-    sink.called("the time at full load in node-seconds", "", "time at full load");
+    sink.number(
+        "over_capacity_s", busy.over_capacity_s,
+        "Node-seconds at 95% CPU utilization or more, counted in whole timeline intervals.");
+    sink.called("the saturated time in node-seconds", "", "time saturated");
   });
 
   const double consumer = max_consumer_utilization(input);
   sink.number("interface_max", nodes.max_interface_utilization,
-              "The part of the time for which the busiest network interface sent or received.",
+              "Utilization of the most loaded network interface, in its busier direction.",
               kFraction);
-  sink.called("the load of the busiest network interface");
-  sink.number("consumer_max", consumer,
-              "The part of the time for which the busiest consumer of a log worked, if it reads "
-              "whole batches. Null without a log.");
-  sink.called("the load of the busiest consumer");
+  sink.called("the utilization of the most loaded network interface");
+  sink.number(
+      "consumer_max", consumer,
+      "Utilization of the most loaded log consumer, assuming full batches. Null without a log.");
+  sink.called("the utilization of the most loaded consumer");
   sink.in_percent();
   const Imbalance servers = imbalance(nodes.busy_s, nodes.capacity_s);
   const double bottleneck_utilization = std::max(
       {servers.max_over_mean * servers.mean, nodes.max_interface_utilization,
        std::isnan(consumer) ? 0 : consumer, input.storage ? input.storage->busiest_disk : 0});
-  sink.number(
-      "carried_per_s", estimate_max_throughput(input, bottleneck_utilization),
-      "How many requests a second the system carries: with more, its busiest node, network "
-      "interface, disk or consumer has no time left. Null if the run can't tell, since that one "
-      "was busy for less than 20% or more than 80% of the time, requests failed, the "
-      "cluster changed, or clients wait for each answer.");
-  sink.called("the load that the system carries", "carries");
+  sink.number("carried_per_s", estimate_max_throughput(input, bottleneck_utilization),
+              "Max throughput: the saturation point, in requests/s. Extrapolated from the "
+              "utilization of the bottleneck node, network interface, disk or consumer. Null if "
+              "that utilization is below 20% or above 80%, more than 0.1% of requests failed, the "
+              "cluster changed, or clients are closed-loop.");
+  sink.called("the max throughput", "carries", "max throughput");
   sink.more_is_better();
 
-  Hotspot requests{.labels = {.title = "reqs", .phrase = "node by requests"},
-                   .load_meaning = "Requests in the window, over the node's weight.",
+  Hotspot requests{.labels = {.title = "reqs", .phrase = "node request count"},
+                   .load_meaning = "Requests in the measurement window, per unit of node weight.",
                    .loads = nodes.requests,
                    .weights = nodes.weights,
                    .name_of = location_of};
@@ -401,11 +404,11 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                         static_cast<double>(input.system.unplaced_requests),
                         static_cast<double>(input.system.leaders_requests), failed),
       {}, input);
-  sink.object("node_requests", "Requests that nodes served, over their weights.",
+  sink.object("node_requests", "Requests served per node, divided by node weight.",
               [&] { describe_hotspot(requests, sink); });
 
-  Hotspot partitions{.labels = {.title = "partition", .phrase = "partition"},
-                     .load_meaning = "Requests in the window.",
+  Hotspot partitions{.labels = {.title = "partition", .phrase = "partition load"},
+                     .load_meaning = "Requests in the measurement window.",
                      .name_of = [](std::size_t i) { return "partition " + std::to_string(i); }};
   const std::span<const std::uint64_t> counted = input.system.partition_requests.empty()
                                                      ? input.recorder->partitions()
@@ -417,14 +420,14 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   set_imbalance_baselines(partitions, placed_load,
                           {.placed = asked > completed ? completed / asked : 1, .failed = failed},
                           {}, input);
-  sink.object("partition", "Requests that partitions served.",
+  sink.object("partition", "Requests served per partition; shows hot partitions.",
               [&] { describe_hotspot(partitions, sink); });
 
-  sink.object("key", "Requests for single keys, from a sketch of the hottest.",
+  sink.object("key", "Requests per key, from a heavy-hitter sketch; shows hot keys.",
               [&] { describe_keys(input, popularity, sink); });
 
-  Hotspot storage{.labels = {.title = "storage", .phrase = "node's storage"},
-                  .load_meaning = "Bytes stored at the end, over the node's weight.",
+  Hotspot storage{.labels = {.title = "storage", .phrase = "node storage"},
+                  .load_meaning = "Bytes stored at the end of the run, per unit of node weight.",
                   .loads = input.system.storage_bytes,
                   .name_of = location_of};
   for (std::size_t i = 0; i < storage.loads.size(); ++i) {
@@ -435,7 +438,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   }
   set_imbalance_baselines(storage, uniform_key_popularity(input.key_count), {.rules = rules}, {},
                           input);
-  sink.object("storage", "Bytes that nodes hold at the end, over their weights.",
+  sink.object("storage", "Bytes stored per node at the end of the run, divided by node weight.",
               [&] { describe_hotspot(storage, sink); });
 }
 

@@ -9,57 +9,59 @@ namespace {
 
 void describe_leaders(const SystemReport& s, MetricSink& sink) {
   const LeaderReport l = s.leaders.value_or(LeaderReport{.max_over_mean = kUnknown});
-  sink.integer("elections", l.elections, "Elections that a leader came of.");
+  sink.integer("elections", l.elections, "Successful leader elections.");
   sink.called("the number of elections");
   sink.number("without_leader_s", seconds(l.without_leader),
-              "From a leader's loss to the next one, summed over groups that were asked.");
-  sink.integer("redirects", l.redirects, "Requests that met another node than the leader.");
+              "Time from the loss of a leader to the next election, summed over groups that "
+              "received requests.");
+  sink.integer("redirects", l.redirects, "Requests that reached a node other than the leader.");
   sink.integer("dropped_writes", l.dropped_writes,
-               "Acknowledged writes that a later leader did not have.");
+               "Acknowledged writes missing from a later leader.");
   sink.number("max_over_mean", l.max_over_mean,
-              "Keys led by the node that leads most, over the mean, at the end; null where nobody "
-              "leads.",
+              "Leader imbalance at the end of the run: max/mean of keys led per node. Null without "
+              "leaders.",
               kAtLeastOne);
 }
 
 void describe_replication(const MetricsInput& input, const OperationRecord& all, MetricSink& sink) {
   const SystemReport& s = input.system;
-  sink.integer("reads", s.reads, "Reads that were answered.");
+  sink.integer("reads", s.reads, "Completed reads.");
   sink.more_is_better();
-  sink.integer("stale_reads", s.stale_reads,
-               "Of those, answered with an older version than one acknowledged before they began.");
+  sink.integer(
+      "stale_reads", s.stale_reads,
+      "Reads that returned a version older than one acknowledged before the read started.");
   sink.called("the number of stale reads");
-  sink.number("stale_fraction", ratio(s.stale_reads, s.reads), "Stale reads over reads.",
+  sink.number("stale_fraction", ratio(s.stale_reads, s.reads), "Fraction of reads that were stale.",
               kFraction);
-  sink.called("the part of the reads that are stale", "", "stale part");
+  sink.called("the fraction of stale reads", "", "stale fraction");
   sink.number("staleness_mean_us",
               ratio(microseconds(s.staleness), static_cast<double>(s.stale_reads)),
-              "How long the version that a stale read gave had been superseded, on average.");
-  sink.integer("acknowledged_writes", s.acknowledged_writes, "Writes that were acknowledged.");
+              "Mean time since the version returned by a stale read was overwritten.");
+  sink.integer("acknowledged_writes", s.acknowledged_writes, "Acknowledged writes.");
   sink.more_is_better();
   sink.integer("acknowledged_writes_lost", s.acknowledged_writes_lost,
-               "Of those, on no replica that counts any more.");
+               "Acknowledged writes that no remaining replica has.");
   sink.called("acknowledged writes lost", "writes lost");
   describe_consistency(s, sink);
   describe_repairs(s.repair, sink);
   sink.number("availability", 1 - latencies(all, input.recorder->end()).never_fraction(),
-              "The part of the requests that completed, or still will.", kFraction);
+              "Fraction of requests that completed or are expected to complete.", kFraction);
   sink.called("the availability");
   sink.more_is_better();
-  sink.object("leaders", "Leaders of groups of replicas, where the scheme has them.",
+  sink.object("leaders", "Leaders of replica groups, for leader-based replication.",
               [&] { describe_leaders(s, sink); });
 }
 
 void describe_replacement(const ReplacementReport& r, MetricSink& sink) {
-  sink.integer("nodes", r.nodes, "Nodes that stayed away for so long that they were replaced.");
-  sink.integer("returned", r.returned, "Of those, nodes that came back, and joined as empty ones.");
+  sink.integer("nodes", r.nodes, "Nodes that were down long enough to be replaced.");
+  sink.integer("returned", r.returned, "Replaced nodes that came back and rejoined without data.");
   sink.number("at_risk_s", seconds(r.at_risk),
-              "How long data had fewer copies than it should: the time in which a node was silent "
-              "and not all of its copies had been made again.");
-  sink.called("how long data was at risk", "at risk");
+              "Time during which data was under-replicated: a node was unresponsive and its "
+              "replicas were not all rebuilt yet.");
+  sink.called("the time that data was under-replicated", "at risk");
   sink.number("longest_at_risk_s", seconds(r.longest),
-              "The same of the node for which it took longest.");
-  sink.called("the longest time at risk", "longest at risk");
+              "The longest under-replicated time caused by a single node.");
+  sink.called("the longest under-replicated time", "longest at risk");
 }
 
 void describe_network(const NetworkCounters& n, MetricSink& sink) {
@@ -67,12 +69,11 @@ void describe_network(const NetworkCounters& n, MetricSink& sink) {
   sink.integer("messages", n.messages, "Messages sent.");
   sink.integer("bytes", bytes(n.bytes), "Bytes sent.");
   sink.called("the data sent over the network", "", "network data");
-  sink.integer("cross_zone_messages", n.cross_zone_messages, "Of the messages, between zones.");
-  sink.integer("cross_zone_bytes", bytes(n.cross_zone_bytes), "Of the bytes, between zones.");
-  sink.integer("cross_region_messages", n.cross_region_messages,
-               "Of the messages, between regions.");
-  sink.integer("cross_region_bytes", bytes(n.cross_region_bytes), "Of the bytes, between regions.");
-  sink.integer("lost_messages", n.lost_messages, "Messages that were lost on the way.");
+  sink.integer("cross_zone_messages", n.cross_zone_messages, "Cross-zone messages.");
+  sink.integer("cross_zone_bytes", bytes(n.cross_zone_bytes), "Cross-zone bytes.");
+  sink.integer("cross_region_messages", n.cross_region_messages, "Cross-region messages.");
+  sink.integer("cross_region_bytes", bytes(n.cross_region_bytes), "Cross-region bytes.");
+  sink.integer("lost_messages", n.lost_messages, "Messages lost in transit.");
 }
 
 void describe_cost(const MetricsInput& input, MetricSink& sink) {
@@ -80,13 +81,14 @@ void describe_cost(const MetricsInput& input, MetricSink& sink) {
   for (std::size_t i = 0; i < input.recorder->nodes(); ++i) {
     node_seconds += input.recorder->member_s(NodeId{static_cast<std::uint32_t>(i)});
   }
-  sink.number("node_hours", node_seconds / 3600, "Time that nodes were members, in the window.");
+  sink.number("node_hours", node_seconds / 3600,
+              "Node-hours of cluster membership in the measurement window.");
   sink.called("the cost in node-hours");
-  sink.number("write_amplification", ratio(input.bytes_stored, input.bytes_written),
-              "Bytes that nodes stored, moves and repairs among them, over those that clients "
-              "wrote.");
+  sink.number(
+      "write_amplification", ratio(input.bytes_stored, input.bytes_written),
+      "Bytes written by nodes, including rebalancing and repair, per byte written by clients.");
   sink.number("read_amplification", ratio(input.bytes_fetched, input.bytes_read),
-              "Bytes that nodes read, over those that clients received.");
+              "Bytes read by nodes per byte returned to clients.");
 }
 
 void describe_workload(const MetricsInput& input, MetricSink& sink) {
@@ -103,12 +105,13 @@ void describe_workload(const MetricsInput& input, MetricSink& sink) {
   const auto share = [&](const char* name, const char* meaning, double keys, double of_drawn) {
     sink.object(name, meaning, [&] {
       sink.number("expected", known ? expected->top(keys) : kUnknown,
-                  "By the distribution; null where it is not known before the run.", kFraction);
-      sink.number("drawn", of_drawn, "In the measured window; null where it was not counted.",
+                  "Share expected from the key distribution; null if not known before the run.",
                   kFraction);
+      sink.number("drawn", of_drawn,
+                  "Share observed in the measurement window; null if not counted.", kFraction);
     });
   };
-  sink.number("keys", input.key_count, "How many keys there are.");
+  sink.number("keys", input.key_count, "Number of keys.");
   const bool counted = ranks.drawn > 0;
   share("top_1_share", "Share of the requests for the most popular key.", 1,
         counted ? drawn(ranks.top_1) : sketched(1));
@@ -116,11 +119,10 @@ void describe_workload(const MetricsInput& input, MetricSink& sink) {
         counted ? drawn(ranks.top_10) : sketched(10));
   share("top_1_percent_share", "Share of the requests for the most popular 1% of keys.",
         std::max(1.0, input.key_count / 100), counted ? drawn(ranks.top_percent) : kUnknown);
-  sink.integer("bad_rows", input.bad_rows,
-               "Rows of a trace that can't be read and were left out, over the whole run.");
+  sink.integer("bad_rows", input.bad_rows, "Malformed trace rows skipped in the whole run.");
   sink.number("spread_over_s", seconds(input.spread_over),
-              "What each time of a trace stands for, in the trace's time, where rows share times: "
-              "their requests came at random moments of it. 0 for exact times.");
+              "Timestamp resolution of the trace, in trace time, if rows share timestamps; their "
+              "requests arrive at random times within that interval. 0 for exact timestamps.");
 }
 
 }  // namespace
@@ -136,13 +138,13 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
   const OperationRecord all = all_operations(recorder);
   const double sending = sending_s(recorder);
 
-  sink.object("window", "The measured part of the run; what counts began in it.", [&] {
+  sink.object("window", "The measurement window; only requests that start in it are counted.", [&] {
     sink.number("start_s", seconds(recorder.setup().measure_from - kStart), "End of the warm-up.");
     sink.number("end_s", seconds(recorder.end() - kStart), "End of the run.");
-    sink.number("sending_s", sending, "How long requests were sent in it.");
+    sink.number("sending_s", sending, "Time in the window during which clients sent requests.");
     sink.number("mean_in_system", recorder.mean_in_system(),
-                "Mean number of requests between intended start and end (Little's law is checked "
-                "on it, exactly).");
+                "Mean number of requests in the system, from intended start to end (checked "
+                "exactly against Little's law).");
   });
   sink.object("requests", "All operations together.",
               [&] { describe_operation(all, recorder, sink, kAllOperations); });
@@ -151,39 +153,40 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
     operations.push_back(OperationId{static_cast<std::uint8_t>(i)});
   }
   sink.map(
-      "ops", "<operation>", operations, "Each operation of the system.",
+      "ops", "<operation>", operations, "Request metrics per operation.",
       [&](OperationId id) { return recorder.setup().operations[id.index()]; },
       [&](OperationId id) { describe_operation(recorder.operation(id), recorder, sink); });
-  sink.object("hotspot", "How unevenly load is spread, beside what is possible.",
+  sink.object("hotspot", "Load imbalance, with its lower bound and a random-hash baseline.",
               [&] { describe_hotspots(input, sink); });
-  sink.object("rebalance", "What changes of membership moved, in the whole run.",
+  sink.object("rebalance", "Rebalancing: data moved by membership changes in the whole run.",
               [&] { describe_rebalance(input, sink); });
   sink.object_if(
       input.system.replacement.has_value(), "replacement",
-      "What /store/rebalance/replace_after did, in the whole run; only where it is set.",
+      "Node replacement in the whole run; present only if /store/rebalance/replace_after is set.",
       [&] { describe_replacement(input.system.replacement.value_or(ReplacementReport{}), sink); });
-  sink.object("replication", "What replicas promised and held.",
+  sink.object("replication", "Consistency, durability and availability.",
               [&] { describe_replication(input, all, sink); });
-  sink.object("faults", "What failed, in the whole run.", [&] { describe_faults(input, sink); });
-  sink.object("autoscaling", "What /cluster/autoscaling did, in the whole run.",
+  sink.object("faults", "Faults in the whole run.", [&] { describe_faults(input, sink); });
+  sink.object("autoscaling", "Autoscaler activity (/cluster/autoscaling) in the whole run.",
               [&] { describe_autoscaling(input.autoscaling, sink); });
   describe_mitigations(input, sink);
   sink.object("capacity",
-              "What provisioned capacity (/store/capacity) did; null where there is none.",
+              "Use of provisioned capacity (/store/capacity); null if none is configured.",
               [&] { describe_capacity(input, sink); });
-  sink.object("clients", "What clients did besides sending each request once.",
+  sink.object("clients", "Client retries, hedging, circuit breakers and wasted work.",
               [&] { describe_clients(input, all, sink); });
-  sink.object("network", "What went over the network.",
-              [&] { describe_network(input.network, sink); });
-  sink.object("cost", "What it took.", [&] { describe_cost(input, sink); });
-  sink.object("workload", "How skewed the requests were.", [&] { describe_workload(input, sink); });
-  sink.object("timeline", "The whole run, warm-up included, an interval an entry.",
+  sink.object("network", "Network traffic.", [&] { describe_network(input.network, sink); });
+  sink.object("cost", "Resource cost: node-hours and read and write amplification.",
+              [&] { describe_cost(input, sink); });
+  sink.object("workload", "Key skew of the workload.", [&] { describe_workload(input, sink); });
+  sink.object("timeline",
+              "Time series of the whole run, including the warm-up, with one entry per interval.",
               [&] { describe_timeline(recorder, sink); });
-  sink.object("heatmap", "Requests over key space and time, warm-up included.",
+  sink.object("heatmap", "Requests by key range and time, including the warm-up.",
               [&] { describe_heatmap(recorder.heatmap(), sink); });
   if (input.storage) describe_storage(*input.storage, sink);
   if (!input.describe_own) return;
-  sink.object(input.system_name, "What no other system has.", [&] { input.describe_own(sink); });
+  sink.object(input.system_name, "System-specific metrics.", [&] { input.describe_own(sink); });
 }
 
 }  // namespace shardsim

@@ -14,12 +14,12 @@ struct Percentile {
   double q;
   const char* name;
   const char* title;
-  const char* share;
+  const char* label;
 };
 constexpr std::array kPercentiles{
-    Percentile{0.5, "p50", "p50", "Half"},       Percentile{0.9, "p90", "p90", "90%"},
-    Percentile{0.95, "p95", "p95", "95%"},       Percentile{0.99, "p99", "p99", "99%"},
-    Percentile{0.999, "p999", "p99.9", "99.9%"}, Percentile{0.9999, "p9999", "p99.99", "99.99%"},
+    Percentile{0.5, "p50", "p50", "Median"},     Percentile{0.9, "p90", "p90", "p90"},
+    Percentile{0.95, "p95", "p95", "p95"},       Percentile{0.99, "p99", "p99", "p99"},
+    Percentile{0.999, "p999", "p99.9", "p99.9"}, Percentile{0.9999, "p9999", "p99.99", "p99.99"},
 };
 
 /// Label templates for a duration metric; "{}" is replaced by "p99", "mean" or "max".
@@ -38,29 +38,30 @@ void describe_duration_distribution(const KaplanMeier& times, bool all,
   };
   const Range<double> range = all ? kLatency : Range<double>{};
   const std::string whose = all ? "the requests" : "the completed requests";
-  const char* note = all ? "; failed ones never came back" : "";
+  const char* note = all ? "; failed requests count as infinite" : "";
   const double longest = microseconds(times.longest());
   sink.number("mean", std::isfinite(longest) ? times.mean_ns() * 1e-3 : longest,
               fmt::format("Mean over {}{}.", whose, note), range);
   called("mean");
   for (const Percentile& p : kPercentiles) {
     sink.number(p.name, microseconds(times.percentile(p.q)),
-                fmt::format("{} of {} took at most this long{}.", p.share, whose, note), range);
+                fmt::format("{} over {}{}.", p.label, whose, note), range);
     called(p.title);
   }
-  sink.number("max", longest, fmt::format("The longest of {}{}.", whose, note), range);
+  sink.number("max", longest, fmt::format("Maximum over {}{}.", whose, note), range);
   called("max");
 }
 
 void describe_latency_breakdown(const PartsByLatency& parts, double q, MetricSink& sink) {
   const PartsByLatency::Means m = parts.mean_parts_above(q);
-  sink.number("client_wait", m[0] * 1e-3, "From the intended start to the first sending.");
-  sink.number("network", m[1] * 1e-3, "On the way, and at interfaces.");
-  sink.number("queue", m[2] * 1e-3, "Waiting for a server of a node.");
-  sink.number("service", m[3] * 1e-3, "On a server.");
-  sink.number("retry", m[4] * 1e-3, "Spent on attempts that failed and on backoff.");
+  sink.number("client_wait", m[0] * 1e-3,
+              "Client-side wait, from the intended start to the first send.");
+  sink.number("network", m[1] * 1e-3, "Network time, in transit and at interfaces.");
+  sink.number("queue", m[2] * 1e-3, "Queueing for a CPU core.");
+  sink.number("service", m[3] * 1e-3, "Service time on a CPU core.");
+  sink.number("retry", m[4] * 1e-3, "Time spent on failed attempts and backoff.");
   sink.number("straggler", m[5] * 1e-3,
-              "From the first answer of a fan-out to the one that completed it.");
+              "Straggler wait: from the first response of a fan-out to the one that completed it.");
 }
 
 void describe_latency(const OperationRecord& r, Time end, const OperationLabels& labels,
@@ -72,12 +73,12 @@ void describe_latency(const OperationRecord& r, Time end, const OperationLabels&
                                   .title = fmt::format("{} {{}}", labels.title)},
                                  sink);
   sink.number("never_fraction", times.never_fraction(),
-              "The part of the requests that never came back: a percentile that falls on it is "
-              "infinite.",
+              "Fraction of requests that failed or never completed; percentiles that fall among "
+              "them are infinite.",
               kFraction);
-  sink.called(fmt::format("the share of {} that never came back", labels.all),
+  sink.called(fmt::format("the share of {} that never completed", labels.all),
               fmt::format("{} never", labels.title));
-  sink.object("completed", "The same of the completed requests alone.", [&] {
+  sink.object("completed", "Latency of completed requests only.", [&] {
     describe_duration_distribution(
         KaplanMeier{r.latency, {}}, false,
         {.phrase = fmt::format("the {{}} latency of completed {}", labels.several),
@@ -88,10 +89,9 @@ void describe_latency(const OperationRecord& r, Time end, const OperationLabels&
   for (const Histogram::Bucket& b : r.latency.buckets()) {
     pairs.push_back({microseconds(b.last), static_cast<double>(b.count)});
   }
-  sink.rows(
-      "histogram", pairs,
-      "Pairs [upper, count]: that many of the completed requests took at most `upper` and more "
-      "than 99.2% of it.");
+  sink.rows("histogram", pairs,
+            "Latency histogram as pairs [upper, count]: `count` completed requests had a latency "
+            "above 0.992 * `upper` and at most `upper`.");
 }
 
 }  // namespace
@@ -109,13 +109,13 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
     return n == 0 ? kUnknown : static_cast<double>(sum) / static_cast<double>(n);
   };
   sink.integer("offered", r.offered,
-               "Requests whose intended start lies in the measured window; completed + "
+               "Requests with an intended start in the measurement window; equals completed + "
                "failed/total + in_flight.");
-  sink.integer("completed", r.completed(), "Of those, answered as asked.");
+  sink.integer("completed", r.completed(), "Offered requests that succeeded.");
   sink.more_is_better();
-  sink.object("failed", "Of those, failed; by what their client saw at the last attempt.", [&] {
+  sink.object("failed", "Offered requests that failed, by the error of their last attempt.", [&] {
     sink.members_called(title);
-    sink.integer("total", r.failed(), "For any cause.");
+    sink.integer("total", r.failed(), "All failed requests.");
     const auto called = [&](const char* which, const char* column) {
       sink.called(
           fmt::format("the number of {} requests{}", which, labels.all == "requests" ? "" : of),
@@ -123,53 +123,57 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
     };
     called("failed", "failed");
     sink.integer("timeout", r.ended[static_cast<std::size_t>(Failure::timeout)],
-                 "No answer in time.");
+                 "Requests that timed out.");
     called("timed-out", "timeout");
     sink.integer("rejected", r.ended[static_cast<std::size_t>(Failure::rejected)],
-                 "A full queue refused it.");
+                 "Requests rejected by a full queue.");
     called("rejected", "rejected");
-    sink.integer("throttled", r.ended[static_cast<std::size_t>(Failure::throttled)],
-                 "Its partition's provisioned capacity was used up.");
+    sink.integer(
+        "throttled", r.ended[static_cast<std::size_t>(Failure::throttled)],
+        "Requests throttled because their partition's provisioned capacity was exhausted.");
     called("throttled", "throttled");
     sink.integer("unavailable", r.ended[static_cast<std::size_t>(Failure::unavailable)],
-                 "Too few replicas were known to be up.");
+                 "Requests that failed because too few replicas were marked up.");
     called("unavailable", "unavailable");
   });
-  sink.integer("in_flight", r.in_flight(), "Of those, not ended when the run ended.");
-  sink.number("offered_per_s", per_s(r.offered), "Rate at which they were sent.");
+  sink.integer("in_flight", r.in_flight(),
+               "Offered requests still in flight at the end of the run.");
+  sink.number("offered_per_s", per_s(r.offered), "Offered load in requests/s.");
   sink.called("", title + " offered/s");
   sink.more_is_better();
-  sink.number("throughput_per_s", per_s(r.completed() + r.failed()), "Rate of those that ended.");
+  sink.number("throughput_per_s", per_s(r.completed() + r.failed()),
+              "Finished requests/s, including failures.");
   sink.called("the throughput" + of, title + " throughput/s");
   sink.more_is_better();
-  sink.number("goodput_per_s", per_s(r.completed()), "Rate of those that completed.");
+  sink.number("goodput_per_s", per_s(r.completed()), "Successful requests/s.");
   sink.called("the goodput" + of, title + " goodput/s");
   sink.more_is_better();
-  sink.object(
-      "latency_us",
-      "From the intended start to the answer; a failed request counts as one that never came "
-      "back, and one without an answer at the end of the run as longer than its age.",
-      [&] { describe_latency(r, run.end(), labels, sink); });
+  sink.object("latency_us",
+              "Latency from the intended start to the response. Failed requests count as infinite, "
+              "and requests in flight at the end of the run as longer than their age (censored).",
+              [&] { describe_latency(r, run.end(), labels, sink); });
   sink.object("service_time_us",
-              "From the sending of the last attempt to its answer, of completed requests: what a "
-              "client that waits for its own requests would report.",
+              "Response time of the last attempt of completed requests. This is what a closed-loop "
+              "client would report.",
               [&] {
                 describe_duration_distribution(KaplanMeier{r.service_time, {}}, false,
                                                {.title = title + " service {}"}, sink);
               });
-  sink.object("latency_parts_us", "What latency_us/completed is made of; the parts add up to it.",
+  sink.object("latency_parts_us", "Breakdown of latency_us/completed; the components add up to it.",
               [&] {
                 sink.members_called(title);
                 sink.object("all", "Means over all completed requests.",
                             [&] { describe_latency_breakdown(r.parts, 0, sink); });
-                sink.object("slowest_1_percent", "Means over the slowest 1% of them.",
+                sink.object("slowest_1_percent",
+                            "Means over the slowest 1% of completed requests (tail latency).",
                             [&] { describe_latency_breakdown(r.parts, 0.99, sink); });
               });
   sink.number("partitions_touched", mean(r.partitions_touched, r.completed()),
-              "Mean number of partitions that a completed request touched.");
-  sink.called(fmt::format("partitions that a {} touches", labels.one), title + " partitions");
+              "Fan-out: mean number of partitions touched per completed request.");
+  sink.called(fmt::format("the number of partitions touched per {}", labels.one),
+              title + " partitions");
   sink.number("attempts", mean(r.attempts, r.completed() + r.failed()),
-              "Mean number of times that a request was sent.");
+              "Mean attempts per finished request.");
 }
 
 KaplanMeier latencies(const OperationRecord& record, Time end) {

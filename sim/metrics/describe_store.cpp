@@ -57,24 +57,25 @@ std::uint64_t count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
 
 /// Describes the fields shared by each listed rebalance operation and by the total.
 void describe_rebalance_amounts(const RebalanceOperation& o, MetricSink& sink) {
-  sink.number("keys_moved", o.keys, "Copies of keys that changed their node.");
-  sink.integer("planned_bytes", count(o.bytes_planned), "Bytes that were to move.");
-  sink.integer("moved_bytes", count(o.bytes_moved), "Bytes that did.");
-  sink.called("the data that moves", "", "data moved");
-  sink.integer("chunks", o.chunks, "Chunks in which they moved.");
-  sink.integer("retries", o.retries, "Chunks that were lost to a crash and sent again.");
-  sink.integer("most_at_once", o.most_at_once, "Nodes that sent at the same time, at most.");
-  sink.called("the largest number of nodes that send at once");
-  sink.integer("moves", o.moves, "Copies of partitions that a planner moved.");
+  sink.number("keys_moved", o.keys, "Key replicas that moved to another node.");
+  sink.integer("planned_bytes", count(o.bytes_planned), "Bytes planned to move.");
+  sink.integer("moved_bytes", count(o.bytes_moved), "Bytes moved.");
+  sink.called("the data moved", "", "data moved");
+  sink.integer("chunks", o.chunks, "Chunks transferred.");
+  sink.integer("retries", o.retries, "Chunks resent after a crash.");
+  sink.integer("most_at_once", o.most_at_once, "Peak number of nodes sending concurrently.");
+  sink.called("the peak number of concurrent senders");
+  sink.integer("moves", o.moves, "Partition replicas moved by a planner.");
   sink.called("the number of moves");
   sink.integer("repeated_moves", o.repeated,
-               "Of these, copies that had come to their source within the repeat_window.");
-  sink.called("the number of moves that are repeated");
-  sink.integer("returned_moves", o.returned,
-               "Of these, to a node that had given a copy of it away within the repeat_window.");
-  sink.called("the number of moves that are taken back");
-  sink.integer("splits", o.splits, "Partitions that were cut in two.");
-  sink.integer("merges", o.merges, "Partitions that became one with their neighbour.");
+               "Moves of a replica that had arrived at the source node within repeat_window.");
+  sink.called("the number of repeated moves");
+  sink.integer(
+      "returned_moves", o.returned,
+      "Moves to a node that had given up a replica of that partition within repeat_window.");
+  sink.called("the number of reversed moves");
+  sink.integer("splits", o.splits, "Partition splits.");
+  sink.integer("merges", o.merges, "Merges of adjacent partitions.");
 }
 
 RebalanceOperation sum_of_rebalances(const std::vector<RebalanceOperation>& operations) {
@@ -127,20 +128,25 @@ void describe_consistency(const SystemReport& s, MetricSink& sink) {
   const std::vector<Visibility::Bucket> pools = isotonic_fit(counts);
   sink.object(
       "t_visibility",
-      "Chance that a read sees the newest write acknowledged before it, by the time t between the "
-      "two: the growing curve that fits the counts best, a step a quarter of an octave. Null where "
-      "no read began so soon.",
+      "t-visibility: the probability that a read returns the latest acknowledged write, by the "
+      "time t since that write. An isotonic fit over buckets of a quarter octave. Null if no read "
+      "started that soon.",
       [&] {
-        sink.number("at_1ms", visible_at(pools, 1ms), "A read that begins 1 ms after.", kFraction);
+        sink.number("at_1ms", visible_at(pools, 1ms),
+                    "Probability for a read 1 ms after the write.", kFraction);
         sink.more_is_better();
-        sink.number("at_10ms", visible_at(pools, 10ms), "10 ms after.", kFraction);
+        sink.number("at_10ms", visible_at(pools, 10ms),
+                    "Probability for a read 10 ms after the write.", kFraction);
         sink.more_is_better();
-        sink.number("at_100ms", visible_at(pools, 100ms), "100 ms after.", kFraction);
+        sink.number("at_100ms", visible_at(pools, 100ms),
+                    "Probability for a read 100 ms after the write.", kFraction);
         sink.more_is_better();
-        sink.number("at_1s", visible_at(pools, 1s), "1 s after.", kFraction);
+        sink.number("at_1s", visible_at(pools, 1s), "Probability for a read 1 s after the write.",
+                    kFraction);
         sink.more_is_better();
-        sink.number("t_999_us", time_to_visibility(pools, 0.999),
-                    "From when on 99.9% of reads see it; null where they never do.");
+        sink.number(
+            "t_999_us", time_to_visibility(pools, 0.999),
+            "Time after a write from which 99.9% of reads return it; null if never reached.");
       });
   std::vector<std::vector<double>> rows;
   for (const Visibility::Bucket& b : counts) {
@@ -148,83 +154,83 @@ void describe_consistency(const SystemReport& s, MetricSink& sink) {
                     static_cast<double>(b.saw)});
   }
   sink.rows("reads_by_age", rows,
-            "[from, to, reads, saw]: that many reads began from `from` us to less than `to` us "
-            "after the newest acknowledged write of their key, and `saw` of them saw it.");
-  sink.integer("session_reads", s.session_reads,
-               "Reads of keys that their session had read before; 0 unless observe_sessions.");
+            "Rows [from, to, reads, saw]: `reads` reads started in [from, to) us after the latest "
+            "acknowledged write of their key, and `saw` of them returned that write.");
+  sink.integer(
+      "session_reads", s.session_reads,
+      "Reads of a key that the same session had read before; 0 unless observe_sessions is set.");
   sink.integer("monotonic_violations", s.monotonic_violations,
-               "Of those, older than what it had read: time went backwards for it.");
+               "Monotonic read violations: session reads that returned an older version than a "
+               "previous read.");
   sink.number("monotonic_violation_fraction", ratio(s.monotonic_violations, s.session_reads),
-              "Violations over session reads.", kFraction);
+              "Fraction of session reads that violated monotonic reads.", kFraction);
 }
 
 void describe_repairs(const RepairReport& r, MetricSink& sink) {
   const auto bytes = [](Bytes b) { return static_cast<std::uint64_t>(b.count); };
-  sink.object("read_repair", "What reads mended.", [&] {
+  sink.object("read_repair", "Read repair.", [&] {
     sink.integer("differed", r.reads_that_differed,
-                 "Reads whose replicas gave different versions, the late answers among them.");
-    sink.integer("copies_mended", r.read_repairs, "Copies that were written for it.");
+                 "Reads whose replicas returned different versions, including late responses.");
+    sink.integer("copies_mended", r.read_repairs, "Replicas updated by read repair.");
   });
-  sink.object("hints", "Writes kept for replicas that were down.", [&] {
-    sink.integer("stored", r.hints_stored, "Taken by nodes that stand in.");
+  sink.object("hints", "Hinted handoff: writes stored for replicas that were down.", [&] {
+    sink.integer("stored", r.hints_stored, "Hints stored on fallback nodes.");
     sink.called("the number of hints", "", "hints");
-    sink.integer("delivered", r.hints_delivered, "Handed over to the replica they were for.");
+    sink.integer("delivered", r.hints_delivered, "Hints delivered to their target replica.");
     sink.integer("expired", r.hints_expired,
-                 "Not made, since the replica was down for longer than the window; or dropped, "
-                 "since it has left.");
-    sink.integer("lost", r.hints_lost, "Lost with the disk of the node that kept them.");
-    sink.integer("waiting", r.hints_waiting, "Left at the end.");
-    sink.integer("waiting_bytes", bytes(r.hint_bytes_waiting), "Their size.");
-    sink.integer("most_waiting", r.most_hints_waiting, "The largest backlog.");
+                 "Hints not stored because the replica was down longer than the hint window, or "
+                 "dropped because it left the cluster.");
+    sink.integer("lost", r.hints_lost, "Hints lost with the disk of the node that stored them.");
+    sink.integer("waiting", r.hints_waiting, "Undelivered hints at the end of the run.");
+    sink.integer("waiting_bytes", bytes(r.hint_bytes_waiting), "Size of the undelivered hints.");
+    sink.integer("most_waiting", r.most_hints_waiting, "Peak hint backlog.");
   });
-  sink.object("anti_entropy", "What replicas found by comparing their hash trees.", [&] {
-    sink.integer("exchanges", r.exchanges, "Pairs of replicas that compared.");
+  sink.object("anti_entropy", "Anti-entropy repair by Merkle tree comparison.", [&] {
+    sink.integer("exchanges", r.exchanges, "Tree comparisons between two replicas.");
     sink.integer("skipped", r.exchanges_skipped,
-                 "Given up: an end was down, or a message got lost.");
-    sink.integer("leaves_differed", r.leaves_differed, "Leaves of their trees that differed.");
-    sink.integer("copies_mended", r.keys_mended, "Copies that took a newer version.");
-    sink.integer("bytes", bytes(r.exchange_bytes), "Hashes and rows sent.");
+                 "Comparisons abandoned because a replica was down or a message was lost.");
+    sink.integer("leaves_differed", r.leaves_differed, "Merkle tree leaves that differed.");
+    sink.integer("copies_mended", r.keys_mended, "Replicas updated to a newer version.");
+    sink.integer("bytes", bytes(r.exchange_bytes), "Bytes of hashes and rows sent.");
   });
 }
 
 void describe_mitigations(const MetricsInput& input, MetricSink& sink) {
   sink.map(
       "mitigations", "<kind>", input.system.mitigations,
-      "What each of /store/mitigations did; requests are those of every "
-      "attempt.",
+      "Counters for each entry of /store/mitigations; every attempt counts as a request.",
       [](const MitigationCounters& c) { return c.kind; },
       [&](const MitigationCounters& c) {
-        sink.integer("reads", c.reads, "Reads that came to a cache or to coalescing.");
-        sink.integer("hits", c.hits, "Of those, answered from the cache.");
+        sink.integer("reads", c.reads, "Reads seen by the cache or by request coalescing.");
+        sink.integer("hits", c.hits, "Cache hits.");
         sink.more_is_better();
-        sink.integer("misses", c.reads - c.hits - c.coalesced, "Of those, passed on.");
-        sink.number("hit_ratio", ratio(static_cast<double>(c.hits), c.reads), "Hits over reads.",
-                    kFraction);
+        sink.integer("misses", c.reads - c.hits - c.coalesced, "Reads forwarded to the store.");
+        sink.number("hit_ratio", ratio(static_cast<double>(c.hits), c.reads),
+                    "Cache hit ratio: hits / reads.", kFraction);
         sink.more_is_better();
         sink.integer("coalesced", c.coalesced,
-                     "Reads that waited for the answer to another one of their key.");
+                     "Reads coalesced with an in-flight read of the same key.");
         sink.integer("stale_reads", c.stale_reads,
-                     "Hits and coalesced reads, answered with an older version than one "
-                     "acknowledged before they began; part of /metrics/replication.");
+                     "Cache hits and coalesced reads that returned a version older than one "
+                     "acknowledged before they started; included in /metrics/replication.");
         sink.number("staleness_mean_us", ratio(microseconds(c.staleness), c.stale_reads),
-                    "How long the version that they gave had been superseded, "
-                    "on average.");
-        sink.integer("hot_keys", c.hot_keys,
-                     "How often a key began to be treated as hot; one that "
-                     "cooled off and came "
-                     "back counts again.");
-        sink.called("the number of keys found to be hot");
-        sink.integer("hot_requests", c.hot_requests, "Requests that were for keys held to be hot.");
-        sink.integer("extra_reads", c.extra_reads, "Reads sent beyond one for each that came.");
+                    "Mean time since the version returned by a stale read was overwritten.");
+        sink.integer(
+            "hot_keys", c.hot_keys,
+            "Hot-key detections; a key that cools down and becomes hot again counts again.");
+        sink.called("the number of hot keys detected");
+        sink.integer("hot_requests", c.hot_requests,
+                     "Requests for keys currently classified as hot.");
+        sink.integer("extra_reads", c.extra_reads,
+                     "Read amplification: reads sent in addition to one per incoming read.");
         sink.integer("extra_writes", c.extra_writes,
-                     "Writes sent beyond one for each that came, those that "
-                     "make copies among "
-                     "them.");
+                     "Write amplification: writes sent in addition to one per incoming write, "
+                     "including those that create hot-key replicas.");
         sink.integer("partly_written", c.partly_written,
-                     "Writes that some copies have and others not.");
+                     "Writes applied to only some of a key's copies.");
         sink.integer("acted", c.acted,
-                     "Of adaptive_capacity, seconds in which units were lent; of split_for_heat, "
-                     "splits since the run began.");
+                     "For adaptive_capacity, the seconds in which capacity units were lent; for "
+                     "split_for_heat, the splits since the start of the run.");
         sink.called("the number of interventions", "", "interventions");
       });
 }
@@ -235,42 +241,43 @@ void describe_capacity(const MetricsInput& input, MetricSink& sink) {
   const auto per_s = [&](double units) {
     return c.limited && window > 0 ? units / window : kUnknown;
   };
-  sink.number("read_units_per_s", per_s(c.read_units), "Read units that requests took.");
+  sink.number("read_units_per_s", per_s(c.read_units), "Read capacity units consumed per second.");
   sink.called("the rate of read units served", "", "read units");
-  sink.number("write_units_per_s", per_s(c.write_units), "Write units that they took.");
-  sink.integer("admitted", c.admitted, "Attempts that found the units they needed.");
+  sink.number("write_units_per_s", per_s(c.write_units),
+              "Write capacity units consumed per second.");
+  sink.integer("admitted", c.admitted, "Attempts admitted within the provisioned capacity.");
   sink.more_is_better();
-  sink.integer("throttled", c.throttled, "Attempts that did not.");
+  sink.integer("throttled", c.throttled, "Attempts throttled for lack of capacity units.");
   sink.integer("throttled_while_underused", c.throttled_while_underused,
-               "Of those, in seconds in which the whole table took fewer units "
-               "than it has.");
-  sink.called("the number of requests throttled while capacity is left");
-  sink.integer("partitions", c.budgets, "Budgets at the end: those of the config and splits.");
+               "Attempts throttled in seconds when the table as a whole was below its provisioned "
+               "capacity.");
+  sink.called("the number of requests throttled despite spare capacity");
+  sink.integer("partitions", c.budgets,
+               "Partitions with their own capacity budget at the end of the run, including those "
+               "created by splits.");
 }
 
 void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
   const Recorder& recorder = *input.recorder;
   const std::vector<RebalanceOperation>& done = input.system.rebalances;
   const RebalanceOperation all = sum_of_rebalances(done);
-  sink.number(
-      "keys_moved_over_all", all.keys_moved_fraction,
-      "Copies of keys that changed their node, over all copies there are: above 1 where they "
-      "moved more than once.");
-  sink.called("the share of copies that move", "", "copies moved");
+  sink.number("keys_moved_over_all", all.keys_moved_fraction,
+              "Key replicas moved / all key replicas; above 1 if replicas moved more than once.");
+  sink.called("the share of replicas moved", "", "replicas moved");
   sink.number("least_over_all", all.least_fraction,
-              "The same of what any placement would have had to move for the same changes.");
+              "Lower bound on keys_moved_over_all for any placement under the same changes.");
   describe_rebalance_amounts(all, sink);
   sink.number("duration_s", total_rebalance_s(done, recorder.end()),
-              "Time spent on moving, summed over the operations; infinite if one has not finished, "
-              "though it has lasted longer than all that have.",
+              "Total duration of all rebalance operations; infinite if an unfinished one has "
+              "already lasted longer than every finished one.",
               kLatency);
-  sink.called("the time for which data moves", "duration");
-  sink.integer("count", done.size(), "How many operations there were.");
+  sink.called("the total rebalancing time", "duration");
+  sink.integer("count", done.size(), "Number of rebalance operations.");
   sink.number("thrash", input.system.thrash,
-              "Trend-discounted variation: of all that nodes took or gave by moves, in shares of "
-              "the load, the part that was undone; 0 where each only took or only gave.",
+              "Thrashing (trend-discounted variation): the fraction of the load moved to or from "
+              "nodes that was later undone; 0 if each node only gained or only lost load.",
               kFraction);
-  sink.called("the part of all moving that is undone", "", "moving undone");
+  sink.called("the fraction of rebalancing that is undone", "", "moves undone");
   std::vector<std::size_t> indices(std::min(done.size(), kMaxListedRebalances));
   for (std::size_t i = 0; i < indices.size(); ++i) indices[i] = i;
   std::vector<OperationId> kinds;
@@ -278,60 +285,61 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
     kinds.push_back(OperationId{static_cast<std::uint8_t>(i)});
   }
   sink.list(
-      "operations", indices, "Each change, in order of its start; the first 100.",
+      "operations", indices, "The first 100 rebalance operations, by start time.",
       [&](std::size_t i) {
         const RebalanceOperation o = i < done.size() ? done[i] : RebalanceOperation{};
         const Time end = o.finished ? o.end : recorder.end();
-        sink.text("cause", o.cause, "What changed.");
-        sink.text("planner", o.planner, "Who decided what moves where.");
-        sink.number("start_s", seconds(o.start - kStart), "When it began.");
+        sink.text("cause", o.cause, "The change that triggered the operation.");
+        sink.text("planner", o.planner, "The planner that chose the moves.");
+        sink.number("start_s", seconds(o.start - kStart), "Start time.");
         sink.number("duration_s", o.finished ? seconds(o.end - o.start) : kInfinite,
-                    "How long it took; infinite if it had not finished when the run ended.",
-                    kLatency);
-        sink.called("the time that moving takes", "duration");
-        sink.flag("finished", o.finished, "Whether all had moved when the run ended.");
+                    "Duration; infinite if unfinished at the end of the run.", kLatency);
+        sink.called("the rebalancing time", "duration");
+        sink.flag("finished", o.finished,
+                  "Whether the operation finished before the end of the run.");
         sink.number("keys_moved_fraction", o.keys_moved_fraction,
-                    "Of all copies of keys, those that changed their node.", kFraction);
+                    "Fraction of all key replicas that moved to another node.", kFraction);
         sink.called("the share of keys moved", "keys moved");
         sink.number("least_fraction", o.least_fraction,
-                    "What any placement would have had to move for the same change.", kFraction);
-        sink.called("the least share of keys to move", "least to move");
+                    "Lower bound on keys_moved_fraction for any placement under the same change.",
+                    kFraction);
+        sink.called("the minimum share of keys to move", "least to move");
         describe_rebalance_amounts(o, sink);
         sink.integer("flows", o.flows, "Pairs of nodes between which data moved.");
         sink.map(
             "p99_us", "<operation>", kinds,
-            "p99 latency around it, by intervals of the timeline (at worst 6% off); failed "
-            "requests "
-            "never came back.",
+            "p99 latency around the operation, from timeline intervals (at most 6% error); failed "
+            "requests count as infinite.",
             [&](OperationId id) { return recorder.setup().operations[id.index()]; },
             [&](OperationId id) {
               const LatencyAroundRebalance p99 = recorder.p99_around(id, o.start, end);
-              sink.number("before", microseconds(p99.before), "In as many intervals before it.",
-                          kLatency);
-              sink.called("the p99 latency of <operation> before data moves", "",
+              sink.number("before", microseconds(p99.before),
+                          "p99 in an equally long period before the operation.", kLatency);
+              sink.called("the p99 latency of <operation> before rebalancing", "",
                           "<operation> p99 before");
-              sink.number("during", microseconds(p99.during), "In the intervals that it touched.",
-                          kLatency);
-              sink.called("the p99 latency of <operation> while data moves", "",
+              sink.number("during", microseconds(p99.during),
+                          "p99 in the intervals that overlap the operation.", kLatency);
+              sink.called("the p99 latency of <operation> during rebalancing", "",
                           "<operation> p99 during moves");
-              sink.number("after", microseconds(p99.after), "In as many intervals after it.",
-                          kLatency);
-              sink.called("the p99 latency of <operation> after data moved", "",
+              sink.number("after", microseconds(p99.after),
+                          "p99 in an equally long period after the operation.", kLatency);
+              sink.called("the p99 latency of <operation> after rebalancing", "",
                           "<operation> p99 after");
             });
-        sink.list("largest_flows", largest_flows(o.reasons), "Why data moved: at most 100 flows.",
-                  [&](const MoveReason& r) {
-                    sink.integer("source", r.source.value, "The node that it left.");
-                    sink.integer("destination", r.destination.value, "The node that it went to.");
-                    sink.number("fraction", r.fraction, "Of all copies of keys.", kFraction);
-                    sink.number("partition", r.partition ? r.partition->value : kUnknown,
-                                "The partition; null where the strategy assigned keys anew.");
-                    sink.text("reason", r.reason, "Why.");
-                    sink.text("refused", r.refused,
-                              "The candidates that were passed over, and why.");
-                    sink.flag("repeated", r.repeated, "See repeated_moves.");
-                    sink.flag("returned", r.returned, "See returned_moves.");
-                  });
+        sink.list(
+            "largest_flows", largest_flows(o.reasons),
+            "The 100 largest node-to-node flows, each with its reason.", [&](const MoveReason& r) {
+              sink.integer("source", r.source.value, "Source node.");
+              sink.integer("destination", r.destination.value, "Destination node.");
+              sink.number("fraction", r.fraction, "Fraction of all key replicas in this flow.",
+                          kFraction);
+              sink.number("partition", r.partition ? r.partition->value : kUnknown,
+                          "The partition moved; null if the strategy reassigned individual keys.");
+              sink.text("reason", r.reason, "The reason for the move.");
+              sink.text("refused", r.refused, "The rejected candidates, with reasons.");
+              sink.flag("repeated", r.repeated, "See repeated_moves.");
+              sink.flag("returned", r.returned, "See returned_moves.");
+            });
       });
 }
 

@@ -38,16 +38,16 @@ void describe_timeline_columns(const Timeline& t, std::size_t first, std::size_t
     p50.push_back(microseconds(percentile(0.5)));
     p99.push_back(microseconds(percentile(0.99)));
   }
-  sink.integers("offered", offered, "Requests whose intended start lies in it.");
-  sink.integers("completed", completed, "Requests that completed in it.");
-  sink.integers("failed", failed, "Requests that failed in it.");
-  sink.integers("in_flight", in_flight, "Requests between start and end, at its end.");
-  sink.numbers(
-      "p50_us", p50,
-      "Median latency of those that ended in it, at worst 6% off; failed ones never came back, nor "
-      "did those that began in it and waited until the run ended.",
-      kLatency);
-  sink.numbers("p99_us", p99, "99th percentile latency of those that ended in it.", kLatency);
+  sink.integers("offered", offered, "Requests with an intended start in the interval.");
+  sink.integers("completed", completed, "Requests that completed in the interval.");
+  sink.integers("failed", failed, "Requests that failed in the interval.");
+  sink.integers("in_flight", in_flight, "Requests in flight at the end of the interval.");
+  sink.numbers("p50_us", p50,
+               "Median latency of requests that ended in the interval (at most 6% error). Failed "
+               "requests count as infinite, as do those that started in the interval and were "
+               "stuck until the end of the run.",
+               kLatency);
+  sink.numbers("p99_us", p99, "p99 latency of requests that ended in the interval.", kLatency);
 }
 
 }  // namespace
@@ -64,15 +64,18 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
     largest.push_back(t.largest_utilisation(row).value_or(kUnknown));
     mean.push_back(t.mean_utilisation(row).value_or(kUnknown));
   }
-  sink.numbers("start_s", start_s, "When each interval begins.");
+  sink.numbers("start_s", start_s, "Start time of each interval.");
   describe_timeline_columns(t, 0, t.operations(), sink);
   sink.numbers("max_utilisation", largest,
-               "The largest utilisation of any node in any interval before doubling.", kFraction);
-  sink.numbers("mean_utilisation", mean, "Mean utilisation of the nodes, by capacity.", kFraction);
+               "Maximum CPU utilization of any node; for merged intervals, the maximum over the "
+               "original ones.",
+               kFraction);
+  sink.numbers("mean_utilisation", mean, "Mean CPU utilization of the nodes, weighted by capacity.",
+               kFraction);
   std::vector<std::size_t> operations(t.operations());
   for (std::size_t i = 0; i < operations.size(); ++i) operations[i] = i;
   sink.map(
-      "ops", "<operation>", operations, "The same by operation.",
+      "ops", "<operation>", operations, "The request time series per operation.",
       [&](std::size_t i) { return recorder.setup().operations[i]; },
       [&](std::size_t i) { describe_timeline_columns(t, i, i + 1, sink); });
 }
@@ -98,18 +101,17 @@ void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {
           requests < 2 * static_cast<double>(map.columns() * map.rows()))) {
     map.halve();
   }
-  sink.number("column_s", seconds(map.width()), "Width of a column; the first begins at 0.");
-  sink.integer(
-      "rows", map.rows(),
-      "Equal parts of the key space, by position in key order; of a trace, each with as many "
-      "of its keys.");
-  sink.integer("columns", map.columns(), "Spans of time, at most 400.");
+  sink.number("column_s", seconds(map.width()), "Time span of a column; the first starts at 0.");
+  sink.integer("rows", map.rows(),
+               "Number of rows: equal ranges of the ordered key space or, for a trace, ranges with "
+               "equally many keys.");
+  sink.integer("columns", map.columns(), "Number of columns (time intervals), at most 400.");
   std::vector<std::vector<double>> cells(map.rows(), std::vector<double>(map.columns()));
   for (std::size_t c = 0; c < map.columns(); ++c) {
     for (std::size_t r = 0; r < map.rows(); ++r) cells[r][c] = map.column(c)[r];
   }
   sink.rows("requests", cells,
-            "Requests, a row a part of the key space, lowest positions first, an entry a column.");
+            "Request counts: one row per key range, lowest first, with one entry per column.");
 }
 
 }  // namespace shardsim

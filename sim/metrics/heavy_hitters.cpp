@@ -13,7 +13,8 @@ HeavyHitters::HeavyHitters(std::size_t capacity)
       buckets_(capacity + 1),
       slots_(std::bit_ceil(4 * capacity)),
       mask_(slots_.size() - 1) {
-  SHARDSIM_CHECK(capacity > 0 && capacity < kNone / 8, "a sketch has a counter");
+  SHARDSIM_CHECK(capacity > 0 && capacity < kNone / 8,
+                 "sketch capacity is positive and fits the index type");
   clear();
 }
 
@@ -123,7 +124,7 @@ void HeavyHitters::link(Index counter, Index bucket) {
 
 HeavyHitters::Index HeavyHitters::new_bucket(std::uint64_t count, Index after) {
   const Index made = free_buckets_;
-  SHARDSIM_CHECK(made != kNone, "no more distinct counts than counters, and one in passing");
+  SHARDSIM_CHECK(made != kNone, "at most one bucket per counter, plus one spare");
   free_buckets_ = buckets_[made].next;
   const Index next = after == kNone ? min_bucket_ : buckets_[after].next;
   buckets_[made] = {.count = count, .first = kNone, .next = next, .previous = after};

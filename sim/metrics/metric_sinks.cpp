@@ -82,8 +82,7 @@ void JsonSink::member(std::string_view name) {
   text_ += '\n';
   text_.append(2 * levels_.size(), ' ');
   if (level.shape == Shape::list) return;
-  SHARDSIM_CHECK(std::ranges::find(level.keys, name) == level.keys.end(),
-                 "no key stands twice in an object");
+  SHARDSIM_CHECK(std::ranges::find(level.keys, name) == level.keys.end(), "object keys are unique");
   level.keys.emplace_back(name);
   text_ += quoted(name) + ": ";
 }

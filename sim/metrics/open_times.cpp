@@ -155,14 +155,14 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
   };
   sink.object(name, meaning, [&] {
     sink.members_called(name.substr(0, name.rfind("_us")));
-    sink.number("p50", microseconds(lag.percentile(0.5)), "Half have it by then.", kLatency);
+    sink.number("p50", microseconds(lag.percentile(0.5)), "Median lag.", kLatency);
     called("p50");
-    sink.number("p99", microseconds(lag.percentile(0.99)), "99% have it by then.", kLatency);
+    sink.number("p99", microseconds(lag.percentile(0.99)), "p99 lag.", kLatency);
     called("p99");
-    sink.number("max", microseconds(lag.longest()), "All have it by then.", kLatency);
+    sink.number("max", microseconds(lag.longest()), "Maximum lag.", kLatency);
     called("longest");
     sink.number("never_fraction", lag.never_fraction(),
-                "The part that never has it: a percentile that falls on it is infinite.",
+                "Fraction that never completes; percentiles that fall among it are infinite.",
                 kFraction);
   });
 }

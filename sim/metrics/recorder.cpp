@@ -13,7 +13,8 @@ Heatmap::Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
       max_columns_(max_columns),
       width_(width),
       cells_(rows_ * max_columns) {
-  SHARDSIM_CHECK(rows > 0 && max_columns >= 2 && width > 0ns, "a heat map has cells of some size");
+  SHARDSIM_CHECK(rows > 0 && max_columns >= 2 && width > 0ns,
+                 "a heat map has at least 1 row, 2 columns and a positive width");
   for (std::size_t r = 1; r < rows_ && !sample.empty(); ++r) {
     row_starts_.push_back(sample[r * sample.size() / rows_]);
   }
@@ -25,7 +26,7 @@ std::size_t Heatmap::row_of(std::uint64_t position) const {
 }
 
 void Heatmap::seek(Time t) {
-  SHARDSIM_CHECK(t >= kStart, "nothing happens before the run");
+  SHARDSIM_CHECK(t >= kStart, "event times are not before the start of the run");
   auto column = static_cast<std::size_t>((t - kStart) / width_);
   while (column >= max_columns_) {
     halve();
@@ -159,7 +160,7 @@ Time Recorder::next_tick(Time now) const {
 }
 
 void Recorder::tick(Time now, std::span<const NodeCounters> nodes) {
-  SHARDSIM_CHECK(nodes.size() == nodes_.size(), "the recorder knows every node");
+  SHARDSIM_CHECK(nodes.size() == nodes_.size(), "tick() gets counters for every recorded node");
   double largest = 0;
   double busy = 0;
   double capacity = 0;
@@ -235,7 +236,8 @@ void Recorder::check_invariants() const {
     SHARDSIM_CHECK(r.completed() + r.failed() <= r.offered,
                    "no operation ends more requests than were offered");
     SHARDSIM_CHECK(r.latency.count() == r.completed(), "every completed request has its latency");
-    SHARDSIM_CHECK(r.parts.count() == r.completed(), "every completed request has its parts");
+    SHARDSIM_CHECK(r.parts.count() == r.completed(),
+                   "every completed request has a latency breakdown");
     offered += r.offered;
     ended += r.completed() + r.failed();
     times_ns += r.latency.sum_ns() + r.failed_ns;

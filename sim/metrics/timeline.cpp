@@ -15,7 +15,8 @@ Timeline::Timeline(std::size_t operations, Duration interval, std::size_t max_ro
       cells_(max_rows * operations),
       latencies_(max_rows * operations * kBuckets),
       utilizations_(max_rows) {
-  SHARDSIM_CHECK(interval > 0ns && max_rows >= 2, "a timeline has rows of some width");
+  SHARDSIM_CHECK(interval > 0ns && max_rows >= 2,
+                 "a timeline has at least 2 rows and a positive interval");
 }
 
 Time Timeline::next_boundary(Time now) const {
@@ -23,7 +24,7 @@ Time Timeline::next_boundary(Time now) const {
 }
 
 std::size_t Timeline::seek(Time t) {
-  SHARDSIM_CHECK(t >= kStart, "nothing happens before the run");
+  SHARDSIM_CHECK(t >= kStart, "event times are not before the start of the run");
   auto row = static_cast<std::size_t>((t - kStart) / interval_);
   while (row >= max_rows_) {
     halve();

@@ -98,7 +98,7 @@ TEST(Families, AppearInSchemaAndPointerList) {
   Families f{.here = false};
   const auto schema =
       nlohmann::json::parse(config_schema("t", "id", [&](Fields& fields) { f.describe(fields); }));
-  EXPECT_TRUE(schema["properties"].contains("only")) << "a schema has what any choice has";
+  EXPECT_TRUE(schema["properties"].contains("only")) << "the schema includes inactive settings";
   const auto& item = schema["properties"]["all"]["items"]["anyOf"];
   EXPECT_TRUE(item[0]["properties"].contains("points"));
   EXPECT_EQ(item[1]["oneOf"].size(), 2U);

@@ -71,34 +71,31 @@ struct BadText {
 
 TEST(JsonFile, SyntaxErrorsGiveLocationAndFix) {
   const std::vector<BadText> table{
-      {"", {"c.json:1: not JSON: there is nothing in it"}},
-      {" \n\n", {"c.json:1: not JSON: there is nothing in it"}},
+      {"", {"c.json:1: not JSON: the input is empty"}},
+      {" \n\n", {"c.json:1: not JSON: the input is empty"}},
       {"hello",
-       {"c.json:1: not JSON: hello is not a value; text stands in double quotes, other words are "
-        "true, false and null\n  hello\n  ^"}},
+       {"c.json:1: not JSON: hello is not a value; strings need double quotes; the only bare words "
+        "are true, false and null\n  hello\n  ^"}},
       {"{\"a\": NaN}",
-       {"c.json:1: not JSON: NaN is not a value; text stands in double quotes, other words are "
-        "true, false and null\n  {\"a\": NaN}\n        ^"}},
+       {"c.json:1: not JSON: NaN is not a value; strings need double quotes; the only bare words "
+        "are true, false and null\n  {\"a\": NaN}\n        ^"}},
       {"{\"a\": 1e999}",
        {"c.json:1: not JSON: 1e999 is too large for a number; at most 1.8e308\n  {\"a\": 1e999}\n  "
         "      ^"}},
-      {"{\"a\": 1,\n}",
-       {"c.json:2: not JSON: the comma before this has nothing behind it; take it away\n  }\n  ^"}},
-      {"[1,]",
-       {"c.json:1: not JSON: the comma before this has nothing behind it; take it away\n  [1,]\n   "
-        "  ^"}},
+      {"{\"a\": 1,\n}", {"c.json:2: not JSON: extra comma before this; remove it\n  }\n  ^"}},
+      {"[1,]", {"c.json:1: not JSON: extra comma before this; remove it\n  [1,]\n     ^"}},
       {"{\"a\" 1}",
        {"c.json:1: not JSON: a colon is missing between a key and its value\n  {\"a\" 1}\n       "
         "^"}},
       {"{'a': 1}",
-       {"c.json:1: not JSON: text stands in double quotes, not in single ones\n  {'a': 1}\n   ^"}},
-      {"{a: 1}", {"c.json:1: not JSON: a key stands in double quotes: \"a\"\n  {a: 1}\n   ^"}},
+       {"c.json:1: not JSON: strings need double quotes, not single quotes\n  {'a': 1}\n   ^"}},
+      {"{a: 1}", {"c.json:1: not JSON: keys need double quotes: \"a\"\n  {a: 1}\n   ^"}},
       {"{\"a\": .5}",
-       {"c.json:1: not JSON: .5 is not a number; one looks like 1, -0.5 or 2e9\n  {\"a\": .5}\n    "
-        "    ^"}},
+       {"c.json:1: not JSON: .5 is not a valid number such as 1, -0.5 or 2e9\n  {\"a\": .5}\n      "
+        "  ^"}},
       {"{\"a\": 01}",
-       {"c.json:1: not JSON: 01 is not a number; one looks like 1, -0.5 or 2e9\n  {\"a\": 01}\n    "
-        "    ^"}},
+       {"c.json:1: not JSON: 01 is not a valid number such as 1, -0.5 or 2e9\n  {\"a\": 01}\n      "
+        "  ^"}},
       {"{\"a\": 1 \"b\": 2}",
        {"c.json:1: not JSON: a comma is missing before this\n  {\"a\": 1 \"b\": 2}\n          ^"}},
       {"{\"a\": 1 // one\n \"b\": 2}",
@@ -108,32 +105,32 @@ TEST(JsonFile, SyntaxErrorsGiveLocationAndFix) {
        {"c.json:1: not JSON: \"}\" closes what \"[\" on line 1 opened\n  {\"a\": [1, 2}\n          "
         "   ^"}},
       {"{\n \"a\": [\n",
-       {"c.json:2: not JSON: it ends before the list that begins on line 2 is closed; \"]\" is "
-        "missing\n   \"a\": [\n         ^"}},
+       {"c.json:2: not JSON: unexpected end of input: the list that begins on line 2 is not "
+        "closed; \"]\" is missing\n   \"a\": [\n         ^"}},
       {"{\"a\": \"x\n}",
-       {"c.json:1: not JSON: the text that begins here has no closing \" on its line\n  {\"a\": "
+       {"c.json:1: not JSON: the string that starts here has no closing \" on its line\n  {\"a\": "
         "\"x\n        ^"}},
       {"{\"a\": \"x",
-       {"c.json:1: not JSON: the text that begins here has no closing \" on its line\n  {\"a\": "
+       {"c.json:1: not JSON: the string that starts here has no closing \" on its line\n  {\"a\": "
         "\"x\n        ^"}},
       {"{\"a\": \"\\q\"}",
-       {"c.json:1: not JSON: a backslash in text is followed by one of \" \\ / b f n r t, or by u "
-        "and four digits of a character's number\n  {\"a\": \"\\q\"}\n          ^"}},
+       {"c.json:1: not JSON: invalid escape; a backslash must be followed by one of \" \\ / b f n "
+        "r t, or by u and four hex digits\n  {\"a\": \"\\q\"}\n          ^"}},
       {"{\"a\": \"\t\"}",
-       {"c.json:1: not JSON: a control character stands in text; write it with a backslash, such "
-        "as \\t\n  {\"a\": \" \"}\n         ^"}},
+       {"c.json:1: not JSON: unescaped control character in a string; use an escape such as \\t\n  "
+        "{\"a\": \" \"}\n         ^"}},
       {"{\"a\": \"\xFF\"}",
        {"c.json:1: not JSON: this character is not UTF-8\n  {\"a\": \"\xEF\xBF\xBD\"}\n         "
         "^"}},
-      {"{} {}", {"c.json:1: not JSON: something stands behind the end\n  {} {}\n     ^"}},
+      {"{} {}",
+       {"c.json:1: not JSON: unexpected content after the top-level value\n  {} {}\n     ^"}},
       {"{ /* x",
        {"c.json:1: not JSON: a comment is not closed; \"*/\" is missing\n  { /* x\n    ^"}},
       {"{\"ä\": \"ö\", b}",
-       {"c.json:1: not JSON: a key stands in double quotes: \"b\"\n  {\"ä\": \"ö\", b}\n           "
-        "  ^"}},
+       {"c.json:1: not JSON: keys need double quotes: \"b\"\n  {\"ä\": \"ö\", b}\n             ^"}},
       {"{\"a\": 1,\n \"b\": {\"c\": 1, \"c\": 2},\n \"a\": 3}",
-       {"c.json:2: \"c\" stands twice in one object (first on line 2); keep one",
-        "c.json:3: \"a\" stands twice in one object (first on line 1); keep one"}},
+       {"c.json:2: \"c\" is a duplicate key (first on line 2); keep one",
+        "c.json:3: \"a\" is a duplicate key (first on line 1); keep one"}},
   };
   for (const BadText& row : table) EXPECT_EQ(parse_errors(row.text), row.messages) << row.text;
 }
@@ -141,7 +138,7 @@ TEST(JsonFile, SyntaxErrorsGiveLocationAndFix) {
 TEST(JsonFile, LongLineIsTruncatedAroundError) {
   const std::string many(200, 'x');
   EXPECT_EQ(parse_errors("{\"" + many + "\": ?, \"" + many + "\": 1}"),
-            (std::vector<std::string>{"c.json:1: not JSON: a value should stand here\n  …" +
+            (std::vector<std::string>{"c.json:1: not JSON: expected a value\n  …" +
                                       std::string(57, 'x') + "\": ?, \"" + std::string(36, 'x') +
                                       "…\n  " + std::string(61, ' ') + "^"}));
 }
@@ -196,7 +193,7 @@ TEST(SetValue, RejectsPathThroughScalarOrBadIndex) {
   EXPECT_EQ(set_or_error("c.x"), R"(/c is a list of 1; there is no "x" in it)");
   EXPECT_EQ(set_or_error("c.0"), R"({"a": 1, "c": [true], "t": "x"})");
   EXPECT_EQ(set_or_error(std::string(300, '.')),
-            std::string(40, '/') + "… is more than 100 steps deep");
+            std::string(40, '/') + "… is more than 100 levels deep");
 }
 
 TEST(PointerSteps, EscapeSlashAndTilde) { EXPECT_EQ(pointer_step("a/b~c"), "a~1b~0c"); }

@@ -78,10 +78,11 @@ TEST(NearestPath, SuggestsPathOfMisplacedSetting) {
   EXPECT_EQ(found("/store/nodes"), "/cluster/nodes");
   EXPECT_EQ(found("/cluster/nodse"), "/cluster/nodes");
   EXPECT_EQ(found("/store/vnodes"), "/store/placement/virtual_nodes");
-  EXPECT_EQ(found("/count"), "/workload/keys/count") << "nobody leaves out a list";
+  EXPECT_EQ(found("/count"), "/workload/keys/count") << "settings inside lists are not suggested";
   EXPECT_EQ(found("/cluster/classes/#/cuont"), "/cluster/classes/#/count");
   EXPECT_EQ(found("/ops/get/p99"), "/ops/<operation>/latency/p99");
-  EXPECT_EQ(found("/comment"), "none") << "what stands elsewhere is nearly the same name";
+  EXPECT_EQ(found("/comment"), "none")
+      << "a setting under another parent must match within one edit";
 }
 
 }  // namespace

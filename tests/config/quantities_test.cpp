@@ -82,14 +82,12 @@ TEST(Durations, InvalidInputGivesError) {
           {"\"106752d\"", "\"106752d\" is too long; at most 292 years"},
           {"\"1e999999999999s\"", "\"1e999999999999s\" is too long; at most 292 years"},
           {"\"0.3ns\"",
-           "\"0.3ns\" is not a whole number of nanoseconds, the finest that simulated time is "
-           "counted in"},
+           "\"0.3ns\" is not a whole number of nanoseconds, the resolution of simulated time"},
           {"\"1.0000000001s\"",
-           "\"1.0000000001s\" is not a whole number of nanoseconds, the finest that simulated time "
-           "is counted in"},
+           "\"1.0000000001s\" is not a whole number of nanoseconds, the resolution of simulated "
+           "time"},
           {"\"1e-400s\"",
-           "\"1e-400s\" is not a whole number of nanoseconds, the finest that simulated time is "
-           "counted in"},
+           "\"1e-400s\" is not a whole number of nanoseconds, the resolution of simulated time"},
           {"\"5MS\"",
            "\"5MS\" is not a duration such as \"200us\", \"5ms\", \"60s\", \"2min\" or \"1h\"; did "
            "you mean \"5ms\"?"},
@@ -147,7 +145,7 @@ TEST(Reals, ParseOrGiveError) {
       {
           {"\"nan\"", "\"nan\" is not a number such as 0.99, 1000 or \"10k\""},
           {"\"1e308k\"", "\"1e308k\" is too large for a number; at most 1.8e308"},
-          {"\"1e-400\"", "\"1e-400\" is too small for a number that is not 0"},
+          {"\"1e-400\"", "\"1e-400\" is too small; it underflows to 0"},
           {"\"50%\"", "\"50%\" is not a number such as 0.99, 1000 or \"10k\"; did you mean 0.5?"},
       },
       &parse_real);
@@ -215,8 +213,8 @@ TEST(Distributions, ParseOrGiveError) {
           {R"({ "exponential": 5 })",
            R"(5 is not a duration such as "200us", "5ms", "60s", "2min" or "1h")"},
           {R"({ "uniform": ["2ms", "1ms"] })",
-           R"(a uniform runs from its least to its most, both at least 0; not ["2ms", "1ms"])"},
-          {R"({ "uniform": "1ms" })", R"(a uniform needs [least, most], not "1ms")"},
+           R"(a uniform needs 0 <= min <= max, not ["2ms", "1ms"])"},
+          {R"({ "uniform": "1ms" })", R"(a uniform needs [min, max], not "1ms")"},
           {R"({ "lognormal": "1ms" })", R"(a lognormal needs { "mean": …, "cv": … }, not "1ms")"},
           {R"({ "lognormal": { "mean": "1ms", "cv": 0 } })",
            R"(the cv of the lognormal must be above 0, not 0)"},

@@ -141,9 +141,8 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
        {R"(c.json:4: /disk/siez: there is no such setting; did you mean "size"?)"}},
       // Wrong types.
       {R"({"on": 1})", {"c.json:1: /on: 1 is not true or false"}},
-      {R"({"on": "true"})",
-       {R"(c.json:1: /on: "true" is not true or false, which stand without quotes)"}},
-      {R"({"name": 3})", {"c.json:1: /name: 3 is not text in quotes"}},
+      {R"({"on": "true"})", {R"(c.json:1: /on: "true" is not true or false; remove the quotes)"}},
+      {R"({"name": 3})", {"c.json:1: /name: 3 is not a quoted string"}},
       {R"({"nodes": []})", {"c.json:1: /nodes: []" + whole + "1 to 1000000"}},
       {R"({"nodes": null})", {"c.json:1: /nodes: null" + whole + "1 to 1000000"}},
       {R"({"disk": 3})", {"c.json:1: /disk: 3 is not an object { … }"}},

@@ -33,12 +33,11 @@ TEST(ModelVersion, IsBumpedWhenFingerprintsChange) {
   const std::string hash = hash_of_text(read_whole(kFolder + "fingerprints.txt"));
   const int last = versions.back().first;
   EXPECT_EQ(hash, versions.back().second) << fmt::format(
-      "fingerprints.txt is not that of model version {0}.\n"
-      "If the fingerprint of a config changed, the model did. Raise kModelVersion in "
-      "sim/scenario/version.h to {1} and append this line to "
-      "tests/determinism/model_versions.txt:\n{1} {2}\n"
-      "One landing raises the version once: if {0} is not on main yet, replace its line instead.\n"
-      "If configs were only added or removed, replace the hash in the last line.",
+      "fingerprints.txt is not that of model version {0}.\nIf the fingerprint of a config changed, "
+      "the model did. Raise kModelVersion in sim/scenario/version.h to {1} and append this line to "
+      "tests/determinism/model_versions.txt:\n{1} {2}\nRaise the version once per merge: if {0} is "
+      "not on main yet, replace its line instead.\nIf configs were only added or removed, replace "
+      "the hash in the last line.",
       last, last + 1, hash);
   EXPECT_EQ(kModelVersion, last)
       << "kModelVersion in sim/scenario/version.h must be that of the last line of "

@@ -133,8 +133,7 @@ TEST(Best, LowerBoundNeverExceedsBruteForceOptimum) {
     tally.equal += bound >= optimum * (1 - 1e-9) ? 1 : 0;
   }
   for (const auto& [name, tally] : tallies) {
-    EXPECT_GT(tally.equal, tally.cases / 2)
-        << name << ": a bound that is seldom reached says little";
+    EXPECT_GT(tally.equal, tally.cases / 2) << name << ": the bound should be tight in most cases";
   }
 }
 

@@ -59,7 +59,7 @@ TEST(Imbalance, EvenLoadIsBalanced) {
   EXPECT_DOUBLE_EQ(i.gini, 0);
   EXPECT_DOUBLE_EQ(i.jain, 1);
   EXPECT_DOUBLE_EQ(i.p99_over_p50, 1);
-  EXPECT_EQ(i.hottest[0].index, 0u) << "the lower index of equals comes first";
+  EXPECT_EQ(i.hottest[0].index, 0u) << "ties go to the lower index";
 }
 
 TEST(Imbalance, LoadProportionalToWeightIsBalanced) {
@@ -68,7 +68,7 @@ TEST(Imbalance, LoadProportionalToWeightIsBalanced) {
   const Imbalance i = imbalance(loads, weights);
   EXPECT_DOUBLE_EQ(i.max_over_mean, 1);
   EXPECT_NEAR(i.gini, 0, 1e-12);
-  EXPECT_DOUBLE_EQ(i.hottest[0].share, 1.0 / 6) << "node 0, the lowest of equals";
+  EXPECT_DOUBLE_EQ(i.hottest[0].share, 1.0 / 6) << "node 0 wins the tie";
 }
 
 TEST(Imbalance, AllLoadOnOneNodeIsMaximal) {

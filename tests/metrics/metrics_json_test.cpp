@@ -175,7 +175,8 @@ TEST(MetricsJson, UnfinishedRebalanceHasInfiniteDuration) {
   };
   // The run ends at 60 s, and the first rebalance took 5 s.
   r.input.system.rebalances.push_back({.cause = "node 4 joined", .start = Time{57s}});
-  EXPECT_EQ(durations(), (std::pair{Json(8), Json("Infinity")})) << "it may still be as fast";
+  EXPECT_EQ(durations(), (std::pair{Json(8), Json("Infinity")}))
+      << "the unfinished rebalance may still take at most 5 s";
   r.input.system.rebalances.back().start = Time{50s};
   EXPECT_EQ(durations(), (std::pair{Json("Infinity"), Json("Infinity")}));
 }
@@ -190,7 +191,7 @@ TEST(JsonSink, AbortsOnDuplicateKey) {
     bad.integer("moves", 1, "");
     bad.list("moves", std::vector<int>{}, "", [](int) {});
   };
-  EXPECT_DEATH(write_twice(), "no key stands twice in an object");
+  EXPECT_DEATH(write_twice(), "object keys are unique");
 }
 
 TEST(MetricNames, HavePointerUnitAndMeaning) {
