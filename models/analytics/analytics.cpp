@@ -35,19 +35,21 @@ class EventStream final : public DerivedWorkload {
       : DerivedWorkload(std::move(clients), input, "client"), config_(config) {}
 
   // Functions that say what a request reads or writes.
-  void event(Request& r) const { r.rows = 1; }
-  void dashboard(Request& r) const { read(r, config_.dashboard_rows, AnalyticsConfig::kCount); }
-  void range(Request& r) const { read(r, config_.range_events, r.value_size); }
+  void size_event(Request& r) const { r.rows = 1; }
+  void size_dashboard(Request& r) const {
+    set_rows(r, config_.dashboard_rows, AnalyticsConfig::kCount);
+  }
+  void size_range(Request& r) const { set_rows(r, config_.range_events, r.value_size); }
   /// Nodes add up the counts that they hold, and send no rows.
-  void top(Request& r) const { read(r, config_.top_rows, Bytes{0}); }
-  void batch(Request& r) const { read(r, config_.batch_events, AnalyticsConfig::kCount); }
+  void size_top(Request& r) const { set_rows(r, config_.top_rows, Bytes{0}); }
+  void size_batch(Request& r) const { set_rows(r, config_.batch_events, AnalyticsConfig::kCount); }
 
  protected:
-  void shape(Request& request) override { ask(request.operation, request); }
+  void shape(Request& request) override { size_request(request.operation, request); }
 
  private:
-  void ask(OperationId operation, Request& request) const;
-  static void read(Request& request, std::uint32_t rows, Bytes row) {
+  void size_request(OperationId operation, Request& request) const;
+  static void set_rows(Request& request, std::uint32_t rows, Bytes row) {
     request.rows = rows;
     request.value_size = row;
   }
@@ -59,9 +61,9 @@ class EventStream final : public DerivedWorkload {
 /// requests, so entries that are looked up one after the other are neighbours in memory.
 class SentEvents {
  public:
-  static constexpr std::uint32_t kNowhere = UINT32_MAX >> 1;
+  static constexpr std::uint32_t kNoPartition = UINT32_MAX >> 1;
   struct Sent {
-    std::uint32_t partition : 31 {kNowhere};
+    std::uint32_t partition : 31 {kNoPartition};
     std::uint32_t stored : 1 {};  ///< whether the log has the event
     std::uint32_t number{};       ///< the event's number among all events
   };
@@ -87,28 +89,28 @@ class SentEvents {
 
 /// Counts hurt clients. A client is hurt if more than a tenth of its events were not stored in
 /// time.
-class HurtClients {
+class ClientSloTracker {
  public:
   void sent(const Key& client) { ++clients_.add(client).sent; }
-  void stored_soon(const Key& client) { ++clients_.add(client).soon; }
+  void stored_in_time(const Key& client) { ++clients_.add(client).in_time; }
   /// Prefetches what sent() and stored_soon() will read.
   void prefetch(const Key& client) const { clients_.prefetch(client); }
   /// The share of hurt clients among those with ten events or more; not a number if there are none.
-  double fraction() const {
-    double judged = 0;
-    double hurt = 0;
+  double miss_fraction() const {
+    double eligible = 0;
+    double missed = 0;
     clients_.each([&](std::uint64_t, const Events& e) {
       if (e.sent < 10) return;
-      ++judged;
-      if (10 * std::uint64_t{e.soon} < 9 * std::uint64_t{e.sent}) ++hurt;
+      ++eligible;
+      if (10 * std::uint64_t{e.in_time} < 9 * std::uint64_t{e.sent}) ++missed;
     });
-    return judged > 0 ? hurt / judged : NAN;
+    return eligible > 0 ? missed / eligible : NAN;
   }
 
  private:
   struct Events {
     std::uint32_t sent{};
-    std::uint32_t soon{};  ///< how many of the sent events were stored in time
+    std::uint32_t in_time{};  ///< how many of the sent events were stored in time
   };
   KeyMap<Events> clients_;
 };
@@ -128,12 +130,13 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
         events_(add_table(events_at_start_, input.workload.mean_value_size(), log_.scheme(), true)),
         dashboards_(add_table(clients_at_start_, AnalyticsConfig::kCount, by_client_.scheme())),
         source_(config, input.seed),
-        places_(config, input.seed),
-        fetched_(config.cache, cluster_),
-        consuming_(config, cluster_, *this, counts_, input.workload.mean_value_size(), input.seed) {
+        partitioner_(config, input.seed),
+        dashboard_cache_(config.cache, cluster_),
+        consumer_context_(config, cluster_, *this, counts_, input.workload.mean_value_size(),
+                          input.seed) {
     consumers_.reserve(config.partitions);
     for (std::uint32_t p = 0; p < config.partitions; ++p) {
-      consumers_.emplace_back(consuming_, p);
+      consumers_.emplace_back(consumer_context_, p);
       routes_.emplace_back(&events_, log_.key(p, 0));
     }
     cluster_.counters().add(counts_.events, counts_.shown, counts_.late, counts_.writes,
@@ -141,14 +144,14 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     cluster_.counters().after_warmup([this] {
       counts_.lag.begin_measurement();
       counts_ = {.waiting = counts_.waiting, .lag = std::move(counts_.lag)};
-      sent_before_ = places_.sent();
-      hurt_ = {};
+      sent_before_ = partitioner_.sent();
+      client_slo_ = {};
     });
   }
 
   void prefetch(const Request& request, Soon when) override {
     if (is_event(request)) {
-      if (when == Soon::after_next) hurt_.prefetch(request.key);
+      if (when == Soon::after_next) client_slo_.prefetch(request.key);
     } else {
       Service::prefetch(request, when);
     }
@@ -156,9 +159,9 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override {
     if (is_event(attempt.request)) {
       if (attempt.number == 0) {
-        hurt_.sent(attempt.request.key);
+        client_slo_.sent(attempt.request.key);
       } else {
-        send_elsewhere(attempt.request);
+        retry_on_next_partition(attempt.request);
       }
     }
     return Service::serve(attempt, std::move(client));
@@ -169,28 +172,30 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     // A client's events and its counts are on different nodes, so its popularity decides no node's
     // load.
     report.diverted = true;
-    std::uint64_t most = 0;
-    for (const PartitionConsumer& c : consumers_) most = std::max(most, c.events_read());
-    report.busiest_consumer = consuming_.work_of_an_event() * static_cast<std::int64_t>(most);
+    std::uint64_t max_events = 0;
+    for (const PartitionConsumer& c : consumers_)
+      max_events = std::max(max_events, c.events_read());
+    report.busiest_consumer =
+        consumer_context_.cost_per_event() * static_cast<std::int64_t>(max_events);
   }
   void describe_metrics(MetricSink& sink) const override {
     EventCounts counts = counts_;
-    counts.heavy_clients = places_.heavy_clients();
-    std::vector<double> sent(places_.sent().begin(), places_.sent().end());
+    counts.heavy_clients = partitioner_.heavy_clients();
+    std::vector<double> sent(partitioner_.sent().begin(), partitioner_.sent().end());
     for (std::size_t p = 0; p < sent_before_.size(); ++p) {
       sent[p] -= static_cast<double>(sent_before_[p]);
     }
     counts.busiest_partition = imbalance(sent).max_over_mean;
-    counts.clients_hurt = hurt_.fraction();
-    counts.users = consuming_.users.counted();
-    counts.users_error = std::abs(counts.users / consuming_.users.truly() - 1);
+    counts.clients_hurt = client_slo_.miss_fraction();
+    counts.users = consumer_context_.users.counted();
+    counts.users_error = std::abs(counts.users / consumer_context_.users.true_count() - 1);
     const Time now = cluster_.simulation().now();
     // The last panes have not ended, or are on their way to dashboards. They say nothing of how
     // soon one is seen.
-    constexpr Duration kOnTheWay = 10 * PartitionConsumer::kPoll;
+    constexpr Duration kDeliveryGrace = 10 * PartitionConsumer::kPoll;
     std::vector<Time> unseen;
     for (const PartitionConsumer& c : consumers_) {
-      c.unseen(now - consuming_.wait_for_late() - kOnTheWay, unseen);
+      c.unpublished_panes(now - consumer_context_.wait_for_late() - kDeliveryGrace, unseen);
     }
     std::ranges::sort(unseen, std::greater{});
     for (const Time first : unseen) counts.unseen.push_back({now - first, 1});
@@ -198,7 +203,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     const SentEvents::Sent sent = sent_.find(request.id);
-    return events_.shards().copies_of(sent.partition == SentEvents::kNowhere
+    return events_.shards().copies_of(sent.partition == SentEvents::kNoPartition
                                           ? log_.key(any_partition(request), UINT32_MAX)
                                           : log_.key(sent.partition, sent.number));
   }
@@ -208,28 +213,28 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   // Functions that say where requests go.
 
-  Route place_of_event(const Request& r) { return route_to(place_of(r)); }
-  Route place_of_dashboard(const Request& r) {
+  Route route_event(const Request& r) { return route_to(log_key_of(r)); }
+  Route route_dashboard(const Request& r) {
     return {&dashboards_, by_client_.key(r.key.hash, r.key.hash)};
   }
   /// Every partition is asked, so any node may coordinate the request.
-  Route anywhere(const Request& r) { return route_to(log_.key(any_partition(r), 0)); }
+  Route route_to_any_node(const Request& r) { return route_to(log_.key(any_partition(r), 0)); }
 
   // Functions that write events to the log.
 
-  Task<Reply> event(CoordinatedRequest coordinated) {
+  Task<Reply> write_event(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
-    hurt_.prefetch(r.key);
+    client_slo_.prefetch(r.key);
     return events_.put(coordinated, coordinated.route->key, r.value_size);
   }
 
   /// The record of an event, which stays the same as long as its client sends the event to the same
   /// partition.
-  Key place_of(const Request& request) {
+  Key log_key_of(const Request& request) {
     SentEvents::Sent& sent = sent_[request.id];
-    if (sent.partition == SentEvents::kNowhere) {
-      const std::uint32_t to = places_.send(source_.event_of(request), simulation().now());
-      sent = {.partition = to & SentEvents::kNowhere, .number = numbered_++};
+    if (sent.partition == SentEvents::kNoPartition) {
+      const std::uint32_t to = partitioner_.send(source_.event_of(request), simulation().now());
+      sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
     }
     return log_.key(sent.partition, sent.number);
   }
@@ -246,13 +251,13 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
 
   /// A client that got no answer tries the next partition that its events may go to.
-  void send_elsewhere(const Request& request) {
+  void retry_on_next_partition(const Request& request) {
     const PageEvent event = source_.event_of(request);
     SentEvents::Sent& sent = sent_[request.id];
     if (sent.stored) return;
-    const std::uint32_t to = places_.send_again(event, sent.partition);
+    const std::uint32_t to = partitioner_.send_again(event, sent.partition);
     if (to == sent.partition) return;  // the event can't go to another partition
-    sent = {.partition = to & SentEvents::kNowhere, .number = numbered_++};
+    sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
   }
 
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
@@ -265,10 +270,11 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
       const std::uint32_t partition = LogPartitions::partition_of(coordinated.route->key);
       // The answer may belong to an earlier attempt, which wrote to another partition than the
       // client's last attempt.
-      sent = {.partition = partition & SentEvents::kNowhere,
+      sent = {.partition = partition & SentEvents::kNoPartition,
               .stored = 1,
               .number = LogPartitions::record_of(coordinated.route->key)};
-      if (simulation().now() - r.intended_start <= config_.prompt) hurt_.stored_soon(event.client);
+      if (simulation().now() - r.intended_start <= config_.prompt)
+        client_slo_.stored_in_time(event.client);
       append(event, partition);
     }
   }
@@ -276,16 +282,16 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     const Time now = simulation().now();
     ++counts_.events;
     ++counts_.waiting;
-    if (config_.complete > 0) consuming_.lateness.add(now - event.time);
-    if (consuming_.log.full()) drop_read_events();
+    if (config_.complete > 0) consumer_context_.lateness.add(now - event.time);
+    if (consumer_context_.log.full()) trim_log();
     consumers_[partition].append(
         {.client = event.client.hash, .id = event.id, .time = event.time, .stored = now});
   }
 
-  void drop_read_events() {
-    std::uint64_t needed = consuming_.log.end();
+  void trim_log() {
+    std::uint64_t needed = consumer_context_.log.end();
     for (const PartitionConsumer& c : consumers_) needed = std::min(needed, c.first_needed());
-    consuming_.log.drop_before(needed);
+    consumer_context_.log.drop_before(needed);
   }
 
   // Functions that the consumers of the log's partitions call.
@@ -302,31 +308,32 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   /// Reads a client's counts, one row for each pane. Complete panes never change, so a node that
   /// has the client's dashboard in its cache reads only the panes that have ended since.
-  Task<Reply> dashboard(CoordinatedRequest coordinated) {
+  Task<Reply> read_dashboard(CoordinatedRequest coordinated) {
     const Key& client = coordinated.route->key;
     const Time now = simulation().now();
     const auto pane = static_cast<std::uint64_t>((now - kStart) / config_.pane);
     std::uint64_t rows = coordinated.request().rows;
-    if (const std::uint64_t* last = fetched_.find(coordinated.coordinator, client.position, now)) {
+    if (const std::uint64_t* last =
+            dashboard_cache_.find(coordinated.coordinator, client.position, now)) {
       rows = std::min(rows, pane - *last);
     }
     if (rows == 0) co_return Reply{.failure = Failure::none, .partitions_touched = 0};
     const Reply found = co_await dashboards_.scan_each(coordinated, std::span{&client, 1},
                                                        static_cast<std::uint32_t>(rows),
-                                                       consuming_.written_sums.mean());
-    if (found.good()) fetched_.renew(coordinated.coordinator, client.position, now, pane);
+                                                       consumer_context_.written_sums.mean());
+    if (found.good()) dashboard_cache_.renew(coordinated.coordinator, client.position, now, pane);
     co_return found;
   }
 
   /// Adds up the counts of all clients.
-  Task<Reply> top(CoordinatedRequest coordinated) {
+  Task<Reply> scan_all_counts(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     return dashboards_.scan_all(coordinated, r.rows, r.value_size);
   }
 
   /// Counts all events by group. Each node adds up its own events, and sends one sum for each
   /// group. So does the coordinator: its client gets sums, not the events that nodes have read.
-  Task<Reply> batch(CoordinatedRequest coordinated) {
+  Task<Reply> run_batch_job(CoordinatedRequest coordinated) {
     const std::uint32_t rows = coordinated.request().rows;
     const Reply found =
         co_await events_.scan_all(coordinated, rows, AnalyticsConfig::kCount, config_.batch_groups);
@@ -340,16 +347,16 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
 
   /// Reads a client's events of the last `range` of time.
-  Task<Reply> range(CoordinatedRequest coordinated) {
+  Task<Reply> scan_time_range(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     if (config_.partition_by == EventsBy::page)
       return events_.scan_all(coordinated, r.rows, r.value_size);
     partitions_.clear();
-    places_.of_client(source_.event_of(r), r.intended_start - config_.range, r.intended_start,
-                      partitions_);
-    asked_.clear();
-    for (const std::uint32_t p : partitions_) asked_.push_back(log_.key(p, 0));
-    return events_.scan_each(coordinated, asked_, r.rows, r.value_size);
+    partitioner_.client_partitions(source_.event_of(r), r.intended_start - config_.range,
+                                   r.intended_start, partitions_);
+    scan_keys_.clear();
+    for (const std::uint32_t p : partitions_) scan_keys_.push_back(log_.key(p, 0));
+    return events_.scan_each(coordinated, scan_keys_, r.rows, r.value_size);
   }
 
   const AnalyticsConfig& config_;
@@ -360,40 +367,40 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   Table& events_;
   Table& dashboards_;
   EventSource source_;
-  EventPlaces places_;
+  EventPartitioner partitioner_;
   SentEvents sent_;
-  std::uint32_t numbered_{};   ///< how many events have got a number
-  std::vector<Route> routes_;  ///< indexed by partition of the log
-  HurtClients hurt_;
+  std::uint32_t next_event_number_{};  ///< how many events have got a number
+  std::vector<Route> routes_;          ///< indexed by partition of the log
+  ClientSloTracker client_slo_;
   /// By node and client: the last pane of the client's dashboard that the node has in its cache, so
   /// that it fetches only newer ones.
-  Fetched fetched_;
+  Fetched dashboard_cache_;
   EventCounts counts_;
   std::vector<std::uint64_t>
       sent_before_;  ///< events sent to each partition before the measurement
   /// By partition: how many events its consumer had read when the measurement began.
-  ConsumerContext consuming_;
+  ConsumerContext consumer_context_;
   std::vector<PartitionConsumer> consumers_;  ///< indexed by partition of the log
   // These vectors are members so that a request allocates nothing.
   std::vector<std::uint32_t> partitions_;
-  std::vector<Key> asked_;
+  std::vector<Key> scan_keys_;
 };
 
 constexpr OperationOf<Analytics, void (EventStream::*)(Request&) const> Analytics::kOperations[] = {
     {"event", "write what happened on a client's page", Access::write, 0.95,
-     &Analytics::place_of_event, &Analytics::event, &EventStream::event},
-    {"dashboard", "read a client's counts", Access::scan, 0.04, &Analytics::place_of_dashboard,
-     &Analytics::dashboard, &EventStream::dashboard},
-    {"range", "read a client's events of a time", Access::scan, 0.01, &Analytics::anywhere,
-     &Analytics::range, &EventStream::range},
-    {"top", "add up the counts of all clients", Access::scan, 0, &Analytics::anywhere,
-     &Analytics::top, &EventStream::top},
+     &Analytics::route_event, &Analytics::write_event, &EventStream::size_event},
+    {"dashboard", "read a client's counts", Access::scan, 0.04, &Analytics::route_dashboard,
+     &Analytics::read_dashboard, &EventStream::size_dashboard},
+    {"range", "read a client's events of a time", Access::scan, 0.01, &Analytics::route_to_any_node,
+     &Analytics::scan_time_range, &EventStream::size_range},
+    {"top", "add up the counts of all clients", Access::scan, 0, &Analytics::route_to_any_node,
+     &Analytics::scan_all_counts, &EventStream::size_top},
     {"batch", "add up the events of all clients, as a nightly job does", Access::scan, 0,
-     &Analytics::anywhere, &Analytics::batch, &EventStream::batch},
+     &Analytics::route_to_any_node, &Analytics::run_batch_job, &EventStream::size_batch},
 };
-constexpr auto kKnownOfEvents = known_of(Analytics::kOperations);
+constexpr auto kAnalyticsOperations = known_of(Analytics::kOperations);
 
-void EventStream::ask(OperationId operation, Request& request) const {
+void EventStream::size_request(OperationId operation, Request& request) const {
   (this->*Analytics::kOperations[operation.index()].drawn)(request);
 }
 
@@ -405,7 +412,7 @@ class AnalyticsFactory final : public StoreFactory {
     StoreFactory::describe(f, cluster);
     refuse_what_knows_keys(f, "analytics", "events", {});
   }
-  void set_cluster(const ClusterConfig& cluster) override { config_.suit(cluster); }
+  void set_cluster(const ClusterConfig& cluster) override { config_.set_cluster(cluster); }
   void describe_own(Fields& f) override { f.add(config_); }
   std::vector<Remedy> own_remedies(const ClusterConfig& cluster) const override {
     return AnalyticsConfig::remedies(cluster);
@@ -443,12 +450,14 @@ class AnalyticsFactory final : public StoreFactory {
     const double rate = workload.mean_rate().per_second * workload.operation_shares().front();
     all.log_records = rate * seconds(duration);
     // How many bytes it takes to remember to which partition an event went.
-    constexpr double kOfEvent = 16;
-    constexpr double kOfNewEvent = 100;  // how many bytes an event takes that is not counted yet
-    all.memory.push_back({.pointer = "/workload/arrivals/rate",
-                          .what = fmt::format("{} events", readable_count(all.log_records)),
-                          .bytes = all.log_records * kOfEvent +
-                                   rate * seconds(std::min(config_.pane, duration)) * kOfNewEvent});
+    constexpr double kBytesPerEvent = 16;
+    constexpr double kBytesPerPendingEvent =
+        100;  // how many bytes an event takes that is not counted yet
+    all.memory.push_back(
+        {.pointer = "/workload/arrivals/rate",
+         .what = fmt::format("{} events", readable_count(all.log_records)),
+         .bytes = all.log_records * kBytesPerEvent +
+                  rate * seconds(std::min(config_.pane, duration)) * kBytesPerPendingEvent});
     if (config_.cache > Duration{0}) {
       all.memory.push_back(
           {.pointer = "/cluster/nodes",
@@ -481,7 +490,7 @@ const SystemKind analytics{
     .source =
         "Nasir et al., When two choices are not enough, ICDE 2016; Akidau et al., The dataflow "
         "model, VLDB 2015; Yang et al., Druid, SIGMOD 2014",
-    .operations = kKnownOfEvents,
+    .operations = kAnalyticsOperations,
     .make = &StoreFactory::make<AnalyticsFactory>,
     .example = R"({
   "name": "my_dashboards",

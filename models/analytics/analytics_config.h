@@ -51,10 +51,10 @@ constexpr std::int64_t intervals(Duration time, Duration length) {
 
 /// The `analytics` section of a config.
 struct AnalyticsConfig {
-  static constexpr std::uint32_t kUsualPartitions = 1024;
+  static constexpr std::uint32_t kDefaultPartitions = 1024;
 
   EventsBy partition_by{EventsBy::client};
-  std::uint32_t partitions{kUsualPartitions};
+  std::uint32_t partitions{kDefaultPartitions};
   LogPlacement log_placement{LogPlacement::even};
   Duration bucket{std::chrono::hours{1}};
   std::uint32_t salts{1};
@@ -82,47 +82,59 @@ struct AnalyticsConfig {
   std::uint32_t batch_groups{1'000};
 
   static constexpr Bytes kCount{16};  ///< size of a key with its count
-  static constexpr std::int64_t kMostPlaces = 100'000;
-  static constexpr std::int64_t kMostPanes = 1'000;
+  static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
+  static constexpr std::int64_t kMaxPanes = 1'000;
   /// The highest quantile that 1,000 events can give.
-  static constexpr double kMostComplete = 0.999;
+  static constexpr double kMaxComplete = 0.999;
 
   bool by_time() const {
     return partition_by == EventsBy::time || partition_by == EventsBy::client_and_time;
   }
   /// Whether an event goes to the one of its client's partitions that has received the fewest
   /// events.
-  bool chooses() const { return partition_by >= EventsBy::partial_key_grouping; }
+  bool picks_least_loaded() const { return partition_by >= EventsBy::partial_key_grouping; }
   /// Whether clients who send much are spread over more partitions than others.
-  bool finds_heavy() const {
-    return chooses() ? partition_by != EventsBy::partial_key_grouping
-                     : heavy_share > 0 && salts > 1;
+  bool detects_heavy_clients() const {
+    return picks_least_loaded() ? partition_by != EventsBy::partial_key_grouping
+                                : heavy_share > 0 && salts > 1;
   }
   /// A client that sends at least this share of all events is spread over more partitions.
-  double heavy_from() const { return heavy_share > 0 ? heavy_share : 1.0 / (5.0 * partitions); }
+  double heavy_threshold() const {
+    return heavy_share > 0 ? heavy_share : 1.0 / (5.0 * partitions);
+  }
   /// How many panes a window has.
   std::uint32_t panes() const {
     return counting == Counting::combined && window ? static_cast<std::uint32_t>(*window / pane)
                                                     : 1;
   }
   /// Notes the number of nodes, on which a default depends. Call it before describe().
-  void suit(const ClusterConfig& cluster) { nodes_ = cluster.nodes; }
+  void set_cluster(const ClusterConfig& cluster) { nodes_ = cluster.nodes; }
   void describe(Fields& f);
   /// Says which settings contradict each other or have no effect.
-  void check(Objections& wrong) const;
+  void check(Objections& problems) const;
   /// Settings that may help against large clients.
   static std::vector<Remedy> remedies(const ClusterConfig& cluster);
+
+  // Compatibility aliases.
+  static constexpr auto kUsualPartitions = kDefaultPartitions;
+  static constexpr auto kMostPlaces = kMaxPartitionsPerQuery;
+  static constexpr auto kMostPanes = kMaxPanes;
+  static constexpr auto kMostComplete = kMaxComplete;
+  bool chooses() const { return picks_least_loaded(); }
+  bool finds_heavy() const { return detects_heavy_clients(); }
+  double heavy_from() const { return heavy_threshold(); }
+  void suit(const ClusterConfig& cluster) { set_cluster(cluster); }
 
  private:
   void describe_partitions(Fields& f);
   void describe_counting(Fields& f);
   void describe_events(Fields& f);
   void describe_queries(Fields& f);
-  void say_what_is_unused(Objections& wrong) const;
-  void check_window(Objections& wrong) const;
+  void report_unused_settings(Objections& problems) const;
+  void check_window(Objections& problems) const;
 
   std::uint32_t nodes_{};
-  std::uint32_t usual_partitions_{kUsualPartitions};  ///< the default that was chosen last
+  std::uint32_t default_partitions_{kDefaultPartitions};  ///< the default that was chosen last
 };
 
 }  // namespace shardsim

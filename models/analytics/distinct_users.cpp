@@ -13,9 +13,9 @@
 namespace shardsim {
 
 void HyperLogLog::add(std::uint64_t hash) {
-  std::uint8_t& most = registers_[hash >> (64 - kBits)];
+  std::uint8_t& max_rank = registers_[hash >> (64 - kBits)];
   const std::uint64_t rest = (hash << kBits) | (std::uint64_t{1} << (kBits - 1));
-  most = std::max(most, static_cast<std::uint8_t>(std::countl_zero(rest) + 1));
+  max_rank = std::max(max_rank, static_cast<std::uint8_t>(std::countl_zero(rest) + 1));
 }
 
 void HyperLogLog::merge(const HyperLogLog& other) {
@@ -25,15 +25,15 @@ void HyperLogLog::merge(const HyperLogLog& other) {
 }
 
 double HyperLogLog::estimate() const {
-  constexpr std::size_t kMost = 64 - kBits + 1;
-  std::array<double, kMost + 1> having{};  // how many registers have each value
-  for (const std::uint8_t r : registers_) ++having[r];
-  constexpr double kAll = kRegisters;
+  constexpr std::size_t kMaxRank = 64 - kBits + 1;
+  std::array<double, kMaxRank + 1> histogram{};  // how many registers have each value
+  for (const std::uint8_t r : registers_) ++histogram[r];
+  constexpr double kRegisterCount = kRegisters;
 
   // Computes Ertl's functions tau, from the registers that are full, and sigma, from those that are
   // empty. Both are series, which are summed until the sum no longer changes.
   double z = 0;
-  if (double x = 1 - having[kMost] / kAll; x > 0 && x < 1) {
+  if (double x = 1 - histogram[kMaxRank] / kRegisterCount; x > 0 && x < 1) {
     double y = 1;
     z = 1 - x;
     for (double before = -1; z != before;) {
@@ -42,10 +42,10 @@ double HyperLogLog::estimate() const {
       y /= 2;
       z -= (1 - x) * (1 - x) * y;
     }
-    z *= kAll / 3;
+    z *= kRegisterCount / 3;
   }
-  for (std::size_t k = kMost - 1; k > 0; --k) z = (z + having[k]) / 2;
-  double x = having[0] / kAll;
+  for (std::size_t k = kMaxRank - 1; k > 0; --k) z = (z + histogram[k]) / 2;
+  double x = histogram[0] / kRegisterCount;
   if (x == 1) return 0;
   double empty = x;
   double y = 1;
@@ -55,7 +55,7 @@ double HyperLogLog::estimate() const {
     empty += x * y;
     y *= 2;
   }
-  return kAll * kAll / (2 * std::numbers::ln2 * (z + kAll * empty));
+  return kRegisterCount * kRegisterCount / (2 * std::numbers::ln2 * (z + kRegisterCount * empty));
 }
 
 DistinctUsers::DistinctUsers(const AnalyticsConfig& config)
@@ -83,11 +83,13 @@ Bytes DistinctUsers::size(const AnalyticsConfig& config, std::uint64_t events) {
 }
 
 double DistinctUsers::counted() const {
-  if (sketches_.empty()) return truly();
+  if (sketches_.empty()) return true_count();
   HyperLogLog all;
   for (const HyperLogLog& one : sketches_) all.merge(one);
   return all.estimate();
 }
-double DistinctUsers::truly() const { return seen_.empty() ? NAN : static_cast<double>(users_); }
+double DistinctUsers::true_count() const {
+  return seen_.empty() ? NAN : static_cast<double>(users_);
+}
 
 }  // namespace shardsim

@@ -44,7 +44,10 @@ class DistinctUsers {
   /// The number of different users over all partitions: counted() as the consumers count them,
   /// truly() the true one. Both are not a number if users are not counted.
   double counted() const;
-  double truly() const;
+  double true_count() const;
+
+  // Compatibility aliases.
+  double truly() const { return true_count(); }
 
  private:
   const AnalyticsConfig& config_;

@@ -13,11 +13,11 @@ namespace shardsim {
 PageEvent EventSource::event_of(const Request& r) const {
   PageEvent e{.client = r.key,
               .id = spread_bits(r.key.hash ^ spread_bits(r.id.value)),
-              .page = config_.partition_by == EventsBy::page ? asked_page(r) : 0,
+              .page = config_.partition_by == EventsBy::page ? draw_page(r) : 0,
               .time = r.intended_start};
   if (config_.late_share == 0) return e;
-  const RandomBits chance = chance_.bits({.request = r.id.value});
-  if (const auto late = static_cast<double>(chance.b >> 11) * 0x1p-53; late < config_.late_share) {
+  const RandomBits bits = stream_.bits({.request = r.id.value});
+  if (const auto late = static_cast<double>(bits.b >> 11) * 0x1p-53; late < config_.late_share) {
     const double by = 2 * late / config_.late_share;
     e.time -=
         Duration{static_cast<std::int64_t>(by * static_cast<double>(config_.late_by.count()))};
@@ -27,13 +27,13 @@ PageEvent EventSource::event_of(const Request& r) const {
 
 /// Draws a page by Zipf's law with exponent 1, in steps: the first page has as many events as the
 /// next two together, as the next four, and so on.
-std::uint64_t EventSource::asked_page(const Request& r) const {
+std::uint64_t EventSource::draw_page(const Request& r) const {
   if (r.detail() != r.key) return r.detail().hash;  // a trace names the page
   const auto steps = static_cast<std::uint64_t>(std::bit_width(config_.pages));
   for (std::uint32_t attempt = 1;; ++attempt) {
-    const RandomBits chance = chance_.bits({.request = r.id.value, .entity = attempt});
-    const std::uint64_t first = std::uint64_t{1} << below(chance.a, steps);
-    const std::uint64_t page = first + below(chance.b, first);
+    const RandomBits bits = stream_.bits({.request = r.id.value, .entity = attempt});
+    const std::uint64_t first = std::uint64_t{1} << below(bits.a, steps);
+    const std::uint64_t page = first + below(bits.b, first);
     // Draws again if there is no such page, since the last step may have fewer pages.
     if (page <= config_.pages) return page;
   }
@@ -41,108 +41,112 @@ std::uint64_t EventSource::asked_page(const Request& r) const {
 
 namespace {
 
-constexpr Duration kLook = std::chrono::seconds{1};
+constexpr Duration kHeavyClientInterval = std::chrono::seconds{1};
 
 // With so many counters, the count of a client is wrong by at most an eighth of the count that
 // makes a client heavy.
-std::size_t counters(const AnalyticsConfig& c) {
-  return c.finds_heavy() ? static_cast<std::size_t>(8 / c.heavy_from()) + 1 : 1;
+std::size_t heavy_sketch_counters(const AnalyticsConfig& c) {
+  return c.detects_heavy_clients() ? static_cast<std::size_t>(8 / c.heavy_threshold()) + 1 : 1;
 }
 
 }  // namespace
 
-std::uint32_t spread_of_heavy(const AnalyticsConfig& config, const std::vector<double>& shares) {
+std::uint32_t heavy_client_partition_count(const AnalyticsConfig& config,
+                                           const std::vector<double>& shares) {
   if (config.partition_by == EventsBy::w_choices) return config.partitions;
   if (config.partition_by != EventsBy::d_choices) return config.salts;
   constexpr double kEpsilon = 1e-4;
   return head_choices(shares, config.partitions, kEpsilon).choices;
 }
 
-EventPlaces::EventPlaces(const AnalyticsConfig& config, std::uint64_t seed)
+EventPartitioner::EventPartitioner(const AnalyticsConfig& config, std::uint64_t seed)
     : config_(config),
       draws_(seed, Purpose::salt),
       sent_(config.partitions),
       all_(config.partitions),
-      clients_(counters(config)),
-      look_at_(kStart + kLook) {
+      clients_(heavy_sketch_counters(config)),
+      next_detection_(kStart + kHeavyClientInterval) {
   std::iota(all_.begin(), all_.end(), 0U);
 }
 
-std::uint32_t EventPlaces::send(const PageEvent& event, Time now) {
-  if (config_.finds_heavy()) {
-    if (now >= look_at_) {
+std::uint32_t EventPartitioner::send(const PageEvent& event, Time now) {
+  if (config_.detects_heavy_clients()) {
+    if (now >= next_detection_) {
       find_heavy_clients();
       clients_.clear();
-      look_at_ = now + kLook;
+      next_detection_ = now + kHeavyClientInterval;
     }
     clients_.add(event.client);
   }
-  const std::uint32_t n = spread_over(event.client);
+  const std::uint32_t n = partition_count(event.client);
   const std::int64_t when = bucket(event.time);
   auto chosen = static_cast<std::uint32_t>(event.id % n);
-  if (config_.chooses()) {
-    chosen = least_loaded<std::uint64_t>(partitions(event, when, n), sent_);
+  if (config_.picks_least_loaded()) {
+    chosen = least_loaded<std::uint64_t>(candidate_partitions(event, when, n), sent_);
   } else if (n < config_.partitions) {
-    chosen = partitions(event, when, chosen + 1).back();
+    chosen = candidate_partitions(event, when, chosen + 1).back();
   }
   ++sent_[chosen];
   return chosen;
 }
 
-std::uint32_t EventPlaces::send_again(const PageEvent& event, std::uint32_t from) {
-  const auto open = partitions(event, bucket(event.time), spread_over(event.client));
-  const auto at = std::ranges::find(open, from);
-  const std::uint32_t next = open.end() - at <= 1 ? open.front() : at[1];
+std::uint32_t EventPartitioner::send_again(const PageEvent& event, std::uint32_t from) {
+  const auto candidates =
+      candidate_partitions(event, bucket(event.time), partition_count(event.client));
+  const auto at = std::ranges::find(candidates, from);
+  const std::uint32_t next = candidates.end() - at <= 1 ? candidates.front() : at[1];
   ++sent_[next];
   return next;
 }
 
-void EventPlaces::of_client(const PageEvent& event, Time from, Time to,
-                            std::vector<std::uint32_t>& into) {
+void EventPartitioner::client_partitions(const PageEvent& event, Time from, Time to,
+                                         std::vector<std::uint32_t>& into) {
   for (std::int64_t b = bucket(from); b <= bucket(to); ++b) {
-    const auto open = partitions(event, b, spread_over(event.client));
-    into.insert(into.end(), open.begin(), open.end());
+    const auto candidates = candidate_partitions(event, b, partition_count(event.client));
+    into.insert(into.end(), candidates.begin(), candidates.end());
   }
 }
 
-std::int64_t EventPlaces::bucket(Time time) const {
+std::int64_t EventPartitioner::bucket(Time time) const {
   return config_.by_time() ? intervals(time - kStart, config_.bucket) : 0;
 }
 
-std::span<const std::uint32_t> EventPlaces::partitions(const PageEvent& event, std::int64_t bucket,
-                                                       std::uint32_t n) {
+std::span<const std::uint32_t> EventPartitioner::candidate_partitions(const PageEvent& event,
+                                                                      std::int64_t bucket,
+                                                                      std::uint32_t n) {
   const std::uint64_t time = spread_bits(static_cast<std::uint64_t>(bucket));
-  std::uint64_t together = event.client.hash;
-  if (config_.partition_by == EventsBy::page) together = spread_bits(event.page);
-  if (config_.partition_by == EventsBy::time) together = time;
-  if (config_.partition_by == EventsBy::client_and_time) together ^= time;
+  std::uint64_t group_hash = event.client.hash;
+  if (config_.partition_by == EventsBy::page) group_hash = spread_bits(event.page);
+  if (config_.partition_by == EventsBy::time) group_hash = time;
+  if (config_.partition_by == EventsBy::client_and_time) group_hash ^= time;
   if (n == config_.partitions) return all_;
   drawn_.resize(n);
-  draw_choices(draws_, together, config_.partitions, true, drawn_);
+  draw_choices(draws_, group_hash, config_.partitions, true, drawn_);
   return drawn_;
 }
 
-std::uint32_t EventPlaces::spread_over(const Key& client) const {
+std::uint32_t EventPartitioner::partition_count(const Key& client) const {
   const std::uint32_t* heavy = heavy_.find(client);
   if (heavy != nullptr) return *heavy;
-  if (config_.chooses()) return 2;
-  return config_.finds_heavy() ? 1 : config_.salts;
+  if (config_.picks_least_loaded()) return 2;
+  return config_.detects_heavy_clients() ? 1 : config_.salts;
 }
 
-void EventPlaces::find_heavy_clients() {
-  constexpr std::uint64_t kFewest = 10;  // a client with fewer events a second is never heavy
+void EventPartitioner::find_heavy_clients() {
+  constexpr std::uint64_t kMinEvents = 10;  // a client with fewer events a second is never heavy
   const auto all = static_cast<double>(clients_.total());
   clients_.top(clients_.capacity(), heaviest_);
   std::erase_if(heaviest_, [&](const HeavyHitters::Hitter& h) {
-    const std::uint64_t certain = h.count - h.error;
-    return certain < kFewest || static_cast<double>(certain) < config_.heavy_from() * all;
+    const std::uint64_t guaranteed = h.count - h.error;
+    return guaranteed < kMinEvents ||
+           static_cast<double>(guaranteed) < config_.heavy_threshold() * all;
   });
   shares_.clear();
   for (const auto& h : heaviest_) shares_.push_back(static_cast<double>(h.count) / all);
-  const std::uint32_t n = spread_of_heavy(config_, shares_);
+  const std::uint32_t n = heavy_client_partition_count(config_, shares_);
   for (const HeavyHitters::Hitter& h : heaviest_) {
-    std::uint32_t& had = heavy_.add(h.key);
-    had = std::max(had, n);
+    std::uint32_t& count = heavy_.add(h.key);
+    count = std::max(count, n);
   }
 }
 

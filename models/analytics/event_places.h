@@ -20,9 +20,10 @@ namespace shardsim {
 /// themselves.
 class LogPartitions {
  public:
-  static constexpr std::uint32_t kMost = 4096;
+  static constexpr std::uint32_t kMaxPartitions = 4096;
 
-  explicit LogPartitions(std::uint32_t count) : count_(count), part_(UINT64_MAX / count) {}
+  explicit LogPartitions(std::uint32_t count)
+      : count_(count), positions_per_partition_(UINT64_MAX / count) {}
 
   std::uint32_t count() const { return count_; }
   // With two bits more than kMost needs, a hash stays in the middle half of its part.
@@ -31,17 +32,20 @@ class LogPartitions {
   /// Versions keeps records with successive numbers beside each other in memory.
   Key key(std::uint32_t partition, std::uint32_t record) const {
     return {.hash = std::uint64_t{partition} << kBits | record,
-            .position = partition * part_ + part_ / 2};
+            .position = partition * positions_per_partition_ + positions_per_partition_ / 2};
   }
   static std::uint32_t partition_of(const Key& key) {
     return static_cast<std::uint32_t>(key.hash >> kBits);
   }
   static std::uint32_t record_of(const Key& key) { return static_cast<std::uint32_t>(key.hash); }
 
+  // Compatibility aliases.
+  static constexpr auto kMost = kMaxPartitions;
+
  private:
   static constexpr std::uint32_t kBits = 40;
   std::uint32_t count_;
-  std::uint64_t part_;  ///< how many positions a partition has
+  std::uint64_t positions_per_partition_;  ///< how many positions a partition has
 };
 
 /// What the log has when a run begins: one record for each key of the workload, in the partition
@@ -77,19 +81,20 @@ struct PageEvent {
 class EventSource {
  public:
   EventSource(const AnalyticsConfig& config, std::uint64_t seed)
-      : config_(config), chance_(seed, Purpose::event) {}
+      : config_(config), stream_(seed, Purpose::event) {}
   PageEvent event_of(const Request& request) const;
 
  private:
-  std::uint64_t asked_page(const Request& request) const;
+  std::uint64_t draw_page(const Request& request) const;
 
   const AnalyticsConfig& config_;
-  RandomStream chance_;
+  RandomStream stream_;
 };
 
 /// The number of partitions over which the events of each large client are spread. `shares` has
 /// what part of all events each of these clients sends, the largest first.
-std::uint32_t spread_of_heavy(const AnalyticsConfig& config, const std::vector<double>& shares);
+std::uint32_t heavy_client_partition_count(const AnalyticsConfig& config,
+                                           const std::vector<double>& shares);
 
 /// Decides to which partition of the log each event goes, and knows where a client's events can be.
 ///
@@ -100,9 +105,9 @@ std::uint32_t spread_of_heavy(const AnalyticsConfig& config, const std::vector<d
 /// Space-Saving sketch of each second's events. Once found, they stay spread, since readers must
 /// find all of their events. Source: Nasir et al., "The power of both choices", ICDE 2015, and
 /// "When two choices are not enough", ICDE 2016.
-class EventPlaces {
+class EventPartitioner {
  public:
-  EventPlaces(const AnalyticsConfig& config, std::uint64_t seed);
+  EventPartitioner(const AnalyticsConfig& config, std::uint64_t seed);
 
   /// Returns the partition for a new event. `now` never decreases from call to call.
   std::uint32_t send(const PageEvent& event, Time now);
@@ -110,20 +115,26 @@ class EventPlaces {
   std::uint32_t send_again(const PageEvent& event, std::uint32_t from);
   /// Appends to `into` the partitions that may have events of this event's client between `from`
   /// and `to`. A partition appears once for each bucket of time that it may have events of.
-  void of_client(const PageEvent& event, Time from, Time to, std::vector<std::uint32_t>& into);
+  void client_partitions(const PageEvent& event, Time from, Time to,
+                         std::vector<std::uint32_t>& into);
 
   /// How many events were sent to each partition so far.
   const std::vector<std::uint64_t>& sent() const { return sent_; }
   /// How many clients are spread over more partitions than others.
   std::uint64_t heavy_clients() const { return heavy_.size(); }
 
+  // Compatibility aliases.
+  void of_client(const PageEvent& event, Time from, Time to, std::vector<std::uint32_t>& into) {
+    client_partitions(event, from, to, into);
+  }
+
  private:
   std::int64_t bucket(Time time) const;
   /// The first `n` partitions for events that belong together with `event`, in this bucket of time.
   /// The span is valid until the next call.
-  std::span<const std::uint32_t> partitions(const PageEvent& event, std::int64_t bucket,
-                                            std::uint32_t n);
-  std::uint32_t spread_over(const Key& client) const;
+  std::span<const std::uint32_t> candidate_partitions(const PageEvent& event, std::int64_t bucket,
+                                                      std::uint32_t n);
+  std::uint32_t partition_count(const Key& client) const;
   void find_heavy_clients();
 
   const AnalyticsConfig& config_;
@@ -132,10 +143,14 @@ class EventPlaces {
   std::vector<std::uint32_t> all_;    ///< the numbers of all partitions
   std::vector<std::uint32_t> drawn_;  ///< the result of the last call of partitions()
   HeavyHitters clients_;              ///< how many events each client has sent in this second
-  Time look_at_;  ///< when this second is over; then the heavy clients are looked for
+  Time next_detection_;  ///< when this second is over; then the heavy clients are looked for
   KeyMap<std::uint32_t> heavy_;  ///< by heavy client: the most partitions that it was spread over
   std::vector<HeavyHitters::Hitter> heaviest_;
   std::vector<double> shares_;
 };
+
+// Compatibility aliases.
+using EventPlaces = EventPartitioner;
+inline constexpr auto& spread_of_heavy = heavy_client_partition_count;
 
 }  // namespace shardsim

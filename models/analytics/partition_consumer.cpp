@@ -7,9 +7,9 @@
 
 namespace shardsim {
 
-Duration ConsumerContext::work_of_an_event() const {
+Duration ConsumerContext::cost_per_event() const {
   const ServiceConfig& costs = cluster.config().node.service;
-  return costs.scan.mean() / PartitionConsumer::kMostAtOnce +
+  return costs.scan.mean() / PartitionConsumer::kMaxPollRecords +
          costs.scan_row.mean() * config.panes() + costs.reading(event_size);
 }
 
@@ -25,51 +25,52 @@ void PartitionConsumer::append(const LoggedEvent& event) {
 void PartitionConsumer::wake() {
   // Starts a new process if there is none, or if the node of the process is down or paused: that
   // process finds out that it has lost the partition when it goes on.
-  if (process_ == 0 || (adding_up_ && !node_lives())) poll();
+  if (process_ == 0 || (aggregating_ && !node_is_alive())) poll();
 }
 
 Process PartitionConsumer::wake_at(Time at) {
-  wakes_ = at;
+  wake_time_ = at;
   co_await simulation().until(at);
-  wakes_ = kNever;
+  wake_time_ = kNever;
   wake();
 }
 
 Process PartitionConsumer::poll() {
   const std::uint32_t self = ++processes_;
   process_ = self;
-  adding_up_ = false;
+  aggregating_ = false;
   do {
     co_await simulation().until(simulation().now() + kPoll);
     prefetch_lines(this, sizeof *this / 64);
-    while (take_over()) {
-      if (const std::uint64_t events = std::min(sums_.unread(), kMostAtOnce); events > 0) {
-        adding_up_ = true;
+    while (update_owner()) {
+      if (const std::uint64_t events = std::min(sums_.unread(), kMaxPollRecords); events > 0) {
+        aggregating_ = true;
         prefetch_due();
-        const bool served = co_await shared_.cluster[node_].serve(work_of(events));
+        const bool served = co_await shared_.cluster[node_].serve(draw_batch_cost(events));
         if (process_ != self) co_return;
-        adding_up_ = false;
+        aggregating_ = false;
         if (!served) break;
         sums_.prefetch(events);
         if (!due_.empty()) sums_.prefetch_sum(due_.top().sum);
         for (std::uint64_t e = 0; e < events; ++e) add_next_event();
         events_read_ += events;
-        note_memory();
+        update_memory_use();
       }
       write_complete_sums();
       // Only after a full batch does it read on at once; fewer events are cheaper together, later.
-      if (sums_.unread() < kMostAtOnce) break;
+      if (sums_.unread() < kMaxPollRecords) break;
     }
-  } while (sums_.unread() > 0 || next_complete() <= simulation().now() + kPoll);
+  } while (sums_.unread() > 0 || next_window_close() <= simulation().now() + kPoll);
   process_ = 0;
-  if (!due_.empty() && next_complete() - kPoll < wakes_) wake_at(next_complete() - kPoll);
+  if (!due_.empty() && next_window_close() - kPoll < wake_time_)
+    wake_at(next_window_close() - kPoll);
 }
 
 // Functions that decide on which node the consumer runs.
 
 // A silent node keeps its partitions until its session has timed out. If it is back earlier, it
 // goes on with them, as a member of a Kafka group does that has a `group.instance.id`.
-NodeId PartitionConsumer::node_in_charge() const {
+NodeId PartitionConsumer::assigned_node() const {
   const ReplicaSet& replicas = shared_.tables.replicas(partition_);
   const Cluster& cluster = shared_.cluster;
   const Time oldest = simulation().now() - shared_.config.session_timeout;
@@ -79,25 +80,26 @@ NodeId PartitionConsumer::node_in_charge() const {
   return in_session == replicas.end() ? kNoNode : *in_session;
 }
 
-bool PartitionConsumer::node_lives() const {
-  return node_ != kNoNode && shared_.cluster[node_].up() && shared_.cluster[node_].life() == life_;
+bool PartitionConsumer::node_is_alive() const {
+  return node_ != kNoNode && shared_.cluster[node_].up() &&
+         shared_.cluster[node_].life() == incarnation_;
 }
 
 // Like in Kafka Streams, a node that takes a partition over has nothing but the log, whether the
 // old node crashed or gave the partition away.
-bool PartitionConsumer::take_over() {
+bool PartitionConsumer::update_owner() {
   const Cluster& cluster = shared_.cluster;
-  const NodeId node = node_in_charge();
+  const NodeId node = assigned_node();
   if (node == kNoNode) return false;
-  if (node == node_ && cluster[node].life() == life_) return cluster[node].up();
+  if (node == node_ && cluster[node].life() == incarnation_) return cluster[node].up();
   if (node_ != kNoNode) {
     ++moves_;
     ++shared_.counts.moves;
-    shared_.counts.read_again += sums_.lose();
-    note_memory();
+    shared_.counts.read_again += sums_.discard_state();
+    update_memory_use();
   }
   node_ = node;
-  life_ = cluster[node].life();
+  incarnation_ = cluster[node].life();
   return cluster[node].up();
 }
 
@@ -105,14 +107,14 @@ bool PartitionConsumer::take_over() {
 
 /// The time that a node works to add up `events` events. It looks up once for all of them, reads
 /// each event once, and adds it to each of its windows.
-Duration PartitionConsumer::work_of(std::uint64_t events) {
+Duration PartitionConsumer::draw_batch_cost(std::uint64_t events) {
   const ServiceConfig& costs = shared_.cluster.config().node.service;
-  const RandomBits chance =
+  const RandomBits bits =
       shared_.service.bits({.request = (std::uint64_t{partition_} << 32) + ++batches_,
                             .entity = 1u << kDrawForBits,
                             .attempt = kBackgroundDraws});
-  return costs.scan.draw(chance.a) +
-         costs.scan_row.draw_sum(events * shared_.config.panes(), chance.b) +
+  return costs.scan.draw(bits.a) +
+         costs.scan_row.draw_sum(events * shared_.config.panes(), bits.b) +
          costs.reading(shared_.event_size) * static_cast<std::int64_t>(events);
 }
 
@@ -120,12 +122,12 @@ void PartitionConsumer::add_next_event() {
   const LoggedEvent& event = sums_.next();
   if (!sums_.recovering()) shared_.counts.lag.end(event.stored, shared_.cluster.simulation().now());
   shared_.users.add(partition_, event.id);
-  const std::uint64_t begun = sums_.begun();
+  const std::uint64_t first_new = sums_.next_sum_number();
   sums_.read_next(shared_.wait_for_late());
-  for (std::uint64_t sum = begun; sum < sums_.begun(); ++sum) add_due(sum);
+  for (std::uint64_t sum = first_new; sum < sums_.next_sum_number(); ++sum) add_due(sum);
 }
 
-void PartitionConsumer::note_memory() {
+void PartitionConsumer::update_memory_use() {
   const std::uint64_t sums = sums_.held_sums();
   const Bytes now{sums == 0 ? 0
                             : static_cast<std::int64_t>(sums) *
@@ -137,7 +139,7 @@ void PartitionConsumer::note_memory() {
 
 // Functions that write sums to dashboards.
 
-Time PartitionConsumer::next_complete() const {
+Time PartitionConsumer::next_window_close() const {
   return due_.empty() ? kNever : due_.top().ends + shared_.wait_for_late();
 }
 
@@ -173,10 +175,10 @@ Process PartitionConsumer::write_sum(std::uint64_t number) {
   co_await shared_.tables.write_sum(&attempt, sum.client, record, size, kPoll);
   shared_.written_sums.add(size);
   shared_.counts.written += size;
-  count_shown(sums_.sum(number), added.fresh);
-  if (node_lives() && moves_ == moves) {
+  record_published(sums_.sum(number), added.fresh);
+  if (node_is_alive() && moves_ == moves) {
     sums_.written(number);
-    note_memory();
+    update_memory_use();
   } else {
     add_due(number);
     wake();
@@ -184,7 +186,7 @@ Process PartitionConsumer::write_sum(std::uint64_t number) {
 }
 
 /// Notes that a dashboard now shows `fresh` of the events that are new in a sum.
-void PartitionConsumer::count_shown(WindowSum& sum, std::uint32_t fresh) {
+void PartitionConsumer::record_published(WindowSum& sum, std::uint32_t fresh) {
   EventCounts& counts = shared_.counts;
   ++counts.writes;
   if (sum.late && sum.shown == 0) counts.late += fresh;

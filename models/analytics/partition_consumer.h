@@ -47,11 +47,11 @@ class MeanSize {
 
 /// What the consumers of all partitions share.
 struct ConsumerContext {
-  ConsumerContext(const AnalyticsConfig& c, Cluster& nodes, ConsumerTables& of_system,
+  ConsumerContext(const AnalyticsConfig& c, Cluster& nodes, ConsumerTables& system_tables,
                   EventCounts& counters, Bytes size_of_event, std::uint64_t seed)
       : config(c),
         cluster(nodes),
-        tables(of_system),
+        tables(system_tables),
         counts(counters),
         event_size(size_of_event),
         service(seed, Purpose::service),
@@ -78,11 +78,14 @@ struct ConsumerContext {
                                : config.wait_for_late;
   }
   /// How long a consumer works for an event if it reads as many at once as it may.
-  Duration work_of_an_event() const;
+  Duration cost_per_event() const;
   /// The size of a sum of `events` events.
   Bytes sum_size(std::uint64_t events) const {
     return AnalyticsConfig::kCount + DistinctUsers::size(config, events);
   }
+
+  // Compatibility aliases.
+  Duration work_of_an_event() const { return cost_per_event(); }
 };
 
 /// Reads one partition of the log, adds its events up, and writes the sums to dashboards when they
@@ -108,7 +111,8 @@ class alignas(64) PartitionConsumer {
   }
   Simulation& simulation() const { return shared_.cluster.simulation(); }
   static constexpr Duration kPoll = std::chrono::milliseconds{10};
-  static constexpr std::uint64_t kMostAtOnce = 500;  ///< the default of Kafka's max.poll.records
+  static constexpr std::uint64_t kMaxPollRecords =
+      500;  ///< the default of Kafka's max.poll.records
 
   /// Call this when the log has a new event of this partition.
   void append(const LoggedEvent& event);
@@ -117,9 +121,13 @@ class alignas(64) PartitionConsumer {
   /// How many events the consumer has read so far.
   std::uint64_t events_read() const { return events_read_; }
   /// See PartitionSums::unseen().
-  void unseen(Time ended, std::vector<Time>& first_events) const {
-    sums_.unseen(ended, first_events);
+  void unpublished_panes(Time ended, std::vector<Time>& first_events) const {
+    sums_.unpublished_panes(ended, first_events);
   }
+
+  // Compatibility aliases.
+  static constexpr auto kMostAtOnce = kMaxPollRecords;
+  void unseen(Time ended, std::vector<Time>& times) const { unpublished_panes(ended, times); }
 
  private:
   /// A sum that no dashboard has yet.
@@ -139,34 +147,34 @@ class alignas(64) PartitionConsumer {
   Process wake_at(Time at);
   Process poll();
 
-  NodeId node_in_charge() const;
-  bool node_lives() const;
+  NodeId assigned_node() const;
+  bool node_is_alive() const;
   /// Hands the partition over if another node is now in charge of it, or if its node has crashed
   /// since. Returns whether a node can read it now.
-  bool take_over();
+  bool update_owner();
 
-  Duration work_of(std::uint64_t events);
+  Duration draw_batch_cost(std::uint64_t events);
   void add_next_event();
-  void note_memory();
+  void update_memory_use();
 
-  Time next_complete() const;
+  Time next_window_close() const;
   void add_due(std::uint64_t sum) { due_.push({sums_.sum(sum).ends, sum}); }
   void prefetch_due() const;
   void write_complete_sums();
   Process write_sum(std::uint64_t number);
-  void count_shown(WindowSum& sum, std::uint32_t fresh);
+  void record_published(WindowSum& sum, std::uint32_t fresh);
 
   std::uint32_t process_{};    ///< the number of the process that polls; 0 while idle
   std::uint32_t processes_{};  ///< how many processes have started
   std::uint32_t batches_{};    ///< how often the consumer has begun to add events up
-  bool adding_up_{};           ///< whether the process waits until its node has added events up
+  bool aggregating_{};         ///< whether the process waits until its node has added events up
   PartitionSums sums_;
   DueSums due_;
-  Time wakes_{kNever};  ///< when wake_at() will wake the consumer
+  Time wake_time_{kNever};  ///< when wake_at() will wake the consumer
   ConsumerContext& shared_;
   std::uint32_t partition_;
   NodeId node_{kNoNode};
-  std::uint32_t life_{};  ///< life() of the node when it took the partition over
+  std::uint32_t incarnation_{};  ///< life() of the node when it took the partition over
   /// How often the partition was taken over, by another node or by the same one after a crash.
   std::uint32_t moves_{};
   Bytes held_{};  ///< size of the sums in the node's memory

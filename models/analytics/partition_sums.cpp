@@ -34,14 +34,14 @@ void PartitionSums::prefetch(std::uint64_t events) const {
   for (; events > 0; --events) {
     const LoggedEvent& event = (*log_)[at];
     const Window window = window_of(event);
-    added_->prefetch(key(name(combined ? window.client : ~at, window.number)));
+    partial_sums_->prefetch(key(sum_id(combined ? window.client : ~at, window.number)));
     at += event.after;
   }
 }
 
 void PartitionSums::read_next(Duration wait) {
   const std::uint64_t at = next_;
-  const bool again = at < read_;
+  const bool replayed = at < read_;
   read_ = std::max(read_, at + 1);
   LoggedEvent& event = (*log_)[at];
   next_ = --unread_ == 0 ? kNone : at + event.after;
@@ -51,18 +51,18 @@ void PartitionSums::read_next(Duration wait) {
   const bool combined = config_->counting == Counting::combined;
   for (std::uint32_t i = 0; i < config_->panes(); ++i) {
     const Time ends = first.ends + i * config_->pane;
-    if (!again && combined && ends <= watermark_) event.missed = i + 1;
+    if (!replayed && combined && ends <= watermark_) event.missed = i + 1;
     const bool late = i < event.missed;
-    const bool alone = late || !combined;
-    const std::uint64_t name = PartitionSums::name(alone ? ~at : first.client, first.number + i);
-    PartialSum* added = added_->find(key(name));
-    if (added == nullptr && again) continue;  // the dashboard has this sum already
+    const bool single_event = late || !combined;
+    const std::uint64_t name = sum_id(single_event ? ~at : first.client, first.number + i);
+    PartialSum* added = partial_sums_->find(key(name));
+    if (added == nullptr && replayed) continue;  // the dashboard has this sum already
     if (added == nullptr) {
-      added = &added_->add(key(name));
+      added = &partial_sums_->add(key(name));
       added->sum =
           static_cast<std::uint32_t>(sums_.push({.name = name,
                                                  .client = event.client,
-                                                 .ends = alone ? event.stored - wait : ends,
+                                                 .ends = single_event ? event.stored - wait : ends,
                                                  .from = at,
                                                  .late = late}));
     }
@@ -72,30 +72,30 @@ void PartitionSums::read_next(Duration wait) {
   }
 }
 
-std::uint64_t PartitionSums::lose() {
+std::uint64_t PartitionSums::discard_state() {
   for (std::uint64_t i = sums_.begin(); i < sums_.end(); ++i) {
     if (!sums_[i].written) partial_sum(i) = {.sum = static_cast<std::uint32_t>(i)};
   }
   held_sums_ = 0;
   held_events_ = 0;
-  std::uint64_t again = 0;
+  std::uint64_t replayed = 0;
   unread_ = 0;
   next_ = first_;
   for (std::uint64_t at = first_; at != kNone; ++unread_) {
-    again += at < read_ ? 1 : 0;
+    replayed += at < read_ ? 1 : 0;
     at = at == last_ ? kNone : at + (*log_)[at].after;
   }
-  return again;
+  return replayed;
 }
 
-void PartitionSums::unseen(Time ended, std::vector<Time>& first_events) const {
+void PartitionSums::unpublished_panes(Time ended, std::vector<Time>& first_events) const {
   const bool combined = config_->counting == Counting::combined;
   std::unordered_set<std::uint64_t> known;  // names of sums
   for (std::uint64_t at = first_; at != kNone;) {
     const LoggedEvent& event = (*log_)[at];
     const Window window = window_of(event);
-    const std::uint64_t name = PartitionSums::name(combined ? window.client : ~at, window.number);
-    const PartialSum* added = added_->find(key(name));
+    const std::uint64_t name = sum_id(combined ? window.client : ~at, window.number);
+    const PartialSum* added = partial_sums_->find(key(name));
     const bool read = at < read_;
     const bool seen = added == nullptr ? read : sums_[added->sum].shown > 0;
     const bool late = read ? event.missed > 0 : combined && window.ends <= watermark_;
@@ -109,7 +109,7 @@ void PartitionSums::written(std::uint64_t number) {
   const PartialSum& added = partial_sum(number);
   if (added.events > 0) --held_sums_;
   held_events_ -= added.events;
-  added_->erase(key(sums_[number].name));
+  partial_sums_->erase(key(sums_[number].name));
   sums_[number].written = true;
   while (!sums_.empty() && sums_.front().written) sums_.drop_before(sums_.begin() + 1);
   first_ = sums_.empty() ? next_ : sums_.front().from;

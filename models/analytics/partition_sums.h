@@ -23,8 +23,8 @@ class NumberedQueue {
   std::uint64_t begin() const { return dropped_; }
   std::uint64_t end() const { return dropped_ + entries_.size() - first_; }
   bool empty() const { return begin() == end(); }
-  T& operator[](std::uint64_t n) { return entries_[place_of(n)]; }
-  const T& operator[](std::uint64_t n) const { return entries_[place_of(n)]; }
+  T& operator[](std::uint64_t n) { return entries_[index_of(n)]; }
+  const T& operator[](std::uint64_t n) const { return entries_[index_of(n)]; }
   T& front() { return (*this)[begin()]; }
   /// Whether the next push() allocates. The caller should drop what it no longer needs before that.
   bool full() const { return entries_.size() == entries_.capacity(); }
@@ -47,7 +47,7 @@ class NumberedQueue {
   }
 
  private:
-  std::size_t place_of(std::uint64_t n) const {
+  std::size_t index_of(std::uint64_t n) const {
     SHARDSIM_CHECK(n >= begin() && n < end(), "an entry is kept while it is needed");
     return first_ + static_cast<std::size_t>(n - dropped_);
   }
@@ -110,7 +110,10 @@ class PartitionSums {
  public:
   PartitionSums(const AnalyticsConfig& config, std::uint32_t partition, EventLog& log,
                 PartialSums& added)
-      : log_(&log), added_(&added), own_(spread_bits(partition)), config_(&config) {}
+      : log_(&log),
+        partial_sums_(&added),
+        partition_salt_(spread_bits(partition)),
+        config_(&config) {}
 
   /// Adds an event to the log. Events come in the order of `stored`.
   void append(const LoggedEvent& event);
@@ -131,13 +134,13 @@ class PartitionSums {
   void read_next(Duration wait);
   /// Notes that the consumer is lost with all that it had added up. Returns how many events must be
   /// read again.
-  std::uint64_t lose();
+  std::uint64_t discard_state();
 
   /// Finds the panes that ended before `ended` and of which no dashboard shows anything, whether
   /// their events have been read or not, and adds the time of each one's first event to
   /// `first_events`. Events that come too late are left out. Takes time in proportion to the events
   /// that are still needed.
-  void unseen(Time ended, std::vector<Time>& first_events) const;
+  void unpublished_panes(Time ended, std::vector<Time>& first_events) const;
 
   /// How many sums the consumer has in its memory, and how many events are in them.
   std::uint64_t held_sums() const { return held_sums_; }
@@ -148,23 +151,28 @@ class PartitionSums {
 
   /// The number of the next new sum. Sums are numbered in the order of their first events, and are
   /// kept until they are written.
-  std::uint64_t begun() const { return sums_.end(); }
+  std::uint64_t next_sum_number() const { return sums_.end(); }
   WindowSum& sum(std::uint64_t number) { return sums_[number]; }
   PartialSum& partial_sum(std::uint64_t number) {
-    PartialSum* added = added_->find(key(sums_[number].name));
+    PartialSum* added = partial_sums_->find(key(sums_[number].name));
     SHARDSIM_CHECK(added != nullptr, "a sum is kept until it is written");
     return *added;
   }
   /// Prefetches a sum, or its partial sum.
   void prefetch_sum(std::uint64_t number) const { prefetch_line(&sums_[number]); }
   void prefetch_partial_sum(std::uint64_t number) const {
-    added_->prefetch(key(sums_[number].name));
+    partial_sums_->prefetch(key(sums_[number].name));
   }
   /// Notes that the consumer knows that the dashboard has this sum, which is then no longer needed.
   void written(std::uint64_t number);
 
+  // Compatibility aliases.
+  std::uint64_t lose() { return discard_state(); }
+  std::uint64_t begun() const { return next_sum_number(); }
+  void unseen(Time ended, std::vector<Time>& times) const { unpublished_panes(ended, times); }
+
  private:
-  Key key(std::uint64_t name) const { return {.hash = name ^ own_, .position = 0}; }
+  Key key(std::uint64_t name) const { return {.hash = name ^ partition_salt_, .position = 0}; }
   /// The first window that an event is in.
   struct Window {
     std::uint64_t client{};
@@ -174,14 +182,14 @@ class PartitionSums {
   Window window_of(const LoggedEvent& event) const;
   /// The name of a sum in a window. `whose` stands for a client, or for a single event that came
   /// too late.
-  static std::uint64_t name(std::uint64_t whose, std::int64_t window) {
-    return spread_bits(whose ^ spread_bits(static_cast<std::uint64_t>(window)));
+  static std::uint64_t sum_id(std::uint64_t owner, std::int64_t window) {
+    return spread_bits(owner ^ spread_bits(static_cast<std::uint64_t>(window)));
   }
 
   // Members that each event needs come first, in one cache line.
   EventLog* log_;
-  PartialSums* added_;
-  std::uint64_t own_;
+  PartialSums* partial_sums_;
+  std::uint64_t partition_salt_;
   // The members below are numbers of events in the log.
   std::uint64_t last_{kNone};   ///< the newest event
   std::uint64_t next_{kNone};   ///< the next event to be read; kNone: all events have been read

@@ -12,12 +12,12 @@ namespace shardsim {
 
 std::vector<AudiencePart> Audience::of(std::uint64_t user, std::uint64_t followers,
                                        std::uint64_t post) {
-  if (epoch_ != timelines_.epoch()) survey();
+  if (epoch_ != timelines_.epoch()) sample_partitions();
   parts_.clear();
-  if (followers <= kFew * partitions_.size()) {
-    look_up(user, followers, post);
+  if (followers <= kMaxExactFollowersPerPartition * partitions_.size()) {
+    locate_followers(user, followers, post);
   } else {
-    share_out(followers);
+    apportion_followers(followers);
   }
   std::vector<AudiencePart> own;
   if (!spare_.empty()) {
@@ -29,20 +29,21 @@ std::vector<AudiencePart> Audience::of(std::uint64_t user, std::uint64_t followe
   return own;
 }
 
-bool Audience::gets(std::uint64_t follower, std::uint64_t post) const {
-  if (most_followed_ == 0) return true;
+bool Audience::receives_post(std::uint64_t follower, std::uint64_t post) const {
+  if (max_followed_ == 0) return true;
   const std::uint64_t followed = graph_.followed(follower);
-  return followed <= most_followed_ ||
-         below(spread_bits(follower ^ spread_bits(post)), followed) < most_followed_;
+  return followed <= max_followed_ ||
+         below(spread_bits(follower ^ spread_bits(post)), followed) < max_followed_;
 }
 
-void Audience::look_up(std::uint64_t user, std::uint64_t followers, std::uint64_t post) {
+void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std::uint64_t post) {
   for (std::uint64_t i = 0; i < followers; ++i) {
     const std::uint64_t follower = graph_.follower(user, i);
-    if (gets(follower, post)) parts_.push_back({.followers = 1, .key = users_.of(follower)});
+    if (receives_post(follower, post))
+      parts_.push_back({.followers = 1, .key = users_.of(follower)});
   }
   for (std::size_t left = parts_.size(); left-- > 0;) {
-    fetch_last_of(std::span{parts_}.first(left));
+    prefetch_last(std::span{parts_}.first(left));
     parts_[left].partition = timelines_.placement().locate(parts_[left].key).partition;
   }
   std::ranges::sort(parts_, {}, &AudiencePart::partition);
@@ -62,14 +63,14 @@ void Audience::look_up(std::uint64_t user, std::uint64_t followers, std::uint64_
   parts_.resize(kept);
 }
 
-void Audience::fetch_last_of(std::span<const AudiencePart> parts) const {
+void Audience::prefetch_last(std::span<const AudiencePart> parts) const {
   const Placement& placement = timelines_.placement();
   const std::size_t n = parts.size();
   if (n > 0) placement.prefetch(parts[n - 1].key, Soon::next);
   if (n > 1) placement.prefetch(parts[n - 2].key, Soon::after_next);
 }
 
-void Audience::share_out(std::uint64_t followers) {
+void Audience::apportion_followers(std::uint64_t followers) {
   std::uint64_t users = 0;
   std::uint64_t given = 0;
   for (const AudiencePart& partition : partitions_) {
@@ -82,11 +83,12 @@ void Audience::share_out(std::uint64_t followers) {
   }
 }
 
-void Audience::survey() {
+void Audience::sample_partitions() {
   epoch_ = timelines_.epoch();
   const Placement& placement = timelines_.placement();
   partitions_.assign(placement.partitions(), {});
-  parts_.reserve(std::min<std::uint64_t>(graph_.users(), kFew * partitions_.size()));
+  parts_.reserve(
+      std::min<std::uint64_t>(graph_.users(), kMaxExactFollowersPerPartition * partitions_.size()));
   sampled_ = std::min<std::uint64_t>(graph_.users(),
                                      std::max<std::uint64_t>(65'536, 64 * partitions_.size()));
   for (std::uint64_t i = 0; i < sampled_; ++i) {
@@ -100,11 +102,11 @@ void Audience::survey() {
 FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const Workload& workload)
     : users_(graph.users()),
       active_(static_cast<std::uint64_t>(std::ceil(config.active * static_cast<double>(users_)))) {
-  if (config.fan_out == FanOut::read) gathered_ = users_;
+  if (config.fan_out == FanOut::read) pulled_authors_ = users_;
   if (config.fan_out == FanOut::hybrid) {
     for (std::uint64_t step = std::bit_floor(users_); step > 0; step /= 2) {
-      const std::uint64_t next = gathered_ + step;
-      if (next <= users_ && graph.followers(next - 1) > config.threshold) gathered_ = next;
+      const std::uint64_t next = pulled_authors_ + step;
+      if (next <= users_ && graph.followers(next - 1) > config.threshold) pulled_authors_ = next;
     }
   }
   if (config.fan_out != FanOut::rates) return;
@@ -113,33 +115,34 @@ FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const
   const double posts = share_of(workload, feed.operations, "post");
   // A reader may read exactly as often as required. Then the last bit must not decide, since it
   // differs between compilers.
-  constexpr double kAlmost = 1 + 1e-9;
+  constexpr double kRoundingSlack = 1 + 1e-9;
   double end = 0;
   for (const PopularityGroup& g : workload.popularity().groups) {
     end += g.keys;
     groups_.push_back({.end = static_cast<std::uint64_t>(end),
-                       .reads = g.share_each * reads * kAlmost,
-                       .least_reads = g.share_each * posts * config.reads_per_post});
+                       .reads = g.share_each * reads * kRoundingSlack,
+                       .min_reads = g.share_each * posts * config.reads_per_post});
   }
   // The last group has the users of the graph whom the workload does not know.
-  groups_.push_back({.end = UINT64_MAX, .reads = 0, .least_reads = 0});
+  groups_.push_back({.end = UINT64_MAX, .reads = 0, .min_reads = 0});
 }
 
-std::uint64_t FanOutRule::readers_of(std::uint64_t author) const {
-  if (groups_.empty()) return author < gathered_ ? 0 : active_;
-  const double least = group_of(author).least_reads;
-  return std::min(active_, users_while([&](const Group& g) { return g.reads >= least; }));
+std::uint64_t FanOutRule::push_reader_limit(std::uint64_t author) const {
+  if (groups_.empty()) return author < pulled_authors_ ? 0 : active_;
+  const double min_reads = group_of(author).min_reads;
+  return std::min(active_,
+                  count_leading_users([&](const Group& g) { return g.reads >= min_reads; }));
 }
 
-std::uint64_t FanOutRule::first_written_to(std::uint64_t reader) const {
+std::uint64_t FanOutRule::first_pushed_author(std::uint64_t reader) const {
   if (reader >= active_) return users_;
-  if (groups_.empty()) return gathered_;
+  if (groups_.empty()) return pulled_authors_;
   const double reads = group_of(reader).reads;
-  return users_while([&](const Group& g) { return g.least_reads > reads; });
+  return count_leading_users([&](const Group& g) { return g.min_reads > reads; });
 }
 
 template <class Before>
-std::uint64_t FanOutRule::users_while(const Before& before) const {
+std::uint64_t FanOutRule::count_leading_users(const Before& before) const {
   const auto first = std::ranges::partition_point(groups_, before);
   return first == groups_.begin() ? 0 : std::min((first - 1)->end, users_);
 }

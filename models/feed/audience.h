@@ -34,9 +34,9 @@ class UserKeys final : public Keys {
 
 /// Decides where tweets are kept, and lists the tweets from before the run: a page for each user. A
 /// place is a partition key: the tweets of a place are together.
-class TweetPlaces final : public Keys {
+class TweetLayout final : public Keys {
  public:
-  TweetPlaces(const FeedConfig& config, const UserKeys& users) : config_(config), users_(users) {}
+  TweetLayout(const FeedConfig& config, const UserKeys& users) : config_(config), users_(users) {}
 
   /// The key of a user's tweet.
   Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
@@ -48,11 +48,13 @@ class TweetPlaces final : public Keys {
   }
   /// common() gives the number of the place that has a tweet. in_place() gives some key of that
   /// place, by which its nodes are found.
-  std::uint64_t common(std::uint64_t author, std::uint64_t tweet, Time posted) const {
-    return common(author, tweet, (posted - kStart) / config_.time_bucket);
+  std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
+    return partition_key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
-  Key in_place(std::uint64_t common) const { return places_.in(common, common); }
-  KeyScheme scheme() const { return places_.scheme(); }
+  Key any_key_in(std::uint64_t partition_key_id) const {
+    return collections_.in(partition_key_id, partition_key_id);
+  }
+  KeyScheme scheme() const { return collections_.scheme(); }
 
   double count() const override { return users_.count() * config_.page; }
   std::optional<Key> key(std::uint64_t i) const override {
@@ -64,7 +66,7 @@ class TweetPlaces final : public Keys {
     std::vector<std::uint64_t> positions;
     if (config_.partition_by != TweetsBy::time) return positions;
     for (std::int64_t bucket = 1 - kBuckets; bucket <= 0; ++bucket) {
-      positions.push_back(in_place(common(0, 0, bucket)).position);
+      positions.push_back(any_key_in(partition_key(0, 0, bucket)).position);
     }
     return positions;
   }
@@ -73,22 +75,30 @@ class TweetPlaces final : public Keys {
     return config_.partition_by == TweetsBy::tweet ? count() : 0;
   }
 
+  // Compatibility aliases.
+  std::uint64_t common(std::uint64_t author, std::uint64_t tweet, Time posted) const {
+    return partition_key(author, tweet, posted);
+  }
+  Key in_place(std::uint64_t id) const { return any_key_in(id); }
+
  private:
   /// Where tweets are stored by time, those that were posted before the run lie in so many buckets.
   static constexpr std::int64_t kBuckets = 1000;
 
   Key key(std::uint64_t author, std::uint64_t tweet, std::int64_t bucket) const {
-    return places_.in(common(author, tweet, bucket), tweet);
+    return collections_.in(partition_key(author, tweet, bucket), tweet);
   }
-  std::uint64_t common(std::uint64_t author, std::uint64_t tweet, std::int64_t bucket) const {
-    if (config_.partition_by == TweetsBy::user) return places_.anywhere(users_.of(author).hash);
-    if (config_.partition_by == TweetsBy::tweet) return places_.anywhere(tweet);
-    return places_.opening() + static_cast<std::uint64_t>(bucket);
+  std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet,
+                              std::int64_t bucket) const {
+    if (config_.partition_by == TweetsBy::user)
+      return collections_.anywhere(users_.of(author).hash);
+    if (config_.partition_by == TweetsBy::tweet) return collections_.anywhere(tweet);
+    return collections_.opening() + static_cast<std::uint64_t>(bucket);
   }
 
   const FeedConfig& config_;
   const UserKeys& users_;
-  Collections places_{};
+  Collections collections_{};
 };
 
 /// The followers of a user whose home timelines are in one partition.
@@ -106,31 +116,35 @@ class Audience {
  public:
   /// `most_followed`: see FeedConfig.
   Audience(const SocialGraph& graph, const UserKeys& users, const Shards& timelines,
-           std::uint32_t most_followed)
-      : graph_(graph), users_(users), timelines_(timelines), most_followed_(most_followed) {}
+           std::uint32_t max_followed)
+      : graph_(graph), users_(users), timelines_(timelines), max_followed_(max_followed) {}
 
   /// The partitions of those of a user's first `followers` followers who get his post with this
   /// number. The caller gives the vector back with take_back(), for the next call.
   std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
-  void take_back(std::vector<AudiencePart> parts) { spare_.push_back(std::move(parts)); }
+  void recycle(std::vector<AudiencePart> parts) { spare_.push_back(std::move(parts)); }
   /// Prefetches what the look-up of the last of these parts will read.
-  void fetch_last_of(std::span<const AudiencePart> parts) const;
+  void prefetch_last(std::span<const AudiencePart> parts) const;
+
+  // Compatibility aliases.
+  void take_back(std::vector<AudiencePart> parts) { recycle(std::move(parts)); }
+  void fetch_last_of(std::span<const AudiencePart> parts) const { prefetch_last(parts); }
 
  private:
   /// Up to this mean number of followers in a partition, each follower is looked up. With more
   /// followers, the chance that a partition has none of them is at most e^-16: one of 10^7
   /// partitions.
-  static constexpr std::uint64_t kFew = 16;
+  static constexpr std::uint64_t kMaxExactFollowersPerPartition = 16;
 
-  void look_up(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
-  bool gets(std::uint64_t follower, std::uint64_t post) const;
-  void share_out(std::uint64_t followers);
-  void survey();
+  void locate_followers(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
+  bool receives_post(std::uint64_t follower, std::uint64_t post) const;
+  void apportion_followers(std::uint64_t followers);
+  void sample_partitions();
 
   const SocialGraph& graph_;
   const UserKeys& users_;
   const Shards& timelines_;
-  std::uint32_t most_followed_;
+  std::uint32_t max_followed_;
   std::vector<AudiencePart> parts_;  ///< the result that of() is building
   /// Vectors that callers gave back, which of() uses again.
   std::vector<std::vector<AudiencePart>> spare_;
@@ -153,12 +167,16 @@ class FanOutRule {
 
   /// How many users, from the first one on, may have an author's posts in their timelines: the
   /// posts are written to those of them who follow him.
-  std::uint64_t readers_of(std::uint64_t author) const;
+  std::uint64_t push_reader_limit(std::uint64_t author) const;
   /// The first author whose posts are written to this reader's timeline. The posts of all authors
   /// with higher numbers are written there too.
-  std::uint64_t first_written_to(std::uint64_t reader) const;
+  std::uint64_t first_pushed_author(std::uint64_t reader) const;
   /// How many users, from the first one on, have a home timeline.
   std::uint64_t active() const { return active_; }
+
+  // Compatibility aliases.
+  std::uint64_t readers_of(std::uint64_t author) const { return push_reader_limit(author); }
+  std::uint64_t first_written_to(std::uint64_t reader) const { return first_pushed_author(reader); }
 
  private:
   /// Users with the same activity.
@@ -166,18 +184,21 @@ class FanOutRule {
     std::uint64_t end{};  ///< the first user of the next group
     double reads{};       ///< how often each user reads his timeline, relative to all requests
     /// Followers who read at least this often get the posts of these users in their timelines.
-    double least_reads{};
+    double min_reads{};
   };
   template <class Before>
-  std::uint64_t users_while(const Before& before) const;
+  std::uint64_t count_leading_users(const Before& before) const;
   const Group& group_of(std::uint64_t user) const;
 
   std::uint64_t users_;
   std::uint64_t active_;
   /// How many authors, from the first one on, have posts that are written to no timeline.
-  std::uint64_t gathered_{};
+  std::uint64_t pulled_authors_{};
   /// The most active users first; empty unless FanOut::rates decides.
   std::vector<Group> groups_{};
 };
+
+// Compatibility aliases.
+using TweetPlaces = TweetLayout;
 
 }  // namespace shardsim

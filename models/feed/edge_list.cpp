@@ -29,12 +29,12 @@ namespace {
 std::uint64_t edge(std::uint64_t follower, std::uint32_t followed) {
   return follower << 32 | followed;
 }
-std::uint32_t upper(std::uint64_t edge) { return static_cast<std::uint32_t>(edge >> 32); }
-std::uint32_t lower(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
+std::uint32_t edge_high(std::uint64_t edge) { return static_cast<std::uint32_t>(edge >> 32); }
+std::uint32_t edge_low(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
 
 /// Calls `work(0)` and `work(1)`, at the same time where there are two cores.
 template <class Work>
-void on_both_halves(const Work& work) {
+void run_halves_in_parallel(const Work& work) {
   std::atomic<std::size_t> next{0};
   on_threads(std::min<std::size_t>(2, useful_threads(0)), [&](std::size_t) {
     for (std::size_t half = next++; half < 2; half = next++) work(half);
@@ -53,13 +53,13 @@ class EdgeList final : public SocialGraph {
     }
     names_.index();
     follows_.resize(users() + 1);
-    for (const std::uint64_t e : edges_) ++follows_[upper(e) + 1];
+    for (const std::uint64_t e : edges_) ++follows_[edge_high(e) + 1];
     std::partial_sum(follows_.begin(), follows_.end(), follows_.begin());
     // The most followed come first, so half of the edges lead to a few of them.
     const auto half = static_cast<std::uint32_t>(
         std::ranges::lower_bound(followers_, edges_.size() / 2) - followers_.begin());
-    on_both_halves([&](std::size_t second) {
-      list_followers(second == 0 ? 0 : half, second == 0 ? half : names_.size());
+    run_halves_in_parallel([&](std::size_t second) {
+      fill_follower_lists(second == 0 ? 0 : half, second == 0 ? half : names_.size());
     });
     std::shift_right(followers_.begin(), followers_.end(), 1);
     followers_.front() = 0;
@@ -71,19 +71,19 @@ class EdgeList final : public SocialGraph {
   void set_how_read(std::string text) { read_ = std::move(text); }
   std::uint64_t followers(std::uint64_t user) const override { return size(followers_, user); }
   std::uint64_t follower(std::uint64_t user, std::uint64_t i) const override {
-    return upper(edges_[followers_[user] + i]);
+    return edge_high(edges_[followers_[user] + i]);
   }
   std::uint64_t followers_among(std::uint64_t user, std::uint64_t users) const override {
     if (followers(user) == 0) return 0;
     const auto first = edges_.begin() + followers_[user];
     return static_cast<std::uint64_t>(
         std::partition_point(first, edges_.begin() + followers_[user + 1],
-                             [&](std::uint64_t e) { return upper(e) < users; }) -
+                             [&](std::uint64_t e) { return edge_high(e) < users; }) -
         first);
   }
   std::uint64_t followed(std::uint64_t user) const override { return size(follows_, user); }
   std::uint64_t followed(std::uint64_t user, std::uint64_t i) const override {
-    return lower(edges_[follows_[user] + i]);
+    return edge_low(edges_[follows_[user] + i]);
   }
   std::uint64_t followers_of_first(std::uint64_t users) const override {
     return followers_[std::min(users, this->users())];
@@ -106,9 +106,9 @@ class EdgeList final : public SocialGraph {
   /// again.
   bool sort_by_followers() {
     std::array<std::vector<std::uint32_t>, 2> counted;
-    on_both_halves([&](std::size_t half) {
+    run_halves_in_parallel([&](std::size_t half) {
       counted[half].resize(users());
-      for (const std::uint64_t e : half_of_edges(half)) ++counted[half][lower(e)];
+      for (const std::uint64_t e : half_of_edges(half)) ++counted[half][edge_low(e)];
     });
     std::vector<std::uint32_t> numbers = std::move(counted[0]);
     std::ranges::transform(numbers, counted[1], numbers.begin(), std::plus{});
@@ -120,15 +120,16 @@ class EdgeList final : public SocialGraph {
     std::exclusive_scan(next.rbegin(), next.rend(), next.rbegin(), 0u);
     for (std::uint32_t& n : numbers) n = next[n]++;
 
-    on_both_halves([&](std::size_t half) {
-      for (std::uint64_t& e : half_of_edges(half)) e = edge(numbers[upper(e)], numbers[lower(e)]);
+    run_halves_in_parallel([&](std::size_t half) {
+      for (std::uint64_t& e : half_of_edges(half))
+        e = edge(numbers[edge_high(e)], numbers[edge_low(e)]);
     });
     names_.renumber(numbers);
     std::vector<std::uint32_t>{}.swap(numbers);
     sort_edges();
-    const auto again = std::ranges::unique(edges_);
-    if (!again.empty()) {
-      edges_.erase(again.begin(), again.end());
+    const auto duplicates = std::ranges::unique(edges_);
+    if (!duplicates.empty()) {
+      edges_.erase(duplicates.begin(), duplicates.end());
       return false;
     }
     // Now next[n] is the number of the first user with fewer than n followers.
@@ -142,9 +143,9 @@ class EdgeList final : public SocialGraph {
   /// Sorts the edges of the first and of the last half of the users at the same time.
   void sort_edges() {
     const auto middle = std::partition(edges_.begin(), edges_.end(), [this](std::uint64_t e) {
-      return upper(e) < names_.size() / 2;
+      return edge_high(e) < names_.size() / 2;
     });
-    on_both_halves([&](std::size_t half) {
+    run_halves_in_parallel([&](std::size_t half) {
       boost::sort::spreadsort::integer_sort(half == 0 ? edges_.begin() : middle,
                                             half == 0 ? middle : edges_.end());
     });
@@ -153,27 +154,27 @@ class EdgeList final : public SocialGraph {
   /// Writes the followers of the users from `first` up to `last` into the upper halves, while
   /// another thread does so for the other users. followers_ has where each user's next follower
   /// goes, so in the end it has where the group of the next user begins.
-  void list_followers(std::uint32_t first, std::uint32_t last) {
+  void fill_follower_lists(std::uint32_t first, std::uint32_t last) {
     // Builtins, because libc++ has no std::atomic_ref before version 19.
     const auto load = [&](std::size_t i) { return __atomic_load_n(&edges_[i], __ATOMIC_RELAXED); };
-    std::array<std::uint64_t, 64> some;
+    std::array<std::uint64_t, 64> chunk;
     std::size_t n = 0;
     // Cache misses take most of the time, so 64 edges are fetched together.
     const auto write = [&] {
-      const auto now = std::span{some}.first(std::exchange(n, 0));
-      for (const std::uint64_t e : now) __builtin_prefetch(&followers_[lower(e)], 1);
-      for (const std::uint64_t e : now) __builtin_prefetch(&edges_[followers_[lower(e)]], 1);
+      const auto now = std::span{chunk}.first(std::exchange(n, 0));
+      for (const std::uint64_t e : now) __builtin_prefetch(&followers_[edge_low(e)], 1);
+      for (const std::uint64_t e : now) __builtin_prefetch(&edges_[followers_[edge_low(e)]], 1);
       for (const std::uint64_t e : now) {
-        const std::size_t to = followers_[lower(e)]++;
-        __atomic_store_n(&edges_[to], edge(upper(e), lower(load(to))), __ATOMIC_RELAXED);
+        const std::size_t to = followers_[edge_low(e)]++;
+        __atomic_store_n(&edges_[to], edge(edge_high(e), edge_low(load(to))), __ATOMIC_RELAXED);
       }
     };
     for (std::uint32_t user = 0; user < users(); ++user) {
       for (std::size_t i = follows_[user]; i < follows_[user + 1]; ++i) {
-        const std::uint32_t followed = lower(load(i));
-        some[n] = edge(user, followed);
+        const std::uint32_t followed = edge_low(load(i));
+        chunk[n] = edge(user, followed);
         n += followed - first < last - first ? 1 : 0;
-        if (n == some.size()) write();
+        if (n == chunk.size()) write();
       }
     }
     write();
@@ -211,7 +212,7 @@ class UserNames {
   }
   /// Cache misses take most of the time: call fetch() for some names, then fetch_more() for all of
   /// them, then add() for all of them.
-  void fetch(Name n) {
+  void prefetch_slot(Name n) {
     if (!n.small) {
       numbers_.fetch(n.value);
       return;
@@ -219,7 +220,7 @@ class UserNames {
     if (n.value >= small_.size()) small_.resize(n.value + 1, kNone);
     __builtin_prefetch(&small_[n.value]);
   }
-  void fetch_more(Name n) const {
+  void prefetch_entry(Name n) const {
     if (!n.small) numbers_.fetch_more(n.value);
   }
   std::uint32_t add(Name n) {
@@ -259,9 +260,9 @@ class NumberedEdges {
     // twice as much.
     if (edges_.empty()) edges_.reserve(bytes_ / (more.bytes / more.edges.size()) * 5 / 4);
     // Cache misses take most of the time, so a few edges are numbered together.
-    constexpr std::size_t kAtOnce = 64;
-    for (std::size_t i = 0; i < more.edges.size(); i += kAtOnce) {
-      number(std::span{more.edges}.subspan(i, std::min(kAtOnce, more.edges.size() - i)));
+    constexpr std::size_t kPrefetchBatch = 64;
+    for (std::size_t i = 0; i < more.edges.size(); i += kPrefetchBatch) {
+      add_batch(std::span{more.edges}.subspan(i, std::min(kPrefetchBatch, more.edges.size() - i)));
     }
   }
   std::unique_ptr<EdgeList> graph() && {
@@ -270,16 +271,16 @@ class NumberedEdges {
   }
 
  private:
-  void number(std::span<const std::pair<UserNames::Name, UserNames::Name>> some) {
-    for (const auto& [follower, followed] : some) {
-      names_.fetch(follower);
-      names_.fetch(followed);
+  void add_batch(std::span<const std::pair<UserNames::Name, UserNames::Name>> chunk) {
+    for (const auto& [follower, followed] : chunk) {
+      names_.prefetch_slot(follower);
+      names_.prefetch_slot(followed);
     }
-    for (const auto& [follower, followed] : some) {
-      names_.fetch_more(follower);
-      names_.fetch_more(followed);
+    for (const auto& [follower, followed] : chunk) {
+      names_.prefetch_entry(follower);
+      names_.prefetch_entry(followed);
     }
-    for (const auto& [follower, followed] : some) {
+    for (const auto& [follower, followed] : chunk) {
       const std::uint32_t from = names_.add(follower);
       edges_.push_back(edge(from, names_.add(followed)));
     }
@@ -292,32 +293,32 @@ class NumberedEdges {
 
 /// How many edges are read at once, while the ones before are numbered. So many take much longer
 /// than the millisecond in which a thread starts.
-constexpr std::size_t kSome = std::size_t{1} << 18;
+constexpr std::size_t kEdgesPerChunk = std::size_t{1} << 18;
 
 /// Reads the next edges of the file into `some`; none at its end.
-void read_some(EdgeReader& reader, NameHash hash_of_name, NamedEdges& some) {
-  some.edges.clear();
-  some.bytes = 0;
+void read_edge_chunk(EdgeReader& reader, NameHash hash_of_name, NamedEdges& chunk) {
+  chunk.edges.clear();
+  chunk.bytes = 0;
   for (std::pair<std::string_view, std::string_view> users;
-       some.edges.size() < kSome && reader.next(users);) {
-    some.edges.emplace_back(UserNames::of(users.first, hash_of_name),
-                            UserNames::of(users.second, hash_of_name));
-    some.bytes += reader.line_size();
+       chunk.edges.size() < kEdgesPerChunk && reader.next(users);) {
+    chunk.edges.emplace_back(UserNames::of(users.first, hash_of_name),
+                             UserNames::of(users.second, hash_of_name));
+    chunk.bytes += reader.line_size();
   }
 }
 
 /// Reads all edges. While some are numbered, another thread reads the next ones.
-void read_all(EdgeReader& reader, NameHash hash_of_name, NumberedEdges& edges) {
-  NamedEdges some;
+void read_all_edges(EdgeReader& reader, NameHash hash_of_name, NumberedEdges& edges) {
+  NamedEdges chunk;
   NamedEdges next;
-  some.edges.reserve(kSome);
-  next.edges.reserve(kSome);
-  read_some(reader, hash_of_name, some);
-  while (!some.edges.empty()) {
-    std::future<void> read = std::async([&] { read_some(reader, hash_of_name, next); });
-    edges.add(some);
+  chunk.edges.reserve(kEdgesPerChunk);
+  next.edges.reserve(kEdgesPerChunk);
+  read_edge_chunk(reader, hash_of_name, chunk);
+  while (!chunk.edges.empty()) {
+    std::future<void> read = std::async([&] { read_edge_chunk(reader, hash_of_name, next); });
+    edges.add(chunk);
     read.get();
-    std::swap(some, next);
+    std::swap(chunk, next);
   }
 }
 
@@ -325,7 +326,7 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
                                      NameHash hash_of_name, EdgeOrder order) {
   EdgeReader reader{path, name, order == EdgeOrder::followed_first};
   NumberedEdges edges{reader.file_size(), hash_of_name};
-  read_all(reader, hash_of_name, edges);
+  read_all_edges(reader, hash_of_name, edges);
   auto graph = std::move(edges).graph();
   if (!graph) throw UsageError(fmt::format("{}: has no edge; a line such as \"ann bob\"", name));
   graph->set_how_read(line_of(name, reader.how_read(), counted(graph->edges(), "edge"),

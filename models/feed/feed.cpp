@@ -38,17 +38,18 @@ class Feed final : public ServiceByTable<Feed> {
         watched_(dynamic_cast<const FeedStream&>(input.workload).watched()),
         rule_(config, graph_, input.workload),
         users_(graph_.users(), input.seed),
-        places_(config_, users_),
-        tweets_(add_table(places_, input.workload.mean_value_size(), places_.scheme())),
+        layout_(config_, users_),
+        tweets_(add_table(layout_, input.workload.mean_value_size(), layout_.scheme())),
         timelines_(add_table(
-            users_, FeedConfig::entries(config.fan_out == FanOut::read ? 0 : FeedConfig::kKept),
+            users_,
+            FeedConfig::entries(config.fan_out == FanOut::read ? 0 : FeedConfig::kTimelineLength),
             KeyScheme::whole_keys())),
         follows_(add_table(users_, FeedConfig::entries(1), KeyScheme::whole_keys())),
         audience_(graph_, users_, timelines_.shards(), config.most_followed),
-        fetched_(config.cache, cluster_) {
+        cache_(config.cache, cluster_) {
     counts_.add_to(cluster_.counters());
     if (watched_) counts_.watch(graph_.followers(*watched_), graph_.followed(*watched_));
-    use_part(timelines_, double{1} * config.page / FeedConfig::kKept);
+    use_part(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
     // Of the copies of a tweet, only the first is read for timelines.
     use_part(tweets_, 1 / static_cast<double>(store.replication.replicas));
   }
@@ -66,34 +67,35 @@ class Feed final : public ServiceByTable<Feed> {
   // Functions that say where requests go: to the nodes that hold what they ask for, unless nodes
   // have a cache or must ask all others anyway.
 
-  Route place_of_post(const Request& r) { return {&tweets_, new_tweet(r)}; }
-  Route place_of_timeline(const Request& r) {
+  Route route_post(const Request& r) { return {&tweets_, new_tweet_key(r)}; }
+  Route route_to_timeline(const Request& r) {
     return {&timelines_, users_.of(FeedStream::user(r))};
   }
-  Route place_of_user(const Request& r) {
-    if (fetched_.on() || config_.partition_by != TweetsBy::user) return anywhere(r);
-    return {&tweets_, places_.in_place(places_.common(one_followed(r), 0, r.intended_start))};
+  Route route_user_page(const Request& r) {
+    if (cache_.on() || config_.partition_by != TweetsBy::user) return route_to_any_node(r);
+    return {&tweets_,
+            layout_.any_key_in(layout_.partition_key(random_followee(r), 0, r.intended_start))};
   }
-  Route place_of_tweet(const Request& r) {
-    return fetched_.on() ? anywhere(r) : Route{&tweets_, last_tweet(r)};
+  Route route_tweet(const Request& r) {
+    return cache_.on() ? route_to_any_node(r) : Route{&tweets_, last_tweet_key(r)};
   }
-  Route anywhere(const Request& r) { return {&timelines_, users_.of(r.id.value)}; }
+  Route route_to_any_node(const Request& r) { return {&timelines_, users_.of(r.id.value)}; }
 
   // Functions that say which users a request is about.
 
   /// A random user whom the request's user follows; himself if he follows nobody. Users with many
   /// followers are chosen most often.
-  std::uint64_t one_followed(const Request& r) const {
+  std::uint64_t random_followee(const Request& r) const {
     const std::uint64_t user = FeedStream::user(r);
     const std::uint64_t all = graph_.followed(user);
     return all == 0 ? user : graph_.followed(user, below(FeedStream::tweet(r), all));
   }
-  Key new_tweet(const Request& r) const {
-    return places_.key(FeedStream::user(r), FeedStream::tweet(r), r.intended_start);
+  Key new_tweet_key(const Request& r) const {
+    return layout_.key(FeedStream::user(r), FeedStream::tweet(r), r.intended_start);
   }
-  Key last_tweet(const Request& r) const {
+  Key last_tweet_key(const Request& r) const {
     const std::uint64_t user = FeedStream::user(r);
-    return places_.key(user, places_.recent(user, 0), r.intended_start);
+    return layout_.key(user, layout_.recent(user, 0), r.intended_start);
   }
 
   // Functions that write posts and bring them to home timelines.
@@ -101,20 +103,20 @@ class Feed final : public ServiceByTable<Feed> {
   Task<Reply> post(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     const std::uint64_t author = FeedStream::user(r);
-    const Key tweet = new_tweet(r);
+    const Key tweet = new_tweet_key(r);
     Reply written = co_await tweets_.put(coordinated, tweet, r.value_size);
     if (!written.good()) co_return written;
     std::uint64_t& known = posted_.add(tweet);
     // If the answer is lost, the client posts the same tweet again. By then the tweet is already on
     // its way to followers.
-    const bool again = known > 0;
-    const std::uint64_t number = again ? known : posted_.size();
+    const bool duplicate = known > 0;
+    const std::uint64_t number = duplicate ? known : posted_.size();
     known = number;
     written.version = number;
-    if (again) co_return written;
+    if (duplicate) co_return written;
     counts_.posted(graph_.followers(author));
     newest_.add(users_.of(author)).stored = number;
-    const std::uint64_t readers = graph_.followers_among(author, rule_.readers_of(author));
+    const std::uint64_t readers = graph_.followers_among(author, rule_.push_reader_limit(author));
     if (readers > 0) fan_out(*coordinated.attempt, number, readers);
     co_return written;
   }
@@ -134,7 +136,7 @@ class Feed final : public ServiceByTable<Feed> {
     co_await simulation().until(simulation().now());
     const std::uint64_t author = FeedStream::user(attempt.request);
     PostToDeliver post{.attempt = follow_up(attempt),
-                       .tweet = {&tweets_, new_tweet(attempt.request)},
+                       .tweet = {&tweets_, new_tweet_key(attempt.request)},
                        .delivery = {.posted = simulation().now(), .watched = author == watched_},
                        .remaining = audience_.of(author, readers, number)};
     std::size_t streams = 0;
@@ -144,28 +146,28 @@ class Feed final : public ServiceByTable<Feed> {
     }
     if (streams == 0) co_return;  // all followers follow too many others
     counts_.begin(post.delivery);
-    streams = std::min(streams, kStreams);
+    streams = std::min(streams, kMaxInFlightPerPost);
     Join<char> all{simulation(), streams};
-    for (std::size_t i = 0; i < streams; ++i) deliver(&post, all.branch());
+    for (std::size_t i = 0; i < streams; ++i) deliver_stream(&post, all.branch());
     co_await all.first();
     SHARDSIM_CHECK(post.delivery.reached == post.delivery.followers,
                    "each follower gets a post once");
-    audience_.take_back(std::move(post.remaining));
+    audience_.recycle(std::move(post.remaining));
     std::uint64_t& delivered = newest_.add(users_.of(author)).delivered;
     delivered = std::max(delivered, number);
   }
 
   /// One of the streams of messages that bring a post to timelines. Each message leaves when the
   /// one before it was acknowledged. After 32,000 messages of a post their random draws repeat.
-  Process deliver(PostToDeliver* post, Join<char>::Branch done) {
+  Process deliver_stream(PostToDeliver* post, Join<char>::Branch done) {
     while (!post->remaining.empty()) {
       AudiencePart& to = post->remaining.back();
       const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
       const Write write{&timelines_, to.key, FeedConfig::entries(n), static_cast<std::uint16_t>(n)};
       to.followers -= n;
       if (to.followers == 0) post->remaining.pop_back();
-      audience_.fetch_last_of(post->remaining);
-      co_await put_until_taken(&post->attempt, write, kWait, &post->tweet);
+      audience_.prefetch_last(post->remaining);
+      co_await put_until_taken(&post->attempt, write, kRetryDelay, &post->tweet);
       counts_.reach(post->delivery, n, simulation().now());
     }
     done.answer(0);
@@ -187,17 +189,17 @@ class Feed final : public ServiceByTable<Feed> {
   Task<Reply> unfollow(CoordinatedRequest coordinated) {
     const std::uint64_t user = FeedStream::user(coordinated.request());
     return change_edge(coordinated,
-                       one_followed(coordinated.request()) >= rule_.first_written_to(user));
+                       random_followee(coordinated.request()) >= rule_.first_pushed_author(user));
   }
   /// Writes the records of both users.
-  Task<Reply> change_edge(CoordinatedRequest coordinated, bool cleans) {
+  Task<Reply> change_edge(CoordinatedRequest coordinated, bool purge_timeline) {
     const Request& r = coordinated.request();
     const std::uint64_t user = FeedStream::user(r);
-    const std::uint64_t other = one_followed(r);
+    const std::uint64_t other = random_followee(r);
     const std::array<Write, 3> writes{{{&follows_, users_.of(user), FeedConfig::entries(1)},
                                        {&follows_, users_.of(other), FeedConfig::entries(1)},
                                        {&timelines_, users_.of(user), FeedConfig::entries(1)}}};
-    co_return co_await put_all(coordinated, std::span{writes}.first(cleans ? 3 : 2));
+    co_return co_await put_all(coordinated, std::span{writes}.first(purge_timeline ? 3 : 2));
   }
 
   // Functions that read timelines.
@@ -212,10 +214,10 @@ class Feed final : public ServiceByTable<Feed> {
                                          FeedConfig::entries(config_.page));
       if (!timeline.good()) co_return timeline;
     }
-    const Time asked = simulation().now();
-    const std::uint64_t newest = ask_for_home(reader, coordinated.coordinator);
-    Reply page = co_await fetch(coordinated);
-    if (page.good() && fetched_.on()) cache_home(reader, coordinated.coordinator, asked);
+    const Time fetch_start = simulation().now();
+    const std::uint64_t newest = plan_home_fetch(reader, coordinated.coordinator);
+    Reply page = co_await fetch_tweets(coordinated);
+    if (page.good() && cache_.on()) cache_home(reader, coordinated.coordinator, fetch_start);
     page = page.after(timeline);
     page.partitions_touched += timeline.partitions_touched;
     page.version = newest;
@@ -226,107 +228,108 @@ class Feed final : public ServiceByTable<Feed> {
   /// tweet that the timeline names, taken in turn from the authors whom the reader follows, and
   /// `part(author, kLastPage)` for each author whose posts are gathered.
   template <class Part>
-  void each_part_of_home(std::uint64_t reader, const Part& part) const {
+  void for_each_home_item(std::uint64_t reader, const Part& part) const {
     const std::uint64_t all = graph_.followed(reader);
-    const std::uint64_t written = rule_.first_written_to(reader);
+    const std::uint64_t written = rule_.first_pushed_author(reader);
     for (std::uint64_t i = 0; i < all; ++i) {
       const std::uint64_t author = graph_.followed(reader, i);
       if (author < written) part(author, kLastPage);
     }
     for (std::uint32_t i = 0; i < config_.page && all > 0; ++i) {
       const std::uint64_t author = graph_.followed(reader, i % all);
-      if (author >= written) part(author, places_.recent(author, reader + i));
+      if (author >= written) part(author, layout_.recent(author, reader + i));
     }
   }
   /// Lists what fetch() must read for a home timeline. Returns the number of the newest post that
   /// the reader will see.
-  std::uint64_t ask_for_home(std::uint64_t reader, NodeId at) {
+  std::uint64_t plan_home_fetch(std::uint64_t reader, NodeId at) {
     std::uint64_t last = 0;
-    const std::uint64_t written = rule_.first_written_to(reader);
+    const std::uint64_t written = rule_.first_pushed_author(reader);
     for (std::uint64_t i = 0; i < graph_.followed(reader); ++i) {
       const std::uint64_t author = graph_.followed(reader, i);
       if (author >= written) last = std::max(last, newest(author).delivered);
     }
-    clear();
-    each_part_of_home(reader, [&](std::uint64_t author, std::uint64_t tweet) {
-      last = std::max(last, ask_for(at, author, tweet));
+    reset_fetch();
+    for_each_home_item(reader, [&](std::uint64_t author, std::uint64_t tweet) {
+      last = std::max(last, add_to_fetch(at, author, tweet));
     });
     return last;
   }
-  void cache_home(std::uint64_t reader, NodeId at, Time asked) {
-    each_part_of_home(reader, [&](std::uint64_t author, std::uint64_t tweet) {
-      cache(at, author, tweet, asked);
+  void cache_home(std::uint64_t reader, NodeId at, Time fetch_start) {
+    for_each_home_item(reader, [&](std::uint64_t author, std::uint64_t tweet) {
+      add_to_cache(at, author, tweet, fetch_start);
     });
   }
 
   Task<Reply> read_user(CoordinatedRequest coordinated) {
-    const std::uint64_t author = one_followed(coordinated.request());
-    const Time asked = simulation().now();
-    clear();
-    ask_for(coordinated.coordinator, author, kLastPage);
+    const std::uint64_t author = random_followee(coordinated.request());
+    const Time fetch_start = simulation().now();
+    reset_fetch();
+    add_to_fetch(coordinated.coordinator, author, kLastPage);
     // Unless tweets are partitioned by user, the author's tweets may be in any partition.
-    from_all_ = rows_ > 0 && config_.partition_by != TweetsBy::user;
-    const Reply page = co_await fetch(coordinated);
-    if (page.good()) cache(coordinated.coordinator, author, kLastPage, asked);
+    scatter_gather_ = rows_ > 0 && config_.partition_by != TweetsBy::user;
+    const Reply page = co_await fetch_tweets(coordinated);
+    if (page.good()) add_to_cache(coordinated.coordinator, author, kLastPage, fetch_start);
     co_return page;
   }
 
   Task<Reply> read_tweet(CoordinatedRequest coordinated) {
-    const Time asked = simulation().now();
-    const Key tweet = last_tweet(coordinated.request());
-    if (fetched_.find(coordinated.coordinator, tweet.hash, asked) != nullptr) {
+    const Time fetch_start = simulation().now();
+    const Key tweet = last_tweet_key(coordinated.request());
+    if (cache_.find(coordinated.coordinator, tweet.hash, fetch_start) != nullptr) {
       co_return Reply{.failure = Failure::none, .partitions_touched = 0};
     }
     const Reply found = co_await tweets_.get(coordinated, tweet, coordinated.request().value_size);
-    if (found.good()) fetched_.keep(coordinated.coordinator, tweet.hash, asked, 0);
+    if (found.good()) cache_.keep(coordinated.coordinator, tweet.hash, fetch_start, 0);
     co_return found;
   }
 
   // Functions by which a coordinator fetches tweets from other nodes.
 
-  void clear() {
-    asked_.clear();
+  void reset_fetch() {
+    fetch_partition_keys_.clear();
     rows_ = 0;
-    from_all_ = false;
+    scatter_gather_ = false;
   }
   /// The name of a tweet, or of an author's last page, in the cache of a node.
-  std::uint64_t name(std::uint64_t author, std::uint64_t tweet) const {
+  std::uint64_t cache_key(std::uint64_t author, std::uint64_t tweet) const {
     return tweet == kLastPage ? users_.of(author).hash : tweet;
   }
   /// Adds a tweet, or an author's last page, to what fetch() reads, unless the node has it in its
   /// cache. Returns the number of the newest post of a page, 0 for a tweet.
-  std::uint64_t ask_for(NodeId at, std::uint64_t author, std::uint64_t tweet) {
+  std::uint64_t add_to_fetch(NodeId at, std::uint64_t author, std::uint64_t tweet) {
     const Time now = simulation().now();
-    const std::uint64_t* cached = fetched_.find(at, name(author, tweet), now);
+    const std::uint64_t* cached = cache_.find(at, cache_key(author, tweet), now);
     if (cached != nullptr) return *cached;
     const bool page = tweet == kLastPage;
     rows_ += page ? config_.page : 1;
     if (page && config_.partition_by == TweetsBy::tweet) {
-      from_all_ = true;  // the author's tweets may be in any partition
+      scatter_gather_ = true;  // the author's tweets may be in any partition
     } else {
-      asked_.push_back(places_.common(author, tweet, now));
+      fetch_partition_keys_.push_back(layout_.partition_key(author, tweet, now));
     }
     return page ? newest(author).stored : 0;
   }
-  void cache(NodeId at, std::uint64_t author, std::uint64_t tweet, Time asked) {
+  void add_to_cache(NodeId at, std::uint64_t author, std::uint64_t tweet, Time fetch_start) {
     const std::uint64_t last = tweet == kLastPage ? newest(author).stored : 0;
-    fetched_.keep(at, name(author, tweet), asked, last);
+    cache_.keep(at, cache_key(author, tweet), fetch_start, last);
   }
 
-  Task<Reply> fetch(CoordinatedRequest coordinated) {
+  Task<Reply> fetch_tweets(CoordinatedRequest coordinated) {
     const Bytes size = coordinated.request().value_size;
-    if (from_all_) co_return co_await tweets_.scan_all(coordinated, rows_, size);
-    if (asked_.empty()) co_return Reply{.failure = Failure::none, .partitions_touched = 0};
-    std::ranges::sort(asked_);
-    std::uint32_t places = 0;
-    asked_keys_.clear();
-    for (std::size_t i = 0; i < asked_.size(); ++i) {
-      places += i == 0 || asked_[i] != asked_[i - 1] ? 1 : 0;
-      asked_keys_.push_back(
-          places_.in_place(asked_[i]));  // a place may be asked for several tweets
+    if (scatter_gather_) co_return co_await tweets_.scan_all(coordinated, rows_, size);
+    if (fetch_partition_keys_.empty())
+      co_return Reply{.failure = Failure::none, .partitions_touched = 0};
+    std::ranges::sort(fetch_partition_keys_);
+    std::uint32_t distinct_keys = 0;
+    fetch_keys_.clear();
+    for (std::size_t i = 0; i < fetch_partition_keys_.size(); ++i) {
+      distinct_keys += i == 0 || fetch_partition_keys_[i] != fetch_partition_keys_[i - 1] ? 1 : 0;
+      fetch_keys_.push_back(
+          layout_.any_key_in(fetch_partition_keys_[i]));  // a place may be asked for several tweets
     }
-    Reply found = co_await tweets_.scan_each(coordinated, asked_keys_, rows_, size);
-    found.partitions_touched = places;
+    Reply found = co_await tweets_.scan_each(coordinated, fetch_keys_, rows_, size);
+    found.partitions_touched = distinct_keys;
     co_return found;
   }
 
@@ -334,45 +337,45 @@ class Feed final : public ServiceByTable<Feed> {
   static constexpr std::uint64_t kLastPage = 0;
   /// The most messages of one post that are on their way at the same time. Without a limit, a post
   /// to millions of followers would keep all other posts waiting.
-  static constexpr std::size_t kStreams = 256;
-  static constexpr Duration kWait = 10ms;
+  static constexpr std::size_t kMaxInFlightPerPost = 256;
+  static constexpr Duration kRetryDelay = 10ms;
 
   const FeedConfig& config_;
   const SocialGraph& graph_;
   std::optional<std::uint64_t> watched_;
   FanOutRule rule_;
   UserKeys users_;
-  TweetPlaces places_;
+  TweetLayout layout_;
   Table& tweets_;
   Table& timelines_;
   Table& follows_;
   Audience audience_;
-  Fetched fetched_;
+  Fetched cache_;
   KeyMap<std::uint64_t> posted_;  ///< by acknowledged tweet: its number, from 1
   KeyMap<Newest> newest_;         ///< indexed by author
   FeedCounts counts_;
   // What fetch() is to read. These are members so that a request allocates nothing.
-  std::vector<std::uint64_t> asked_;  ///< the numbers of the places to read from
-  std::vector<Key> asked_keys_;
+  std::vector<std::uint64_t> fetch_partition_keys_;  ///< the numbers of the places to read from
+  std::vector<Key> fetch_keys_;
   std::uint32_t rows_{};
-  bool from_all_{};  ///< whether fetch() asks all partitions, not only the places in asked_
+  bool scatter_gather_{};  ///< whether fetch() asks all partitions, not only the places in asked_
 };
 
 constexpr OperationOf<Feed> Feed::kOperations[] = {
     {"post", "write a tweet, which its author's followers see soon after", Access::write, 0.02,
-     &Feed::place_of_post, &Feed::post},
+     &Feed::route_post, &Feed::post},
     {"home", "read the newest tweets of all whom a user follows", Access::scan, 0.90,
-     &Feed::place_of_timeline, &Feed::read_home},
+     &Feed::route_to_timeline, &Feed::read_home},
     {"user", "read the newest tweets of one whom a user follows", Access::scan, 0.06,
-     &Feed::place_of_user, &Feed::read_user},
+     &Feed::route_user_page, &Feed::read_user},
     {"tweet", "read a user's last tweet, as who was sent a link to it", Access::read, 0.015,
-     &Feed::place_of_tweet, &Feed::read_tweet},
+     &Feed::route_tweet, &Feed::read_tweet},
     {"follow", "write who follows whom, at both; the graph stays as it is", Access::write, 0.005,
-     &Feed::place_of_timeline, &Feed::follow},
+     &Feed::route_to_timeline, &Feed::follow},
     {"unfollow", "take back who follows whom, at both, and what his timeline has of the other",
-     Access::write, 0, &Feed::place_of_timeline, &Feed::unfollow},
+     Access::write, 0, &Feed::route_to_timeline, &Feed::unfollow},
 };
-constexpr auto kKnownOfFeed = known_of(Feed::kOperations);
+constexpr auto kFeedOperations = known_of(Feed::kOperations);
 
 class FeedFactory final : public StoreFactory {
  public:
@@ -532,7 +535,7 @@ const SystemKind feed{
     .source =
         "Silberstein et al., Feeding frenzy: selectively materializing users' event feeds, SIGMOD "
         "2010; Krikorian, Timelines at scale, QCon 2012",
-    .operations = kKnownOfFeed,
+    .operations = kFeedOperations,
     .make = &StoreFactory::make<FeedFactory>,
     .example = R"({
   "name": "my_feed",

@@ -90,22 +90,23 @@ void FeedConfig::describe(Fields& f) {
       });
 }
 
-void FeedConfig::check(Objections& wrong) const {
+void FeedConfig::check(Objections& problems) const {
   if (partition_by != TweetsBy::time) {
-    wrong.without_effect("time_bucket", "tweets are not partitioned by time (./partition_by)");
+    problems.without_effect("time_bucket", "tweets are not partitioned by time (./partition_by)");
   }
   if (fan_out != FanOut::hybrid) {
-    wrong.without_effect("threshold", "only \"hybrid\" tells users apart (./fan_out)");
+    problems.without_effect("threshold", "only \"hybrid\" tells users apart (./fan_out)");
   }
   if (fan_out != FanOut::rates) {
-    wrong.without_effect("reads_per_post", "only \"rates\" asks how often users read (./fan_out)");
+    problems.without_effect("reads_per_post",
+                            "only \"rates\" asks how often users read (./fan_out)");
   }
   if (fan_out == FanOut::read) {
-    wrong.without_effect("most_followed", "nothing is written to timelines (./fan_out)");
-    wrong.without_effect("batch", "nothing is written to timelines (./fan_out)");
-    wrong.without_effect("active", "nobody's timeline is kept (./fan_out)");
+    problems.without_effect("most_followed", "nothing is written to timelines (./fan_out)");
+    problems.without_effect("batch", "nothing is written to timelines (./fan_out)");
+    problems.without_effect("active", "nobody's timeline is kept (./fan_out)");
   }
-  if (graph.on) wrong.without_effect("followers", "the graph has them (./graph)");
+  if (graph.on) problems.without_effect("followers", "the graph has them (./graph)");
 }
 
 std::vector<Remedy> FeedConfig::remedies() {

@@ -57,13 +57,16 @@ struct FeedConfig {
   static constexpr std::int64_t kEntry = 20;
   static Bytes entries(std::uint64_t n) { return Bytes{kEntry * static_cast<std::int64_t>(n)}; }
   /// How many entries a home timeline keeps.
-  static constexpr std::uint64_t kKept = 800;
+  static constexpr std::uint64_t kTimelineLength = 800;
 
   void describe(Fields& f);
   /// Says which settings have no effect.
-  void check(Objections& wrong) const;
+  void check(Objections& problems) const;
   /// Settings that may help against celebrities and users who read much.
   static std::vector<Remedy> remedies();
+
+  // Compatibility aliases.
+  static constexpr auto kKept = kTimelineLength;
 };
 
 }  // namespace shardsim

@@ -9,15 +9,16 @@ namespace shardsim {
 void FeedCounts::add_to(RunCounters& all) {
   all.add(posts_, followers_, deliveries_, messages_);
   all.after_warmup([this] {
-    most_backlog_ = backlog_;
-    for (Lag* lag : {&half_, &most_, &all_, &watched_}) lag->begin_measurement();
+    max_backlog_ = backlog_;
+    for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_, &watched_})
+      lag->begin_measurement();
   });
 }
 
 void FeedCounts::begin(const Delivery& d) {
   backlog_ += d.followers;
-  most_backlog_ = std::max(most_backlog_, backlog_);
-  for (Lag* lag : {&half_, &most_, &all_}) lag->begin(d.posted);
+  max_backlog_ = std::max(max_backlog_, backlog_);
+  for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_}) lag->begin(d.posted);
   if (d.watched) watched_.begin(d.posted);
 }
 
@@ -28,16 +29,16 @@ void FeedCounts::reach(Delivery& d, std::uint64_t more, Time now) {
   const std::uint64_t before = d.reached;
   d.reached += more;
   const auto passed = [&](std::uint64_t goal) { return before < goal && d.reached >= goal; };
-  if (passed((d.followers + 1) / 2)) half_.end(d.posted, now);
-  if (passed(d.followers - d.followers / 100)) most_.end(d.posted, now);
-  if (passed(d.followers)) all_.end(d.posted, now);
+  if (passed((d.followers + 1) / 2)) lag_to_half_.end(d.posted, now);
+  if (passed(d.followers - d.followers / 100)) lag_to_99_percent_.end(d.posted, now);
+  if (passed(d.followers)) lag_to_all_.end(d.posted, now);
   if (passed(d.followers) && d.watched) watched_.end(d.posted, now);
 }
 
 void FeedCounts::describe(MetricSink& sink, Time now) const {
-  const KaplanMeier half = half_.at(now);
-  const KaplanMeier most = most_.at(now);
-  const KaplanMeier all = all_.at(now);
+  const KaplanMeier half = lag_to_half_.at(now);
+  const KaplanMeier most = lag_to_99_percent_.at(now);
+  const KaplanMeier all = lag_to_all_.at(now);
   // No post reaches all followers before it reaches half of them, though estimates of the two may
   // say so.
   const auto to_half = [&](double q) { return half.percentile(q); };
@@ -55,7 +56,7 @@ void FeedCounts::describe(MetricSink& sink, Time now) const {
   sink.integer("messages", messages_, "Messages that brought them there, each to one partition.");
   sink.called("the number of messages that bring posts to timelines");
   sink.integer("backlog", backlog_, "Timelines that posts are on their way to at the end.");
-  sink.integer("most_backlog", most_backlog_, "The most of these at any time.");
+  sink.integer("most_backlog", max_backlog_, "The most of these at any time.");
   sink.object("delivery_lag_us",
               "From a post's acknowledgement until its author's followers have it in their home "
               "timelines, of posts that are written to these.",

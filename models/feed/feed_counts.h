@@ -45,11 +45,11 @@ class FeedCounts {
   std::uint64_t deliveries_{};
   std::uint64_t messages_{};
   std::uint64_t backlog_{};
-  std::uint64_t most_backlog_{};
+  std::uint64_t max_backlog_{};
   // How long it takes until half of the followers, 99% of them, and all of them have a post.
-  Lag half_{};
-  Lag most_{};
-  Lag all_{};
+  Lag lag_to_half_{};
+  Lag lag_to_99_percent_{};
+  Lag lag_to_all_{};
   double watched_followers_{kUnknown};
   double watched_follows_{kUnknown};
   Lag watched_{};  ///< how long it takes until all his followers have a post of his

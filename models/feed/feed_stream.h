@@ -27,7 +27,7 @@ class FeedStream final : public DerivedWorkload {
         graph_(std::move(graph)),
         by_name_(config.graph.on && !DerivedWorkload::key(0)),
         watched_(watched),
-        watched_posts_(watched ? kStart + config.watch.posts_at : kNever) {}
+        watched_post_time_(watched ? kStart + config.watch.posts_at : kNever) {}
 
   const SocialGraph& graph() const { return *graph_; }
   std::optional<std::uint64_t> watched() const { return watched_; }
@@ -46,16 +46,16 @@ class FeedStream final : public DerivedWorkload {
   void shape(Request& request) override {
     request.rows = operations_[request.operation.index()].access == Access::scan ? page_ : 1;
     request.detail() = {.hash = spread_bits(request.key.hash ^ spread_bits(request.id.value)),
-                        .position = number_of(request.key)};
-    if (watched_ && request.intended_start >= watched_posts_ &&
+                        .position = user_number(request.key)};
+    if (watched_ && request.intended_start >= watched_post_time_ &&
         operations_[request.operation.index()].name == "post") {
       request.detail().position = *watched_;
-      watched_posts_ = kNever;
+      watched_post_time_ = kNever;
     }
   }
 
  private:
-  std::uint64_t number_of(const Key& user) const {
+  std::uint64_t user_number(const Key& user) const {
     // A user of a trace who is not in the graph gets a number behind all others, and has no
     // followers.
     if (by_name_) return graph_->named(user.hash).value_or(graph_->users() + (user.hash >> 1));
@@ -68,7 +68,7 @@ class FeedStream final : public DerivedWorkload {
   std::shared_ptr<const SocialGraph> graph_;
   bool by_name_;  ///< whether a trace and a graph's file name the same users
   std::optional<std::uint64_t> watched_;
-  Time watched_posts_;  ///< the next post from then on is the watched user's
+  Time watched_post_time_;  ///< the next post from then on is the watched user's
 };
 
 }  // namespace shardsim

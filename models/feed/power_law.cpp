@@ -18,26 +18,28 @@ class PowerLaw final : public SocialGraph {
   PowerLaw(const FollowersConfig& config, std::uint64_t users)
       : users_(users),
         power_(-1 / (config.exponent - 1)),
-        most_(config.most * static_cast<double>(users)) {
+        max_followers_(config.most * static_cast<double>(users)) {
     // The step from one user to the next is the golden section of the circle, so that users with
     // successive numbers are far apart in it.
     step_ =
         std::max<std::uint64_t>(static_cast<std::uint64_t>(0.618 * static_cast<double>(users)), 1);
     while (std::gcd(step_, users_) != 1) ++step_;
-    back_ = users_ == 1 ? 1
+    inverse_step_ = users_ == 1
+                        ? 1
                         : static_cast<std::uint64_t>(boost::integer::mod_inverse(
                               static_cast<std::int64_t>(step_), static_cast<std::int64_t>(users_)));
     if (config.mean == 0) {
-      count_followers();
+      build_groups();
       return;
     }
     // The more followers the first user has, the more have all together.
     double low = 0;
     double high = static_cast<double>(users);
     for (int i = 0; i < 50; ++i) {
-      most_ = (low + high) / 2;
-      count_followers();
-      (static_cast<double>(edges_) < config.mean * static_cast<double>(users) ? low : high) = most_;
+      max_followers_ = (low + high) / 2;
+      build_groups();
+      (static_cast<double>(edges_) < config.mean * static_cast<double>(users) ? low : high) =
+          max_followers_;
     }
   }
 
@@ -46,18 +48,18 @@ class PowerLaw final : public SocialGraph {
     return user < users_ ? group_of(user).followers : 0;
   }
   std::uint64_t follower(std::uint64_t user, std::uint64_t i) const override {
-    return times((followers_of_first(user) + i) % users_, back_);
+    return mul_mod((followers_of_first(user) + i) % users_, inverse_step_);
   }
   std::uint64_t followers_among(std::uint64_t user, std::uint64_t users) const override {
-    const std::uint64_t first = times(followers_of_first(user) % users_, back_);
-    return steps_below(followers(user), first, std::min(users, users_));
+    const std::uint64_t first = mul_mod(followers_of_first(user) % users_, inverse_step_);
+    return count_positions_below(followers(user), first, std::min(users, users_));
   }
   std::uint64_t followed(std::uint64_t user) const override {
-    const std::uint64_t place = times(user, step_);
-    return user < users_ && place < edges_ ? (edges_ - 1 - place) / users_ + 1 : 0;
+    const std::uint64_t position = mul_mod(user, step_);
+    return user < users_ && position < edges_ ? (edges_ - 1 - position) / users_ + 1 : 0;
   }
   std::uint64_t followed(std::uint64_t user, std::uint64_t i) const override {
-    const std::uint64_t edge = times(user, step_) + i * users_;
+    const std::uint64_t edge = mul_mod(user, step_) + i * users_;
     const auto after = std::ranges::upper_bound(groups_, edge, {}, &Group::before);
     const Group& group = *(after - 1);
     return group.first + (edge - group.before) / group.followers;
@@ -76,13 +78,13 @@ class PowerLaw final : public SocialGraph {
     std::uint64_t before{};     ///< how many followers all users before this group have together
   };
 
-  void count_followers() {
+  void build_groups() {
     groups_.clear();
     edges_ = 0;
     for (std::uint64_t first = 0; first < users_;) {
-      const std::uint64_t each = by_rank(first);
+      const std::uint64_t each = followers_at_rank(first);
       groups_.push_back({first, each, edges_});
-      const std::uint64_t end = end_of(first, each);
+      const std::uint64_t end = group_end(first, each);
       edges_ += (end - first) * each;
       first = end;
     }
@@ -90,24 +92,26 @@ class PowerLaw final : public SocialGraph {
   const Group& group_of(std::uint64_t user) const {
     return *(std::ranges::upper_bound(groups_, user, {}, &Group::first) - 1);
   }
-  std::uint64_t times(std::uint64_t a, std::uint64_t b) const {
+  std::uint64_t mul_mod(std::uint64_t a, std::uint64_t b) const {
     return static_cast<std::uint64_t>(static_cast<Wide>(a) * b % users_);
   }
   /// Counts positions below `limit` among n positions in the circle. The first is `from`, and each
   /// next one is `back_` further.
-  std::uint64_t steps_below(std::uint64_t n, std::uint64_t from, std::uint64_t limit) const {
+  std::uint64_t count_positions_below(std::uint64_t n, std::uint64_t from,
+                                      std::uint64_t limit) const {
     // rounds() counts how often the positions go around the circle. If all positions are moved down
     // by `limit`, exactly those below `limit` go around once less, so the difference is their
     // number.
-    return static_cast<std::uint64_t>(rounds(n, from + users_) - rounds(n, from + users_ - limit));
+    return static_cast<std::uint64_t>(floor_sum(n, from + users_) -
+                                      floor_sum(n, from + users_ - limit));
   }
   /// The sum of (i * back_ + from) / users_ over i < n, each rounded down. Like Euclid's algorithm,
   /// it swaps the axes and counts the points below a line along the other one (Graham, Knuth and
   /// Patashnik, Concrete Mathematics, 3.5).
-  Wide rounds(std::uint64_t n, std::uint64_t from) const {
+  Wide floor_sum(std::uint64_t n, std::uint64_t from) const {
     Wide sum = 0;
     Wide count = n;
-    Wide a = back_;
+    Wide a = inverse_step_;
     Wide b = from;
     Wide m = users_;
     while (count > 0) {
@@ -121,34 +125,34 @@ class PowerLaw final : public SocialGraph {
     }
     return sum;
   }
-  std::uint64_t by_rank(std::uint64_t user) const {
+  std::uint64_t followers_at_rank(std::uint64_t user) const {
     // If the result is a whole number, the last bit of pow() must not decide the rounding: it
     // differs between processors.
-    constexpr double kAlmost = 1 + 1e-12;
-    return static_cast<std::uint64_t>(most_ * std::pow(static_cast<double>(user + 1), power_) *
-                                      kAlmost);
+    constexpr double kRoundingSlack = 1 + 1e-12;
+    return static_cast<std::uint64_t>(
+        max_followers_ * std::pow(static_cast<double>(user + 1), power_) * kRoundingSlack);
   }
   /// The first user after `first` with fewer than `each` followers. `first` has `each` of them.
-  std::uint64_t end_of(std::uint64_t first, std::uint64_t each) const {
+  std::uint64_t group_end(std::uint64_t first, std::uint64_t each) const {
     if (each == 0) return users_;
-    std::uint64_t few = users_;
+    std::uint64_t upper = users_;
     for (std::uint64_t step = 1; first + step < users_; step *= 2) {
-      if (by_rank(first + step) >= each) continue;
-      few = first + step;
+      if (followers_at_rank(first + step) >= each) continue;
+      upper = first + step;
       break;
     }
-    while (few - first > 1) {
-      const std::uint64_t middle = first + (few - first) / 2;
-      (by_rank(middle) < each ? few : first) = middle;
+    while (upper - first > 1) {
+      const std::uint64_t middle = first + (upper - first) / 2;
+      (followers_at_rank(middle) < each ? upper : first) = middle;
     }
-    return few;
+    return upper;
   }
 
   std::uint64_t users_;
   double power_;
-  double most_;
+  double max_followers_;
   std::uint64_t step_{};
-  std::uint64_t back_{};
+  std::uint64_t inverse_step_{};
   std::uint64_t edges_{};
   std::vector<Group> groups_;
 };

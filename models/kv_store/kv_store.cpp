@@ -31,7 +31,7 @@ class KvStore final : public ServiceByTable<KvStore> {
                            KeyScheme{config.key_scheme, keys_.count()})) {}
 
  private:
-  Route record(const Request& r) { return {&records_, r.key}; }
+  Route route_to_key(const Request& r) { return {&records_, r.key}; }
 
   Task<Reply> get(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
@@ -51,7 +51,7 @@ class KvStore final : public ServiceByTable<KvStore> {
     const Reply written = co_await put(coordinated);
     co_return written.after(read);
   }
-  Task<Reply> several(CoordinatedRequest coordinated) { return all_keys(coordinated, records_); }
+  Task<Reply> multi_key(CoordinatedRequest coordinated) { return all_keys(coordinated, records_); }
 
   KeysOfWorkload keys_;
   Table& records_;
@@ -60,24 +60,25 @@ class KvStore final : public ServiceByTable<KvStore> {
 constexpr RecordUse kInsert{Access::write, true};
 constexpr RecordUse kUpdate{Access::write, false, true};
 constexpr RecordUse kReadAndUpdate{Access::read_and_write, false, true};
-constexpr RecordUse kReadSeveral{Access::read, false, false, true};
-constexpr RecordUse kUpdateSeveral{Access::write, false, true, true};
+constexpr RecordUse kMultiKeyRead{Access::read, false, false, true};
+constexpr RecordUse kMultiKeyUpdate{Access::write, false, true, true};
 
 constexpr OperationOf<KvStore> KvStore::kOperations[] = {
-    {"get", "read one record by its key", Access::read, 0.95, &KvStore::record, &KvStore::get},
-    {"put", "write one record by its key", kUpdate, 0.05, &KvStore::record, &KvStore::put},
+    {"get", "read one record by its key", Access::read, 0.95, &KvStore::route_to_key,
+     &KvStore::get},
+    {"put", "write one record by its key", kUpdate, 0.05, &KvStore::route_to_key, &KvStore::put},
     {"insert", "write a record under a new key (workload.keys.new_keys)", kInsert, 0,
-     &KvStore::record, &KvStore::put},
-    {"scan", "read records from a key on, in key order", Access::scan, 0, &KvStore::record,
+     &KvStore::route_to_key, &KvStore::put},
+    {"scan", "read records from a key on, in key order", Access::scan, 0, &KvStore::route_to_key,
      &KvStore::scan},
-    {"read_modify_write", "read one record, then write it", kReadAndUpdate, 0, &KvStore::record,
-     &KvStore::read_modify_write},
-    {"multi_get", "read the records of several keys (workload.multi_keys)", kReadSeveral, 0,
-     &KvStore::record, &KvStore::several},
-    {"multi_put", "write the records of several keys (workload.multi_keys)", kUpdateSeveral, 0,
-     &KvStore::record, &KvStore::several},
+    {"read_modify_write", "read one record, then write it", kReadAndUpdate, 0,
+     &KvStore::route_to_key, &KvStore::read_modify_write},
+    {"multi_get", "read the records of several keys (workload.multi_keys)", kMultiKeyRead, 0,
+     &KvStore::route_to_key, &KvStore::multi_key},
+    {"multi_put", "write the records of several keys (workload.multi_keys)", kMultiKeyUpdate, 0,
+     &KvStore::route_to_key, &KvStore::multi_key},
 };
-constexpr auto kKnownOfKeys = known_of(KvStore::kOperations);
+constexpr auto kKvStoreOperations = known_of(KvStore::kOperations);
 
 /// The requests of a cluster whose shards are listed: each shard has its share of the requests, and
 /// of the keys, but at least one. Within a shard all keys are equally popular.
@@ -88,17 +89,18 @@ class ListedKeys final : public DerivedWorkload {
       : DerivedWorkload(std::move(drawn), input, "key"),
         list_(std::move(list)),
         read_(std::move(read)),
-        lasts_(list_->last_hashes()),
-        keys_(std::max<std::uint64_t>(lasts_.size(), static_cast<std::uint64_t>(key_count()))),
+        last_hashes_(list_->last_hashes()),
+        keys_(
+            std::max<std::uint64_t>(last_hashes_.size(), static_cast<std::uint64_t>(key_count()))),
         shard_(input.seed, Purpose::shard) {
     double sum = 0;
     for (const ShardList::Shard& shard : list_->shards) loads_.push_back(sum += shard.load);
-    for (std::size_t s = 0; s < lasts_.size(); ++s) {
-      const double share = static_cast<double>(lasts_[s]) * 0x1p-64;
-      const std::uint64_t least = (s == 0 ? 0 : ends_.back()) + 1;
+    for (std::size_t s = 0; s < last_hashes_.size(); ++s) {
+      const double share = static_cast<double>(last_hashes_[s]) * 0x1p-64;
+      const std::uint64_t min_end = (s == 0 ? 0 : ends_.back()) + 1;
       ends_.push_back(std::clamp(static_cast<std::uint64_t>(share * static_cast<double>(keys_)),
-                                 least, keys_ - (lasts_.size() - 1 - s)));
-      const auto [first, end] = keys_of(s);
+                                 min_end, keys_ - (last_hashes_.size() - 1 - s)));
+      const auto [first, end] = key_range_of(s);
       const auto keys = static_cast<double>(end - first);
       popularity_.groups.push_back({list_->shards[s].load / sum / keys, keys});
       popularity_.key_count += keys;
@@ -113,9 +115,10 @@ class ListedKeys final : public DerivedWorkload {
     // alike.
     const auto at = std::ranges::upper_bound(ends_, i) - ends_.begin();
     const std::size_t shard = std::min(static_cast<std::size_t>(at), ends_.size() - 1);
-    const auto [first, end] = keys_of(shard);
-    const std::uint64_t from = shard == 0 ? 0 : lasts_[shard - 1] + 1;
-    const std::uint64_t step = std::max<std::uint64_t>(1, (lasts_[shard] - from) / (end - first));
+    const auto [first, end] = key_range_of(shard);
+    const std::uint64_t from = shard == 0 ? 0 : last_hashes_[shard - 1] + 1;
+    const std::uint64_t step =
+        std::max<std::uint64_t>(1, (last_hashes_[shard] - from) / (end - first));
     const std::uint64_t hash = from + (i - first) * step + spread_bits(i) % step;
     return Key{.hash = hash, .position = hash};
   }
@@ -130,7 +133,7 @@ class ListedKeys final : public DerivedWorkload {
     const RandomBits bits = shard_.bits({.request = request.id.value});
     const auto at = std::ranges::upper_bound(loads_, unit(bits.a) * loads_.back());
     const auto shard = std::min(static_cast<std::size_t>(at - loads_.begin()), loads_.size() - 1);
-    const auto [first, end] = keys_of(shard);
+    const auto [first, end] = key_range_of(shard);
     const std::uint64_t number = first + below(bits.b, end - first);
     request.key = *key(number);
     request.last_key = *key(std::min(number + request.rows - 1, keys_ - 1));
@@ -138,16 +141,17 @@ class ListedKeys final : public DerivedWorkload {
 
  private:
   std::size_t shard_of(std::uint64_t hash) const {
-    return static_cast<std::size_t>(std::ranges::lower_bound(lasts_, hash) - lasts_.begin());
+    return static_cast<std::size_t>(std::ranges::lower_bound(last_hashes_, hash) -
+                                    last_hashes_.begin());
   }
   /// The numbers of a shard's keys: from the first up to, and without, the second.
-  std::pair<std::uint64_t, std::uint64_t> keys_of(std::size_t shard) const {
+  std::pair<std::uint64_t, std::uint64_t> key_range_of(std::size_t shard) const {
     return {shard == 0 ? 0 : ends_[shard - 1], ends_[shard]};
   }
 
   std::shared_ptr<const ShardList> list_;
   FileRead read_;
-  std::vector<std::uint64_t> lasts_;
+  std::vector<std::uint64_t> last_hashes_;
   std::uint64_t keys_;
   std::vector<std::uint64_t> ends_;  ///< how many keys each shard and all before it have
   std::vector<double> loads_;        ///< of each shard and all before it
@@ -194,7 +198,7 @@ const SystemKind kv_store{
         "With R + W > N a read meets the newest acknowledged write. A key's load falls on its "
         "N replicas alone, so past N / p1 nodes the hottest key bounds the balance.",
     .source = "DeCandia et al., Dynamo: Amazon's highly available key-value store, SOSP 2007",
-    .operations = kKnownOfKeys,
+    .operations = kKvStoreOperations,
     .make = &StoreFactory::make<KvStoreFactory>,
     .example = R"({
   "name": "my_store",

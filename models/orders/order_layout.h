@@ -43,7 +43,7 @@ class OrderLayout {
 
   OrdersBy by() const { return by_; }
   KeyScheme scheme() const {
-    return by_ == OrdersBy::order ? KeyScheme::whole_keys() : places().scheme();
+    return by_ == OrdersBy::order ? KeyScheme::whole_keys() : collections().scheme();
   }
   /// The key of an order's entry. If the orders of a customer or a time are spread over several
   /// places, `part` is the number of this order's place.
@@ -53,16 +53,16 @@ class OrderLayout {
       return {.hash = o.id, .position = by_time ? o.time : spread_bits(o.id)};
     }
     if (by_ == OrdersBy::customer) {
-      return places().key(spread_bits(o.customer.hash) + part, o.id);
+      return collections().key(spread_bits(o.customer.hash) + part, o.id);
     }
     // The number of the place comes first in the key, then the time.
     const auto bucket = static_cast<std::uint64_t>(config_->time_bucket.count());
     const std::uint64_t since = o.time / bucket - (Order::kOpening - Order::kPast) / bucket;
-    return places().in(places().first_of_salt(part, config_->time_shards) + since, o.id);
+    return collections().in(collections().first_of_salt(part, config_->time_shards) + since, o.id);
   }
 
  private:
-  Collections places() const { return Collections{config_->place_bits()}; }
+  Collections collections() const { return Collections{config_->partition_key_bits()}; }
 
   const OrdersConfig* config_;
   OrdersBy by_;
@@ -72,13 +72,18 @@ class OrderLayout {
 class PastOrders final : public Keys {
  public:
   PastOrders(const Workload& customers, const OrdersConfig& config, OrderLayout layout)
-      : customers_(customers), each_(config.past_orders), config_(config), layout_(layout) {}
+      : customers_(customers),
+        orders_per_customer_(config.past_orders),
+        config_(config),
+        layout_(layout) {}
 
-  double count() const override { return customers_.key_count() * static_cast<double>(each_); }
+  double count() const override {
+    return customers_.key_count() * static_cast<double>(orders_per_customer_);
+  }
   std::optional<Key> key(std::uint64_t i) const override {
-    const std::optional<Key> customer = customers_.key(i / each_);
+    const std::optional<Key> customer = customers_.key(i / orders_per_customer_);
     if (!customer) return {};
-    const Order order = Order::past(*customer, i % each_);
+    const Order order = Order::past(*customer, i % orders_per_customer_);
     const bool in_shards = layout_.by() == OrdersBy::time;
     return layout_.key(order,
                        in_shards ? static_cast<std::uint32_t>(order.id % config_.time_shards) : 0);
@@ -92,7 +97,7 @@ class PastOrders final : public Keys {
   std::vector<std::uint64_t> positions_by_time() const;
 
   const Workload& customers_;
-  std::uint64_t each_;  ///< how many orders each customer had placed
+  std::uint64_t orders_per_customer_;  ///< how many orders each customer had placed
   const OrdersConfig& config_;
   OrderLayout layout_;
 };

@@ -34,28 +34,28 @@ class OrderStream final : public DerivedWorkload {
   std::optional<std::uint64_t> last_rank() const override;
 
   // Functions that say which order, or how many, a request asks for.
-  void new_order(Request& request, RandomBits chance);
-  void placed_order(Request& request, RandomBits chance);
-  void last_orders(Request& request, RandomBits chance);
-  void some_of_a_time(Request& request, RandomBits chance);
-  void many_of_a_time(Request& request, RandomBits chance);
+  void draw_new_order(Request& request, RandomBits bits);
+  void draw_existing_order(Request& request, RandomBits bits);
+  void size_customer_list(Request& request, RandomBits bits);
+  void size_range_query(Request& request, RandomBits bits);
+  void size_batch_query(Request& request, RandomBits bits);
 
  protected:
   void shape(Request& request) override;
 
  private:
-  void orders_of_a_time(Request& request, std::uint32_t most) const;
-  RandomBits chance_of(RequestId request);
+  void size_time_query(Request& request, std::uint32_t max_rows) const;
+  RandomBits draw_bits(RequestId request);
 
   OrdersConfig config_;
   Duration run_;
   RandomStream stream_;
-  RequestId ahead_{UINT64_MAX};      ///< the request that will probably come next
-  RandomBits chance_ahead_{};        ///< the random bits of that request
-  KeyMap<std::uint32_t> placed_by_;  ///< by customer: how many orders were placed in this run
-  std::uint64_t all_placed_{};       ///< by all customers together
-  std::vector<Order> placed_;        ///< the last recent_orders orders, as a ring buffer
-  std::size_t next_{};               ///< the oldest entry of that ring, which is overwritten next
+  RequestId next_request_{UINT64_MAX};  ///< the request that will probably come next
+  RandomBits next_bits_{};              ///< the random bits of that request
+  KeyMap<std::uint32_t> placed_by_;     ///< by customer: how many orders were placed in this run
+  std::uint64_t all_placed_{};          ///< by all customers together
+  std::vector<Order> placed_;           ///< the last recent_orders orders, as a ring buffer
+  std::size_t next_{};   ///< the oldest entry of that ring, which is overwritten next
   bool own_customer_{};  ///< whether the last request is about the customer drawn for it
 };
 
@@ -101,7 +101,8 @@ void describe_counts(const OrderCounts& c, const OrderBacklog& b, const KaplanMe
                "all indexes have an order");
 }
 
-constexpr std::array<OrdersBy, 3> kEveryWay{OrdersBy::customer, OrdersBy::order, OrdersBy::time};
+constexpr std::array<OrdersBy, 3> kOrderPartitionings{OrdersBy::customer, OrdersBy::order,
+                                                      OrdersBy::time};
 
 /// Keeps orders in one table, and in a second and a third one that are partitioned by another
 /// property if there are global indexes. A request asks the table that has its orders together; if
@@ -116,14 +117,14 @@ class Orders final : public ServiceByTable<Orders> {
         splits_({.share = config.split.share, .window = config.split.window}),
         outbox_(*this, config.outbox_interval) {
     add_order_table(input.workload, config.partition_by, false);
-    for (const OrdersBy by : kEveryWay) {
+    for (const OrdersBy by : kOrderPartitionings) {
       if (by == config.partition_by || config.index(by) == OrderIndex::local) continue;
       add_order_table(input.workload, by, config.index(by) == OrderIndex::later);
     }
     cluster_.counters().add_since_start([this] { return counters_in(counts_); });
     cluster_.counters().after_warmup([this] {
       counts_ = {.split = counts_.split};
-      doubt_.begin_measurement();
+      in_doubt_time_.begin_measurement();
     });
   }
 
@@ -133,14 +134,14 @@ class Orders final : public ServiceByTable<Orders> {
   }
   void describe_metrics(MetricSink& sink) const override {
     OrderCounts counts = counts_;
-    counts.longest_doubt = doubt_.at(cluster_.simulation().now()).longest().value_or(0ns);
-    describe_counts(counts, {outbox_.owed(), without_entry()}, outbox_.lag_of_all(), sink);
+    counts.longest_doubt = in_doubt_time_.at(cluster_.simulation().now()).longest().value_or(0ns);
+    describe_counts(counts, {outbox_.owed(), count_unindexed_orders()}, outbox_.lag_of_all(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     std::vector<HeldCopy> all;
     for (std::uint32_t i = 0; i < tables_.size(); ++i) {
-      const Key there = key(tables_[i].layout, Order::of(request));
-      for (HeldCopy& copy : tables_[i].table->shards().copies_of(there)) {
+      const Key record_key = key(tables_[i].layout, Order::of(request));
+      for (HeldCopy& copy : tables_[i].table->shards().copies_of(record_key)) {
         copy.table = i;
         all.push_back(copy);
       }
@@ -186,7 +187,7 @@ class Orders final : public ServiceByTable<Orders> {
     return config_.order_ids == OrderIds::with_shard ? tables_.data() : table_by(OrdersBy::order);
   }
   /// Over how many places the orders of this order's customer, or of its time, are spread now.
-  std::uint32_t parts(OrdersBy by, const Order& order) const {
+  std::uint32_t salt_count(OrdersBy by, const Order& order) const {
     if (by == OrdersBy::time) return config_.time_shards;
     if (by == OrdersBy::order || split_since_.find(order.customer) == nullptr) return 1;
     return config_.split.into;
@@ -194,31 +195,33 @@ class Orders final : public ServiceByTable<Orders> {
   /// The key of an order in a table. Orders from before their customer was split stay in the first
   /// place.
   Key key(const OrderLayout& layout, const Order& order) const {
-    const std::uint32_t n = parts(layout.by(), order);
+    const std::uint32_t n = salt_count(layout.by(), order);
     if (n == 1) return layout.key(order, 0);
     const bool before =
         layout.by() == OrdersBy::customer && order.time < *split_since_.find(order.customer);
     return layout.key(order, before ? 0 : static_cast<std::uint32_t>(order.id % n));
   }
-  Route record(const OrderTable& t, const Order& order) const {
+  Route route_to_order(const OrderTable& t, const Order& order) const {
     return {t.table, key(t.layout, order)};
   }
   /// Without a table every partition is asked, so any node may coordinate the request.
-  Route record_or_any(const OrderTable* t, const Order& order) const {
+  Route route_to_order_or_any_node(const OrderTable* t, const Order& order) const {
     return t == nullptr ? Route{tables_[0].table, {order.id, spread_bits(order.id)}}
-                        : record(*t, order);
+                        : route_to_order(*t, order);
   }
-  Route new_place(const Request& r) { return record(tables_[0], Order::of(r)); }
-  Route place_by_id(const Request& r) { return record_or_any(table_for_ids(), Order::of(r)); }
-  Route place_of_customer(const Request& r) {
-    return record_or_any(table_by(OrdersBy::customer), Order::of(r));
+  Route route_new_order(const Request& r) { return route_to_order(tables_[0], Order::of(r)); }
+  Route route_by_id(const Request& r) {
+    return route_to_order_or_any_node(table_for_ids(), Order::of(r));
   }
-  Route place_of_time(const Request& r) {
-    return record_or_any(table_by(OrdersBy::time), Order::of(r));
+  Route route_by_customer(const Request& r) {
+    return route_to_order_or_any_node(table_by(OrdersBy::customer), Order::of(r));
+  }
+  Route route_by_time(const Request& r) {
+    return route_to_order_or_any_node(table_by(OrdersBy::time), Order::of(r));
   }
 
   /// How many acknowledged orders are missing in one of the tables.
-  std::uint64_t without_entry() const {
+  std::uint64_t count_unindexed_orders() const {
     const auto lacks = [](const OrderTable& t, const Key& order) {
       const Versions& entries = t.table->shards().versions();
       const Versions::Index entry = entries.find(order);
@@ -238,16 +241,16 @@ class Orders final : public ServiceByTable<Orders> {
   // Functions that read orders.
 
   std::uint32_t rows(const Request& r) const { return r.rows * config_.records(); }
-  Bytes row(const Request& r) const {
+  Bytes row_size(const Request& r) const {
     return Bytes{std::max<std::int64_t>(r.value_size.count / config_.records(), 1)};
   }
 
   // Orders are hardly ever in doubt. While none is, this function needs no coroutine of its own.
   Task<Reply> find(CoordinatedRequest coordinated) {
-    return in_doubt_ > 0 ? find_after_doubt(coordinated) : look_up(coordinated);
+    return in_doubt_ > 0 ? find_after_in_doubt_wait(coordinated) : look_up(coordinated);
   }
 
-  Task<Reply> find_after_doubt(CoordinatedRequest coordinated) {
+  Task<Reply> find_after_in_doubt_wait(CoordinatedRequest coordinated) {
     const Duration waited =
         co_await wait_for_decision(coordinated, {Order::of(coordinated.request()).id, 0});
     Reply found = co_await look_up(coordinated);
@@ -261,30 +264,30 @@ class Orders final : public ServiceByTable<Orders> {
       return table->table->get(coordinated, key(table->layout, Order::of(r)), r.value_size,
                                config_.records());
     }
-    return tables_[0].table->scan_all(coordinated, config_.records(), row(r));
+    return tables_[0].table->scan_all(coordinated, config_.records(), row_size(r));
   }
 
-  Task<Reply> list_of_customer(CoordinatedRequest coordinated) {
+  Task<Reply> list_by_customer(CoordinatedRequest coordinated) {
     return list(coordinated, OrdersBy::customer);
   }
-  Task<Reply> list_of_time(CoordinatedRequest coordinated) {
+  Task<Reply> list_by_time(CoordinatedRequest coordinated) {
     return list(coordinated, OrdersBy::time);
   }
   /// Reads the orders of the request's customer, or of its time.
   Task<Reply> list(CoordinatedRequest coordinated, OrdersBy by) {
     const Request& r = coordinated.request();
     const Order order = Order::of(r);
-    const Key asked = by == OrdersBy::customer ? order.customer : kAnyOrder;
-    const Duration waited = in_doubt_ > 0 ? co_await wait_for_decision(coordinated, asked) : 0ns;
+    const Key wanted = by == OrdersBy::customer ? order.customer : kAnyOrder;
+    const Duration waited = in_doubt_ > 0 ? co_await wait_for_decision(coordinated, wanted) : 0ns;
     Reply found;
     if (const OrderTable* table = table_by(by)) {
-      std::array<Key, OrdersConfig::kMostParts> places;
-      const std::uint32_t n = parts(by, order);
-      for (std::uint32_t i = 0; i < n; ++i) places[i] = table->layout.key(order, i);
-      found = co_await table->table->scan_each(coordinated, std::span{places}.first(n), rows(r),
-                                               row(r));
+      std::array<Key, OrdersConfig::kMaxSalts> scan_keys;
+      const std::uint32_t n = salt_count(by, order);
+      for (std::uint32_t i = 0; i < n; ++i) scan_keys[i] = table->layout.key(order, i);
+      found = co_await table->table->scan_each(coordinated, std::span{scan_keys}.first(n), rows(r),
+                                               row_size(r));
     } else {
-      found = co_await tables_[0].table->scan_all(coordinated, rows(r), row(r));
+      found = co_await tables_[0].table->scan_all(coordinated, rows(r), row_size(r));
     }
     found.parts.queue += waited;
     co_return found;
@@ -292,7 +295,7 @@ class Orders final : public ServiceByTable<Orders> {
 
   // Functions that write orders.
 
-  Task<Reply> place(CoordinatedRequest coordinated) {
+  Task<Reply> place_order(CoordinatedRequest coordinated) {
     const Order order = Order::of(coordinated.request());
     if (config_.split.on) split_if_large(order.customer);
     return write(coordinated, order);
@@ -320,9 +323,9 @@ class Orders final : public ServiceByTable<Orders> {
 
   /// Call this when all tables that the client waits for have the order. Starts to write the other
   /// tables.
-  void written(const CoordinatedRequest& coordinated, const Order& order) {
-    if (config_.tables() > config_.tables_in_step())
-      write_later(*coordinated.attempt, coordinated.coordinator, order);
+  void on_order_written(const CoordinatedRequest& coordinated, const Order& order) {
+    if (config_.tables() > config_.synchronous_tables())
+      write_async_indexes(*coordinated.attempt, coordinated.coordinator, order);
     if (access_of(coordinated.request()) != Access::write) return;  // it only changes an order
     // If the answer is lost, the client places the same order again, under the same id.
     if (const Key id{order.id, 0}; placed_.find(id) == nullptr) {
@@ -335,22 +338,22 @@ class Orders final : public ServiceByTable<Orders> {
   /// other. With two phases, these writes count only once they are committed.
   Task<Reply> write(CoordinatedRequest coordinated, Order order) {
     const Bytes size = coordinated.request().value_size;
-    const std::uint32_t life = cluster_[coordinated.coordinator].life();
+    const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
     Reply all;
     std::uint32_t done = 0;
     for (const OrderTable& t : tables_) {
       if (t.later) continue;
       const Reply one =
           co_await t.table->put(coordinated, key(t.layout, order), size, config_.records());
-      const bool crashed = cluster_[coordinated.coordinator].life() != life;
+      const bool crashed = cluster_[coordinated.coordinator].life() != incarnation;
       all = done == 0 ? one : one.after(all);
       done += one.good() ? 1 : 0;
       if (!one.good() || crashed) break;
     }
     if (config_.commit == OrderCommit::one_by_one) {
-      if (done > 0 && done < config_.tables_in_step()) ++counts_.half_written;
-      if (all.good()) written(coordinated, order);
-    } else if (all.good() && cluster_[coordinated.coordinator].life() == life) {
+      if (done > 0 && done < config_.synchronous_tables()) ++counts_.half_written;
+      if (all.good()) on_order_written(coordinated, order);
+    } else if (all.good() && cluster_[coordinated.coordinator].life() == incarnation) {
       all = (co_await commit(coordinated, order)).after(all);
     }
     all.partitions_touched = std::max(done, 1u);
@@ -363,37 +366,39 @@ class Orders final : public ServiceByTable<Orders> {
   /// which they could do it again. The first one commits, which is the decision. The others commit,
   /// and the first one writes down that all is over.
   Task<Reply> commit(CoordinatedRequest coordinated, Order order) {
-    const std::uint32_t life = cluster_[coordinated.coordinator].life();
-    const Reply begun = co_await note(coordinated, order);
-    if (!begun.good() || cluster_[coordinated.coordinator].life() != life) co_return begun;
-    Reply prepared =
-        (co_await round(coordinated, order, coordinated.request().value_size, config_.records()))
-            .after(begun);
-    if (prepared.good()) prepared = (co_await note(coordinated, order)).after(prepared);
-    if (cluster_[coordinated.coordinator].life() != life) {
+    const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
+    const Reply begun = co_await write_commit_record(coordinated, order);
+    if (!begun.good() || cluster_[coordinated.coordinator].life() != incarnation) co_return begun;
+    Reply prepared = (co_await write_to_participants(
+                          coordinated, order, coordinated.request().value_size, config_.records()))
+                         .after(begun);
+    if (prepared.good())
+      prepared = (co_await write_commit_record(coordinated, order)).after(prepared);
+    if (cluster_[coordinated.coordinator].life() != incarnation) {
       ++counts_.in_doubt;
-      block(order, coordinated.coordinator);
-      if (prepared.good()) written(coordinated, order);
+      hold_in_doubt(order, coordinated.coordinator);
+      if (prepared.good()) on_order_written(coordinated, order);
       co_return prepared;  // the coordinator has crashed, so its client gets no answer
     }
     if (prepared.silent()) co_return prepared;
     // If a table could not prepare, the second round tells all of them to abort. Tables that miss
     // the decision do not change it.
-    Reply decided = (co_await round(coordinated, order, kDecision, 1)).after(prepared);
+    Reply decided =
+        (co_await write_to_participants(coordinated, order, kDecision, 1)).after(prepared);
     if (!decided.silent()) decided.failure = prepared.failure;
     if (!decided.good()) co_return decided;
-    written(coordinated, order);
-    co_return decided.after(co_await note(coordinated, order));
+    on_order_written(coordinated, order);
+    co_return decided.after(co_await write_commit_record(coordinated, order));
   }
   /// Writes beside the order how far its commit is: begun, decided or done. A coordinator that
   /// comes back after a crash reads there how to go on.
-  Task<Reply> note(const CoordinatedRequest& coordinated, const Order& order) {
+  Task<Reply> write_commit_record(const CoordinatedRequest& coordinated, const Order& order) {
     return tables_[0].table->put(coordinated, key(tables_[0].layout, order), kDecision);
   }
   /// Writes to all tables of a commit but the first, at once.
-  Task<Reply> round(CoordinatedRequest coordinated, Order order, Bytes size,
-                    std::uint16_t records) {
-    std::array<Write, kEveryWay.size()> writes;
+  Task<Reply> write_to_participants(CoordinatedRequest coordinated, Order order, Bytes size,
+                                    std::uint16_t records) {
+    std::array<Write, kOrderPartitionings.size()> writes;
     std::size_t n = 0;
     for (const OrderTable& t : std::span{tables_}.subspan(1)) {
       if (!t.later) writes[n++] = {t.table, key(t.layout, order), size, records};
@@ -403,37 +408,37 @@ class Orders final : public ServiceByTable<Orders> {
 
   /// Keeps an order in doubt until its coordinator is back and has read its log. A coordinator that
   /// leaves the cluster comes back before, since it has to hand its data over.
-  Process block(Order order, NodeId coordinator) {
+  Process hold_in_doubt(Order order, NodeId coordinator) {
     const Time since = simulation().now();
     const std::array<Key, 3> waited_for{{{order.id, 0}, order.customer, kAnyOrder}};
-    for (const Key& k : waited_for) ++doubts_.add(k);
+    for (const Key& k : waited_for) ++in_doubt_keys_.add(k);
     ++in_doubt_;
-    doubt_.begin(since);
+    in_doubt_time_.begin(since);
     while (!cluster_[coordinator].up() && cluster_.left_at(coordinator) == kNever) {
-      co_await simulation().until(simulation().now() + kLook);
+      co_await simulation().until(simulation().now() + kDecisionPollInterval);
     }
     for (const Key& k : waited_for) {
-      if (--*doubts_.find(k) == 0) doubts_.erase(k);
+      if (--*in_doubt_keys_.find(k) == 0) in_doubt_keys_.erase(k);
     }
     --in_doubt_;
-    doubt_.end(since, simulation().now());
+    in_doubt_time_.end(since, simulation().now());
   }
   /// Waits while an order that is asked for is in doubt, at most until the client's deadline.
   /// Returns how long that took.
-  Task<Duration> wait_for_decision(CoordinatedRequest coordinated, Key asked) {
+  Task<Duration> wait_for_decision(CoordinatedRequest coordinated, Key wanted) {
     const Time from = simulation().now();
-    if (doubts_.find(asked) == nullptr) co_return 0ns;
+    if (in_doubt_keys_.find(wanted) == nullptr) co_return 0ns;
     ++counts_.waited;
-    while (doubts_.find(asked) != nullptr &&
+    while (in_doubt_keys_.find(wanted) != nullptr &&
            simulation().now() < coordinated.attempt->context.deadline) {
-      co_await simulation().until(simulation().now() + kLook);
+      co_await simulation().until(simulation().now() + kDecisionPollInterval);
     }
     co_return simulation().now() - from;
   }
 
   /// Writes an order from the outbox to the indexes that get it after the answer.
-  Process write_later(Attempt attempt, NodeId node, Order order) {
-    std::array<Write, kEveryWay.size()> writes;
+  Process write_async_indexes(Attempt attempt, NodeId node, Order order) {
+    std::array<Write, kOrderPartitionings.size()> writes;
     std::size_t n = 0;
     for (const OrderTable& t : tables_) {
       if (!t.later) continue;
@@ -443,37 +448,38 @@ class Orders final : public ServiceByTable<Orders> {
   }
 
   static constexpr Key kAnyOrder{.hash = 0, .position = 0};
-  static constexpr Bytes kDecision{100};   ///< size of a commit or abort message
-  static constexpr Duration kLook = 10ms;  ///< how often waiting requests look for the decision
+  static constexpr Bytes kDecision{100};  ///< size of a commit or abort message
+  static constexpr Duration kDecisionPollInterval =
+      10ms;  ///< how often waiting requests look for the decision
 
   const OrdersConfig& config_;
   /// The first one is partitioned by `partition_by`; the others are global indexes.
   std::vector<OrderTable> tables_;
-  KeyMap<char> placed_;                ///< ids of acknowledged orders
-  HotKeys splits_;                     ///< counts how many orders each customer places
-  KeyMap<std::uint64_t> split_since_;  ///< by split customer: the time of the split, as in Order
-  KeyMap<std::uint32_t> doubts_;       ///< orders in doubt, by id, by customer, and all together
-  std::uint32_t in_doubt_{};           ///< how many orders are in doubt
-  Lag doubt_;                          ///< how long orders are in doubt
+  KeyMap<char> placed_;                  ///< ids of acknowledged orders
+  HotKeys splits_;                       ///< counts how many orders each customer places
+  KeyMap<std::uint64_t> split_since_;    ///< by split customer: the time of the split, as in Order
+  KeyMap<std::uint32_t> in_doubt_keys_;  ///< orders in doubt, by id, by customer, and all together
+  std::uint32_t in_doubt_{};             ///< how many orders are in doubt
+  Lag in_doubt_time_;                    ///< how long orders are in doubt
   Outbox outbox_;
   OrderCounts counts_;
 };
 
 constexpr OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> Orders::kOperations[] = {
-    {"place", "write a new order", Access::write, 0.20, &Orders::new_place, &Orders::place,
-     &OrderStream::new_order},
-    {"get", "read one order by its id", Access::read, 0.31, &Orders::place_by_id, &Orders::find,
-     &OrderStream::placed_order},
-    {"list", "read a customer's last orders", Access::scan, 0.25, &Orders::place_of_customer,
-     &Orders::list_of_customer, &OrderStream::last_orders},
+    {"place", "write a new order", Access::write, 0.20, &Orders::route_new_order,
+     &Orders::place_order, &OrderStream::draw_new_order},
+    {"get", "read one order by its id", Access::read, 0.31, &Orders::route_by_id, &Orders::find,
+     &OrderStream::draw_existing_order},
+    {"list", "read a customer's last orders", Access::scan, 0.25, &Orders::route_by_customer,
+     &Orders::list_by_customer, &OrderStream::size_customer_list},
     {"update", "read one order by its id, write its next state", Access::read_and_write, 0.22,
-     &Orders::place_by_id, &Orders::update, &OrderStream::placed_order},
-    {"range", "read all customers' orders of a time", Access::scan, 0.02, &Orders::place_of_time,
-     &Orders::list_of_time, &OrderStream::some_of_a_time},
+     &Orders::route_by_id, &Orders::update, &OrderStream::draw_existing_order},
+    {"range", "read all customers' orders of a time", Access::scan, 0.02, &Orders::route_by_time,
+     &Orders::list_by_time, &OrderStream::size_range_query},
     {"batch", "read many orders of a time, as a nightly job does", Access::scan, 0,
-     &Orders::place_of_time, &Orders::list_of_time, &OrderStream::many_of_a_time},
+     &Orders::route_by_time, &Orders::list_by_time, &OrderStream::size_batch_query},
 };
-constexpr auto kKnownOfOrders = known_of(Orders::kOperations);
+constexpr auto kOrdersOperations = known_of(Orders::kOperations);
 
 OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInput& input,
                          const OrdersConfig& config)
@@ -484,25 +490,25 @@ OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInpu
   placed_.reserve(config.recent_orders);
 }
 
-RandomBits OrderStream::chance_of(RequestId request) {
-  const RandomBits chance =
-      request == ahead_ ? chance_ahead_ : stream_.bits({.request = request.value});
+RandomBits OrderStream::draw_bits(RequestId request) {
+  const RandomBits bits =
+      request == next_request_ ? next_bits_ : stream_.bits({.request = request.value});
   // The next request will probably ask for an order that is in no cache yet: fetch it now.
-  ahead_ = RequestId{request.value + 1};
-  chance_ahead_ = stream_.bits({.request = ahead_.value});
-  const std::uint64_t which = below(chance_ahead_.b, config_.recent_orders);
+  next_request_ = RequestId{request.value + 1};
+  next_bits_ = stream_.bits({.request = next_request_.value});
+  const std::uint64_t which = below(next_bits_.b, config_.recent_orders);
   if (which < placed_.size()) prefetch_line(&placed_[which]);
-  return chance;
+  return bits;
 }
 
 void OrderStream::shape(Request& request) {
-  const RandomBits chance = chance_of(request.id);
+  const RandomBits bits = draw_bits(request.id);
   own_customer_ = true;
-  request.detail() = {.hash = chance.a, .position = Order::time_of(request.intended_start)};
-  (this->*Orders::kOperations[request.operation.index()].drawn)(request, chance);
+  request.detail() = {.hash = bits.a, .position = Order::time_of(request.intended_start)};
+  (this->*Orders::kOperations[request.operation.index()].drawn)(request, bits);
 }
 
-void OrderStream::new_order(Request& request, RandomBits) {
+void OrderStream::draw_new_order(Request& request, RandomBits) {
   ++placed_by_.add(request.key);
   ++all_placed_;
   if (placed_.size() < config_.recent_orders) {
@@ -515,8 +521,8 @@ void OrderStream::new_order(Request& request, RandomBits) {
 
 /// Asks for one of the last recent_orders that were placed in this run or, while there are fewer,
 /// sometimes for an order that the customer had before the run.
-void OrderStream::placed_order(Request& request, RandomBits chance) {
-  const std::uint64_t which = below(chance.b, config_.recent_orders);
+void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
+  const std::uint64_t which = below(bits.b, config_.recent_orders);
   own_customer_ = which >= placed_.size();
   const Order order =
       own_customer_ ? Order::past(request.key, which % config_.past_orders) : placed_[which];
@@ -526,23 +532,23 @@ void OrderStream::placed_order(Request& request, RandomBits chance) {
 
 // No list is longer than there are orders.
 
-void OrderStream::last_orders(Request& request, RandomBits) {
+void OrderStream::size_customer_list(Request& request, RandomBits) {
   const std::uint32_t* placed = placed_by_.find(request.key);
   const std::uint32_t all = config_.past_orders + (placed == nullptr ? 0 : *placed);
   request.rows = std::min(request.rows, all);
 }
 
-void OrderStream::some_of_a_time(Request& request, RandomBits) {
-  orders_of_a_time(request, config_.range_orders);
+void OrderStream::size_range_query(Request& request, RandomBits) {
+  size_time_query(request, config_.range_orders);
 }
 
-void OrderStream::many_of_a_time(Request& request, RandomBits) {
-  orders_of_a_time(request, config_.batch_orders);
+void OrderStream::size_batch_query(Request& request, RandomBits) {
+  size_time_query(request, config_.batch_orders);
 }
 
-void OrderStream::orders_of_a_time(Request& request, std::uint32_t most) const {
+void OrderStream::size_time_query(Request& request, std::uint32_t max_rows) const {
   const double all = key_count() * config_.past_orders + static_cast<double>(all_placed_);
-  request.rows = all < most ? static_cast<std::uint32_t>(all) : most;
+  request.rows = all < max_rows ? static_cast<std::uint32_t>(all) : max_rows;
 }
 
 std::string_view OrderStream::needs_every_request() const {
@@ -628,7 +634,7 @@ const SystemKind orders{
     .source =
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; Gray, Notes "
         "on data base operating systems, 1978",
-    .operations = kKnownOfOrders,
+    .operations = kOrdersOperations,
     .make = &StoreFactory::make<OrdersFactory>,
     .example = R"({
   "name": "my_orders",

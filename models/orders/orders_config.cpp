@@ -9,7 +9,8 @@
 namespace shardsim {
 
 namespace {
-constexpr std::array<OrdersBy, 3> kAll{OrdersBy::customer, OrdersBy::order, OrdersBy::time};
+constexpr std::array<OrdersBy, 3> kOrderProperties{OrdersBy::customer, OrdersBy::order,
+                                                   OrdersBy::time};
 constexpr std::array<Option, 3> kOrdersBy{{{"customer", "a customer's orders are together"},
                                            {"order", "each order is on its own, by its id"},
                                            {"time", "orders of the same time are together"}}};
@@ -22,13 +23,15 @@ OrderIndex OrdersConfig::index(OrdersBy by) const {
 
 std::uint32_t OrdersConfig::tables() const {
   std::uint32_t n = 1;
-  for (const OrdersBy by : kAll) n += by != partition_by && index(by) != OrderIndex::local ? 1 : 0;
+  for (const OrdersBy by : kOrderProperties)
+    n += by != partition_by && index(by) != OrderIndex::local ? 1 : 0;
   return n;
 }
 
-std::uint32_t OrdersConfig::tables_in_step() const {
+std::uint32_t OrdersConfig::synchronous_tables() const {
   std::uint32_t n = 1;
-  for (const OrdersBy by : kAll) n += by != partition_by && index(by) == OrderIndex::global ? 1 : 0;
+  for (const OrdersBy by : kOrderProperties)
+    n += by != partition_by && index(by) == OrderIndex::global ? 1 : 0;
   return n;
 }
 
@@ -58,12 +61,12 @@ void OrdersConfig::describe(Fields& f) {
   f.field("time_bucket", time_bucket, "Orders of the same bucket of time are together.",
           {Duration{1'000'000'000}, Duration::max()});
   f.field("time_shards", time_shards,
-          "Over how many places the orders of a bucket of time are spread.", {1, kMostParts});
+          "Over how many places the orders of a bucket of time are spread.", {1, kMaxSalts});
   f.optional_object(
       "split", split.on, "Customers who order much have their new orders in several places.",
       [this](Fields& s) {
         s.field("customers", split.customers, "At most so many are split.", {1, 1'000'000});
-        s.field("into", split.into, "Over how many places; 1: not at all.", {1, kMostParts});
+        s.field("into", split.into, "Over how many places; 1: not at all.", {1, kMaxSalts});
         s.field("share", split.share, "Of the orders of a window: who places that much is split.",
                 {1e-4, 1});
         s.field("window", split.window, "How long orders are counted.",
@@ -83,40 +86,40 @@ void OrdersConfig::describe(Fields& f) {
   f.field("batch_orders", batch_orders, "Orders that `batch` reads.", {1, 10'000'000});
 }
 
-void OrdersConfig::say_what_is_unused(Objections& wrong) const {
+void OrdersConfig::report_unused_settings(Objections& problems) const {
   static constexpr std::array<std::string_view, 3> kFields{"by_customer", "by_order", "by_time"};
   const auto chosen = static_cast<std::size_t>(partition_by);
-  wrong.without_effect(
+  problems.without_effect(
       kFields[chosen],
       fmt::format("orders are partitioned by {} already (./partition_by)", kOrdersBy[chosen].name));
   if (order_ids != OrderIds::with_shard) {
-    wrong.without_effect("shard_bits", "ids carry no shard (./order_ids)");
+    problems.without_effect("shard_bits", "ids carry no shard (./order_ids)");
   }
   const bool in_time = partition_by == OrdersBy::time || by_time != OrderIndex::local;
   if (!in_time) {
-    wrong.without_effect("time_bucket", "nothing is kept by time (./partition_by, ./by_time)");
-    wrong.without_effect("time_shards", "nothing is kept by time (./partition_by, ./by_time)");
+    problems.without_effect("time_bucket", "nothing is kept by time (./partition_by, ./by_time)");
+    problems.without_effect("time_shards", "nothing is kept by time (./partition_by, ./by_time)");
   }
   if (split.on && partition_by != OrdersBy::customer && by_customer == OrderIndex::local) {
-    wrong.without_effect("split", "nothing is kept by customer (./partition_by, ./by_customer)");
+    problems.without_effect("split", "nothing is kept by customer (./partition_by, ./by_customer)");
   }
-  if (tables() == tables_in_step()) {
-    wrong.without_effect("outbox_interval", "no index is written \"later\"");
+  if (tables() == synchronous_tables()) {
+    problems.without_effect("outbox_interval", "no index is written \"later\"");
   }
 }
 
-void OrdersConfig::check(Objections& wrong) const {
-  say_what_is_unused(wrong);
+void OrdersConfig::check(Objections& problems) const {
+  report_unused_settings(problems);
   if (order_ids == OrderIds::with_shard && partition_by == OrdersBy::order) {
-    wrong.objection(
+    problems.objection(
         "order_ids",
         "orders that are partitioned by their ids are in the shard that the whole id "
         "gives; \"random\" or \"time_ordered\", or partition_by \"customer\" or \"time\"");
   }
-  if (commit == OrderCommit::two_phase && tables_in_step() == 1) {
-    wrong.objection("commit",
-                    "an order is written to one table, so there is nothing to agree on; "
-                    "\"one_by_one\", or an index that is \"global\"");
+  if (commit == OrderCommit::two_phase && synchronous_tables() == 1) {
+    problems.objection("commit",
+                       "an order is written to one table, so there is nothing to agree on; "
+                       "\"one_by_one\", or an index that is \"global\"");
   }
 }
 

@@ -52,27 +52,34 @@ struct OrdersConfig {
   std::uint32_t batch_orders{10'000};
 
   /// The most places that the orders of a customer or a time can be spread over.
-  static constexpr std::uint32_t kMostParts = 64;
+  static constexpr std::uint32_t kMaxSalts = 64;
 
   OrderIndex index(OrdersBy by) const;
   /// How many tables have each order: its own and the global indexes.
   std::uint32_t tables() const;
   /// How many of the tables are written before the client is answered.
-  std::uint32_t tables_in_step() const;
+  std::uint32_t synchronous_tables() const;
   /// How many records an order has: its head and its lines.
   std::uint16_t records() const { return static_cast<std::uint16_t>(lines + 1); }
   /// How many bits a partition key has: there are 2^place_bits() partition keys.
-  std::uint32_t place_bits() const { return order_ids == OrderIds::with_shard ? shard_bits : 40; }
+  std::uint32_t partition_key_bits() const {
+    return order_ids == OrderIds::with_shard ? shard_bits : 40;
+  }
   void describe(Fields& f);
   /// Says which settings contradict each other or have no effect.
-  void check(Objections& wrong) const;
+  void check(Objections& problems) const;
   /// Settings that may help against hot customers and times.
   static std::vector<Remedy> remedies(const ClusterConfig& cluster);
   /// Settings that can't work with this cluster.
   std::vector<std::string> objections(const ClusterConfig& cluster) const;
 
+  // Compatibility aliases.
+  static constexpr auto kMostParts = kMaxSalts;
+  std::uint32_t tables_in_step() const { return synchronous_tables(); }
+  std::uint32_t place_bits() const { return partition_key_bits(); }
+
  private:
-  void say_what_is_unused(Objections& wrong) const;
+  void report_unused_settings(Objections& problems) const;
 };
 
 }  // namespace shardsim

@@ -14,72 +14,86 @@ namespace shardsim {
 
 /// Decides where points are kept. A place is a partition key: the points of a place are together.
 /// Each place has a number, which follows from the device, the window of time and the salt.
-class PointPlaces {
+class PointLayout {
  public:
-  explicit PointPlaces(const TimeSeriesConfig& config) : config_(config) {}
+  explicit PointLayout(const TimeSeriesConfig& config) : config_(config) {}
 
   /// The number of a device's window `at` after the start of the run. The run begins within window
   /// 0; earlier windows are negative.
   std::int64_t window(const Key& device, Duration at) const {
     const std::int64_t length = config_.window.count();
-    const std::int64_t since = (at + begun(device)).count();
+    const std::int64_t since = (at + window_offset(device)).count();
     return since >= 0 ? since / length : -((length - 1 - since) / length);
   }
   /// When a device's window ends, counted from the start of the run.
   Duration end(const Key& device, std::int64_t window) const {
-    return (window + 1) * config_.window - begun(device);
+    return (window + 1) * config_.window - window_offset(device);
   }
   /// The number of the place of a device's points. If windows are shared by all devices, the device
   /// decides which of the window's places it is; else each write has a salt that decides it, which
   /// comes first in the key, before the device and the window.
-  std::uint64_t place(const Key& device, std::int64_t window, std::uint64_t salt) const {
+  std::uint64_t partition_key(const Key& device, std::int64_t window, std::uint64_t salt) const {
     if (shared_by_devices()) {
-      return place_in_window(window,
-                             static_cast<std::uint32_t>(spread_bits(device.hash) % config_.salts));
+      return window_partition_key(
+          window, static_cast<std::uint32_t>(spread_bits(device.hash) % config_.salts));
     }
-    const std::uint64_t first = places_.salted(device.hash, salt % config_.salts, config_.salts);
+    const std::uint64_t first =
+        collections_.salted(device.hash, salt % config_.salts, config_.salts);
     return first + (config_.by_window() ? static_cast<std::uint64_t>(window) : 0);
   }
   /// The record that has a device's points of a window (or all of its points) in one of their
   /// places.
   Key key(const Key& device, std::int64_t window, std::uint64_t salt) const {
-    const std::uint64_t number = place(device, window, salt);
-    const std::uint64_t block = config_.places_stay()
+    const std::uint64_t number = partition_key(device, window, salt);
+    const std::uint64_t block = config_.salt_precedes_time()
                                     ? number + static_cast<std::uint64_t>(window) * config_.salts
                                     : number;
-    return places_.in(number, spread_bits(device.hash ^ spread_bits(block)));
+    return collections_.in(number, spread_bits(device.hash ^ spread_bits(block)));
   }
   /// Some record of a place, to find the nodes that hold the place.
-  Key any_record(std::uint64_t place) const { return places_.in(place, place); }
+  Key any_record(std::uint64_t partition_key_id) const {
+    return collections_.in(partition_key_id, partition_key_id);
+  }
   /// The number of a place of a window that all devices share.
-  std::uint64_t place_in_window(std::int64_t window, std::uint32_t salt) const {
-    if (config_.places_stay()) return places_.first_of_salt(salt, config_.salts);
-    return places_.opening() + static_cast<std::uint64_t>(window) * config_.salts + salt;
+  std::uint64_t window_partition_key(std::int64_t window, std::uint32_t salt) const {
+    if (config_.salt_precedes_time()) return collections_.first_of_salt(salt, config_.salts);
+    return collections_.opening() + static_cast<std::uint64_t>(window) * config_.salts + salt;
   }
   bool shared_by_devices() const { return config_.partition_by == PointsBy::window; }
   /// How many places have points of a device, in one window or at all.
-  std::uint32_t places_of_device() const { return shared_by_devices() ? 1 : config_.salts; }
-  KeyScheme scheme() const { return places_.scheme(); }
+  std::uint32_t partition_keys_per_device() const {
+    return shared_by_devices() ? 1 : config_.salts;
+  }
+  KeyScheme scheme() const { return collections_.scheme(); }
+
+  // Compatibility aliases.
+  std::uint64_t place(const Key& device, std::int64_t window, std::uint64_t salt) const {
+    return partition_key(device, window, salt);
+  }
+  std::uint64_t place_in_window(std::int64_t window, std::uint32_t salt) const {
+    return window_partition_key(window, salt);
+  }
+  std::uint32_t places_of_device() const { return partition_keys_per_device(); }
 
  private:
   /// How long ago a device's window 0 began when the run begins.
-  Duration begun(const Key& device) const {
+  Duration window_offset(const Key& device) const {
     const auto length = static_cast<std::uint64_t>(config_.window.count());
     return Duration{static_cast<std::int64_t>(config_.staggered ? spread_bits(device.hash) % length
                                                                 : length / 2)};
   }
 
   const TimeSeriesConfig& config_;
-  Collections places_;
+  Collections collections_;
 };
 
 /// What was written before the run: a record for each device, or for each device and window within
 /// the retention.
 class PointsAtStart final : public Keys {
  public:
-  PointsAtStart(const Workload& devices, const TimeSeriesConfig& config, const PointPlaces& places)
+  PointsAtStart(const Workload& devices, const TimeSeriesConfig& config, const PointLayout& layout)
       : devices_(devices),
-        places_(places),
+        layout_(layout),
         config_(config),
         windows_(config.by_window() ? static_cast<std::uint64_t>(config.windows_kept()) : 1) {}
 
@@ -87,19 +101,19 @@ class PointsAtStart final : public Keys {
   std::optional<Key> key(std::uint64_t i) const override {
     const std::optional<Key> device = devices_.key(i / windows_);
     if (!device) return {};
-    return places_.key(*device, newest_ - static_cast<std::int64_t>(i % windows_), i);
+    return layout_.key(*device, newest_ - static_cast<std::int64_t>(i % windows_), i);
   }
   // If keys begin with the time, all windows lie side by side in the middle of the key order.
   std::vector<std::uint64_t> sorted_positions() const override {
-    if (!places_.shared_by_devices() || config_.places_stay()) return {};
-    constexpr std::uint64_t kMost = 65'536;
+    if (!layout_.shared_by_devices() || config_.salt_precedes_time()) return {};
+    constexpr std::uint64_t kMaxSamples = 65'536;
     const std::uint64_t all = windows_ * config_.salts;
-    const std::uint64_t step = (all + kMost - 1) / kMost;
+    const std::uint64_t step = (all + kMaxSamples - 1) / kMaxSamples;
     std::vector<std::uint64_t> positions;
     for (std::uint64_t i = 0; i < all; i += step) {
       const auto window = static_cast<std::int64_t>(i / config_.salts + 1 - windows_);
       const auto salt = static_cast<std::uint32_t>(i % config_.salts);
-      positions.push_back(places_.any_record(places_.place_in_window(window, salt)).position);
+      positions.push_back(layout_.any_record(layout_.window_partition_key(window, salt)).position);
     }
     return positions;
   }
@@ -117,7 +131,7 @@ class PointsAtStart final : public Keys {
   std::int64_t newest_window() const { return newest_; }
   /// Begins the next window, and drops the oldest one. Returns a record of each new place.
   std::vector<Key> open_window() { return records_in(++newest_); }
-  double partition_keys() const override { return places_.shared_by_devices() ? 0 : count(); }
+  double partition_keys() const override { return layout_.shared_by_devices() ? 0 : count(); }
   /// The mean size of a record on disk.
   static Bytes record_size(const TimeSeriesConfig& c, Bytes write) {
     return c.stored(write, c.by_window() ? std::min(c.window, c.retention) : c.retention);
@@ -127,16 +141,19 @@ class PointsAtStart final : public Keys {
   std::vector<Key> records_in(std::int64_t window) const {
     std::vector<Key> records;
     for (std::uint32_t s = 0; s < config_.salts; ++s) {
-      records.push_back(places_.any_record(places_.place_in_window(window, s)));
+      records.push_back(layout_.any_record(layout_.window_partition_key(window, s)));
     }
     return records;
   }
 
   const Workload& devices_;
-  const PointPlaces& places_;
+  const PointLayout& layout_;
   const TimeSeriesConfig& config_;
   std::uint64_t windows_;
   std::int64_t newest_{};  ///< the newest window; it stays 0 unless windows are created over time
 };
+
+// Compatibility aliases.
+using PointPlaces = PointLayout;
 
 }  // namespace shardsim

@@ -27,31 +27,33 @@ class PointStream final : public DerivedWorkload {
       : DerivedWorkload(std::move(devices), input, "device"), config_(config) {}
 
   /// How many bytes of a device's points a request reads or writes, on average.
-  double mean_use() const;
+  double mean_bytes_accessed() const;
 
   // Functions that say what a request reads.
-  void as_sent(Request&) const {}
-  void last(Request& r) const { read(r, 1); }
-  void recent(Request& r) const { read(r, config_.points(config_.recent, config_.interval)); }
-  void dashboard(Request& r) const {
-    read(r,
-         double{1} * config_.dashboard_devices * config_.points(config_.recent, config_.interval));
+  void size_write(Request&) const {}
+  void size_last(Request& r) const { set_rows(r, 1); }
+  void size_recent(Request& r) const {
+    set_rows(r, config_.points(config_.recent, config_.interval));
   }
-  void history(Request& r) const { read(r, points_in(config_.history)); }
-  void across(Request& r) const {
-    read(r, key_count() * points_in(config_.across));
+  void size_dashboard(Request& r) const {
+    set_rows(r, double{1} * config_.dashboard_devices *
+                    config_.points(config_.recent, config_.interval));
+  }
+  void size_history(Request& r) const { set_rows(r, points_in(config_.history)); }
+  void size_all_devices(Request& r) const {
+    set_rows(r, key_count() * points_in(config_.across));
     r.value_size = Bytes{0};  // each node adds up the points that it holds, and sends no rows
   }
 
  protected:
-  void shape(Request& request) override { ask(request.operation, request); }
+  void shape(Request& request) override { size_request(request.operation, request); }
 
  private:
-  void ask(OperationId operation, Request& request) const;
+  void size_request(OperationId operation, Request& request) const;
   std::uint32_t points_in(Duration time) const {
-    return config_.points(config_.within_retention(time), config_.read_every());
+    return config_.points(config_.within_retention(time), config_.query_resolution());
   }
-  static void read(Request& request, double points) {
+  static void set_rows(Request& request, double points) {
     request.rows = static_cast<std::uint32_t>(std::min(points, 4e9));
     request.value_size = TimeSeriesConfig::kPoint;
   }
@@ -69,7 +71,8 @@ struct PointCounts {
 };
 
 /// The metrics of the `time_series` system.
-void describe_counts(const PointCounts& c, const Upkeep::Counts& upkeep, MetricSink& sink) {
+void describe_counts(const PointCounts& c, const PointMaintenance::Counts& maintenance,
+                     MetricSink& sink) {
   sink.integer("points_written", c.points, "Points whose writes were acknowledged.");
   sink.more_is_better();
   sink.integer("refused_points", c.refused, "Points that nodes refused, since they came late.");
@@ -78,7 +81,7 @@ void describe_counts(const PointCounts& c, const Upkeep::Counts& upkeep, MetricS
                "Of these, those whose window's block was sealed when they came.");
   sink.integer("windows_begun", c.windows,
                "First writes of a device in a window, where points are partitioned by windows.");
-  Upkeep::describe(upkeep, sink);
+  PointMaintenance::describe(maintenance, sink);
 }
 
 /// Keeps the points that devices measure in one table, which nodes maintain as well (see Upkeep).
@@ -89,18 +92,18 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config, const SystemInput& input)
       : ServiceByTable(input, store, time_series.operations),
         config_(config),
-        points_at_start_(input.workload, config_, places_),
+        points_at_start_(input.workload, config_, layout_),
         points_(add_table(points_at_start_,
                           PointsAtStart::record_size(config, input.workload.mean_value_size()),
-                          places_.scheme())),
-        upkeep_(points_, config_, input.workload.mean_value_size(), input.seed),
+                          layout_.scheme())),
+        maintenance_(points_, config_, input.workload.mean_value_size(), input.seed),
         lateness_(input.seed, Purpose::event) {
     cluster_.counters().add(counts_);
     // `first_write: n` is charged as n records, each at the full price of a put.
     ServiceConfig& costs = points_.shards().costs();
     costs.multi_put = costs.put;
     // Of its points, each device's last ones are in use.
-    const double used = dynamic_cast<const PointStream&>(input.workload).mean_use();
+    const double used = dynamic_cast<const PointStream&>(input.workload).mean_bytes_accessed();
     const double stored = points_at_start_.count() / input.workload.key_count() *
                           static_cast<double>(points_.shards().record_size().count);
     use_part(points_, std::min(used / stored, 1.0));
@@ -110,11 +113,11 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     Service::start();
     std::vector<NodeId> nodes;
     for (const Member& m : points_.shards().membership().members) nodes.push_back(m.node);
-    upkeep_.start(nodes);
+    maintenance_.start(nodes);
   }
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) override {
     Service::change_membership(joined, leaving);
-    upkeep_.start(joined);
+    maintenance_.start(joined);
   }
   void report(SystemReport& report) const override {
     Service::report(report);
@@ -122,178 +125,188 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     report.diverted = config_.by_window() || config_.salts > 1;
   }
   void describe_metrics(MetricSink& sink) const override {
-    describe_counts(counts_, upkeep_.counts(), sink);
+    describe_counts(counts_, maintenance_.counts(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     return points_.shards().copies_of(record_of(request));
   }
 
  private:
-  Route record(const Request& request) {
+  Route route_to_record(const Request& request) {
     if (config_.new_windows != NewWindows::hashed) create_windows(request);
     return {&points_, record_of(request)};
   }
 
   /// The name of the block that has a place's points of a window.
-  static std::uint64_t block(const Key& place, std::int64_t window) {
-    return spread_bits(place.hash + spread_bits(static_cast<std::uint64_t>(window)));
+  static std::uint64_t block_id(const Key& partition_key, std::int64_t window) {
+    return spread_bits(partition_key.hash + spread_bits(static_cast<std::uint64_t>(window)));
   }
 
   /// When a request is sent, counted from the start of the run.
-  static Duration when(const Request& r) { return r.intended_start - kStart; }
+  static Duration send_time(const Request& r) { return r.intended_start - kStart; }
   /// When the points of a write were measured. For a read, when its newest point was.
-  Duration measured(const Request& r) const {
-    if (config_.late_share == 0 || access_of(r) != Access::write) return when(r);
-    const RandomBits chance = lateness_.bits({.request = r.id.value});
-    if (unit(chance.a) >= config_.late_share) return when(r);
-    return when(r) - config_.late_by.draw(chance.b);
+  Duration measurement_time(const Request& r) const {
+    if (config_.late_share == 0 || access_of(r) != Access::write) return send_time(r);
+    const RandomBits bits = lateness_.bits({.request = r.id.value});
+    if (unit(bits.a) >= config_.late_share) return send_time(r);
+    return send_time(r) - config_.late_by.draw(bits.b);
   }
   /// A random number that decides to which of its device's places a write goes.
   static std::uint64_t salt(const Request& r) { return spread_bits(r.id.value); }
   Key record_of(const Request& r) const {
-    return places_.key(r.key, config_.by_window() ? places_.window(r.key, measured(r)) : 0,
+    return layout_.key(r.key, config_.by_window() ? layout_.window(r.key, measurement_time(r)) : 0,
                        salt(r));
   }
 
   /// Creates the places of windows that have begun since the last request.
   void create_windows(const Request& r) {
-    const std::int64_t now = places_.window(r.key, when(r));
+    const std::int64_t now = layout_.window(r.key, send_time(r));
     while (points_at_start_.newest_window() < now) {
       points_.shards().create_partitions(points_at_start_.open_window());
     }
   }
 
-  bool refuses(const Request& r) const { return config_.refuse_late && measured(r) != when(r); }
+  bool rejects_as_late(const Request& r) const {
+    return config_.refuse_late && measurement_time(r) != send_time(r);
+  }
 
   Task<Reply> write(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
-    const Key& there = coordinated.route->key;
+    const Key& record_key = coordinated.route->key;
     // The client learns that there is nothing to send again, so the request has not failed.
-    if (refuses(r)) return points_.get(coordinated, there, Bytes{0});
+    if (rejects_as_late(r)) return points_.get(coordinated, record_key, Bytes{0});
     // In windows that were open when the run began, each device has written before.
-    const bool first = config_.by_window() &&
-                       places_.window(r.key, measured(r)) > places_.window(r.key, Duration{0}) &&
-                       points_.shards().versions().find(there) == Versions::kAbsent;
+    const bool first =
+        config_.by_window() &&
+        layout_.window(r.key, measurement_time(r)) > layout_.window(r.key, Duration{0}) &&
+        points_.shards().versions().find(record_key) == Versions::kAbsent;
     counts_.windows += first ? 1 : 0;
-    return points_.put(coordinated, there, r.value_size,
+    return points_.put(coordinated, record_key, r.value_size,
                        static_cast<std::uint16_t>(first ? config_.first_write : 1));
   }
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
     if (access_of(r) != Access::write || !written.good()) return;
-    const Key& there = coordinated.route->key;
+    const Key& record_key = coordinated.route->key;
     const auto points =
         static_cast<std::uint64_t>(r.value_size.count / TimeSeriesConfig::kPoint.count);
-    if (refuses(r)) {
+    if (rejects_as_late(r)) {
       counts_.refused += points;
       return;
     }
     counts_.points += points;
     if (!config_.rolled_up_to.empty())
-      upkeep_.roll_up(points_.shards().route(there).replicas, points);
-    const Duration measured = this->measured(r);
-    if (measured == when(r)) return;
+      maintenance_.roll_up(points_.shards().route(record_key).replicas, points);
+    const Duration measured = this->measurement_time(r);
+    if (measured == send_time(r)) return;
     counts_.late += points;
-    const std::int64_t window = places_.window(r.key, measured);
-    if (config_.sealed() && when(r) >= places_.end(r.key, window) + config_.wait_for_late) {
+    const std::int64_t window = layout_.window(r.key, measured);
+    if (config_.sealed() && send_time(r) >= layout_.end(r.key, window) + config_.wait_for_late) {
       counts_.too_late += points;
-      upkeep_.merge(there, block(there, window));
+      maintenance_.merge(record_key, block_id(record_key, window));
     }
   }
 
-  Task<Reply> last(CoordinatedRequest coordinated) {
-    if (places_.places_of_device() > 1) return read(coordinated, 1, Duration{0});
+  Task<Reply> read_last_point(CoordinatedRequest coordinated) {
+    if (layout_.partition_keys_per_device() > 1) return read_devices(coordinated, 1, Duration{0});
     const Request& r = coordinated.request();
     return points_.get(coordinated, record_of(r), r.value_size);
   }
-  Task<Reply> recent(CoordinatedRequest coordinated) {
-    return read(coordinated, 1, config_.recent);
+  Task<Reply> read_recent(CoordinatedRequest coordinated) {
+    return read_devices(coordinated, 1, config_.recent);
   }
-  Task<Reply> dashboard(CoordinatedRequest coordinated) {
-    return read(coordinated, config_.dashboard_devices, config_.recent);
+  Task<Reply> read_dashboard(CoordinatedRequest coordinated) {
+    return read_devices(coordinated, config_.dashboard_devices, config_.recent);
   }
-  Task<Reply> history(CoordinatedRequest coordinated) {
-    return read(coordinated, 1, config_.within_retention(config_.history));
+  Task<Reply> read_history(CoordinatedRequest coordinated) {
+    return read_devices(coordinated, 1, config_.within_retention(config_.history));
   }
   /// Reads the points of the last `time` of several devices: the request's own, and others that are
   /// on the same dashboard.
-  Task<Reply> read(CoordinatedRequest coordinated, std::uint32_t devices, Duration time) {
+  Task<Reply> read_devices(CoordinatedRequest coordinated, std::uint32_t devices, Duration time) {
     const Request& r = coordinated.request();
-    asked_.clear();
-    const bool by_window = config_.by_window() || upkeep_.any_beside();
+    scan_partition_keys_.clear();
+    const bool by_window = config_.by_window() || maintenance_.any_unmerged_points();
     for (std::uint32_t i = 0; i < devices; ++i) {
       const Key device = i == 0 ? r.key : Key{spread_bits(r.key.hash + i), 0};
-      const std::int64_t last = places_.window(device, when(r));
-      const std::int64_t first = by_window ? places_.window(device, when(r) - time) : last;
+      const std::int64_t last = layout_.window(device, send_time(r));
+      const std::int64_t first = by_window ? layout_.window(device, send_time(r) - time) : last;
       for (std::int64_t w = first; w <= last; ++w) {
-        for (std::uint32_t s = 0; s < places_.places_of_device(); ++s) {
-          asked_.push_back(places_.place(device, w, s));
-          const bool beside =
-              upkeep_.any_beside() && upkeep_.beside(block(places_.key(device, w, s), w));
-          if (beside) asked_.push_back(asked_.back());  // the node looks up the late points too
+        for (std::uint32_t s = 0; s < layout_.partition_keys_per_device(); ++s) {
+          scan_partition_keys_.push_back(layout_.partition_key(device, w, s));
+          const bool unmerged =
+              maintenance_.any_unmerged_points() &&
+              maintenance_.has_unmerged_points(block_id(layout_.key(device, w, s), w));
+          if (unmerged)
+            scan_partition_keys_.push_back(
+                scan_partition_keys_.back());  // the node looks up the late points too
         }
       }
     }
-    return ask(coordinated);
+    return scan_partition_keys(coordinated);
   }
   /// Reads the points of all devices.
-  Task<Reply> across(CoordinatedRequest coordinated) {
+  Task<Reply> aggregate_all_devices(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     if (config_.partition_by != PointsBy::window) {
       return points_.scan_all(coordinated, r.rows, r.value_size);
     }
-    asked_.clear();
-    const std::int64_t last = places_.window(r.key, when(r));
-    for (std::int64_t w = places_.window(r.key, when(r) - config_.within_retention(config_.across));
+    scan_partition_keys_.clear();
+    const std::int64_t last = layout_.window(r.key, send_time(r));
+    for (std::int64_t w =
+             layout_.window(r.key, send_time(r) - config_.within_retention(config_.across));
          w <= last; ++w) {
       for (std::uint32_t s = 0; s < config_.salts; ++s)
-        asked_.push_back(places_.place_in_window(w, s));
+        scan_partition_keys_.push_back(layout_.window_partition_key(w, s));
     }
-    return ask(coordinated);
+    return scan_partition_keys(coordinated);
   }
   /// Looks up points once for each entry of asked_. Several devices may be in one place.
-  Task<Reply> ask(CoordinatedRequest coordinated) {
-    std::ranges::sort(asked_);
-    asked_keys_.clear();
-    for (const std::uint64_t place : asked_) asked_keys_.push_back(places_.any_record(place));
-    const auto again = std::ranges::unique(asked_);
-    const auto places = static_cast<std::uint32_t>(again.begin() - asked_.begin());
-    Reply found = co_await points_.scan_each(coordinated, asked_keys_, coordinated.request().rows,
+  Task<Reply> scan_partition_keys(CoordinatedRequest coordinated) {
+    std::ranges::sort(scan_partition_keys_);
+    scan_keys_.clear();
+    for (const std::uint64_t partition_key : scan_partition_keys_)
+      scan_keys_.push_back(layout_.any_record(partition_key));
+    const auto duplicates = std::ranges::unique(scan_partition_keys_);
+    const auto distinct_keys =
+        static_cast<std::uint32_t>(duplicates.begin() - scan_partition_keys_.begin());
+    Reply found = co_await points_.scan_each(coordinated, scan_keys_, coordinated.request().rows,
                                              coordinated.request().value_size);
-    found.partitions_touched = places;
+    found.partitions_touched = distinct_keys;
     co_return found;
   }
 
   const TimeSeriesConfig& config_;
-  PointPlaces places_{config_};
+  PointLayout layout_{config_};
   PointsAtStart points_at_start_;
   Table& points_;
-  Upkeep upkeep_;
+  PointMaintenance maintenance_;
   RandomStream lateness_;
   PointCounts counts_;
   // These vectors are members so that a read allocates nothing.
-  std::vector<std::uint64_t> asked_;  ///< the place of each look-up of a read
-  std::vector<Key> asked_keys_;
+  std::vector<std::uint64_t> scan_partition_keys_;  ///< the place of each look-up of a read
+  std::vector<Key> scan_keys_;
 };
 
 constexpr OperationOf<TimeSeries, void (PointStream::*)(Request&) const> TimeSeries::kOperations[] =
     {
         {"write", "write the points that a device has measured", Access::write, 0.95,
-         &TimeSeries::record, &TimeSeries::write, &PointStream::as_sent},
-        {"last", "read a device's last point", Access::read, 0.02, &TimeSeries::record,
-         &TimeSeries::last, &PointStream::last},
-        {"recent", "read a device's last minutes", Access::scan, 0.02, &TimeSeries::record,
-         &TimeSeries::recent, &PointStream::recent},
+         &TimeSeries::route_to_record, &TimeSeries::write, &PointStream::size_write},
+        {"last", "read a device's last point", Access::read, 0.02, &TimeSeries::route_to_record,
+         &TimeSeries::read_last_point, &PointStream::size_last},
+        {"recent", "read a device's last minutes", Access::scan, 0.02, &TimeSeries::route_to_record,
+         &TimeSeries::read_recent, &PointStream::size_recent},
         {"dashboard", "read the last minutes of many devices", Access::scan, 0.01,
-         &TimeSeries::record, &TimeSeries::dashboard, &PointStream::dashboard},
-        {"history", "read a device's last weeks", Access::scan, 0, &TimeSeries::record,
-         &TimeSeries::history, &PointStream::history},
-        {"across", "add up the last days of all devices", Access::scan, 0, &TimeSeries::record,
-         &TimeSeries::across, &PointStream::across},
+         &TimeSeries::route_to_record, &TimeSeries::read_dashboard, &PointStream::size_dashboard},
+        {"history", "read a device's last weeks", Access::scan, 0, &TimeSeries::route_to_record,
+         &TimeSeries::read_history, &PointStream::size_history},
+        {"across", "add up the last days of all devices", Access::scan, 0,
+         &TimeSeries::route_to_record, &TimeSeries::aggregate_all_devices,
+         &PointStream::size_all_devices},
 };
-constexpr auto kKnownOfPoints = known_of(TimeSeries::kOperations);
+constexpr auto kTimeSeriesOperations = known_of(TimeSeries::kOperations);
 
-double PointStream::mean_use() const {
+double PointStream::mean_bytes_accessed() const {
   const std::vector<double> shares = operation_shares();
   double bytes = 0;
   double devices = 0;
@@ -301,14 +314,15 @@ double PointStream::mean_use() const {
     Request r{.value_size = mean_value_size()};
     const auto drawn = TimeSeries::kOperations[i].drawn;
     (this->*drawn)(r);
-    if (drawn == &PointStream::across) continue;  // reads so much that nothing of it stays
+    if (drawn == &PointStream::size_all_devices)
+      continue;  // reads so much that nothing of it stays
     bytes += shares[i] * r.rows * static_cast<double>(r.value_size.count);
-    devices += shares[i] * (drawn == &PointStream::dashboard ? config_.dashboard_devices : 1);
+    devices += shares[i] * (drawn == &PointStream::size_dashboard ? config_.dashboard_devices : 1);
   }
   return devices > 0 ? bytes / devices : 0;
 }
 
-void PointStream::ask(OperationId operation, Request& request) const {
+void PointStream::size_request(OperationId operation, Request& request) const {
   (this->*TimeSeries::kOperations[operation.index()].drawn)(request);
 }
 
@@ -376,7 +390,7 @@ const SystemKind time_series{
     .source =
         "Pelkonen et al., Gorilla: a fast, scalable, in-memory time series database, VLDB 2015; "
         "the key designs of OpenTSDB, TimescaleDB and Mimir",
-    .operations = kKnownOfPoints,
+    .operations = kTimeSeriesOperations,
     .make = &StoreFactory::make<TimeSeriesFactory>,
     .example = R"({
   "name": "my_metrics",

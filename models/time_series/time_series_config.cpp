@@ -71,7 +71,8 @@ std::span<const Option> points_preset_options() { return kPointsPresetOptions; }
 
 namespace {
 
-constexpr Range<Duration> kSomeTime{Duration{1'000'000}, std::chrono::hours{24 * 3650}};
+constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
+                                                   std::chrono::hours{24 * 3650}};
 
 }  // namespace
 
@@ -82,18 +83,18 @@ void TimeSeriesConfig::describe(Fields& f) {
   f.choice("preset", preset, points_preset_options(),
            "What a known system does with its defaults; keys beside it replace what it sets.");
   if (preset != before && preset != 0) points_presets()[preset - 1].apply(*this);
-  describe_places(f);
+  describe_partitioning(f);
   describe_queries(f);
-  describe_upkeep(f);
+  describe_maintenance(f);
 }
 
-void TimeSeriesConfig::describe_places(Fields& f) {
+void TimeSeriesConfig::describe_partitioning(Fields& f) {
   static constexpr std::array<Option, 3> kBy{
       {{"device", "all points of a device are together"},
        {"window", "all points of a window of time are together"},
        {"device_and_window", "each device's points of a window are together"}}};
   f.choice("partition_by", partition_by, kBy, "What decides where a point is kept.");
-  f.field("window", window, "How long a window of time is.", kSomeTime);
+  f.field("window", window, "How long a window of time is.", kTimeSeriesDurationRange);
   f.field("staggered", staggered,
           "Each device's windows begin at a time of its own, not all at once.");
   f.field("salts", salts,
@@ -119,27 +120,28 @@ void TimeSeriesConfig::describe_places(Fields& f) {
 
 void TimeSeriesConfig::describe_queries(Fields& f) {
   f.field("interval", interval, "How often a device measures: what queries of raw points find.",
-          kSomeTime);
+          kTimeSeriesDurationRange);
   f.field("roll_ups", roll_ups,
           "To what nodes roll points up as they come, from fine to coarse, as in [\"5m\", \"1h\"]. "
           "Each rolls up its own copies. Where the list is empty others have done it, at no cost.");
-  read_roll_ups(f);
+  parse_roll_ups(f);
   f.field("resolution", resolution,
           "history and across do with one point in this time. Of ./roll_ups they read the "
           "coarsest that has it, or else raw points.",
-          kSomeTime);
-  f.field("recent", recent, "The time that recent and dashboard ask for, up to now.", kSomeTime);
+          kTimeSeriesDurationRange);
+  f.field("recent", recent, "The time that recent and dashboard ask for, up to now.",
+          kTimeSeriesDurationRange);
   f.field("dashboard_devices", dashboard_devices, "Devices on a dashboard.", {1, 10'000});
   f.field("history", history,
           "The time that history asks for, up to now; there is no more than ./retention.",
-          kSomeTime);
-  f.field("across", across, "The same of across.", kSomeTime);
+          kTimeSeriesDurationRange);
+  f.field("across", across, "The same of across.", kTimeSeriesDurationRange);
 }
 
-void TimeSeriesConfig::describe_upkeep(Fields& f) {
+void TimeSeriesConfig::describe_maintenance(Fields& f) {
   f.field("retention", retention,
           "How long points are kept: what nodes store when the run begins, and what moves.",
-          kSomeTime);
+          kTimeSeriesDurationRange);
   f.field("compression", compression,
           "How much smaller points are where they are stored. Gorilla packs 16 bytes into 1.37.",
           {1, 1000});
@@ -166,7 +168,7 @@ void TimeSeriesConfig::describe_upkeep(Fields& f) {
           {Duration{0}, std::chrono::hours{24 * 365}});
 }
 
-void TimeSeriesConfig::read_roll_ups(Fields& f) {
+void TimeSeriesConfig::parse_roll_ups(Fields& f) {
   rolled_up_to.clear();
   for (std::size_t i = 0; i < roll_ups.size(); ++i) {
     const std::string field = fmt::format("roll_ups/{}", i);
@@ -185,78 +187,83 @@ void TimeSeriesConfig::read_roll_ups(Fields& f) {
   }
 }
 
-void TimeSeriesConfig::say_what_is_unused(Objections& wrong) const {
+void TimeSeriesConfig::report_unused_settings(Objections& problems) const {
   const bool late = late_share > 0;
   if (!by_window()) {
     const std::string why = "points are partitioned by device alone (./partition_by)";
-    wrong.without_effect("first_write", why);
+    problems.without_effect("first_write", why);
     if (!late || !blocks) {
-      wrong.without_effect("window", why);
-      wrong.without_effect("staggered", why);
+      problems.without_effect("window", why);
+      problems.without_effect("staggered", why);
     }
   } else {
-    wrong.without_effect("blocks", "a place has the points of one window (./partition_by)");
+    problems.without_effect("blocks", "a place has the points of one window (./partition_by)");
   }
   if (partition_by != PointsBy::window || salts == 1) {
-    wrong.without_effect("fixed_salts",
-                         "only the salts of shared windows can stay (./partition_by, ./salts)");
+    problems.without_effect("fixed_salts",
+                            "only the salts of shared windows can stay (./partition_by, ./salts)");
   }
   if (partition_by == PointsBy::window) {
-    wrong.without_effect("staggered", "a window is one for all devices (./partition_by)");
+    problems.without_effect("staggered", "a window is one for all devices (./partition_by)");
   }
   if (sealed()) {
-    wrong.without_effect("purge_every", "old points are dropped with their block (./blocks)");
+    problems.without_effect("purge_every", "old points are dropped with their block (./blocks)");
   }
   if (!late) {
-    wrong.without_effect("late_by", "no point is late (./late_share)");
-    wrong.without_effect("refuse_late", "no point is late (./late_share)");
+    problems.without_effect("late_by", "no point is late (./late_share)");
+    problems.without_effect("refuse_late", "no point is late (./late_share)");
   }
   if (!late || refuse_late || !sealed()) {
     const char* why = !late         ? "no point is late (./late_share)"
                       : refuse_late ? "late points are refused (./refuse_late)"
                                     : "there are no blocks to be sealed (./blocks)";
-    wrong.without_effect("wait_for_late", why);
-    wrong.without_effect("merge_after", why);
+    problems.without_effect("wait_for_late", why);
+    problems.without_effect("merge_after", why);
   }
 }
 
-void TimeSeriesConfig::check(Objections& wrong) const {
-  say_what_is_unused(wrong);
+void TimeSeriesConfig::check(Objections& problems) const {
+  report_unused_settings(problems);
   if (new_windows != NewWindows::hashed) {
-    if (partition_by != PointsBy::window || places_stay()) {
-      wrong.objection("new_windows",
-                      "only windows that all devices share, with places of their own, are created "
-                      "over time; \"hashed\", or ./partition_by \"window\" without ./fixed_salts");
-    } else if (windows_kept() * salts > kMostPlaces) {
-      wrong.objection("new_windows",
-                      fmt::format("{} windows are kept (./retention, ./window) in {} places each "
-                                  "(./salts), which are too many to list; at most {} together",
-                                  windows_kept(), salts, kMostPlaces));
+    if (partition_by != PointsBy::window || salt_precedes_time()) {
+      problems.objection(
+          "new_windows",
+          "only windows that all devices share, with places of their own, are created "
+          "over time; \"hashed\", or ./partition_by \"window\" without ./fixed_salts");
+    } else if (windows_kept() * salts > kMaxPartitionsPerQuery) {
+      problems.objection(
+          "new_windows",
+          fmt::format("{} windows are kept (./retention, ./window) in {} places each "
+                      "(./salts), which are too many to list; at most {} together",
+                      windows_kept(), salts, kMaxPartitionsPerQuery));
     }
   }
   if (resolution < interval) {
-    wrong.objection("resolution", fmt::format("finer than the data, which has a point every {}; at "
-                                              "least ./interval",
-                                              text_of(interval)));
+    problems.objection("resolution",
+                       fmt::format("finer than the data, which has a point every {}; at "
+                                   "least ./interval",
+                                   text_of(interval)));
   }
   if (by_window() && window > retention) {
-    wrong.objection("retention",
-                    "shorter than a window, so every window is dropped before it is full; at least "
-                    "./window");
+    problems.objection(
+        "retention",
+        "shorter than a window, so every window is dropped before it is full; at least "
+        "./window");
   }
   // Either all devices share the places of a window, or each device has places of its own.
   const bool shared = partition_by == PointsBy::window;
   const bool windows = by_window() || (late_share > 0 && blocks);
-  const auto places = [&](const char* field, Duration time, std::int64_t in_a_window) {
-    const std::int64_t all = (windows ? time / window + 1 : 1) * in_a_window;
-    if (all <= kMostPlaces) return;
-    wrong.objection(field, fmt::format("asks {} places at once (./window, ./salts); at most {}",
-                                       all, kMostPlaces));
+  const auto check_fan_out = [&](const char* field, Duration time, std::int64_t keys_per_window) {
+    const std::int64_t all = (windows ? time / window + 1 : 1) * keys_per_window;
+    if (all <= kMaxPartitionsPerQuery) return;
+    problems.objection(field, fmt::format("asks {} places at once (./window, ./salts); at most {}",
+                                          all, kMaxPartitionsPerQuery));
   };
-  places("history", within_retention(history), shared ? 1 : salts);
-  places("dashboard_devices", recent,
-         shared ? std::min(salts, dashboard_devices) : std::int64_t{dashboard_devices} * salts);
-  if (shared) places("across", within_retention(across), salts);
+  check_fan_out("history", within_retention(history), shared ? 1 : salts);
+  check_fan_out(
+      "dashboard_devices", recent,
+      shared ? std::min(salts, dashboard_devices) : std::int64_t{dashboard_devices} * salts);
+  if (shared) check_fan_out("across", within_retention(across), salts);
 }
 
 std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Duration duration,
@@ -294,11 +301,11 @@ Bytes TimeSeriesConfig::stored(Bytes write, Duration time) const {
 }
 
 Bytes TimeSeriesConfig::block(Bytes write) const {
-  const std::int64_t places = partition_by == PointsBy::window ? 1 : salts;
-  return Bytes{stored(write, std::min(window, retention)).count / places + 1};
+  const std::int64_t partition_keys = partition_by == PointsBy::window ? 1 : salts;
+  return Bytes{stored(write, std::min(window, retention)).count / partition_keys + 1};
 }
 
-Duration TimeSeriesConfig::read_every() const {
+Duration TimeSeriesConfig::query_resolution() const {
   if (rolled_up_to.empty()) return resolution;
   Duration found = interval;
   for (const Duration every : rolled_up_to) {

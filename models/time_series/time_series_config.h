@@ -52,13 +52,15 @@ struct TimeSeriesConfig {
   /// The size of a point in a message: a time and a value.
   static constexpr Bytes kPoint{16};
   /// The most places that one request may ask.
-  static constexpr std::int64_t kMostPlaces = 100'000;
+  static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
 
   /// The part of the time `asked` for which points are still kept.
   Duration within_retention(Duration asked) const { return std::min(asked, retention); }
   bool by_window() const { return partition_by != PointsBy::device; }
   /// Whether a salt has the same place in every window.
-  bool places_stay() const { return fixed_salts && salts > 1 && partition_by == PointsBy::window; }
+  bool salt_precedes_time() const {
+    return fixed_salts && salts > 1 && partition_by == PointsBy::window;
+  }
   /// How many windows have points that are kept.
   std::int64_t windows_kept() const { return std::max<std::int64_t>(retention / window, 1); }
   /// Whether the points of a window are a block, which is sealed when the window is over, and
@@ -69,7 +71,7 @@ struct TimeSeriesConfig {
   /// The size on disk of a device's block at one of its places.
   Bytes block(Bytes write) const;
   /// The resolution of the points that `history` and `across` read.
-  Duration read_every() const;
+  Duration query_resolution() const;
   /// How many points a node reads and writes for each point that it rolls up. Each coarser roll-up
   /// is made of the next finer one.
   struct RollUp {
@@ -83,19 +85,24 @@ struct TimeSeriesConfig {
   }
   void describe(Fields& f);
   /// Says which settings contradict each other or have no effect.
-  void check(Objections& wrong) const;
+  void check(Objections& problems) const;
   /// Says which settings make the cost of stored points wrong in a run; see
   /// SystemFactory::warnings().
   std::vector<Problem> warnings(const Workload& workload, Duration duration, bool data_moves) const;
   /// Settings that may help against busy devices and the newest window.
   static std::vector<Remedy> remedies();
 
+  // Compatibility aliases.
+  static constexpr auto kMostPlaces = kMaxPartitionsPerQuery;
+  bool places_stay() const { return salt_precedes_time(); }
+  Duration read_every() const { return query_resolution(); }
+
  private:
-  void describe_places(Fields& f);
+  void describe_partitioning(Fields& f);
   void describe_queries(Fields& f);
-  void describe_upkeep(Fields& f);
-  void read_roll_ups(Fields& f);
-  void say_what_is_unused(Objections& wrong) const;
+  void describe_maintenance(Fields& f);
+  void parse_roll_ups(Fields& f);
+  void report_unused_settings(Objections& problems) const;
 };
 
 /// How a known time-series database arranges its points by default.

@@ -10,12 +10,13 @@
 namespace shardsim {
 
 namespace {
-constexpr Duration kTryAgain = std::chrono::milliseconds{100};
+constexpr Duration kMaintenanceRetryDelay = std::chrono::milliseconds{100};
 /// Background work frees its core after this time, so that requests get their turn.
-constexpr Duration kLongestTurn = std::chrono::milliseconds{10};
+constexpr Duration kMaxMaintenanceSlice = std::chrono::milliseconds{10};
 }  // namespace
 
-Duration Upkeep::work(const ServiceConfig& service, const TimeSeriesConfig& config, Bytes size) {
+Duration PointMaintenance::rewrite_cost(const ServiceConfig& service,
+                                        const TimeSeriesConfig& config, Bytes size) {
   if (service.read_kib > Duration{0}) return service.reading(size) + service.writing(size);
   // Where the size of what is read costs nothing, as in compressed blocks, each point does.
   const double points = static_cast<double>(size.count) * config.compression /
@@ -24,15 +25,16 @@ Duration Upkeep::work(const ServiceConfig& service, const TimeSeriesConfig& conf
   return Duration{rounded_at_most(reading, Durations::kLongest.count())} + service.writing(size);
 }
 
-Bytes Upkeep::turn(const ServiceConfig& service, const TimeSeriesConfig& config) {
+Bytes PointMaintenance::bytes_per_slice(const ServiceConfig& service,
+                                        const TimeSeriesConfig& config) {
   Bytes size{65'536};
-  while (size > Bytes{1024} && work(service, config, size) > kLongestTurn) {
+  while (size > Bytes{1024} && rewrite_cost(service, config, size) > kMaxMaintenanceSlice) {
     size = Bytes{size.count / 2};
   }
   return size;
 }
 
-void Upkeep::start(std::span<const NodeId> nodes) {
+void PointMaintenance::start(std::span<const NodeId> nodes) {
   if (config_.sealed()) return;
   const Cluster& cluster = points_.shards().cluster();
   for (const NodeId node : nodes) {
@@ -41,50 +43,50 @@ void Upkeep::start(std::span<const NodeId> nodes) {
   }
 }
 
-void Upkeep::merge(const Key& place, std::uint64_t block) {
-  if (beside(block)) return;
-  beside_.add({.hash = block});
-  merge_later(place, block);
+void PointMaintenance::merge(const Key& record, std::uint64_t block) {
+  if (has_unmerged_points(block)) return;
+  unmerged_.add({.hash = block});
+  merge_later(record, block);
 }
 
-Process Upkeep::merge_later(Key place, std::uint64_t block) {
+Process PointMaintenance::merge_later(Key record, std::uint64_t block) {
   co_await simulation().delay(config_.merge_after);
-  beside_.erase({.hash = block});
+  unmerged_.erase({.hash = block});
   ++counts_.merges;
-  for (const NodeId node : points_.shards().route(place).replicas) merge_at(node);
+  for (const NodeId node : points_.shards().route(record).replicas) merge_at(node);
 }
 
-Process Upkeep::merge_at(NodeId node) {
-  const std::uint32_t life = points_.shards().cluster()[node].life();
+Process PointMaintenance::merge_at(NodeId node) {
+  const std::uint32_t incarnation = points_.shards().cluster()[node].life();
   for (Bytes left = block_; left > Bytes{0};) {
-    const Bytes part = std::min(left, turn_);
+    const Bytes part = std::min(left, slice_bytes_);
     const bool done = co_await rewrite(node, part);
     // A node that has crashed gives the merge up; one whose queue is full tries again later.
-    if (points_.shards().cluster()[node].life() != life) co_return;
+    if (points_.shards().cluster()[node].life() != incarnation) co_return;
     if (done) left = left - part;
-    if (!done) co_await simulation().delay(kTryAgain);
+    if (!done) co_await simulation().delay(kMaintenanceRetryDelay);
   }
 }
 
-void Upkeep::roll_up(const ReplicaSet& nodes, std::uint64_t points) {
+void PointMaintenance::roll_up(const ReplicaSet& nodes, std::uint64_t points) {
   for (const NodeId node : nodes) {
     if (node.index() >= to_roll_up_.size()) to_roll_up_.resize(node.index() + 1);
     std::uint64_t& waiting = to_roll_up_[node.index()];
     waiting += points;
-    if (waiting < kPointsATurn) continue;
+    if (waiting < kPointsPerSlice) continue;
     roll_up_at(node, std::exchange(waiting, 0));
   }
 }
 
-Process Upkeep::roll_up_at(NodeId node, std::uint64_t points) {
+Process PointMaintenance::roll_up_at(NodeId node, std::uint64_t points) {
   Cluster& cluster = points_.shards().cluster();
   const ServiceConfig& service = cluster.config().node.service;
-  const RandomBits chance = service_.bits(
+  const RandomBits bits = service_.bits(
       {.request = ++roll_ups_, .entity = 1u << kDrawForBits, .attempt = kBackgroundDraws});
   const auto all = static_cast<double>(points);
   const auto rows = static_cast<std::uint64_t>(all * config_.roll_up().read + 0.5);
   const Duration needed =
-      rolling_up(service, config_, all, service.scan_row.draw_sum(rows, chance.a));
+      roll_up_cost(service, config_, all, service.scan_row.draw_sum(rows, bits.a));
   // If the node is down, it rolls its points up when it is back.
   while (cluster.left_at(node) == kNever) {
     Node::Job job = cluster[node].serve(needed);
@@ -94,12 +96,13 @@ Process Upkeep::roll_up_at(NodeId node, std::uint64_t points) {
       counts_.rolling_up += job.service();
       co_return;
     }
-    co_await simulation().delay(kTryAgain);
+    co_await simulation().delay(kMaintenanceRetryDelay);
   }
 }
 
-Duration Upkeep::rolling_up(const ServiceConfig& service, const TimeSeriesConfig& config,
-                            double points, Duration rows) {
+Duration PointMaintenance::roll_up_cost(const ServiceConfig& service,
+                                        const TimeSeriesConfig& config, double points,
+                                        Duration rows) {
   const TimeSeriesConfig::RollUp each = config.roll_up();
   const double size = points * static_cast<double>(TimeSeriesConfig::kPoint.count);
   return rows + service.reading(Bytes{static_cast<std::int64_t>(size * each.read)}) +
@@ -107,34 +110,34 @@ Duration Upkeep::rolling_up(const ServiceConfig& service, const TimeSeriesConfig
              Bytes{static_cast<std::int64_t>(size * each.written / config.compression)});
 }
 
-Process Upkeep::purge(NodeId node, std::uint32_t part, std::uint32_t parts) {
+Process PointMaintenance::purge(NodeId node, std::uint32_t part, std::uint32_t parts) {
   const Cluster& cluster = points_.shards().cluster();
   // Nodes, and the parts of a node, begin at different times.
   const std::uint64_t begins = below(spread_bits(node.value * std::uint64_t{parts} + part),
-                                     static_cast<std::uint64_t>(kTryAgain.count()));
+                                     static_cast<std::uint64_t>(kMaintenanceRetryDelay.count()));
   co_await simulation().delay(Duration{static_cast<std::int64_t>(begins)});
   // At any time some points are too old, so the work never pauses.
   Time due = simulation().now();
   while (cluster.left_at(node) == kNever) {
-    const double turns = stored(node) / static_cast<double>(turn_.count) / parts;
-    if (turns <= 0) {  // the node has just joined, and holds nothing yet
-      co_await simulation().delay(kTryAgain);
+    const double slices = stored_bytes(node) / static_cast<double>(slice_bytes_.count) / parts;
+    if (slices <= 0) {  // the node has just joined, and holds nothing yet
+      co_await simulation().delay(kMaintenanceRetryDelay);
       due = simulation().now();
       continue;
     }
     due += Duration{
-        static_cast<std::int64_t>(static_cast<double>(config_.purge_every.count()) / turns)};
+        static_cast<std::int64_t>(static_cast<double>(config_.purge_every.count()) / slices)};
     if (due > simulation().now()) co_await simulation().until(due);
-    if (const bool done = co_await rewrite(node, turn_); !done) {
-      co_await simulation().delay(kTryAgain);
+    if (const bool done = co_await rewrite(node, slice_bytes_); !done) {
+      co_await simulation().delay(kMaintenanceRetryDelay);
     }
     counts_.behind = std::max(counts_.behind, simulation().now() - due);
   }
 }
 
-Task<bool> Upkeep::rewrite(NodeId node, Bytes size) {
+Task<bool> PointMaintenance::rewrite(NodeId node, Bytes size) {
   Cluster& cluster = points_.shards().cluster();
-  Node::Job job = cluster[node].serve(work(cluster.config().node.service, config_, size));
+  Node::Job job = cluster[node].serve(rewrite_cost(cluster.config().node.service, config_, size));
   if (NodeStorage* storage = cluster[node].storage()) storage->stream(job, size, true);
   if (const bool served = co_await job; !served) co_return false;
   points_.shards().work().unplaced += job.service();
@@ -143,16 +146,16 @@ Task<bool> Upkeep::rewrite(NodeId node, Bytes size) {
   co_return true;
 }
 
-double Upkeep::stored(NodeId node) {
+double PointMaintenance::stored_bytes(NodeId node) {
   const Shards& shards = points_.shards();
-  if (stored_in_ != shards.epoch()) {
+  if (stored_epoch_ != shards.epoch()) {
     stored_ = shards.storage_bytes();
-    stored_in_ = shards.epoch();
+    stored_epoch_ = shards.epoch();
   }
   return node.index() < stored_.size() ? stored_[node.index()] : 0;
 }
 
-void Upkeep::describe(const Counts& c, MetricSink& sink) {
+void PointMaintenance::describe(const Counts& c, MetricSink& sink) {
   sink.integer("blocks_merged", c.merges,
                "Sealed blocks that were written again at each of their nodes, with late points.");
   sink.integer("rewritten_bytes", static_cast<std::uint64_t>(c.rewritten.count),

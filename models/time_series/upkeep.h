@@ -16,39 +16,42 @@ namespace shardsim {
 /// The background work of nodes on the points that they hold: they merge late points into sealed
 /// blocks, roll points up, and delete old ones. This work competes with requests for the nodes'
 /// cores; a turn of it takes one core for a few milliseconds.
-class Upkeep : public CountedByCluster {
+class PointMaintenance : public CountedByCluster {
  public:
   /// `write` is the mean size of a device's write.
-  Upkeep(Table& points, const TimeSeriesConfig& config, Bytes write, std::uint64_t seed)
+  PointMaintenance(Table& points, const TimeSeriesConfig& config, Bytes write, std::uint64_t seed)
       : points_(points),
         config_(config),
         block_(config.block(write)),
-        turn_(turn(points.shards().cluster().config().node.service, config)),
+        slice_bytes_(bytes_per_slice(points.shards().cluster().config().node.service, config)),
         service_(seed, Purpose::service) {
     points.shards().cluster().counters().add(counts_);
   }
   Simulation& simulation() { return points_.shards().cluster().simulation(); }
 
   /// The server time to read `size` bytes of stored points and to write them again.
-  static Duration work(const ServiceConfig& service, const TimeSeriesConfig& config, Bytes size);
+  static Duration rewrite_cost(const ServiceConfig& service, const TimeSeriesConfig& config,
+                               Bytes size);
 
   /// The server time to roll up `points` points to all resolutions. `rows` is the part of it that
   /// does not depend on the size of the points that are read.
-  static Duration rolling_up(const ServiceConfig& service, const TimeSeriesConfig& config,
-                             double points, Duration rows);
+  static Duration roll_up_cost(const ServiceConfig& service, const TimeSeriesConfig& config,
+                               double points, Duration rows);
 
   /// Starts the work at these nodes that no request causes: deleting old points.
   void start(std::span<const NodeId> nodes);
   /// Call this when a late point has come at `place`, for the sealed block with this name. After
   /// `merge_after`, all nodes that hold the block write it again, with all points that have come by
   /// then.
-  void merge(const Key& place, std::uint64_t block);
+  void merge(const Key& record, std::uint64_t block);
   /// Call this when these nodes have stored new points. Each node rolls its points up when it has
   /// enough of them for a turn.
   void roll_up(const ReplicaSet& nodes, std::uint64_t points);
   /// Whether a block has late points that are not merged into it yet.
-  bool beside(std::uint64_t block) const { return beside_.find({.hash = block}) != nullptr; }
-  bool any_beside() const { return beside_.size() > 0; }
+  bool has_unmerged_points(std::uint64_t block) const {
+    return unmerged_.find({.hash = block}) != nullptr;
+  }
+  bool any_unmerged_points() const { return unmerged_.size() > 0; }
 
   struct Counts {
     std::uint64_t merges{};  ///< sealed blocks that were written again
@@ -62,12 +65,19 @@ class Upkeep : public CountedByCluster {
   const Counts& counts() const { return counts_; }
   static void describe(const Counts& counts, MetricSink& sink);
 
+  // Compatibility aliases.
+  static constexpr auto& work = rewrite_cost;
+  static constexpr auto& rolling_up = roll_up_cost;
+  bool beside(std::uint64_t block) const { return has_unmerged_points(block); }
+  bool any_beside() const { return any_unmerged_points(); }
+
  private:
   /// How many bytes a node rewrites in one turn.
-  static Bytes turn(const ServiceConfig& service, const TimeSeriesConfig& config);
-  static constexpr std::uint64_t kPointsATurn = 2500;  ///< points that a node rolls up in one turn
+  static Bytes bytes_per_slice(const ServiceConfig& service, const TimeSeriesConfig& config);
+  static constexpr std::uint64_t kPointsPerSlice =
+      2500;  ///< points that a node rolls up in one turn
 
-  Process merge_later(Key place, std::uint64_t block);
+  Process merge_later(Key record, std::uint64_t block);
   Process merge_at(NodeId node);
   Process roll_up_at(NodeId node, std::uint64_t points);
   /// Rewrites one part of a node's points again and again, to delete old ones. A node has as many
@@ -76,20 +86,23 @@ class Upkeep : public CountedByCluster {
   /// Rewrites `size` bytes, at most a turn. Returns false if the node is down or its queue is full.
   Task<bool> rewrite(NodeId node, Bytes size);
   /// How many bytes a node stores under the present placement.
-  double stored(NodeId node);
+  double stored_bytes(NodeId node);
 
   Table& points_;
   const TimeSeriesConfig& config_;
   Bytes block_;
-  Bytes turn_;
+  Bytes slice_bytes_;
   RandomStream service_;
   std::uint64_t roll_ups_{};               ///< turns of rolling up that have begun
-  KeyMap<char> beside_;                    ///< by name: blocks with late points that are not merged
+  KeyMap<char> unmerged_;                  ///< by name: blocks with late points that are not merged
   std::vector<std::uint64_t> to_roll_up_;  ///< by node: points that wait to be rolled up
   std::vector<double> stored_;             ///< by node: how many bytes it stores
   /// The epoch of the placement for which stored_ was computed.
-  std::uint32_t stored_in_{UINT32_MAX};
+  std::uint32_t stored_epoch_{UINT32_MAX};
   Counts counts_;
 };
+
+// Compatibility aliases.
+using Upkeep = PointMaintenance;
 
 }  // namespace shardsim

@@ -7,17 +7,17 @@
 namespace shardsim {
 
 WeightedNumbers::WeightedNumbers(std::vector<std::uint64_t> weights)
-    : up_to_(std::move(weights)),
-      guide_(std::bit_ceil(std::max<std::size_t>(up_to_.size(), 2))),
+    : cumulative_(std::move(weights)),
+      guide_(std::bit_ceil(std::max<std::size_t>(cumulative_.size(), 2))),
       shift_(std::countl_zero(guide_.size()) + 1) {
   std::uint64_t sum = 0;
-  for (std::uint64_t& n : up_to_) n = sum += n;
+  for (std::uint64_t& n : cumulative_) n = sum += n;
   __extension__ using Product = unsigned __int128;
-  for (std::uint64_t& n : up_to_)
+  for (std::uint64_t& n : cumulative_)
     n = static_cast<std::uint64_t>((static_cast<Product>(n) << 64) / sum - 1);
   std::uint32_t first = 0;
   for (std::uint64_t i = 0; i < guide_.size(); ++i) {
-    while (up_to_[first] < i << shift_) ++first;
+    while (cumulative_[first] < i << shift_) ++first;
     guide_[i] = first;
   }
 }
@@ -59,10 +59,10 @@ VideoGroup Catalogue::by_creator(const Video& video) const {
 
 VideoGroup Catalogue::by_tag(std::uint32_t tag) const {
   // Tags are numbered from here on, above the numbers of creators.
-  constexpr std::uint64_t kTags = std::uint64_t{1} << 32;
+  constexpr std::uint64_t kFirstTagId = std::uint64_t{1} << 32;
   const double share = tags_.share(tag);
-  return {.id = spread_bits(kTags + tag),
-          .places = share > VideoConfig::kMuchUsed ? config_.tag_salts : 1,
+  return {.id = spread_bits(kFirstTagId + tag),
+          .places = share > VideoConfig::kHotTagShare ? config_.tag_salts : 1,
           .videos = videos_ * std::min(share * mean_tags_, 1.0)};
 }
 
@@ -74,7 +74,7 @@ VideoGroup Catalogue::by_creator_and_tag(const Video& video, std::uint32_t tag) 
 }
 
 Catalogue::Tags Catalogue::tags(const Key& video, std::uint64_t edit) const {
-  Tags tags = first_tags(video, VideoConfig::kMostTags);
+  Tags tags = first_tags(video, VideoConfig::kMaxTags);
   if (edit == 0 || tags.n == 0) return tags;
   --tags.n;
   add_tag(tags, spread_bits(video.hash + tags.n + 1) ^ edit);
@@ -84,8 +84,8 @@ Catalogue::Tags Catalogue::tags(const Key& video, std::uint64_t edit) const {
 std::uint32_t Catalogue::tag(const Key& video, std::uint64_t which) const {
   const std::size_t n = list_ ? list_->tags(list_->number(video)).size() : config_.tags_per_video;
   if (n == 0) return tags_.draw(spread_bits(video.hash));
-  const auto place = static_cast<std::uint32_t>(which % n);
-  return first_tags(video, place + 1)[place];
+  const auto index = static_cast<std::uint32_t>(which % n);
+  return first_tags(video, index + 1)[index];
 }
 
 /// The first n tags of a video, or all if it has fewer.
@@ -119,7 +119,7 @@ std::pair<std::uint64_t, std::uint64_t> Catalogue::tagged(std::uint64_t i) const
 
 double Listing::rows_each(const VideoConfig& config) const {
   const double pages = config.paging == Paging::offset ? page : 1;
-  return std::min(pages * config.page / shown, VideoConfig::kMostRead);
+  return std::min(pages * config.page / shown, VideoConfig::kMaxRowsRead);
 }
 
 std::uint32_t Listing::rows(const VideoConfig& config, double places) const {
@@ -129,43 +129,43 @@ std::uint32_t Listing::rows(const VideoConfig& config, double places) const {
 }
 
 Listing Catalogue::list_of_creator(const Request& request) const {
-  return at_page({.order = VideosBy::creator, .group = by_creator(Video::of(request))}, request);
+  return draw_page({.order = VideosBy::creator, .group = by_creator(Video::of(request))}, request);
 }
 
 Listing Catalogue::list_of_tag(const Request& request) const {
-  return at_page({.order = VideosBy::tag, .group = by_tag(tag_seen(request))}, request);
+  return draw_page({.order = VideosBy::tag, .group = by_tag(requested_tag(request))}, request);
 }
 
 // If there is no index by both, the table by creator or by tag is read that has fewer videos to
 // look through. If there is neither, each partition has local indexes of both, and reads only the
 // videos that are in both.
-Listing Catalogue::list_of_both(const Request& request) const {
+Listing Catalogue::list_of_creator_and_tag(const Request& request) const {
   const Video video = Video::of(request);
-  const std::uint32_t tag = tag_seen(request);
+  const std::uint32_t tag = requested_tag(request);
   const VideoGroup both = by_creator_and_tag(video, tag);
-  if (config_.in_order(VideosBy::creator_and_tag)) {
-    return at_page({.order = VideosBy::creator_and_tag, .group = both}, request);
+  if (config_.has_table_by(VideosBy::creator_and_tag)) {
+    return draw_page({.order = VideosBy::creator_and_tag, .group = both}, request);
   }
-  const bool in_creators = config_.in_order(VideosBy::creator);
-  const bool in_tags = config_.in_order(VideosBy::tag);
+  const bool in_creators = config_.has_table_by(VideosBy::creator);
+  const bool in_tags = config_.has_table_by(VideosBy::tag);
   if (!in_creators && !in_tags) {
-    return at_page({.order = VideosBy::tag, .group = {.videos = both.videos}}, request);
+    return draw_page({.order = VideosBy::tag, .group = {.videos = both.videos}}, request);
   }
-  const VideoGroup made = by_creator(video);
+  const VideoGroup of_creator = by_creator(video);
   const VideoGroup tagged = by_tag(tag);
-  const bool tag_first = in_tags && (!in_creators || tagged.videos < made.videos);
-  const VideoGroup& group = tag_first ? tagged : made;
-  return at_page({.order = tag_first ? VideosBy::tag : VideosBy::creator,
-                  .group = group,
-                  .shown = std::min(both.videos / std::max(group.videos, 1.0), 1.0)},
-                 request);
+  const bool tag_first = in_tags && (!in_creators || tagged.videos < of_creator.videos);
+  const VideoGroup& group = tag_first ? tagged : of_creator;
+  return draw_page({.order = tag_first ? VideosBy::tag : VideosBy::creator,
+                    .group = group,
+                    .shown = std::min(both.videos / std::max(group.videos, 1.0), 1.0)},
+                   request);
 }
 
 /// Draws the page that a request reads. Each page has `next_page` times as many readers as the one
 /// before it, up to the end of the list.
-Listing Catalogue::at_page(Listing list, const Request& request) const {
+Listing Catalogue::draw_page(Listing list, const Request& request) const {
   constexpr std::uint64_t kPages = 0x9a6e5;
-  const double end = std::min(list.group.videos * list.shown, VideoConfig::kMostRead);
+  const double end = std::min(list.group.videos * list.shown, VideoConfig::kMaxRowsRead);
   const double drawn = unit(spread_bits(request.id.value ^ (kPages << 40)));
   for (double more = config_.next_page; drawn < more && list.page * config_.page < end;
        ++list.page) {

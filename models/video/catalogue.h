@@ -23,19 +23,19 @@ class WeightedNumbers {
   /// Zipf's law: number n of `count` has the weight (n + 1)^-exponent.
   static WeightedNumbers zipf(std::uint32_t count, double exponent);
 
-  std::uint32_t size() const { return static_cast<std::uint32_t>(up_to_.size()); }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(cumulative_.size()); }
   std::uint32_t draw(std::uint64_t bits) const {
     std::uint32_t n = guide_[bits >> shift_];
-    while (up_to_[n] < bits) ++n;
+    while (cumulative_[n] < bits) ++n;
     return n;
   }
   double share(std::uint32_t number) const {
-    const std::uint64_t before = number == 0 ? 0 : up_to_[number - 1];
-    return static_cast<double>(up_to_[number] - before) * 0x1p-64;
+    const std::uint64_t before = number == 0 ? 0 : cumulative_[number - 1];
+    return static_cast<double>(cumulative_[number] - before) * 0x1p-64;
   }
 
  private:
-  std::vector<std::uint64_t> up_to_;  ///< by number: the largest random bits that draw it
+  std::vector<std::uint64_t> cumulative_;  ///< by number: the largest random bits that draw it
   std::vector<std::uint32_t> guide_;  ///< by the first random bits: the first number to look at
   int shift_;
 };
@@ -56,13 +56,16 @@ struct VideoGroup {
   double videos{};          ///< about how many videos there are
 
   /// Some record of a place, to find the nodes that hold the place.
-  Key place(std::uint32_t i) const { return key(i, id + i); }
+  Key any_record(std::uint32_t i) const { return key(i, id + i); }
   Key record(const Key& video) const {
     return key(video.hash % places, spread_bits(video.hash ^ id));
   }
   Key key(std::uint64_t place, std::uint64_t record) const {
     return Collections{}.in(Collections{}.salted(id, place, places), record);
   }
+
+  // Compatibility aliases.
+  Key place(std::uint32_t i) const { return any_record(i); }
 };
 
 /// A page of a list of videos, and what a request reads for it.
@@ -84,7 +87,7 @@ struct Listing {
 class Catalogue {
  public:
   struct Tags {
-    std::array<std::uint32_t, VideoConfig::kMostTags> all{};  ///< the tags, which are all different
+    std::array<std::uint32_t, VideoConfig::kMaxTags> all{};  ///< the tags, which are all different
     std::uint32_t n{};
 
     std::uint32_t operator[](std::uint32_t i) const { return all[i]; }
@@ -110,7 +113,7 @@ class Catalogue {
   // client has seen there, or of both.
   Listing list_of_creator(const Request& request) const;
   Listing list_of_tag(const Request& request) const;
-  Listing list_of_both(const Request& request) const;
+  Listing list_of_creator_and_tag(const Request& request) const;
 
   /// How many pairs of a video and one of its tags there are.
   double mean_tags() const { return mean_tags_; }
@@ -122,11 +125,16 @@ class Catalogue {
   /// The user's list; null if videos are drawn.
   const VideoList* list() const { return list_ ? &*list_ : nullptr; }
 
+  // Compatibility aliases.
+  Listing list_of_both(const Request& r) const { return list_of_creator_and_tag(r); }
+
  private:
   void add_tag(Tags& to, std::uint64_t bits) const;
   Tags first_tags(const Key& video, std::uint32_t n) const;
-  std::uint32_t tag_seen(const Request& r) const { return tag(r.key, spread_bits(r.id.value)); }
-  Listing at_page(Listing list, const Request& request) const;
+  std::uint32_t requested_tag(const Request& r) const {
+    return tag(r.key, spread_bits(r.id.value));
+  }
+  Listing draw_page(Listing list, const Request& request) const;
 
   const VideoConfig& config_;
   double videos_;

@@ -28,7 +28,7 @@ namespace {
 struct VideoCounts {
   std::uint64_t views{};       ///< views that were added to counters
   std::uint64_t views_lost{};  ///< views that a crash lost before they were written
-  std::uint64_t remembered{};  ///< how often a node had the asked top list in its memory
+  std::uint64_t cached{};      ///< how often a node had the asked top list in its memory
 };
 
 /// The metrics of the `video` system. `in_outbox` is how many changes wait in the outbox, `lag` how
@@ -39,7 +39,7 @@ void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexF
   sink.more_is_better();
   sink.integer("views_lost", c.views_lost,
                "Views that a node had added up, and not written yet, when it crashed.");
-  sink.integer("remembered_lists", c.remembered,
+  sink.integer("remembered_lists", c.cached,
                "Top lists that a node answered without asking (top_refresh).");
   sink.integer("index_backlog", in_outbox, "Changes that wait in the outbox at the end.");
   sink.integer("without_entry", faults.missing,
@@ -99,24 +99,26 @@ class Videos final : public ServiceByTable<Videos> {
 
  private:
   // Functions that say where requests go.
-  Route anywhere(const Request& r);
-  Route own_place(const Request& r) { return {videos_, place(Video::of(r))}; }
-  Route place_by_id(const Request& r);
-  Route place_of_view(const Request& r);
-  Route place_of_counter(const Request& r) { return {counters_, r.key}; }
-  Route place_of_list(const Request& r, const Listing& list);
-  Route place_of_creator(const Request& r) {
-    return place_of_list(r, catalogue_.list_of_creator(r));
+  Route route_to_any_node(const Request& r);
+  Route route_to_video(const Request& r) { return {videos_, video_key(Video::of(r))}; }
+  Route route_by_id(const Request& r);
+  Route route_view(const Request& r);
+  Route route_to_counter(const Request& r) { return {counters_, r.key}; }
+  Route route_list(const Request& r, const Listing& list);
+  Route route_creator_list(const Request& r) {
+    return route_list(r, catalogue_.list_of_creator(r));
   }
-  Route place_of_tag(const Request& r);
-  Route place_of_both(const Request& r) { return place_of_list(r, catalogue_.list_of_both(r)); }
+  Route route_tag_list(const Request& r);
+  Route route_creator_tag_list(const Request& r) {
+    return route_list(r, catalogue_.list_of_creator_and_tag(r));
+  }
 
   /// The key for something that a node has in its memory. After a crash the node gets other keys,
   /// so that what it had before is lost.
-  Key node_key(NodeId node, std::uint64_t what) const;
+  Key node_local_key(NodeId node, std::uint64_t what) const;
 
-  Key place(const Video& video) const;
-  static Key counter(const Key& video, std::uint64_t shard);
+  Key video_key(const Video& video) const;
+  static Key counter_key(const Key& video, std::uint64_t shard);
   /// The write of a view to a counter, and the write of an upload or an edit.
   Write view_write(const Request& r) const;
   Write video_write(const Request& r) const;
@@ -125,17 +127,17 @@ class Videos final : public ServiceByTable<Videos> {
   Task<Reply> videos_of_creator(CoordinatedRequest coordinated) {
     return list(coordinated, catalogue_.list_of_creator(coordinated.request()));
   }
-  Task<Reply> videos_of_both(CoordinatedRequest coordinated) {
-    return list(coordinated, catalogue_.list_of_both(coordinated.request()));
+  Task<Reply> videos_of_creator_and_tag(CoordinatedRequest coordinated) {
+    return list(coordinated, catalogue_.list_of_creator_and_tag(coordinated.request()));
   }
   Task<Reply> top_videos(CoordinatedRequest coordinated) {
-    const Listing asked = catalogue_.list_of_tag(coordinated.request());
-    return config_.top_refresh > Duration{0} ? top_list(coordinated, asked)
-                                             : list(coordinated, asked);
+    const Listing listing = catalogue_.list_of_tag(coordinated.request());
+    return config_.top_refresh > Duration{0} ? cached_top_list(coordinated, listing)
+                                             : list(coordinated, listing);
   }
-  Task<Reply> look_up(CoordinatedRequest coordinated);
+  Task<Reply> find_via_lookup_table(CoordinatedRequest coordinated);
   Task<Reply> list(CoordinatedRequest coordinated, const Listing& list);
-  Task<Reply> top_list(CoordinatedRequest coordinated, Listing asked);
+  Task<Reply> cached_top_list(CoordinatedRequest coordinated, Listing listing);
   Task<Reply> sum_of_views(CoordinatedRequest coordinated);
 
   Task<Reply> upload(CoordinatedRequest coordinated) {
@@ -148,9 +150,9 @@ class Videos final : public ServiceByTable<Videos> {
   }
   /// `edit` is the number of the edit that causes the write; 0: no edit does.
   Task<Reply> write(CoordinatedRequest coordinated, Write first, std::uint64_t edit = 0);
-  Process write_later(Attempt attempt, NodeId node, EntryWrites change);
+  Process write_via_outbox(Attempt attempt, NodeId node, EntryWrites change);
   /// The writes that a counted view causes in top lists.
-  VideoIndexes::Due moved_by_views(const Request& r) const;
+  VideoIndexes::Due ranking_updates(const Request& r) const;
   Task<Reply> add_to_batch(CoordinatedRequest coordinated);
   Process write_batch(Attempt attempt, NodeId node);
 
@@ -162,9 +164,10 @@ class Videos final : public ServiceByTable<Videos> {
   Table* counters_{};
   Outbox outbox_;
   KeyMap<std::uint64_t> batches_;  ///< by node and video: views that the node has not written yet
-  KeyMap<Time> tops_;  ///< by node, tag and page: until when the node's top list is valid
+  KeyMap<Time>
+      top_list_expiry_;  ///< by node, tag and page: until when the node's top list is valid
   /// The places that a list reads from; a member so that requests allocate nothing.
-  std::vector<Key> asked_;
+  std::vector<Key> scan_keys_;
   VideoCounts counts_;
 };
 
@@ -182,8 +185,8 @@ Videos::Videos(const StoreConfig& store, const VideoConfig& config, const System
   };
   videos_ = add(config.partition_by, input.workload.mean_value_size());
   for (const VideosBy by : VideoConfig::kOrders) {
-    if (!config.in_order(by)) continue;
-    indexes_.in(by) = by == config.partition_by ? videos_ : add(by, VideoConfig::kEntry);
+    if (!config.has_table_by(by)) continue;
+    indexes_.table_by(by) = by == config.partition_by ? videos_ : add(by, VideoConfig::kEntry);
   }
   counters_ = add(VideosBy::video, VideoConfig::kCounter);
   cluster_.counters().add(counts_);
@@ -199,12 +202,12 @@ void Videos::describe_metrics(MetricSink& sink) const {
 }
 
 std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
-  return videos_->shards().copies_of(place(Video::of(request)));
+  return videos_->shards().copies_of(video_key(Video::of(request)));
 }
 
 // Functions that say where records are kept.
 
-Key Videos::place(const Video& video) const {
+Key Videos::video_key(const Video& video) const {
   if (config_.partition_by == VideosBy::video) return video.key;
   const VideoGroup group = config_.partition_by == VideosBy::creator
                                ? catalogue_.by_creator(video)
@@ -212,7 +215,7 @@ Key Videos::place(const Video& video) const {
   return group.record(video.key);
 }
 
-Key Videos::counter(const Key& video, std::uint64_t shard) {
+Key Videos::counter_key(const Key& video, std::uint64_t shard) {
   if (shard == 0) return video;
   const std::uint64_t id = spread_bits(video.hash + shard);
   return {.hash = id, .position = id};
@@ -229,47 +232,47 @@ void Videos::written_by(const Request& r, std::vector<Write>& all) const {
 
 Write Videos::view_write(const Request& r) const {
   const std::uint64_t shard = spread_bits(r.id.value) % config_.counter_shards;
-  return {counters_, counter(r.key, shard), VideoConfig::kCounter};
+  return {counters_, counter_key(r.key, shard), VideoConfig::kCounter};
 }
 Write Videos::video_write(const Request& r) const {
-  return {videos_, place(Video::of(r)), r.value_size};
+  return {videos_, video_key(Video::of(r)), r.value_size};
 }
 
-Key Videos::node_key(NodeId node, std::uint64_t what) const {
-  const std::uint64_t life = (std::uint64_t{cluster_[node].life()} << 32) | node.value;
-  return {.hash = what ^ spread_bits(life), .position = 0};
+Key Videos::node_local_key(NodeId node, std::uint64_t what) const {
+  const std::uint64_t incarnation = (std::uint64_t{cluster_[node].life()} << 32) | node.value;
+  return {.hash = what ^ spread_bits(incarnation), .position = 0};
 }
 
-Route Videos::anywhere(const Request& r) {
-  const std::uint64_t chance = spread_bits(r.id.value);
-  return {videos_, {.hash = chance, .position = chance}};
+Route Videos::route_to_any_node(const Request& r) {
+  const std::uint64_t hash = spread_bits(r.id.value);
+  return {videos_, {.hash = hash, .position = hash}};
 }
 
-Route Videos::place_by_id(const Request& r) {
+Route Videos::route_by_id(const Request& r) {
   if (config_.partition_by != VideosBy::video) {
-    if (config_.by_video == VideoLookup::local) return anywhere(r);
-    if (config_.by_video == VideoLookup::lookup) return {indexes_.in(VideosBy::video), r.key};
+    if (config_.by_video == VideoLookup::local) return route_to_any_node(r);
+    if (config_.by_video == VideoLookup::lookup) return {indexes_.table_by(VideosBy::video), r.key};
   }
-  return own_place(r);
+  return route_to_video(r);
 }
 
-Route Videos::place_of_view(const Request& r) {
-  if (config_.view_batch > Duration{0}) return anywhere(r);
+Route Videos::route_view(const Request& r) {
+  if (config_.view_batch > Duration{0}) return route_to_any_node(r);
   return {counters_, view_write(r).key};
 }
 
-Route Videos::place_of_list(const Request& r, const Listing& list) {
-  Table* const index = indexes_.in(list.order);
-  if (index == nullptr) return anywhere(r);
-  const std::uint64_t chance = spread_bits(r.id.value);
-  return {index, list.group.place(static_cast<std::uint32_t>(chance % list.group.places))};
+Route Videos::route_list(const Request& r, const Listing& list) {
+  Table* const index = indexes_.table_by(list.order);
+  if (index == nullptr) return route_to_any_node(r);
+  const std::uint64_t hash = spread_bits(r.id.value);
+  return {index, list.group.any_record(static_cast<std::uint32_t>(hash % list.group.places))};
 }
 
-Route Videos::place_of_tag(const Request& r) {
+Route Videos::route_tag_list(const Request& r) {
   const Listing list = catalogue_.list_of_tag(r);
   // If nodes remember top lists, the requests for a tag go to the same nodes.
-  const bool remembered = indexes_.in(list.order) == nullptr && config_.top_refresh > Duration{0};
-  return remembered ? Route{videos_, list.group.place(0)} : place_of_list(r, list);
+  const bool cached = indexes_.table_by(list.order) == nullptr && config_.top_refresh > Duration{0};
+  return cached ? Route{videos_, list.group.any_record(0)} : route_list(r, list);
 }
 
 // Functions that read videos and lists.
@@ -279,17 +282,17 @@ Task<Reply> Videos::find(CoordinatedRequest coordinated) {
   if (config_.partition_by != VideosBy::video) {
     if (config_.by_video == VideoLookup::local)
       return videos_->scan_all(coordinated, 1, r.value_size);
-    if (config_.by_video == VideoLookup::lookup) return look_up(coordinated);
+    if (config_.by_video == VideoLookup::lookup) return find_via_lookup_table(coordinated);
   }
-  return videos_->get(coordinated, place(Video::of(r)), r.value_size);
+  return videos_->get(coordinated, video_key(Video::of(r)), r.value_size);
 }
 
-Task<Reply> Videos::look_up(CoordinatedRequest coordinated) {
+Task<Reply> Videos::find_via_lookup_table(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   const Reply where =
-      co_await indexes_.in(VideosBy::video)->get(coordinated, r.key, VideoConfig::kEntry);
+      co_await indexes_.table_by(VideosBy::video)->get(coordinated, r.key, VideoConfig::kEntry);
   if (!where.good()) co_return where;
-  const Reply found = co_await videos_->get(coordinated, place(Video::of(r)), r.value_size);
+  const Reply found = co_await videos_->get(coordinated, video_key(Video::of(r)), r.value_size);
   Reply both = found.after(where);
   both.partitions_touched = 2;
   co_return both;
@@ -298,38 +301,40 @@ Task<Reply> Videos::look_up(CoordinatedRequest coordinated) {
 /// Reads a page of a list from all places that have some of its videos. The top n videos of all are
 /// among the top n of each place, so each place reads n entries, or all that it has.
 Task<Reply> Videos::list(CoordinatedRequest coordinated, const Listing& list) {
-  Table* const index = indexes_.in(list.order);
+  Table* const index = indexes_.table_by(list.order);
   if (index == nullptr) {
     const auto nodes = static_cast<double>(videos_->shards().membership().members.size());
     return videos_->scan_all(coordinated, list.rows(config_, nodes), VideoConfig::kEntry);
   }
-  asked_.clear();
-  for (std::uint32_t i = 0; i < list.group.places; ++i) asked_.push_back(list.group.place(i));
-  return index->scan_each(coordinated, asked_, list.rows(config_, list.group.places),
+  scan_keys_.clear();
+  for (std::uint32_t i = 0; i < list.group.places; ++i)
+    scan_keys_.push_back(list.group.any_record(i));
+  return index->scan_each(coordinated, scan_keys_, list.rows(config_, list.group.places),
                           VideoConfig::kEntry);
 }
 
-Task<Reply> Videos::top_list(CoordinatedRequest coordinated, Listing asked) {
-  const Key list_key = node_key(coordinated.coordinator, asked.group.id + asked.page - 1);
-  if (Time* good_until = tops_.find(list_key)) {
-    if (simulation().now() < *good_until) {
-      ++counts_.remembered;
+Task<Reply> Videos::cached_top_list(CoordinatedRequest coordinated, Listing listing) {
+  const Key list_key = node_local_key(coordinated.coordinator, listing.group.id + listing.page - 1);
+  if (Time* expiry = top_list_expiry_.find(list_key)) {
+    if (simulation().now() < *expiry) {
+      ++counts_.cached;
       co_return Reply{};
     }
     // This request reads the list again. Until it has, others get the old one.
-    *good_until = simulation().now() + config_.top_refresh;
+    *expiry = simulation().now() + config_.top_refresh;
   }
-  const Reply found = co_await list(coordinated, asked);
-  if (found.good()) tops_.add(list_key) = simulation().now() + config_.top_refresh;
+  const Reply found = co_await list(coordinated, listing);
+  if (found.good()) top_list_expiry_.add(list_key) = simulation().now() + config_.top_refresh;
   co_return found;
 }
 
 Task<Reply> Videos::sum_of_views(CoordinatedRequest coordinated) {
-  asked_.clear();
+  scan_keys_.clear();
   for (std::uint32_t i = 0; i < config_.counter_shards; ++i) {
-    asked_.push_back(counter(coordinated.request().key, i));
+    scan_keys_.push_back(counter_key(coordinated.request().key, i));
   }
-  return counters_->scan_each(coordinated, asked_, config_.counter_shards, VideoConfig::kCounter);
+  return counters_->scan_each(coordinated, scan_keys_, config_.counter_shards,
+                              VideoConfig::kCounter);
 }
 
 // Functions that write videos and views.
@@ -348,65 +353,65 @@ Task<Reply> Videos::edit(CoordinatedRequest coordinated) {
 /// answered. Entries that a crash or a failure leaves unwritten come from the outbox, as do those
 /// of indexes that are written later.
 Task<Reply> Videos::write(CoordinatedRequest coordinated, Write first, std::uint64_t edit) {
-  const std::uint32_t life = cluster_[coordinated.coordinator].life();
+  const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
   Reply done = co_await first.table->put(coordinated, first.key, first.size);
   if (!done.good()) co_return done;
   const bool view = first.table == counters_;
   counts_.views += view ? 1 : 0;
   const VideoIndexes::Due due =
-      view ? moved_by_views(coordinated.request())
+      view ? ranking_updates(coordinated.request())
            : indexes_.changed(coordinated.request(), Version{done.version}, edit);
   if (due.now.n > 0) {
     const Reply indexed = co_await put_all(coordinated, due.now.all());
-    if (indexed.good() && cluster_[coordinated.coordinator].life() == life) {
+    if (indexed.good() && cluster_[coordinated.coordinator].life() == incarnation) {
       indexes_.written(due.now);
     } else {
-      write_later(*coordinated.attempt, coordinated.coordinator, due.now);
+      write_via_outbox(*coordinated.attempt, coordinated.coordinator, due.now);
     }
     done = indexed.after(done);
     done.partitions_touched = due.now.n + 1;
   }
-  if (due.later.n > 0) write_later(*coordinated.attempt, coordinated.coordinator, due.later);
+  if (due.later.n > 0) write_via_outbox(*coordinated.attempt, coordinated.coordinator, due.later);
   co_return done;
 }
 
-Process Videos::write_later(Attempt attempt, NodeId node, EntryWrites change) {
+Process Videos::write_via_outbox(Attempt attempt, NodeId node, EntryWrites change) {
   co_await outbox_.deliver(&attempt, node, change.all());
   indexes_.written(change);
 }
 
 Task<Reply> Videos::add_to_batch(CoordinatedRequest coordinated) {
   std::uint64_t& batch =
-      batches_.add(node_key(coordinated.coordinator, coordinated.request().key.hash));
+      batches_.add(node_local_key(coordinated.coordinator, coordinated.request().key.hash));
   if (++batch == 1) write_batch(*coordinated.attempt, coordinated.coordinator);
   co_return Reply{};
 }
 
 Process Videos::write_batch(Attempt attempt, NodeId node) {
   attempt = follow_up(attempt);
-  const Key batch = node_key(node, attempt.request.key.hash);
+  const Key batch = node_local_key(node, attempt.request.key.hash);
   co_await simulation().until(simulation().now() + config_.view_batch);
   const std::uint64_t views = *batches_.find(batch);
   batches_.erase(batch);
-  if (node_key(node, attempt.request.key.hash) != batch) {  // the node has crashed meanwhile
+  if (node_local_key(node, attempt.request.key.hash) != batch) {  // the node has crashed meanwhile
     counts_.views_lost += views;
     co_return;
   }
   co_await put_until_taken(&attempt, view_write(attempt.request), config_.view_batch);
   counts_.views += views;
-  const VideoIndexes::Due due = moved_by_views(attempt.request);
+  const VideoIndexes::Due due = ranking_updates(attempt.request);
   const EntryWrites& moved = due.now.n > 0 ? due.now : due.later;
-  if (moved.n > 0) write_later(attempt, node, moved);
+  if (moved.n > 0) write_via_outbox(attempt, node, moved);
 }
 
-VideoIndexes::Due Videos::moved_by_views(const Request& r) const {
+VideoIndexes::Due Videos::ranking_updates(const Request& r) const {
   if (!config_.rank_by_views) return {};
-  if (config_.in_order(VideosBy::tag)) return indexes_.viewed(r);
+  if (config_.has_table_by(VideosBy::tag)) return indexes_.viewed(r);
   // Top lists come from each partition's local index, which needs the views where the video is. If
   // its counters are elsewhere, the sum is written to the video too.
   VideoIndexes::Due due;
-  if (!config_.counted_in_place()) {
-    due.now.add(videos_, place(Video::of(r)), VideoConfig::kEntry);
+  if (!config_.counter_is_colocated()) {
+    due.now.add(videos_, video_key(Video::of(r)), VideoConfig::kEntry);
   }
   return due;
 }
@@ -414,24 +419,24 @@ VideoIndexes::Due Videos::moved_by_views(const Request& r) const {
 constexpr RecordUse kUpload{Access::write, true};
 
 constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOperations[] = {
-    {"get", "read what is known of a video, by its id", Access::read, 0.82, &Videos::place_by_id,
+    {"get", "read what is known of a video, by its id", Access::read, 0.82, &Videos::route_by_id,
      &Videos::find, &VideoStream::video},
-    {"upload", "write a new video", kUpload, 0.02, &Videos::own_place, &Videos::upload,
+    {"upload", "write a new video", kUpload, 0.02, &Videos::route_to_video, &Videos::upload,
      &VideoStream::video},
     {"edit", "read a video, replace one of its tags and write it", Access::read_and_write, 0.02,
-     &Videos::place_by_id, &Videos::edit, &VideoStream::video},
-    {"view", "count a view of a video", Access::write, 0.03, &Videos::place_of_view, &Videos::view,
+     &Videos::route_by_id, &Videos::edit, &VideoStream::video},
+    {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view, &Videos::view,
      &VideoStream::counter},
-    {"views", "read how often a video was viewed", Access::scan, 0, &Videos::place_of_counter,
+    {"views", "read how often a video was viewed", Access::scan, 0, &Videos::route_to_counter,
      &Videos::sum_of_views, &VideoStream::counters},
-    {"creator", "list a creator's last videos", Access::scan, 0.06, &Videos::place_of_creator,
+    {"creator", "list a creator's last videos", Access::scan, 0.06, &Videos::route_creator_list,
      &Videos::videos_of_creator, &VideoStream::page},
-    {"tag", "list the top videos of a tag", Access::scan, 0.05, &Videos::place_of_tag,
+    {"tag", "list the top videos of a tag", Access::scan, 0.05, &Videos::route_tag_list,
      &Videos::top_videos, &VideoStream::page},
     {"creator_tag", "list a creator's videos that have a tag", Access::scan, 0,
-     &Videos::place_of_both, &Videos::videos_of_both, &VideoStream::page},
+     &Videos::route_creator_tag_list, &Videos::videos_of_creator_and_tag, &VideoStream::page},
 };
-constexpr auto kKnownOfVideos = known_of(Videos::kOperations);
+constexpr auto kVideoOperations = known_of(Videos::kOperations);
 
 class VideoFactory final : public StoreFactory {
  public:
@@ -494,7 +499,7 @@ VideoList VideoFactory::read_list(const Workload& drawn, NameHash hash_of_name) 
   try {
     VideoList list{path(), config_.catalogue, hash_of_name};
     const bool listed = share_of(drawn, video_store.operations, "tag") > 0;
-    if (list.all_tags() == 0 && (listed || config_.in_order(VideosBy::tag))) {
+    if (list.all_tags() == 0 && (listed || config_.has_table_by(VideosBy::tag))) {
       throw UsageError(fmt::format("{}: no video has a tag, but {}; fill the column \"{}\"",
                                    config_.catalogue.file,
                                    listed ? "clients list the videos of a tag (/workload/mix/tag)"
@@ -522,7 +527,7 @@ const SystemKind video_store{
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; the indexes "
         "of "
         "Elasticsearch, DynamoDB and Vitess",
-    .operations = kKnownOfVideos,
+    .operations = kVideoOperations,
     .make = &StoreFactory::make<VideoFactory>,
     .example = R"({
   "name": "my_videos",

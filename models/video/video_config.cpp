@@ -16,7 +16,7 @@ constexpr std::array<Option, 3> kVideosBy{
      {"tag", "the videos of a tag are together: a whole copy under each of its tags"}}};
 }  // namespace
 
-bool VideoConfig::in_order(VideosBy by) const {
+bool VideoConfig::has_table_by(VideosBy by) const {
   if (by == partition_by) return true;
   if (by == VideosBy::video) return by_video == VideoLookup::lookup;
   return index(by) != VideoIndex::local;
@@ -40,7 +40,7 @@ void VideoConfig::Listed::describe(Fields& f) {
 }
 
 void VideoConfig::describe(Fields& f) {
-  describe_places(f);
+  describe_partitioning(f);
   describe_lists(f);
   f.optional_object("catalogue", catalogue.on,
                     "Your own videos, from a file. /workload/keys changes nothing then.",
@@ -56,7 +56,7 @@ void VideoConfig::describe(Fields& f) {
                     });
 }
 
-void VideoConfig::describe_places(Fields& f) {
+void VideoConfig::describe_partitioning(Fields& f) {
   static constexpr std::array<Option, 3> kLookup{
       {{"local", "every partition is asked"},
        {"lookup", "a table says where each id is: two questions, one after the other"},
@@ -81,13 +81,12 @@ void VideoConfig::describe_places(Fields& f) {
   f.field("tag_exponent", tag_exponent, "Of Zipf's law: how few are on most of the videos.",
           {0, 5});
   f.field("tags_per_video", tags_per_video, "Tags of a video. An edit replaces the last one.",
-          {2, kMostTags});
+          {2, kMaxTags});
   f.field("creator_salts", creator_salts,
           "Over how many places a creator's videos are spread; a list asks all of them.",
-          {1, kMostParts});
+          {1, kMaxSalts});
   f.field("tag_salts", tag_salts,
-          "The same of a tag that is more than a hundredth of all tags on videos.",
-          {1, kMostParts});
+          "The same of a tag that is more than a hundredth of all tags on videos.", {1, kMaxSalts});
 }
 
 void VideoConfig::describe_lists(Fields& f) {
@@ -104,7 +103,7 @@ void VideoConfig::describe_lists(Fields& f) {
           {Duration{0}, kHour});
   f.field("counter_shards", counter_shards,
           "Counters of a video's views: each view goes to one, and who wants to know reads all.",
-          {1, kMostParts});
+          {1, kMaxSalts});
   f.field("view_batch", view_batch,
           "Nodes add views up for so long, then write the sum; a crash loses what they have. 0: "
           "each view is written.",
@@ -115,43 +114,45 @@ void VideoConfig::describe_lists(Fields& f) {
       "its tags, a write each.");
 }
 
-void VideoConfig::say_what_is_unused(Objections& wrong) const {
+void VideoConfig::report_unused_settings(Objections& problems) const {
   static constexpr std::array<const char*, 3> kFields{"by_video", "by_creator", "by_tag"};
   const auto chosen = static_cast<std::size_t>(partition_by);
-  wrong.without_effect(
+  problems.without_effect(
       kFields[chosen],
       fmt::format("videos are partitioned by {} already (./partition_by)", kVideosBy[chosen].name));
-  if (!in_order(VideosBy::creator)) {
-    wrong.without_effect("creator_salts",
-                         "nothing is kept by creator (./partition_by, ./by_creator)");
+  if (!has_table_by(VideosBy::creator)) {
+    problems.without_effect("creator_salts",
+                            "nothing is kept by creator (./partition_by, ./by_creator)");
   }
-  if (!in_order(VideosBy::tag)) {
-    wrong.without_effect("tag_salts", "nothing is kept by tag (./partition_by, ./by_tag)");
+  if (!has_table_by(VideosBy::tag)) {
+    problems.without_effect("tag_salts", "nothing is kept by tag (./partition_by, ./by_tag)");
   }
-  if (next_page == 0) wrong.without_effect("paging", "nobody asks for a second page (./next_page)");
-  if (rank_by_views && !in_order(VideosBy::tag) && counted_in_place()) {
-    wrong.without_effect(
+  if (next_page == 0)
+    problems.without_effect("paging", "nobody asks for a second page (./next_page)");
+  if (rank_by_views && !has_table_by(VideosBy::tag) && counter_is_colocated()) {
+    problems.without_effect(
         "rank_by_views",
         "a video's views are where it is, and so is its partition's own index by tag");
   }
   if (partition_by != VideosBy::tag &&
       std::ranges::none_of(kOrders, [this](VideosBy by) { return indexed(by); })) {
-    wrong.without_effect("outbox_interval", "there is no index to write");
+    problems.without_effect("outbox_interval", "there is no index to write");
   }
   if (catalogue.on) {
     for (const char* drawn :
          {"creators", "creator_exponent", "tags", "tag_exponent", "tags_per_video"}) {
-      wrong.without_effect(drawn, "the catalogue has them (./catalogue)");
+      problems.without_effect(drawn, "the catalogue has them (./catalogue)");
     }
   }
 }
 
-void VideoConfig::check(Objections& wrong) const {
-  say_what_is_unused(wrong);
+void VideoConfig::check(Objections& problems) const {
+  report_unused_settings(problems);
   if (catalogue.on || tags >= tags_per_video) return;
-  wrong.objection("tags", fmt::format("a video has {} different tags (./tags_per_video), and there "
-                                      "are {}; at least as many",
-                                      tags_per_video, tags));
+  problems.objection("tags",
+                     fmt::format("a video has {} different tags (./tags_per_video), and there "
+                                 "are {}; at least as many",
+                                 tags_per_video, tags));
 }
 
 std::vector<Remedy> VideoConfig::remedies() {

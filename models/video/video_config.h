@@ -76,36 +76,46 @@ struct VideoConfig {
 
   static constexpr std::array<VideosBy, 4> kOrders{VideosBy::video, VideosBy::creator,
                                                    VideosBy::tag, VideosBy::creator_and_tag};
-  static constexpr std::uint32_t kMostTags = 16;
-  static constexpr std::uint32_t kMostParts = 64;
+  static constexpr std::uint32_t kMaxTags = 16;
+  static constexpr std::uint32_t kMaxSalts = 64;
   /// The size of a video's entry in an index and in a list: its id, title and views.
   static constexpr Bytes kEntry{100};
   static constexpr Bytes kCounter{16};
   /// The most entries that a place reads for a list.
-  static constexpr double kMostRead = 10'000;
+  static constexpr double kMaxRowsRead = 10'000;
   /// A tag with more than this share of all tags on videos is spread over `tag_salts` places.
-  static constexpr double kMuchUsed = 0.01;
+  static constexpr double kHotTagShare = 0.01;
 
   /// Whether a table is partitioned by this property: the videos' own, or an index.
-  bool in_order(VideosBy by) const;
+  bool has_table_by(VideosBy by) const;
   /// Whether an index table is partitioned by this property.
-  bool indexed(VideosBy by) const { return by != partition_by && in_order(by); }
+  bool indexed(VideosBy by) const { return by != partition_by && has_table_by(by); }
   /// Whether that index is written after the client has its answer.
   bool later(VideosBy by) const { return by != partition_by && index(by) == VideoIndex::later; }
   /// Whether a video has one counter, on the same nodes as the video.
-  bool counted_in_place() const { return partition_by == VideosBy::video && counter_shards == 1; }
+  bool counter_is_colocated() const {
+    return partition_by == VideosBy::video && counter_shards == 1;
+  }
   void describe(Fields& f);
   /// Says which settings contradict each other or have no effect.
-  void check(Objections& wrong) const;
+  void check(Objections& problems) const;
   /// Settings that may help against popular tags, creators and videos.
   static std::vector<Remedy> remedies();
+
+  // Compatibility aliases.
+  static constexpr auto kMostTags = kMaxTags;
+  static constexpr auto kMostParts = kMaxSalts;
+  static constexpr auto kMostRead = kMaxRowsRead;
+  static constexpr auto kMuchUsed = kHotTagShare;
+  bool in_order(VideosBy by) const { return has_table_by(by); }
+  bool counted_in_place() const { return counter_is_colocated(); }
 
  private:
   /// The index in this order, which is not VideosBy::video.
   VideoIndex index(VideosBy by) const;
-  void describe_places(Fields& f);
+  void describe_partitioning(Fields& f);
   void describe_lists(Fields& f);
-  void say_what_is_unused(Objections& wrong) const;
+  void report_unused_settings(Objections& problems) const;
 };
 
 }  // namespace shardsim

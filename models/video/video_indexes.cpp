@@ -17,12 +17,12 @@ VideoIndexes::Due VideoIndexes::changed(const Request& request, Version version,
   change_tags(request, was, is, due);
   if (was.uploaded || !is.uploaded) return due;  // edits change neither id nor creator
   if (config_.indexed(VideosBy::video)) {
-    due.now.add(in(VideosBy::video), request.key, VideoConfig::kEntry);
+    due.now.add(table_by(VideosBy::video), request.key, VideoConfig::kEntry);
   }
   if (config_.indexed(VideosBy::creator)) {
     EntryWrites& writes = config_.later(VideosBy::creator) ? due.later : due.now;
     const Key entry = catalogue_.by_creator(Video::of(request)).record(request.key);
-    writes.add(in(VideosBy::creator), entry, VideoConfig::kEntry);
+    writes.add(table_by(VideosBy::creator), entry, VideoConfig::kEntry);
   }
   return due;
 }
@@ -33,7 +33,7 @@ VideoIndexes::Due VideoIndexes::viewed(const Request& request) const {
   const Changed* changed = videos_.find(request.key);
   const Catalogue::Tags tags = catalogue_.tags(request.key, changed != nullptr ? changed->edit : 0);
   for (std::uint32_t i = 0; i < tags.n; ++i) {
-    writes.add(in(VideosBy::tag), catalogue_.by_tag(tags[i]).record(request.key),
+    writes.add(table_by(VideosBy::tag), catalogue_.by_tag(tags[i]).record(request.key),
                VideoConfig::kEntry);
   }
   return due;
@@ -43,15 +43,15 @@ void VideoIndexes::entries_of(const Request& request, bool edit, std::vector<Wri
   const Video video = Video::of(request);
   const Catalogue::Tags tags = catalogue_.tags(request.key);
   for (const VideosBy by : VideoConfig::kOrders) {
-    if (in(by) == nullptr || by == config_.partition_by) continue;
+    if (table_by(by) == nullptr || by == config_.partition_by) continue;
     if (std::ranges::find(kByTags, by) != kByTags.end()) {
       for (std::uint32_t i = edit && tags.n > 0 ? tags.n - 1 : 0; i < tags.n; ++i) {
-        all.push_back({in(by), entry(by, video, tags[i]), VideoConfig::kEntry});
+        all.push_back({table_by(by), entry(by, video, tags[i]), VideoConfig::kEntry});
       }
     } else if (!edit) {
       const Key key =
           by == VideosBy::video ? request.key : catalogue_.by_creator(video).record(request.key);
-      all.push_back({in(by), key, VideoConfig::kEntry});
+      all.push_back({table_by(by), key, VideoConfig::kEntry});
     }
   }
 }
@@ -64,7 +64,7 @@ Key VideoIndexes::entry(VideosBy by, const Video& video, std::uint32_t tag) cons
 
 void VideoIndexes::change_tags(const Request& request, const Changed& was, const Changed& is,
                                Due& due) const {
-  if (std::ranges::none_of(kByTags, [&](VideosBy by) { return config_.in_order(by); })) return;
+  if (std::ranges::none_of(kByTags, [&](VideosBy by) { return config_.has_table_by(by); })) return;
   const Catalogue::Tags had = catalogue_.tags(request.key, was.edit);
   const Catalogue::Tags has = catalogue_.tags(request.key, is.edit);
   if (has.n == 0) return;
@@ -72,14 +72,14 @@ void VideoIndexes::change_tags(const Request& request, const Changed& was, const
   const bool replaced = had[last] != has[last];
   const auto add = [&](VideosBy by, std::uint32_t tag, Bytes size) -> EntryWrites& {
     EntryWrites& writes = config_.later(by) ? due.later : due.now;
-    writes.add(in(by), entry(by, Video::of(request), tag), size);
+    writes.add(table_by(by), entry(by, Video::of(request), tag), size);
     return writes;
   };
   for (const VideosBy by : kByTags) {
-    if (replaced && config_.in_order(by)) ++add(by, had[last], VideoConfig::kEntry).deletions;
+    if (replaced && config_.has_table_by(by)) ++add(by, had[last], VideoConfig::kEntry).deletions;
   }
   for (const VideosBy by : kByTags) {
-    if (!config_.in_order(by)) continue;
+    if (!config_.has_table_by(by)) continue;
     // A copy has the whole video, so each edit writes all copies. An entry changes only with its
     // tag.
     const bool copies = config_.partition_by == by;
@@ -96,44 +96,44 @@ void VideoIndexes::written(const EntryWrites& change) {
   for (std::uint32_t i = 0; i < change.n; ++i) {
     Entry& entry = entries_.add(change.writes[i].key);
     if (change.by < entry.by) continue;
-    const bool there = i >= change.deletions;
-    there_ += there ? 1 : 0;
-    there_ -= entry.there ? 1 : 0;
-    entry = {.by = change.by, .there = there};
+    const bool exists = i >= change.deletions;
+    existing_entries_ += exists ? 1 : 0;
+    existing_entries_ -= entry.exists ? 1 : 0;
+    entry = {.by = change.by, .exists = exists};
   }
 }
 
 IndexFaults VideoIndexes::faults() const {
   IndexFaults faults;
-  std::uint64_t right = 0;  // how many entries exist that should exist
+  std::uint64_t expected_entries = 0;  // how many entries exist that should exist
   videos_.each([&](std::uint64_t hash, const Changed& video) {
     const Key key{.hash = hash, .position = 0};
     bool missing = false;
-    const auto look_for = [&](const Key& record, bool there_before) {
+    const auto check_entry = [&](const Key& record, bool existed_before) {
       const Entry* entry = entries_.find(record);
-      if (entry != nullptr && entry->there) ++right;
-      missing = missing || !(entry == nullptr ? there_before : entry->there);
+      if (entry != nullptr && entry->exists) ++expected_entries;
+      missing = missing || !(entry == nullptr ? existed_before : entry->exists);
     };
-    if (video.uploaded && config_.indexed(VideosBy::video)) look_for(key, false);
+    if (video.uploaded && config_.indexed(VideosBy::video)) check_entry(key, false);
     if (video.uploaded && config_.indexed(VideosBy::creator)) {
-      look_for(catalogue_.by_creator({.key = key}).record(key), false);
+      check_entry(catalogue_.by_creator({.key = key}).record(key), false);
     }
     const Catalogue::Tags had = catalogue_.tags(key);
     const Catalogue::Tags has = catalogue_.tags(key, video.edit);
     const std::uint32_t last = std::max(has.n, 1u) - 1;
     const bool replaced = !video.uploaded && has[last] != had[last];
     for (const VideosBy by : kByTags) {
-      if (!config_.in_order(by)) continue;
+      if (!config_.has_table_by(by)) continue;
       const Video made{.key = key, .rising = video.rising};
       for (std::uint32_t i = first_entry(by); i < has.n; ++i) {
-        look_for(entry(by, made, has[i]), !video.uploaded && has[i] == had[i]);
+        check_entry(entry(by, made, has[i]), !video.uploaded && has[i] == had[i]);
       }
       // An entry from before the run exists until it is deleted.
       if (replaced && entries_.find(entry(by, made, had[last])) == nullptr) ++faults.left_over;
     }
     faults.missing += missing ? 1 : 0;
   });
-  faults.left_over += there_ - right;
+  faults.left_over += existing_entries_ - expected_entries;
   return faults;
 }
 

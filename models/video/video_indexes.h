@@ -20,7 +20,7 @@ struct EntryWrites {
   /// theirs.
   std::uint32_t deletions{};
   std::uint32_t n{};  ///< how many writes there are
-  std::array<Write, 2 * VideoConfig::kMostTags + 4> writes{};
+  std::array<Write, 2 * VideoConfig::kMaxTags + 4> writes{};
 
   void add(Table* index, const Key& entry, Bytes size) { writes[n++] = {index, entry, size}; }
   std::span<const Write> all() const { return std::span{writes}.first(n); }
@@ -40,8 +40,8 @@ class VideoIndexes {
   VideoIndexes(const VideoConfig& config, const Catalogue& catalogue)
       : config_(config), catalogue_(catalogue) {}
 
-  Table*& in(VideosBy order) { return tables_[static_cast<std::size_t>(order)]; }
-  Table* in(VideosBy order) const { return tables_[static_cast<std::size_t>(order)]; }
+  Table*& table_by(VideosBy order) { return tables_[static_cast<std::size_t>(order)]; }
+  Table* table_by(VideosBy order) const { return tables_[static_cast<std::size_t>(order)]; }
 
   /// The entries that indexes have to write before the client is answered, and those that they
   /// write later.
@@ -61,6 +61,10 @@ class VideoIndexes {
   void written(const EntryWrites& change);
   IndexFaults faults() const;
 
+  // Compatibility aliases.
+  Table*& in(VideosBy by) { return table_by(by); }
+  Table* in(VideosBy by) const { return table_by(by); }
+
  private:
   /// A video that was changed in this run.
   struct Changed {
@@ -71,8 +75,8 @@ class VideoIndexes {
   };
   /// An entry that was written in this run.
   struct Entry {
-    Version by{};  ///< the version of the video that wrote it last
-    bool there{};  ///< whether the entry exists: it may have been deleted
+    Version by{};   ///< the version of the video that wrote it last
+    bool exists{};  ///< whether the entry exists: it may have been deleted
   };
   /// The orders in which a video has an entry for each of its tags.
   static constexpr std::array kByTags{VideosBy::tag, VideosBy::creator_and_tag};
@@ -88,7 +92,7 @@ class VideoIndexes {
   std::array<Table*, 4> tables_{};  ///< by VideosBy; null if no table is partitioned by it
   KeyMap<Changed> videos_;
   KeyMap<Entry> entries_;
-  std::uint64_t there_{};  ///< how many of entries_ exist
+  std::uint64_t existing_entries_{};  ///< how many of entries_ exist
 };
 
 }  // namespace shardsim

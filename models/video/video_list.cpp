@@ -18,28 +18,28 @@ namespace shardsim {
 namespace {
 
 /// Names are numbered together, since cache misses take most of the time.
-constexpr std::size_t kNamesAtOnce = 64;
-constexpr std::size_t kFirstRows = 65'536;
+constexpr std::size_t kNamesPerBatch = 64;
+constexpr std::size_t kRowsBeforeReserve = 65'536;
 
 /// Numbers names, by their hashes, in the order in which they first come, and counts how often each
 /// comes. Adds the numbers to `numbers`.
-void number_names(std::vector<std::uint64_t>& hashes, NameNumbers& names,
-                  std::vector<std::uint64_t>& times, LargeVector<std::uint32_t>& numbers) {
+void assign_name_ids(std::vector<std::uint64_t>& hashes, NameNumbers& names,
+                     std::vector<std::uint64_t>& occurrences, LargeVector<std::uint32_t>& numbers) {
   for (const std::uint64_t hash : hashes) names.fetch(hash);
   for (const std::uint64_t hash : hashes) names.fetch_more(hash);
   const std::size_t first = numbers.size();
   for (const std::uint64_t hash : hashes) {
     const std::uint32_t number = names.add(hash);
-    if (number == times.size()) times.push_back(0);
-    prefetch_line(&times[number]);
+    if (number == occurrences.size()) occurrences.push_back(0);
+    prefetch_line(&occurrences[number]);
     numbers.push_back(number);
   }
-  for (std::size_t i = first; i < numbers.size(); ++i) ++times[numbers[i]];
+  for (std::size_t i = first; i < numbers.size(); ++i) ++occurrences[numbers[i]];
   hashes.clear();
 }
 
 /// A tag without the quotes that some exports write around each: cats|"dogs".
-std::string_view bare_tag(std::string_view text) {
+std::string_view unquoted_tag(std::string_view text) {
   text = trimmed_field(text);
   if (text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'')) {
     text = trimmed_field(text.substr(1, text.size() - 2));
@@ -59,10 +59,10 @@ std::string_view without_brackets(std::string_view text) {
 std::vector<std::string_view> tags_in(std::string_view text, char separator) {
   std::vector<std::string_view> all;
   text = without_brackets(text);
-  while (!text.empty() && all.size() < VideoConfig::kMostTags) {
+  while (!text.empty() && all.size() < VideoConfig::kMaxTags) {
     const std::string_view field = text.substr(0, text.find(separator));
     text.remove_prefix(std::min(field.size() + 1, text.size()));
-    const std::string_view tag = bare_tag(field);
+    const std::string_view tag = unquoted_tag(field);
     if (!tag.empty() && std::ranges::find(all, tag) == all.end()) all.push_back(tag);
   }
   return all;
@@ -86,19 +86,19 @@ class Rows {
   bool next(Row& row) {
     const TableReader::Found found = table_.next();
     if (found == TableReader::Found::end) return false;
-    if (found == TableReader::Found::bad_row) wrong(table_.problem());
+    if (found == TableReader::Found::bad_row) fail(table_.problem());
     const auto fields = table_.fields();
     bytes_ += static_cast<std::uint64_t>(fields.back().data() - fields[0].data()) + 1;
     row.video = trimmed_field(fields[table_.place(0)]);
     row.creator = trimmed_field(fields[table_.place(1)]);
     row.tags = fields[table_.place(2)];
-    if (row.video.empty()) wrong(fmt::format("column \"{}\" is empty", config_.video));
-    if (row.creator.empty()) wrong(fmt::format("column \"{}\" is empty", config_.creator));
-    constexpr double kMost = 0x1p40;
+    if (row.video.empty()) fail(fmt::format("column \"{}\" is empty", config_.video));
+    if (row.creator.empty()) fail(fmt::format("column \"{}\" is empty", config_.creator));
+    constexpr double kMaxViews = 0x1p40;
     double views = 0;
     const auto outcome = table_.read_field(views_, table_.place(3), views);
-    if (outcome != NumberColumn::Outcome::number || views < 0 || views > kMost) {
-      wrong(
+    if (outcome != NumberColumn::Outcome::number || views < 0 || views > kMaxViews) {
+      fail(
           fmt::format("column \"{}\": \"{}\" is no number of views; a whole number from 0 to "
                       "2^40",
                       config_.views, shown_field(trimmed_field(fields[table_.place(3)]))));
@@ -106,7 +106,7 @@ class Rows {
     row.views = static_cast<std::uint64_t>(views);
     return true;
   }
-  [[noreturn]] void wrong(const std::string& what) const {
+  [[noreturn]] void fail(const std::string& what) const {
     throw UsageError(fmt::format("{}:{}: {}", config_.file, table_.line(), what));
   }
   /// What stands between tags: bars, or semicolons or commas where no row has a bar.
@@ -123,7 +123,7 @@ class Rows {
   std::string layout() const { return table_.layout(); }
   std::uint64_t line() const { return table_.line(); }
   /// How many rows the file may have, if the others are as long as the first ones.
-  std::uint64_t expected(std::uint64_t rows) const {
+  std::uint64_t estimated_rows(std::uint64_t rows) const {
     return std::min(table_.text().bytes().plain_size() / (bytes_ / rows), std::uint64_t{1} << 28);
   }
 
@@ -151,8 +151,8 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
   std::vector<std::uint64_t> tag_hashes;
   LargeVector<std::uint32_t> creator_numbers;
   const auto number_all = [&] {
-    number_names(creator_hashes, creators, by_creator_, creator_numbers);
-    number_names(tag_hashes, tags, by_tag_, tags_);
+    assign_name_ids(creator_hashes, creators, by_creator_, creator_numbers);
+    assign_name_ids(tag_hashes, tags, by_tag_, tags_);
     for (const Read& r : read) numbers_.fetch(r.hash);
     for (const Read& r : read) numbers_.fetch_more(r.hash);
     const std::size_t first = videos_.size() - read.size();
@@ -175,26 +175,28 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
       tag_hashes.push_back(xxhash_of_name(tag));
       ++all_tags;
     }
-    if (all_tags > UINT32_MAX) rows.wrong("there are more than 2^32 tags");
-    if (read.size() == kNamesAtOnce) number_all();
-    if (videos_.size() == kFirstRows) {
+    if (all_tags > UINT32_MAX) rows.fail("there are more than 2^32 tags");
+    if (read.size() == kNamesPerBatch) number_all();
+    if (videos_.size() == kRowsBeforeReserve) {
       // Take the memory for all videos at once.
-      const std::uint64_t all = rows.expected(kFirstRows);
+      const std::uint64_t all = rows.estimated_rows(kRowsBeforeReserve);
       videos_.reserve(all);
       numbers_.reserve(all);
-      names_.reserve(all, names_.bytes() / kFirstRows * all);
-      tags_.reserve(all_tags / kFirstRows * all);
+      names_.reserve(all, names_.bytes() / kRowsBeforeReserve * all);
+      tags_.reserve(all_tags / kRowsBeforeReserve * all);
     }
   }
   number_all();
   if (videos_.empty()) throw UsageError(fmt::format("{}: there is no video in it", config.file));
   read_ = line_of(config.file, rows.layout(), counted(videos_.size(), "video"),
                   separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
-  rank();
+  sort_by_views();
 }
 
-void VideoList::rank() {
-  const auto more_views = [](const One& a, const One& b) { return a.views > b.views; };
+void VideoList::sort_by_views() {
+  const auto more_views = [](const VideoRecord& a, const VideoRecord& b) {
+    return a.views > b.views;
+  };
   if (std::ranges::is_sorted(videos_, more_views)) return;
   const LargeVector<std::uint32_t> order =
       descending(size(), [this](std::uint32_t i) { return videos_[i].views; });
@@ -205,7 +207,7 @@ void VideoList::rank() {
     numbers_.index();
   }
   names_.reorder(order);
-  LargeVector<One> videos;
+  LargeVector<VideoRecord> videos;
   videos.reserve(order.size());
   LargeVector<std::uint32_t> tags;
   tags.reserve(tags_.size());
@@ -233,7 +235,7 @@ std::size_t VideoList::number(const Key& video) const {
 }
 
 std::pair<std::size_t, std::size_t> VideoList::tagged(std::size_t i) const {
-  const auto after = std::ranges::upper_bound(videos_, i, {}, &One::first_tag);
+  const auto after = std::ranges::upper_bound(videos_, i, {}, &VideoRecord::first_tag);
   const auto video = static_cast<std::size_t>(after - videos_.begin()) - 1;
   return {video, i - videos_[video].first_tag};
 }

@@ -49,15 +49,15 @@ class VideoList {
   const std::vector<std::uint64_t>& by_tag() const { return by_tag_; }
 
  private:
-  struct One {
+  struct VideoRecord {
     std::uint64_t views{};
     std::uint32_t first_tag{};  ///< where its tags begin in tags_; they end where the next begin
     std::uint32_t creator{};
   };
   /// Puts the most viewed videos first. Equals stand as in the file.
-  void rank();
+  void sort_by_views();
 
-  LargeVector<One> videos_;
+  LargeVector<VideoRecord> videos_;
   LargeVector<std::uint32_t> tags_;
   NameTexts names_;
   std::string read_;

@@ -46,12 +46,12 @@ VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& 
   views_ = views_of(*catalogue_.list());
   popularity_ = popularity_of(*views_);
   const double uploads = share_of(*this, input.operations, "upload");
-  const double fresh = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
-  if (uploads == 0 || fresh <= 0) return;
+  const double new_keys = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
+  if (uploads == 0 || new_keys <= 0) return;
   for (PopularityGroup& group : popularity_.groups) group.share_each *= 1 - uploads;
-  popularity_.groups.push_back({uploads / fresh, fresh});
+  popularity_.groups.push_back({uploads / new_keys, new_keys});
   std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
-  popularity_.key_count += fresh;
+  popularity_.key_count += new_keys;
 }
 
 double VideoStream::key_count() const {
@@ -71,11 +71,11 @@ void VideoStream::shape(Request& request) {
   ask_(*this, request);
   if (views_) choose_by_views(request, uploads);
   // The key of the drawn video depends on the seed, so this chance does too.
-  const std::uint64_t chance = spread_bits(request.key.hash ^ spread_bits(request.id.value));
-  risen_ = !uploads && unit(chance) < risen(request.intended_start - kStart);
-  request.detail() = {.hash = risen_ ? 1u : 0u, .position = 0};
-  if (!risen_) return;
-  const std::uint64_t video = spread_bits(spread_bits(chance) % config_.rising.videos);
+  const std::uint64_t hash = spread_bits(request.key.hash ^ spread_bits(request.id.value));
+  last_was_rising_ = !uploads && unit(hash) < rising_share(request.intended_start - kStart);
+  request.detail() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
+  if (!last_was_rising_) return;
+  const std::uint64_t video = spread_bits(spread_bits(hash) % config_.rising.videos);
   request.key = {.hash = video, .position = spread_bits(video)};
 }
 
@@ -91,7 +91,7 @@ void VideoStream::choose_by_views(Request& request, bool uploads) {
 }
 
 /// The rising creator's share of the requests at a time of the run.
-double VideoStream::risen(Duration at) const {
+double VideoStream::rising_share(Duration at) const {
   const VideoConfig::Rising& r = config_.rising;
   if (!r.on || at < r.at) return 0;
   return at - r.at >= r.over ? r.share : r.share * seconds(at - r.at) / seconds(r.over);

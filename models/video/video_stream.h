@@ -26,7 +26,7 @@ class VideoStream final : public DerivedWorkload {
   const Catalogue& catalogue() const { return catalogue_; }
 
   std::optional<std::uint64_t> last_rank() const override {
-    if (risen_) return {};
+    if (last_was_rising_) return {};
     return views_ ? std::optional{rank_} : DerivedWorkload::last_rank();
   }
   const Popularity& popularity() const override {
@@ -66,7 +66,7 @@ class VideoStream final : public DerivedWorkload {
   void shape(Request& request) override;
 
  private:
-  double risen(Duration at) const;
+  double rising_share(Duration at) const;
   void choose_by_views(Request& request, bool uploads);
 
   std::span<const Operation> operations_;
@@ -77,8 +77,8 @@ class VideoStream final : public DerivedWorkload {
   std::optional<WeightedNumbers> views_;
   Popularity popularity_;  ///< the popularity of the listed videos
   RandomStream stream_;
-  std::uint64_t rank_{};  ///< the popularity rank of the last request's video
-  bool risen_{};          ///< whether the last request was for the rising creator
+  std::uint64_t rank_{};    ///< the popularity rank of the last request's video
+  bool last_was_rising_{};  ///< whether the last request was for the rising creator
 };
 
 }  // namespace shardsim

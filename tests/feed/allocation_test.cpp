@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(FeedAllocation, IsNoneInTheSteadyState) {
+TEST(FeedAllocation, NoAllocationsInSteadyState) {
   const ConfigFile config = config_from_text(R"({
     "system": "feed", "duration": "7s",
     "cluster": { "nodes": 20 },

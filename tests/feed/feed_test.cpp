@@ -34,7 +34,7 @@ Json metrics_of(const std::string& feed, const std::string& rest, RunObserver* o
       run_scenario(config_from_text(text, "c.json", {}, built_in()).scenario(0), options).metrics);
 }
 
-std::uint64_t drawn(std::uint64_t seed, std::uint64_t i, std::uint64_t n) {
+std::uint64_t seeded_draw(std::uint64_t seed, std::uint64_t i, std::uint64_t n) {
   const RandomStream stream{seed, Purpose::test};
   return below(stream.bits({.request = i}).a, n);
 }
@@ -46,8 +46,8 @@ class SmallWorld {
   SmallWorld() {
     std::ofstream graph{"graph.csv"};
     for (std::uint64_t i = 0; i < 1500; ++i) {
-      const std::uint64_t follower = drawn(1, i, 100);
-      const std::uint64_t followed = drawn(2, i, drawn(3, i, 100) + 1);
+      const std::uint64_t follower = seeded_draw(1, i, 100);
+      const std::uint64_t followed = seeded_draw(2, i, seeded_draw(3, i, 100) + 1);
       if (follower == followed) continue;
       followers[followed].insert(follower);
       graph << fmt::format("u{},u{}\n", follower, followed);
@@ -55,8 +55,8 @@ class SmallWorld {
     std::ofstream trace{"trace.csv"};
     trace << "time,user,what\n";
     for (std::uint64_t i = 0; i < 2000; ++i) {
-      const std::uint64_t user = drawn(4, i, 100);
-      const bool posts = drawn(5, i, 3) == 0;
+      const std::uint64_t user = seeded_draw(4, i, 100);
+      const bool posts = seeded_draw(5, i, 3) == 0;
       trace << fmt::format("{},u{},{}\n", i, user, posts ? "post" : "home");
       if (posts) {
         newest[user] = authors.size() + 1;
@@ -81,7 +81,7 @@ constexpr const char* kSmallWorld = R"("seed": 3, "duration": "2000s", "cluster"
   "workload": { "trace": { "file": "trace.csv",
                            "columns": { "time": "time", "key": "user", "operation": "what" } } })";
 
-bool is(const Request& r, std::string_view operation) {
+bool is_operation(const Request& r, std::string_view operation) {
   return feed.operations[r.operation.index()].name == operation;
 }
 
@@ -90,14 +90,14 @@ class Readers final : public RunObserver {
  public:
   void offered(const Request&) override {}
   void finished(const Attempt& last, const Reply& reply, Time) override {
-    if (is(last.request, "home")) {
+    if (is_operation(last.request, "home")) {
       shown.push_back(reply.version);
     }
   }
   std::vector<std::uint64_t> shown;
 };
 
-TEST(Feed, WritesNoMoreToWhoFollowsEverybodyThanToWhoFollowsTheMostAllowed) {
+TEST(Feed, MostFollowedSettingCapsWritesToOneTimeline) {
   const InFreshFolder folder{"follows_everybody"};
   std::ofstream graph{"graph.csv"};
   for (int user = 1; user <= 1000; ++user) graph << "reader," << user << '\n';
@@ -113,7 +113,7 @@ TEST(Feed, WritesNoMoreToWhoFollowsEverybodyThanToWhoFollowsTheMostAllowed) {
 
 // Of a million users who post alike, the most followed would not post by himself. His 200,000
 // followers are 50,000 entries of 1 us for each of four nodes with one server.
-TEST(Feed, TellsHowLongThePostOfAWatchedUserTakes) {
+TEST(Feed, ReportsDeliveryLagOfWatchedUser) {
   const auto watched = [](const std::string& feed) {
     return metrics_of(feed, R"("duration": "2s", "cluster": { "nodes": 4, "node": { "servers": 1,
         "service": { "put": "1us", "multi_put": "1us", "write_kib": "0s", "coordinate": "0s" } } },
@@ -132,7 +132,7 @@ TEST(Feed, TellsHowLongThePostOfAWatchedUserTakes) {
   EXPECT_TRUE(watched("")["followers"].is_null());
 }
 
-TEST(Feed, WatchesAUserByTheNameInItsGraph) {
+TEST(Feed, SelectsWatchedUserByNameInGraphFile) {
   const InFreshFolder folder{"watched"};
   std::ofstream{"graph.txt"} << "ann bob\nann cid\nann dan\nbob ann\ncid bob\ndan bob\n";
   const Json ann = metrics_of(R"("graph": { "file": "graph.txt" }, "watch": { "name": "ann" })",
@@ -143,7 +143,7 @@ TEST(Feed, WatchesAUserByTheNameInItsGraph) {
   EXPECT_GT(ann["to_all_us"].get<double>(), 0);
 }
 
-TEST(Feed, ShowsEveryFollowerTheSameWhoeverDoesTheWork) {
+TEST(Feed, TimelinesAreIdenticalUnderEveryFanOutStrategy) {
   const InFreshFolder folder{"same_feed"};
   const SmallWorld world;
   for (const char* fan_out : {"write", "read", "hybrid"}) {
@@ -164,15 +164,15 @@ TEST(Feed, ShowsEveryFollowerTheSameWhoeverDoesTheWork) {
 
 /// Compares what each read of a home timeline showed with the newest post of all whom the reader
 /// follows. Nobody reads while a post is on its way.
-class Truth final : public RunObserver {
+class TimelineChecker final : public RunObserver {
  public:
-  explicit Truth(const SocialGraph& graph) : graph_(graph) {}
+  explicit TimelineChecker(const SocialGraph& graph) : graph_(graph) {}
   void offered(const Request&) override {}
   void finished(const Attempt& last, const Reply& reply, Time) override {
     const Request& request = last.request;
     const std::uint64_t user = FeedStream::user(request);
-    if (is(request, "post")) newest_[user] = ++posts;
-    if (!is(request, "home")) return;
+    if (is_operation(request, "post")) newest_[user] = ++posts;
+    if (!is_operation(request, "home")) return;
     std::uint64_t newest = 0;
     for (std::uint64_t i = 0; i < graph_.followed(user); ++i) {
       newest = std::max(newest, newest_[graph_.followed(user, i)]);
@@ -188,7 +188,7 @@ class Truth final : public RunObserver {
   std::map<std::uint64_t, std::uint64_t> newest_;
 };
 
-TEST(Feed, ShowsEveryFollowerTheSameWhenItGoesByRates) {
+TEST(Feed, RateBasedFanOutShowsNewestPost) {
   const InFreshFolder folder{"same_by_rates"};
   const SmallWorld world;
   const auto graph = read_edge_list("graph.csv", "graph.csv", &xxhash_of_name);
@@ -206,17 +206,17 @@ TEST(Feed, ShowsEveryFollowerTheSameWhenItGoesByRates) {
   for (const char* fan_out : {R"("write")", R"("rates", "reads_per_post": 0.5)", R"("rates")",
                               R"("rates", "reads_per_post": 5)", R"("read")"}) {
     SCOPED_TRACE(fan_out);
-    Truth truth{*graph};
-    const Json m = metrics_of(file + fan_out, rest, &truth);
-    EXPECT_GT(truth.posts, 500u);
-    EXPECT_GT(truth.reads, 1000u);
+    TimelineChecker checker{*graph};
+    const Json m = metrics_of(file + fan_out, rest, &checker);
+    EXPECT_GT(checker.posts, 500u);
+    EXPECT_GT(checker.reads, 1000u);
     EXPECT_LT(m["feed"]["deliveries"], all);
     all = m["feed"]["deliveries"].get<std::uint64_t>();
   }
   EXPECT_EQ(all, 0u);
 }
 
-TEST(Feed, KeepsTimelinesOfActiveUsersAloneAndShowsTheOthersTheSame) {
+TEST(Feed, InactiveUsersGetNoWritesButSeeTheSamePosts) {
   const InFreshFolder folder{"active"};
   SmallWorld world;
   const auto graph = read_edge_list("graph.csv", "graph.csv", &xxhash_of_name);
@@ -234,7 +234,7 @@ TEST(Feed, KeepsTimelinesOfActiveUsersAloneAndShowsTheOthersTheSame) {
   EXPECT_EQ(m["feed"]["deliveries"], deliveries);
 }
 
-TEST(Feed, BringsAPostToEachFollowerInOneMessageAPartition) {
+TEST(Feed, FanOutSendsOneMessagePerPartition) {
   const InFreshFolder folder{"messages"};
   const SmallWorld world;
   const Json m = metrics_of(R"("graph": { "file": "graph.csv" })", kSmallWorld);
@@ -270,7 +270,7 @@ TEST(Feed, BringsAPostToEachFollowerInOneMessageAPartition) {
   EXPECT_EQ(singly["feed"]["messages"], deliveries);
 }
 
-TEST(Feed, BringsPostsOfThePowerLawToAsManyAsFollowTheirAuthors) {
+TEST(Feed, DeliveriesEqualFollowerCountsInPowerLawGraph) {
   class Authors final : public RunObserver {
    public:
     void offered(const Request&) override {}
@@ -296,21 +296,22 @@ TEST(Feed, BringsPostsOfThePowerLawToAsManyAsFollowTheirAuthors) {
 }
 
 /// How many partitions an operation asks on 10 nodes.
-struct Touched {
+struct FeedFanOut {
   const char* name;
   const char* feed;
   double post;
   double user;
   double tweet;
 };
-class TweetLayouts : public testing::TestWithParam<Touched> {};
-INSTANTIATE_TEST_SUITE_P(Every, TweetLayouts,
-                         testing::Values(Touched{"ByUser", R"("partition_by": "user")", 1, 1, 1},
-                                         Touched{"ByTweet", R"("partition_by": "tweet")", 1, 10, 1},
-                                         Touched{"ByTime", R"("partition_by": "time")", 1, 10, 1}),
-                         [](const auto& i) { return i.param.name; });
+class TweetLayouts : public testing::TestWithParam<FeedFanOut> {};
+INSTANTIATE_TEST_SUITE_P(
+    Every, TweetLayouts,
+    testing::Values(FeedFanOut{"ByUser", R"("partition_by": "user")", 1, 1, 1},
+                    FeedFanOut{"ByTweet", R"("partition_by": "tweet")", 1, 10, 1},
+                    FeedFanOut{"ByTime", R"("partition_by": "time")", 1, 10, 1}),
+    [](const auto& i) { return i.param.name; });
 
-TEST_P(TweetLayouts, AskOnlyThePlacesThatCanKnow) {
+TEST_P(TweetLayouts, TouchExpectedNumberOfPartitions) {
   const Json m = metrics_of(
       GetParam().feed,
       R"("duration": "1s", "cluster": { "nodes": 10, "node": { "service": { "put": "1us" } } },
@@ -329,9 +330,9 @@ TEST_P(TweetLayouts, AskOnlyThePlacesThatCanKnow) {
 
 /// A burst of posts by users with five followers each, while nodes crash, join and leave, and
 /// messages get lost. After it the cluster has time to recover.
-Json in_trouble(std::uint64_t seed, const std::string& feed) {
+Json run_feed_with_faults(std::uint64_t seed, const std::string& feed) {
   std::uint64_t n = 0;
-  const auto below = [&](std::uint64_t most) { return drawn(seed, n++, most); };
+  const auto below = [&](std::uint64_t limit) { return seeded_draw(seed, n++, limit); };
   std::string events;
   for (int i = 0; i < 3; ++i) {
     events += fmt::format(R"({}{{ "at": "{}ms", "crash": [{}], "for": "{}ms" }})",
@@ -352,7 +353,7 @@ Json in_trouble(std::uint64_t seed, const std::string& feed) {
                                 seed, below(2) == 0 ? "0" : "0.01", events, scheme, strategy));
 }
 
-TEST(Feed, BringsWhatIsAcknowledgedToAllFollowersWhateverHappens) {
+TEST(Feed, AcknowledgedPostsReachAllFollowersDespiteFaults) {
   const InFreshFolder folder{"trouble"};
   {
     std::ofstream graph{"graph.txt"};
@@ -367,7 +368,7 @@ TEST(Feed, BringsWhatIsAcknowledgedToAllFollowersWhateverHappens) {
   constexpr std::uint64_t kRuns = kSanitized ? 10 : 40;
   std::uint64_t posts = 0;
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {
-    const Json m = in_trouble(seed, kinds[seed % kinds.size()]);
+    const Json m = run_feed_with_faults(seed, kinds[seed % kinds.size()]);
     SCOPED_TRACE(fmt::format("seed {}: {}", seed, m["feed"].dump()));
     EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
     EXPECT_EQ(m["feed"]["backlog"], 0);
@@ -380,7 +381,7 @@ TEST(Feed, BringsWhatIsAcknowledgedToAllFollowersWhateverHappens) {
   EXPECT_GT(posts, 30 * kRuns);
 }
 
-TEST(Feed, BringsPostsRoundANodeThatNobodyKnowsToBeDown) {
+TEST(Feed, DeliversPostsDespiteUndetectedNodeFailure) {
   const Json m = metrics_of(R"("fan_out": "write")", R"("duration": "6s", "warmup": "0s",
       "cluster": { "nodes": 6, "failure_detection": "1h" },
       "events": [{ "at": "100ms", "crash": [2], "for": "1h" }],
@@ -391,7 +392,7 @@ TEST(Feed, BringsPostsRoundANodeThatNobodyKnowsToBeDown) {
   EXPECT_EQ(m["feed"]["backlog"], 0);
 }
 
-TEST(Feed, FindsItsGraphBesideTheConfigAndIsAnotherWhenThatChanges) {
+TEST(Feed, GraphFileIsRelativeToConfigAndPartOfContentHash) {
   const InFreshFolder folder{"beside"};
   std::filesystem::create_directory("sub");
   std::ofstream{"sub/c.json"} << R"({ "system": "feed", "feed": { "graph": { "file": "g.txt" } },
@@ -406,39 +407,44 @@ TEST(Feed, FindsItsGraphBesideTheConfigAndIsAnotherWhenThatChanges) {
   EXPECT_EQ(hash("ann bob\n"), before);
 }
 
-struct Refused {
+struct BadFeedConfig {
   const char* name;
   const char* config;
   const char* error;
 };
-class FeedConfigs : public testing::TestWithParam<Refused> {};
+class FeedConfigs : public testing::TestWithParam<BadFeedConfig> {};
 INSTANTIATE_TEST_SUITE_P(
     Bad, FeedConfigs,
     testing::Values(
-        Refused{"NegativeThreshold", R"("feed": { "fan_out": "hybrid", "threshold": -1 })",
-                "shardsim: error: c.json:1: /feed/threshold: -1 is not a whole number such as "
-                "1000, \"10k\" or \"1G\"; at least 0\n"},
-        Refused{
+        BadFeedConfig{
+            "NegativeThreshold", R"("feed": { "fan_out": "hybrid", "threshold": -1 })",
+            "shardsim: error: c.json:1: /feed/threshold: -1 is not a whole number such as "
+            "1000, \"10k\" or \"1G\"; at least 0\n"},
+        BadFeedConfig{
             "TooFewUsers",
             R"("feed": { "graph": { "file": "g.txt" } }, "workload": { "keys": { "count": 9 } })",
             "shardsim: error: c.json:1: /workload/keys/count: 9 users, but g.txt has 2; at most as "
             "many\n"},
-        Refused{"NoFile", R"("feed": { "graph": { "file": "none.txt" } })",
-                "shardsim: error: c.json:1: /feed/graph/file: none.txt: there is no such "
-                "file\n"},
-        Refused{"NoName", R"("feed": { "graph": {} })",
-                "shardsim: error: c.json:1: /feed/graph/file: name the file that has the graph\n"},
-        Refused{"NobodyOfThatName",
-                R"("feed": { "graph": { "file": "g.txt" }, "watch": { "name": "cid" } })",
-                "shardsim: error: c.json:1: /feed/watch/name: g.txt has no user \"cid\"; a name as "
-                "it stands there\n"},
-        Refused{"NobodyOfThatRank",
-                R"("feed": { "graph": { "file": "g.txt" }, "watch": { "rank": 3 } })",
-                "shardsim: error: c.json:1: /feed/watch/rank: there are 2 users; at most 2\n"},
-        Refused{"NoMost", R"("feed": { "followers": { "most": 1.5 } })",
-                "shardsim: error: c.json:1: /feed/followers/most: 1.5 is out of range; above 0 and "
-                "at most 1\n"},
-        Refused{
+        BadFeedConfig{"NoFile", R"("feed": { "graph": { "file": "none.txt" } })",
+                      "shardsim: error: c.json:1: /feed/graph/file: none.txt: there is no such "
+                      "file\n"},
+        BadFeedConfig{
+            "NoName", R"("feed": { "graph": {} })",
+            "shardsim: error: c.json:1: /feed/graph/file: name the file that has the graph\n"},
+        BadFeedConfig{
+            "UnknownWatchedName",
+            R"("feed": { "graph": { "file": "g.txt" }, "watch": { "name": "cid" } })",
+            "shardsim: error: c.json:1: /feed/watch/name: g.txt has no user \"cid\"; a name as "
+            "it stands there\n"},
+        BadFeedConfig{
+            "WatchedRankTooHigh",
+            R"("feed": { "graph": { "file": "g.txt" }, "watch": { "rank": 3 } })",
+            "shardsim: error: c.json:1: /feed/watch/rank: there are 2 users; at most 2\n"},
+        BadFeedConfig{
+            "FollowerShareAboveOne", R"("feed": { "followers": { "most": 1.5 } })",
+            "shardsim: error: c.json:1: /feed/followers/most: 1.5 is out of range; above 0 and "
+            "at most 1\n"},
+        BadFeedConfig{
             "RatesUnknown",
             R"("feed": { "fan_out": "rates", "graph": { "file": "g.txt" } },
                    "workload": { "trace": { "file": "t.csv",
@@ -446,17 +452,18 @@ INSTANTIATE_TEST_SUITE_P(
             "shardsim: error: c.json:1: /feed/fan_out: \"rates\" has to know how often each user "
             "reads and posts, and this workload doesn't say it beforehand; \"hybrid\", or users "
             "that are drawn from one distribution (/workload/keys)\n"},
-        Refused{"NegativeRate", R"("feed": { "fan_out": "rates", "reads_per_post": -1 })",
-                "shardsim: error: c.json:1: /feed/reads_per_post: -1 is out of range; 0 to "
-                "1000000\n"},
-        Refused{
-            "ScatteredCopies", R"("store": { "placement": { "strategy": "jump" } })",
+        BadFeedConfig{"NegativeRate", R"("feed": { "fan_out": "rates", "reads_per_post": -1 })",
+                      "shardsim: error: c.json:1: /feed/reads_per_post: -1 is out of range; 0 to "
+                      "1000000\n"},
+        BadFeedConfig{
+            "ReplicaSetsDifferWithinPartition",
+            R"("store": { "placement": { "strategy": "jump" } })",
             "shardsim: error: c.json:1: /store/placement/strategy: \"jump\" has the copies of a "
             "partition's timelines on different nodes, so no message can bring a post to all of "
             "them; \"modulo\" or \"ring\", or one copy (/store/replication/replicas)\n"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(FeedConfigs, AreRefusedWithWhatWouldBeRight) {
+TEST_P(FeedConfigs, AreRejectedWithHint) {
   const InFreshFolder folder{"bad_feed"};
   std::ofstream{"g.txt"} << "ann bob\nbob ann\n";
   std::ofstream{"t.csv"} << "time,user\n1,ann\n2,bob\n";

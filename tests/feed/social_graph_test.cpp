@@ -19,7 +19,7 @@ namespace {
 
 using Edges = std::multiset<std::pair<std::uint64_t, std::uint64_t>>;
 
-Edges seen_by_followers(const SocialGraph& graph) {
+Edges edges_from_followee_lists(const SocialGraph& graph) {
   Edges edges;
   for (std::uint64_t user = 0; user < graph.users(); ++user) {
     for (std::uint64_t i = 0; i < graph.followed(user); ++i) {
@@ -28,7 +28,7 @@ Edges seen_by_followers(const SocialGraph& graph) {
   }
   return edges;
 }
-Edges seen_by_the_followed(const SocialGraph& graph) {
+Edges edges_from_follower_lists(const SocialGraph& graph) {
   Edges edges;
   for (std::uint64_t user = 0; user < graph.users(); ++user) {
     for (std::uint64_t i = 0; i < graph.followers(user); ++i) {
@@ -40,7 +40,7 @@ Edges seen_by_the_followed(const SocialGraph& graph) {
 
 /// The first user for whom followers_among() differs from a count, for any number of users; nullopt
 /// if it is right for all.
-std::uint64_t miscounted(const SocialGraph& graph) {
+std::uint64_t first_miscounted_user(const SocialGraph& graph) {
   for (std::uint64_t user = 0; user < graph.users(); ++user) {
     std::vector<std::uint64_t> before(graph.users() + 1);
     for (std::uint64_t i = 0; i < graph.followers(user); ++i) {
@@ -56,7 +56,7 @@ std::uint64_t miscounted(const SocialGraph& graph) {
 
 // 400 million tweets a day by 150 million users reached 345,000 timelines a second in 2012: 75 each
 // (Kleppmann, Designing data-intensive applications, chapter 1). The number grows with the users.
-TEST(SocialGraph, HasAboutAsManyFollowersForAPostAsTwitterByDefault) {
+TEST(SocialGraph, DefaultFanOutPerPostMatchesTwitter) {
   const auto graph = make_power_law({}, 2'000'000);
   double posts = 0;
   double deliveries = 0;
@@ -68,23 +68,24 @@ TEST(SocialGraph, HasAboutAsManyFollowersForAPostAsTwitterByDefault) {
   EXPECT_NEAR(deliveries / posts, 75, 25);
 }
 
-TEST(SocialGraph, HasTheMeanNumberOfFollowersThatOneAsksFor) {
+TEST(SocialGraph, HasConfiguredMeanFollowerCount) {
   const auto graph = make_power_law({.mean = 30}, 100'000);
   EXPECT_NEAR(static_cast<double>(graph->followers_of_first(graph->users())) / 1e5, 30, 0.01);
 }
 
-struct Law {
+struct PowerLawCase {
   double exponent;
   double most;
   std::uint64_t users;
 };
-class PowerLaws : public testing::TestWithParam<Law> {};
+class PowerLaws : public testing::TestWithParam<PowerLawCase> {};
 INSTANTIATE_TEST_SUITE_P(Some, PowerLaws,
-                         testing::Values(Law{2.276, 0.2, 10'000}, Law{2.1, 0.5, 1'001},
-                                         Law{3, 1, 64}, Law{1.5, 0.01, 997}, Law{2, 1, 1},
-                                         Law{2, 0.5, 2}));
+                         testing::Values(PowerLawCase{2.276, 0.2, 10'000},
+                                         PowerLawCase{2.1, 0.5, 1'001}, PowerLawCase{3, 1, 64},
+                                         PowerLawCase{1.5, 0.01, 997}, PowerLawCase{2, 1, 1},
+                                         PowerLawCase{2, 0.5, 2}));
 
-TEST_P(PowerLaws, GiveEachUserHisFollowersAndNobodyTwice) {
+TEST_P(PowerLaws, MatchDegreeFormulaWithoutDuplicateEdges) {
   const auto [exponent, most, users] = GetParam();
   const auto graph = make_power_law({exponent, most}, users);
   ASSERT_EQ(graph->users(), users);
@@ -99,8 +100,8 @@ TEST_P(PowerLaws, GiveEachUserHisFollowersAndNobodyTwice) {
   }
   EXPECT_EQ(graph->followers_of_first(users), all);
 
-  const Edges edges = seen_by_followers(*graph);
-  EXPECT_EQ(edges, seen_by_the_followed(*graph));
+  const Edges edges = edges_from_followee_lists(*graph);
+  EXPECT_EQ(edges, edges_from_follower_lists(*graph));
   EXPECT_EQ(edges.size(), all);
   EXPECT_EQ(std::set(edges.begin(), edges.end()).size(), all) << "somebody follows another twice";
   for (std::uint64_t user = 0; user < users; ++user) {
@@ -112,7 +113,7 @@ TEST_P(PowerLaws, GiveEachUserHisFollowersAndNobodyTwice) {
 TEST(PowerLaw, CountsFollowersAmongTheFirstUsers) {
   for (const std::uint64_t users : {1U, 2U, 64U, 997U, 1'001U}) {
     const auto graph = make_power_law({2.1, 0.5}, users);
-    EXPECT_EQ(miscounted(*graph), users);
+    EXPECT_EQ(first_miscounted_user(*graph), users);
   }
 }
 
@@ -134,7 +135,7 @@ std::shared_ptr<const SocialGraph> graph_of(const std::string& text,
   return read_edge_list("g.txt", "g.txt", &xxhash_of_name, order);
 }
 
-TEST(EdgeList, IsReadAsPeopleWriteThem) {
+TEST(EdgeList, AcceptsCommentsMixedSeparatorsAndDuplicates) {
   const auto graph =
       graph_of("# follower followed\r\nann bob\r\n\ncid\tbob\n bob , ann\nann bob\n");
   ASSERT_EQ(graph->users(), 3u);
@@ -144,9 +145,9 @@ TEST(EdgeList, IsReadAsPeopleWriteThem) {
   EXPECT_FALSE(graph->named(xxhash_of_name("dan")));
   EXPECT_EQ(bob, 0u) << "he has the most followers";
   const Edges expected{{ann, bob}, {cid, bob}, {bob, ann}};
-  EXPECT_EQ(seen_by_followers(*graph), expected);
-  EXPECT_EQ(seen_by_the_followed(*graph), expected);
-  EXPECT_EQ(miscounted(*graph), 3u);
+  EXPECT_EQ(edges_from_followee_lists(*graph), expected);
+  EXPECT_EQ(edges_from_follower_lists(*graph), expected);
+  EXPECT_EQ(first_miscounted_user(*graph), 3u);
   EXPECT_EQ(graph->followers_of_first(1), 2u);
   EXPECT_EQ(graph->followers(7), 0u);
   EXPECT_EQ(graph->followed(7), 0u);
@@ -167,7 +168,7 @@ TEST(EdgeList, ReadsTheTwitterGraphOfKwakEtAl) {
   EXPECT_EQ(followers(EdgeOrder::follower_first, "13"), 1u);
 }
 
-TEST(EdgeList, KnowsNumbersAsTheyAreWritten) {
+TEST(EdgeList, ComparesNumericNamesAsText) {
   // "07" and "7" are different users, and numbers may have any length.
   const char* const names[] = {
       "0", "7", "07", "00", "33554431", "33554432", "99999999999999999999"};
@@ -181,23 +182,23 @@ TEST(EdgeList, KnowsNumbersAsTheyAreWritten) {
   EXPECT_EQ(users.size(), std::size(names));
 }
 
-struct Rubbish {
+struct BadEdgeList {
   const char* name;
   const char* text;
   const char* error;
 };
-class EdgeLists : public testing::TestWithParam<Rubbish> {};
+class EdgeLists : public testing::TestWithParam<BadEdgeList> {};
 INSTANTIATE_TEST_SUITE_P(
     Bad, EdgeLists,
-    testing::Values(Rubbish{"OneWord", "ann bob\n\nann\n",
-                            "g.txt:3: \"ann\" is no edge; two users, as in \"ann bob\""},
-                    Rubbish{"ThreeWords", "ann,bob\nbob,ann\nann,bob,7\nann,cid\n",
-                            "g.txt:3: \"ann,bob,7\" is no edge; two users, as in \"ann bob\""},
-                    Rubbish{"Nothing", "# nobody\n",
-                            "g.txt: has no edge; a line such as \"ann bob\""}),
+    testing::Values(BadEdgeList{"OneWord", "ann bob\n\nann\n",
+                                "g.txt:3: \"ann\" is no edge; two users, as in \"ann bob\""},
+                    BadEdgeList{"ThreeWords", "ann,bob\nbob,ann\nann,bob,7\nann,cid\n",
+                                "g.txt:3: \"ann,bob,7\" is no edge; two users, as in \"ann bob\""},
+                    BadEdgeList{"Nothing", "# nobody\n",
+                                "g.txt: has no edge; a line such as \"ann bob\""}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(EdgeLists, AreRefusedWithTheirLine) {
+TEST_P(EdgeLists, AreRejectedWithLineNumber) {
   try {
     graph_of(GetParam().text);
     FAIL() << "was read";

@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(OrdersAllocation, IsNoneOnceEveryOrderHasBeenChanged) {
+TEST(OrdersAllocation, NoAllocationsOnceEveryOrderWasUpdated) {
   const ConfigFile config = config_from_text(R"({
     "system": "orders", "duration": "17s",
     "cluster": { "nodes": 20, "node": { "servers": 4 } },

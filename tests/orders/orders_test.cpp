@@ -27,11 +27,11 @@ Json metrics_of(const std::string& orders, const std::string& rest) {
       run_scenario(config_from_text(text, "c.json", {}, built_in()).scenario(0)).metrics);
 }
 
-constexpr const char* kQuiet = R"("duration": "1s", "cluster": { "nodes": 10 },
+constexpr const char* kLightLoad = R"("duration": "1s", "cluster": { "nodes": 10 },
   "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10k" } })";
 
 /// How many partitions an operation asks: 1, the 4 places of a bucket of time, or all 10 nodes.
-struct Asked {
+struct OrderFanOut {
   const char* name;
   const char* orders;
   double place;
@@ -39,23 +39,23 @@ struct Asked {
   double list;
   double range;
 };
-class OrderLayouts : public testing::TestWithParam<Asked> {};
+class OrderLayouts : public testing::TestWithParam<OrderFanOut> {};
 INSTANTIATE_TEST_SUITE_P(
     Every, OrderLayouts,
-    testing::Values(Asked{"ByCustomer", R"("partition_by": "customer")", 1, 10, 1, 10},
-                    Asked{"ByCustomerInTheId", R"("order_ids": "with_shard")", 1, 1, 1, 10},
-                    Asked{"ByOrder", R"("partition_by": "order")", 1, 1, 10, 10},
-                    Asked{"ByTime", R"("partition_by": "time")", 1, 10, 10, 1},
-                    Asked{"ByTimeInShards", R"("partition_by": "time", "time_shards": 4)", 1, 10,
-                          10, 4},
-                    Asked{"ByOrderWithIndexes",
-                          R"("partition_by": "order", "by_customer": "global", "by_time": "later")",
-                          2, 1, 1, 1},
-                    Asked{"ByCustomerWithIndexOfIds", R"("by_order": "global")", 2, 1, 1, 10}),
+    testing::Values(
+        OrderFanOut{"ByCustomer", R"("partition_by": "customer")", 1, 10, 1, 10},
+        OrderFanOut{"ByCustomerInTheId", R"("order_ids": "with_shard")", 1, 1, 1, 10},
+        OrderFanOut{"ByOrder", R"("partition_by": "order")", 1, 1, 10, 10},
+        OrderFanOut{"ByTime", R"("partition_by": "time")", 1, 10, 10, 1},
+        OrderFanOut{"ByTimeInShards", R"("partition_by": "time", "time_shards": 4)", 1, 10, 10, 4},
+        OrderFanOut{"ByOrderWithIndexes",
+                    R"("partition_by": "order", "by_customer": "global", "by_time": "later")", 2, 1,
+                    1, 1},
+        OrderFanOut{"ByCustomerWithIndexOfIds", R"("by_order": "global")", 2, 1, 1, 10}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(OrderLayouts, AskOnlyThePlacesThatCanKnow) {
-  const Json m = metrics_of(GetParam().orders, kQuiet);
+TEST_P(OrderLayouts, TouchExpectedNumberOfPartitions) {
+  const Json m = metrics_of(GetParam().orders, kLightLoad);
   const auto touched = [&](const char* op) {
     return m["ops"][op]["partitions_touched"].get<double>();
   };
@@ -67,7 +67,7 @@ TEST_P(OrderLayouts, AskOnlyThePlacesThatCanKnow) {
   EXPECT_EQ(m["requests"]["failed"]["total"], 0);
 }
 
-TEST(Orders, AreReplayedFromATableOfRealOnesAndReachAllIndexes) {
+TEST(Orders, ReplayedCsvTraceReachesAllIndexes) {
   const InFreshFolder folder{"orders_replayed"};
   {
     std::ofstream csv{"orders.csv"};
@@ -90,11 +90,11 @@ TEST(Orders, AreReplayedFromATableOfRealOnesAndReachAllIndexes) {
 
 /// A burst of orders, while nodes crash, are cut off, join and leave. After it the cluster has time
 /// to recover.
-class Trouble {
+class RandomFaultRun {
  public:
-  explicit Trouble(std::uint64_t seed) : seed_(seed) {}
+  explicit RandomFaultRun(std::uint64_t seed) : seed_(seed) {}
 
-  Json under(const std::string& orders) {
+  Json run_with(const std::string& orders) {
     std::string events;
     for (int i = 0; i < 3; ++i) {
       events += fmt::format(R"({}{{ "at": "{}ms", "crash": [{}], "for": "{}ms" }})",
@@ -123,7 +123,7 @@ class Trouble {
 };
 
 // An index may lack an order only if the order was never acknowledged.
-TEST(Orders, ThatAreAcknowledgedAreFoundByIdByCustomerAndByTimeWhateverHappens) {
+TEST(Orders, AcknowledgedOrdersReachAllIndexesDespiteFaults) {
   const std::vector<std::string> kinds{
       R"("by_time": "later", "by_order": "later")", R"("by_time": "global", "commit": "two_phase")",
       R"("by_time": "global", "by_order": "global")",
@@ -136,7 +136,7 @@ TEST(Orders, ThatAreAcknowledgedAreFoundByIdByCustomerAndByTimeWhateverHappens) 
   constexpr std::uint64_t kRuns = kSanitized ? 10 : 60;
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {
     const std::string& orders = kinds[seed % kinds.size()];
-    const Json m = Trouble{seed}.under(orders);
+    const Json m = RandomFaultRun{seed}.run_with(orders);
     SCOPED_TRACE(fmt::format("{}, seed {}: {}", orders, seed, m["orders"].dump()));
     EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
     EXPECT_EQ(m["orders"]["index_backlog"], 0);
@@ -151,22 +151,23 @@ TEST(Orders, ThatAreAcknowledgedAreFoundByIdByCustomerAndByTimeWhateverHappens) 
   EXPECT_GT(half_written, 0u) << "no crash came at a bad time";
 }
 
-TEST(Orders, InDoubtMakeTheirReadersWaitUntilTheCoordinatorIsBack) {
-  Json doubtful;
-  for (std::uint64_t seed = 1; doubtful.is_null() && seed <= 20; ++seed) {
-    const Json m = Trouble{seed}.under(R"("by_time": "global", "commit": "two_phase")");
-    if (m["orders"]["in_doubt"] > 0) doubtful = m["orders"];
+TEST(Orders, StayInDoubtUntilCoordinatorRecovers) {
+  Json in_doubt_metrics;
+  for (std::uint64_t seed = 1; in_doubt_metrics.is_null() && seed <= 20; ++seed) {
+    const Json m = RandomFaultRun{seed}.run_with(R"("by_time": "global", "commit": "two_phase")");
+    if (m["orders"]["in_doubt"] > 0) in_doubt_metrics = m["orders"];
   }
-  ASSERT_FALSE(doubtful.is_null()) << "no crash came in the middle of a commit";
-  EXPECT_GT(doubtful["longest_doubt_s"], 0);
-  EXPECT_LE(doubtful["longest_doubt_s"], 3);  // at most three crashes in a row, each up to a second
+  ASSERT_FALSE(in_doubt_metrics.is_null()) << "no crash came in the middle of a commit";
+  EXPECT_GT(in_doubt_metrics["longest_doubt_s"], 0);
+  EXPECT_LE(in_doubt_metrics["longest_doubt_s"],
+            3);  // at most three crashes in a row, each up to a second
 }
 
 // After the order is written to both tables, a client waits for five more writes, one after the
 // other: the first table notes who takes part, the other prepares, the first decides, the other
 // commits, and the first notes the end. The coordinator has the first table, so its writes cost
 // 142 us and 117 us for a flush, and no message.
-TEST(Orders, WaitForFiveMoreWritesInTwoPhases) {
+TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
   const auto mean = [](const std::string& orders) {
     return metrics_of(orders, R"("duration": "10s", "cluster": { "nodes": 8,
         "node": { "database": "postgresql", "log": { "stall": "0s" } } },
@@ -182,7 +183,7 @@ TEST(Orders, WaitForFiveMoreWritesInTwoPhases) {
 }
 
 // A partition gives 1,000 write units a second, and all entries of the index have one customer.
-TEST(Orders, AreLimitedByThePartitionOfAnIndexWithOneHotValue) {
+TEST(Orders, HotIndexPartitionLimitsWriteThroughput) {
   for (const char* index : {"global", "later"}) {
     const Json m = metrics_of(fmt::format(R"("partition_by": "order", "by_customer": "{}")", index),
                               R"("duration": "5s", "warmup": "2s", "clients": { "retries": 0 },
@@ -194,7 +195,7 @@ TEST(Orders, AreLimitedByThePartitionOfAnIndexWithOneHotValue) {
   }
 }
 
-TEST(Orders, WithLinesAreWrittenInOneMessageAndCostAsManyRecords) {
+TEST(Orders, LineItemsShareOneMessageButCostOneRecordEach) {
   const char* places = R"("duration": "1s", "cluster": { "nodes": 10,
       "node": { "service": { "coordinate": "0s", "put": "200us", "multi_put": "200us",
                              "write_kib": "0s" } } },
@@ -214,7 +215,7 @@ TEST(Orders, WithLinesAreWrittenInOneMessageAndCostAsManyRecords) {
 }
 
 // The workload's own requests say who places how many orders.
-TEST(Orders, AreListedOnlyIfTheyExist) {
+TEST(Orders, ListLengthIsCappedByExistingOrders) {
   const Scenario e = config_from_text(R"({ "system": "orders",
       "orders": { "past_orders": 3, "range_orders": 100, "batch_orders": "10M" },
       "workload": { "keys": { "count": 200 }, "scan_length": { "constant": 20 },
@@ -245,7 +246,7 @@ TEST(Orders, AreListedOnlyIfTheyExist) {
   EXPECT_GT(whole_lists, 0U);
 }
 
-TEST(Orders, OfLargeCustomersAreSplitAndStillListedWhole) {
+TEST(Orders, ListOfSplitCustomerReadsAllItsPartitions) {
   const char* busy = R"("duration": "6s", "warmup": "3s", "cluster": { "nodes": 20 },
     "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "place": 0.5, "list": 0.5 },
                   "keys": { "count": "10k", "distribution": { "zipf": 1.2 } } })";
@@ -259,7 +260,7 @@ TEST(Orders, OfLargeCustomersAreSplitAndStillListedWhole) {
   EXPECT_NEAR(m["ops"]["list"]["partitions_touched"].get<double>(), 1 + 7 * split, 0.3);
 }
 
-TEST(Orders, CanNotHaveMoreLargeCustomersThanCustomers) {
+TEST(Orders, RejectsSplittingMoreCustomersThanExist) {
   const InFreshFolder folder{"too_many_customers"};
   std::ofstream{"c.json"} << R"({ "system": "orders", "workload": { "keys": { "count": 50 } },
     "orders": { "split": { "customers": 100 } } })";

@@ -19,25 +19,25 @@ using Json = nlohmann::json;
 
 /// How many partitions a request asks for a client's events of 12 hours. There are 10 nodes, and a
 /// bucket of time is an hour.
-struct RangeAsked {
+struct RangeFanOut {
   const char* name;
   const char* events;
-  double places;
+  double partitions;
 };
-class EventLayouts : public testing::TestWithParam<RangeAsked> {};
+class EventLayouts : public testing::TestWithParam<RangeFanOut> {};
 INSTANTIATE_TEST_SUITE_P(
     Every, EventLayouts,
-    testing::Values(RangeAsked{"ByClient", R"("partition_by": "client")", 1},
-                    RangeAsked{"ByClientInFourPlaces", R"("partition_by": "client", "salts": 4)",
-                               4},
-                    RangeAsked{"ByPage", R"("partition_by": "page")", 10},
-                    RangeAsked{"ByTime", R"("partition_by": "time")", 13},
-                    RangeAsked{"ByTimeInFourPlaces", R"("partition_by": "time", "salts": 4)", 52},
-                    RangeAsked{"ByClientAndTime", R"("partition_by": "client_and_time")", 13},
-                    RangeAsked{"ByTwoChoices", R"("partition_by": "partial_key_grouping")", 2}),
+    testing::Values(RangeFanOut{"ByClient", R"("partition_by": "client")", 1},
+                    RangeFanOut{"ByClientWithFourSalts", R"("partition_by": "client", "salts": 4)",
+                                4},
+                    RangeFanOut{"ByPage", R"("partition_by": "page")", 10},
+                    RangeFanOut{"ByTime", R"("partition_by": "time")", 13},
+                    RangeFanOut{"ByTimeWithFourSalts", R"("partition_by": "time", "salts": 4)", 52},
+                    RangeFanOut{"ByClientAndTime", R"("partition_by": "client_and_time")", 13},
+                    RangeFanOut{"ByTwoChoices", R"("partition_by": "partial_key_grouping")", 2}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(EventLayouts, AskOnlyThePlacesThatCanHaveAClientsEvents) {
+TEST_P(EventLayouts, TouchExpectedNumberOfPartitions) {
   const Json m = metrics_of("analytics", fmt::format(R"({}, "range": "12h")", GetParam().events),
                             R"("duration": "3s", "cluster": { "nodes": 10 },
       "workload": { "arrivals": { "process": "on_off", "rate": "5/s", "on": "1s", "off": "100s",
@@ -45,14 +45,14 @@ TEST_P(EventLayouts, AskOnlyThePlacesThatCanHaveAClientsEvents) {
                     "keys": { "count": 1000 }, "mix": { "event": 0.8, "dashboard": 0.1, "range": 0.1 } })");
   EXPECT_EQ(m["ops"]["event"]["partitions_touched"], 1);
   EXPECT_EQ(m["ops"]["dashboard"]["partitions_touched"], 1);
-  EXPECT_EQ(m["ops"]["range"]["partitions_touched"], GetParam().places);
+  EXPECT_EQ(m["ops"]["range"]["partitions_touched"], GetParam().partitions);
   // The sums are the same for every way to partition the events.
   EXPECT_EQ(m["analytics"]["events"], m["ops"]["event"]["completed"]);
   EXPECT_EQ(m["analytics"]["shown"], m["analytics"]["events"]);
   EXPECT_EQ(m["analytics"]["waiting"], 0);
 }
 
-TEST(Analytics, SendsOneSumForEachPaneAndPlaceOfAClient) {
+TEST(Analytics, WritesOneSumPerClientPaneAndPartition) {
   const auto counted = [](const char* own) {
     return metrics_of("analytics", own, R"("duration": "3s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "process": "on_off", "rate": "40/s", "on": "1s", "off": "100s",
@@ -77,7 +77,7 @@ TEST(Analytics, SendsOneSumForEachPaneAndPlaceOfAClient) {
   EXPECT_EQ(whole["events"], each["events"]);
 }
 
-TEST(Analytics, HasAsManyLateEventsAsTheirDelaysSay) {
+TEST(Analytics, LateEventShareMatchesDelayDistribution) {
   const auto late = [](const char* wait) {
     const Json m = metrics_of(
         "analytics",
@@ -96,7 +96,7 @@ TEST(Analytics, HasAsManyLateEventsAsTheirDelaysSay) {
   EXPECT_NEAR(late("4s"), 0, 0.002);
 }
 
-TEST(Analytics, SpreadsOnlyTheClientsWhoSendMuch) {
+TEST(Analytics, SaltsOnlyHeavyClients) {
   const Json m = metrics_of("analytics", R"("salts": 8, "heavy_share": 0.1, "range_events": 50)",
                             R"("duration": "5s", "warmup": "2s", "cluster": { "nodes": 12 },
       "workload": { "arrivals": { "rate": "2k/s" },
@@ -107,7 +107,7 @@ TEST(Analytics, SpreadsOnlyTheClientsWhoSendMuch) {
   EXPECT_NEAR(m["ops"]["range"]["partitions_touched"].get<double>(), 0.9 * 8 + 0.1, 0.25);
 }
 
-TEST(Analytics, MergesSketchesOfUsersThatLostConsumersHaveReadTwice) {
+TEST(Analytics, DistinctUserCountSurvivesReplayAfterCrash) {
   const auto users = [](const char* distinct) {
     return metrics_of(
         "analytics", fmt::format(R"("distinct": "{}", "users": 20000, "partitions": 64)", distinct),
@@ -129,7 +129,7 @@ TEST(Analytics, MergesSketchesOfUsersThatLostConsumersHaveReadTwice) {
   EXPECT_LT(sketch["count_bytes"], exact["count_bytes"]);
 }
 
-TEST(Analytics, SendsOneSumForEachGroupOfABatchAndNode) {
+TEST(Analytics, BatchShufflesOneSumPerGroupAndNode) {
   const auto shuffled = [](const char* groups) {
     const Json m =
         metrics_of("analytics", fmt::format(R"("batch_events": 60000, "batch_groups": {})", groups),
@@ -145,7 +145,7 @@ TEST(Analytics, SendsOneSumForEachGroupOfABatchAndNode) {
 
 // The client has a sum in each partition for each pane, and all of them go to one dashboard. So
 // there must not be many partitions.
-TEST(Analytics, LosesNoEventOfALargeClientWhoMayUseAllPartitions) {
+TEST(Analytics, WChoicesBalancesHeavyClientWithoutFailures) {
   const Json m = metrics_of("analytics", R"("partition_by": "w_choices")",
                             R"("duration": "3s", "cluster": { "nodes": 12 },
         "workload": { "arrivals": { "rate": "20k/s" }, "mix": { "event": 1 },
@@ -157,7 +157,7 @@ TEST(Analytics, LosesNoEventOfALargeClientWhoMayUseAllPartitions) {
 
 // Of 12 nodes with four servers, each client with an event in a pane costs 3 writes of 250 us. So
 // the panes of a thousand clients that end together keep all servers busy for up to 16 ms.
-TEST(Analytics, WritesAllCountsAtOnceUnlessPanesAreStaggered) {
+TEST(Analytics, StaggeredPanesAvoidWriteBursts) {
   const auto slowest = [](const char* staggered) {
     return metrics_of("analytics", staggered,
                       R"("duration": "5s", "warmup": "1s", "cluster": { "nodes": 12 },
@@ -173,7 +173,7 @@ TEST(Analytics, WritesAllCountsAtOnceUnlessPanesAreStaggered) {
 
 // A node of 10 Mbit/s sends 1.25 MB a second. The sums of ten groups are 160 bytes, and take no
 // noticeable time; the 100,000 counts that nodes read would be 1.6 MB, and take 1.3 s.
-TEST(Analytics, SendsTheClientOfABatchItsGroupsAlone) {
+TEST(Analytics, BatchReplyContainsOnlyGroupSums) {
   const Json m = metrics_of("analytics", R"("batch_events": 100000, "batch_groups": 10)",
                             R"("duration": "5s",
         "cluster": { "nodes": 6, "network": { "bandwidth": "10Mbit/s" } },
@@ -184,8 +184,8 @@ TEST(Analytics, SendsTheClientOfABatchItsGroupsAlone) {
   EXPECT_LT(m["ops"]["batch"]["latency_us"]["p99"], 500'000);
 }
 
-TEST(Analytics, ReadsOnlyNewPanesOfADashboardThatANodeKeeps) {
-  const auto places = [](const char* cache) {
+TEST(Analytics, CachedDashboardReadsOnlyNewPanes) {
+  const auto partitions = [](const char* cache) {
     return metrics_of("analytics", fmt::format(R"("pane": "1s", "cache": "{}")", cache),
                       R"("duration": "20s", "warmup": "1s", "cluster": { "nodes": 3 },
            "workload": { "arrivals": { "rate": "200/s" }, "keys": { "count": 1 },
@@ -193,15 +193,15 @@ TEST(Analytics, ReadsOnlyNewPanesOfADashboardThatANodeKeeps) {
                                                                        ["partitions_touched"]
                                                                            .get<double>();
   };
-  EXPECT_EQ(places("0s"), 1);
+  EXPECT_EQ(partitions("0s"), 1);
   // There are some 100 requests a second, and each of three nodes reads the dashboard once in that
   // time.
-  EXPECT_NEAR(places("1min"), 0.03, 0.01);
+  EXPECT_NEAR(partitions("1min"), 0.03, 0.01);
 }
 
 /// One client sends 90% of the events to 16 partitions: the events of the busiest one over the
 /// mean.
-double busiest(const char* by) {
+double partition_imbalance(const char* by) {
   return metrics_of("analytics", fmt::format(R"("partitions": 16, {})", by),
                     R"("duration": "14s", "warmup": "10s", "cluster": { "nodes": 8 },
       "workload": { "arrivals": { "rate": "4k/s" },
@@ -210,21 +210,21 @@ double busiest(const char* by) {
       .get<double>();
 }
 
-TEST(Analytics, SpreadsOneLargeClientAsFarAsItsSchemeCan) {
+TEST(Analytics, ImbalanceWithOneLargeClientMatchesEachScheme) {
   // With s salts a partition has 0.9 / s of the large client's events. For 16,000 events this share
   // has a standard deviation of at most 0.004, or 0.06 of a partition's mean. The other clients'
   // tenth of the events is spread by hash, evenly to within a few hundredths.
-  EXPECT_NEAR(busiest(R"("partition_by": "client")"), 16 * 0.9 + 0.1, 0.3);
-  EXPECT_NEAR(busiest(R"("partition_by": "client", "salts": 4)"), 4 * 0.9 + 0.1, 0.3);
+  EXPECT_NEAR(partition_imbalance(R"("partition_by": "client")"), 16 * 0.9 + 0.1, 0.3);
+  EXPECT_NEAR(partition_imbalance(R"("partition_by": "client", "salts": 4)"), 4 * 0.9 + 0.1, 0.3);
   // The events of other clients avoid the two partitions that the large client fills.
-  EXPECT_NEAR(busiest(R"("partition_by": "partial_key_grouping")"), 8 * 0.9, 0.3);
+  EXPECT_NEAR(partition_imbalance(R"("partition_by": "partial_key_grouping")"), 8 * 0.9, 0.3);
   // When the large client is found, its two partitions get no more events until all others have as
   // many. That happens during the warm-up.
-  EXPECT_NEAR(busiest(R"("partition_by": "d_choices")"), 1, 0.05);
-  EXPECT_NEAR(busiest(R"("partition_by": "w_choices")"), 1, 0.05);
+  EXPECT_NEAR(partition_imbalance(R"("partition_by": "d_choices")"), 1, 0.05);
+  EXPECT_NEAR(partition_imbalance(R"("partition_by": "w_choices")"), 1, 0.05);
 }
 
-TEST(Analytics, IsAsFreshWhereverAPaneIsWhenTheRunEnds) {
+TEST(Analytics, FreshnessIsUnbiasedByPartialLastPane) {
   // Hardly a client has two events in a pane, so the time from an event until the end of its pane
   // is spread evenly up to a second, and half of them take 0.5 s or more. Then a dashboard is
   // written within 30 ms. The median of 9,000 events has a standard error of 5 ms, so each of three
@@ -242,7 +242,7 @@ TEST(Analytics, IsAsFreshWhereverAPaneIsWhenTheRunEnds) {
   }
 }
 
-TEST(Analytics, WaitsAsLongAsSoManyEventsTake) {
+TEST(Analytics, WatermarkFollowsLatenessQuantile) {
   const Json m = metrics_of("analytics", R"("late_share": 0.2, "late_by": "1s", "complete": 0.95)",
                             R"("duration": "20s", "warmup": "5s", "cluster": { "nodes": 6 },
            "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 10 },
@@ -256,7 +256,7 @@ TEST(Analytics, WaitsAsLongAsSoManyEventsTake) {
   EXPECT_NEAR(m["freshness_us"]["p50"].get<double>(), 2.5e6, 0.3e6);
 }
 
-TEST(Analytics, CountsEachEventOnceThoughNodesCrashAndClientsAskAgain) {
+TEST(Analytics, CountsExactlyOnceDespiteCrashesAndRetries) {
   std::uint64_t again = 0;
   std::uint64_t read_again = 0;
   for (int seed = 1; seed <= 10; ++seed) {
@@ -285,7 +285,7 @@ TEST(Analytics, CountsEachEventOnceThoughNodesCrashAndClientsAskAgain) {
   EXPECT_GT(read_again, 20u) << "no consumer lost anything";
 }
 
-TEST(Analytics, HandsOverWhatAPausedNodeWasAboutToRead) {
+TEST(Analytics, ReassignsPartitionsOfPausedNode) {
   // A consumer reads for 5 ms and then waits for 10 ms, so a third of the node's partitions are
   // being read when it is paused. The other nodes take over after a second.
   const Json m =
@@ -299,7 +299,7 @@ TEST(Analytics, HandsOverWhatAPausedNodeWasAboutToRead) {
   EXPECT_LT(m["consumers"]["lag_us"]["max"], 2e6);
 }
 
-TEST(Analytics, TakesOverWhatASilentNodeReadsAfterKafkasSessionTimeout) {
+TEST(Analytics, ReassignsPartitionsAfterSessionTimeout) {
   // kafka.apache.org/documentation/#consumerconfigs: session.timeout.ms is 45000.
   const auto longest_lag = [](const char* lasts, const char* own = R"("partitions": 64)") {
     return metrics_of("analytics", own,
@@ -317,36 +317,42 @@ TEST(Analytics, TakesOverWhatASilentNodeReadsAfterKafkasSessionTimeout) {
   EXPECT_NEAR(longest_lag("20s", R"("partitions": 64, "session_timeout": "6s")"), 6, 0.7);
 }
 
-struct Refused {
+struct BadAnalyticsConfig {
   const char* name;
   const char* own;
   const char* message;
 };
-class AnalyticsRefuses : public testing::TestWithParam<Refused> {};
+class AnalyticsRefuses : public testing::TestWithParam<BadAnalyticsConfig> {};
 INSTANTIATE_TEST_SUITE_P(
     Every, AnalyticsRefuses,
     testing::Values(
-        Refused{"MorePlacesThanThereCanBe",
-                R"("partition_by": "time", "bucket": "500ms", "range": "24h")",
-                "range: asks 172801 places at once (/analytics/bucket, /analytics/salts); at most "
-                "100000"},
-        Refused{"APaneOfZero", R"("pane": "0s")", "pane: \"0s\" is out of range; 1ms to 1d"},
-        Refused{"AWindowThatPanesDoNotFill", R"("pane": "2s", "window": "5s")",
-                "window: not a whole number of panes of 2s (/analytics/pane)"},
-        Refused{"TooManyWindowsForAnEvent", R"("pane": "1ms", "window": "1h")",
-                "window: 3600000 panes long (/analytics/pane); at most 1000, since each event is "
-                "added to as many windows"},
-        Refused{"AWatermarkThatNeverPasses", R"("complete": 1)",
-                "complete: waits until all events have come, which nobody ever knows, so no pane "
-                "would be written; at most 0.999"},
-        Refused{"DifferentUsersOfSingleEvents", R"("counting": "each_event", "distinct": "exact")",
-                "distinct: what each event adds has no sum to stand in; \"none\", or counting "
-                "\"combined\""},
-        Refused{"MoreSaltsThanPartitions", R"("partitions": 4, "salts": 5)",
-                "salts: more than there are partitions; at most 4 (/analytics/partitions)"}),
+        BadAnalyticsConfig{
+            "RangeFanOutTooLarge", R"("partition_by": "time", "bucket": "500ms", "range": "24h")",
+            "range: asks 172801 places at once (/analytics/bucket, /analytics/salts); at most "
+            "100000"},
+        BadAnalyticsConfig{"APaneOfZero", R"("pane": "0s")",
+                           "pane: \"0s\" is out of range; 1ms to 1d"},
+        BadAnalyticsConfig{"WindowNotAMultipleOfPane", R"("pane": "2s", "window": "5s")",
+                           "window: not a whole number of panes of 2s (/analytics/pane)"},
+        BadAnalyticsConfig{
+            "TooManyWindowsForAnEvent", R"("pane": "1ms", "window": "1h")",
+            "window: 3600000 panes long (/analytics/pane); at most 1000, since each event is "
+            "added to as many windows"},
+        BadAnalyticsConfig{
+            "AWatermarkThatNeverPasses", R"("complete": 1)",
+            "complete: waits until all events have come, which nobody ever knows, so no pane "
+            "would be written; at most 0.999"},
+        BadAnalyticsConfig{
+            "DistinctUsersWithoutPreAggregation",
+            R"("counting": "each_event", "distinct": "exact")",
+            "distinct: what each event adds has no sum to stand in; \"none\", or counting "
+            "\"combined\""},
+        BadAnalyticsConfig{
+            "MoreSaltsThanPartitions", R"("partitions": 4, "salts": 5)",
+            "salts: more than there are partitions; at most 4 (/analytics/partitions)"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(AnalyticsRefuses, AndSaysWhy) {
+TEST_P(AnalyticsRefuses, InvalidSettingWithReason) {
   const InFreshFolder folder{"analytics_refuses"};
   std::ofstream{"c.json"} << fmt::format(R"({{ "system": "analytics",
     "analytics": {{ {} }} }})",
@@ -364,7 +370,7 @@ double clients_with_events(double clients, double exponent, double rate) {
   return some;
 }
 
-TEST(Analytics, LetsEventsWaitBehindTheCountsOfPanesThatEndTogether) {
+TEST(Analytics, AlignedPaneWritesDetermineEventP99) {
   // Each second ends with one count for each client with events, written to three of twelve nodes
   // with four servers each. An event that comes x ms later finds these writes in front of it, less
   // x ms; what came in between takes up a part of that time. So the slowest 1% of all events are

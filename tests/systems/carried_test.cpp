@@ -18,7 +18,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr const char* kOneCopy =
+constexpr const char* kSingleReplicaStore =
     R"("store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } })";
 
 /// A config with a single node that serves a get in 1 ms.
@@ -26,7 +26,7 @@ std::string one_node(const std::string& workload, const std::string& rest = "") 
   return fmt::format(R"({{ "duration": "40s", "cluster": {{ "nodes": 1, "node": {{ "servers": 1,
       "service": {{ "coordinate": "0s", "get": "1ms", "read_kib": "0s" }} }} }}, {},
       "workload": {{ {}, "mix": {{ "get": 1 }} }}{} }})",
-                     kOneCopy, workload, rest);
+                     kSingleReplicaStore, workload, rest);
 }
 std::string at_rate(const char* rate) {
   return fmt::format(R"("arrivals": {{ "rate": "{}" }})", rate);
@@ -38,7 +38,7 @@ Numbers run_of(const std::string& config) {
 }
 
 /// What the point carries, as a comparison finds it out after the point's own run.
-double found(const std::string& config) {
+double max_throughput_of(const std::string& config) {
   const ConfigFile file = config_from_text(config, "c.json", {}, built_in());
   const Numbers run = run_of(config);
   const double own = run.at(kCarried);
@@ -47,23 +47,23 @@ double found(const std::string& config) {
 
 // The rate and the busy time come from the same requests, so their ratio varies only by those that
 // are in service when the measurement begins or ends.
-TEST(Carried, IsWhatTheBusiestNodeCanDo) {
+TEST(Carried, MaxThroughputIsLimitedByMostLoadedNode) {
   for (const char* rate : {"300/s", "700/s"}) {
     EXPECT_NEAR(run_of(one_node(at_rate(rate))).at(kCarried), 1000, 1) << rate;
   }
   for (const char* rate : {"5/s", "50/s", "900/s", "3k/s"}) {
     EXPECT_TRUE(std::isnan(run_of(one_node(at_rate(rate))).at(kCarried))) << rate;
-    EXPECT_NEAR(found(one_node(at_rate(rate))), 1000, 3) << rate;
+    EXPECT_NEAR(max_throughput_of(one_node(at_rate(rate))), 1000, 3) << rate;
   }
 }
 
 // The node is away for half of the time, and what it serves in the other half counts.
-TEST(Carried, IsWhatIsServedUnderTheConfigsEvents) {
+TEST(Carried, MaxThroughputExcludesNodeDowntime) {
   const std::string crash = R"(, "events": [ { "at": "1s", "crash": [0], "for": "20s" } ])";
-  EXPECT_NEAR(found(one_node(at_rate("500/s"), crash)), 1000, 3);
+  EXPECT_NEAR(max_throughput_of(one_node(at_rate("500/s"), crash)), 1000, 3);
 }
 
-TEST(Carried, IsFoundByReplayingATraceFasterOrSlower) {
+TEST(Carried, MaxThroughputOfTraceIsFoundByVaryingSpeed) {
   const InFreshFolder folder{"carried_trace"};
   std::ofstream rows{"t.csv"};
   rows << "time,key\n";
@@ -73,19 +73,19 @@ TEST(Carried, IsFoundByReplayingATraceFasterOrSlower) {
     const std::string trace = fmt::format(
         R"("trace": {{ "file": "t.csv", "speed": {}, "columns": {{ "time": "time", "key": "key" }} }})",
         speed);
-    EXPECT_NEAR(found(one_node(trace)), 1000, 10) << speed;
+    EXPECT_NEAR(max_throughput_of(one_node(trace)), 1000, 10) << speed;
   }
 }
 
 // A message of 100 KB takes 8 ms at 100 Mbit/s, and its header less than 0.2% of that.
-TEST(Carried, EndsAtANetworkInterfaceInEitherDirection) {
+TEST(Carried, NetworkInterfaceLimitsThroughputInBothDirections) {
   for (const char* operation : {"get", "put"}) {
     const Numbers run = run_of(fmt::format(
         R"({{ "duration": "40s", "cluster": {{ "nodes": 1, "network": {{ "bandwidth": "100Mbit/s" }},
         "node": {{ "service": {{ "read_kib": "0s", "write_kib": "0s" }} }} }}, {},
         "workload": {{ "arrivals": {{ "rate": "60/s" }}, "value_size": "100KB",
                        "mix": {{ "{}": 1 }} }} }})",
-        kOneCopy, operation));
+        kSingleReplicaStore, operation));
     EXPECT_EQ(busiest_part(run).name, "network interface");
     EXPECT_NEAR(run.at(kCarried), 125, 1) << operation;
   }
@@ -93,19 +93,19 @@ TEST(Carried, EndsAtANetworkInterfaceInEitherDirection) {
 
 // All events are of one client, and each takes its consumer 1 ms. The node has 64 servers, but a
 // consumer uses one at a time.
-TEST(Carried, EndsAtAConsumer) {
+TEST(Carried, LogConsumerLimitsThroughput) {
   const Numbers run = run_of(fmt::format(
       R"({{ "system": "analytics", "duration": "20s", "analytics": {{ "partitions": 2 }},
       "cluster": {{ "nodes": 1, "node": {{ "servers": 64, "service": {{
           "scan": "0s", "scan_row": "1ms", "read_kib": "0s" }} }} }}, {},
       "workload": {{ "arrivals": {{ "rate": "500/s" }}, "keys": {{ "count": 1 }},
                      "mix": {{ "event": 1 }} }} }})",
-      kOneCopy));
+      kSingleReplicaStore));
   EXPECT_EQ(busiest_part(run).name, "consumer");
   EXPECT_NEAR(run.at(kCarried), 1000, 10);
 }
 
-TEST(CarriedSlow, IsWhatCapacityFinds) {
+TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
   for (const char* name : {"/configs/kv_store/hot_keys.json", "/configs/orders/time_range.json"}) {
     ConfigOverrides shorter;
     shorter.set = {"duration=1s", "warmup=0s"};

@@ -24,14 +24,14 @@ ServiceConfig costs_in(const std::string& node, const std::string& system = "kv_
   return node_in(node, system).service;
 }
 
-TEST(Databases, SetTheCostsThatAConfigLeavesOut) {
+TEST(Databases, PresetFillsUnsetServiceTimes) {
   const ServiceConfig redis = costs_in(R"("service": { "get": "20us" }, "database": "redis")");
   EXPECT_EQ(redis.get.mean(), 20us);
   EXPECT_EQ(redis.put.mean(), 12'800ns);
   EXPECT_EQ(redis.multi_get.mean(), 1'400ns);
 }
 
-TEST(Databases, AreThoseThatUsersOfEachSystemRun) {
+TEST(Databases, EachSystemHasItsOwnDefaultPreset) {
   EXPECT_EQ(costs_in("").get.mean(), 190us);
   EXPECT_EQ(costs_in("", "time_series").scan_row.mean(), 12ns);
   EXPECT_EQ(costs_in("", "orders").put.mean(), 142us);
@@ -39,7 +39,7 @@ TEST(Databases, AreThoseThatUsersOfEachSystemRun) {
   EXPECT_EQ(costs_in(R"("database": "cassandra")", "orders").put.mean(), 250us);
 }
 
-TEST(Databases, SetTheLogOfAConfigThatHasOne) {
+TEST(Databases, PresetSetsCommitLogCostsOnlyIfLogIsEnabled) {
   const StorageConfig measured = node_in(R"("database": "postgresql", "log": {})").storage;
   EXPECT_TRUE(measured.has_log);
   EXPECT_EQ(measured.flush.mean(), 117us);
@@ -53,7 +53,7 @@ TEST(Databases, SetTheLogOfAConfigThatHasOne) {
   EXPECT_EQ(node_in(R"("database": "redis", "log": {})", "orders").storage.stall, 0s);
 }
 
-TEST(Databases, GiveEachCostASource) {
+TEST(Databases, EveryCostCitesASource) {
   for (const Database& d : databases()) {
     for (const NamedCost& c : costs_of(d)) {
       EXPECT_FALSE(c.cost.source.empty()) << d.name << " " << c.setting;
@@ -61,7 +61,7 @@ TEST(Databases, GiveEachCostASource) {
   }
 }
 
-TEST(CostsOfAMessage, NeverExceedThoseOfSingleRecords) {
+TEST(CostsOfAMessage, BatchedDefaultsNeverExceedSingleRecordCosts) {
   const ServiceConfig quick =
       costs_in(R"("service": { "get": "2us", "put": "1us", "scan": "3us" })");
   EXPECT_EQ(quick.multi_get.mean(), 2us);
@@ -74,7 +74,7 @@ TEST(CostsOfAMessage, NeverExceedThoseOfSingleRecords) {
   EXPECT_EQ(own.append.mean(), 4us);
 }
 
-TEST(CostsOfAMessage, AreRefusedWithTheirPlaceWhereTheyAreWrong) {
+TEST(CostsOfAMessage, InvalidValuesAreRejectedWithSourceLocation) {
   const auto error = [](const std::string& text) {
     try {
       config_from_text(text, "c.json", {}, built_in());

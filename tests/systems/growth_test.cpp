@@ -28,8 +28,8 @@ Json run(const std::string& text, const std::string& folder = "") {
 // three zones, and a copy of each record in every zone. So the other node of the lost one's zone
 // takes all of it, and the four nodes of the other zones send it, at 6 MB/s each: 1.28 s. The
 // planner `threshold` moves nothing else.
-std::string replacing(const std::string& events,
-                      const std::string& planner = R"("threshold", "threshold": 0.5)") {
+std::string replacement_config(const std::string& events,
+                               const std::string& planner = R"("threshold", "threshold": 0.5)") {
   return R"({ "system": "kv_store", "duration": "12s", "cluster": { "nodes": 6 },
     "store": { "placement": { "strategy": "directory", "partitions": 600 },
                "rebalance": { "replace_after": "2s", "throttle": 6000000, "planner": )" +
@@ -40,8 +40,8 @@ std::string replacing(const std::string& events,
          events + "] }";
 }
 
-TEST(Replacement, MakesTheCopiesOfALostNodeAgainAtTheThrottle) {
-  const Json m = run(replacing(R"({ "at": "1s", "crash": [2] })"));
+TEST(Replacement, RebuildsLostReplicasAtThrottleRate) {
+  const Json m = run(replacement_config(R"({ "at": "1s", "crash": [2] })"));
   const Json& r = m["replacement"];
   EXPECT_EQ(r["nodes"], 1);
   EXPECT_EQ(r["returned"], 0);
@@ -53,9 +53,9 @@ TEST(Replacement, MakesTheCopiesOfALostNodeAgainAtTheThrottle) {
   EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
 }
 
-TEST(Replacement, GoesOnWhenASecondNodeIsLostInTheMiddleOfIt) {
+TEST(Replacement, CompletesDespiteSecondNodeFailure) {
   const Json m =
-      run(replacing(R"({ "at": "1s", "crash": [2] }, { "at": "3500ms", "crash": [4] })"));
+      run(replacement_config(R"({ "at": "1s", "crash": [2] }, { "at": "3500ms", "crash": [4] })"));
   EXPECT_EQ(m["replacement"]["nodes"], 2);
   for (const Json& move : m["rebalance"]["operations"]) EXPECT_TRUE(move["finished"]);
   EXPECT_EQ(m["faults"]["keys_without_replica_fraction"], 0);
@@ -63,22 +63,23 @@ TEST(Replacement, GoesOnWhenASecondNodeIsLostInTheMiddleOfIt) {
   EXPECT_LT(m["replacement"]["at_risk_s"].get<double>(), 8);
 }
 
-TEST(Replacement, GivesANodeThatComesBackItsShareAgain) {
-  const Json m = run(replacing(R"({ "at": "1s", "crash": [2], "for": "5s" })", R"("greedy")"));
+TEST(Replacement, RebalancesOntoNodeThatReturns) {
+  const Json m =
+      run(replacement_config(R"({ "at": "1s", "crash": [2], "for": "5s" })", R"("greedy")"));
   EXPECT_EQ(m["replacement"]["returned"], 1);
   EXPECT_EQ(m["rebalance"]["operations"].back()["cause"], "1 node joined");
   EXPECT_LT(m["hotspot"]["storage"]["max_over_mean"].get<double>(), 1.05);
 }
 
-TEST(Replacement, LeavesShortAbsencesAlone) {
-  const Json m = run(replacing(R"({ "at": "1s", "crash": [2], "for": "1500ms" })"));
+TEST(Replacement, IgnoresShortOutages) {
+  const Json m = run(replacement_config(R"({ "at": "1s", "crash": [2], "for": "1500ms" })"));
   EXPECT_EQ(m["replacement"]["nodes"], 0);
   EXPECT_DOUBLE_EQ(m["replacement"]["at_risk_s"].get<double>(), 1.5);
   EXPECT_TRUE(m["rebalance"]["operations"].empty());
 }
 
-TEST(Leaders, ReturnOnlyWhereTheConfigSaysSo) {
-  const auto leads_most = [](const std::string& setting) {
+TEST(Leaders, RebalanceAfterRecoveryOnlyIfConfigured) {
+  const auto leader_imbalance = [](const std::string& setting) {
     const Json m = run(R"({ "system": "kv_store", "duration": "6s", "cluster": { "nodes": 3 },
       "store": { "placement": { "strategy": "directory", "partitions": 300 },
                  "replication": { "scheme": "raft")" +
@@ -89,13 +90,13 @@ TEST(Leaders, ReturnOnlyWhereTheConfigSaysSo) {
     return m["replication"]["leaders"]["max_over_mean"].get<double>();
   };
   // Two nodes share the groups of the third: each leads half of all, 1.5 times the mean.
-  EXPECT_GT(leads_most(""), 1.35);
-  EXPECT_LT(leads_most(R"(, "return_leaders_every": "1s")"), 1.1);
+  EXPECT_GT(leader_imbalance(""), 1.35);
+  EXPECT_LT(leader_imbalance(R"(, "return_leaders_every": "1s")"), 1.1);
 }
 
 // Elasticsearch's issue 37638: an index of 25 shards a day, and new nodes beside 20 old ones.
-Json new_nodes(const std::string& new_windows, const std::string& planner,
-               const std::string& retention = "10min") {
+Json run_with_added_nodes(const std::string& new_windows, const std::string& planner,
+                          const std::string& retention = "10min") {
   return metrics_of("time_series",
                     R"("partition_by": "window", "window": "5s", "salts": 25, "retention": ")" +
                         retention + R"(", "new_windows": ")" + new_windows + "\"",
@@ -108,19 +109,19 @@ Json new_nodes(const std::string& new_windows, const std::string& planner,
       "events": [ { "at": "4s", "add_nodes": 5 } ])");
 }
 
-TEST(NewWindows, AreAllCreatedAtNewNodesWhereTheseHaveTheFewestPartitions) {
-  const auto worst = [](const Json& m) {
+TEST(NewWindows, FewestPartitionsRuleOverloadsNewNodes) {
+  const auto imbalance_of = [](const Json& m) {
     return m["hotspot"]["node_requests"]["max_over_mean"].get<double>();
   };
   // The 50 copies of the window go to 5 of 25 nodes, 10 to each: 5 times the mean, but for the
   // devices that each shard has by chance.
-  EXPECT_NEAR(worst(new_nodes("fewest_partitions", "minimal")), 5, 0.4);
+  EXPECT_NEAR(imbalance_of(run_with_added_nodes("fewest_partitions", "minimal")), 5, 0.4);
   // If only five windows are kept, an old node has 12.5 copies, which weigh as much as 5.6 new ones
   // (0.45 of each). So a new node gets 6 or 7, where the mean is 2.
-  EXPECT_NEAR(worst(new_nodes("fewest_partitions", "minimal", "25s")), 3.25, 0.6);
+  EXPECT_NEAR(imbalance_of(run_with_added_nodes("fewest_partitions", "minimal", "25s")), 3.25, 0.6);
   // With a planner that fills the new nodes first, each node has 2 copies: as much as all others,
   // but for the 800 devices and 700 requests of each by chance (5%).
-  EXPECT_LT(worst(new_nodes("fewest_partitions", "greedy")), 1.3);
+  EXPECT_LT(imbalance_of(run_with_added_nodes("fewest_partitions", "greedy")), 1.3);
 }
 
 TEST(LargerNodes, TakeTheirShareOfDataByTheirNewWeight) {
@@ -147,7 +148,7 @@ class ListedShards : public testing::Test {
   std::string folder_;
 };
 
-TEST_F(ListedShards, AreReadAsElasticsearchPrintsThem) {
+TEST_F(ListedShards, ParseElasticsearchCatShards) {
   const ShardList list = read(R"(index shard prirep state       docs  store ip        node
 logs  0     r      STARTED     3014 31.1mb 10.0.0.2  data-10
 logs  0     p      STARTED     3014 31.1mb 10.0.0.1  data-9
@@ -163,7 +164,7 @@ logs  1     r      UNASSIGNED
   EXPECT_EQ(list.shards[1].nodes, (std::vector<std::uint32_t>{0}));
 }
 
-TEST_F(ListedShards, MayHaveCopiesThatAreBeingMadeAndHaveNoSizeYet) {
+TEST_F(ListedShards, AcceptInitializingReplicasWithoutSize) {
   const ShardList list = read(R"(index shard prirep state        docs  store ip        node
 logs  0     p      STARTED      3014 31.1mb 10.0.0.1  data-9
 logs  0     r      INITIALIZING             10.0.0.12 data-10
@@ -174,7 +175,7 @@ logs  0     r      INITIALIZING             10.0.0.12 data-10
   EXPECT_EQ(list.shards[0].nodes, (std::vector<std::uint32_t>{0, 1}));
 }
 
-TEST_F(ListedShards, AreReadAsCockroachPrintsThem) {
+TEST_F(ListedShards, ParseCockroachShowRanges) {
   const ShardList list =
       read(R"(  start_key | end_key | range_id | range_size_mb | lease_holder | replicas
 ------------+---------+----------+---------------+--------------+-----------
@@ -189,7 +190,7 @@ TEST_F(ListedShards, AreReadAsCockroachPrintsThem) {
   EXPECT_NEAR(static_cast<double>(list.last_hashes()[0]) * 0x1p-64, 1.0 / 3, 1e-9);
 }
 
-TEST_F(ListedShards, AreReadAsRedisPrintsThemInResp3AndAsJson) {
+TEST_F(ListedShards, ParseRedisClusterShardsInResp3AndJson) {
   for (const char* printed :
        {R"(1) 1# "slots" =>
       1) (integer) 0
@@ -218,7 +219,7 @@ TEST_F(ListedShards, AreReadAsRedisPrintsThemInResp3AndAsJson) {
   }
 }
 
-TEST_F(ListedShards, HaveSizesAsSpreadsheetsWriteThem) {
+TEST_F(ListedShards, ParseSpreadsheetSizeFormats) {
   const ShardList list = read("Shard;Node;Size\na;n1;1,5 GB\nb;n2;512 MB\nc;n3;0.5gb\n");
   ASSERT_EQ(list.shards.size(), 3u);
   EXPECT_DOUBLE_EQ(list.shards[0].size, 1.5 * 1024 * 1024 * 1024);
@@ -228,7 +229,7 @@ TEST_F(ListedShards, HaveSizesAsSpreadsheetsWriteThem) {
   EXPECT_DOUBLE_EQ(grouped.shards[0].size, 2 * grouped.shards[1].size);
 }
 
-TEST_F(ListedShards, AreReadAsRedisPrintsThem) {
+TEST_F(ListedShards, ParseRedisClusterShards) {
   const ShardList list = read(R"(1) 1) "slots"
    2) 1) (integer) 0
       2) (integer) 8191
@@ -257,7 +258,7 @@ TEST_F(ListedShards, AreReadAsRedisPrintsThem) {
 }
 
 // Redis 6 has no CLUSTER SHARDS. A failed master has no slots, and a failed replica no data.
-TEST_F(ListedShards, AreReadFromTheNodesOfARedisCluster) {
+TEST_F(ListedShards, ParseRedisClusterNodes) {
   const ShardList list = read(R"(a1 10.0.0.10:6379@16379 slave c3 0 1426238317239 4 connected
 b2 10.0.0.2:6379@16379,host-2 master - 0 1426238316232 2 connected 8192-16383 [93-<-c3]
 c3 10.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-92 94-8191
@@ -273,7 +274,7 @@ e5 10.0.0.5:6379@16379 slave,fail b2 0 1426238316232 2 disconnected
   EXPECT_EQ(list.shards[1].nodes, (std::vector<std::uint32_t>{0, 2})) << "the master first";
 }
 
-TEST_F(ListedShards, OfElasticsearchMayBeJson) {
+TEST_F(ListedShards, ParseElasticsearchJson) {
   const ShardList list =
       read(R"([{"index":"logs","shard":"0","prirep":"p","store":"2gb","node":"n1"},
 {"index":"logs","shard":"1","prirep":"p","store":"1gb","node":"n2 -> 10.0.0.3 x8 n3"},
@@ -283,7 +284,7 @@ TEST_F(ListedShards, OfElasticsearchMayBeJson) {
   EXPECT_EQ(list.shards[0].size, 2 * list.shards[1].size);
 }
 
-TEST_F(ListedShards, KeepTheirRequestsWhileTheyMove) {
+TEST_F(ListedShards, ParseRequestCountsOfRelocatingShards) {
   const ShardList list = read(R"(GET _cat/shards?v&h=index,shard,prirep,store,node,search*
 index shard prirep store node                   search.query_time search.query_total
 logs  0     p        1gb n1                                  5.1m                100
@@ -294,7 +295,7 @@ logs  1     p        1gb n2 -> 10.0.0.3 x8 n3                 10s               
   EXPECT_EQ(list.shards[1].load, 9700);
 }
 
-TEST_F(ListedShards, MayEndInATotalAndHavePointsBetweenThousands) {
+TEST_F(ListedShards, AcceptTotalRowAndDotsAsThousandsSeparators) {
   const ShardList list = read("shard;node;size\na;n1;900.527\nb;n2;1.480.804\nTotal;;2.381.331\n");
   ASSERT_EQ(list.shards.size(), 2u);
   EXPECT_EQ(list.shards[0].size, 900527);
@@ -302,7 +303,7 @@ TEST_F(ListedShards, MayEndInATotalAndHavePointsBetweenThousands) {
 }
 
 // Three keys in four are on the first shard.
-TEST_F(ListedShards, AreReplicatedAsTheirProductDoes) {
+TEST_F(ListedShards, UseReadRoutingOfSourceDatabase) {
   const auto node_requests = [&](const std::string& text) {
     std::ofstream{folder_ + "shards.txt"} << text;
     const Json m = run(R"({ "system": "kv_store", "duration": "5s", "cluster": { "nodes": 2 },
@@ -320,7 +321,7 @@ TEST_F(ListedShards, AreReplicatedAsTheirProductDoes) {
               1, 0.05);
 }
 
-TEST_F(ListedShards, GiveNodesTheirDataAndTheirRequests) {
+TEST_F(ListedShards, DetermineStorageAndLoadPerNode) {
   std::ofstream{folder_ + "shards.csv"} << "shard,node,size,requests\n"
                                            "a,n1,30GB,10\nb,n2,10GB,70\nc,n3,20GB,20\n";
   const Json m = run(R"({ "system": "kv_store", "duration": "5s", "cluster": { "nodes": 3 },
@@ -333,7 +334,7 @@ TEST_F(ListedShards, GiveNodesTheirDataAndTheirRequests) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.1, 0.06);
 }
 
-TEST_F(ListedShards, GetTheirRequestsHoweverSmallTheyAre) {
+TEST_F(ListedShards, TinyShardStillGetsItsShareOfRequests) {
   std::ofstream{folder_ + "shards.csv"} << "shard,node,size,requests\n"
                                            "a,n1,30GB,10\nb,n2,1KB,70\nc,n3,30GB,20\n";
   const Json m = run(R"({ "system": "kv_store", "duration": "5s", "cluster": { "nodes": 3 },
@@ -344,7 +345,7 @@ TEST_F(ListedShards, GetTheirRequestsHoweverSmallTheyAre) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.1, 0.06);
 }
 
-TEST_F(ListedShards, GiveEventsTheNamesOfTheirNodes) {
+TEST_F(ListedShards, LetEventsReferToNodesByName) {
   std::ofstream{folder_ + "shards.csv"}
       << "shard,node,size\na,10.0.0.2:6379,1\nb,10.0.0.10:6379,2\nc,10.0.0.9:6379,3\n";
   const auto with = [&](const std::string& events) {
@@ -370,7 +371,7 @@ TEST_F(ListedShards, GiveEventsTheNamesOfTheirNodes) {
   }
 }
 
-TEST_F(ListedShards, OfUnknownNodesOrWithoutThemAreRefused) {
+TEST_F(ListedShards, RejectTooManyNodesAndMalformedRows) {
   std::ofstream{folder_ + "shards.csv"} << "shard,node\na,n1\nb,n2\nc,n3\n";
   const std::string config = R"({ "cluster": { "nodes": 2 },
     "store": { "shards": { "file": "shards.csv" },
@@ -390,7 +391,7 @@ TEST_F(ListedShards, OfUnknownNodesOrWithoutThemAreRefused) {
 }
 
 class BadGrowth : public testing::TestWithParam<BadConfig> {};
-TEST_P(BadGrowth, IsAnsweredInFull) { expect_answered_in_full(GetParam()); }
+TEST_P(BadGrowth, ReportsExactErrorMessages) { expect_answered_in_full(GetParam()); }
 
 // clang-format off
 const BadConfig kBadGrowth[] = {
@@ -411,7 +412,7 @@ const BadConfig kBadGrowth[] = {
 INSTANTIATE_TEST_SUITE_P(Every, BadGrowth, testing::ValuesIn(kBadGrowth), name_of_config);
 
 // A table of 10,000 records of 1 KiB gets 2,000 new ones a second.
-std::string growing(const std::string& placement, const std::string& events) {
+std::string growing_table_config(const std::string& placement, const std::string& events) {
   return R"({ "system": "kv_store", "duration": "10s", "cluster": { "nodes": 4 },
     "store": { "placement": ")" +
          placement + R"(", "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -424,15 +425,15 @@ std::string growing(const std::string& placement, const std::string& events) {
 
 // After 8 s there are 26,000 records, of which a fifth moves to the fifth node. Chance changes that
 // by 1.3% (a standard deviation), and the number of inserts by 0.4%.
-TEST(GrowingTable, MovesAlsoWhatWasInserted) {
-  const Json m = run(growing("jump", R"({ "at": "8s", "add_nodes": 1 })"));
+TEST(GrowingTable, RebalancingMovesInsertedRecordsToo) {
+  const Json m = run(growing_table_config("jump", R"({ "at": "8s", "add_nodes": 1 })"));
   EXPECT_NEAR(m["rebalance"]["moved_bytes"].get<double>(), 26'000 * 1024 / 5.0, 3e5);
 }
 
 // New records lie behind all others, so the node with the last range has 2,500 + 20,000 of them,
 // and the mean is 7,500.
-TEST(GrowingTable, FillsTheLastRange) {
-  const Json m = run(growing("range", ""));
+TEST(GrowingTable, InsertsAccumulateInLastRange) {
+  const Json m = run(growing_table_config("range", ""));
   EXPECT_NEAR(m["hotspot"]["storage"]["max_over_mean"].get<double>(), 3, 0.03);
 }
 

@@ -11,13 +11,13 @@
 namespace shardsim {
 namespace {
 
-HyperLogLog of(std::uint64_t first, std::uint64_t last) {
+HyperLogLog sketch_of_range(std::uint64_t first, std::uint64_t last) {
   HyperLogLog sketch;
   for (std::uint64_t i = first; i < last; ++i) sketch.add(spread_bits(i));
   return sketch;
 }
 
-TEST(HyperLogLog, IsOffByItsStandardErrorWhateverTheNumber) {
+TEST(HyperLogLog, ErrorMatchesTheoryAtAllCardinalities) {
   EXPECT_EQ(HyperLogLog{}.estimate(), 0);
   double squares = 0;
   int sets = 0;
@@ -26,9 +26,9 @@ TEST(HyperLogLog, IsOffByItsStandardErrorWhateverTheNumber) {
   for (const std::uint64_t count : {100U, 1'000U, 5'000U, 10'000U, 20'000U, 100'000U, 1'000'000U}) {
     for (std::uint64_t set = 0; set < 10; ++set) {
       const auto n = static_cast<double>(count);
-      const double off = of(set * count, (set + 1) * count).estimate() / n - 1;
-      EXPECT_LT(std::abs(off), 6 * 1.04 / 64) << count;
-      squares += off * off;
+      const double error = sketch_of_range(set * count, (set + 1) * count).estimate() / n - 1;
+      EXPECT_LT(std::abs(error), 6 * 1.04 / 64) << count;
+      squares += error * error;
       ++sets;
     }
   }
@@ -37,11 +37,11 @@ TEST(HyperLogLog, IsOffByItsStandardErrorWhateverTheNumber) {
   EXPECT_LT(std::sqrt(squares / sets), std::sqrt(1.8) * 1.04 / 64);
 }
 
-TEST(HyperLogLog, MergedIsWhatOneWouldBeThatSawBoth) {
-  HyperLogLog merged = of(0, 6000);
-  merged.merge(of(4000, 10000));
-  merged.merge(of(4000, 5000));
-  EXPECT_EQ(merged, of(0, 10000));
+TEST(HyperLogLog, MergeEqualsSketchOfUnion) {
+  HyperLogLog merged = sketch_of_range(0, 6000);
+  merged.merge(sketch_of_range(4000, 10000));
+  merged.merge(sketch_of_range(4000, 5000));
+  EXPECT_EQ(merged, sketch_of_range(0, 10000));
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ INSTANTIATE_TEST_SUITE_P(TimeSeries, MemorySlow,
                          testing::Values(R"("write": 0.9, "last": 0.1)",
                                          R"("last": 0.5, "recent": 0.5)"));
 
-TEST_P(MemorySlow, BeginsAsItIsLater) {
+TEST_P(MemorySlow, InitialCacheMissRateMatchesSteadyState) {
   const auto misses = [](const char* warmup, const char* duration) {
     return metrics_of("time_series", "",
                       fmt::format(R"("warmup": "{}", "duration": "{}",

@@ -29,8 +29,8 @@ constexpr double kRunS = 5;
 constexpr double kIntervalS = 0.05;
 
 /// Runs a system from which the nodes in `lost` are missing after a second.
-Json run_without(std::uint32_t lost, const std::string& system, const std::string& own,
-                 const std::string& mix) {
+Json run_with_lost_nodes(std::uint32_t lost, const std::string& system, const std::string& own,
+                         const std::string& mix) {
   std::string nodes;
   for (std::uint32_t n = 0; n < 6; ++n) {
     if ((lost >> n & 1) != 0) nodes += fmt::format("{}{}", nodes.empty() ? "" : ", ", n);
@@ -53,7 +53,7 @@ constexpr std::pair<const char*, double> kPercentiles[] = {
 
 /// Checks everywhere in the metrics that a percentile is infinite exactly where more than its share
 /// never ended.
-void expect_percentiles_to_fit(const Json& metrics) {
+void expect_percentiles_match_never_fraction(const Json& metrics) {
   if (!metrics.is_structured()) return;
   if (metrics.is_object() && metrics.contains("never_fraction")) {
     const Json& never = metrics["never_fraction"];
@@ -64,11 +64,11 @@ void expect_percentiles_to_fit(const Json& metrics) {
       EXPECT_EQ(metrics[name] == "Infinity", never > 1 - q) << name << " in " << metrics;
     }
   }
-  for (const Json& member : metrics) expect_percentiles_to_fit(member);
+  for (const Json& member : metrics) expect_percentiles_match_never_fraction(member);
 }
 
 /// Checks an object with percentiles of `all` times, of which at least `never` did not end.
-void expect_never(const Json& times, double never, double all) {
+void expect_infinite_percentiles(const Json& times, double never, double all) {
   for (const auto& [name, q] : kPercentiles) {
     if (!times.contains(name) || never <= (1 - q) * all) continue;
     EXPECT_EQ(times[name], "Infinity") << name << ", and " << never << " of " << all;
@@ -117,18 +117,18 @@ INSTANTIATE_TEST_SUITE_P(
                                 "/analytics/waiting", "/analytics/events"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(TimesOfSystems, AreInfiniteWhereMoreThanTheirShareNeverEnded) {
+TEST_P(TimesOfSystems, PercentileIsInfiniteIfTooManyNeverFinish) {
   const TimedSystem& s = GetParam();
   int infinite = 0;
   for (std::uint32_t lost = 0; lost < 64; ++lost) {
     if (lost != 0 && std::popcount(lost) != 3) continue;
     SCOPED_TRACE(fmt::format("lost nodes: {:06b}", lost));
-    const Json m = run_without(lost, s.system, s.own, s.mix);
-    expect_percentiles_to_fit(m);
+    const Json m = run_with_lost_nodes(lost, s.system, s.own, s.mix);
+    expect_percentiles_match_never_fraction(m);
     for (const auto& [name, op] : m["ops"].items()) {
       if (op["offered"] == 0) continue;
       const double never = never_answered(m, name);
-      expect_never(op["latency_us"], never, op["offered"].get<double>());
+      expect_infinite_percentiles(op["latency_us"], never, op["offered"].get<double>());
       infinite += op["latency_us"]["p99"] == "Infinity" ? 1 : 0;
       EXPECT_TRUE(lost != 0 || op["latency_us"]["max"].is_number()) << name;
     }
@@ -138,7 +138,7 @@ TEST_P(TimesOfSystems, AreInfiniteWhereMoreThanTheirShareNeverEnded) {
     // What arrives does so within 1.5 s, since lost nodes are found out after one. Most begin
     // before the loss, so that the last 1.5 s have no more than their share.
     const double never = m[Json::json_pointer{s.open}].get<double>() - 1.5 / kRunS * all;
-    expect_never(lag, never, all);
+    expect_infinite_percentiles(lag, never, all);
     infinite += lag["p99"] == "Infinity" ? 1 : 0;
     EXPECT_TRUE(lost != 0 || lag["max"].is_number()) << lag;
   }
@@ -148,7 +148,7 @@ TEST_P(TimesOfSystems, AreInfiniteWhereMoreThanTheirShareNeverEnded) {
 /// A number of a result, which may be infinite.
 double number_of(const Json& value) { return value == "Infinity" ? INFINITY : value.get<double>(); }
 
-TEST(TimesOfSystems, SayBesideTheirPercentilesHowManyNeverEnded) {
+TEST(TimesOfSystems, EveryPercentileHasANeverFraction) {
   // Times of what completed by their very names, and of the part of a run around a move.
   const std::vector<std::string> others{"/completed/", "/service_time_us/"};
   std::set<std::string> names;
@@ -171,11 +171,12 @@ TEST(TimesOfSystems, SayBesideTheirPercentilesHowManyNeverEnded) {
   EXPECT_GT(percentiles, 20u);
 }
 
-TEST(TimesOfFeed, ReachAllFollowersNoSoonerThanHalf) {
+TEST(TimesOfFeed, DeliveryLagGrowsWithShareOfFollowersReached) {
   for (std::uint32_t lost = 0; lost < 64; ++lost) {
     if (lost != 0 && std::popcount(lost) != 3) continue;
     SCOPED_TRACE(fmt::format("lost nodes: {:06b}", lost));
-    const Json feed = run_without(lost, "feed", "", R"("post": 0.02, "home": 0.98)")["feed"];
+    const Json feed =
+        run_with_lost_nodes(lost, "feed", "", R"("post": 0.02, "home": 0.98)")["feed"];
     const auto lag = [&](const char* name) { return number_of(feed["delivery_lag_us"][name]); };
     EXPECT_LE(lag("to_half_p50"), lag("to_most_p50"));
     EXPECT_LE(lag("to_most_p50"), lag("to_all_p50"));
@@ -187,13 +188,13 @@ TEST(TimesOfFeed, ReachAllFollowersNoSoonerThanHalf) {
   }
 }
 
-TEST(TimesOfOrders, AnOrderInDoubtAtTheEndHasNoLongestTime) {
+TEST(TimesOfOrders, UnresolvedInDoubtOrderGivesInfiniteMaximum) {
   int in_doubt = 0;
   for (std::uint32_t lost = 0; lost < 64; ++lost) {
     if (std::popcount(lost) != 3) continue;
     const Json orders =
-        run_without(lost, "orders", R"("commit": "two_phase", "by_order": "global")",
-                    R"("place": 1)")["orders"];
+        run_with_lost_nodes(lost, "orders", R"("commit": "two_phase", "by_order": "global")",
+                            R"("place": 1)")["orders"];
     EXPECT_EQ(number_of(orders["longest_doubt_s"]), orders["in_doubt"] > 0 ? INFINITY : 0);
     in_doubt += orders["in_doubt"].get<int>();
   }

@@ -40,7 +40,7 @@ INSTANTIATE_TEST_SUITE_P(
       return fmt::format("{}_{}", std::get<0>(i.param).system, std::get<1>(i.param));
     });
 
-TEST_P(OverloadOfWrites, IsOverThreeSecondsAfterItsEnd) {
+TEST_P(OverloadOfWrites, RecoversWithinThreeSeconds) {
   const auto& [writes, scheme] = GetParam();
   // A write takes 20 us at its coordinator and 300 us at each of three nodes with one server, so
   // they can do 3,260 a second. Clients offer 6,000 a second for 5 s, and then 1,200.

@@ -30,22 +30,22 @@ class Stream {
 };
 
 /// A partition, its consumer, and the dashboards that its sums come to.
-class Consumed {
+class ConsumedPartition {
  public:
-  Consumed(const AnalyticsConfig& config, Duration wait)
-      : sums_(config, 0, log_, added_up_), wait_(wait) {}
+  ConsumedPartition(const AnalyticsConfig& config, Duration wait)
+      : sums_(config, 0, log_, partial_sums_), wait_(wait) {}
 
   void event(const LoggedEvent& e) { sums_.append(e); }
   void read(std::uint64_t events) {
     for (events = std::min(events, sums_.unread()); events > 0; --events) {
-      const std::uint64_t begun = sums_.begun();
+      const std::uint64_t begun = sums_.next_sum_number();
       sums_.read_next(wait_);
-      for (std::uint64_t sum = begun; sum < sums_.begun(); ++sum) open_.insert(sum);
+      for (std::uint64_t sum = begun; sum < sums_.next_sum_number(); ++sum) open_.insert(sum);
     }
   }
   /// Writes the complete sums. For one in four the consumer does not hear that the dashboard has
   /// it.
-  void write(Time now, Stream& chance) {
+  void write(Time now, Stream& draws) {
     const Time until = sums_.unread() > 0 ? sums_.next().stored : now;
     const Time before = sums_.watermark();
     sums_.advance(until - wait_);
@@ -60,14 +60,14 @@ class Consumed {
         EXPECT_EQ(at->second.added.events, added.events)
             << "a window that is written never changes";
         EXPECT_EQ(at->second.added.fresh, added.fresh);
-        ++again_;
+        ++rewrites_;
       }
-      if (chance.below(4) == 0) continue;
+      if (draws.below(4) == 0) continue;
       sums_.written(number);
       open_.erase(number);
     }
   }
-  void lose() { sums_.lose(); }
+  void discard_state() { sums_.discard_state(); }
 
   bool done() const { return open_.empty() && sums_.unread() == 0; }
   struct Shown {
@@ -75,16 +75,16 @@ class Consumed {
     PartialSum added{};
   };
   const std::map<std::uint64_t, Shown>& dashboards() const { return dashboards_; }
-  std::uint64_t again() const { return again_; }
+  std::uint64_t rewrites() const { return rewrites_; }
 
  private:
   EventLog log_;
-  PartialSums added_up_;
+  PartialSums partial_sums_;
   PartitionSums sums_;
   Duration wait_;
   std::set<std::uint64_t> open_;
   std::map<std::uint64_t, Shown> dashboards_;
-  std::uint64_t again_{};
+  std::uint64_t rewrites_{};
 };
 
 struct Windows {
@@ -95,37 +95,37 @@ struct Windows {
 class PartitionSumsOf : public testing::TestWithParam<Windows> {};
 INSTANTIATE_TEST_SUITE_P(Every, PartitionSumsOf,
                          testing::Values(Windows{"Tumbling", 10ms, 0ms},
-                                         Windows{"TumblingThatWait", 10ms, 15ms},
+                                         Windows{"TumblingWithAllowedLateness", 10ms, 15ms},
                                          Windows{"Sliding", 50ms, 0ms},
-                                         Windows{"SlidingThatWait", 50ms, 15ms}),
+                                         Windows{"SlidingWithAllowedLateness", 50ms, 15ms}),
                          [](const auto& i) { return i.param.name; });
 
 TEST_P(PartitionSumsOf, CountEachEventOnceInEachOfItsWindows) {
   AnalyticsConfig config;
   config.pane = 10ms;
   config.window = GetParam().window;
-  std::uint64_t again = 0;
+  std::uint64_t rewrites = 0;
   std::uint64_t late = 0;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-    Stream chance{seed};
-    Consumed partition{config, GetParam().wait};
+    Stream draws{seed};
+    ConsumedPartition partition{config, GetParam().wait};
     std::map<std::uint64_t, std::uint64_t> sent;  // by client
     Time now = kStart + 1s;
     for (int step = 0; step < 400; ++step) {
-      now += Duration{static_cast<std::int64_t>(chance.below(2'000'000))};
-      const std::uint64_t client = chance.below(3) + 1;
+      now += Duration{static_cast<std::int64_t>(draws.below(2'000'000))};
+      const std::uint64_t client = draws.below(3) + 1;
       const auto delay =
-          static_cast<std::int64_t>(chance.below(5) == 0 ? chance.below(40'000'000) : 0);
+          static_cast<std::int64_t>(draws.below(5) == 0 ? draws.below(40'000'000) : 0);
       partition.event({.client = client, .time = now - Duration{delay}, .stored = now});
       ++sent[client];
-      if (chance.below(3) == 0) partition.read(chance.below(8));
-      if (chance.below(5) == 0) partition.write(now, chance);
-      if (chance.below(40) == 0) partition.lose();
+      if (draws.below(3) == 0) partition.read(draws.below(8));
+      if (draws.below(5) == 0) partition.write(now, draws);
+      if (draws.below(40) == 0) partition.discard_state();
     }
     while (!partition.done()) {
       now += 1s;
       partition.read(1'000);
-      partition.write(now, chance);
+      partition.write(now, draws);
     }
     std::map<std::uint64_t, std::uint64_t> counted;
     std::map<std::uint64_t, std::uint64_t> in_windows;
@@ -137,35 +137,35 @@ TEST_P(PartitionSumsOf, CountEachEventOnceInEachOfItsWindows) {
     EXPECT_EQ(counted, sent) << seed;
     for (auto& [client, events] : sent) events *= config.panes();
     EXPECT_EQ(in_windows, sent) << seed;
-    again += partition.again();
+    rewrites += partition.rewrites();
   }
-  EXPECT_GT(again, 100u) << "nothing was written twice";
+  EXPECT_GT(rewrites, 100u) << "nothing was written twice";
   EXPECT_GT(late, 100u) << "nothing came late";
 }
 
-TEST(PartitionSums, AreAsOldAsTheirNewestPane) {
+TEST(PartitionSums, FreshnessStartsAtFirstEventOfNewestPane) {
   AnalyticsConfig config;
   config.pane = 10ms;
   config.window = 30ms;
   EventLog log;
-  PartialSums added_up;
-  PartitionSums sums{config, 0, log, added_up};
+  PartialSums partial_sums;
+  PartitionSums sums{config, 0, log, partial_sums};
   for (const Time time : {kStart + 100ms, kStart + 110ms}) {
     sums.append({.client = 1, .time = time, .stored = time});
     sums.read_next(0ms);
   }
-  ASSERT_EQ(sums.begun(), 4u);  // the second event is in two windows of the first
+  ASSERT_EQ(sums.next_sum_number(), 4u);  // the second event is in two windows of the first
   EXPECT_EQ(sums.sum(0).first, kStart + 100ms);
   EXPECT_EQ(sums.sum(1).first, kStart + 110ms);
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
 }
 
-TEST(PartitionSums, KeepTheLogFromTheFirstEventOnThatIsNotWritten) {
+TEST(PartitionSums, ReplayLogFromFirstUnwrittenEvent) {
   AnalyticsConfig config;
   config.pane = 10ms;
   EventLog log;
-  PartialSums added_up;
-  PartitionSums sums{config, 0, log, added_up};
+  PartialSums partial_sums;
+  PartitionSums sums{config, 0, log, partial_sums};
   const auto event = [&](std::uint64_t client, Time time) {
     sums.append({.client = client, .time = time, .stored = time});
     sums.read_next(0ms);
@@ -173,37 +173,37 @@ TEST(PartitionSums, KeepTheLogFromTheFirstEventOnThatIsNotWritten) {
   event(1, kStart + 100ms);
   event(2, kStart + 100ms);
   event(2, kStart + 100ms);
-  ASSERT_EQ(sums.begun(), 2u);
+  ASSERT_EQ(sums.next_sum_number(), 2u);
   sums.written(0);
-  EXPECT_EQ(sums.lose(), 2u);
+  EXPECT_EQ(sums.discard_state(), 2u);
   EXPECT_TRUE(sums.recovering());
   EXPECT_EQ(sums.partial_sum(1).events, 0u);
   sums.read_next(0ms);
   sums.read_next(0ms);
-  EXPECT_EQ(sums.begun(), 2u);
+  EXPECT_EQ(sums.next_sum_number(), 2u);
   EXPECT_FALSE(sums.recovering());
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
   sums.written(1);
-  EXPECT_EQ(sums.lose(), 0u);
+  EXPECT_EQ(sums.discard_state(), 0u);
 }
 
-TEST(PartitionSums, OfSeveralPartitionsAreApart) {
+TEST(PartitionSums, AreIndependentAcrossPartitions) {
   AnalyticsConfig config;
   EventLog log;
-  PartialSums added_up;
-  std::array partitions{PartitionSums{config, 0, log, added_up},
-                        PartitionSums{config, 1, log, added_up}};
+  PartialSums partial_sums;
+  std::array partitions{PartitionSums{config, 0, log, partial_sums},
+                        PartitionSums{config, 1, log, partial_sums}};
   for (PartitionSums& sums : partitions) {
     sums.append({.client = 1, .time = kStart, .stored = kStart});
     sums.read_next(0ms);
   }
   partitions[0].written(0);
-  EXPECT_EQ(partitions[1].lose(), 1u);
+  EXPECT_EQ(partitions[1].discard_state(), 1u);
   partitions[1].read_next(0ms);
   EXPECT_EQ(partitions[1].partial_sum(0).events, 1u);
 }
 
-TEST(PartitionSums, OfAllClientsEndTogetherUnlessTheyAreStaggered) {
+TEST(PartitionSums, PanesAreAlignedUnlessStaggered) {
   for (const bool staggered : {false, true}) {
     AnalyticsConfig config;
     config.staggered = staggered;

@@ -24,33 +24,33 @@
 namespace shardsim {
 namespace {
 
-struct Drawn {
+struct SystemMixes {
   const char* system;
   std::array<const char*, 3> settings;  ///< one of them is drawn
 };
 constexpr std::array kSystems{
-    Drawn{"kv_store",
-          {R"("mix": {"get": 0.9, "put": 0.1})", R"("mix": {"scan": 0.2, "put": 0.8})",
-           R"("mix": {"multi_get": 0.5, "read_modify_write": 0.5})"}},
-    Drawn{"orders",
-          {R"("mix": {"place": 1})", R"("mix": {"place": 0.5, "get": 0.4, "list": 0.1})",
-           R"("mix": {"place": 0.9, "range": 0.1})"}},
-    Drawn{"time_series",
-          {R"("mix": {"write": 1})", R"("mix": {"write": 0.9, "last": 0.1})",
-           R"("mix": {"write": 0.95, "recent": 0.05})"}},
-    Drawn{"feed",
-          {R"("mix": {"post": 0.1, "home": 0.9})", R"("mix": {"home": 0.5, "user": 0.5})",
-           R"("mix": {"post": 0.3, "home": 0.7})"}},
-    Drawn{"video",
-          {R"("mix": {"get": 0.9, "upload": 0.1})", R"("mix": {"get": 0.5, "view": 0.5})",
-           R"("mix": {"creator": 0.2, "get": 0.8})"}},
-    Drawn{"analytics",
-          {R"("mix": {"event": 1})", R"("mix": {"event": 0.95, "dashboard": 0.05})",
-           R"("mix": {"event": 0.99, "range": 0.01})"}}};
+    SystemMixes{"kv_store",
+                {R"("mix": {"get": 0.9, "put": 0.1})", R"("mix": {"scan": 0.2, "put": 0.8})",
+                 R"("mix": {"multi_get": 0.5, "read_modify_write": 0.5})"}},
+    SystemMixes{"orders",
+                {R"("mix": {"place": 1})", R"("mix": {"place": 0.5, "get": 0.4, "list": 0.1})",
+                 R"("mix": {"place": 0.9, "range": 0.1})"}},
+    SystemMixes{"time_series",
+                {R"("mix": {"write": 1})", R"("mix": {"write": 0.9, "last": 0.1})",
+                 R"("mix": {"write": 0.95, "recent": 0.05})"}},
+    SystemMixes{"feed",
+                {R"("mix": {"post": 0.1, "home": 0.9})", R"("mix": {"home": 0.5, "user": 0.5})",
+                 R"("mix": {"post": 0.3, "home": 0.7})"}},
+    SystemMixes{"video",
+                {R"("mix": {"get": 0.9, "upload": 0.1})", R"("mix": {"get": 0.5, "view": 0.5})",
+                 R"("mix": {"creator": 0.2, "get": 0.8})"}},
+    SystemMixes{"analytics",
+                {R"("mix": {"event": 1})", R"("mix": {"event": 0.95, "dashboard": 0.05})",
+                 R"("mix": {"event": 0.99, "range": 0.01})"}}};
 
-class DrawnRun {
+class RandomScenario {
  public:
-  DrawnRun(std::uint64_t seed, const Drawn& of) : draws_{seed, of.system}, of_(of) {
+  RandomScenario(std::uint64_t seed, const SystemMixes& of) : draws_{seed, of.system}, of_(of) {
     nodes_ = draws_.between(3, 30);
     servers_ = draws_.between(1, 8);
     zipf_ = static_cast<double>(draws_.between(0, 13)) / 10;
@@ -64,11 +64,11 @@ class DrawnRun {
             "keys": {{"count": {}, "distribution": {{"zipf": {:.1f}}}}}}}}})",
         of_.system, run_s, nodes_, servers_, rate, of_.settings[mix_], keys_, zipf_);
   }
-  double times() { return static_cast<double>(draws_.between(30, 200)) / 100; }
+  double draw_load_factor() { return static_cast<double>(draws_.between(30, 200)) / 100; }
 
  private:
   swarm::Draws draws_;
-  const Drawn& of_;
+  const SystemMixes& of_;
   std::uint64_t nodes_{};
   std::uint64_t servers_{};
   std::uint64_t keys_{};
@@ -86,42 +86,43 @@ bool warns_of_overload(const Scenario& e) {
   });
 }
 
-void compare(std::uint64_t first, std::uint64_t end) {
+void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
   for (std::uint64_t seed = first; seed < end; ++seed) {
-    for (const Drawn& of : kSystems) {
-      DrawnRun drawn{seed, of};
+    for (const SystemMixes& of : kSystems) {
+      RandomScenario drawn{seed, of};
       const Scenario slow = read(drawn.text(100, 60));
-      const double carried = run_pilot(slow, *workload_of(slow)).carried_per_s();
-      const double times = drawn.times();
-      const double rate = carried * times;
+      const double max_throughput = run_pilot(slow, *workload_of(slow)).carried_per_s();
+      const double load_factor = drawn.draw_load_factor();
+      const double rate = max_throughput * load_factor;
       const std::string text = drawn.text(rate, std::clamp(50'000 / rate, 1.0, 10.0));
-      SCOPED_TRACE(fmt::format("seed {}, {} of the load that it carries: {}", seed, times, text));
+      SCOPED_TRACE(
+          fmt::format("seed {}, {} of the load that it carries: {}", seed, load_factor, text));
       const Scenario e = read(text);
       const Pilot pilot = run_pilot(e, *workload_of(e));
-      const double busiest =
+      const double max_utilization =
           numbers_of(run_scenario(e, {.chance = false}).metrics).at("/metrics/hotspot/node/max");
       // Between these, chance decides whether a queue fills.
       if (pilot.most_busy() < 0.85) {
-        EXPECT_NEAR(busiest / pilot.most_busy(), 1, 0.15);
+        EXPECT_NEAR(max_utilization / pilot.most_busy(), 1, 0.15);
         EXPECT_FALSE(warns_of_overload(e));
       } else if (pilot.most_busy() > 1.15) {
-        EXPECT_GT(busiest, 0.9);
+        EXPECT_GT(max_utilization, 0.9);
         EXPECT_TRUE(warns_of_overload(e));
       }
     }
   }
 }
 
-TEST(PilotSlow, SaysHowBusyTheBusiestNodeOfARunWillBe) { compare(1, 7); }
+TEST(PilotSlow, PredictsMaxNodeUtilization) { expect_pilot_predicts_utilization(1, 7); }
 
 // `best` is of the expected popularity. The busiest of 30 nodes has 2,000 of the copies of 20,000
 // requests at least, which chance changes by 2.2% as a standard deviation. Requests that
 // take many events are fewer, but ask many nodes each.
-TEST(BestSlow, IsNeverAboveWhatAStrategyReachesInAnySystem) {
+TEST(BestSlow, LowerBoundNeverExceedsMeasuredImbalance) {
   int compared = 0;
   for (std::uint64_t seed = 1; seed < 5; ++seed) {
-    for (const Drawn& of : kSystems) {
-      const DrawnRun drawn{seed, of};
+    for (const SystemMixes& of : kSystems) {
+      const RandomScenario drawn{seed, of};
       const Scenario slow = read(drawn.text(100, 60));
       const Pilot pilot = run_pilot(slow, *workload_of(slow));
       const double rate = 0.3 * pilot.carried_per_s();
@@ -139,11 +140,11 @@ TEST(BestSlow, IsNeverAboveWhatAStrategyReachesInAnySystem) {
           if (!found.at("best").is_number()) continue;
           ++compared;
           // The hottest partition may have few requests: 4.9 standard deviations of their number.
-          const double chance = std::string_view{load} == "partition"
-                                    ? 4.9 / std::sqrt(found.at("max").get<double>())
-                                    : 0.1;
+          const double tolerance = std::string_view{load} == "partition"
+                                       ? 4.9 / std::sqrt(found.at("max").get<double>())
+                                       : 0.1;
           EXPECT_LE(found.at("best").get<double>(),
-                    (1 + chance) * found.at("max_over_mean").get<double>())
+                    (1 + tolerance) * found.at("max_over_mean").get<double>())
               << load;
         }
       }
@@ -152,7 +153,7 @@ TEST(BestSlow, IsNeverAboveWhatAStrategyReachesInAnySystem) {
   EXPECT_GT(compared, 72) << "storage alone is known in each of the runs";
 }
 
-TEST(Pilot, FindsWorkThatTakesLongerThanClientsWait) {
+TEST(Pilot, DetectsServiceTimeAboveClientTimeout) {
   const Scenario e = read(R"({"duration": "60s", "cluster": {"nodes": 3, "node": {"service":
       {"get": "2s"}}}, "workload": {"arrivals": {"process": "closed_loop", "clients": 1},
       "mix": {"get": 1}}, "clients": {"timeout": "1s"}})");

@@ -119,13 +119,13 @@ Outcome run(const Case& c, const std::string& detail, int seed, const char* dura
           result.metrics + result.sampling};
 }
 
-constexpr const char* kFigures[] = {"/requests/latency_us/p50", "/requests/latency_us/p99",
-                                    "/hotspot/node/mean", "/rebalance/moved_bytes",
-                                    "/requests/failed/total"};
+constexpr const char* kComparedMetrics[] = {"/requests/latency_us/p50", "/requests/latency_us/p99",
+                                            "/hotspot/node/mean", "/rebalance/moved_bytes",
+                                            "/requests/failed/total"};
 
 struct Agreement {
-  int figures{};
-  int within{};  ///< how many lay within their intervals
+  int estimates{};
+  int in_interval{};  ///< how many lay within their intervals
 };
 
 /// Results have "inf" for a percentile that too few requests reach.
@@ -135,8 +135,8 @@ double number(const Json& value) {
 
 /// Compares the figures of runs in samples with those of whole runs, on average over the case's
 /// seeds.
-void compare(const Case& c, const std::string& detail, Agreement& all) {
-  std::map<std::string, double> right;
+void compare_with_full_run(const Case& c, const std::string& detail, Agreement& all) {
+  std::map<std::string, double> full_run_sum;
   std::map<std::string, double> found;
   for (int seed = 1; seed <= c.seeds; ++seed) {
     const Outcome whole = run(c, "\"all\"", seed);
@@ -145,48 +145,51 @@ void compare(const Case& c, const std::string& detail, Agreement& all) {
     ASSERT_TRUE(whole.sampling.is_null()) << c.name;
     EXPECT_LT(samples.events, whole.events) << c.name;
     const Json& error = samples.sampling.at("error");
-    for (const char* figure : kFigures) {
-      const Json::json_pointer at{figure};
+    for (const char* metric_path : kComparedMetrics) {
+      const Json::json_pointer at{metric_path};
       const double of_whole = number(whole.metrics.at(at));
       const double of_samples = number(samples.metrics.at(at));
-      right[figure] += of_whole;
-      found[figure] += of_samples;
-      const std::string metric = std::string{"/metrics"} + figure;
+      full_run_sum[metric_path] += of_whole;
+      found[metric_path] += of_samples;
+      const std::string metric = std::string{"/metrics"} + metric_path;
       const double stated =
           error.contains(metric) && error[metric].is_number() ? error[metric].get<double>() : 0.0;
       const double off = of_whole == of_samples ? 0 : std::abs(of_samples / of_whole - 1);
       fmt::print("{:<14} seed {} {:<28} {:>12.6g} whole {:>12.6g}  off {:>6.2f}%  stated {:.2f}%\n",
-                 c.name, seed, figure, of_samples, of_whole, 100 * off, 100 * stated);
-      ++all.figures;
-      all.within += off <= stated ? 1 : 0;
+                 c.name, seed, metric_path, of_samples, of_whole, 100 * off, 100 * stated);
+      ++all.estimates;
+      all.in_interval += off <= stated ? 1 : 0;
     }
   }
-  for (const char* figure : kFigures) {
+  for (const char* metric_path : kComparedMetrics) {
     // A few failures are a matter of chance.
-    if (std::string_view{figure}.ends_with("failed/total") && right[figure] < 1000) continue;
-    const double off = right[figure] == found[figure] ? 0 : found[figure] / right[figure] - 1;
-    EXPECT_LT(std::abs(off), 0.05) << c.name << " " << figure;
+    if (std::string_view{metric_path}.ends_with("failed/total") && full_run_sum[metric_path] < 1000)
+      continue;
+    const double off = full_run_sum[metric_path] == found[metric_path]
+                           ? 0
+                           : found[metric_path] / full_run_sum[metric_path] - 1;
+    EXPECT_LT(std::abs(off), 0.05) << c.name << " " << metric_path;
   }
 }
 
 /// The case is the parameter, so that each can run alone.
 class SamplesSlow : public testing::TestWithParam<Case> {};
 
-TEST_P(SamplesSlow, AgreeWithWholeRuns) {
+TEST_P(SamplesSlow, AgreeWithFullRuns) {
   Agreement all;
-  compare(GetParam(), GetParam().detail, all);
-  EXPECT_EQ(all.figures, 5 * GetParam().seeds);
-  EXPECT_GE(all.within, 4 * GetParam().seeds);
+  compare_with_full_run(GetParam(), GetParam().detail, all);
+  EXPECT_EQ(all.estimates, 5 * GetParam().seeds);
+  EXPECT_GE(all.in_interval, 4 * GetParam().seeds);
 }
 INSTANTIATE_TEST_SUITE_P(Cases, SamplesSlow, testing::ValuesIn(kCases),
                          [](const auto& c) { return std::string{c.param.name}; });
 
-TEST(Samples, AgreeWithAWholeDay) {
+TEST(Samples, AgreeWithFullRunOfDiurnalLoad) {
   Agreement all;
-  compare(kCases[0], "\"4M\"", all);
+  compare_with_full_run(kCases[0], "\"4M\"", all);
 }
 
-TEST(Samples, GiveTheSameBytesForTheSameSeed) {
+TEST(Samples, AreBitIdenticalForTheSameSeed) {
   const Case& c = kCases[5];
   const Outcome first = run(c, "\"4M\"", 7);
   const Outcome again = run(c, "\"4M\"", 7);
@@ -196,12 +199,12 @@ TEST(Samples, GiveTheSameBytesForTheSameSeed) {
   EXPECT_TRUE(first.bytes != run(c, "\"4M\"", 8).bytes);
 }
 
-TEST(Samples, AreNotTakenOfARunThatIsShortEnough) {
+TEST(Samples, ShortRunIsNotSampled) {
   EXPECT_TRUE(run(kCases[0], "\"1G\"", 1, "5s").sampling.is_null());
   EXPECT_TRUE(run(kCases[0], "\"auto\"", 1, "5s").sampling.is_null());
 }
 
-TEST(Samples, AreTakenOfALongRunUnlessItNeedsEveryRequest) {
+TEST(Samples, LongRunIsSampledUnlessItNeedsEveryRequest) {
   const auto plan_of = [](const char* settings) {
     const ConfigFile config = config_from_text(
         fmt::format(R"({{"duration": "24h", {}, "cluster": {{"nodes": 40}}}})", settings), "c.json",
@@ -223,14 +226,14 @@ TEST(Samples, AreTakenOfALongRunUnlessItNeedsEveryRequest) {
   EXPECT_TRUE(plan_of(fmt::format(R"("detail": "900M", {})", day).c_str()).may_fail);
 }
 
-TEST(Samples, CanTakeInAWarmUpThatIsShorterThanASample) {
+TEST(Samples, SupportWarmUpShorterThanOneSample) {
   const Case brief{"brief", R"("warmup": "30ms", "workload": {DAY}, CLUSTER)"};
   const Outcome found = run(brief, "\"4M\"", 1);
   EXPECT_FALSE(found.sampling.is_null());
   EXPECT_NEAR(found.metrics["requests"]["offered"].get<double>(), 2000 * 600, 0.02 * 2000 * 600);
 }
 
-std::string refusal(const Case& c, const std::string& detail) {
+std::string rejection_message(const Case& c, const std::string& detail) {
   try {
     run(c, detail, 1);
     return "it was taken";
@@ -239,23 +242,26 @@ std::string refusal(const Case& c, const std::string& detail) {
   }
 }
 
-TEST(Samples, AreRefusedWhereTheyWouldBeWrong) {
+TEST(Samples, AreRejectedWhereSamplingWouldBiasResults) {
   const Case analytics{"analytics", R"("system": "analytics", "analytics": {"distinct": "sketch"},
       "workload": {"arrivals": {"rate": "2k/s"}})"};
-  EXPECT_NE(refusal(analytics, "\"1M\"").find("users are counted"), std::string::npos);
+  EXPECT_NE(rejection_message(analytics, "\"1M\"").find("users are counted"), std::string::npos);
   const Case clients{"clients", R"("workload": {"arrivals": {"process": "closed_loop"}})"};
-  EXPECT_NE(refusal(clients, "\"1M\"").find("clients wait for each answer"), std::string::npos);
+  EXPECT_NE(rejection_message(clients, "\"1M\"").find("clients wait for each answer"),
+            std::string::npos);
   const Case planned{"planned", R"("workload": {DAY}, CLUSTER,
       "store": {"placement": "range", "rebalance": {"planner": "threshold", "by": "load"}})"};
-  EXPECT_NE(refusal(planned, "\"1M\"").find("moves, splits or merges"), std::string::npos);
+  EXPECT_NE(rejection_message(planned, "\"1M\"").find("moves, splits or merges"),
+            std::string::npos);
   const Case outage{"outage", R"("workload": {DAY}, CLUSTER,
       "store": {"replication": {"read_from": "quorum", "hinted_handoff": true}},
       "events": [{"at": "1min", "crash": [3], "for": "8min"}])"};
-  EXPECT_NE(refusal(outage, "\"4M\"").find("events and faults alone take"), std::string::npos);
+  EXPECT_NE(rejection_message(outage, "\"4M\"").find("events and faults alone take"),
+            std::string::npos);
   const Case disk{"disk",
                   R"("workload": {DAY}, "events": [{"at": "1min", "crash": [3], "for": "5s"}],
       "cluster": {"nodes": 8, "node": {"memory": "10MiB", "disk": {}}})"};
-  EXPECT_NE(refusal(disk, "\"1M\"").find("an empty memory"), std::string::npos);
+  EXPECT_NE(rejection_message(disk, "\"1M\"").find("an empty memory"), std::string::npos);
 }
 
 // A get takes a copy in each of three zones 500 us, and its coordinator 50 us. One zone has but two
@@ -263,8 +269,8 @@ TEST(Samples, AreRefusedWhereTheyWouldBeWrong) {
 constexpr const char* kEvening = R"(CLUSTER, "workload": {"keys": {"distribution": "uniform"},
     "mix": {"get": 1}, "arrivals": {"rate": [["0s", "2k/s"], ["4min", "8k/s"], ["9min", "2k/s"]]}})";
 
-TEST(Samples, SayWhenAnOverloadBeginsAndWhatWouldCarryIt) {
-  const std::string expected = refusal({"evening", kEvening}, "\"5M\"");
+TEST(Samples, OverloadErrorGivesStartTimeAndSustainableRate) {
+  const std::string expected = rejection_message({"evening", kEvening}, "\"5M\"");
   EXPECT_NE(expected.find("overloaded from 4m 00s of the run on"), std::string::npos) << expected;
   const std::string before_rate = "a rate of at most ";
   const std::size_t rate = expected.find(before_rate);
@@ -272,25 +278,26 @@ TEST(Samples, SayWhenAnOverloadBeginsAndWhatWouldCarryIt) {
   EXPECT_NEAR(std::stod(expected.substr(rate + before_rate.size())), 0.9 * 3.902, 0.1) << expected;
 }
 
-TEST(Samples, AreRefusedForWhatGoesOnWithoutRequests) {
+TEST(Samples, AreRejectedForNodeReplacementAndNewWindows) {
   const Case replaced{"replaced", R"("workload": {DAY}, CLUSTER,
       "store": {"replication": {"read_from": "quorum", "hinted_handoff": true},
                 "rebalance": {"replace_after": "30s"}},
       "events": [{"at": "1min", "crash": [3]}])"};
-  EXPECT_NE(refusal(replaced, "\"4M\"").find("nodes that stay away are replaced"),
+  EXPECT_NE(rejection_message(replaced, "\"4M\"").find("nodes that stay away are replaced"),
             std::string::npos);
   const Case windows{"windows", R"("system": "time_series", CLUSTER, "workload": {DAY},
       "time_series": {"partition_by": "window", "new_windows": "least_data"})"};
-  EXPECT_NE(refusal(windows, "\"4M\"").find("first write in a window"), std::string::npos);
+  EXPECT_NE(rejection_message(windows, "\"4M\"").find("first write in a window"),
+            std::string::npos);
 }
 
 // A system as programs of earlier versions define it: each rule has its own function, and the
 // system hands out its counters.
 std::uint64_t served = 0;
 
-class EarlierSystem final : public Service {
+class LegacyApiSystem final : public Service {
  public:
-  EarlierSystem(const StoreConfig& store, const SystemInput& input)
+  LegacyApiSystem(const StoreConfig& store, const SystemInput& input)
       : Service(input, store, kv_store.operations),
         keys_(input.workload),
         table_(add_table(keys_, input.workload.mean_value_size(), KeyScheme::whole_keys())) {}
@@ -316,11 +323,11 @@ class EarlierSystem final : public Service {
   Table& table_;
 };
 
-class EarlierFactory final : public StoreFactory {
+class LegacyApiFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
   std::unique_ptr<System> build(const SystemInput& input) const override {
-    return std::make_unique<EarlierSystem>(store_, input);
+    return std::make_unique<LegacyApiSystem>(store_, input);
   }
   std::string needs_every_request(bool faults) const override {
     return faults ? "faults hurt" : store_needs_every_request(faults);
@@ -329,9 +336,9 @@ class EarlierFactory final : public StoreFactory {
   Duration rhythm() const override { return 300ms; }
 };
 
-TEST(Samples, AreTakenOfSystemsThatEarlierVersionsDefine) {
+TEST(Samples, SupportSystemsWrittenAgainstLegacyApi) {
   SystemKind kind = kv_store;
-  kind.make = &StoreFactory::make<EarlierFactory>;
+  kind.make = &StoreFactory::make<LegacyApiFactory>;
   Registries registries = built_in();
   registries.systems = {&kind};
   const ConfigFile config = config_from_text(
@@ -347,10 +354,10 @@ TEST(Samples, AreTakenOfSystemsThatEarlierVersionsDefine) {
   EXPECT_NEAR(static_cast<double>(served), 2000 * 540, 0.02 * 2000 * 540);
 }
 
-TEST(Samples, NeedSomeEvents) {
+TEST(Samples, RejectTooSmallEventBudget) {
   const Case fast{"fast", R"("workload": {"arrivals": {"rate": "100k/s"}},
       "cluster": {"nodes": 100})"};
-  EXPECT_NE(refusal(fast, "\"1M\"").find("with which nothing is sure; at least"),
+  EXPECT_NE(rejection_message(fast, "\"1M\"").find("with which nothing is sure; at least"),
             std::string::npos);
 }
 

@@ -17,8 +17,8 @@
 namespace shardsim {
 namespace {
 
-constexpr double kFirst = 100e-6;   ///< what a message costs with its first record
-constexpr double kFurther = 10e-6;  ///< what each further record costs
+constexpr double kFirstRecordCost = 100e-6;  ///< what a message costs with its first record
+constexpr double kExtraRecordCost = 10e-6;   ///< what each further record costs
 constexpr double kRate = 500;
 
 Numbers metrics_in(const std::string& text) {
@@ -26,10 +26,10 @@ Numbers metrics_in(const std::string& text) {
       run_scenario(config_from_text(text, "c.json", {}, built_in()).scenario(0)).metrics);
 }
 
-struct Several {
+struct MultiKeyCase {
   const char* name;
   double nodes;
-  double copies;
+  double replicas;
   const char* store;     ///< members of `store`, besides the replicas
   const char* workload;  ///< members of `workload`
   double keys;           ///< records that a request reads or writes, of one copy
@@ -37,33 +37,36 @@ struct Several {
 };
 
 /// The expected number of nodes that are asked if each of `keys` keys is on `copies` of `nodes`.
-double asked(double nodes, double keys, double copies = 1) {
-  return nodes * (1 - std::pow(1 - copies / nodes, keys));
+double expected_nodes_contacted(double nodes, double keys, double replicas = 1) {
+  return nodes * (1 - std::pow(1 - replicas / nodes, keys));
 }
 
-class SeveralKeys : public testing::TestWithParam<Several> {};
+class SeveralKeys : public testing::TestWithParam<MultiKeyCase> {};
 INSTANTIATE_TEST_SUITE_P(
     Every, SeveralKeys,
     testing::Values(
-        Several{"GetsOnFiveNodes", 5, 1, "", R"("mix": { "multi_get": 1 }, "multi_keys": 100)", 100,
-                asked(5, 100)},
-        Several{"GetsOnFortyNodes", 40, 1, "", R"("mix": { "multi_get": 1 }, "multi_keys": 100)",
-                100, asked(40, 100)},
-        Several{"PutsToAllCopies", 20, 3, "", R"("mix": { "multi_put": 1 }, "multi_keys": 10)", 10,
-                asked(20, 10, 3)},
+        MultiKeyCase{"GetsOnFiveNodes", 5, 1, "", R"("mix": { "multi_get": 1 }, "multi_keys": 100)",
+                     100, expected_nodes_contacted(5, 100)},
+        MultiKeyCase{"GetsOnFortyNodes", 40, 1, "",
+                     R"("mix": { "multi_get": 1 }, "multi_keys": 100)", 100,
+                     expected_nodes_contacted(40, 100)},
+        MultiKeyCase{"PutsToAllReplicas", 20, 3, "",
+                     R"("mix": { "multi_put": 1 }, "multi_keys": 10)", 10,
+                     expected_nodes_contacted(20, 10, 3)},
         // Each of the three nodes leads some of the keys, and writes to the two others.
-        Several{"PutsThroughLeaders", 3, 3, R"(, "scheme": "raft")",
-                R"("mix": { "multi_put": 1 }, "multi_keys": 50)", 50, 9},
-        Several{"ReadsOfLeaders", 10, 3, R"(, "scheme": "raft")",
-                R"("mix": { "multi_get": 1 }, "multi_keys": 30)", 30, asked(10, 30)},
-        Several{
+        MultiKeyCase{"PutsThroughLeaders", 3, 3, R"(, "scheme": "raft")",
+                     R"("mix": { "multi_put": 1 }, "multi_keys": 50)", 50, 9},
+        MultiKeyCase{"ReadsOfLeaders", 10, 3, R"(, "scheme": "raft")",
+                     R"("mix": { "multi_get": 1 }, "multi_keys": 30)", 30,
+                     expected_nodes_contacted(10, 30)},
+        MultiKeyCase{
             "NamesOfASaltedKey", 10, 1,
             R"(}, "mitigations": [{ "kind": "salting", "keys": "all", "salts": 20 }], "rebalance": {)",
-            R"("mix": { "get": 1 })", 20, asked(10, 20)}),
+            R"("mix": { "get": 1 })", 20, expected_nodes_contacted(10, 20)}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(SeveralKeys, ShareAMessageToEachNode) {
-  const Several& s = GetParam();
+TEST_P(SeveralKeys, SendOneMessagePerNode) {
+  const MultiKeyCase& s = GetParam();
   const std::string text = fmt::format(
       R"({{ "seed": 1, "duration": "9s", "warmup": "1s",
             "cluster": {{ "nodes": {0}, "node": {{ "servers": 8, "service": {{
@@ -73,10 +76,10 @@ TEST_P(SeveralKeys, ShareAMessageToEachNode) {
                         "write_quorum": {1} {2} }} }},
             "workload": {{ "arrivals": {{ "process": "constant", "rate": {3} }}, {4},
                            "keys": {{ "count": "1G", "distribution": "uniform" }} }} }})",
-      s.nodes, s.copies, s.store, kRate, s.workload);
+      s.nodes, s.replicas, s.store, kRate, s.workload);
   const Numbers m = metrics_in(text);
-  const double records = s.keys * (std::string_view{s.name}.starts_with("Puts") ? s.copies : 1);
-  const double work = s.messages * kFirst + (records - s.messages) * kFurther;
+  const double records = s.keys * (std::string_view{s.name}.starts_with("Puts") ? s.replicas : 1);
+  const double work = s.messages * kFirstRecordCost + (records - s.messages) * kExtraRecordCost;
   const double busy = m.at("/metrics/hotspot/node/mean") * s.nodes * 8 / kRate;
   // The number of nodes that one request asks has a standard deviation below 1.6. Over 4,000
   // requests, 4.9 of these are 0.13 messages of 90 us, less than 1% of the work.
@@ -87,7 +90,7 @@ TEST_P(SeveralKeys, ShareAMessageToEachNode) {
 // Half of the records fit into memory, and all are equally popular. 400 requests for 50 keys have
 // read 20,000 records: a standard error of 0.0036 of the misses. Each write is one of ten records,
 // on three nodes, with a flush for each message.
-TEST(SeveralKeysStored, NeedMemoryDiskAndLogForEachRecord) {
+TEST(SeveralKeysStored, MissCachePerRecordAndFlushPerMessage) {
   const auto stored = [](const char* workload) {
     return metrics_in(fmt::format(
         R"({{ "seed": 1, "duration": "5s", "warmup": "1s",
@@ -110,7 +113,7 @@ TEST(SeveralKeysStored, NeedMemoryDiskAndLogForEachRecord) {
 
 /// The metrics of one node whose disk does one access a millisecond, and whose memory has next to
 /// nothing of its data.
-Numbers on_disk(const char* system, const char* store, const char* workload) {
+Numbers run_disk_bound(const char* system, const char* store, const char* workload) {
   return metrics_in(fmt::format(
       R"({{ "seed": 1, "duration": "21s", "warmup": "1s", "system": {},
             "cluster": {{ "nodes": 1, "node": {{ "memory": "1MB",
@@ -122,12 +125,12 @@ Numbers on_disk(const char* system, const char* store, const char* workload) {
 
 // A dashboard shows 20 points of each of its devices, which lie in as many places, whatever decides
 // about the node.
-TEST(ScansStored, TakeAnAccessForEachDeviceOfADashboard) {
+TEST(ScansStored, DashboardTakesOneDiskAccessPerDevice) {
   for (const char* by : {"device", "window", "device_and_window"}) {
     const std::string system = fmt::format(
         R"("time_series", "time_series": {{ "partition_by": "{}", "dashboard_devices": 50 }})", by);
-    const Numbers m = on_disk(system.c_str(), "",
-                              R"("mix": { "dashboard": 1 },
+    const Numbers m = run_disk_bound(system.c_str(), "",
+                                     R"("mix": { "dashboard": 1 },
                                  "keys": { "count": "10M", "distribution": "uniform" })");
     EXPECT_NEAR(m.at("/metrics/storage/disk_wait_mean_us"), 50'000, 50) << by;
     EXPECT_NEAR(m.at("/metrics/storage/disk_utilisation"), 5 * 0.050, 1e-3) << by;
@@ -135,19 +138,19 @@ TEST(ScansStored, TakeAnAccessForEachDeviceOfADashboard) {
 }
 
 // 1,000 rows of 1,000 bytes are 7.6 times 128 KiB, however many of them make a page.
-TEST(ScansStored, TakeAnAccessForEach128KiBOfRowsThatLieTogether) {
+TEST(ScansStored, ContiguousScanTakesOneDiskAccessPer128KiB) {
   for (const char* page : {"1000", "100", "7"}) {
     const std::string store = fmt::format(
         R"(, "placement": {{ "strategy": "range", "partitions": 1 }}, "scan_page": {})", page);
-    const Numbers m =
-        on_disk(R"("kv_store")", store.c_str(),
-                R"("mix": { "scan": 1 }, "scan_length": { "constant": 1000 }, "value_size": 1000,
+    const Numbers m = run_disk_bound(
+        R"("kv_store")", store.c_str(),
+        R"("mix": { "scan": 1 }, "scan_length": { "constant": 1000 }, "value_size": 1000,
                                  "keys": { "count": "10M", "distribution": "uniform" })");
     EXPECT_NEAR(m.at("/metrics/storage/disk_utilisation"), 5 * 0.008, 1e-4) << page;
   }
 }
 
-TEST(SeveralKeysInTrouble, KeepWhatIsAcknowledgedAndReadNothingOld) {
+TEST(SeveralKeysInTrouble, NoLostWritesOrStaleReadsUnderFaults) {
   for (const char* replication :
        {R"("read_quorum": 2, "write_quorum": 2)", R"("scheme": "raft")",
         R"("scheme": "primary_backup")",

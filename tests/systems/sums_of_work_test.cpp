@@ -28,7 +28,7 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(Work{"DevicesOfADashboard", "dashboard",
                          R"("system": "time_series", "time_series": { "partition_by": "device" })",
                          "scan", 100},
-                    Work{"DevicesOfADashboardInOnePlace", "dashboard",
+                    Work{"DevicesOfADashboardInOnePartition", "dashboard",
                          R"("system": "time_series", "time_series": { "partition_by": "window" })",
                          "scan", 100},
                     Work{"FirstWriteInAWindow", "write",
@@ -36,12 +36,12 @@ INSTANTIATE_TEST_SUITE_P(
                 "time_series": { "partition_by": "device_and_window", "window": "100ms",
                                  "first_write": 50, "dashboard_devices": 1, "retention": "1m" })",
                          "put", 50},
-                    Work{"PartsOfACounter", "views",
+                    Work{"ShardsOfACounter", "views",
                          R"("system": "video", "video": { "counter_shards": 30 })", "scan", 30},
                     Work{"RowsOfAScan", "scan", R"("system": "kv_store")", "scan_row", 200}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(SumsOfWork, TakeASumOfTheirTimes) {
+TEST_P(SumsOfWork, LatencyIsSumOfIndependentServiceTimes) {
   const Work& work = GetParam();
   nlohmann::json service;
   for (const char* free :

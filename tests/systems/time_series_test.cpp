@@ -20,7 +20,7 @@ namespace {
 using Json = nlohmann::json;
 
 /// How many partitions an operation asks on 10 nodes.
-struct PlacesAsked {
+struct PointFanOut {
   const char* name;
   const char* points;
   double last;
@@ -29,26 +29,26 @@ struct PlacesAsked {
   double history;
   double across;
 };
-class PointLayouts : public testing::TestWithParam<PlacesAsked> {};
+class PointLayouts : public testing::TestWithParam<PointFanOut> {};
 // A run begins in the middle of a window of 24 hours, so the last 30 days are in 31 windows, and
 // the last 7 days in 8.
 INSTANTIATE_TEST_SUITE_P(
     Every, PointLayouts,
     testing::Values(
-        PlacesAsked{"ByDevice", R"("partition_by": "device")", 1, 1, 50, 1, 10},
-        PlacesAsked{"ByDeviceInFourPlaces", R"("partition_by": "device", "salts": 4)", 4, 4, 200, 4,
-                    10},
-        PlacesAsked{"ByWindow", R"("partition_by": "window", "window": "24h")", 1, 1, 1, 31, 8},
-        PlacesAsked{"ByWindowInFourPlaces",
+        PointFanOut{"ByDevice", R"("partition_by": "device")", 1, 1, 50, 1, 10},
+        PointFanOut{"ByDeviceWithFourSalts", R"("partition_by": "device", "salts": 4)", 4, 4, 200,
+                    4, 10},
+        PointFanOut{"ByWindow", R"("partition_by": "window", "window": "24h")", 1, 1, 1, 31, 8},
+        PointFanOut{"ByWindowWithFourSalts",
                     R"("partition_by": "window", "window": "24h", "salts": 4)", 1, 1, 4, 31, 32},
-        PlacesAsked{"ByBoth", R"("partition_by": "device_and_window", "window": "24h")", 1, 1, 50,
+        PointFanOut{"ByBoth", R"("partition_by": "device_and_window", "window": "24h")", 1, 1, 50,
                     31, 10}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(PointLayouts, AskOnlyThePlacesThatCanHaveThePoints) {
-  const PlacesAsked& asked = GetParam();
+TEST_P(PointLayouts, TouchExpectedNumberOfPartitions) {
+  const PointFanOut& expected = GetParam();
   const Json m =
-      metrics_of("time_series", fmt::format(R"({}, "dashboard_devices": 50)", asked.points),
+      metrics_of("time_series", fmt::format(R"({}, "dashboard_devices": 50)", expected.points),
                  R"("duration": "1s", "cluster": { "nodes": 10 },
       "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 1000 }, "value_size": "160B",
                     "mix": { "write": 0.5, "last": 0.1, "recent": 0.1, "dashboard": 0.1,
@@ -57,18 +57,18 @@ TEST_P(PointLayouts, AskOnlyThePlacesThatCanHaveThePoints) {
     return m["ops"][op]["partitions_touched"].get<double>();
   };
   EXPECT_EQ(touched("write"), 1);
-  EXPECT_EQ(touched("last"), asked.last);
-  EXPECT_EQ(touched("recent"), asked.recent);
+  EXPECT_EQ(touched("last"), expected.last);
+  EXPECT_EQ(touched("recent"), expected.recent);
   // 50 devices use all four places of a window, but for one case in 400,000.
-  EXPECT_EQ(touched("dashboard"), asked.dashboard);
-  EXPECT_EQ(touched("history"), asked.history);
-  EXPECT_EQ(touched("across"), asked.across);
+  EXPECT_EQ(touched("dashboard"), expected.dashboard);
+  EXPECT_EQ(touched("history"), expected.history);
+  EXPECT_EQ(touched("across"), expected.across);
   EXPECT_EQ(m["requests"]["failed"]["total"], 0);
   EXPECT_EQ(m["time_series"]["points_written"],
             10 * m["ops"]["write"]["completed"].get<std::uint64_t>());
 }
 
-TEST(TimeSeries, ByWindowHasAllWritesAtTheNodesOfTheNewest) {
+TEST(TimeSeries, PartitioningByWindowSendsAllWritesToOneReplicaSet) {
   const Json m = metrics_of("time_series", R"("partition_by": "window")",
                             R"("duration": "2s", "warmup": "100ms",
       "cluster": { "nodes": 12, "node": { "service": { "coordinate": "0s", "put": "200us" } } },
@@ -77,7 +77,7 @@ TEST(TimeSeries, ByWindowHasAllWritesAtTheNodesOfTheNewest) {
   EXPECT_NEAR(m["hotspot"]["node"]["max_over_mean"].get<double>(), 12 / 3, 0.01);
 }
 
-TEST(TimeSeries, CountEachDeviceThatBeginsAWindow) {
+TEST(TimeSeries, CountsFirstWritePerDeviceAndWindow) {
   // The next window begins after one second. In the second after that, each write is from a random
   // one of 500 devices.
   const Json m = metrics_of(
@@ -93,7 +93,7 @@ TEST(TimeSeries, CountEachDeviceThatBeginsAWindow) {
   EXPECT_NEAR(m["time_series"]["windows_begun"].get<double>(), devices, 5 * 7.7);
 }
 
-TEST(TimeSeries, AreReplayedFromMeasuredOnes) {
+TEST(TimeSeries, ReplaysCsvTrace) {
   const InFreshFolder folder{"points_replayed"};
   {
     std::ofstream csv{"points.csv"};
@@ -124,7 +124,7 @@ void expect_binomial(const Json& points, double writes, double p) {
   EXPECT_NEAR(points.get<double>() / 10, writes * p, 5 * std::sqrt(writes * p * (1 - p)));
 }
 
-TEST(TimeSeries, CameTooLateForTheBlocksOfWindowsThatWereOver) {
+TEST(TimeSeries, CountsPointsThatArriveAfterBlockIsSealed) {
   const double all = 5 * 10'000;
   // A window of 2 h ends at any time within 2 h after a point was measured, and points are late by
   // an hour on average. So (1 - e^-2) / 2 of the late points come after the end of their window.
@@ -153,7 +153,7 @@ TEST(TimeSeries, CameTooLateForTheBlocksOfWindowsThatWereOver) {
   EXPECT_EQ(open["blocks_merged"], 0);
 }
 
-TEST(TimeSeries, WriteASealedBlockAgainAtEachOfItsNodesOnceForAllThatCameMeanwhile) {
+TEST(TimeSeries, MergesLatePointsInOneRewritePerReplica) {
   // All points are of one device and a day late, so they are for one block in one place. It is
   // written again every 200 ms, from the first write on, which comes after some 10 ms.
   const Json m = metrics_of(
@@ -172,7 +172,7 @@ TEST(TimeSeries, WriteASealedBlockAgainAtEachOfItsNodesOnceForAllThatCameMeanwhi
   EXPECT_EQ(m["ops"]["recent"]["partitions_touched"], 1);
 }
 
-TEST(TimeSeries, WriteAllTheyStoreAgainToBeRidOfOldPointsWhereThereAreNoBlocks) {
+TEST(TimeSeries, RetentionWithoutBlocksRewritesAllData) {
   const Json m = metrics_of("time_series",
                             R"("partition_by": "device", "blocks": false, "purge_every": "1h",
                                "retention": "24h", "history": "24h", "across": "24h")",
@@ -191,7 +191,7 @@ TEST(TimeSeries, WriteAllTheyStoreAgainToBeRidOfOldPointsWhereThereAreNoBlocks) 
               rewritten / 1.6 * 12e-9 + rewritten / 1024 * 50e-6, 5e-6);
 }
 
-TEST(TimeSeries, RollUpEveryCopyOfThePointsThatTheyTake) {
+TEST(TimeSeries, RollsUpPointsOnEveryReplica) {
   const Json m = metrics_of("time_series", R"("roll_ups": ["1m", "5m"], "compression": 10)",
                             R"("duration": "5s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "process": "constant", "rate": "2k/s" },
@@ -211,12 +211,12 @@ TEST(TimeSeries, RollUpEveryCopyOfThePointsThatTheyTake) {
               0.001 * copies * each);
 }
 
-TEST(TimeSeries, AreReadFromTheCoarsestRollUpThatWillDo) {
+TEST(TimeSeries, QueriesUseCoarsestSufficientRollUp) {
   const auto rows = [](int minutes) {
     TimeSeriesConfig c;
     c.rolled_up_to = {std::chrono::minutes{5}, std::chrono::hours{1}};
     c.resolution = std::chrono::minutes{minutes};
-    return c.points(c.history, c.read_every());
+    return c.points(c.history, c.query_resolution());
   };
   EXPECT_EQ(rows(120), 30 * 24);
   EXPECT_EQ(rows(60), 30 * 24);
@@ -224,7 +224,7 @@ TEST(TimeSeries, AreReadFromTheCoarsestRollUpThatWillDo) {
   EXPECT_EQ(rows(4), 30 * 24 * 240);  // a point every 15 seconds
 }
 
-TEST(TimeSeries, TakeWhatAKnownSystemDoesAsTheDefaultOfTheirKeys) {
+TEST(TimeSeries, PresetSetsDefaultsThatSettingsOverride) {
   const InFreshFolder folder{"preset_points"};
   std::ofstream{"c.json"} << R"({ "system": "time_series", "time_series": {
       "preset": "opentsdb", "salts": 64 } })";
@@ -241,7 +241,7 @@ TEST(TimeSeries, TakeWhatAKnownSystemDoesAsTheDefaultOfTheirKeys) {
   EXPECT_EQ(value("salts"), "64");
 }
 
-TEST(TimeSeries, AreRefusedByMimirIfTheyComeLate) {
+TEST(TimeSeries, MimirPresetRejectsLatePoints) {
   // out_of_order_time_window is 0 by default.
   const Json m = metrics_of("time_series", R"("preset": "mimir", "late_share": 0.25)",
                             R"("duration": "5s", "cluster": { "nodes": 6 },
@@ -255,32 +255,33 @@ TEST(TimeSeries, AreRefusedByMimirIfTheyComeLate) {
   EXPECT_GT(points["points_written"], 3000);
 }
 
-TEST(TimeSeries, AreAtTheirSaltInEachHourWithOpenTsdb) {
+TEST(TimeSeries, OpenTsdbPresetKeepsSaltPartitionAcrossHours) {
   // A row key is [salt]<metric><hour><tags>; the salt is a hash of metric and tags.
   TimeSeriesConfig c;
   for (const PointsPreset& preset : points_presets()) {
     if (preset.system.name == "opentsdb") preset.apply(c);
   }
-  const PointPlaces places{c};
+  const PointLayout layout{c};
   const Key device{.hash = 7, .position = 0};
   EXPECT_EQ(c.salts, 1u) << "tsd.storage.salt.width is 0 by default";
-  EXPECT_NE(places.place(device, 1, 0), places.place(device, 2, 0));
-  EXPECT_EQ(places.place(device, 1, 0), places.place(Key{.hash = 8, .position = 0}, 1, 0));
+  EXPECT_NE(layout.partition_key(device, 1, 0), layout.partition_key(device, 2, 0));
+  EXPECT_EQ(layout.partition_key(device, 1, 0),
+            layout.partition_key(Key{.hash = 8, .position = 0}, 1, 0));
   c.salts = 20;
   std::set<std::uint64_t> all;
   for (std::uint64_t i = 0; i < 1000; ++i) {
     const Key any{.hash = i, .position = 0};
-    all.insert(places.place(any, 1, i));
-    EXPECT_EQ(places.place(any, 1, 1), places.place(any, 2, 9));
-    EXPECT_NE(places.key(any, 1, 1), places.key(any, 2, 1)) << "each hour is a row of its own";
+    all.insert(layout.partition_key(any, 1, i));
+    EXPECT_EQ(layout.partition_key(any, 1, 1), layout.partition_key(any, 2, 9));
+    EXPECT_NE(layout.key(any, 1, 1), layout.key(any, 2, 1)) << "each hour is a row of its own";
   }
   EXPECT_EQ(all.size(), 20u);
 }
 
-TEST(TimeSeries, WhoseStoredPointsCostWhatTheyWouldNotAreDoubtful) {
+TEST(TimeSeries, WarnsAboutUnrealisticMaintenanceCost) {
   const InFreshFolder folder{"doubtful_points"};
-  const auto doubts = [](const std::string& merge_after, const std::string& devices,
-                         const char* late_share) {
+  const auto warnings_for = [](const std::string& merge_after, const std::string& devices,
+                               const char* late_share) {
     std::ofstream{"c.json"} << fmt::format(
         R"({{ "system": "time_series", "duration": "6s",
               "time_series": {{ "partition_by": "device_and_window", "late_share": {},
@@ -291,19 +292,19 @@ TEST(TimeSeries, WhoseStoredPointsCostWhatTheyWouldNotAreDoubtful) {
     return say({"check", "c.json"}).err;
   };
   // 75,000 devices that write every 15 s send 5,000 writes a second.
-  EXPECT_EQ(doubts("5s", "75000", "0.1").find("/time_series/"), std::string::npos);
+  EXPECT_EQ(warnings_for("5s", "75000", "0.1").find("/time_series/"), std::string::npos);
   EXPECT_NE(
-      doubts("10m", "75000", "0.1")
+      warnings_for("10m", "75000", "0.1")
           .find("/time_series/merge_after: late points are merged after 600s, but the run ends "
                 "after 6s, so merging costs nothing here; less than /duration"),
       std::string::npos);
   EXPECT_NE(
-      doubts("5s", "750000", "0.1")
+      warnings_for("5s", "750000", "0.1")
           .find("/time_series/interval: nodes store as much as if 750k devices wrote every 15s: "
                 "50.0k writes a second, but clients send 5.00k a second; 150s goes with that rate"),
       std::string::npos);
   // Without late points nobody reads or writes again what is stored.
-  EXPECT_EQ(doubts("0s", "750000", "0").find("/time_series/interval"), std::string::npos);
+  EXPECT_EQ(warnings_for("0s", "750000", "0").find("/time_series/interval"), std::string::npos);
 }
 
 struct BadPoints {
@@ -318,25 +319,25 @@ INSTANTIATE_TEST_SUITE_P(
         BadPoints{"WithoutAWindow", R"("partition_by": "window", "window": "0s")",
                   "/time_series/window: \"0s\" is out of range; 1ms to 3650d\n"},
         BadPoints{
-            "ThatKeepsLessThanAWindow",
+            "RetentionShorterThanWindow",
             R"("partition_by": "window", "window": "24h", "retention": "2h",
                      "history": "1h", "across": "1h")",
             "/time_series/retention: shorter than a window, so every window is dropped before "
             "it is full; at least /time_series/window\n"},
-        BadPoints{"ThatRollsUpToFinerPoints", R"("interval": "1m", "resolution": "10s")",
+        BadPoints{"ResolutionFinerThanInterval", R"("interval": "1m", "resolution": "10s")",
                   "/time_series/resolution: finer than the data, which has a point every 60s; at "
                   "least /time_series/interval\n"},
-        BadPoints{"ThatRollsUpToWhatItHas", R"("interval": "1m", "roll_ups": ["1m", "1h"])",
+        BadPoints{"RollUpEqualToInterval", R"("interval": "1m", "roll_ups": ["1m", "1h"])",
                   "/time_series/roll_ups/0: no coarser than the data, which has a point every 60s; "
                   "more than /time_series/interval\n"},
-        BadPoints{"ThatRollsUpFromCoarseToFine", R"("roll_ups": ["1h", "5m"])",
+        BadPoints{"RollUpsInDescendingOrder", R"("roll_ups": ["1h", "5m"])",
                   "/time_series/roll_ups/1: no coarser than the one before; from fine to coarse\n"},
-        BadPoints{"WithTooManyPlacesAtOnce", R"("partition_by": "window", "window": "10s")",
+        BadPoints{"QueryFanOutTooLarge", R"("partition_by": "window", "window": "10s")",
                   "/time_series/history: asks 259201 places at once (/time_series/window, "
                   "/time_series/salts); at most 100000\n"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(WrongTimeSeries, AreRefusedWithWhatWouldBeRight) {
+TEST_P(WrongTimeSeries, AreRejectedWithHint) {
   const InFreshFolder folder{"wrong_points"};
   std::ofstream{"c.json"} << fmt::format(
       R"({{ "system": "time_series", "time_series": {{ {} }} }})", GetParam().points);

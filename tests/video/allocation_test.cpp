@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(VideoAllocation, IsNoneOnceEveryVideoHasHadEveryTag) {
+TEST(VideoAllocation, NoAllocationsOnceAllIndexEntriesExist) {
   const ConfigFile config = config_from_text(R"({
     "system": "video", "duration": "17s",
     "cluster": { "nodes": 20, "node": { "servers": 4 } },

@@ -14,7 +14,7 @@
 namespace shardsim {
 namespace {
 
-TEST(WeightedNumbers, AreDrawnAsOftenAsTheLawSays) {
+TEST(WeightedNumbers, DrawFrequenciesFollowZipf) {
   constexpr std::uint32_t kNumbers = 50;
   constexpr int kDraws = 200'000;
   for (const double exponent : {0.0, 1.0, 1.1}) {
@@ -33,7 +33,7 @@ TEST(WeightedNumbers, AreDrawnAsOftenAsTheLawSays) {
   }
 }
 
-TEST(Catalogue, GivesAVideoDifferentTagsOfWhichAnEditReplacesTheLast) {
+TEST(Catalogue, TagsAreDistinctAndEditReplacesTheLast) {
   VideoConfig config;
   config.tags = 12;
   config.tags_per_video = 10;

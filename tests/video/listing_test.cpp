@@ -13,12 +13,12 @@
 namespace shardsim {
 namespace {
 
-Request asking(std::uint64_t id) {
+Request request_with_id(std::uint64_t id) {
   return {.id = RequestId{id}, .key = {.hash = spread_bits(id), .position = 0}};
 }
 
 /// Each video has 3 of 30 tags.
-VideoConfig few_tags() {
+VideoConfig config_with_few_tags() {
   VideoConfig config;
   config.by_creator = config.by_tag = VideoIndex::global;
   config.creators = 20;
@@ -29,24 +29,24 @@ VideoConfig few_tags() {
   return config;
 }
 
-TEST(Listing, OfACreatorsVideosWithATagLooksThroughTheFewerOfBoth) {
+TEST(Listing, CreatorAndTagQueryScansTheSmallerIndex) {
   constexpr std::uint64_t kVideos = 20'000;
-  VideoConfig config = few_tags();
+  VideoConfig config = config_with_few_tags();
   const Catalogue catalogue{config, kVideos};
   std::set<VideosBy> orders;
   for (std::uint64_t i = 0; i < 50; ++i) {
-    const Request request = asking(i);
+    const Request request = request_with_id(i);
     const std::uint32_t tag = catalogue.tag(request.key, spread_bits(i));
     const VideoGroup creator = catalogue.by_creator(Video::of(request));
     int both = 0;
     for (std::uint64_t v = 0; v < kVideos; ++v) {
-      const Key video = asking(v).key;
+      const Key video = request_with_id(v).key;
       both +=
           catalogue.by_creator({.key = video}).id == creator.id && catalogue.tags(video).has(tag)
               ? 1
               : 0;
     }
-    const Listing list = catalogue.list_of_both(request);
+    const Listing list = catalogue.list_of_creator_and_tag(request);
     orders.insert(list.order);
     EXPECT_EQ(list.group.videos, std::min(creator.videos, catalogue.by_tag(tag).videos));
     // With fifty comparisons, 5.6 standard errors give a false alarm in 1e-6 of all runs.
@@ -57,17 +57,17 @@ TEST(Listing, OfACreatorsVideosWithATagLooksThroughTheFewerOfBoth) {
   EXPECT_EQ(orders, (std::set{VideosBy::creator, VideosBy::tag}));
 
   config.by_creator_and_tag = VideoIndex::global;
-  const Listing indexed = catalogue.list_of_both(asking(1));
+  const Listing indexed = catalogue.list_of_creator_and_tag(request_with_id(1));
   EXPECT_EQ(indexed.order, VideosBy::creator_and_tag);
   EXPECT_EQ(indexed.shown, 1) << "all entries belong to the list";
 
   config.by_creator = config.by_tag = config.by_creator_and_tag = VideoIndex::local;
-  const Listing local = catalogue.list_of_both(asking(1));
+  const Listing local = catalogue.list_of_creator_and_tag(request_with_id(1));
   EXPECT_EQ(local.shown, 1) << "each partition has both indexes";
 }
 
-TEST(Listing, OfALaterPageReadsThatPageOrAllUpToIt) {
-  VideoConfig config = few_tags();
+TEST(Listing, CursorReadsOnePageAndOffsetReadsAllEarlierPages) {
+  VideoConfig config = config_with_few_tags();
   config.page = 10;
   config.next_page = 0.5;
   const Catalogue catalogue{config, 20'000};
@@ -75,7 +75,7 @@ TEST(Listing, OfALaterPageReadsThatPageOrAllUpToIt) {
   std::array<int, 40> readers{};  // by page
   double rows = 0;
   for (std::uint64_t i = 0; i < kLists; ++i) {
-    const Listing list = catalogue.list_of_tag(asking(i));
+    const Listing list = catalogue.list_of_tag(request_with_id(i));
     ++readers.at(list.page - 1);
     config.paging = Paging::cursor;
     EXPECT_EQ(list.rows(config, 4), 40u);
@@ -93,14 +93,14 @@ TEST(Listing, OfALaterPageReadsThatPageOrAllUpToIt) {
   EXPECT_NEAR(rows / kLists, 80, 40 * 5 * std::sqrt(2.0 / kLists));
 }
 
-TEST(Listing, EndsWhereThereIsNoMore) {
-  VideoConfig config = few_tags();
+TEST(Listing, PagingStopsAtEndOfList) {
+  VideoConfig config = config_with_few_tags();
   config.page = 10;
   config.next_page = 0.9;
   const Catalogue catalogue{config, 155};  // about 15 videos for each tag
   std::set<std::uint32_t> rows;
   for (std::uint64_t i = 0; i < 1000; ++i) {
-    const Listing list = catalogue.list_of_tag(asking(i));
+    const Listing list = catalogue.list_of_tag(request_with_id(i));
     EXPECT_LE(list.page, 2u);
     rows.insert(list.rows(config, 1));
   }

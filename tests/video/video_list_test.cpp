@@ -26,7 +26,7 @@ constexpr const char* kVideos =
     "0,song,,ann,\n"
     "30,\"dog, wet\",\"So \"\"wet\"\"\",bob, dogs |funny|dogs||\n";
 
-TEST(VideoList, HasTheVideosOfAFileThoseWithTheMostViewsFirst) {
+TEST(VideoList, ReadsCsvAndSortsByViews) {
   const InFreshFolder folder{"list"};
   std::ofstream{"videos.csv"} << kVideos;
   const VideoList list{"videos.csv", {.file = "videos.csv"}, &xxhash_of_name};
@@ -47,7 +47,7 @@ TEST(VideoList, HasTheVideosOfAFileThoseWithTheMostViewsFirst) {
   for (std::size_t i = 0; i < 4; ++i) EXPECT_EQ(list.tagged(i), (std::pair{i / 2, i % 2})) << i;
 }
 
-TEST(VideoList, DecidesHowOftenAVideoIsAskedForAndWhereItIs) {
+TEST(VideoList, ViewCountsAndCreatorsDetermineNodeLoad) {
   const InFreshFolder folder{"asked"};
   std::ofstream{"videos.csv"} << kVideos;
   // Videos are partitioned by creator, so Bob's node gets the requests for his only video: three
@@ -61,7 +61,7 @@ TEST(VideoList, DecidesHowOftenAVideoIsAskedForAndWhereItIs) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>() / 20, 0.75, 0.015);
 }
 
-TEST(VideoList, IsPartOfWhatAConfigAsks) {
+TEST(VideoList, FileIsPartOfContentHash) {
   const InFreshFolder folder{"hashed"};
   std::ofstream{"c.json"} << R"({ "system": "video",
                                   "video": { "catalogue": { "file": "videos.csv" } } })";
@@ -109,7 +109,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "(/workload/mix/tag); fill the column \"tags\""}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(VideoLists, AreRefusedWithWhatWouldBeRight) {
+TEST_P(VideoLists, AreRejectedWithHint) {
   const InFreshFolder folder{"bad_list"};
   const BadList& bad = GetParam();
   if (bad.file != nullptr) std::ofstream{"v.csv"} << bad.file;
@@ -120,10 +120,10 @@ TEST_P(VideoLists, AreRefusedWithWhatWouldBeRight) {
             fmt::format("shardsim: error: c.json:1: /video/catalogue/file: {}\n", bad.error));
 }
 
-TEST(VideoList, WithoutTagsHasNoIndexByTag) {
+TEST(VideoList, RejectsTagIndexWhenNoVideoHasTags) {
   const InFreshFolder folder{"no_tags"};
   std::ofstream{"v.csv"} << "video,creator,tags,views\na,b,,1\n";
-  const auto said = [](const char* video) {
+  const auto error_for = [](const char* video) {
     std::ofstream{"c.json"} << fmt::format(
         R"({{ "system": "video", "workload": {{ "mix": {{ "get": 1, "edit": 1 }} }},
               "video": {{ {}, "catalogue": {{ "file": "v.csv" }} }} }})",
@@ -133,12 +133,12 @@ TEST(VideoList, WithoutTagsHasNoIndexByTag) {
   constexpr const char* kError =
       "shardsim: error: c.json:2: /video/catalogue/file: v.csv: no video has a tag, but {}; fill "
       "the column \"tags\"\n";
-  EXPECT_EQ(said(R"("by_tag": "global")"),
+  EXPECT_EQ(error_for(R"("by_tag": "global")"),
             fmt::format(fmt::runtime(kError), "there is an index by tag (/video/by_tag)"));
   EXPECT_EQ(
-      said(R"("partition_by": "tag")"),
+      error_for(R"("partition_by": "tag")"),
       fmt::format(fmt::runtime(kError), "videos are partitioned by it (/video/partition_by)"));
-  EXPECT_EQ(said(R"("by_creator": "global")").find("error"), std::string::npos);
+  EXPECT_EQ(error_for(R"("by_creator": "global")").find("error"), std::string::npos);
 }
 
 }  // namespace

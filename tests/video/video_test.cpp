@@ -26,7 +26,7 @@ Json metrics_of(const std::string& video, const std::string& rest) {
 /// How many partitions each operation asks on ten nodes. Videos have ten tags. Since all tags are
 /// equally frequent, an edit hardly ever draws the tag that it replaces; and there are so many
 /// videos that hardly ever two requests change the same one at once.
-struct Asked {
+struct VideoFanOut {
   const char* name;
   const char* video;
   double get;
@@ -36,34 +36,34 @@ struct Asked {
   double tag;
   double both;  ///< a creator's videos with a tag
 };
-class VideoPlaces : public testing::TestWithParam<Asked> {};
+class VideoPlaces : public testing::TestWithParam<VideoFanOut> {};
 INSTANTIATE_TEST_SUITE_P(
     Every, VideoPlaces,
-    testing::Values(Asked{"ByVideo", R"("partition_by": "video")", 1, 1, 1, 10, 10, 10},
-                    // A video has one index entry by creator and ten by tag. An edit deletes one of
-                    // the ten, and writes another.
-                    Asked{"ByVideoWithIndexes", R"("by_creator": "global", "by_tag": "global")", 1,
-                          12, 3, 1, 1, 1},
-                    Asked{"ByVideoWithLateIndexes", R"("by_creator": "later", "by_tag": "later")",
-                          1, 1, 1, 1, 1, 1},
-                    Asked{"ByVideoWithAnIndexByCreatorAndTag", R"("by_creator_and_tag": "global")",
-                          1, 11, 3, 10, 10, 1},
-                    Asked{"ByCreator", R"("partition_by": "creator")", 10, 1, 10, 1, 10, 1},
-                    Asked{"ByCreatorInSalts", R"("partition_by": "creator", "creator_salts": 4)",
-                          10, 1, 10, 4, 10, 4},
-                    Asked{"ByCreatorLookedUp", R"("partition_by": "creator", "by_video": "lookup")",
-                          2, 2, 2, 1, 10, 1},
-                    Asked{"ByCreatorInTheId", R"("partition_by": "creator", "by_video": "in_id")",
-                          1, 1, 1, 1, 10, 1},
-                    // An edit writes the video's ten copies, and deletes one.
-                    Asked{"ByTag", R"("partition_by": "tag", "by_video": "in_id")", 1, 10, 11, 10,
-                          1, 1},
-                    Asked{"ByTagInSalts", R"("partition_by": "tag", "by_video": "in_id", "tags": 20,
+    testing::Values(
+        VideoFanOut{"ByVideo", R"("partition_by": "video")", 1, 1, 1, 10, 10, 10},
+        // A video has one index entry by creator and ten by tag. An edit deletes one of
+        // the ten, and writes another.
+        VideoFanOut{"ByVideoWithIndexes", R"("by_creator": "global", "by_tag": "global")", 1, 12, 3,
+                    1, 1, 1},
+        VideoFanOut{"ByVideoWithLateIndexes", R"("by_creator": "later", "by_tag": "later")", 1, 1,
+                    1, 1, 1, 1},
+        VideoFanOut{"ByVideoWithAnIndexByCreatorAndTag", R"("by_creator_and_tag": "global")", 1, 11,
+                    3, 10, 10, 1},
+        VideoFanOut{"ByCreator", R"("partition_by": "creator")", 10, 1, 10, 1, 10, 1},
+        VideoFanOut{"ByCreatorInSalts", R"("partition_by": "creator", "creator_salts": 4)", 10, 1,
+                    10, 4, 10, 4},
+        VideoFanOut{"ByCreatorLookedUp", R"("partition_by": "creator", "by_video": "lookup")", 2, 2,
+                    2, 1, 10, 1},
+        VideoFanOut{"ByCreatorInTheId", R"("partition_by": "creator", "by_video": "in_id")", 1, 1,
+                    1, 1, 10, 1},
+        // An edit writes the video's ten copies, and deletes one.
+        VideoFanOut{"ByTag", R"("partition_by": "tag", "by_video": "in_id")", 1, 10, 11, 10, 1, 1},
+        VideoFanOut{"ByTagInSalts", R"("partition_by": "tag", "by_video": "in_id", "tags": 20,
                                  "tags_per_video": 2, "tag_salts": 3)",
-                          1, 2, 3, 10, 3, 3}),
+                    1, 2, 3, 10, 3, 3}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(VideoPlaces, AreAskedOnlyWhereTheyCanKnow) {
+TEST_P(VideoPlaces, TouchExpectedNumberOfPartitions) {
   const Json m = metrics_of(fmt::format(R"("tag_exponent": 0, {})", GetParam().video),
                             R"("duration": "1s", "cluster": { "nodes": 10 },
       "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10M", "distribution": "uniform" },
@@ -89,7 +89,7 @@ TEST_P(VideoPlaces, AreAskedOnlyWhereTheyCanKnow) {
 
 // With q lists of a tag for each upload, P partitions and t tags, a local index causes q P + 1
 // jobs, and a global one q + 1 + t. The global index causes fewer if q > t / (P - 1), here 10 / 24.
-TEST(Video, AGlobalIndexHasFewerJobsJustWhereTheClosedFormSays) {
+TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
   const auto jobs = [](const char* index, double q) {
     const Json m = metrics_of(fmt::format(R"("by_tag": "{}")", index),
                               fmt::format(R"("duration": "4s", "cluster": {{ "nodes": 25 }},
@@ -110,7 +110,7 @@ TEST(Video, AGlobalIndexHasFewerJobsJustWhereTheClosedFormSays) {
 
 // If each partition is slow once in a hundred times, 1 - 0.99^n of the lists that ask n partitions
 // are slow. Here slow lists fail, and nothing else does.
-TEST(Video, AListThatAsksManyMeetsASlowOneAsOftenAsTheClosedFormSays) {
+TEST(Video, ScatterGatherStragglerRateMatchesClosedForm) {
   for (const int n : {10, 69, 300}) {
     const Json m = metrics_of(R"("by_tag": "local")", fmt::format(R"("duration": "20s",
       "cluster": {{ "nodes": {},
@@ -130,7 +130,7 @@ TEST(Video, AListThatAsksManyMeetsASlowOneAsOftenAsTheClosedFormSays) {
 
 /// A burst of changes, while nodes crash, are cut off, join and leave. After it the cluster has
 /// time to recover.
-Json under_trouble(const std::string& video, std::uint64_t seed) {
+Json run_video_with_faults(const std::string& video, std::uint64_t seed) {
   const RandomStream stream{seed, Purpose::test};
   std::uint64_t drawn = 0;
   const auto any = [&](std::uint64_t n) {
@@ -156,7 +156,7 @@ Json under_trouble(const std::string& video, std::uint64_t seed) {
                                        seed, any(2) == 0 ? "leaderless" : "raft", events));
 }
 
-TEST(Video, IsInEveryIndexUnderItsPresentTagsAndNoOtherWhateverHappens) {
+TEST(Video, IndexesConvergeToCurrentTagsDespiteFaults) {
   const std::vector<std::string> kinds{
       R"("by_tag": "later", "by_creator_and_tag": "global")",
       R"("partition_by": "tag", "by_video": "in_id", "by_creator_and_tag": "later")",
@@ -172,7 +172,7 @@ TEST(Video, IsInEveryIndexUnderItsPresentTagsAndNoOtherWhateverHappens) {
     // There are so few tags that videos get back some that they had before.
     const std::string video =
         kinds[seed % kinds.size()] + R"(, "tags": 12, "tags_per_video": 4, "counter_shards": 2)";
-    const Json m = under_trouble(video, seed);
+    const Json m = run_video_with_faults(video, seed);
     SCOPED_TRACE(fmt::format("{}, seed {}: {}", video, seed, m["video"].dump()));
     EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
     EXPECT_EQ(m["video"]["index_backlog"], 0);
@@ -191,7 +191,7 @@ TEST(Video, IsInEveryIndexUnderItsPresentTagsAndNoOtherWhateverHappens) {
   EXPECT_GT(views_lost, 0u) << "no crash came at a bad time";
 }
 
-TEST(Video, ViewsThatAreAddedUpAreAllCountedInFewWrites) {
+TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
   const char* storm = R"("duration": "6s", "cluster": { "nodes": 10 },
     "workload": { "arrivals": { "process": "on_off", "rate": "5k/s", "on": "2s", "off": "100s",
                                 "off_ratio": 0 },
@@ -207,7 +207,7 @@ TEST(Video, ViewsThatAreAddedUpAreAllCountedInFewWrites) {
 
 // The entries under a video's ten tags are written for each view, or once for all views that a node
 // adds up.
-TEST(Video, AViewMovesItsVideoInTheTopListsOfAllItsTags) {
+TEST(Video, ViewUpdatesRankingUnderEveryTag) {
   const auto run = [](const char* video) {
     return metrics_of(video, R"("duration": "4s", "cluster": { "nodes": 10 },
       "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -239,7 +239,7 @@ TEST(Video, AViewMovesItsVideoInTheTopListsOfAllItsTags) {
 
 // A crash loses at most the views of the last view_batch. Of 2,000 views a second, each of ten
 // nodes has 40 in that time; the tolerance is 6 standard errors more.
-TEST(Video, ACrashLosesNoMoreViewsThanANodeAddsUpInABatch) {
+TEST(Video, CrashLosesAtMostOneBatchOfViews) {
   std::string crashes;
   constexpr int kCrashes = 8;
   for (int i = 0; i < kCrashes; ++i) {
@@ -259,7 +259,7 @@ TEST(Video, ACrashLosesNoMoreViewsThanANodeAddsUpInABatch) {
             m["ops"]["view"]["completed"].get<double>());
 }
 
-TEST(Video, ARisingCreatorGetsTheShareThatIsAskedFor) {
+TEST(Video, RisingCreatorGetsConfiguredShareOfRequests) {
   const Json m = metrics_of(
       R"("partition_by": "creator", "by_video": "in_id", "creators": 1000000,
          "creator_exponent": 0, "rising": { "at": "0s", "over": "0s", "share": 0.3 })",
@@ -272,7 +272,7 @@ TEST(Video, ARisingCreatorGetsTheShareThatIsAskedFor) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 20 * 0.3 + 0.7, 0.35);
 }
 
-TEST(Video, SaysWhatIsWrongWithItsSettings) {
+TEST(Video, ReportsInvalidAndUnusedSettings) {
   struct Wrong {
     const char* video;
     const char* text;
