@@ -41,7 +41,7 @@ class Decompressor : public ByteSource {
       if (at_end && !within_frame_) break;
       const std::size_t before = out.size();
       within_frame_ = decode(input_, out);
-      if (at_end && within_frame_ && out.size() == before) fail("the compressed data breaks off");
+      if (at_end && within_frame_ && out.size() == before) fail("the compressed data is truncated");
     }
     return room - out.size();
   }
@@ -136,8 +136,8 @@ class ZstdDecompressor final : public Decompressor {
     const std::size_t status = ZSTD_decompressStream(context_.get(), &to, &from);
     if (ZSTD_getErrorCode(status) == ZSTD_error_memory_allocation) {
       fail(
-          "its zstd window needs more memory than there is; decompress the file, or compress it "
-          "without --long");
+          "its zstd window needs more memory than is available; decompress the file, or compress "
+          "it without --long");
     }
     if (ZSTD_isError(status) != 0) damaged(ZSTD_getErrorName(status));
     in = in.subspan(from.pos);

@@ -89,11 +89,11 @@ void EdgeReader::find_columns(bool followed_first) {
                        columns[0].rises && columns[0].values.size() == columns[0].filled &&
                        !columns[1].numbers;
   if (!users && columns.size() > 2 && (header || counted)) {
-    throw UsageError(fmt::format(
-        "{}:{}: {} columns, {}, and nothing tells which two have users; name them follower and "
-        "followed in a header, or leave out the others",
-        lines_.name(), preview_.line, columns.size(),
-        header ? preview_.names_text() : "of which the first counts the rows"));
+    throw UsageError(
+        fmt::format("{}:{}: {} columns, {}, and it is unclear which two hold the users; name them "
+                    "follower and followed in a header, or remove the others",
+                    lines_.name(), preview_.line, columns.size(),
+                    header ? preview_.names_text() : "of which the first is a row number"));
   }
   if (!users) users = EdgeColumns{0, 1};
   if (users->followed_first.value_or(followed_first)) std::swap(users->first, users->second);
@@ -132,8 +132,9 @@ std::size_t EdgeReader::line_size() const {
 }
 
 void EdgeReader::throw_bad_edge() const {
-  throw UsageError(fmt::format("{}:{}: \"{}\" is no edge; two users, as in \"ann bob\"",
-                               lines_.name(), rows_.line(), field_excerpt(rows_.text())));
+  throw UsageError(
+      fmt::format("{}:{}: \"{}\" is not an edge; expected two users, as in \"ann bob\"",
+                  lines_.name(), rows_.line(), field_excerpt(rows_.text())));
 }
 
 std::string EdgeReader::how_read() const {
@@ -145,9 +146,9 @@ std::string EdgeReader::how_read() const {
   } else if (first_line_ > 1) {
     add(fmt::format("from line {} on", first_line_));
   }
-  if (columns.size() > 2) add(counted(columns.size() - 2, "more column") + " left out");
+  if (columns.size() > 2) add(counted(columns.size() - 2, "extra column") + " ignored");
   if (self_loops_ > 0) {
-    add(counted(self_loops_, "edge") + " from a user to himself left out");
+    add(counted(self_loops_, "self-loop") + " ignored");
   }
   return text;
 }

@@ -200,8 +200,7 @@ std::shared_ptr<const Descriptor> anonymous_temp_file() {
   auto file = std::make_shared<const Descriptor>(::mkostemp(name.data(), O_CLOEXEC));
   if (file->get() < 0) {
     throw RunError(
-        fmt::format("{}: there can be no temporary file: {} (TMPDIR names another "
-                    "folder)",
+        fmt::format("{}: can't create a temporary file: {} (set TMPDIR to use another folder)",
                     folder.string(), std::strerror(errno)));
   }
   ::unlink(name.c_str());

@@ -92,7 +92,7 @@ void KeyReader::open_table(const TablePreview& preview, const std::string& colum
     if (named < columns.size()) possible = {columns[named].name};
     if (possible.size() != 1) {
       throw UsageError(fmt::format(
-          "{}: is a table with the columns {}; --key (/lab/key_column) names the one with the keys",
+          "{}: is a table with the columns {}; --key (/lab/key_column) selects the key column",
           lines_.name(), preview.names_text()));
     }
     key = possible[0];
@@ -180,8 +180,9 @@ bool KeyReader::next_row(std::string_view& key, double& weight) {
       const std::string_view text = table_->fields()[table_->column_index(1)];
       const std::optional<double> number = parse_key_weight(text);
       if (!number) {
-        throw_at_line(table_->line(), fmt::format("column \"{}\": \"{}\" is no number from 0 on",
-                                                  wanted_[1], field_excerpt(text)));
+        throw_at_line(table_->line(),
+                      fmt::format("column \"{}\": \"{}\" is not a non-negative number", wanted_[1],
+                                  field_excerpt(text)));
       }
       weight = *number;
     }
@@ -201,9 +202,8 @@ bool KeyReader::next(std::string_view& key, double& weight) {
     const std::optional<double> found =
         split(line, key, text) ? parse_key_weight(text) : std::nullopt;
     if (!found) {
-      throw_at_line(line_.number,
-                    fmt::format("\"{}\" has no number beside its key, as other lines have",
-                                field_excerpt(line)));
+      throw_at_line(line_.number, fmt::format("\"{}\" has no weight, unlike the other lines",
+                                              field_excerpt(line)));
     }
     weight = *found;
   }

@@ -29,7 +29,7 @@ class NumberColumn {
   /// Both interpretations of an ambiguous value, for error messages: "1 or 1000".
   static std::string both_readings(std::string_view text);
   /// The unambiguous notation that error messages recommend.
-  static constexpr const char* kClear = "numbers without marks between their thousands";
+  static constexpr const char* kClear = "numbers without thousands separators";
 
  private:
   std::optional<double> read_as(std::string_view text, char group) const;

@@ -173,11 +173,10 @@ bool TableReader::has_wrong_field_count() {
 
 void TableReader::throw_ambiguous(std::size_t index, const std::string& readings,
                                   const char* clear) const {
-  throw UsageError(
-      fmt::format("{}:{}: column \"{}\": \"{}\" is {}, and no other row tells which; "
-                  "write {}",
-                  name_, line(), columns_[index], field_excerpt(trimmed_field(fields()[index])),
-                  readings, clear));
+  throw UsageError(fmt::format(
+      "{}:{}: column \"{}\": \"{}\" is {}, and no other row resolves the ambiguity; write {}",
+      name_, line(), columns_[index], field_excerpt(trimmed_field(fields()[index])), readings,
+      clear));
 }
 
 bool TableReader::scan_column(std::size_t index,

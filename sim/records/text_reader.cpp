@@ -235,7 +235,7 @@ JsonValue JsonTable::next() {
     at_ += i + 1;
     return parse_json(object, name_);
   }
-  throw UsageError(name_ + ": an object of this JSON has no end");
+  throw UsageError(name_ + ": a JSON object is unterminated or larger than 1 MiB");
 }
 
 void JsonTable::add_row(const JsonValue& object) {
@@ -281,7 +281,7 @@ void TextReader::begin() {
   }
   constexpr int kMaxControlCharKinds = 10;
   if (std::popcount(kinds) > kMaxControlCharKinds) {
-    throw UsageError(fmt::format("{}: this is no text", name()));
+    throw UsageError(fmt::format("{}: this is not a text file", name()));
   }
   if (!JsonTable::looks_like_json(first_)) return;
   json_ = JsonTable::of(first_, name(),
@@ -373,7 +373,7 @@ std::size_t TextReader::read_wide(char* to, std::size_t room) {
 std::string TextReader::encoding() const {
   if (json_) return "JSON";
   if (*wide_ != '\0') return {wide_, std::strlen(wide_) - 2};
-  return saw_invalid_utf8_ ? "not UTF-8, so taken as Windows-1252" : "";
+  return saw_invalid_utf8_ ? "not UTF-8, assumed to be Windows-1252" : "";
 }
 
 std::string as_utf8(std::string text) {

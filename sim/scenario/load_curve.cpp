@@ -99,19 +99,18 @@ std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
 Problem overload_problem(const Overload& o, const OverloadedCluster& c) {
   const double capacity = kSuggestedUtilization * c.carried_per_s;
   const std::string peak =
-      o.peak > o.from ? fmt::format(", and {}/s come after {}", readable_count(o.peak_per_s),
-                                    elapsed_time_text(o.peak))
-                      : fmt::format(", and {}/s come", readable_count(o.peak_per_s));
-  return {
-      .setting = "/workload/arrivals/rate",
-      .what = fmt::format(
-          "the cluster is overloaded from {} of the run on: its busiest node has no time left at "
-          "{}/s{}. Queues grow until that is over, so no time of it can be left out, and it takes "
-          "{} events, of which /detail leaves {}. Enough would be a rate of at most {}/s, or "
-          "\"detail\": \"all\"; `capacity --rate` says how many /cluster/nodes carry the load",
-          elapsed_time_text(o.from), readable_count(c.carried_per_s), peak,
-          readable_count(o.requests * c.events_of_request),
-          readable_count(std::max(0.0, c.most_events)), readable_count(capacity))};
+      o.peak > o.from ? fmt::format(", and the rate peaks at {}/s after {}",
+                                    readable_count(o.peak_per_s), elapsed_time_text(o.peak))
+                      : fmt::format(", and the rate is {}/s", readable_count(o.peak_per_s));
+  return {.setting = "/workload/arrivals/rate",
+          .what = fmt::format(
+              "the cluster is overloaded from {} into the run: its most loaded node saturates at "
+              "{}/s{}. Queues grow throughout an overload, so it cannot be sampled: it needs {} "
+              "events, but /detail leaves {}. Use a rate of at most {}/s, or \"detail\": \"all\"; "
+              "`capacity --rate` finds how many /cluster/nodes sustain the load",
+              elapsed_time_text(o.from), readable_count(c.carried_per_s), peak,
+              readable_count(o.requests * c.events_of_request),
+              readable_count(std::max(0.0, c.most_events)), readable_count(capacity))};
 }
 
 PredictedOverload predict_overload(const Scenario& e, const Workload& workload,

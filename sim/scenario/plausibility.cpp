@@ -48,12 +48,11 @@ Problem warning(std::string setting, std::string what, std::string instead = {})
 void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Scenario& e = p.e;
   if (e.store().replicas() <= e.cluster.nodes) return;
-  found.push_back(warning(
-      "/store/replication/replicas",
-      fmt::format("{} copies on distinct nodes need as many nodes (/cluster/nodes): each record "
-                  "has only {}",
-                  e.store().replicas(), e.cluster.nodes),
-      fmt::format("at most {}", e.cluster.nodes)));
+  found.push_back(warning("/store/replication/replicas",
+                          fmt::format("replication factor {} exceeds the number of nodes "
+                                      "(/cluster/nodes): each record has only {}",
+                                      e.store().replicas(), e.cluster.nodes),
+                          fmt::format("at most {}", e.cluster.nodes)));
 }
 
 void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& found) {
@@ -63,16 +62,16 @@ void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& fou
   if (part < 0.99) {
     found.push_back(warning(
         "/duration",
-        fmt::format("the run takes only the first {} of its trace", readable_percent(part)),
-        fmt::format("{:.0f}s takes all, and /workload/trace/from \"busiest\" its busiest time",
+        fmt::format("the run replays only the first {} of its trace", readable_percent(part)),
+        fmt::format("{:.0f}s replays all of it, and /workload/trace/from \"busiest\" selects its "
+                    "peak period",
                     std::ceil(seconds(*length)))));
   } else if (part > 1.1) {
-    found.push_back(
-        warning("/duration",
-                fmt::format("the trace ends after {}, and nodes are idle from then on, which "
-                            "counts in how busy they are",
-                            readable_us(seconds(*length) * 1e6)),
-                "without a /duration the run ends, too"));
+    found.push_back(warning("/duration",
+                            fmt::format("the trace ends after {}, and nodes are idle from then on, "
+                                        "which lowers their mean utilization",
+                                        readable_us(seconds(*length) * 1e6)),
+                            "omit /duration to end the run with the trace"));
   }
 }
 
@@ -90,25 +89,26 @@ void check_node_utilization(const PlausibilityInput& p, std::vector<Problem>& fo
   if (busy(t.disks) >= 1) {
     found.push_back(warning(
         "/cluster/node/memory",
-        fmt::format("memory lacks so many records that the busiest disk would have to be {} busy",
+        fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
                     percent(busy(t.disks))),
-        "more of it, or more /cluster/nodes"));
+        "more memory, or more /cluster/nodes"));
   }
   if (busy(t.interfaces) >= 1) {
-    found.push_back(warning("/cluster/network/bandwidth",
-                            fmt::format("the busiest node's interface would have to be {} busy",
-                                        percent(busy(t.interfaces))),
-                            "a larger bandwidth"));
+    found.push_back(warning(
+        "/cluster/network/bandwidth",
+        fmt::format("the most loaded network interface is saturated: it would need {} utilization",
+                    percent(busy(t.interfaces))),
+        "more bandwidth"));
   }
   const double mean = rate * t.servers.mean_ns() * 1e-9;
   const double peak = busy(t.servers);
   if (mean >= 1) {
     found.push_back(
         warning(pace,
-                fmt::format("the nodes would have to be {} busy on average: queues grow "
-                            "until they are full",
+                fmt::format("the cluster is overloaded: nodes would need {} CPU utilization on "
+                            "average, so queues grow until they are full",
                             percent(mean)),
-                "fewer requests, or more /cluster/nodes"));
+                "a lower request rate, or more /cluster/nodes"));
   } else if (peak >= 1) {
     const bool due_to_hot_key =
         p.hottest_key_share() * p.e.cluster.nodes > kImbalanceThreshold * p.hottest_key_replicas();
@@ -116,27 +116,25 @@ void check_node_utilization(const PlausibilityInput& p, std::vector<Problem>& fo
                                 ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
                                               100 * p.hottest_key_share())
                                 : std::string{};
-    found.push_back(
-        warning(due_to_hot_key ? "/workload/keys" : pace,
-                fmt::format("the busiest node would have to be {} busy, and all together {}{}: its "
-                            "queue grows until it is full",
-                            percent(peak), percent(mean), why),
-                "fewer requests, or an even load"));
+    found.push_back(warning(due_to_hot_key ? "/workload/keys" : pace,
+                            fmt::format("the most loaded node would need {} CPU utilization, "
+                                        "against a mean of {}{}: its queue grows until it is full",
+                                        percent(peak), percent(mean), why),
+                            "a lower request rate, or better load balance"));
   } else if (peak < 0.01) {
-    found.push_back(
-        warning(pace,
-                fmt::format("the nodes are at most {:.2g}% busy: nothing waits for anything, "
-                            "so the answer says little",
-                            100 * peak),
-                "more requests"));
+    found.push_back(warning(pace,
+                            fmt::format("CPU utilization is at most {:.2g}%: there is no queueing, "
+                                        "so the results say little about behavior under load",
+                                        100 * peak),
+                            "a higher request rate"));
   }
 }
 
 /// Warns of operations that exceed the client timeout even without queueing.
 void check_client_timeout(const PlausibilityInput& p, std::vector<Problem>& found) {
   for (const std::string& slow : too_slow_for_clients(p.e, p.pilot)) {
-    found.push_back(warning("/clients/timeout", slow + ", and ask again",
-                            "a longer one, or less work for a request"));
+    found.push_back(warning("/clients/timeout", slow + ", then retry",
+                            "a longer timeout, or less work per request"));
   }
 }
 
@@ -177,9 +175,9 @@ bool overload_dominates_run_time(const PlausibilityInput& p) {
 Problem long_overload_note(const PlausibilityInput& p) {
   const PredictedOverload& o = p.run.overload;
   const std::string text = fmt::format(
-      "the run takes about {}: from {} of the run on, up to {}/s come, and the busiest node has no "
-      "time left at {}/s. Queues grow until that is over, so no time of it can be left out: {} in "
-      "all, with {} events. The run takes less with more /cluster/nodes, a lower rate, or a "
+      "the run takes about {}: from {} into the run, the rate reaches {}/s, and the most loaded "
+      "node saturates at {}/s. Queues grow throughout an overload, so it cannot be sampled: {} in "
+      "total, with {} events. The run is faster with more /cluster/nodes, a lower rate, or a "
       "shorter overload",
       run_cost_text(p), readable_seconds(seconds(o.worst.from - kStart)),
       readable_count(o.worst.peak_per_s), readable_count(o.carried_per_s),
@@ -195,22 +193,20 @@ void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
                      fmt::format("the run takes about {}: all its {} events are simulated, since "
                                  "{}",
                                  run_cost_text(p), readable_count(whole.events), p.run.why_whole),
-                     "a shorter /duration or fewer requests take less"});
+                     "a shorter /duration or a lower request rate is faster"});
     return;
   }
   if (overload_dominates_run_time(p)) found.push_back(long_overload_note(p));
   if (p.run.events >= whole.events) return;
   const bool changing = p.e.cluster.autoscaling.on;
-  found.push_back(
-      note("/detail",
-           fmt::format(
-               "the whole run would take {} events: about {} of them are simulated{}, in samples "
-               "that stand for the time between them, and each figure has its error; \"all\" "
-               "leaves out nothing",
-               readable_count(whole.events), readable_count(p.run.events),
-               changing ? ", and many more if the autoscaler often changes the cluster or keeps "
-                          "a node full (/cluster/autoscaling)"
-                        : "")));
+  found.push_back(note(
+      "/detail", fmt::format("the whole run would take {} events: about {} of them are "
+                             "simulated{}, in samples that are extrapolated to the whole run, so "
+                             "results have a sampling error; \"all\" disables sampling",
+                             readable_count(whole.events), readable_count(p.run.events),
+                             changing ? ", and many more if the autoscaler often changes the "
+                                        "cluster or leaves a node saturated (/cluster/autoscaling)"
+                                      : "")));
 }
 
 /// Notes that placement alone can't balance the load: with more than (replicas / key share) nodes,
@@ -223,8 +219,8 @@ void check_skew(const PlausibilityInput& p, std::vector<Problem>& found) {
   found.push_back(
       note("/workload/keys",
            fmt::format(
-               "the hottest key has {:.3g}% of the requests, and {} nodes have a copy: the "
-               "busiest node has {:.2g} times the mean load, and placement alone can't balance it",
+               "the hottest key has {:.3g}% of the requests, and {} nodes have a replica: the most "
+               "loaded node has {:.2g} times the mean load, and placement alone can't balance it",
                100 * share, replicas, imbalance)));
 }
 
@@ -237,8 +233,7 @@ void check_run_cost(const PlausibilityInput& p, std::vector<Problem>& found) {
     found.push_back(note(
         "/duration",
         fmt::format("the run takes about {} ({:.2g} requests)", run_cost_text(p), p.run.requests),
-        could_sample ? "without \"detail\": \"all\", samples of its time stand for the whole"
-                     : ""));
+        could_sample ? "without \"detail\": \"all\", the run is sampled, which is faster" : ""));
   }
   if (p.run.memory_bytes > 16e9) {
     const MemoryUse& largest = *std::ranges::max_element(p.run.memory, {}, &MemoryUse::bytes);
@@ -250,18 +245,17 @@ void check_run_cost(const PlausibilityInput& p, std::vector<Problem>& found) {
 void check_new_keys(const PlausibilityInput& p, std::vector<Problem>& found) {
   if (!p.workload.new_keys_last()) return;
   found.push_back(note(std::string{kNewKeysSetting},
-                       "new records lie at the end of the key order, as those do whose keys are "
-                       "numbers or times that count up: a placement by ranges has all of them on "
-                       "one node",
-                       "if yours are hashed or random, \"anywhere\" (which needs the locality "
-                       "\"scattered\")"));
+                       "new keys are assumed to increase monotonically, like sequence numbers or "
+                       "timestamps: range partitioning sends all inserts to one node",
+                       "if your keys are hashed or random, use \"anywhere\" (which needs the "
+                       "locality \"scattered\")"));
 }
 
 void check_warmup(const PlausibilityInput& p, std::vector<Problem>& found) {
   for (std::size_t i = 0; i < p.e.events.size(); ++i) {
     if (p.e.events[i].at >= p.e.warmup) continue;
     found.push_back(note(fmt::format("/events/{}/at", i),
-                         "it happens within the warm-up, whose requests do not count"));
+                         "the event happens during the warm-up, whose requests are not measured"));
   }
 }
 
@@ -301,7 +295,7 @@ std::vector<std::string> too_slow_for_clients(const Scenario& e, const Pilot& pi
     if (times_s.empty()) times_s = unloaded_latencies(e);
     const double takes_us = 1e6 * times_s[op];
     const double timeout_us = microseconds(e.clients.timeout);
-    all.push_back(fmt::format("{} takes {} even if nothing waits, and clients give up after {}",
+    all.push_back(fmt::format("{} takes {} even without queueing, and clients time out after {}",
                               e.system().operations[op].name,
                               takes_us > timeout_us ? "about " + readable_us(takes_us) : "longer",
                               readable_us(timeout_us)));

@@ -14,7 +14,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 void describe_own_object(const SystemKind& system, MetricSink& sink) {
-  sink.object(system.name, "What no other system has.", [&] { system.describe_metrics(sink); });
+  sink.object(system.name, "System-specific metrics.", [&] { system.describe_metrics(sink); });
 }
 
 /// The JSON Schema of the common metrics and of every system's specific metrics.

@@ -57,7 +57,7 @@ void require_enough_memory(const std::vector<MemoryUse>& uses) {
   if (!left || total_memory_bytes(uses) < 2 * *left) return;
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   throw UsageError(largest.pointer,
-                   fmt::format("{} need about {} of memory, and {} are left", largest.what,
+                   fmt::format("{} need about {} of memory, but only {} is available", largest.what,
                                readable_bytes(largest.bytes), readable_bytes(*left)));
 }
 
@@ -155,14 +155,14 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
       {"/workload/arrivals/rate", readable_count(waiting) + " waiting requests",
        waiting * (kBytesPerQueuedRequest + t.events_of_request * kBytesPerPendingEvent)});
   r.memory.push_back({"/cluster/network/bandwidth",
-                      readable_count(messages) + " messages that wait for a network interface",
+                      readable_count(messages) + " messages queued at network interfaces",
                       messages * kBytesPerQueuedMessage});
   const double flows =
       size.flows * static_cast<double>(std::ranges::count_if(e.events, [](const EventConfig& c) {
         return c.add_nodes || !c.remove.empty();
       }));
   r.memory.push_back({"/store/placement",
-                      "moves between " + readable_count(flows) + " pairs of nodes",
+                      "migrations between " + readable_count(flows) + " pairs of nodes",
                       flows * kBytesPerMigrationFlow});
   require_enough_memory(r.memory);
   r.memory_bytes = kRunOverheadBytes + total_memory_bytes(r.memory);
@@ -185,11 +185,12 @@ std::string out_of_memory_message(const Scenario& e, const Workload& workload) {
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   // Memory freed by the failed run stays with the process, so used memory counts as available.
   const bool known = largest.bytes > (memory_left().value_or(0) + memory_used()) / 2;
-  return fmt::format("the run needs more memory than there is: {}",
-                     known ? fmt::format("{} need about {} ({})", largest.what,
-                                         readable_bytes(largest.bytes), largest.pointer)
-                           : "ever more requests wait (less /workload/arrivals/rate, a smaller "
-                             "/cluster/node/queue, a shorter /clients/timeout)");
+  return fmt::format(
+      "the run is out of memory: {}",
+      known ? fmt::format("{} need about {} ({})", largest.what, readable_bytes(largest.bytes),
+                          largest.pointer)
+            : "the request backlog keeps growing (try a lower /workload/arrivals/rate, a smaller "
+              "/cluster/node/queue, a shorter /clients/timeout)");
 }
 
 }  // namespace shardsim

@@ -221,10 +221,9 @@ SampleRules sample_rules(const Scenario& e, const Workload& workload) {
   };
   also(true, workload.needs_every_request());
   also(e.cluster.node.storage.has_disk && faults,
-       "a node that crashed has an empty memory, which requests fill slowly "
-       "(/cluster/node/memory)");
+       "a crashed node restarts with a cold cache, which warms up slowly (/cluster/node/memory)");
   also(e.cluster.node.storage.has_disk && workload.popularity().groups.empty(),
-       "memory follows keys whose popularity changes (/cluster/node/memory)");
+       "the cache contents follow changing key popularity (/cluster/node/memory)");
   also(e.clients.hedge.on && e.clients.hedge.cancel,
        "hedged requests cancel each other (/clients/hedge)");
   return rules;
@@ -257,7 +256,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   const auto refuse = [&](const std::string& why) {
     if (e.detail != Fields::kAuto) {
       throw UsageError("/detail",
-                       fmt::format("a run of {} events can leave out none, since {}",
+                       fmt::format("a run of {} events cannot be sampled, since {}",
                                    readable_count(whole.events), why),
                        "\"all\", or a shorter /duration");
     }
@@ -297,7 +296,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
     const double min_events = (incident_events + kMinPlannedSamples * events_per_sample) / 0.9;
     throw UsageError(
         "/detail",
-        fmt::format("{} events leave {:.0f} samples of {}, with which nothing is sure",
+        fmt::format("{} events leave {:.0f} samples of {}, too few for a reliable estimate",
                     readable_count(plan.most_events), std::max(0.0, std::floor(max_samples)),
                     readable_us(seconds(plan.length) * 1e6)),
         fmt::format("at least {}, or \"all\"", readable_count(min_events * 1.1)));
@@ -309,7 +308,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
         std::max(kMaxSampledShare * whole.events - incident_events, 0.0) / events_per_sample);
   }
   if (samples < kMinPlannedSamples / 2) {
-    plan.why_whole = "samples with their leads would take nearly as long";
+    plan.why_whole = "samples and their lead-ins would cost nearly as much as the full run";
     return plan;
   }
 

@@ -58,7 +58,7 @@ void Sampler::start() {
 
 void Sampler::enter(State next) {
   SHARDSIM_CHECK(static_cast<int>(next) == (static_cast<int>(state_) + 1) % 4,
-                 "the states of a sample follow each other");
+                 "sampler states advance in cyclic order");
   state_ = next;
 }
 
@@ -330,12 +330,12 @@ void Sampler::check_overload() const {
 void Sampler::throw_budget_exhausted() const {
   throw RunError(
       Problem{.setting = "/detail",
-              .what = fmt::format("its {} events are used up after {} of the run: from {} on, "
-                                  "requests wait or fail all the time, which can't be left out",
+              .what = fmt::format("the budget of {} events is used up after {} of the run: from {} "
+                                  "on, requests keep queueing or failing, which cannot be sampled",
                                   readable_count(plan_.most_events),
                                   readable_seconds(seconds(parts_.simulation.now() - kStart)),
                                   readable_seconds(seconds(sample_.span.from - kStart))),
-              .instead = "a larger one or \"all\", a shorter /duration, or less load"});
+              .instead = "a larger budget or \"all\", a shorter /duration, or less load"});
 }
 
 // Extrapolation and weighting of samples.
@@ -404,19 +404,20 @@ void Sampler::take_sample() {
   if (state_ != State::draining) return;
   enter(State::resting);
   if (StorageShared* storage = parts_.cluster.storage()) storage->rest_merges();
-  SHARDSIM_CHECK(!last_.has_value(), "the sample before stands for its time, so that none is lost");
+  SHARDSIM_CHECK(!last_.has_value(),
+                 "the previous sample was recorded before the next one is taken");
   last_ =
       FinishedSample{parts_.recorder.take_sample(simulation().now()), std::exchange(sample_, {})};
 }
 
 void Sampler::weight_last_sample(Time planned) {
-  SHARDSIM_CHECK(last_.has_value(), "a sample was taken that stands for no time yet");
+  SHARDSIM_CHECK(last_.has_value(), "a finished sample awaits its weight");
   FinishedSample last = std::move(*last_);
   last_.reset();
   const TimeSpan span = last.sample.span;
   const Time until = std::max(planned, span.to);
   const Time from = std::max(measured_from_, represented_until_);
-  SHARDSIM_CHECK(until >= represented_until_, "samples stand for times that follow each other");
+  SHARDSIM_CHECK(until >= represented_until_, "samples represent consecutive periods");
   represented_until_ = until;
   const double had = predictor_.requests_in(std::max(span.from, measured_from_), span.to);
   if (until <= measured_from_ || !(had > 0)) return;

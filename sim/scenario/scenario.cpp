@@ -8,7 +8,8 @@
 namespace shardsim {
 
 void MetricsConfig::describe(Fields& f) {
-  f.field("interval", interval, "Of the timeline; it doubles when a run has too many.",
+  f.field("interval", interval,
+          "Timeline resolution; it doubles if a run would have too many intervals.",
           {Duration{1'000'000}, Duration::max()});
 }
 
@@ -31,15 +32,16 @@ void Scenario::choose_store() {
 }
 
 void Scenario::describe(Fields& f) {
-  f.field("name", name, "A name for files and tables: that of the file, where none is given.");
+  f.field("name", name,
+          "Name used for result files and tables; defaults to the config file's name.");
   f.field("question", question, "What this experiment answers, in a sentence.");
   f.field("accept", accept,
-          "Settings whose doubts are what the config asks about, such as the rate of an overload: "
-          "`check` and `run` say nothing of them.");
+          "Settings whose warnings `check` and `run` suppress because the value is intended, such "
+          "as the rate in an overload test.");
   const std::size_t before = system_;
   f.choice("system", system_, systems_, "The system under study.");
   if (system_ != before && !in_lab()) choose_store();
-  f.field("seed", seed, "Of all that chance decides.");
+  f.field("seed", seed, "Seed for all random draws.");
   f.only_where(!in_lab(), registries_->systems.front()->name,
                [this](Fields& inner) { describe_system(inner); });
   if (!studies_.empty()) {
@@ -72,7 +74,7 @@ void Scenario::describe_own_settings(Fields& f) {
     const auto describe = [&](SystemFactory& factory) {
       factory.set_cluster(cluster);
       f.only_where(i == system_, kind.name, [&](Fields& here) {
-        here.object(kind.name, fmt::format("Of the system \"{}\" alone.", kind.name),
+        here.object(kind.name, fmt::format("Settings specific to the system \"{}\".", kind.name),
                     [&](Fields& own) { factory.describe_own(own); });
       });
     };
@@ -109,31 +111,31 @@ std::string Scenario::content_hash() const {
 
 void Scenario::describe_system(Fields& f) {
   f.field("duration", duration,
-          "Of the run, in simulated time. Where none is set, a trace that is shorter ends it.",
+          "Length of the run in simulated time. If unset, a shorter trace ends the run early.",
           {Duration{1}, std::chrono::hours{24 * 366}});
-  f.field("warmup", warmup, "Requests that start before this do not count.");
+  f.field("warmup", warmup, "Warm-up period: requests that start in it are not measured.");
   f.count_or_all("detail", detail,
-                 "The most events that a run simulates. Of one with more, samples are simulated. "
-                 "\"auto\": a billion, or all where samples would be wrong.",
+                 "Event budget: a run with more simulator events is sampled. \"auto\": one "
+                 "billion, or unlimited where sampling would be inaccurate.",
                  {1'000'000});
-  f.field("cluster", cluster, "The machines, where they stand, and their network.");
+  f.field("cluster", cluster, "The nodes, their topology and their network.");
   describe_own_settings(f);
-  f.object("store", "The system's data: placement, replication, moves.",
+  f.object("store", "The data store: placement, replication and rebalancing.",
            [this](Fields& inner) { store_->describe(inner, cluster); });
-  f.object("workload", "What clients ask for.",
+  f.object("workload", "The requests that clients send: operations, keys and arrivals.",
            [this](Fields& inner) { workload_->describe(inner, store_operations_); });
-  f.field("clients", clients, "How clients wait, time out and retry.");
-  f.field("metrics", metrics, "What is recorded.");
+  f.field("clients", clients, "Client behavior: timeouts, retries and hedging.");
+  f.field("metrics", metrics, "How metrics are recorded.");
   // Node names occur only while a config is parsed; they are resolved to node numbers.
   const auto node_names = f.sets("events") ? store_->node_names() : std::vector<std::string>{};
   f.list(
-      "events", events.size(), "What happens to the cluster, and when.",
+      "events", events.size(), "Scheduled cluster events, such as membership changes and faults.",
       [this](std::size_t n) { events.resize(n); },
       [&](std::size_t i, Fields& inner) {
         EventConfig blank;  // for the schema, which describes an event even if there is none
         (i < events.size() ? events[i] : blank).describe(inner, node_names);
       });
-  f.field("faults", faults, "What fails at random: each unit again and again.");
+  f.field("faults", faults, "Random faults, which recur independently for each unit.");
   if (warmup >= duration) {
     f.objection("warmup", "the warm-up must end before the run does (/duration)");
   }
@@ -177,7 +179,7 @@ void add_removals_below_replication_factor(const Scenario& s, std::vector<Proble
     errors.push_back(
         {.setting = fmt::format("/events/{}/remove", i),
          .what = fmt::format(
-             "{} {} would be left for {} copies of each record (/store/replication/replicas)",
+             "{} {} would be left for a replication factor of {} (/store/replication/replicas)",
              members, members == 1 ? "node" : "nodes", replicas),
          .instead = fmt::format("at least {}", replicas)});
   }
@@ -190,17 +192,18 @@ void add_autoscaling_conflicts(const Scenario& s, std::vector<Problem>& errors) 
   if (s.cluster.nodes < a.min_nodes || s.cluster.nodes > a.max_nodes) {
     errors.push_back(
         {.setting = "/cluster/nodes",
-         .what = fmt::format("{} at the start, but {} to {} later (/cluster/autoscaling)",
-                             s.cluster.nodes, a.min_nodes, a.max_nodes),
-         .instead = "a number between them"});
+         .what = fmt::format(
+             "the initial {} is outside the autoscaling range of {} to {} (/cluster/autoscaling)",
+             s.cluster.nodes, a.min_nodes, a.max_nodes),
+         .instead = "a number in that range"});
   }
   for (std::size_t i = 0; i < s.events.size(); ++i) {
     const EventConfig& e = s.events[i];
     if (!e.add_nodes && e.remove.empty()) continue;
     errors.push_back(
         {.setting = fmt::format("/events/{}/{}", i, e.add_nodes ? "add_nodes" : "remove"),
-         .what = "the cluster grows and shrinks by itself (/cluster/autoscaling)",
-         .instead = "one of the two"});
+         .what = "scheduled membership changes conflict with autoscaling (/cluster/autoscaling)",
+         .instead = "use only one of the two"});
   }
 }
 

@@ -41,7 +41,7 @@ void expect_same_metrics(const std::string& config, const std::string& sample,
   for (const Form& form : all) {
     const std::string found = metrics_or_error(config, form.write(sample));
     EXPECT_TRUE(found == plain) << form.name << ": "
-                                << (found.starts_with('{') ? "other metrics" : found);
+                                << (found.starts_with('{') ? "different metrics" : found);
   }
 }
 
@@ -255,8 +255,7 @@ TEST(Forms, FollowerGraphMetricsDoNotDependOnFileFormat) {
   std::ofstream{"c.json"} << config;
   std::ofstream{"f"} << "1 2 7\n2 3 7\n3 1 7\n3 3 7\n";
   EXPECT_NE(say({"check", "c.json"})
-                .err.find("f: 1 more column left out, 1 edge from a user to himself left out, "
-                          "3 edges, 3 users"),
+                .err.find("f: 1 extra column ignored, 1 self-loop ignored, 3 edges, 3 users"),
             std::string::npos);
 }
 
@@ -356,10 +355,10 @@ TEST(Forms, AmbiguousOrMalformedFilesAreRejected) {
       {graph.c_str(), "7,ann,bob\n8,ann,cid\n9,bob,ann\n10,bob,cid\n11,cid,bob\n",
        "name them follower and followed"},
       {keys.c_str(), "id,time,customer\n1,2024-03-01,ann\n2,2024-03-02,bob\n",
-       "names the one with the keys"},
+       "selects the key column"},
       {keys.c_str(), "key,requests\na,5\nb,\nc,7\n", "f:3: column \"requests\""},
       {keys.c_str(), "\x89PNG\r\n\x1a\n\x01\x02\x03\x04\x05\x06\x07\x0e\x0f\x10\x11",
-       "f: this is no text"},
+       "f: this is not a text file"},
       {trace.c_str(), "time;customer;amount\n1,591;ann;5\n2,045;bob;5\n", "is 1.591 or 1591"},
       {rate.c_str(), "time;rate\n09:00;1.200\n10:00;1.370\n", "is 1.2 or 1200"},
   };

@@ -217,7 +217,7 @@ TEST(Gzip, RejectsAnythingButPaddingAfterAMember) {
   EXPECT_EQ(contents_or_error(first + "X" + second.substr(1)), damaged);
   EXPECT_EQ(contents_or_error(first + "plain text\n"), damaged);
   EXPECT_EQ(contents_or_error(first + second.substr(0, second.size() - 3)),
-            "f: the compressed data breaks off");
+            "f: the compressed data is truncated");
 }
 
 TEST(Zstd, ReadsAFrameWithALongWindow) {
