@@ -61,24 +61,24 @@ void DataLoss::describe(Fields& f) {
 }
 
 std::vector<std::string> objections_of(const DataLoss& p) {
-  std::vector<std::string> wrong;
+  std::vector<std::string> errors;
   if (p.replicas > p.nodes) {
-    wrong.push_back(fmt::format("/lab/replicas: {} copies on {} nodes (/lab/nodes); at most {}",
-                                p.replicas, p.nodes, p.nodes));
+    errors.push_back(fmt::format("/lab/replicas: {} copies on {} nodes (/lab/nodes); at most {}",
+                                 p.replicas, p.nodes, p.nodes));
   }
-  const std::uint32_t least = p.replicas - 1;
+  const std::uint32_t min_width = p.replicas - 1;
   if (p.replica_sets != ReplicaSets::random &&
-      (p.scatter_width < least || p.scatter_width >= p.nodes)) {
-    wrong.push_back(fmt::format(
+      (p.scatter_width < min_width || p.scatter_width >= p.nodes)) {
+    errors.push_back(fmt::format(
         "/lab/scatter_width: {} nodes can't hold the other {} copies of a chunk; {} to {}",
-        p.scatter_width, least, least, p.nodes - 1));
+        p.scatter_width, min_width, min_width, p.nodes - 1));
   }
   if (p.failed() < 1) {
-    wrong.push_back(
+    errors.push_back(
         fmt::format("/lab/failed_fraction: {} of {} nodes is less than one; at least {}",
                     p.failed_fraction, p.nodes, 1.0 / p.nodes));
   }
-  return wrong;
+  return errors;
 }
 
 /// Random orders of all nodes. Each order is cut into groups of as many nodes as a chunk has
@@ -97,8 +97,8 @@ class Copysets {
       std::ranges::sort(order, [&](std::uint32_t a, std::uint32_t b) {
         return draw[a] != draw[b] ? draw[a] < draw[b] : a < b;
       });
-      std::vector<std::uint32_t>& place = places_.emplace_back(p.nodes);
-      for (std::uint32_t rank = 0; rank < p.nodes; ++rank) place[order[rank]] = rank;
+      std::vector<std::uint32_t>& position = positions_.emplace_back(p.nodes);
+      for (std::uint32_t rank = 0; rank < p.nodes; ++rank) position[order[rank]] = rank;
       orders_.push_back(std::move(order));
     }
   }
@@ -106,7 +106,7 @@ class Copysets {
   /// takes nodes from the group before.
   std::span<const std::uint32_t> group(std::uint32_t order, std::uint32_t node) const {
     const std::uint32_t r = p_.replicas;
-    const std::uint32_t first = std::min(places_[order][node] / r * r, p_.nodes - r);
+    const std::uint32_t first = std::min(positions_[order][node] / r * r, p_.nodes - r);
     return std::span{orders_[order]}.subspan(first, r);
   }
 
@@ -114,7 +114,7 @@ class Copysets {
   DataLoss p_;
   std::vector<std::vector<std::uint32_t>> orders_;
   /// By order and node: the place of the node in the order.
-  std::vector<std::vector<std::uint32_t>> places_;
+  std::vector<std::vector<std::uint32_t>> positions_;
 };
 
 class SimultaneousFailure {
@@ -134,7 +134,7 @@ class SimultaneousFailure {
     draw_choices(failures_, trial, p_.nodes, true, failed_);
     for (const std::uint32_t node : failed_) down_[node] = 1;
     std::uint64_t chunks = 0;
-    for (const std::uint32_t node : failed_) chunks += lost_of(node);
+    for (const std::uint32_t node : failed_) chunks += lost_chunks_of_primary(node);
     for (const std::uint32_t node : failed_) down_[node] = 0;
     return chunks;
   }
@@ -148,11 +148,11 @@ class SimultaneousFailure {
   }
 
   /// The number of lost chunks among those whose first copy is on `node`.
-  std::uint64_t lost_of(std::uint32_t node) {
+  std::uint64_t lost_chunks_of_primary(std::uint32_t node) {
     std::uint64_t chunks = 0;
     if (p_.replica_sets == ReplicaSets::copysets) {
       for (std::uint32_t order = 0; order < p_.permutations(); ++order) {
-        if (all_down(copysets_.group(order, node))) chunks += chunks_in(node, order);
+        if (all_down(copysets_.group(order, node))) chunks += chunks_in_copyset(node, order);
       }
       return chunks;
     }
@@ -165,7 +165,7 @@ class SimultaneousFailure {
     }
     return chunks;
   }
-  std::uint64_t chunks_in(std::uint32_t node, std::uint32_t order) const {
+  std::uint64_t chunks_in_copyset(std::uint32_t node, std::uint32_t order) const {
     std::uint64_t chunks = 0;
     for (std::uint32_t i = 0; i < p_.chunks_per_node(); ++i) {
       const RandomBits bits = placing_.bits({.request = chunk(node, i)});

@@ -60,7 +60,7 @@ std::vector<std::string> objections_of(const FrontCache& p) {
 
 /// The load of the busiest node, as a multiple of R/n: the load of each node if all R requests were
 /// spread evenly over n nodes.
-struct BusiestBehindCache {
+struct FrontCacheAnswer {
   double load{};
   double hit{};  ///< share of the requests that the cache answers
   std::uint64_t entries{};
@@ -69,7 +69,7 @@ struct BusiestBehindCache {
 
 /// The numbers of keys that an adversary tries: those just above the size of the cache one by one,
 /// then in steps of 1%.
-std::vector<std::uint64_t> attacks(std::uint64_t entries, std::uint64_t keys) {
+std::vector<std::uint64_t> attack_sizes(std::uint64_t entries, std::uint64_t keys) {
   std::vector<std::uint64_t> sizes;
   for (std::uint64_t x = entries + 1; x < keys; x += std::max<std::uint64_t>(1, x / 100)) {
     sizes.push_back(x);
@@ -81,24 +81,24 @@ std::vector<std::uint64_t> attacks(std::uint64_t entries, std::uint64_t keys) {
 /// Finds the number of requested keys that is worst for the busiest node, on average over
 /// placements. If x keys get R/x requests each, a node with u uncached keys has the load u n/x
 /// times R/n.
-BusiestBehindCache under_attack(const FrontCache& p, const StudyInput& input) {
+FrontCacheAnswer max_load_under_attack(const FrontCache& p, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::placement};
   const std::uint64_t entries = p.entries();
-  const std::vector<std::uint64_t> sizes = attacks(entries, p.keys);
+  const std::vector<std::uint64_t> sizes = attack_sizes(entries, p.keys);
   std::vector<double> sums(sizes.size(), 0);
   std::vector<std::uint64_t> uncached(p.nodes);
   for (std::uint32_t placement = 0; placement < p.placements; ++placement) {
     std::ranges::fill(uncached, 0);
-    std::uint64_t most = 0;
+    std::uint64_t max_uncached = 0;
     std::size_t at = 0;
     for (std::uint64_t key = entries; key < p.keys; ++key) {
       report_progress(input, placement * p.keys + key, p.placements * p.keys);
       const RandomBits bits = stream.bits({.request = key, .entity = placement});
-      most = std::max(most, ++uncached[below(bits.a, p.nodes)]);
-      if (key + 1 == sizes[at]) sums[at++] += static_cast<double>(most);
+      max_uncached = std::max(max_uncached, ++uncached[below(bits.a, p.nodes)]);
+      if (key + 1 == sizes[at]) sums[at++] += static_cast<double>(max_uncached);
     }
   }
-  BusiestBehindCache worst;
+  FrontCacheAnswer worst;
   for (std::size_t i = 0; i < sizes.size(); ++i) {
     const auto asked = static_cast<double>(sizes[i]);
     const double load = sums[i] / p.placements * p.nodes / asked;
@@ -111,7 +111,7 @@ BusiestBehindCache under_attack(const FrontCache& p, const StudyInput& input) {
   return worst;
 }
 
-BusiestBehindCache under_zipf(const FrontCache& p, const StudyInput& input) {
+FrontCacheAnswer max_load_under_zipf(const FrontCache& p, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::placement};
   const std::uint64_t entries = p.entries();
   const workloads::Zipf zipf{p.keys, p.zipf};
@@ -134,21 +134,22 @@ BusiestBehindCache under_zipf(const FrontCache& p, const StudyInput& input) {
           .asked = p.keys};
 }
 
-BusiestBehindCache answer_to(const FrontCache& p, const StudyInput& input) {
-  return p.requests == Requests::adversary ? under_attack(p, input) : under_zipf(p, input);
+FrontCacheAnswer answer_to(const FrontCache& p, const StudyInput& input) {
+  return p.requests == Requests::adversary ? max_load_under_attack(p, input)
+                                           : max_load_under_zipf(p, input);
 }
 
-void metrics_of(const BusiestBehindCache& busiest, MetricSink& metrics) {
-  metrics.integer("entries", busiest.entries, "Keys that the cache holds.");
+void metrics_of(const FrontCacheAnswer& result, MetricSink& metrics) {
+  metrics.integer("entries", result.entries, "Keys that the cache holds.");
   metrics.called("the number of keys that the cache holds", "", "cached keys");
-  metrics.number("max_over_fair_share", busiest.load,
+  metrics.number("max_over_fair_share", result.load,
                  "Requests that reach the busiest node over R/n, R being all requests, those that "
                  "the cache answers included: a mean over placements.");
   metrics.called("the busiest node's requests over an even share of all", "", "busiest/even share");
-  metrics.number("hit_fraction", busiest.hit, "Requests that the cache answers.", kFraction);
+  metrics.number("hit_fraction", result.hit, "Requests that the cache answers.", kFraction);
   metrics.called("the share of requests that the cache answers", "", "hits");
   metrics.more_is_better();
-  metrics.integer("asked_keys", busiest.asked,
+  metrics.integer("asked_keys", result.asked,
                   "Different keys that are asked for; of an adversary: as many as load the busiest "
                   "node most.");
   metrics.called("the number of different keys that are asked for", "", "asked keys");
@@ -165,6 +166,6 @@ constinit const StudyKind front_cache{
     .source =
         "Fan, Lim, Andersen and Kaminsky, Small cache, big effect: provable load balancing "
         "for randomly partitioned cluster services, SoCC 2011",
-    .make = &StudyOf<FrontCache, BusiestBehindCache>::make};
+    .make = &StudyOf<FrontCache, FrontCacheAnswer>::make};
 
 }  // namespace shardsim::study

@@ -25,7 +25,7 @@ std::vector<std::string> objections_of(const JumpSteps&) { return {}; }
 
 struct JumpStepsAnswer {
   double mean{};
-  std::uint32_t most{};
+  std::uint32_t max_steps{};
 };
 
 JumpStepsAnswer answer_to(const JumpSteps& p, const StudyInput& input) {
@@ -34,9 +34,10 @@ JumpStepsAnswer answer_to(const JumpSteps& p, const StudyInput& input) {
   std::uint64_t sum = 0;
   for (std::uint64_t key = 0; key < p.keys; ++key) {
     report_progress(input, key, p.keys);
-    const std::uint32_t steps = jump_to_end(stream.bits({.request = key}).a, p.buckets).turns;
+    const std::uint32_t steps =
+        jump_hash_with_steps(stream.bits({.request = key}).a, p.buckets).turns;
     sum += steps;
-    a.most = std::max(a.most, steps);
+    a.max_steps = std::max(a.max_steps, steps);
   }
   a.mean = static_cast<double>(sum) / static_cast<double>(p.keys);
   return a;
@@ -45,7 +46,7 @@ JumpStepsAnswer answer_to(const JumpSteps& p, const StudyInput& input) {
 void metrics_of(const JumpStepsAnswer& a, MetricSink& metrics) {
   metrics.number("steps", a.mean, "Turns of the loop for a key, on average.");
   metrics.called("the mean number of turns for a key", "", "turns");
-  metrics.integer("most_steps", a.most, "For the key that takes most.");
+  metrics.integer("most_steps", a.max_steps, "For the key that takes most.");
   metrics.called("the largest number of turns for a key", "", "most turns");
 }
 

@@ -11,44 +11,44 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::uint64_t kBlock = 65'536;
-constexpr std::size_t kMostDrawn = 32;  ///< nodes up to which moves are counted pair by pair
+constexpr std::uint64_t kKeysPerBlock = 65'536;
+constexpr std::size_t kMaxPairwiseNodes = 32;  ///< nodes up to which moves are counted pair by pair
 
 void count_moves(const ReplicaSet& before, const ReplicaSet& after, double share,
-                 std::uint64_t place, const std::vector<bool>& was, const std::vector<bool>& is,
-                 MovedCopies& moved) {
+                 std::uint64_t place, const std::vector<bool>& was_member,
+                 const std::vector<bool>& is_member, MovedReplicas& moved) {
   moved.copies += after.size();
   if (before == after) return;
-  for (const SlotMove& m : pair_replicas(before, after)) {
+  for (const ReplicaMove& m : pair_replicas(before, after)) {
     ++moved.moved;
     moved.load += share / static_cast<double>(after.size());
     const std::size_t from = m.from.index();
     const std::size_t to = m.to.index();
     if (!moved.between.empty()) ++moved.between[from * moved.inherited.size() + to];
-    const bool left = from >= is.size() || !is[from];
+    const bool left = from >= is_member.size() || !is_member[from];
     if (left) ++moved.inherited[to];
     auto& [here, here_between_survivors] = moved.by_place[place >> 56];
     ++here;
-    if (!left && to < was.size() && was[to]) {
+    if (!left && to < was_member.size() && was_member[to]) {
       ++moved.between_survivors;
       ++here_between_survivors;
     }
   }
 }
 
-void clear(MovedCopies& moved, std::size_t nodes) {
+void clear(MovedReplicas& moved, std::size_t nodes) {
   std::vector<std::uint64_t> inherited = std::move(moved.inherited);
   std::vector<std::uint64_t> between = std::move(moved.between);
   std::vector<double> loads = std::move(moved.loads);
   inherited.assign(nodes, 0);
-  between.assign(nodes <= kMostDrawn ? nodes * nodes : 0, 0);
+  between.assign(nodes <= kMaxPairwiseNodes ? nodes * nodes : 0, 0);
   loads.assign(nodes, 0);
   moved = {
       .loads = std::move(loads), .inherited = std::move(inherited), .between = std::move(between)};
 }
 
 template <class Number>
-void add_each(const std::vector<Number>& more, std::vector<Number>& sums) {
+void add_elementwise(const std::vector<Number>& more, std::vector<Number>& sums) {
   sums.resize(std::max(sums.size(), more.size()));
   for (std::size_t i = 0; i < more.size(); ++i) sums[i] += more[i];
 }
@@ -57,10 +57,10 @@ void add_each(const std::vector<Number>& more, std::vector<Number>& sums) {
 struct TallyTask {
   const LabKeys& keys;
   std::span<const EpochsOfStrategy> strategies;
-  const Present& present;
+  const MembershipFlags& present;
   std::uint64_t hot;
 
-  std::vector<StrategyTally> cleared() const {
+  std::vector<StrategyTally> empty_tallies() const {
     std::vector<StrategyTally> tallies(strategies.size());
     for (StrategyTally& t : tallies) clear_tally(t);
     return tallies;
@@ -81,12 +81,13 @@ struct TallyTask {
 /// The block of keys on which a thread works.
 class KeyBlock {
  public:
-  explicit KeyBlock(const TallyTask& task) : task_(&task), keys_(kBlock), shares_(kBlock) {
-    if (task.strategies.size() > 1) of_first_.resize(kBlock);
+  explicit KeyBlock(const TallyTask& task)
+      : task_(&task), keys_(kKeysPerBlock), shares_(kKeysPerBlock) {
+    if (task.strategies.size() > 1) baseline_replicas_.resize(kKeysPerBlock);
   }
-  void work(std::uint64_t block, std::vector<StrategyTally>& tallies) {
-    first_ = block * kBlock;
-    const std::size_t size = std::min(kBlock, task_->keys.count() - first_);
+  void process(std::uint64_t block, std::vector<StrategyTally>& tallies) {
+    first_ = block * kKeysPerBlock;
+    const std::size_t size = std::min(kKeysPerBlock, task_->keys.count() - first_);
     task_->keys.fill(first_, std::span{keys_}.first(size), std::span{shares_}.first(size));
     for (std::size_t s = 0; s < tallies.size(); ++s) {
       task_->keys.rehash(first_, std::span{keys_}.first(size), task_->strategies[s].hash_of_name);
@@ -97,12 +98,12 @@ class KeyBlock {
  private:
   void tally(std::size_t strategy, std::size_t size, StrategyTally& t) {
     const EpochsOfStrategy& epochs = task_->strategies[strategy];
-    const Present& there = task_->present;
+    const MembershipFlags& members = task_->present;
     task_->clear_tally(t);
     for (std::size_t i = 0; i < size; ++i) {
       const Key& key = keys_[i];
       const ReplicaSet now = epochs.now->locate(key).replicas;
-      const std::uint64_t place = place_of(key, *epochs.now);
+      const std::uint64_t place = key_space_position(key, *epochs.now);
       const double share = shares_[i] / static_cast<double>(now.size());
       std::vector<double>& part = first_ + i < task_->hot ? t.hot_load : t.cold_load;
       for (const NodeId node : now) {
@@ -110,21 +111,22 @@ class KeyBlock {
         t.load[node.index()] += share;
         part[node.index()] += share;
       }
-      const auto count = [&](const Placement* after, const std::vector<bool>& was,
-                             const std::vector<bool>& is, MovedCopies& moved) {
+      const auto count = [&](const Placement* after, const std::vector<bool>& was_member,
+                             const std::vector<bool>& is_member, MovedReplicas& moved) {
         if (after == nullptr) return;
         const ReplicaSet then = after->locate(key).replicas;
-        count_moves(now, then, shares_[i], place, was, is, moved);
+        count_moves(now, then, shares_[i], place, was_member, is_member, moved);
         for (const NodeId node : then) {
           moved.loads[node.index()] += shares_[i] / static_cast<double>(then.size());
         }
       };
-      count(epochs.grown, there.now, there.grown, t.grown);
-      count(epochs.shrunk, there.now, there.shrunk, t.shrunk);
-      count(epochs.reweighted, there.same_weight, there.same_weight, t.reweighted);
-      if (of_first_.empty()) continue;
-      if (strategy == 0) of_first_[i] = now;
-      count_moves(of_first_[i], now, shares_[i], place, there.now, there.now, t.from_first);
+      count(epochs.grown, members.now, members.grown, t.grown);
+      count(epochs.shrunk, members.now, members.shrunk, t.shrunk);
+      count(epochs.reweighted, members.same_weight, members.same_weight, t.reweighted);
+      if (baseline_replicas_.empty()) continue;
+      if (strategy == 0) baseline_replicas_[i] = now;
+      count_moves(baseline_replicas_[i], now, shares_[i], place, members.now, members.now,
+                  t.from_first);
     }
   }
 
@@ -132,7 +134,7 @@ class KeyBlock {
   std::uint64_t first_{};
   std::vector<Key> keys_;
   std::vector<double> shares_;
-  std::vector<ReplicaSet> of_first_;  ///< where the first strategy has the block's keys
+  std::vector<ReplicaSet> baseline_replicas_;  ///< where the first strategy has the block's keys
 };
 
 /// Hands blocks to threads and adds the sums of the blocks in order. Sums that are ready before
@@ -141,28 +143,28 @@ class KeyBlock {
 class OrderedSums {
  public:
   OrderedSums(const TallyTask& task, std::uint64_t blocks, std::size_t threads)
-      : blocks_(blocks), sums_(task.cleared()) {
-    constexpr std::size_t kPlacesOfAThread = 4;
+      : blocks_(blocks), sums_(task.empty_tallies()) {
+    constexpr std::size_t kSlotsPerThread = 4;
     // Allocate here, not in a thread, so that the caller gets the exception if memory is short.
-    places_.resize(kPlacesOfAThread * threads);
-    for (Waiting& w : places_) w.tallies = task.cleared();
+    slots_.resize(kSlotsPerThread * threads);
+    for (PendingBlock& w : slots_) w.tallies = task.empty_tallies();
   }
 
   /// Works on blocks until none is left. Calls `after_each` with the number of blocks that are
   /// done.
   template <class AfterEach>
-  void work(KeyBlock& keys, const AfterEach& after_each) {
+  void process(KeyBlock& keys, const AfterEach& after_each) {
     for (;;) {
       std::unique_lock lock{mutex_};
       const std::uint64_t block = next_++;
-      freed_.wait(lock, [&] { return stopped_ || block < added_ + places_.size(); });
+      freed_.wait(lock, [&] { return stopped_ || block < added_ + slots_.size(); });
       if (stopped_ || block >= blocks_) return;
       lock.unlock();
-      Waiting& place = places_[block % places_.size()];
-      keys.work(block, place.tallies);
+      PendingBlock& place = slots_[block % slots_.size()];
+      keys.process(block, place.tallies);
       lock.lock();
       place.ready = true;
-      add_what_is_ready();
+      merge_ready_blocks();
       const std::uint64_t done = added_;
       lock.unlock();
       after_each(done);
@@ -176,14 +178,14 @@ class OrderedSums {
   std::vector<StrategyTally> take() { return std::move(sums_); }
 
  private:
-  struct alignas(64) Waiting {
+  struct alignas(64) PendingBlock {
     std::vector<StrategyTally> tallies{};
     bool ready{};
   };
 
-  void add_what_is_ready() {
+  void merge_ready_blocks() {
     for (;; ++added_) {
-      Waiting& w = places_[added_ % places_.size()];
+      PendingBlock& w = slots_[added_ % slots_.size()];
       if (!w.ready) break;
       w.ready = false;
       add(w.tallies);
@@ -211,20 +213,20 @@ class OrderedSums {
   std::uint64_t next_{};   ///< the next block to hand out
   std::uint64_t added_{};  ///< how many blocks have had their sums added
   bool stopped_{};
-  std::vector<Waiting> places_;
+  std::vector<PendingBlock> slots_;
   std::vector<StrategyTally> sums_;
 };
 
 }  // namespace
 
-void MovedCopies::add(const MovedCopies& other) {
+void MovedReplicas::add(const MovedReplicas& other) {
   copies += other.copies;
   moved += other.moved;
   between_survivors += other.between_survivors;
   load += other.load;
-  add_each(other.loads, loads);
-  add_each(other.inherited, inherited);
-  add_each(other.between, between);
+  add_elementwise(other.loads, loads);
+  add_elementwise(other.inherited, inherited);
+  add_elementwise(other.between, between);
   for (std::size_t i = 0; i < by_place.size(); ++i) {
     by_place[i][0] += other.by_place[i][0];
     by_place[i][1] += other.by_place[i][1];
@@ -233,15 +235,15 @@ void MovedCopies::add(const MovedCopies& other) {
 
 std::vector<StrategyTally> tally_keys(const LabKeys& keys,
                                       std::span<const EpochsOfStrategy> strategies,
-                                      const Present& present, const TallyOptions& options) {
+                                      const MembershipFlags& present, const TallyOptions& options) {
   const TallyTask task{keys, strategies, present, options.hot};
-  const std::uint64_t blocks = (keys.count() + kBlock - 1) / kBlock;
+  const std::uint64_t blocks = (keys.count() + kKeysPerBlock - 1) / kKeysPerBlock;
   const std::uint64_t threads = std::clamp<std::uint64_t>(options.threads, 1, blocks);
   std::vector<KeyBlock> workers(threads, KeyBlock{task});
   OrderedSums sums{task, blocks, threads};
   on_threads(threads, [&](std::size_t w) {
     try {
-      sums.work(workers[w], [&](std::uint64_t done) {
+      sums.process(workers[w], [&](std::uint64_t done) {
         if (w == 0 && options.progress) {
           options.progress(static_cast<double>(done) / static_cast<double>(blocks));
         }

@@ -14,12 +14,12 @@ namespace shardsim {
 
 /// Where a key lies among all possible ones: its position if the placement keeps the order of keys,
 /// and else its hash.
-inline std::uint64_t place_of(const Key& key, const Placement& placement) {
+inline std::uint64_t key_space_position(const Key& key, const Placement& placement) {
   return placement.keeps_order() ? key.position : key.hash;
 }
 
 /// Counts of the copies that move when one placement replaces another.
-struct MovedCopies {
+struct MovedReplicas {
   std::uint64_t copies{};  ///< how many copies of keys the new placement has
   std::uint64_t moved{};   ///< how many copies are on a node that did not have the key before
   /// How many copies moved between nodes that are members both before and after.
@@ -30,10 +30,10 @@ struct MovedCopies {
   /// Copies that moved from one node to another, at `from * inherited.size() + to`. Only clusters
   /// that are small enough to be drawn have it.
   std::vector<std::uint64_t> between{};
-  /// By the first byte of the keys' place_of(): the copies that moved, and how many of them between
-  /// survivors.
+  /// By the first byte of the keys' key_space_position(): the copies that moved, and how many of
+  /// them between survivors.
   std::array<std::array<std::uint64_t, 2>, 256> by_place{};
-  void add(const MovedCopies& other);
+  void add(const MovedReplicas& other);
 };
 
 /// The placements of one strategy that keys are looked up in. A pointer is null if nothing changes.
@@ -46,7 +46,7 @@ struct EpochsOfStrategy {
 };
 
 /// For each placement, which nodes are members, by node id.
-struct Present {
+struct MembershipFlags {
   std::vector<bool> now;
   std::vector<bool> grown;
   std::vector<bool> shrunk;
@@ -59,10 +59,10 @@ struct StrategyTally {
   std::vector<double> load;       ///< share of the load; the copies of a key share its load equally
   std::vector<double> cold_load;  ///< like `load`, but without the `hot` most popular keys
   std::vector<double> hot_load;   ///< like `load`, but of these alone
-  MovedCopies grown;
-  MovedCopies shrunk;
-  MovedCopies reweighted;
-  MovedCopies from_first;  ///< what would move if this strategy replaced the first one
+  MovedReplicas grown;
+  MovedReplicas shrunk;
+  MovedReplicas reweighted;
+  MovedReplicas from_first;  ///< what would move if this strategy replaced the first one
 };
 
 struct TallyOptions {
@@ -76,6 +76,13 @@ struct TallyOptions {
 /// O(keys * placements). Memory holds one block a thread, and the sums of a few blocks.
 std::vector<StrategyTally> tally_keys(const LabKeys& keys,
                                       std::span<const EpochsOfStrategy> strategies,
-                                      const Present& present, const TallyOptions& options);
+                                      const MembershipFlags& present, const TallyOptions& options);
+
+// Compatibility aliases.
+using Present = MembershipFlags;
+using MovedCopies = MovedReplicas;
+inline std::uint64_t place_of(const Key& key, const Placement& p) {
+  return key_space_position(key, p);
+}
 
 }  // namespace shardsim

@@ -51,7 +51,8 @@ class GeneratedKeys final : public LabKeys {
   Popularity popularity_;
 };
 
-/// The keys of a file. They are numbered by rank; until rank() by their first line in the file.
+/// The keys of a file. They are numbered by rank; until sort_by_weight() by their first line in the
+/// file.
 class FileKeys final : public LabKeys {
  public:
   FileKeys(const std::string& path, const std::string& name, const std::string& column) {
@@ -62,8 +63,8 @@ class FileKeys final : public LabKeys {
     }
     if (!(total_ > 0)) throw UsageError(fmt::format("{}: all weights are 0", name));
     read_ = line_of(name, reader.how_read(), counted(lines_, "line"), counted(count(), "key"));
-    rank();
-    describe_popularity();
+    sort_by_weight();
+    compute_popularity();
   }
   std::uint64_t count() const override { return weights_.size(); }
   void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const override {
@@ -101,21 +102,21 @@ class FileKeys final : public LabKeys {
       std::size_t size{};
       double weight{};
     };
-    std::array<Line, 64> some;
+    std::array<Line, 64> batch;
     std::string text;
     for (bool more = true; more;) {
       std::size_t n = 0;
       text.clear();
       std::string_view key;
-      while (n < some.size() && (more = reader.next(key, some[n].weight))) {
+      while (n < batch.size() && (more = reader.next(key, batch[n].weight))) {
         if (lines_++ == 0) prefix_ = key;
         prefix_.resize(
             static_cast<std::size_t>(std::ranges::mismatch(prefix_, key).in1 - prefix_.begin()));
-        some[n].hash = xxhash_of_name(key);
-        some[n++].size = key.size();
+        batch[n].hash = xxhash_of_name(key);
+        batch[n++].size = key.size();
         text += key;
       }
-      const auto read = std::span{some}.first(n);
+      const auto read = std::span{batch}.first(n);
       for (const Line& line : read) numbers_.fetch(line.hash);
       for (const Line& line : read) numbers_.fetch_more(line.hash);
       std::size_t at = 0;
@@ -131,11 +132,11 @@ class FileKeys final : public LabKeys {
         at += line.size;
       }
       bytes_ += text.size() + n;
-      if (lines_ == kSample) expect_more(reader.size());
+      if (lines_ == kSample) reserve_for_file(reader.size());
     }
   }
   /// Takes the memory for all keys at once, if nearly every line has a new one.
-  void expect_more(std::uint64_t bytes) {
+  void reserve_for_file(std::uint64_t bytes) {
     const std::uint64_t lines = std::min(bytes / (bytes_ / kSample), std::uint64_t{1} << 28);
     if (10 * count() < 9 * kSample || lines < kSample) return;
     numbers_.reserve(lines);
@@ -144,7 +145,7 @@ class FileKeys final : public LabKeys {
   }
 
   /// Puts the keys with the largest weights first. Equals stand as in the file.
-  void rank() {
+  void sort_by_weight() {
     if (std::ranges::is_sorted(weights_, std::greater{})) return;
     // Numbers of at least 0 are in the same order as their bits.
     const LargeVector<std::uint32_t> order = descending(
@@ -158,7 +159,7 @@ class FileKeys final : public LabKeys {
     for (std::uint32_t i = 0; i < order.size(); ++i) ranks[order[i]] = i;
     numbers_.renumber(ranks);
   }
-  void describe_popularity() {
+  void compute_popularity() {
     popularity_.key_count = static_cast<double>(count());
     for (std::uint64_t i = 0; i < count(); ++i) {
       if (i > 0 && weights_[i] == weights_[i - 1]) {
@@ -188,17 +189,18 @@ std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, st
   return std::make_unique<GeneratedKeys>(count, exponent, seed);
 }
 
-std::unique_ptr<LabKeys> keys_of_file(const std::string& path, const std::string& name,
-                                      const std::string& column) {
+std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& name,
+                                       const std::string& column) {
   return std::make_unique<FileKeys>(path, name, column);
 }
 
-std::shared_ptr<const LabKeys> kept_keys_of_file(const std::string& path, const std::string& name,
-                                                 const std::string& column) {
-  static std::mutex one_at_a_time;
+std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
+                                                    const std::string& name,
+                                                    const std::string& column) {
+  static std::mutex mutex;
   static std::string text;  // the hash of the file's text, and the column
   static std::shared_ptr<const LabKeys> keys;
-  const std::lock_guard lock{one_at_a_time};
+  const std::lock_guard lock{mutex};
   std::string now;
   try {
     now = hash_of_file(path, name) + column;
@@ -207,7 +209,7 @@ std::shared_ptr<const LabKeys> kept_keys_of_file(const std::string& path, const 
   }
   if (keys && now == text) return keys;
   keys = nullptr;  // memory may not hold two of them
-  keys = keys_of_file(path, name, column);
+  keys = read_key_file(path, name, column);
   text = now;
   return keys;
 }

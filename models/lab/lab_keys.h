@@ -46,10 +46,21 @@ std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, st
 /// after the prefix that all keys share. Takes some 40 bytes for each key, and its name. Throws
 /// RunError if the file can't be read or has no key.
 /// `column` names the column of a table that has the keys; if it is empty, the file tells.
-std::unique_ptr<LabKeys> keys_of_file(const std::string& path, const std::string& name,
-                                      const std::string& column = "");
+std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& name,
+                                       const std::string& column = "");
 /// The same keys, which are kept, and returned again while the file has the same text.
-std::shared_ptr<const LabKeys> kept_keys_of_file(const std::string& path, const std::string& name,
-                                                 const std::string& column = "");
+std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
+                                                    const std::string& name,
+                                                    const std::string& column = "");
+
+// Compatibility aliases.
+inline auto keys_of_file(const std::string& path, const std::string& name,
+                         const std::string& column = "") {
+  return read_key_file(path, name, column);
+}
+inline auto kept_keys_of_file(const std::string& path, const std::string& name,
+                              const std::string& column = "") {
+  return read_key_file_cached(path, name, column);
+}
 
 }  // namespace shardsim

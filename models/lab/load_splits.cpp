@@ -70,7 +70,7 @@ std::vector<double> cumulative_rates(const LoadSplits& p, std::uint64_t seed) {
 }
 
 /// The key at which a range of two or more keys splits most evenly by rate.
-std::uint64_t halving_key(const std::vector<double>& sums, const KeyRange& range) {
+std::uint64_t load_median_key(const std::vector<double>& sums, const KeyRange& range) {
   const auto [first, last] = range;
   const auto begin = sums.begin();
   const double half = (sums[first] + sums[last]) / 2;
@@ -93,7 +93,7 @@ LoadSplitsAnswer answer_to(const LoadSplits& p, const StudyInput& input) {
         next.push_back(r);
         continue;
       }
-      const std::uint64_t at = halving_key(sums, r);
+      const std::uint64_t at = load_median_key(sums, r);
       next.push_back({r.first, at});
       next.push_back({at, r.second});
     }

@@ -20,7 +20,7 @@ struct MultiProbeArcs {
   void describe(Fields& f) {
     f.field("nodes", nodes, "Nodes, with a point on the ring each.", {1, 1'000'000});
     f.field("probes", probes, "Places from which a key looks for the nearest point.",
-            {1, kMostProbes});
+            {1, kMaxProbes});
   }
 };
 std::vector<std::string> objections_of(const MultiProbeArcs&) { return {}; }

@@ -23,13 +23,13 @@ namespace {
 
 constexpr std::size_t kHotKeys = 10;
 
-std::vector<bool> present(const Membership& m) {
+std::vector<bool> membership_flags(const Membership& m) {
   std::vector<bool> there(m.members.empty() ? 0 : m.members.back().node.index() + 1);
   for (const Member& member : m.members) there[member.node.index()] = true;
   return there;
 }
 
-std::vector<bool> of_one_weight(const Membership& before, const Membership& after) {
+std::vector<bool> weight_unchanged_flags(const Membership& before, const Membership& after) {
   std::vector<bool> same;
   for (std::size_t i = 0; i < before.members.size(); ++i) {
     same.push_back(before.members[i].weight == after.members[i].weight);
@@ -47,7 +47,7 @@ struct Epochs {
 
 /// The key that is written when `salt` is put in front of the key's name. Such names are scattered
 /// over the whole order of keys, too.
-Key salted(const Key& key, std::uint32_t salt) {
+Key salted_lab_key(const Key& key, std::uint32_t salt) {
   std::array<unsigned char, 12> bytes{};
   for (std::size_t i = 0; i < 8; ++i) bytes[i] = static_cast<unsigned char>(key.hash >> (8 * i));
   for (std::size_t i = 0; i < 4; ++i) bytes[8 + i] = static_cast<unsigned char>(salt >> (8 * i));
@@ -74,7 +74,7 @@ std::optional<std::vector<double>> exact_shares(const Placement& placement, std:
 }
 
 Arcs arcs_of(const Placement& placement) {
-  constexpr std::size_t kMostArcs = 200;
+  constexpr std::size_t kMaxArcs = 200;
   Arcs arcs;
   if (placement.keeps_order()) return arcs;
   for (const Placement::Piece& p : placement.pieces()) {
@@ -82,7 +82,7 @@ Arcs arcs_of(const Placement& placement) {
     const double node = p.located.replicas[0].value;
     if (arcs.empty() || arcs.back()[1] != node) arcs.push_back({end, node});
     arcs.back()[0] = end;
-    if (arcs.size() > kMostArcs) return {};
+    if (arcs.size() > kMaxArcs) return {};
   }
   return arcs;
 }
@@ -93,10 +93,11 @@ Popularity salted_popularity(const Popularity& p, std::uint64_t salted_keys, std
   Popularity after;
   auto left = static_cast<double>(salted_keys);
   for (const PopularityGroup& g : p.groups) {
-    const double of_it = std::min(left, g.keys);
-    left -= of_it;
-    if (of_it > 0) after.groups.push_back({g.share_each / salts, of_it * salts});
-    if (g.keys > of_it) after.groups.push_back({g.share_each, g.keys - of_it});
+    const double salted_in_group = std::min(left, g.keys);
+    left -= salted_in_group;
+    if (salted_in_group > 0)
+      after.groups.push_back({g.share_each / salts, salted_in_group * salts});
+    if (g.keys > salted_in_group) after.groups.push_back({g.share_each, g.keys - salted_in_group});
   }
   std::ranges::stable_sort(after.groups, std::greater{}, &PopularityGroup::share_each);
   for (const PopularityGroup& g : after.groups) after.key_count += g.keys;
@@ -105,7 +106,7 @@ Popularity salted_popularity(const Popularity& p, std::uint64_t salted_keys, std
 
 /// Replaces the names of a store's settings in a strategy's objection by those of the lab's
 /// settings.
-std::string in_words_of_lab(std::string text, std::size_t strategy) {
+std::string with_lab_setting_paths(std::string text, std::size_t strategy) {
   const std::string own = fmt::format("/lab/strategies/{}/", strategy);
   for (const auto& [store, lab] : {std::pair<std::string, std::string>{
                                        "/cluster/node/weight, /cluster/classes", "/lab/weights"},
@@ -137,7 +138,7 @@ std::string changed_settings(PlacementFactory& factory, const PlacementStrategy&
 
 /// What the strategies have in common: the cluster before and after each change, the hottest keys,
 /// and the limits of how evenly any strategy can spread keys and load.
-struct Setting {
+struct SharedSetup {
   Membership start{};
   Membership grown{};
   Membership shrunk{};
@@ -149,32 +150,33 @@ struct Setting {
   std::vector<Key> hottest{};     ///< the salted keys, but at least ten if there are as many
   std::vector<double> shares{};   ///< by key of `hottest`: its share of all requests
   std::vector<double> weights{};  ///< by node: its weight at the start
-  Spreading limits_of_keys{};     ///< has only the limits `best` and `chance`, no loads
-  Spreading limits_of_load{};
-  Spreading limits_when_salted{};
+  ShareDistribution key_baselines{};  ///< has only the limits `best` and `chance`, no loads
+  ShareDistribution load_baselines{};
+  ShareDistribution salted_baselines{};
 };
 
 /// Adds the ten hottest keys to the answer, and how many reads a single read becomes on average by
 /// salting.
-void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const Setting& setting) {
-  for (std::size_t i = 0; i < setting.hottest.size(); ++i) {
-    const bool salted = i < setting.salted_keys;
-    if (salted) answer.reads_per_read += setting.shares[i] * (setting.salts - 1);
+void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const SharedSetup& setup) {
+  for (std::size_t i = 0; i < setup.hottest.size(); ++i) {
+    const bool salted = i < setup.salted_keys;
+    if (salted) answer.reads_per_read += setup.shares[i] * (setup.salts - 1);
     if (i < kHotKeys) {
-      answer.hot.push_back({keys.name(i), setting.shares[i], salted ? setting.salts : 1});
+      answer.hot.push_back({keys.name(i), setup.shares[i], salted ? setup.salts : 1});
     }
   }
 }
 
-Spreading spreading_of(std::vector<double> loads, const Spreading& limits, const Setting& setting) {
-  Spreading s = limits;
-  s.balance = evenness(loads, setting.weights);
+ShareDistribution share_distribution(std::vector<double> loads, const ShareDistribution& baselines,
+                                     const SharedSetup& setup) {
+  ShareDistribution s = baselines;
+  s.balance = evenness(loads, setup.weights);
   s.loads = std::move(loads);
   return s;
 }
 
 /// Each node's share of the copies.
-std::vector<double> shares_of_copies(const std::vector<std::uint64_t>& copies) {
+std::vector<double> replica_shares(const std::vector<std::uint64_t>& copies) {
   std::uint64_t all = 0;
   for (const std::uint64_t c : copies) all += c;
   std::vector<double> shares;
@@ -185,13 +187,13 @@ std::vector<double> shares_of_copies(const std::vector<std::uint64_t>& copies) {
 /// Each node's share of the load once the hottest keys are salted. `cold_load` has the shares that
 /// come from all other keys.
 std::vector<double> salted_load(const Placement& placement, std::vector<double> cold_load,
-                                const Setting& setting) {
-  for (std::size_t i = 0; i < setting.salted_keys; ++i) {
-    for (std::uint32_t salt = 0; salt < setting.salts; ++salt) {
-      const ReplicaSet replicas = placement.locate(salted(setting.hottest[i], salt)).replicas;
+                                const SharedSetup& setup) {
+  for (std::size_t i = 0; i < setup.salted_keys; ++i) {
+    for (std::uint32_t salt = 0; salt < setup.salts; ++salt) {
+      const ReplicaSet replicas = placement.locate(salted_lab_key(setup.hottest[i], salt)).replicas;
       for (const NodeId node : replicas) {
         cold_load[node.index()] +=
-            setting.shares[i] / setting.salts / static_cast<double>(replicas.size());
+            setup.shares[i] / setup.salts / static_cast<double>(replicas.size());
       }
     }
   }
@@ -199,11 +201,11 @@ std::vector<double> salted_load(const Placement& placement, std::vector<double> 
 }
 
 /// What moves when the placement `now` becomes `after` (null: nothing changes) for `members`.
-PlacementChange what_moves(const Placement* after, const Membership& members,
-                           const MovedCopies& counted, const Placement& now,
-                           const Setting& setting) {
+PlacementChange measure_change(const Placement* after, const Membership& members,
+                               const MovedReplicas& counted, const Placement& now,
+                               const SharedSetup& setup) {
   PlacementChange c{.nodes = members.members.size(),
-                    .least = least_fraction(setting.start, members, setting.replicas),
+                    .least = min_moved_fraction(setup.start, members, setup.replicas),
                     .counted = counted};
   if (after == nullptr) {
     c.exact.exact = true;  // no change means that nothing moves, which is exact
@@ -222,37 +224,37 @@ PlacementChange what_moves(const Placement* after, const Membership& members,
   return c;
 }
 
-OfStrategy strategy_answer(const Epochs& epochs, const StrategyTally& tally,
-                           const Setting& setting) {
+StrategyAnswer strategy_answer(const Epochs& epochs, const StrategyTally& tally,
+                               const SharedSetup& setup) {
   const Placement& now = *epochs.now;
-  OfStrategy a;
-  a.keys = spreading_of(shares_of_copies(tally.copies), setting.limits_of_keys, setting);
-  a.load = spreading_of(tally.load, setting.limits_of_load, setting);
+  StrategyAnswer a;
+  a.keys = share_distribution(replica_shares(tally.copies), setup.key_baselines, setup);
+  a.load = share_distribution(tally.load, setup.load_baselines, setup);
   a.load.hot = tally.hot_load;
-  a.salted = spreading_of(
-      setting.salted_keys == 0 ? tally.load : salted_load(now, tally.cold_load, setting),
-      setting.limits_when_salted, setting);
-  a.salted.hot = setting.salted_keys == 0 ? tally.hot_load : a.salted.loads;
-  if (setting.salted_keys > 0) {
+  a.salted = share_distribution(
+      setup.salted_keys == 0 ? tally.load : salted_load(now, tally.cold_load, setup),
+      setup.salted_baselines, setup);
+  a.salted.hot = setup.salted_keys == 0 ? tally.hot_load : a.salted.loads;
+  if (setup.salted_keys > 0) {
     for (std::size_t n = 0; n < a.salted.hot.size(); ++n) a.salted.hot[n] -= tally.cold_load[n];
   }
-  if (const auto exact = exact_shares(now, setting.weights.size())) {
-    a.exact = evenness(*exact, setting.weights);
+  if (const auto exact = exact_shares(now, setup.weights.size())) {
+    a.exact = evenness(*exact, setup.weights);
   }
   a.arcs = arcs_of(now);
   a.memory_bytes = static_cast<double>(now.memory().count);
-  a.add = what_moves(epochs.grown.get(), setting.grown, tally.grown, now, setting);
-  a.remove = what_moves(epochs.shrunk.get(), setting.shrunk, tally.shrunk, now, setting);
+  a.add = measure_change(epochs.grown.get(), setup.grown, tally.grown, now, setup);
+  a.remove = measure_change(epochs.shrunk.get(), setup.shrunk, tally.shrunk, now, setup);
   a.reweight =
-      what_moves(epochs.reweighted.get(), setting.reweighted, tally.reweighted, now, setting);
+      measure_change(epochs.reweighted.get(), setup.reweighted, tally.reweighted, now, setup);
   a.from_first = tally.from_first;
   return a;
 }
 
 /// Looks each key up, if there are so few that one can follow them one by one.
-std::vector<PlacedKey> each_key_of(const LabKeys& keys, const Epochs& epochs, NameHash hash) {
-  constexpr std::uint64_t kMostKeys = 32;
-  if (keys.count() > kMostKeys) return {};
+std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, NameHash hash) {
+  constexpr std::uint64_t kMaxListedKeys = 32;
+  if (keys.count() > kMaxListedKeys) return {};
   std::vector<Key> all(keys.count());
   std::vector<double> unused(all.size());
   keys.fill(0, all, unused);
@@ -266,7 +268,7 @@ std::vector<PlacedKey> each_key_of(const LabKeys& keys, const Epochs& epochs, Na
       return numbers;
     };
     placed.push_back({.name = keys.name(placed.size()),
-                      .place = static_cast<double>(place_of(key, *epochs.now)) * 0x1p-64,
+                      .place = static_cast<double>(key_space_position(key, *epochs.now)) * 0x1p-64,
                       .nodes = nodes(epochs.now),
                       .add = nodes(epochs.grown),
                       .remove = nodes(epochs.shrunk)});
@@ -277,17 +279,17 @@ std::vector<PlacedKey> each_key_of(const LabKeys& keys, const Epochs& epochs, Na
 /// Measures how long each strategy takes to look a key up.
 void measure_lookups(const LabKeys& keys, std::span<const Epochs> epochs, const StudyInput& input) {
   // With so many keys the processor's caches matter, as they do in use.
-  std::vector<Key> some(std::min<std::uint64_t>(keys.count(), 65'536));
-  std::vector<double> unused(some.size());
-  keys.fill(0, some, unused);
+  std::vector<Key> sample(std::min<std::uint64_t>(keys.count(), 65'536));
+  std::vector<double> unused(sample.size());
+  keys.fill(0, sample, unused);
   for (std::size_t s = 0; s < epochs.size(); ++s) {
     std::size_t next = 0;
     // Measures in chunks, since a single look-up may be slow.
     input.measure(fmt::format("/strategies/{}/lookup_ns", s), [&] {
-      const std::size_t end = std::min(next + 256, some.size());
+      const std::size_t end = std::min(next + 256, sample.size());
       const std::size_t done = end - next;
-      for (; next < end; ++next) static_cast<void>(epochs[s].now->locate(some[next]));
-      if (end == some.size()) next = 0;
+      for (; next < end; ++next) static_cast<void>(epochs[s].now->locate(sample[next]));
+      if (end == sample.size()) next = 0;
       return done;
     });
   }
@@ -311,21 +313,23 @@ class Placements final : public Study {
     f.families("strategies", "strategy", chosen_, options_, "The placement strategies to compare.",
                [this](std::size_t place, std::size_t member) -> Fields::Describe {
                  if (place >= factories_.size()) factories_.resize(place + 1);
-                 Made& made = factories_[place];
+                 StrategyInstance& instance = factories_[place];
                  // Keep the settings when the same description is visited again.
-                 if (made.member != member || !made.factory) {
-                   made = {member, strategies_[member]->make()};
+                 if (instance.member != member || !instance.factory) {
+                   instance = {member, strategies_[member]->make()};
                  }
-                 return [factory = made.factory.get()](Fields& inner) { factory->describe(inner); };
+                 return [factory = instance.factory.get()](Fields& inner) {
+                   factory->describe(inner);
+                 };
                });
     factories_.resize(chosen_.size());
     if (chosen_.empty()) f.objection("strategies", "there is none; name at least one");
   }
 
   std::vector<std::string> objections() const override {
-    std::vector<std::string> wrong;
+    std::vector<std::string> errors;
     if (!parameters_.key_file.empty() && parameters_.key_file != "-" && is_missing(path())) {
-      wrong.push_back(fmt::format("/lab/key_file: {}: there is no such file", path()));
+      errors.push_back(fmt::format("/lab/key_file: {}: there is no such file", path()));
     }
     const PlacementsParameters& p = parameters_;
     PlacementInput input = input_of(0);
@@ -338,12 +342,12 @@ class Placements final : public Study {
       for (std::size_t i = 0; i < factories_.size(); ++i) {
         const auto text = factories_[i].factory->objection(input);
         if (!text) continue;
-        wrong.push_back(
-            fmt::format("/lab/strategies/{}: {}{}", i, in_words_of_lab(*text, i), when));
+        errors.push_back(
+            fmt::format("/lab/strategies/{}: {}{}", i, with_lab_setting_paths(*text, i), when));
       }
-      if (!wrong.empty()) break;
+      if (!errors.empty()) break;
     }
-    return wrong;
+    return errors;
   }
 
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
@@ -353,7 +357,7 @@ class Placements final : public Study {
   }
   std::vector<FileRead> files_read() const override {
     if (parameters_.key_file.empty()) return {};
-    return {{"/lab/key_file", keys_of_file()->how_read()}};
+    return {{"/lab/key_file", file_keys()->how_read()}};
   }
   void describe_metrics(MetricSink& metrics) const override {
     describe_placements(PlacementsAnswer{}, metrics);
@@ -363,14 +367,14 @@ class Placements final : public Study {
   }
 
  private:
-  struct Made {
+  struct StrategyInstance {
     std::size_t member{};
     std::unique_ptr<PlacementFactory> factory{};
   };
 
   std::string path() const { return path_from(folder_, parameters_.key_file); }
-  std::shared_ptr<const LabKeys> keys_of_file() const {
-    return kept_keys_of_file(path(), parameters_.key_file, parameters_.key_column);
+  std::shared_ptr<const LabKeys> file_keys() const {
+    return read_key_file_cached(path(), parameters_.key_file, parameters_.key_column);
   }
   PlacementInput input_of(std::uint64_t seed) const {
     PlacementInput input;
@@ -381,18 +385,18 @@ class Placements final : public Study {
     return input;
   }
   std::uint64_t hot_keys(const LabKeys& keys) const;
-  Setting setting(const LabKeys& keys, std::uint64_t seed) const;
-  Epochs epochs(const PlacementFactory& factory, const Setting& setting, std::uint64_t seed,
+  SharedSetup setup(const LabKeys& keys, std::uint64_t seed) const;
+  Epochs epochs(const PlacementFactory& factory, const SharedSetup& setup, std::uint64_t seed,
                 const LabKeys& keys) const;
   std::vector<StrategyTally> tally(const LabKeys& keys, std::span<const Epochs> epochs,
-                                   const Setting& setting, const StudyInput& input) const;
+                                   const SharedSetup& setup, const StudyInput& input) const;
   PlacementsAnswer answer(const StudyInput& input) const;
 
   std::span<const PlacementStrategy* const> strategies_;
   std::vector<Option> options_;
   PlacementsParameters parameters_;
-  std::vector<std::size_t> chosen_;  ///< the compared strategies, as indices of strategies_
-  std::vector<Made> factories_;      ///< indexed like chosen_
+  std::vector<std::size_t> chosen_;          ///< the compared strategies, as indices of strategies_
+  std::vector<StrategyInstance> factories_;  ///< indexed like chosen_
   std::string folder_;
 };
 
@@ -403,15 +407,15 @@ std::uint64_t Placements::hot_keys(const LabKeys& keys) const {
   }
   const double head = 1.0 / (5.0 * parameters_.nodes);
   // Shares add up to 1, so at most 5 * nodes keys reach the share `head`.
-  constexpr std::size_t kMost = 65'536;
-  std::vector<Key> some(std::min<std::uint64_t>(keys.count(), kMost));
-  std::vector<double> shares(some.size());
-  keys.fill(0, some, shares);
+  constexpr std::size_t kMaxCandidates = 65'536;
+  std::vector<Key> sample(std::min<std::uint64_t>(keys.count(), kMaxCandidates));
+  std::vector<double> shares(sample.size());
+  keys.fill(0, sample, shares);
   return static_cast<std::uint64_t>(
       std::ranges::count_if(shares, [&](double share) { return share >= head; }));
 }
 
-Epochs Placements::epochs(const PlacementFactory& factory, const Setting& setting,
+Epochs Placements::epochs(const PlacementFactory& factory, const SharedSetup& setup,
                           std::uint64_t seed, const LabKeys& keys) const {
   const PlacementsParameters& p = parameters_;
   PlacementInput in = input_of(seed);
@@ -424,15 +428,15 @@ Epochs Placements::epochs(const PlacementFactory& factory, const Setting& settin
     in.membership = members;
     return factory.build(in);
   };
-  e.grown = after(p.add > 0, setting.grown);
-  e.shrunk = after(p.leaving() > 0, setting.shrunk);
-  e.reweighted = after(!p.reweight.empty(), setting.reweighted);
+  e.grown = after(p.add > 0, setup.grown);
+  e.shrunk = after(p.leaving() > 0, setup.shrunk);
+  e.reweighted = after(!p.reweight.empty(), setup.reweighted);
   return e;
 }
 
 /// Looks all keys up in the placements of all strategies.
 std::vector<StrategyTally> Placements::tally(const LabKeys& keys, std::span<const Epochs> epochs,
-                                             const Setting& setting,
+                                             const SharedSetup& setup,
                                              const StudyInput& input) const {
   std::vector<EpochsOfStrategy> looked_up;
   for (std::size_t i = 0; i < epochs.size(); ++i) {
@@ -440,25 +444,24 @@ std::vector<StrategyTally> Placements::tally(const LabKeys& keys, std::span<cons
     looked_up.push_back({e.now.get(), e.grown.get(), e.shrunk.get(), e.reweighted.get(),
                          strategies_[factories_[i].member]->hash_of_name});
   }
-  return tally_keys(
-      keys, looked_up,
-      {.now = present(setting.start),
-       .grown = present(setting.grown),
-       .shrunk = present(setting.shrunk),
-       .same_weight = of_one_weight(setting.start, setting.reweighted)},
-      {.hot = setting.hot_keys, .threads = input.threads, .progress = input.progress});
+  return tally_keys(keys, looked_up,
+                    {.now = membership_flags(setup.start),
+                     .grown = membership_flags(setup.grown),
+                     .shrunk = membership_flags(setup.shrunk),
+                     .same_weight = weight_unchanged_flags(setup.start, setup.reweighted)},
+                    {.hot = setup.hot_keys, .threads = input.threads, .progress = input.progress});
 }
 
 /// The keys, the cluster, and what its load could be: the same for all strategies.
-Setting Placements::setting(const LabKeys& keys, std::uint64_t seed) const {
+SharedSetup Placements::setup(const LabKeys& keys, std::uint64_t seed) const {
   const PlacementsParameters& p = parameters_;
-  Setting s{.start = members_at_start(p),
-            .grown = study::grown(p),
-            .shrunk = study::shrunk(p, seed),
-            .reweighted = study::reweighted(p),
-            .replicas = p.replicas,
-            .salts = p.salt,
-            .hot_keys = hot_keys(keys)};
+  SharedSetup s{.start = members_at_start(p),
+                .grown = study::grown(p),
+                .shrunk = study::shrunk(p, seed),
+                .reweighted = study::reweighted(p),
+                .replicas = p.replicas,
+                .salts = p.salt,
+                .hot_keys = hot_keys(keys)};
   s.salted_keys = p.salt == 1 ? 0 : s.hot_keys;
   s.hottest.resize(
       std::min<std::uint64_t>(keys.count(), std::max<std::uint64_t>(s.salted_keys, kHotKeys)));
@@ -471,42 +474,43 @@ Setting Placements::setting(const LabKeys& keys, std::uint64_t seed) const {
     if (p.spread == Spread::node) continue;
     rules.places.push_back(p.spread == Spread::zone ? m.zone.value : m.rack.value);
   }
-  const auto limits = [&](const Popularity& popularity) {
-    return Spreading{.best = best_max_over_mean(popularity, s.weights, rules),
-                     .chance = chance_max_over_mean(popularity, s.weights, rules, seed).mean};
+  const auto baselines = [&](const Popularity& popularity) {
+    return ShareDistribution{
+        .best = best_max_over_mean(popularity, s.weights, rules),
+        .chance = chance_max_over_mean(popularity, s.weights, rules, seed).mean};
   };
-  s.limits_of_keys = limits(even_popularity(static_cast<double>(keys.count())));
-  s.limits_of_load = limits(keys.popularity());
-  s.limits_when_salted = s.salted_keys == 0
-                             ? s.limits_of_load
-                             : limits(salted_popularity(keys.popularity(), s.salted_keys, p.salt));
+  s.key_baselines = baselines(even_popularity(static_cast<double>(keys.count())));
+  s.load_baselines = baselines(keys.popularity());
+  s.salted_baselines = s.salted_keys == 0
+                           ? s.load_baselines
+                           : baselines(salted_popularity(keys.popularity(), s.salted_keys, p.salt));
   return s;
 }
 
 PlacementsAnswer Placements::answer(const StudyInput& input) const {
   const PlacementsParameters& p = parameters_;
   const std::shared_ptr<const LabKeys> keys =
-      p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : keys_of_file();
-  const Setting setting = this->setting(*keys, input.seed);
+      p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : file_keys();
+  const SharedSetup setup = this->setup(*keys, input.seed);
   std::vector<Epochs> epochs;
-  for (const Made& made : factories_) {
-    epochs.push_back(this->epochs(*made.factory, setting, input.seed, *keys));
+  for (const StrategyInstance& instance : factories_) {
+    epochs.push_back(this->epochs(*instance.factory, setup, input.seed, *keys));
   }
-  const std::vector<StrategyTally> tallies = tally(*keys, epochs, setting, input);
+  const std::vector<StrategyTally> tallies = tally(*keys, epochs, setup, input);
 
   PlacementsAnswer a;
   a.keys = keys->count();
-  a.nodes = setting.start.members.size();
-  a.hot_keys = setting.hot_keys;
-  a.salted_keys = setting.salted_keys;
-  add_hot_keys(a, *keys, setting);
+  a.nodes = setup.start.members.size();
+  a.hot_keys = setup.hot_keys;
+  a.salted_keys = setup.salted_keys;
+  add_hot_keys(a, *keys, setup);
   for (std::size_t i = 0; i < epochs.size(); ++i) {
-    OfStrategy& strategy =
-        a.strategies.emplace_back(strategy_answer(epochs[i], tallies[i], setting));
+    StrategyAnswer& strategy =
+        a.strategies.emplace_back(strategy_answer(epochs[i], tallies[i], setup));
     strategy.name = options_[factories_[i].member].name;
     const PlacementStrategy& kind = *strategies_[factories_[i].member];
     strategy.settings = changed_settings(*factories_[i].factory, kind);
-    strategy.each_key = each_key_of(*keys, epochs[i], kind.hash_of_name);
+    strategy.each_key = locate_each_key(*keys, epochs[i], kind.hash_of_name);
   }
   if (input.measure) measure_lookups(*keys, epochs, input);
   return a;

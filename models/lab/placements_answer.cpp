@@ -49,16 +49,16 @@ void describe_percentiles(const Evenness& e, MetricSink& sink) {
 }
 
 /// The words for a spreading's max_over_mean and cv in the descriptions of metrics; may be empty.
-struct SpreadingPhrases {
+struct DistributionPhrases {
   const char* max_over_mean{""};
   const char* cv{""};
 };
 
-constexpr std::size_t kMostListed = 1000;  ///< nodes up to which the share of each is listed
+constexpr std::size_t kMaxListedNodes = 1000;  ///< nodes up to which the share of each is listed
 
-void describe(const Spreading& s, const char* what, const SpreadingPhrases& phrases,
+void describe(const ShareDistribution& s, const char* what, const DistributionPhrases& phrases,
               MetricSink& sink) {
-  const auto [least, most] = std::ranges::minmax_element(s.loads);
+  const auto [smallest, largest] = std::ranges::minmax_element(s.loads);
   const bool any = !s.loads.empty();
   sink.number("max_over_mean", s.balance.imbalance.max_over_mean,
               "The most that a node has over the mean, each over its weight; 1 is even.",
@@ -70,23 +70,23 @@ void describe(const Spreading& s, const char* what, const SpreadingPhrases& phra
   sink.number("cv", s.balance.imbalance.cv, "Standard deviation over mean.");
   sink.called(phrases.cv);
   describe_percentiles(s.balance, sink);
-  sink.number("max", any ? *most : kUnknown, "The largest share of a node.");
-  sink.number("min", any ? *least : kUnknown, "The smallest share of a node.");
+  sink.number("max", any ? *largest : kUnknown, "The largest share of a node.");
+  sink.number("min", any ? *smallest : kUnknown, "The smallest share of a node.");
   sink.more_is_better();
   std::vector<double> listed = s.loads;
-  if (listed.size() > kMostListed) {
+  if (listed.size() > kMaxListedNodes) {
     std::ranges::sort(listed);
     std::vector<double> quantiles;
-    for (std::size_t i = 0; i < kMostListed; ++i) {
-      quantiles.push_back(listed[(2 * i + 1) * listed.size() / (2 * kMostListed)]);
+    for (std::size_t i = 0; i < kMaxListedNodes; ++i) {
+      quantiles.push_back(listed[(2 * i + 1) * listed.size() / (2 * kMaxListedNodes)]);
     }
     listed = std::move(quantiles);
   }
   sink.numbers("shares", listed, what);
 }
 
-void describe_hot(const Spreading& s, MetricSink& sink) {
-  const bool listed = s.hot.size() <= kMostListed;
+void describe_hot_shares(const ShareDistribution& s, MetricSink& sink) {
+  const bool listed = s.hot.size() <= kMaxListedNodes;
   sink.numbers("hot_shares", listed ? s.hot : std::vector<double>{},
                "The part of `shares` that hot keys cause; none above 1,000 nodes.");
 }
@@ -106,7 +106,7 @@ struct ChangePhrases {
 };
 
 /// A row for each two nodes between which copies move: { from, to, part of all copies }.
-std::vector<std::vector<double>> moves_of(const MovedCopies& counted) {
+std::vector<std::vector<double>> pairwise_moves(const MovedReplicas& counted) {
   std::vector<std::vector<double>> moves;
   const std::size_t nodes = counted.inherited.size();
   for (std::size_t i = 0; i < counted.between.size(); ++i) {
@@ -118,8 +118,8 @@ std::vector<std::vector<double>> moves_of(const MovedCopies& counted) {
   return moves;
 }
 
-/// MovedCopies::by_place as parts of all copies; none if nothing moves.
-std::vector<std::vector<double>> moved_by_place(const MovedCopies& counted) {
+/// MovedReplicas::by_place as parts of all copies; none if nothing moves.
+std::vector<std::vector<double>> moved_by_key_range(const MovedReplicas& counted) {
   std::vector<std::vector<double>> rows;
   if (counted.moved == 0) return rows;
   for (const auto& [moved, between_survivors] : counted.by_place) {
@@ -170,26 +170,26 @@ void describe(const PlacementChange& c, const ChangePhrases& phrases, MetricSink
               "where weights change): more than had to.",
               kFraction);
   sink.called(phrases.between_survivors, "", "moved for nothing");
-  sink.rows("moves", moves_of(c.counted),
+  sink.rows("moves", pairwise_moves(c.counted),
             "What moves, pair by pair: [from this node, to this one, of all copies]; none above 32 "
             "nodes.");
-  sink.rows("moved_by_place", moved_by_place(c.counted),
+  sink.rows("moved_by_place", moved_by_key_range(c.counted),
             "What moves in each of 256 equal parts of the ring: [of all copies, the part of that "
             "between survivors]; none where nothing moves.");
 }
 
-void describe_heirs(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
-  std::uint64_t heirs = 0;
-  std::uint64_t most = 0;
+void describe_new_owners(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
+  std::uint64_t new_owners = 0;
+  std::uint64_t largest = 0;
   std::uint64_t all = 0;
   for (const std::uint64_t copies : inherited) {
-    heirs += copies > 0 ? 1 : 0;
-    most = std::max(most, copies);
+    new_owners += copies > 0 ? 1 : 0;
+    largest = std::max(largest, copies);
     all += copies;
   }
-  sink.integer("heirs", heirs, "Nodes that get copies from those that left.");
+  sink.integer("heirs", new_owners, "Nodes that get copies from those that left.");
   sink.called("the number of nodes that get keys of those that leave");
-  sink.number("heaviest_heir_fraction", all == 0 ? kUnknown : ratio_of(most, all),
+  sink.number("heaviest_heir_fraction", all == 0 ? kUnknown : ratio_of(largest, all),
               "The most that one of them gets, of what left.", kFraction);
   sink.called("the most that one heir gets", "", "largest heir");
 }
@@ -212,7 +212,7 @@ void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
                 "The share of each of its names after salting.", kFraction);
     sink.integer("reads_after_salting", k.salts, "Names that a read has to ask for.");
   });
-  sink.list("strategies", a.strategies, "What each strategy does.", [&](const OfStrategy& s) {
+  sink.list("strategies", a.strategies, "What each strategy does.", [&](const StrategyAnswer& s) {
     sink.members_called("", " with the <index> strategy");
     sink.text("strategy", s.name, "The placement strategy.");
     sink.text("settings", s.settings, "Its settings that are not the defaults.");
@@ -227,12 +227,12 @@ void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
                {.max_over_mean = "the hottest node over the mean",
                 .cv = "the load's coefficient of variation"},
                sink);
-      describe_hot(s.load, sink);
+      describe_hot_shares(s.load, sink);
     });
     sink.object("salted_load", "How writes are spread after salting; each goes to one salt.", [&] {
       describe(s.salted, "Of the load, by node; above 1,000 quantiles.",
                {.max_over_mean = "the hottest node over the mean once hot keys are salted"}, sink);
-      describe_hot(s.salted, sink);
+      describe_hot_shares(s.salted, sink);
     });
     sink.object("exact_shares", "How all possible keys are spread, worked out from tokens.", [&] {
       const bool known = s.exact.has_value();
@@ -266,7 +266,7 @@ void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
                 .moved_over_least = "moved keys over the least possible when nodes leave",
                 .between_survivors = "the part of keys that move between nodes that stay"},
                sink);
-      describe_heirs(s.remove.counted.inherited, sink);
+      describe_new_owners(s.remove.counted.inherited, sink);
     });
     sink.object("reweight", "What changed weights make move.", [&] {
       describe(s.reweight,

@@ -29,7 +29,7 @@ struct Evenness {
 Evenness evenness(std::span<const double> shares, std::span<const double> weights);
 
 /// How evenly keys or load are spread over the nodes, and what to compare this with.
-struct Spreading {
+struct ShareDistribution {
   std::vector<double> loads{};  ///< by node: its share of the whole
   std::vector<double> hot{};    ///< by node: the part of that share which hot keys cause
   Evenness balance{};
@@ -47,7 +47,7 @@ struct PlacementChange {
   Arcs arcs{};  ///< the ring after the change
   double least{};
   double max_over_mean{std::numeric_limits<double>::quiet_NaN()};  ///< of the load afterwards
-  MovedCopies counted{};
+  MovedReplicas counted{};
   Movement exact{};  ///< computed from intervals of hashes, if the strategy has them
 };
 
@@ -62,19 +62,19 @@ struct PlacedKey {
 };
 
 /// The answer about one strategy.
-struct OfStrategy {
+struct StrategyAnswer {
   std::string name{};
   std::string settings{};
-  Spreading keys{};
-  Spreading load{};
-  Spreading salted{};
+  ShareDistribution keys{};
+  ShareDistribution load{};
+  ShareDistribution salted{};
   std::optional<Evenness> exact{};
   Arcs arcs{};
   double memory_bytes{};
   PlacementChange add{};
   PlacementChange remove{};
   PlacementChange reweight{};
-  MovedCopies from_first{};
+  MovedReplicas from_first{};
   std::vector<PlacedKey> each_key{};  ///< empty if there are too many keys to be listed
 };
 
@@ -92,14 +92,18 @@ struct PlacementsAnswer {
   std::uint64_t salted_keys{};
   double reads_per_read{1};
   std::vector<HotKey> hot{};
-  std::vector<OfStrategy> strategies{};
+  std::vector<StrategyAnswer> strategies{};
 };
 
 /// Gives `sink` each metric of the study with its value and meaning.
 void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
-inline constexpr auto describe_answer = describe_placements;  ///< the earlier name
 
 /// Returns part / whole, or 0 if `whole` is 0.
 double ratio_of(std::uint64_t part, std::uint64_t whole);
+
+// Compatibility aliases.
+inline constexpr auto describe_answer = describe_placements;
+using OfStrategy = StrategyAnswer;
+using Spreading = ShareDistribution;
 
 }  // namespace shardsim

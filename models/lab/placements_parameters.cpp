@@ -11,12 +11,12 @@ namespace shardsim::study {
 
 namespace {
 
-constexpr std::uint32_t kMostNodes = 100'000;
-constexpr std::uint32_t kMostSalts = 10'000;
-constexpr std::uint32_t kMostDomains = 10'000;
+constexpr std::uint32_t kMaxLabNodes = 100'000;
+constexpr std::uint32_t kMaxLabSalts = 10'000;
+constexpr std::uint32_t kMaxLabDomains = 10'000;
 constexpr Range<double> kWeights{0, 1e9, true};
 
-void object_to_leavers(const PlacementsParameters& p, Fields& f) {
+void validate_removals(const PlacementsParameters& p, Fields& f) {
   if (p.leaving() >= p.nodes) {
     f.objection(p.remove_nodes.empty() ? "remove" : "remove_nodes",
                 fmt::format("{} can't leave where there are {} (./nodes) and one has to stay; at "
@@ -34,13 +34,13 @@ void object_to_leavers(const PlacementsParameters& p, Fields& f) {
   }
 }
 
-void object_to(const PlacementsParameters& p, Fields& f) {
+void validate_placements_parameters(const PlacementsParameters& p, Fields& f) {
   if (p.replicas > p.nodes) {
     f.objection("replicas", fmt::format("{} copies on distinct nodes need as many nodes (./nodes); "
                                         "at most {}",
                                         p.replicas, p.nodes));
   }
-  object_to_leavers(p, f);
+  validate_removals(p, f);
   std::uint64_t weighted = 0;
   for (const WeightGroup& g : p.weights) weighted += g.count;
   if (weighted > p.nodes) {
@@ -70,7 +70,7 @@ Member member_of(const PlacementsParameters& p, std::uint32_t node) {
 }
 
 /// The nodes that leave, in the order in which they leave.
-std::vector<std::uint32_t> leavers(const PlacementsParameters& p, std::uint64_t seed) {
+std::vector<std::uint32_t> removed_nodes(const PlacementsParameters& p, std::uint64_t seed) {
   if (!p.remove_nodes.empty()) return p.remove_nodes;
   std::vector<std::uint32_t> nodes(p.nodes);
   for (std::uint32_t i = 0; i < p.nodes; ++i) nodes[i] = i;
@@ -88,12 +88,12 @@ std::vector<std::uint32_t> leavers(const PlacementsParameters& p, std::uint64_t 
 }  // namespace
 
 void WeightGroup::describe(Fields& f) {
-  f.field("count", count, "How many nodes.", {1, kMostNodes});
+  f.field("count", count, "How many nodes.", {1, kMaxLabNodes});
   f.field("weight", weight, "Their share, relative to that of nodes of weight 1.", kWeights);
 }
 
 void NewWeight::describe(Fields& f) {
-  f.field("node", node, "The node, by number.", {0, kMostNodes - 1});
+  f.field("node", node, "The node, by number.", {0, kMaxLabNodes - 1});
   f.field("weight", weight, "Its weight afterwards.", kWeights);
 }
 
@@ -114,28 +114,28 @@ void PlacementsParameters::describe(Fields& f) {
   f.field("key_column", key_column,
           "Of a table, the column with the keys, if its name is not key.");
   f.field("zipf", zipf, "Exponent of the generated keys' popularity; 0 makes all alike.", {0, 10});
-  f.field("nodes", nodes, "Nodes at the start.", {1, kMostNodes});
+  f.field("nodes", nodes, "Nodes at the start.", {1, kMaxLabNodes});
   f.field("weights", weights, "Weights of the first nodes, group after group; all others have 1.");
   f.field("replicas", replicas, "Copies of each key, on distinct nodes.",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
   f.choice("spread", spread, kSpreads, "What the copies of a key must not share.");
-  f.field("zones", zones, "Zones, which the nodes fill in turn.", {1, kMostDomains});
-  f.field("racks", racks, "Racks in a zone, which its nodes fill in turn.", {1, kMostDomains});
-  f.field("add", add, "How many nodes join, of weight 1; what moves then.", {0, kMostNodes});
-  f.field("remove", remove, "How many nodes leave instead; what moves then.", {0, kMostNodes});
+  f.field("zones", zones, "Zones, which the nodes fill in turn.", {1, kMaxLabDomains});
+  f.field("racks", racks, "Racks in a zone, which its nodes fill in turn.", {1, kMaxLabDomains});
+  f.field("add", add, "How many nodes join, of weight 1; what moves then.", {0, kMaxLabNodes});
+  f.field("remove", remove, "How many nodes leave instead; what moves then.", {0, kMaxLabNodes});
   f.choice("remove_order", remove_order, kOrders, "Which nodes leave.");
   f.field("remove_nodes", remove_nodes, "The very nodes that leave, by number.",
-          {0, kMostNodes - 1});
+          {0, kMaxLabNodes - 1});
   f.field("reweight", reweight, "Weights that change instead; what moves then.");
   f.field("salt", salt,
           "Salts of a hot key: it is written under one of so many names, and a read asks all. 1 is "
           "no salting.",
-          {1, kMostSalts});
+          {1, kMaxLabSalts});
   f.field("salted_keys", salted_keys,
           "How many of the hottest keys are salted; by default those with a share of at least "
           "1 / (5 nodes).",
           {0, 1'000'000});
-  object_to(*this, f);
+  validate_placements_parameters(*this, f);
   if (key_file.empty()) f.without_effect("key_column", "the keys come from no file (./key_file)");
   if (!key_file.empty()) {
     f.without_effect("keys", "the keys come from a file (./key_file)");
@@ -183,7 +183,7 @@ Membership shrunk(const PlacementsParameters& p, std::uint64_t seed) {
   Membership m = members_at_start(p);
   m.epoch = 1;
   std::vector<bool> leaves(p.nodes);
-  for (const std::uint32_t node : leavers(p, seed)) leaves[node] = true;
+  for (const std::uint32_t node : removed_nodes(p, seed)) leaves[node] = true;
   std::erase_if(m.members, [&](const Member& member) { return leaves[member.node.index()]; });
   return m;
 }

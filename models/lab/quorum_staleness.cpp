@@ -20,11 +20,11 @@ namespace {
 
 enum class Latencies : std::uint8_t { lnkd_ssd, lnkd_disk, ymmr, custom };
 
-enum class Coordinates : std::uint8_t { remote, replica };
+enum class CoordinatorKind : std::uint8_t { remote, replica };
 
 /// One-way delays of the messages between the coordinator and one replica. The paper calls this
 /// model WARS, after the four members.
-struct Wars {
+struct WarsDelays {
   Durations write;  ///< time from the coordinator's message until the replica has applied the write
   Durations acknowledge;  ///< time of the answer to a write, from the replica to the coordinator
   Durations read;         ///< time of the question of a read, from the coordinator to the replica
@@ -36,9 +36,9 @@ struct QuorumStaleness {
   std::uint32_t replicas{3};
   std::uint32_t read_quorum{1};
   std::uint32_t write_quorum{1};
-  Coordinates coordinator{Coordinates::remote};
+  CoordinatorKind coordinator{CoordinatorKind::remote};
   Latencies latencies{Latencies::lnkd_ssd};
-  Wars custom{};
+  WarsDelays custom{};
 
   void describe(Fields& f);
 };
@@ -70,35 +70,36 @@ void QuorumStaleness::describe(Fields& f) {
 }
 
 std::vector<std::string> objections_of(const QuorumStaleness& p) {
-  std::vector<std::string> wrong;
+  std::vector<std::string> errors;
   for (const auto& [name, quorum] :
        {std::pair{"read_quorum", p.read_quorum}, std::pair{"write_quorum", p.write_quorum}}) {
     if (quorum <= p.replicas) continue;
-    wrong.push_back(fmt::format("/lab/{}: {} of {} replicas can't answer; at most {}", name, quorum,
-                                p.replicas, p.replicas));
+    errors.push_back(fmt::format("/lab/{}: {} of {} replicas can't answer; at most {}", name,
+                                 quorum, p.replicas, p.replicas));
   }
-  return wrong;
+  return errors;
 }
 
 /// A Pareto distribution with an exponential tail, as the paper fits its measurements. The
 /// parameters are in milliseconds.
-Durations fitted(double pareto_share, double least_ms, double shape, double rate_per_ms) {
+Durations pareto_exponential_mix(double pareto_share, double min_ms, double shape,
+                                 double rate_per_ms) {
   constexpr double kNs = 1e6;
   return Durations{
-      Distribution::mixture({{pareto_share, Distribution::pareto(least_ms * kNs, shape)},
+      Distribution::mixture({{pareto_share, Distribution::pareto(min_ms * kNs, shape)},
                              {1 - pareto_share, Distribution::exponential(kNs / rate_per_ms)}})};
 }
 
-Wars delays_of(const QuorumStaleness& p) {
-  const Durations ssd = fitted(0.9122, 0.235, 10, 1.66);
+WarsDelays delays_of(const QuorumStaleness& p) {
+  const Durations ssd = pareto_exponential_mix(0.9122, 0.235, 10, 1.66);
   switch (p.latencies) {
     case Latencies::lnkd_ssd:
       return {ssd, ssd, ssd, ssd};
     case Latencies::lnkd_disk:
-      return {fitted(0.38, 1.05, 1.51, 0.183), ssd, ssd, ssd};
+      return {pareto_exponential_mix(0.38, 1.05, 1.51, 0.183), ssd, ssd, ssd};
     case Latencies::ymmr: {
-      const Durations other = fitted(0.982, 1.5, 3.8, 0.0217);
-      return {fitted(0.939, 3, 3.35, 0.0028), other, other, other};
+      const Durations other = pareto_exponential_mix(0.982, 1.5, 3.8, 0.0217);
+      return {pareto_exponential_mix(0.939, 3, 3.35, 0.0028), other, other, other};
     }
     case Latencies::custom:
       break;
@@ -116,7 +117,7 @@ struct StalenessAnswer {
 StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::network};
   const RandomStream route{input.seed, Purpose::route};
-  const Wars delays = delays_of(p);
+  const WarsDelays delays = delays_of(p);
   const std::size_t n = p.replicas;
   struct Replica {
     Duration written{};
@@ -140,7 +141,7 @@ StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
       all[i].asked = delays.read.draw(read.a);
       all[i].answered = all[i].asked + delays.respond.draw(read.b);
     }
-    if (p.coordinator == Coordinates::replica) {
+    if (p.coordinator == CoordinatorKind::replica) {
       const RandomBits chosen = route.bits({.request = trial});
       const std::size_t writes = below(chosen.a, n);
       const std::size_t reads = below(chosen.b, n);
@@ -178,7 +179,7 @@ double percentile_us(const std::vector<Duration>& sorted, double q) {
   return microseconds(std::max(Duration{0}, sorted[std::min(at, sorted.size() - 1)]));
 }
 
-double at_most(const std::vector<Duration>& sorted, Duration t) {
+double empirical_cdf(const std::vector<Duration>& sorted, Duration t) {
   if (sorted.empty()) return unknown();
   const auto count = std::ranges::upper_bound(sorted, t) - sorted.begin();
   return static_cast<double>(count) / static_cast<double>(sorted.size());
@@ -187,23 +188,23 @@ double at_most(const std::vector<Duration>& sorted, Duration t) {
 void metrics_of(const StalenessAnswer& a, MetricSink& metrics) {
   metrics.object(
       "consistent", "Chance that a read sees the write, by when it began after its commit.", [&] {
-        metrics.number("at_0", at_most(a.visible, 0ms), "Immediately.", kFraction);
+        metrics.number("at_0", empirical_cdf(a.visible, 0ms), "Immediately.", kFraction);
         metrics.called("the share of immediate reads that see the write", "", "seen at once");
         metrics.more_is_better();
-        metrics.number("at_1ms", at_most(a.visible, 1ms), "1 ms after.", kFraction);
+        metrics.number("at_1ms", empirical_cdf(a.visible, 1ms), "1 ms after.", kFraction);
         metrics.called("the share of reads that see the write after 1 ms", "", "seen after 1ms");
         metrics.more_is_better();
-        metrics.number("at_5ms", at_most(a.visible, 5ms), "5 ms after.", kFraction);
+        metrics.number("at_5ms", empirical_cdf(a.visible, 5ms), "5 ms after.", kFraction);
         metrics.called("the share of reads that see the write after 5 ms", "", "seen after 5ms");
         metrics.more_is_better();
-        metrics.number("at_10ms", at_most(a.visible, 10ms), "10 ms after.", kFraction);
+        metrics.number("at_10ms", empirical_cdf(a.visible, 10ms), "10 ms after.", kFraction);
         metrics.called("the share of reads that see the write after 10 ms", "", "seen after 10ms");
         metrics.more_is_better();
-        metrics.number("at_100ms", at_most(a.visible, 100ms), "100 ms after.", kFraction);
+        metrics.number("at_100ms", empirical_cdf(a.visible, 100ms), "100 ms after.", kFraction);
         metrics.called("the share of reads that see the write after 100 ms", "",
                        "seen after 100ms");
         metrics.more_is_better();
-        metrics.number("at_1s", at_most(a.visible, 1s), "1 s after.", kFraction);
+        metrics.number("at_1s", empirical_cdf(a.visible, 1s), "1 s after.", kFraction);
         metrics.called("the share of reads that see the write after 1 s", "", "seen after 1s");
         metrics.more_is_better();
       });
@@ -224,7 +225,7 @@ void metrics_of(const StalenessAnswer& a, MetricSink& metrics) {
   std::vector<std::vector<double>> curve;
   for (std::size_t b = Visibility::bucket_of(10us) + 1; Visibility::first_of(b) <= 10s; ++b) {
     const Duration t = Visibility::first_of(b);
-    curve.push_back({microseconds(t), at_most(a.visible, t)});
+    curve.push_back({microseconds(t), empirical_cdf(a.visible, t)});
   }
   metrics.rows("consistent_by_t", curve, "[t, chance]: of a read that begins t us after.");
 }

@@ -50,16 +50,16 @@ void Salting::describe(Fields& f) {
   f.field("requests", requests, "Requests, one after the other.", {1, 100'000'000'000});
 }
 std::vector<std::string> objections_of(const Salting& p) {
-  std::vector<std::string> wrong;
+  std::vector<std::string> errors;
   if (p.salted_keys > p.keys) {
-    wrong.push_back(
+    errors.push_back(
         fmt::format("/lab/salted_keys: {} of {} keys; at most {}", p.salted_keys, p.keys, p.keys));
   }
   if (p.replicas > p.nodes) {
-    wrong.push_back(
+    errors.push_back(
         fmt::format("/lab/replicas: {} on {} nodes; at most {}", p.replicas, p.nodes, p.nodes));
   }
-  return wrong;
+  return errors;
 }
 
 struct SaltingAnswer {
@@ -73,17 +73,17 @@ struct SaltingAnswer {
 SaltingAnswer answer_to(const Salting& p, const StudyInput& input) {
   const workloads::Zipf zipf{p.keys, p.zipf};
   const RandomStream keys{input.seed, Purpose::key};
-  const RandomStream places{input.seed, Purpose::placement};
-  const RandomStream chance{input.seed, Purpose::route};
+  const RandomStream placement_draws{input.seed, Purpose::placement};
+  const RandomStream route_draws{input.seed, Purpose::route};
   std::vector<double> loads(p.nodes, 0);
   std::vector<std::uint32_t> replicas(p.replicas);
   for (std::uint64_t request = 0; request < p.requests; ++request) {
     report_progress(input, request, p.requests);
-    const RandomBits bits = chance.bits({.request = request});
+    const RandomBits bits = route_draws.bits({.request = request});
     std::uint64_t item = zipf.draw(keys, RequestId{request});
     // The salted names have numbers after those of all keys.
     if (item < p.salted_keys) item = p.keys + item * p.salts + below(bits.a, p.salts);
-    draw_choices(places, item, p.nodes, true, replicas);
+    draw_choices(placement_draws, item, p.nodes, true, replicas);
     const std::uint32_t node = p.ask == ReplicaChoice::random
                                    ? replicas[below(bits.b, p.replicas)]
                                    : least_loaded<double>(replicas, loads);
@@ -94,7 +94,7 @@ SaltingAnswer answer_to(const Salting& p, const StudyInput& input) {
   for (std::uint64_t key = 0; key < p.salted_keys; ++key) {
     std::vector<bool> holds(p.nodes, false);
     for (std::uint32_t salt = 0; salt < p.salts; ++salt) {
-      draw_choices(places, p.keys + key * p.salts + salt, p.nodes, true, replicas);
+      draw_choices(placement_draws, p.keys + key * p.salts + salt, p.nodes, true, replicas);
       for (const std::uint32_t node : replicas) holds[node] = true;
     }
     reached += static_cast<double>(std::ranges::count(holds, true));

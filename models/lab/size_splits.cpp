@@ -30,13 +30,13 @@ struct SizeSplits {
   std::uint64_t records{1'000'000};
   SplitRule rule{SplitRule::fixed};
   std::uint32_t capacity{1000};
-  std::uint32_t most{40'000};
+  std::uint32_t max_capacity{40'000};
 
   /// The records that a range can hold when there are this many ranges.
-  std::uint64_t capacity_among(std::uint64_t ranges) const {
+  std::uint64_t split_threshold(std::uint64_t ranges) const {
     if (rule == SplitRule::fixed) return capacity;
-    if (ranges >= 1000) return most;  // the cube of so many ranges is above any limit
-    return std::min<std::uint64_t>(most, ranges * ranges * ranges * capacity);
+    if (ranges >= 1000) return max_capacity;  // the cube of so many ranges is above any limit
+    return std::min<std::uint64_t>(max_capacity, ranges * ranges * ranges * capacity);
   }
 
   void describe(Fields& f) {
@@ -46,7 +46,8 @@ struct SizeSplits {
     f.field("capacity", capacity, "Records of a full range: one more, and it splits at its median.",
             {1, 10'000'000});
     f.only_where(rule == SplitRule::hbase, "hbase", [&](Fields& inner) {
-      inner.field("most", most, "Records of a full range at most, however many ranges there are.",
+      inner.field("most", max_capacity,
+                  "Records of a full range at most, however many ranges there are.",
                   {1, 10'000'000});
     });
   }
@@ -75,9 +76,9 @@ class SplittingRanges {
     const bool last = std::next(range) == ranges_.end();
     std::vector<std::uint64_t>& all = range->second;
     all.push_back(position);
-    const std::uint64_t capacity = rule_.capacity_among(ranges_.size());
+    const std::uint64_t capacity = rule_.split_threshold(ranges_.size());
     if (all.size() <= capacity) return last;
-    if (reached_.empty() || reached_.back() != capacity) reached_.push_back(capacity);
+    if (split_sizes_.empty() || split_sizes_.back() != capacity) split_sizes_.push_back(capacity);
     const auto median = all.begin() + static_cast<std::ptrdiff_t>(all.size() / 2);
     std::ranges::nth_element(all, median);
     ranges_.emplace(*median, std::vector<std::uint64_t>(median, all.end()));
@@ -85,11 +86,11 @@ class SplittingRanges {
     return last;
   }
   std::uint64_t size() const { return ranges_.size(); }
-  const std::vector<std::uint64_t>& reached() const { return reached_; }
+  const std::vector<std::uint64_t>& split_sizes() const { return split_sizes_; }
 
  private:
   const SizeSplits& rule_;
-  std::vector<std::uint64_t> reached_;
+  std::vector<std::uint64_t> split_sizes_;
   std::map<std::uint64_t, std::vector<std::uint64_t>> ranges_;
 };
 
@@ -112,7 +113,7 @@ SizeSplitsAnswer answer_to(const SizeSplits& p, const StudyInput& input) {
     if (i < from) continue;
     on_last += last ? 1 : 0;
     const double records = static_cast<double>(i) + 1;
-    const auto full = static_cast<double>(p.capacity_among(ranges.size()));
+    const auto full = static_cast<double>(p.split_threshold(ranges.size()));
     a.fill = records / (static_cast<double>(ranges.size()) * full);
     sum += a.fill / records;
     log_time += 1 / records;
@@ -120,7 +121,7 @@ SizeSplitsAnswer answer_to(const SizeSplits& p, const StudyInput& input) {
     a.fill_max = std::max(a.fill_max, a.fill);
   }
   a.ranges = ranges.size();
-  a.capacities = ranges.reached();
+  a.capacities = ranges.split_sizes();
   a.fill_mean = sum / log_time;
   a.last_range_writes = static_cast<double>(on_last) / static_cast<double>(p.records - from);
   return a;

@@ -37,7 +37,7 @@ struct StreamPartitioning {
   double epsilon{1e-4};
   bool distinct{true};
 
-  double head_from() const { return theta.value_or(1.0 / (5.0 * workers)); }
+  double head_threshold() const { return theta.value_or(1.0 / (5.0 * workers)); }
 
   void describe(Fields& f);
 };
@@ -59,12 +59,12 @@ void StreamPartitioning::describe(Fields& f) {
           "and may coincide.");
 }
 std::vector<std::string> objections_of(const StreamPartitioning& p) {
-  constexpr double kMostStates = 1e9;
-  if (p.workers / p.head_from() <= kMostStates) return {};
+  constexpr double kMaxStates = 1e9;
+  if (p.workers / p.head_threshold() <= kMaxStates) return {};
   return {
       fmt::format("/lab/theta: {} lets the head have {:.3g} keys, each with {} workers to "
                   "remember; at least {:.3g}",
-                  p.head_from(), 1 / p.head_from(), p.workers, p.workers / kMostStates)};
+                  p.head_threshold(), 1 / p.head_threshold(), p.workers, p.workers / kMaxStates)};
 }
 
 /// Sends messages to workers, and records which workers have seen which key.
@@ -76,7 +76,7 @@ class Stream {
     if (p.scheme == Scheme::d_choices || p.scheme == Scheme::w_choices) {
       for (double share = 1; head.size() < p.keys; head.push_back(share)) {
         share = zipf_.share(head.size());
-        if (share < p.head_from()) break;
+        if (share < p.head_threshold()) break;
       }
     }
     head_ = head_choices(head, p.workers, p.epsilon);
@@ -85,8 +85,8 @@ class Stream {
     all_.resize(p.workers);
     std::iota(all_.begin(), all_.end(), 0U);
     for (std::uint64_t key = 0; key < head_.keys && head_.choices < p.workers; ++key) {
-      of_head_.emplace_back(head_.choices);
-      draw_choices(draws_, key, p.workers, p.distinct, of_head_.back());
+      head_workers_.emplace_back(head_.choices);
+      draw_choices(draws_, key, p.workers, p.distinct, head_workers_.back());
     }
     loads_.resize(p.workers);
     seen_by_head_.resize(head_.keys * p.workers);
@@ -96,8 +96,10 @@ class Stream {
   void send(std::uint64_t message) {
     const std::uint64_t key = zipf_.draw(keys_, RequestId{message});
     if (key < head_.keys) {
-      // A popular key may go to the workers in of_head_, or to all workers if of_head_ is empty.
-      const std::span<const std::uint32_t> choices = of_head_.empty() ? all_ : of_head_[key];
+      // A popular key may go to the workers in head_workers_, or to all workers if head_workers_ is
+      // empty.
+      const std::span<const std::uint32_t> choices =
+          head_workers_.empty() ? all_ : head_workers_[key];
       const std::uint32_t worker = least_loaded<std::uint64_t>(choices, loads_);
       ++loads_[worker];
       seen_by_head_[key * p_.workers + worker] = true;
@@ -139,7 +141,7 @@ class Stream {
   std::vector<std::uint32_t> all_;
   /// By popular key (see HeadChoices): the workers that its messages may go to. Empty if they may
   /// go to all workers.
-  std::vector<std::vector<std::uint32_t>> of_head_;
+  std::vector<std::vector<std::uint32_t>> head_workers_;
   std::vector<std::uint64_t> loads_;
   /// A row for each popular key, a column for each worker: whether the worker has seen the key.
   std::vector<bool> seen_by_head_;

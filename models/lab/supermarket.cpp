@@ -56,7 +56,7 @@ class Market {
     arrive();
     simulation_.run();
     return {.mean_time = seconds(time_) / static_cast<double>(measured_),
-            .with_two = static_cast<double>(with_two_) / static_cast<double>(looked_at_)};
+            .with_two = static_cast<double>(with_two_) / static_cast<double>(queues_sampled_)};
   }
 
  private:
@@ -66,17 +66,17 @@ class Market {
     for (std::uint64_t i = 0; i < p_.requests; ++i) {
       report_progress(input_, i, p_.requests);
       co_await simulation_.delay(gaps.draw(arrivals_.bits({i}).a));
-      if (i >= warm_up() && (i - warm_up()) % p_.servers == 0) look_around();
-      request(i, shortest(i));
+      if (i >= warm_up() && (i - warm_up()) % p_.servers == 0) sample_queue_lengths();
+      request(i, pick_shortest_queue(i));
     }
   }
   // Poisson arrivals see time averages, so the queues are counted at arrivals.
-  void look_around() {
+  void sample_queue_lengths() {
     for (const auto& server : servers_) with_two_ += length(*server) >= 2 ? 1 : 0;
-    looked_at_ += servers_.size();
+    queues_sampled_ += servers_.size();
   }
   static std::uint32_t length(const Node& n) { return n.queue_length() + n.busy_servers(); }
-  std::uint32_t shortest(std::uint64_t request) {
+  std::uint32_t pick_shortest_queue(std::uint64_t request) {
     const auto drawn = [&](std::uint32_t k) {
       return static_cast<std::uint32_t>(below(choices_.bits({request, k}).a, p_.servers));
     };
@@ -88,11 +88,11 @@ class Market {
     return best;
   }
   Process request(std::uint64_t number, std::uint32_t server) {
-    const Time came = simulation_.now();
+    const Time arrived = simulation_.now();
     const Duration demand = demands_.draw(services_.bits({number}).a);
     const bool served = co_await servers_[server]->serve(demand);
     if (number < warm_up() || !served) co_return;
-    time_ += simulation_.now() - came;
+    time_ += simulation_.now() - arrived;
     ++measured_;
   }
 
@@ -107,7 +107,7 @@ class Market {
   Duration time_{};
   std::uint64_t measured_{};
   std::uint64_t with_two_{};
-  std::uint64_t looked_at_{};
+  std::uint64_t queues_sampled_{};
 };
 
 MarketAnswer answer_to(const Supermarket& p, const StudyInput& input) {

@@ -11,26 +11,27 @@
 namespace shardsim {
 
 AnchorHash::AnchorHash(std::uint32_t working, std::uint32_t capacity)
-    : working_(working), left_(capacity, 0), order_(capacity) {
+    : working_(working), working_at_removal_(capacity, 0), order_(capacity) {
   SHARDSIM_CHECK(working >= 1 && working <= capacity, "1 to all buckets work");
   std::iota(order_.begin(), order_.end(), 0u);
-  place_ = order_;
+  position_ = order_;
   successor_ = order_;
   // The state is as if all buckets had worked and those from `working` on had been removed, the
   // highest first.
   for (std::uint32_t b = capacity; b-- > working;) {
-    left_[b] = b;
+    working_at_removal_[b] = b;
     removed_.push_back(b);
   }
 }
 
 void AnchorHash::remove(std::uint32_t bucket) {
-  SHARDSIM_CHECK(working_ > 1 && left_[bucket] == 0, "one of several working buckets goes");
+  SHARDSIM_CHECK(working_ > 1 && working_at_removal_[bucket] == 0,
+                 "one of several working buckets goes");
   removed_.push_back(bucket);
   const std::uint32_t last = order_[--working_];
-  order_[place_[bucket]] = last;
-  place_[last] = place_[bucket];
-  left_[bucket] = working_;
+  order_[position_[bucket]] = last;
+  position_[last] = position_[bucket];
+  working_at_removal_[bucket] = working_;
   successor_[bucket] = last;
 }
 
@@ -38,16 +39,16 @@ std::uint32_t AnchorHash::add() {
   SHARDSIM_CHECK(!full(), "a removed bucket comes back");
   const std::uint32_t bucket = removed_.back();
   removed_.pop_back();
-  place_[order_[working_]] = working_;
-  order_[place_[bucket]] = bucket;
-  left_[bucket] = 0;
+  position_[order_[working_]] = working_;
+  order_[position_[bucket]] = bucket;
+  working_at_removal_[bucket] = 0;
   ++working_;
   return bucket;
 }
 
 Bytes AnchorHash::memory() const {
-  const std::size_t words = left_.capacity() + successor_.capacity() + order_.capacity() +
-                            place_.capacity() + removed_.capacity();
+  const std::size_t words = working_at_removal_.capacity() + successor_.capacity() +
+                            order_.capacity() + position_.capacity() + removed_.capacity();
   return Bytes{static_cast<std::int64_t>(words * sizeof(std::uint32_t))};
 }
 

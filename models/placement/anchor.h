@@ -28,9 +28,9 @@ class AnchorHash {
   /// Returns the working bucket to which `hash` belongs.
   std::uint32_t find(std::uint64_t hash) const {
     auto bucket = static_cast<std::uint32_t>(below(hash, capacity()));
-    while (const std::uint32_t left = left_[bucket]) {
-      auto next = static_cast<std::uint32_t>(below(redraw(hash, bucket), left));
-      while (left_[next] >= left) next = successor_[next];
+    while (const std::uint32_t working = working_at_removal_[bucket]) {
+      auto next = static_cast<std::uint32_t>(below(redraw(hash, bucket), working));
+      while (working_at_removal_[next] >= working) next = successor_[next];
       bucket = next;
     }
     return bucket;
@@ -42,18 +42,18 @@ class AnchorHash {
   std::uint32_t add();
   bool full() const { return removed_.empty(); }
 
-  std::uint32_t capacity() const { return static_cast<std::uint32_t>(left_.size()); }
+  std::uint32_t capacity() const { return static_cast<std::uint32_t>(working_at_removal_.size()); }
   Bytes memory() const;
 
  private:
   std::uint32_t working_;  ///< how many buckets work: N in the paper
   /// A in the paper: how many buckets worked right after this one was removed; 0 if it works.
-  LargeVector<std::uint32_t> left_;
+  LargeVector<std::uint32_t> working_at_removal_;
   /// K in the paper: the bucket that took this one's place in W when this one was removed.
   LargeVector<std::uint32_t> successor_;
-  LargeVector<std::uint32_t> order_;    ///< W in the paper: the working buckets
-  LargeVector<std::uint32_t> place_;    ///< L in the paper: the last place of each bucket in W
-  std::vector<std::uint32_t> removed_;  ///< R in the paper: removed buckets, the latest at the end
+  LargeVector<std::uint32_t> order_;     ///< W in the paper: the working buckets
+  LargeVector<std::uint32_t> position_;  ///< L in the paper: the last place of each bucket in W
+  std::vector<std::uint32_t> removed_;   ///< R in the paper: removed buckets, the latest at the end
 };
 
 }  // namespace shardsim

@@ -31,7 +31,7 @@ struct Decimal {
 };
 
 // The decimal number with the fewest digits, at most 17, that is read as `value`.
-Decimal decimal_of(double value) {
+Decimal shortest_decimal(double value) {
   std::array<char, 32> text{};
   const auto [end, error] =
       std::to_chars(text.begin(), text.end(), value, std::chars_format::scientific);
@@ -63,26 +63,26 @@ cpp_int power_of_ten(int exponent) {
 std::vector<std::uint64_t> bounded_caps(double epsilon, std::uint32_t partitions,
                                         const std::vector<Member>& members) {
   // `bound` / `scale` is (1 + epsilon) * partitions, as an exact fraction.
-  const Decimal e = decimal_of(epsilon);
+  const Decimal e = shortest_decimal(epsilon);
   const cpp_int scale = power_of_ten(std::max(0, -e.exponent));
   const cpp_int bound =
       (scale + cpp_int{e.digits} * power_of_ten(std::max(0, e.exponent))) * partitions;
   // Turns the weights into whole numbers, all in the same unit.
   std::vector<Decimal> weights;
-  int least = 0;
+  int min_exponent = 0;
   for (const Member& m : members) {
-    weights.push_back(decimal_of(m.weight));
-    least = std::min(least, weights.back().exponent);
+    weights.push_back(shortest_decimal(m.weight));
+    min_exponent = std::min(min_exponent, weights.back().exponent);
   }
-  std::vector<cpp_int> whole;
-  cpp_int all = 0;
+  std::vector<cpp_int> integer_weights;
+  cpp_int total_weight = 0;
   for (const Decimal& w : weights) {
-    whole.push_back(cpp_int{w.digits} * power_of_ten(w.exponent - least));
-    all += whole.back();
+    integer_weights.push_back(cpp_int{w.digits} * power_of_ten(w.exponent - min_exponent));
+    total_weight += integer_weights.back();
   }
   std::vector<std::uint64_t> caps;
-  const cpp_int divisor = scale * all;
-  for (const cpp_int& w : whole) {
+  const cpp_int divisor = scale * total_weight;
+  for (const cpp_int& w : integer_weights) {
     const cpp_int cap = (bound * w + divisor - 1) / divisor;
     caps.push_back(static_cast<std::uint64_t>(std::min(cap, cpp_int{partitions})));
   }
@@ -133,7 +133,7 @@ class BoundedLoad final : public EqualPartitions {
     const SpreadRule rule{members, input.replicas, input.spread};
     const std::vector<RingToken> tokens = random_tokens(members, p.virtual_nodes, input.seed);
     const RandomStream stream{input.seed, Purpose::placement};
-    std::vector<std::uint64_t> room = bounded_caps(p.epsilon, p.partitions, members);
+    std::vector<std::uint64_t> remaining = bounded_caps(p.epsilon, p.partitions, members);
     // `next` has, for each token, a token at or after it whose node may still have room. Searches
     // shorten these paths as they go (path halving).
     std::vector<std::uint32_t> next(tokens.size());
@@ -141,20 +141,20 @@ class BoundedLoad final : public EqualPartitions {
     place(members, rule, [&](std::uint32_t partition) {
       const RandomBits bits = stream.bits({.request = partition, .entity = kNoNode});
       auto at = static_cast<std::uint32_t>(first_token_from(tokens, bits.a));
-      while (room[tokens[at].member] == 0) {
+      while (remaining[tokens[at].member] == 0) {
         const auto following = static_cast<std::uint32_t>((at + std::size_t{1}) % tokens.size());
         if (next[at] == at) next[at] = following;
         next[at] = next[next[at]];
         at = next[at];
       }
-      room[tokens[at].member] -= 1;
+      remaining[tokens[at].member] -= 1;
       return rule.choose(tokens.size(),
                          [&](std::size_t i) { return tokens[(at + i) % tokens.size()].member; });
     });
   }
   static std::optional<std::string> objection(const BoundedLoadParameters& p,
                                               const PlacementInput& input) {
-    return objection_to_tokens(p.virtual_nodes, input);
+    return validate_virtual_nodes(p.virtual_nodes, input);
   }
 
  private:

@@ -19,8 +19,8 @@ struct SpareBuckets {
   double capacity_factor{2};
 
   std::uint32_t capacity(std::uint32_t nodes) const {
-    constexpr double kMostBuckets = 1u << 31;
-    return static_cast<std::uint32_t>(std::min(std::ceil(nodes * capacity_factor), kMostBuckets));
+    constexpr double kMaxBuckets = 1u << 31;
+    return static_cast<std::uint32_t>(std::min(std::ceil(nodes * capacity_factor), kMaxBuckets));
   }
 };
 
@@ -46,7 +46,7 @@ class BucketPlacement final : public Placement {
   BucketPlacement(const Parameters& p, const PlacementInput& input)
       : BucketPlacement(p, ordered_members(input), input) {}
   static std::optional<std::string> objection(const Parameters&, const PlacementInput& input) {
-    return objection_to_weights(Parameters::kName, input);
+    return validate_equal_weights(Parameters::kName, input);
   }
 
   Located locate(const Key& key) const override {
@@ -58,13 +58,14 @@ class BucketPlacement final : public Placement {
       return located;
     }
     SpreadRule::Choice choice{rule_};
-    const auto offer = [&](const Seat& seat) {
-      if (choice.offer(seat.member, seat.domain)) replicas.push_back(seat.node);
+    const auto offer = [&](const BucketOwner& owner) {
+      if (choice.offer(owner.member, owner.domain)) replicas.push_back(owner.node);
     };
-    offer(seats_[bucket]);
-    complete_by_draws(
-        static_cast<std::uint32_t>(nodes_.size()), choice,
-        [&](std::uint32_t attempt) { offer(seats_[buckets_.find(rehash(key.hash, attempt))]); });
+    offer(owner_info_[bucket]);
+    complete_by_draws(static_cast<std::uint32_t>(nodes_.size()), choice,
+                      [&](std::uint32_t attempt) {
+                        offer(owner_info_[buckets_.find(rehash(key.hash, attempt))]);
+                      });
     // If the draws did not find enough, complete_by_draws() has added members that follow the
     // first.
     while (replicas.size() < choice.size()) replicas.push_back(nodes_[choice[replicas.size()]]);
@@ -73,7 +74,7 @@ class BucketPlacement final : public Placement {
   std::size_t partitions() const override { return owners_.size(); }
   ReplicaSet replicas_of(PartitionId bucket) const override {
     ReplicaSet replicas;
-    if (rule_.copies() == 1 && owners_[bucket.index()] != kNobody) {
+    if (rule_.copies() == 1 && owners_[bucket.index()] != kNoOwner) {
       replicas.push_back(owners_[bucket.index()]);
     }
     return replicas;
@@ -81,15 +82,15 @@ class BucketPlacement final : public Placement {
   Bytes memory() const override {
     return Bytes{static_cast<std::int64_t>(
                (owners_.capacity() + nodes_.capacity() + nodes_.size()) * sizeof(NodeId) +
-               seats_.capacity() * sizeof(Seat))} +
+               owner_info_.capacity() * sizeof(BucketOwner))} +
            buckets_.memory();
   }
 
  private:
-  static constexpr NodeId kNobody{UINT32_MAX};
+  static constexpr NodeId kNoOwner{UINT32_MAX};
   /// What a look-up needs to know of a bucket's owner, in one place, so that each copy costs one
   /// cache miss.
-  struct Seat {
+  struct BucketOwner {
     NodeId node{};
     std::uint32_t member{};
     std::uint32_t domain{};
@@ -98,20 +99,20 @@ class BucketPlacement final : public Placement {
   BucketPlacement(const Parameters& p, const std::vector<Member>& members,
                   const PlacementInput& input)
       : rule_(members, input.replicas, input.spread),
-        buckets_(buckets_of(p, static_cast<std::uint32_t>(members.size()))) {
+        buckets_(make_buckets(p, static_cast<std::uint32_t>(members.size()))) {
     for (const Member& m : members) nodes_.push_back(m.node);
     const auto* previous = dynamic_cast<const BucketPlacement*>(input.previous);
-    if (previous == nullptr || !go_on_from(*previous)) owners_ = nodes_;
-    seats_.resize(owners_.size());
+    if (previous == nullptr || !inherit_buckets(*previous)) owners_ = nodes_;
+    owner_info_.resize(owners_.size());
     for (std::size_t bucket = 0; bucket < owners_.size(); ++bucket) {
-      if (owners_[bucket] == kNobody) continue;
+      if (owners_[bucket] == kNoOwner) continue;
       const auto at = std::ranges::lower_bound(nodes_, owners_[bucket]) - nodes_.begin();
       const auto member = static_cast<std::uint32_t>(at);
-      seats_[bucket] = {owners_[bucket], member, rule_.domain_of(member)};
+      owner_info_[bucket] = {owners_[bucket], member, rule_.domain_of(member)};
     }
   }
 
-  static Buckets buckets_of(const Parameters& p, std::uint32_t working) {
+  static Buckets make_buckets(const Parameters& p, std::uint32_t working) {
     if constexpr (requires { p.capacity(working); }) {
       return Buckets{working, p.capacity(working)};
     } else {
@@ -121,21 +122,21 @@ class BucketPlacement final : public Placement {
 
   // Takes the buckets over from the epoch before. If there are too few buckets, it returns false,
   // and has changed nothing but owners_.
-  bool go_on_from(const BucketPlacement& previous) {
+  bool inherit_buckets(const BucketPlacement& previous) {
     owners_ = previous.owners_;
     // The nodes of the epoch before, with their buckets.
     std::vector<std::pair<NodeId, std::uint32_t>> held;
     for (std::uint32_t bucket = 0; bucket < owners_.size(); ++bucket) {
-      if (owners_[bucket] != kNobody) held.emplace_back(owners_[bucket], bucket);
+      if (owners_[bucket] != kNoOwner) held.emplace_back(owners_[bucket], bucket);
     }
     std::ranges::sort(held);
     // Buckets of nodes that left, in ascending order of these nodes.
-    std::vector<std::uint32_t> left;
+    std::vector<std::uint32_t> vacated;
     std::vector<NodeId> joined;
     std::size_t next = 0;
     for (const NodeId node : nodes_) {
       for (; next < held.size() && held[next].first < node; ++next) {
-        left.push_back(held[next].second);
+        vacated.push_back(held[next].second);
       }
       if (next < held.size() && held[next].first == node) {
         ++next;
@@ -143,22 +144,22 @@ class BucketPlacement final : public Placement {
         joined.push_back(node);
       }
     }
-    for (; next < held.size(); ++next) left.push_back(held[next].second);
+    for (; next < held.size(); ++next) vacated.push_back(held[next].second);
 
-    const std::size_t replaced = std::min(left.size(), joined.size());
-    for (std::size_t i = 0; i < replaced; ++i) owners_[left[i]] = joined[i];
+    const std::size_t replaced = std::min(vacated.size(), joined.size());
+    for (std::size_t i = 0; i < replaced; ++i) owners_[vacated[i]] = joined[i];
     Buckets buckets = previous.buckets_;
-    for (std::size_t i = left.size(); i-- > replaced;) {
-      buckets.remove(left[i]);
-      owners_[left[i]] = kNobody;
+    for (std::size_t i = vacated.size(); i-- > replaced;) {
+      buckets.remove(vacated[i]);
+      owners_[vacated[i]] = kNoOwner;
     }
     for (std::size_t i = replaced; i < joined.size(); ++i) {
       if (buckets.full()) return false;
       const std::uint32_t bucket = buckets.add();
-      if (bucket >= owners_.size()) owners_.resize(bucket + std::size_t{1}, kNobody);
+      if (bucket >= owners_.size()) owners_.resize(bucket + std::size_t{1}, kNoOwner);
       owners_[bucket] = joined[i];
     }
-    while (owners_.back() == kNobody) owners_.pop_back();
+    while (owners_.back() == kNoOwner) owners_.pop_back();
     buckets_ = std::move(buckets);
     return true;
   }
@@ -166,8 +167,8 @@ class BucketPlacement final : public Placement {
   SpreadRule rule_;
   Buckets buckets_;
   LargeVector<NodeId> owners_;  ///< the owner of each bucket, up to the last bucket that works
-  LargeVector<Seat> seats_;     ///< indexed by bucket
-  LargeVector<NodeId> nodes_;   ///< indexed by member
+  LargeVector<BucketOwner> owner_info_;  ///< indexed by bucket
+  LargeVector<NodeId> nodes_;            ///< indexed by member
 };
 
 }  // namespace shardsim

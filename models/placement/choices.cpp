@@ -15,8 +15,8 @@ double power(double x, std::uint32_t d) {
   return result;
 }
 
-bool enough(std::uint32_t d, const std::vector<double>& head, double all, double n,
-            double epsilon) {
+bool choices_meet_load_bound(std::uint32_t d, const std::vector<double>& head, double head_share,
+                             double n, double epsilon) {
   const double missed_by_one = power(1 - 1 / n, d);
   double missed = 1;
   double prefix = 0;
@@ -24,7 +24,8 @@ bool enough(std::uint32_t d, const std::vector<double>& head, double all, double
     prefix += p;
     missed *= missed_by_one;
     const double reached = 1 - missed;  // b / n in the formula of head_choices()
-    const double inside = power(reached, d) * (all - prefix) + reached * reached * (1 - all);
+    const double inside =
+        power(reached, d) * (head_share - prefix) + reached * reached * (1 - head_share);
     if (prefix + inside > reached * (1 + n * epsilon)) return false;
   }
   return true;
@@ -33,9 +34,10 @@ bool enough(std::uint32_t d, const std::vector<double>& head, double all, double
 }  // namespace
 
 HeadChoices head_choices(const std::vector<double>& head, std::uint32_t workers, double epsilon) {
-  const double all = std::accumulate(head.begin(), head.end(), 0.0);
-  HeadChoices found{.keys = head.size(), .share = all, .choices = 2};
-  while (found.choices < workers && !enough(found.choices, head, all, workers, epsilon)) {
+  const double head_share = std::accumulate(head.begin(), head.end(), 0.0);
+  HeadChoices found{.keys = head.size(), .share = head_share, .choices = 2};
+  while (found.choices < workers &&
+         !choices_meet_load_bound(found.choices, head, head_share, workers, epsilon)) {
     ++found.choices;
   }
   return found;

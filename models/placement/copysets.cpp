@@ -19,19 +19,19 @@ namespace {
 
 /// Puts all members in a random order in which neighbours are in distinct failure domains as far as
 /// possible. Otherwise the members that the spread rule skips would hold less data than others.
-class Circle {
+class CopysetPermutation {
  public:
-  Circle(const std::vector<Member>& members, const SpreadRule& rule, std::uint64_t seed,
-         std::uint32_t order)
+  CopysetPermutation(const std::vector<Member>& members, const SpreadRule& rule, std::uint64_t seed,
+                     std::uint32_t order)
       : members_(members),
         rule_(rule),
-        near_(rule.copies() - 1),
+        neighbors_per_side_(rule.copies() - 1),
         stream_(seed, Purpose::placement),
-        order_(order) {}
+        permutation_index_(order) {}
 
   /// Makes the order for the first epoch. Each next member comes from the domain that has the most
   /// members left, except the domains of the members taken just before.
-  std::vector<std::uint32_t> dealt() const {
+  std::vector<std::uint32_t> initial_permutation() const {
     std::vector<std::uint32_t> shuffled(members_.size());
     std::iota(shuffled.begin(), shuffled.end(), 0u);
     std::ranges::sort(shuffled, {}, [&](std::uint32_t m) { return std::pair{draw(m), m}; });
@@ -44,170 +44,181 @@ class Circle {
       if (!left[d].empty()) domains.emplace(left[d].size(), draw(left[d].back()), d);
     };
     for (std::uint32_t d = 0; d < left.size(); ++d) offer(d);
-    std::vector<std::uint32_t> circle;
+    std::vector<std::uint32_t> permutation;
     std::deque<std::uint32_t> taken;
-    while (circle.size() < members_.size()) {
-      if (taken.size() > near_ || domains.empty()) {
+    while (permutation.size() < members_.size()) {
+      if (taken.size() > neighbors_per_side_ || domains.empty()) {
         offer(taken.front());
         taken.pop_front();
         continue;
       }
       const std::uint32_t d = std::get<2>(domains.top());
       domains.pop();
-      circle.push_back(left[d].back());
+      permutation.push_back(left[d].back());
       left[d].pop_back();
       taken.push_back(d);
     }
-    return circle;
+    return permutation;
   }
 
   /// Inserts a member that joins in a later epoch, at the place where the fewest neighbours are of
   /// the member's own domain.
-  void insert(std::uint32_t member, std::vector<std::uint32_t>& circle) const {
-    const std::size_t n = circle.size();
+  void insert(std::uint32_t member, std::vector<std::uint32_t>& permutation) const {
+    const std::size_t n = permutation.size();
     const std::size_t start = below(draw(member), n);
     std::size_t best = start;
-    std::size_t fewest = SIZE_MAX;
-    for (std::size_t i = 0; i < n && fewest > 0; ++i) {
+    std::size_t min_same_domain = SIZE_MAX;
+    for (std::size_t i = 0; i < n && min_same_domain > 0; ++i) {
       const std::size_t at = (start + i) % n;
       std::size_t same = 0;
-      for (std::size_t k = 0; k < std::min(2 * near_, n); ++k) {
-        const std::uint32_t neighbour = circle[(at + n - std::min(near_, n) + k) % n];
-        same += rule_.domain_of(neighbour) == rule_.domain_of(member) ? 1 : 0;
+      for (std::size_t k = 0; k < std::min(2 * neighbors_per_side_, n); ++k) {
+        const std::uint32_t neighbor =
+            permutation[(at + n - std::min(neighbors_per_side_, n) + k) % n];
+        same += rule_.domain_of(neighbor) == rule_.domain_of(member) ? 1 : 0;
       }
-      if (same < fewest) {
-        fewest = same;
+      if (same < min_same_domain) {
+        min_same_domain = same;
         best = at;
       }
     }
-    circle.insert(circle.begin() + static_cast<std::ptrdiff_t>(best), member);
+    permutation.insert(permutation.begin() + static_cast<std::ptrdiff_t>(best), member);
   }
 
  private:
   // Placement strategies use the same random stream with small numbers, so these draws set the top
   // bit.
-  static constexpr std::uint64_t kCircle = std::uint64_t{1} << 63;
+  static constexpr std::uint64_t kPermutationDrawBit = std::uint64_t{1} << 63;
   std::uint64_t draw(std::uint32_t member) const {
-    return stream_.bits({.request = kCircle | order_, .entity = members_[member].node.value}).a;
+    return stream_
+        .bits({.request = kPermutationDrawBit | permutation_index_,
+               .entity = members_[member].node.value})
+        .a;
   }
 
   const std::vector<Member>& members_;
   const SpreadRule& rule_;
-  std::size_t near_;  ///< how many neighbours on each side of a node share copysets with it
+  std::size_t
+      neighbors_per_side_;  ///< how many neighbours on each side of a node share copysets with it
   RandomStream stream_;
-  std::uint32_t order_;
+  std::uint32_t permutation_index_;
 };
 
 class Copysets final : public Placement {
  public:
   Copysets(std::unique_ptr<Placement> first, const PlacementInput& input, std::uint32_t orders)
-      : first_(std::move(first)), orders_(orders), circles_(orders) {
+      : primary_placement_(std::move(first)), permutation_count_(orders), permutations_(orders) {
     const auto* previous = static_cast<const Copysets*>(input.previous);
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     copies_ = rule.copies();
     nodes_ = members.back().node.index() + 1;
-    sets_.resize(orders_ * nodes_ * copies_);
-    for (std::uint32_t order = 0; order < orders_; ++order) {
-      const auto circle = circle_of(members, rule, previous, order, input.seed);
-      for (std::size_t at = 0; at < circle.size(); ++at) {
-        const auto set = rule.choose(
-            circle.size(), [&](std::size_t i) { return circle[(at + i) % circle.size()]; });
-        NodeId* row = &sets_[row_of(order, members[circle[at]].node)];
+    sets_.resize(permutation_count_ * nodes_ * copies_);
+    for (std::uint32_t order = 0; order < permutation_count_; ++order) {
+      const auto permutation = build_permutation(members, rule, previous, order, input.seed);
+      for (std::size_t at = 0; at < permutation.size(); ++at) {
+        const auto set = rule.choose(permutation.size(), [&](std::size_t i) {
+          return permutation[(at + i) % permutation.size()];
+        });
+        NodeId* row = &sets_[row_of(order, members[permutation[at]].node)];
         for (std::size_t i = 0; i < copies_; ++i) row[i] = members[set[i]].node;
-        circles_[order].push_back(row[0]);
+        permutations_[order].push_back(row[0]);
       }
     }
-    for (const Piece& piece : first_->pieces()) {
+    for (const Piece& piece : primary_placement_->pieces()) {
       // The interval's order is drawn from its last hash, which stays the same when its neighbours
       // change.
-      order_of_.resize(first_->partitions(), kNoOrder);
-      std::uint32_t& order = order_of_[piece.located.partition.index()];
-      if (order == kNoOrder) order = order_by(mix64(piece.last, HashStream::scatter));
+      permutation_of_.resize(primary_placement_->partitions(), kNoPermutation);
+      std::uint32_t& order = permutation_of_[piece.located.partition.index()];
+      if (order == kNoPermutation) order = pick_permutation(mix64(piece.last, HashStream::scatter));
     }
   }
 
-  Located locate(const Key& key) const override { return completed(first_->locate(key), key.hash); }
-  void prefetch(const Key& key, Soon when) const override { first_->prefetch(key, when); }
-  std::size_t partitions() const override { return first_->partitions(); }
-  bool keeps_order() const override { return first_->keeps_order(); }
+  Located locate(const Key& key) const override {
+    return with_copyset(primary_placement_->locate(key), key.hash);
+  }
+  void prefetch(const Key& key, Soon when) const override {
+    primary_placement_->prefetch(key, when);
+  }
+  std::size_t partitions() const override { return primary_placement_->partitions(); }
+  bool keeps_order() const override { return primary_placement_->keeps_order(); }
   ReplicaSet replicas_of(PartitionId partition) const override {
-    const ReplicaSet first = first_->replicas_of(partition);
-    if (first.empty() || (order_of_.empty() && orders_ > 1)) return {};
-    return completed({partition, first}, 0).replicas;
+    const ReplicaSet first = primary_placement_->replicas_of(partition);
+    if (first.empty() || (permutation_of_.empty() && permutation_count_ > 1)) return {};
+    return with_copyset({partition, first}, 0).replicas;
   }
   std::vector<Piece> pieces() const override {
-    std::vector<Piece> pieces = first_->pieces();
-    for (Piece& p : pieces) p.located = completed(p.located, 0);
+    std::vector<Piece> pieces = primary_placement_->pieces();
+    for (Piece& p : pieces) p.located = with_copyset(p.located, 0);
     return pieces;
   }
   std::vector<ReplicaSet> copysets() const override {
     std::vector<ReplicaSet> sets;
-    for (std::uint32_t order = 0; order < orders_; ++order) {
-      for (const NodeId first : circles_[order]) sets.push_back(set_of(order, first));
+    for (std::uint32_t order = 0; order < permutation_count_; ++order) {
+      for (const NodeId first : permutations_[order]) sets.push_back(copyset_at(order, first));
     }
     return sets;
   }
   Bytes memory() const override {
-    return first_->memory() +
+    return primary_placement_->memory() +
            Bytes{static_cast<std::int64_t>(sets_.capacity() * sizeof(NodeId) +
-                                           order_of_.capacity() * sizeof(std::uint32_t))};
+                                           permutation_of_.capacity() * sizeof(std::uint32_t))};
   }
-  const Placement& first() const { return *first_; }
+  const Placement& first() const { return *primary_placement_; }
 
  private:
-  static constexpr std::uint32_t kNoOrder = UINT32_MAX;
+  static constexpr std::uint32_t kNoPermutation = UINT32_MAX;
 
   /// The members in order number `order`. Nodes keep the places that they had in the epoch before.
-  std::vector<std::uint32_t> circle_of(const std::vector<Member>& members, const SpreadRule& rule,
-                                       const Copysets* previous, std::uint32_t order,
-                                       std::uint64_t seed) const {
-    const Circle rules{members, rule, seed, order};
-    if (previous == nullptr) return rules.dealt();
-    std::vector<std::uint32_t> circle;
+  std::vector<std::uint32_t> build_permutation(const std::vector<Member>& members,
+                                               const SpreadRule& rule, const Copysets* previous,
+                                               std::uint32_t order, std::uint64_t seed) const {
+    const CopysetPermutation builder{members, rule, seed, order};
+    if (previous == nullptr) return builder.initial_permutation();
+    std::vector<std::uint32_t> permutation;
     std::vector<bool> stays(members.size());
-    for (const NodeId node : previous->circles_[order]) {
+    for (const NodeId node : previous->permutations_[order]) {
       const auto at = std::ranges::lower_bound(members, node, {}, &Member::node);
       if (at == members.end() || at->node != node) continue;
       const auto member = static_cast<std::uint32_t>(at - members.begin());
-      circle.push_back(member);
+      permutation.push_back(member);
       stays[member] = true;
     }
-    if (circle.empty()) return rules.dealt();
+    if (permutation.empty()) return builder.initial_permutation();
     for (std::uint32_t m = 0; m < members.size(); ++m) {
-      if (!stays[m]) rules.insert(m, circle);
+      if (!stays[m]) builder.insert(m, permutation);
     }
-    return circle;
+    return permutation;
   }
 
-  std::uint32_t order_by(std::uint64_t draw) const {
-    return static_cast<std::uint32_t>(below(draw, orders_));
+  std::uint32_t pick_permutation(std::uint64_t draw) const {
+    return static_cast<std::uint32_t>(below(draw, permutation_count_));
   }
   std::size_t row_of(std::uint32_t order, NodeId node) const {
     return (order * nodes_ + node.index()) * copies_;
   }
-  ReplicaSet set_of(std::uint32_t order, NodeId first) const {
+  ReplicaSet copyset_at(std::uint32_t order, NodeId first) const {
     const NodeId* row = &sets_[row_of(order, first)];
     ReplicaSet set;
     for (std::size_t i = 0; i < copies_; ++i) set.push_back(row[i]);
     return set;
   }
   /// If partitions are intervals, all keys of a partition have the same copyset.
-  Located completed(Located located, std::uint64_t hash) const {
-    const std::uint32_t order = order_of_.empty() ? order_by(mix64(hash, HashStream::copyset))
-                                                  : order_of_[located.partition.index()];
-    located.replicas = set_of(order, located.replicas[0]);
+  Located with_copyset(Located located, std::uint64_t hash) const {
+    const std::uint32_t order = permutation_of_.empty()
+                                    ? pick_permutation(mix64(hash, HashStream::copyset))
+                                    : permutation_of_[located.partition.index()];
+    located.replicas = copyset_at(order, located.replicas[0]);
     return located;
   }
 
-  std::unique_ptr<Placement> first_;
-  std::size_t orders_;
-  std::vector<std::vector<NodeId>> circles_;  ///< the nodes of each order
-  std::size_t nodes_{};                       ///< one more than the greatest node number
+  std::unique_ptr<Placement> primary_placement_;
+  std::size_t permutation_count_;
+  std::vector<std::vector<NodeId>> permutations_;  ///< the nodes of each order
+  std::size_t nodes_{};                            ///< one more than the greatest node number
   std::size_t copies_{};
   LargeVector<NodeId> sets_;  ///< the copysets, in the order of (order, first node)
   /// The order that each partition uses; empty if partitions are not intervals.
-  std::vector<std::uint32_t> order_of_;
+  std::vector<std::uint32_t> permutation_of_;
 };
 
 }  // namespace
@@ -216,7 +227,7 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
                                              const PlacementInput& input,
                                              std::uint32_t scatter_width) {
   const auto replicas = static_cast<std::uint32_t>(input.replicas);
-  SHARDSIM_CHECK(replicas >= 2 && scatter_width >= least_scatter_width(replicas),
+  SHARDSIM_CHECK(replicas >= 2 && scatter_width >= min_scatter_width(replicas),
                  "a copyset has other nodes");
   PlacementInput single = input;
   single.replicas = 1;
@@ -224,7 +235,7 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
     single.previous = &static_cast<const Copysets*>(input.previous)->first();
   }
   return std::make_unique<Copysets>(strategy.build(single), input,
-                                    scatter_width / least_scatter_width(replicas));
+                                    scatter_width / min_scatter_width(replicas));
 }
 
 }  // namespace shardsim

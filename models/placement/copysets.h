@@ -34,6 +34,9 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
                                              std::uint32_t scatter_width);
 
 /// The least possible scatter width, that of a single order: 2(r - 1).
-constexpr std::uint32_t least_scatter_width(std::uint32_t replicas) { return 2 * (replicas - 1); }
+constexpr std::uint32_t min_scatter_width(std::uint32_t replicas) { return 2 * (replicas - 1); }
+
+// Compatibility aliases.
+inline constexpr auto& least_scatter_width = min_scatter_width;
 
 }  // namespace shardsim

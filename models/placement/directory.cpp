@@ -41,11 +41,12 @@ class Directory final : public EqualPartitions {
       : EqualPartitions(p.partitions) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
-    const Election election{members, input.seed};
+    const RendezvousHash rendezvous_hash{members, input.seed};
     const auto* previous = dynamic_cast<const Directory*>(input.previous);
-    const auto owners = reassign_ranges(p.partitions, previous, members, election, input.seed);
+    const auto owners =
+        reassign_ranges(p.partitions, previous, members, rendezvous_hash, input.seed);
     place(members, rule, [&](std::uint32_t partition) {
-      return copies_of_range(owners[partition], partition, rule, election, input.seed);
+      return choose_range_replicas(owners[partition], partition, rule, rendezvous_hash, input.seed);
     });
   }
 };

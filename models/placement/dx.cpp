@@ -12,7 +12,7 @@ namespace shardsim {
 
 DxHash::DxHash(std::uint32_t working, std::uint32_t capacity)
     : bits_(static_cast<int>(std::bit_width(capacity - 1))),
-      most_probes_(8 * std::uint64_t{this->capacity()}),
+      max_probes_(8 * std::uint64_t{this->capacity()}),
       count_(working),
       working_((this->capacity() + 63) / 64, 0) {
   SHARDSIM_CHECK(working >= 1 && working <= capacity && capacity <= 1u << 31,
@@ -22,7 +22,7 @@ DxHash::DxHash(std::uint32_t working, std::uint32_t capacity)
 }
 
 void DxHash::remove(std::uint32_t bucket) {
-  SHARDSIM_CHECK(count_ > 1 && works(bucket), "one of several working buckets goes");
+  SHARDSIM_CHECK(count_ > 1 && is_working(bucket), "one of several working buckets goes");
   --count_;
   working_[bucket / 64] &= ~(std::uint64_t{1} << bucket % 64);
   removed_.push_back(bucket);
@@ -38,7 +38,7 @@ std::uint32_t DxHash::add() {
 }
 
 std::uint32_t DxHash::next_working(std::uint32_t bucket) const {
-  while (!works(bucket)) bucket = (bucket + 1) & (capacity() - 1);
+  while (!is_working(bucket)) bucket = (bucket + 1) & (capacity() - 1);
   return bucket;
 }
 

@@ -25,8 +25,8 @@ class DxHash {
   std::uint32_t find(std::uint64_t hash) const {
     std::uint64_t state = hash;
     std::uint32_t bucket = bucket_of(state);
-    for (std::uint64_t probes = 1; !works(bucket); ++probes) {
-      if (probes == most_probes_) return next_working(bucket);
+    for (std::uint64_t probes = 1; !is_working(bucket); ++probes) {
+      if (probes == max_probes_) return next_working(bucket);
       state = state * 2862933555777941757u + 1;
       bucket = bucket_of(state);
     }
@@ -43,7 +43,7 @@ class DxHash {
   Bytes memory() const;
 
  private:
-  bool works(std::uint32_t bucket) const {
+  bool is_working(std::uint32_t bucket) const {
     return ((working_[bucket / 64] >> bucket % 64) & 1) != 0;
   }
   // Takes the highest bits_ bits. There are two shifts, since a shift by 64 bits would be
@@ -54,7 +54,7 @@ class DxHash {
   std::uint32_t next_working(std::uint32_t bucket) const;
 
   int bits_;
-  std::uint64_t most_probes_;
+  std::uint64_t max_probes_;
   std::uint32_t count_;                 ///< how many buckets work
   LargeVector<std::uint64_t> working_;  ///< one bit a bucket: whether it works
   std::vector<std::uint32_t> removed_;  ///< removed buckets, the latest at the end

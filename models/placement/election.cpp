@@ -27,45 +27,45 @@ double portable_log(double x) {
 namespace {
 
 // Makes a draw without its last step, which does not change the highest 33 bits.
-std::uint64_t rough_draw(std::uint64_t key, std::uint64_t salt) {
+std::uint64_t partial_hash(std::uint64_t key, std::uint64_t salt) {
   std::uint64_t z = key ^ salt;
   z = (z ^ (z >> 33)) * 0xff51afd7ed558ccdu;
   return (z ^ (z >> 33)) * 0xc4ceb9fe1a85ec53u;
 }
-std::uint64_t finished(std::uint64_t rough) { return rough ^ (rough >> 33); }
+std::uint64_t finalize_hash(std::uint64_t partial) { return partial ^ (partial >> 33); }
 
-constexpr std::size_t kTogether = 4;
-constexpr std::size_t kAtFirst = 16;
+constexpr std::size_t kMembersPerBatch = 4;
+constexpr std::size_t kBranchlessPrefix = 16;
 
 // The costs of all members for one key. A look-up passes over all members, and most costs are not
 // below the limit, so each is first compared with a `Bound`, which is cheaper. With equal weights,
 // every falling function of u gives the same order, so the cost is 1 - u instead of -ln(u).
-struct EvenCosts {
+struct EqualWeightCosts {
   using Cost = std::uint64_t;
   using Bound = std::uint64_t;  // a rough draw below the bound has a cost of at least the limit
   std::uint64_t key;
   const std::uint64_t* salts;
   static constexpr bool kCheap = true;
-  // the cost is always below kMost
-  Cost of(std::size_t i) const { return ~finished(rough_draw(key, salts[i])) >> 1; }
+  // the cost is always below kMaxCost
+  Cost of(std::size_t i) const { return ~finalize_hash(partial_hash(key, salts[i])) >> 1; }
   static Bound bound(Cost limit) {
     constexpr std::uint64_t kUntouched = ~std::uint64_t{0} << 31;
     return limit >= std::uint64_t{1} << 63 ? 0 : (0 - 2 * limit) & kUntouched;
   }
   bool below(std::size_t i, Cost limit, Bound bound, Cost& cost) const {
-    if (rough_draw(key, salts[i]) < bound) return false;
+    if (partial_hash(key, salts[i]) < bound) return false;
     cost = of(i);
     return cost < limit;
   }
-  /// Whether none of the kTogether members from `i` on has a cost below the limit. This takes one
-  /// branch for all of them.
+  /// Whether none of the kMembersPerBatch members from `i` on has a cost below the limit. This
+  /// takes one branch for all of them.
   bool none_below(std::size_t i, Bound bound) const {
     const auto is_above = [&](std::size_t j) -> unsigned {
-      return rough_draw(key, salts[i + j]) < bound ? 1 : 0;
+      return partial_hash(key, salts[i + j]) < bound ? 1 : 0;
     };
     return (is_above(0) & is_above(1) & is_above(2) & is_above(3)) != 0;
   }
-  static constexpr Cost kMost = UINT64_MAX;
+  static constexpr Cost kMaxCost = UINT64_MAX;
 };
 
 struct WeightedCosts {
@@ -77,14 +77,14 @@ struct WeightedCosts {
   static constexpr bool kCheap = false;
   static Bound bound(Cost) { return {}; }
   bool below(std::size_t i, Cost limit, Bound, Cost& cost) const {
-    const double u = unit(finished(rough_draw(key, salts[i])));
+    const double u = unit(finalize_hash(partial_hash(key, salts[i])));
     // -ln u is greater than 1 - u, so the cost is above the limit, too.
     if (1 - u >= limit * weights[i]) return false;
     cost = -portable_log(u) / weights[i];
     return cost < limit;
   }
   static bool none_below(std::size_t, Bound) { return false; }
-  static constexpr Cost kMost = 1e300;
+  static constexpr Cost kMaxCost = 1e300;
 };
 
 // If there are enough failure domains for all copies, one pass finds the best member of each of the
@@ -100,7 +100,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   const std::size_t need = rule.copies() - choice.size();
   std::array<Candidate, kMostReplicas> best;  // in ascending order of cost
   std::size_t found = 0;
-  typename Costs::Cost limit = Costs::kMost;
+  typename Costs::Cost limit = Costs::kMaxCost;
   auto bound = Costs::bound(limit);
   for (std::uint32_t i = 0; i < members; ++i) {
     typename Costs::Cost cost;
@@ -123,14 +123,15 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   for (std::size_t i = 0; i < found; ++i) choice.take(best[i].member);
 }
 
-template <class Costs, class May>
-std::uint32_t best_of(const Costs& costs, std::size_t members, const May& may) {
-  typename Costs::Cost limit = Costs::kMost;
+template <class Costs, class IsEligible>
+std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
+                                 const IsEligible& is_eligible) {
+  typename Costs::Cost limit = Costs::kMaxCost;
   auto bound = Costs::bound(limit);
   std::uint32_t best = UINT32_MAX;
-  const auto look_at = [&](std::uint32_t i) {
+  const auto consider = [&](std::uint32_t i) {
     typename Costs::Cost cost;
-    if (!costs.below(i, limit, bound, cost) || !may(i)) return;
+    if (!costs.below(i, limit, bound, cost) || !is_eligible(i)) return;
     limit = cost;
     bound = Costs::bound(limit);
     best = i;
@@ -139,28 +140,28 @@ std::uint32_t best_of(const Costs& costs, std::size_t members, const May& may) {
   if constexpr (Costs::kCheap) {
     // The first members are often the best so far, which a processor cannot predict. So this finds
     // their least cost first, without a branch, and then the member that has it.
-    std::array<typename Costs::Cost, kAtFirst> cost;
-    const auto n = static_cast<std::uint32_t>(std::min(members, kAtFirst));
+    std::array<typename Costs::Cost, kBranchlessPrefix> cost;
+    const auto n = static_cast<std::uint32_t>(std::min(members, kBranchlessPrefix));
     for (; i < n; ++i) {
-      cost[i] = may(i) ? costs.of(i) : Costs::kMost;
+      cost[i] = is_eligible(i) ? costs.of(i) : Costs::kMaxCost;
       limit = std::min(limit, cost[i]);
     }
-    if (limit != Costs::kMost) {
+    if (limit != Costs::kMaxCost) {
       for (best = 0; cost[best] != limit;) ++best;
     }
     bound = Costs::bound(limit);
   }
-  for (; i + kTogether <= members; i += kTogether) {
+  for (; i + kMembersPerBatch <= members; i += kMembersPerBatch) {
     if (costs.none_below(i, bound)) continue;
-    for (std::uint32_t j = 0; j < kTogether; ++j) look_at(i + j);
+    for (std::uint32_t j = 0; j < kMembersPerBatch; ++j) consider(i + j);
   }
-  for (; i < members; ++i) look_at(i);
+  for (; i < members; ++i) consider(i);
   SHARDSIM_CHECK(best != UINT32_MAX, "someone can be elected");
   return best;
 }
 
 template <class Costs>
-void complete_by(const Costs& costs, std::size_t members, SpreadRule::Choice& choice) {
+void complete_by_cost(const Costs& costs, std::size_t members, SpreadRule::Choice& choice) {
   if (choice.rule().domains() >= choice.rule().copies()) {
     take_from_distinct_domains(costs, members, choice);
     return;
@@ -169,15 +170,16 @@ void complete_by(const Costs& costs, std::size_t members, SpreadRule::Choice& ch
     if (choice.round_over()) {
       choice.begin_round();
     } else {
-      choice.take(best_of(costs, members, [&](std::uint32_t i) { return choice.may_take(i); }));
+      choice.take(
+          lowest_cost_member(costs, members, [&](std::uint32_t i) { return choice.may_take(i); }));
     }
   }
 }
 
 }  // namespace
 
-Election::Election(const std::vector<Member>& members, std::uint64_t seed)
-    : even_(equal_weights(members)) {
+RendezvousHash::RendezvousHash(const std::vector<Member>& members, std::uint64_t seed)
+    : equal_weights_(equal_weights(members)) {
   const RandomStream stream{seed, Purpose::placement};
   for (const Member& m : members) {
     salts_.push_back(stream.bits({.entity = m.node.value}).a);
@@ -185,28 +187,31 @@ Election::Election(const std::vector<Member>& members, std::uint64_t seed)
   }
 }
 
-void Election::complete(std::uint64_t key, SpreadRule::Choice& choice) const {
+void RendezvousHash::complete(std::uint64_t key, SpreadRule::Choice& choice) const {
   if (choice.complete()) return;
-  if (even_) {
-    complete_by(EvenCosts{key, salts_.data()}, salts_.size(), choice);
+  if (equal_weights_) {
+    complete_by_cost(EqualWeightCosts{key, salts_.data()}, salts_.size(), choice);
   } else {
-    complete_by(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), choice);
+    complete_by_cost(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), choice);
   }
 }
 
-std::uint32_t Election::first(std::uint64_t key) const {
+std::uint32_t RendezvousHash::first(std::uint64_t key) const {
   const auto all = [](std::uint32_t) { return true; };
-  if (even_) return best_of(EvenCosts{key, salts_.data()}, salts_.size(), all);
-  return best_of(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), all);
+  if (equal_weights_)
+    return lowest_cost_member(EqualWeightCosts{key, salts_.data()}, salts_.size(), all);
+  return lowest_cost_member(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), all);
 }
 
-std::uint32_t Election::preferred(std::uint64_t key, std::span<const char> eligible) const {
-  const auto may = [&](std::uint32_t i) { return eligible[i] != 0; };
-  if (even_) return best_of(EvenCosts{key, salts_.data()}, salts_.size(), may);
-  return best_of(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), may);
+std::uint32_t RendezvousHash::preferred(std::uint64_t key, std::span<const char> eligible) const {
+  const auto is_eligible = [&](std::uint32_t i) { return eligible[i] != 0; };
+  if (equal_weights_)
+    return lowest_cost_member(EqualWeightCosts{key, salts_.data()}, salts_.size(), is_eligible);
+  return lowest_cost_member(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(),
+                            is_eligible);
 }
 
-Bytes Election::memory() const {
+Bytes RendezvousHash::memory() const {
   return Bytes{static_cast<std::int64_t>(salts_.capacity() * sizeof(std::uint64_t) +
                                          weights_.capacity() * sizeof(double))};
 }

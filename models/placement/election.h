@@ -17,11 +17,11 @@ namespace shardsim {
 /// so that all machines agree. Of equal costs, the one with the lower NodeId wins. Takes O(members)
 /// for each key, and allocates nothing. Sources: Thaler and Ravishankar 1998; Schindelhauer and
 /// Schomaker, SPAA 2005 (weights).
-class Election {
+class RendezvousHash {
  public:
   /// `members` must be as ordered_members() gives them. The draws of a member depend on the seed
   /// and its NodeId alone.
-  Election(const std::vector<Member>& members, std::uint64_t seed);
+  RendezvousHash(const std::vector<Member>& members, std::uint64_t seed);
 
   /// Takes preferred members into `choice` until it is complete.
   void complete(std::uint64_t key, SpreadRule::Choice& choice) const;
@@ -35,7 +35,7 @@ class Election {
   Bytes memory() const;
 
  private:
-  bool even_;
+  bool equal_weights_;
   std::vector<std::uint64_t> salts_;
   std::vector<double> weights_;
 };
@@ -43,5 +43,8 @@ class Election {
 /// The natural logarithm of a normal positive number. It uses only operations that IEEE 754 rounds
 /// exactly, so it gives the same bits on every machine. The relative error is below 1e-14.
 double portable_log(double x);
+
+// Compatibility aliases.
+using Election = RendezvousHash;
 
 }  // namespace shardsim

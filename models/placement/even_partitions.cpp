@@ -11,12 +11,13 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
     : count_(partitions) {
   const std::vector<Member> members = ordered_members(input);
   const SpreadRule rule{members, input.replicas, input.spread};
-  const Election election{members, input.seed};
+  const RendezvousHash rendezvous_hash{members, input.seed};
   copies_ = rule.copies();
 
   std::vector<SpreadRule::Choice> copies(count_, SpreadRule::Choice{rule});
   std::vector<std::size_t> held(members.size());
-  const std::vector<std::uint32_t> first = assign_ranges(count_, members, election, input.seed);
+  const std::vector<std::uint32_t> first =
+      assign_ranges(count_, members, rendezvous_hash, input.seed);
   for (std::size_t p = 0; p < count_; ++p) {
     copies[p].take(first[p]);
     ++held[first[p]];
@@ -43,7 +44,7 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
     for (std::size_t p = 0; p < count_; ++p) {
       if (copies[p].round_over()) copies[p].begin_round();
       find_eligible(copies[p]);
-      const std::uint32_t member = election.preferred(mix64(p, HashStream::copy), eligible);
+      const std::uint32_t member = rendezvous_hash.preferred(mix64(p, HashStream::copy), eligible);
       copies[p].take(member);
       ++held[member];
     }

@@ -32,7 +32,7 @@ class Jump final : public NodePlacement {
  public:
   Jump(const JumpParameters&, const PlacementInput& input) : Jump(ordered_members(input), input) {}
   static std::optional<std::string> objection(const JumpParameters&, const PlacementInput& input) {
-    return objection_to_weights("jump", input);
+    return validate_equal_weights("jump", input);
   }
 
   Located locate(const Key& key) const override {

@@ -7,7 +7,7 @@
 namespace shardsim {
 
 /// The bucket that jump hash found, and how often its loop ran.
-struct JumpEnd {
+struct JumpHashResult {
   std::uint32_t bucket{};
   std::uint32_t turns{};
 };
@@ -18,7 +18,7 @@ struct JumpEnd {
 /// bucket. The loop runs ln(buckets) + 0.58 times on average. It needs no memory, and divides
 /// doubles, whose result IEEE 754 defines to the last bit. Source: Lamping and Veach, "A Fast,
 /// Minimal Memory, Consistent Hash Algorithm", 2014, figure 1.
-inline JumpEnd jump_to_end(std::uint64_t key, std::uint32_t buckets) {
+inline JumpHashResult jump_hash_with_steps(std::uint64_t key, std::uint32_t buckets) {
   std::int64_t bucket = -1;
   std::int64_t next = 0;
   std::uint32_t turns = 0;
@@ -32,7 +32,7 @@ inline JumpEnd jump_to_end(std::uint64_t key, std::uint32_t buckets) {
 }
 
 inline std::uint32_t jump_hash(std::uint64_t key, std::uint32_t buckets) {
-  return jump_to_end(key, buckets).bucket;
+  return jump_hash_with_steps(key, buckets).bucket;
 }
 
 /// Jump hash for several keys at once, so that their divisions overlap: three keys together take
@@ -56,5 +56,9 @@ std::array<std::uint32_t, N> jump_hashes(std::array<std::uint64_t, N> keys, std:
   }
   return found;
 }
+
+// Compatibility aliases.
+using JumpEnd = JumpHashResult;
+inline constexpr auto& jump_to_end = jump_hash_with_steps;
 
 }  // namespace shardsim

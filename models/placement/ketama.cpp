@@ -51,8 +51,9 @@ std::vector<KetamaPoint> ketama_ring(const std::vector<KetamaServer>& servers) {
   for (std::uint32_t server = 0; server < servers.size(); ++server) {
     const std::uint32_t digests = ketama_digests(servers[server].weight, all, servers.size());
     for (std::uint32_t i = 0; i < digests; ++i) {
-      for (const std::uint32_t place : md5_words(fmt::format("{}-{}", servers[server].name, i))) {
-        points.push_back({place, server});
+      for (const std::uint32_t position :
+           md5_words(fmt::format("{}-{}", servers[server].name, i))) {
+        points.push_back({position, server});
       }
     }
   }
@@ -98,23 +99,23 @@ class Ketama final : public RingPlacement {
     const std::vector<Member>& members = input.membership.members;
     double all = 0;
     for (const Member& m : members) all += m.weight;
-    const double least = std::ranges::min(members, {}, &Member::weight).weight;
-    if (ketama_digests(least, all, members.size()) > 0) return {};
+    const double min_weight = std::ranges::min(members, {}, &Member::weight).weight;
+    if (ketama_digests(min_weight, all, members.size()) > 0) return {};
     const double mean = all / static_cast<double>(members.size());
     return fmt::format(
         "a node of weight {} (/cluster/node/weight, /cluster/classes) gets no point on the ring of "
         "\"ketama\", where a node of the mean weight {} has 40 times 4; a weight of at least {} "
         "gives it one, or choose \"ring\" (/store/placement/strategy)",
-        least, mean, mean / 40);
+        min_weight, mean, mean / 40);
   }
 
  private:
   Ketama(const PlacementInput& input, const std::vector<Member>& members)
-      : RingPlacement(tokens_of(members), members,
+      : RingPlacement(ketama_tokens(members), members,
                       SpreadRule{members, input.replicas, input.spread}) {}
 
   // A point owns the keys whose top 32 bits are at or before it, whatever their lower bits are.
-  static std::vector<RingToken> tokens_of(const std::vector<Member>& members) {
+  static std::vector<RingToken> ketama_tokens(const std::vector<Member>& members) {
     std::vector<KetamaServer> servers;
     servers.reserve(members.size());
     for (const Member& m : members) {
@@ -128,7 +129,7 @@ class Ketama final : public RingPlacement {
   }
 };
 
-std::uint64_t hash_of_md5_and_name(std::string_view name) {
+std::uint64_t ketama_key_hash(std::string_view name) {
   return hash_below_place(ketama_hash(name), 32, name);
 }
 
@@ -146,6 +147,6 @@ constinit const PlacementStrategy ketama{
         "libmemcached 1.1.4, hosts.cc, after libketama (Jones, Last.fm, 2007); Karger et al., STOC "
         "1997",
     .make = &PlacementFactoryOf<KetamaParameters, Ketama>::make,
-    .hash_of_name = &hash_of_md5_and_name};
+    .hash_of_name = &ketama_key_hash};
 
 }  // namespace shardsim::placement

@@ -12,7 +12,7 @@
 namespace shardsim {
 
 namespace {
-constexpr std::size_t kLeastEntries = 4;
+constexpr std::size_t kMinRemovedTableSize = 4;
 }  // namespace
 
 void MementoHash::remove(std::uint32_t bucket) {
@@ -24,7 +24,7 @@ void MementoHash::remove(std::uint32_t bucket) {
   }
   removed_.push_back(bucket);
   if (2 * removed_.size() > table_.size()) {
-    resize_table(std::max(2 * table_.size(), kLeastEntries));
+    resize_table(std::max(2 * table_.size(), kMinRemovedTableSize));
   } else {
     insert(bucket, working - 1);
   }
@@ -34,17 +34,17 @@ std::uint32_t MementoHash::add() {
   if (removed_.empty()) return size_++;
   const std::uint32_t bucket = removed_.back();
   removed_.pop_back();
-  std::size_t at = place_of(bucket);
+  std::size_t at = home_slot(bucket);
   while (table_[at].bucket != bucket || table_[at].left == 0) at = (at + 1) & (table_.size() - 1);
   table_[at] = {};
   if (8 * removed_.size() < table_.size()) {
-    resize_table(removed_.empty() ? 0 : std::max(table_.size() / 2, kLeastEntries));
+    resize_table(removed_.empty() ? 0 : std::max(table_.size() / 2, kMinRemovedTableSize));
   }
   return bucket;
 }
 
 void MementoHash::insert(std::uint32_t bucket, std::uint32_t left) {
-  std::size_t at = place_of(bucket);
+  std::size_t at = home_slot(bucket);
   while (table_[at].left != 0) {
     SHARDSIM_CHECK(table_[at].bucket != bucket, "a bucket is removed once");
     at = (at + 1) & (table_.size() - 1);

@@ -36,7 +36,7 @@ class Modulo final : public Placement {
   }
   static std::optional<std::string> objection(const ModuloParameters&,
                                               const PlacementInput& input) {
-    return objection_to_weights("modulo", input);
+    return validate_equal_weights("modulo", input);
   }
 
   Located locate(const Key& key) const override {

@@ -14,7 +14,7 @@ double ratio(Amount part, Amount whole) {
   return whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole);
 }
 
-class Tally {
+class MovementTally {
  public:
   void add(const MovedPart& part) {
     const Amount amount = part.amount;
@@ -22,7 +22,7 @@ class Tally {
     copies_ += amount * part.after.size();
     mark(held_before_, part.before);
     mark(held_after_, part.after);
-    for (const SlotMove& m : pair_replicas(part.before, part.after)) {
+    for (const ReplicaMove& m : pair_replicas(part.before, part.after)) {
       if (!moves_.empty() && moves_.back().from == m.from && moves_.back().to == m.to) {
         moves_.back().amount += amount;
       } else {
@@ -81,8 +81,8 @@ using Pieces = std::vector<Placement::Piece>;
 
 /// `amount(first, last)` is that of the keys in an interval.
 template <class Measure>
-void over_pieces(const Pieces& before, const Pieces& after, const Measure& amount,
-                 const std::function<void(const MovedPart&)>& f) {
+void for_each_common_interval(const Pieces& before, const Pieces& after, const Measure& amount,
+                              const std::function<void(const MovedPart&)>& f) {
   std::uint64_t first = 0;
   for (std::size_t b = 0, a = 0; b < before.size() && a < after.size();) {
     const std::uint64_t last = std::min(before[b].last, after[a].last);
@@ -96,7 +96,7 @@ void over_pieces(const Pieces& before, const Pieces& after, const Measure& amoun
 
 // How many copies of a key each node holds on average: min(1, level * weight), where `level` is
 // such that they add up to `copies`.
-std::vector<double> copies_by_node(const std::vector<Member>& members, double copies) {
+std::vector<double> expected_replicas_per_node(const std::vector<Member>& members, double copies) {
   std::vector<double> held(members.size(), 0);
   double weight = 0;
   for (const Member& m : members) weight += m.weight;
@@ -119,8 +119,8 @@ std::vector<double> copies_by_node(const std::vector<Member>& members, double co
 
 }  // namespace
 
-bool each_part(const Placement& before, const Placement& after, std::span<const Key> keys,
-               const std::function<void(const MovedPart&)>& f) {
+bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
+                         const std::function<void(const MovedPart&)>& f) {
   Pieces pieces_before;
   Pieces pieces_after;
   if (before.keeps_order() == after.keeps_order()) {
@@ -128,7 +128,7 @@ bool each_part(const Placement& before, const Placement& after, std::span<const 
     if (!pieces_before.empty()) pieces_after = after.pieces();
   }
   if (!pieces_after.empty() && (!before.keeps_order() || keys.empty())) {
-    over_pieces(
+    for_each_common_interval(
         pieces_before, pieces_after,
         [](std::uint64_t first, std::uint64_t last) { return Amount{last - first} + 1; }, f);
     return true;
@@ -143,7 +143,7 @@ bool each_part(const Placement& before, const Placement& after, std::span<const 
   for (const Key& key : keys) positions.push_back(key.position);
   std::ranges::sort(positions);
   auto counted = positions.begin();
-  over_pieces(
+  for_each_common_interval(
       pieces_before, pieces_after,
       [&](std::uint64_t, std::uint64_t last) {
         const auto from = std::exchange(counted, std::upper_bound(counted, positions.end(), last));
@@ -154,18 +154,18 @@ bool each_part(const Placement& before, const Placement& after, std::span<const 
 }
 
 Movement movement(const Placement& before, const Placement& after, std::span<const Key> keys) {
-  Tally tally;
+  MovementTally tally;
   const bool exact =
-      each_part(before, after, keys, [&](const MovedPart& part) { tally.add(part); });
+      for_each_moved_part(before, after, keys, [&](const MovedPart& part) { tally.add(part); });
   return tally.finish(exact);
 }
 
-double least_fraction(const Membership& before, const Membership& after, std::size_t replicas) {
+double min_moved_fraction(const Membership& before, const Membership& after, std::size_t replicas) {
   const auto copies = [&](const Membership& m) {
     return static_cast<double>(std::min(replicas, m.members.size()));
   };
-  const std::vector<double> had = copies_by_node(before.members, copies(before));
-  const std::vector<double> has = copies_by_node(after.members, copies(after));
+  const std::vector<double> had = expected_replicas_per_node(before.members, copies(before));
+  const std::vector<double> has = expected_replicas_per_node(after.members, copies(after));
   double gained = 0;
   for (std::size_t i = 0; i < after.members.size(); ++i) {
     const NodeId node = after.members[i].node;

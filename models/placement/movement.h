@@ -14,7 +14,7 @@
 namespace shardsim {
 
 /// One copy of a key that goes to a new node.
-struct SlotMove {
+struct ReplicaMove {
   NodeId from{};
   NodeId to{};
   bool copy{};  ///< whether the source keeps its copy, so that the key gets one more
@@ -23,18 +23,18 @@ struct SlotMove {
 /// The copies of one key that move between two epochs. At most kMostReplicas of them.
 class Transition {
  public:
-  constexpr void push_back(const SlotMove& move) {
+  constexpr void push_back(const ReplicaMove& move) {
     SHARDSIM_CHECK(size_ < kMostReplicas, "a key has at most kMostReplicas copies to move");
     moves_[size_++] = move;
   }
   constexpr std::size_t size() const { return size_; }
   constexpr bool empty() const { return size_ == 0; }
-  constexpr const SlotMove& operator[](std::size_t i) const { return moves_[i]; }
-  constexpr const SlotMove* begin() const { return moves_.data(); }
-  constexpr const SlotMove* end() const { return moves_.data() + size_; }
+  constexpr const ReplicaMove& operator[](std::size_t i) const { return moves_[i]; }
+  constexpr const ReplicaMove* begin() const { return moves_.data(); }
+  constexpr const ReplicaMove* end() const { return moves_.data() + size_; }
 
  private:
-  std::array<SlotMove, kMostReplicas> moves_{};
+  std::array<ReplicaMove, kMostReplicas> moves_{};
   std::size_t size_{};
 };
 
@@ -83,8 +83,8 @@ struct MovedPart {
 /// Cuts the keys into parts that stay together before and after, and calls `f` for each. An amount
 /// is the width of an interval, or its number of `keys` if the placement keeps their order. Without
 /// intervals, each key is a part. Returns whether the amounts are exact.
-bool each_part(const Placement& before, const Placement& after, std::span<const Key> keys,
-               const std::function<void(const MovedPart&)>& f);
+bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
+                         const std::function<void(const MovedPart&)>& f);
 
 /// Copies that go from one node to another between two placements.
 struct Flow {
@@ -122,6 +122,11 @@ Movement movement(const Placement& before, const Placement& after, std::span<con
 ///
 /// A node holds at most one copy of a key, so a heavy node's share ends at 1 / replicas, and the
 /// others share the rest by weight. If one node joins n nodes of the same weight, this is 1/(n+1).
-double least_fraction(const Membership& before, const Membership& after, std::size_t replicas);
+double min_moved_fraction(const Membership& before, const Membership& after, std::size_t replicas);
+
+// Compatibility aliases.
+inline constexpr auto& least_fraction = min_moved_fraction;
+inline constexpr auto& each_part = for_each_moved_part;
+using SlotMove = ReplicaMove;
 
 }  // namespace shardsim

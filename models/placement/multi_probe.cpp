@@ -21,7 +21,7 @@ struct MultiProbeParameters {
 
   void describe(Fields& f) {
     f.field("probes", probes, "Places from which a key looks for the nearest point.",
-            {1, kMostProbes});
+            {1, kMaxProbes});
     f.field("points", points,
             "Points on the ring that a node of weight 1 has; others in proportion to their weight.",
             {1, 4096});
@@ -51,17 +51,18 @@ class MultiProbe final : public NodePlacement {
                                               const PlacementInput& input) {
     // A node gets a whole number of points for its weight. Rounding that number must not make
     // shares more uneven than the probes leave them anyway.
-    constexpr double kMostOff = 0.1;
-    double least = 1;
-    for (const Member& m : input.membership.members) least = std::min(least, m.weight);
+    constexpr double kMaxRoundingError = 0.1;
+    double min_weight = 1;
+    for (const Member& m : input.membership.members) min_weight = std::min(min_weight, m.weight);
     for (const Member& m : input.membership.members) {
       const double exact = p.points * m.weight;
       const double whole = std::floor(exact + 0.5);
-      if (std::abs(whole - exact) <= kMostOff * exact) continue;
+      if (std::abs(whole - exact) <= kMaxRoundingError * exact) continue;
       return fmt::format(
           "a node of weight {} (/cluster/node/weight, /cluster/classes) would get {} points "
           "instead of {} (/store/placement/points); with {} points all weights are met within {}%",
-          m.weight, whole, exact, std::ceil(0.5 / kMostOff / least), 100 * kMostOff);
+          m.weight, whole, exact, std::ceil(0.5 / kMaxRoundingError / min_weight),
+          100 * kMaxRoundingError);
     }
     return {};
   }

@@ -10,18 +10,18 @@ namespace shardsim {
 MultiProbeRing::MultiProbeRing(const std::vector<RingToken>& points, std::uint32_t probes)
     : probes_(probes) {
   SHARDSIM_CHECK(!points.empty(), "a ring has points");
-  SHARDSIM_CHECK(probes >= 1 && probes <= kMostProbes, "1 to kMostProbes probes");
-  places_.reserve(points.size() + 1);
+  SHARDSIM_CHECK(probes >= 1 && probes <= kMaxProbes, "1 to kMaxProbes probes");
+  positions_.reserve(points.size() + 1);
   for (const RingToken& p : points) {
-    places_.push_back(p.place);
+    positions_.push_back(p.place);
     members_.push_back(p.member);
   }
-  places_.push_back(UINT64_MAX);
+  positions_.push_back(UINT64_MAX);
   const auto bits = static_cast<int>(std::bit_width(points.size())) + 2;
   shift_ = 64 - bits;
   std::uint32_t point = 0;
   for (std::uint64_t entry = 0; entry < (std::uint64_t{1} << bits); ++entry) {
-    while (places_[point] < (entry << shift_)) ++point;
+    while (positions_[point] < (entry << shift_)) ++point;
     first_.push_back(point);
   }
 }
@@ -34,9 +34,9 @@ std::vector<double> MultiProbeRing::shares(std::size_t members) const {
   std::vector<Arc> arcs;
   arcs.reserve(points());
   for (std::size_t i = 0; i < points(); ++i) {
-    const std::uint64_t before = i > 0 ? places_[i - 1] : places_[points() - 1];
+    const std::uint64_t before = i > 0 ? positions_[i - 1] : positions_[points() - 1];
     // The arc before the first point begins at the last point.
-    const std::uint64_t length = places_[i] - before;
+    const std::uint64_t length = positions_[i] - before;
     const bool whole = points() == 1;
     arcs.push_back({whole ? 1.0 : static_cast<double>(length) * 0x1p-64, members_[i]});
   }
@@ -47,15 +47,15 @@ std::vector<double> MultiProbeRing::shares(std::size_t members) const {
     for (std::uint32_t i = 0; i < k; ++i) power *= farther;
     return power;
   };
-  double up_to_here = 0;  // the integral up to the last arc's length
-  double farther = 1;     // S(d) of the formula in the header, for the last arc's length d
+  double integral = 0;  // the integral up to the last arc's length
+  double farther = 1;   // S(d) of the formula in the header, for the last arc's length d
   double last = 0;
   for (std::size_t i = 0; i < arcs.size(); ++i) {
     // How many arcs are longer than the last one.
     const auto longer = static_cast<double>(arcs.size() - i);
     const double next = std::max(0.0, farther - longer * (arcs[i].length - last));
-    up_to_here += (to_the_power(farther) - to_the_power(next)) / longer;
-    shares[arcs[i].member] += up_to_here;
+    integral += (to_the_power(farther) - to_the_power(next)) / longer;
+    shares[arcs[i].member] += integral;
     farther = next;
     last = arcs[i].length;
   }
@@ -66,8 +66,8 @@ MultiProbeRing::Walk::Walk(const MultiProbeRing& ring, std::uint64_t h1, std::ui
     : ring_(&ring), h1_(h1), h2_(h2) {
   std::uint64_t place = h1;
   for (std::uint32_t probe = 0; probe < ring.probes_; ++probe, place += h2) {
-    point_[probe] = ring.point_from(place);
-    distance_[probe] = ring.places_[point_[probe]] - place;
+    point_[probe] = ring.first_point_from(place);
+    distance_[probe] = ring.positions_[point_[probe]] - place;
   }
 }
 
@@ -75,18 +75,18 @@ std::uint32_t MultiProbeRing::Walk::next() {
   // Of points at equal distances, the one of the lower member is preferred, whatever else lies on
   // the ring. Equal distances are rare, so they cost one branch.
   std::uint32_t best = 0;
-  std::uint64_t least = distance_[0];
+  std::uint64_t min_distance = distance_[0];
   for (std::uint32_t probe = 1; probe < ring_->probes_; ++probe) {
     const std::uint64_t distance = distance_[probe];
-    if (distance == least) [[unlikely]] {
+    if (distance == min_distance) [[unlikely]] {
       if (ring_->members_[point_[probe]] < ring_->members_[point_[best]]) best = probe;
     }
-    best = distance < least ? probe : best;
-    least = distance < least ? distance : least;
+    best = distance < min_distance ? probe : best;
+    min_distance = distance < min_distance ? distance : min_distance;
   }
   const std::uint32_t found = ring_->members_[point_[best]];
   point_[best] = point_[best] + 1 < ring_->points() ? point_[best] + 1 : 0;
-  distance_[best] = ring_->places_[point_[best]] - (h1_ + best * h2_);
+  distance_[best] = ring_->positions_[point_[best]] - (h1_ + best * h2_);
   return found;
 }
 

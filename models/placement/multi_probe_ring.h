@@ -11,7 +11,7 @@
 namespace shardsim {
 
 /// The most probes that a key makes.
-inline constexpr std::uint32_t kMostProbes = 128;
+inline constexpr std::uint32_t kMaxProbes = 128;
 
 /// Multi-probe consistent hashing: a ring with few points, on which each key looks from several
 /// places.
@@ -29,7 +29,7 @@ inline constexpr std::uint32_t kMostProbes = 128;
 /// section 3; double hashing as in go-mpchash.
 class MultiProbeRing {
  public:
-  /// `points` must be in ascending order, and at least one. `probes` is 1 .. kMostProbes.
+  /// `points` must be in ascending order, and at least one. `probes` is 1 .. kMaxProbes.
   MultiProbeRing(const std::vector<RingToken>& points, std::uint32_t probes);
 
   /// Walks the members in the order in which a key prefers them. Allocates nothing.
@@ -45,8 +45,8 @@ class MultiProbeRing {
     const MultiProbeRing* ring_;
     std::uint64_t h1_;
     std::uint64_t h2_;
-    std::array<std::uint32_t, kMostProbes> point_;     // the point that each probe has reached
-    std::array<std::uint64_t, kMostProbes> distance_;  // the distance from each probe to that point
+    std::array<std::uint32_t, kMaxProbes> point_;     // the point that each probe has reached
+    std::array<std::uint64_t, kMaxProbes> distance_;  // the distance from each probe to that point
   };
 
   std::size_t points() const { return members_.size(); }
@@ -62,28 +62,31 @@ class MultiProbeRing {
   /// linear between the lengths of the arcs. Takes O(points log points).
   std::vector<double> shares(std::size_t members) const;
   Bytes memory() const {
-    return Bytes{static_cast<std::int64_t>(places_.capacity() * sizeof(std::uint64_t) +
+    return Bytes{static_cast<std::int64_t>(positions_.capacity() * sizeof(std::uint64_t) +
                                            (members_.capacity() + first_.capacity()) *
                                                sizeof(std::uint32_t))};
   }
 
  private:
   /// The first point at or after `place`, or the first point of all if none follows.
-  std::uint32_t point_from(std::uint64_t place) const {
+  std::uint32_t first_point_from(std::uint64_t place) const {
     std::uint32_t point = first_[place >> shift_];
     // This is no branch, since a processor could not predict it.
-    point += places_[point] < place ? 1u : 0u;
-    while (places_[point] < place) [[unlikely]]
+    point += positions_[point] < place ? 1u : 0u;
+    while (positions_[point] < place) [[unlikely]]
       ++point;
     return point < members_.size() ? point : 0;
   }
 
   std::uint32_t probes_;
-  std::vector<std::uint64_t> places_;   ///< the places of the points, then 2^64-1
-  std::vector<std::uint32_t> members_;  ///< the member of each point
+  std::vector<std::uint64_t> positions_;  ///< the places of the points, then 2^64-1
+  std::vector<std::uint32_t> members_;    ///< the member of each point
   /// Indexed by the top bits of a place: the first point to which such a place can belong.
   std::vector<std::uint32_t> first_;
   int shift_;
 };
+
+// Compatibility aliases.
+inline constexpr auto kMostProbes = kMaxProbes;
 
 }  // namespace shardsim

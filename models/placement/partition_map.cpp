@@ -12,16 +12,16 @@ PartitionMap::PartitionMap(std::span<const Piece> pieces, bool keeps_order)
   SHARDSIM_CHECK(!pieces.empty(), "a map has partitions");
   std::vector<std::uint64_t> lasts;
   std::vector<NodeId> nodes;
-  std::uint32_t most = 0;
+  std::uint32_t max_id = 0;
   for (const Piece& piece : pieces) {
     lasts.push_back(piece.last);
     nodes.insert(nodes.end(), piece.located.replicas.begin(), piece.located.replicas.end());
-    numbers_.push_back(piece.located.partition);
-    most = std::max(most, piece.located.partition.value);
+    partition_ids_.push_back(piece.located.partition);
+    max_id = std::max(max_id, piece.located.partition.value);
   }
-  row_of_.assign(std::size_t{most} + 1, kFree);
-  for (std::uint32_t row = 0; row < numbers_.size(); ++row) {
-    std::uint32_t& at = row_of_[numbers_[row].index()];
+  row_of_.assign(std::size_t{max_id} + 1, kFree);
+  for (std::uint32_t row = 0; row < partition_ids_.size(); ++row) {
+    std::uint32_t& at = row_of_[partition_ids_[row].index()];
     SHARDSIM_CHECK(at == kFree, "each interval is a partition of its own");
     at = row;
   }
@@ -32,14 +32,14 @@ std::vector<Placement::Piece> PartitionMap::pieces() const {
   std::vector<Piece> pieces;
   pieces.reserve(rows_.rows());
   for (std::size_t row = 0; row < rows_.rows(); ++row) {
-    pieces.push_back({rows_.last(row), {numbers_[row], rows_.replicas(row)}});
+    pieces.push_back({rows_.last(row), {partition_ids_[row], rows_.replicas(row)}});
   }
   return pieces;
 }
 
 Bytes PartitionMap::memory() const {
   const std::size_t own =
-      numbers_.capacity() * sizeof(PartitionId) + row_of_.capacity() * sizeof(std::uint32_t);
+      partition_ids_.capacity() * sizeof(PartitionId) + row_of_.capacity() * sizeof(std::uint32_t);
   return rows_.memory() + Bytes{static_cast<std::int64_t>(own)};
 }
 

@@ -26,7 +26,7 @@ class PartitionMap final : public Placement {
 
   Located locate(const Key& key) const override {
     const std::size_t row = rows_.find(keeps_order_ ? key.position : key.hash);
-    return {numbers_[row], rows_.replicas(row)};
+    return {partition_ids_[row], rows_.replicas(row)};
   }
   void prefetch(const Key& key, Soon when) const override {
     rows_.prefetch(keeps_order_ ? key.position : key.hash, when);
@@ -44,8 +44,8 @@ class PartitionMap final : public Placement {
   static constexpr std::uint32_t kFree = UINT32_MAX;
 
   IntervalTable rows_;
-  std::vector<PartitionId> numbers_;   ///< the partition of each row of the table
-  std::vector<std::uint32_t> row_of_;  ///< the row of each partition in the table
+  std::vector<PartitionId> partition_ids_;  ///< the partition of each row of the table
+  std::vector<std::uint32_t> row_of_;       ///< the row of each partition in the table
   bool keeps_order_;
 };
 

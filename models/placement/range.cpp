@@ -38,13 +38,14 @@ class KeyRanges final : public Placement {
   KeyRanges(const RangeParameters& p, const PlacementInput& input) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
-    const Election election{members, input.seed};
-    const std::vector<std::uint64_t> lasts = cuts(p.partitions, input.sorted_positions);
-    const auto owners = assign_ranges(lasts.size(), members, election, input.seed);
+    const RendezvousHash rendezvous_hash{members, input.seed};
+    const std::vector<std::uint64_t> lasts = range_ends(p.partitions, input.sorted_positions);
+    const auto owners = assign_ranges(lasts.size(), members, rendezvous_hash, input.seed);
     std::vector<NodeId> nodes;
     nodes.reserve(lasts.size() * rule.copies());
     for (std::size_t range = 0; range < lasts.size(); ++range) {
-      const auto choice = copies_of_range(owners[range], range, rule, election, input.seed);
+      const auto choice =
+          choose_range_replicas(owners[range], range, rule, rendezvous_hash, input.seed);
       for (std::size_t i = 0; i < rule.copies(); ++i) nodes.push_back(members[choice[i]].node);
     }
     ranges_ = IntervalTable{lasts, nodes, rule.copies()};
@@ -71,8 +72,8 @@ class KeyRanges final : public Placement {
 
  private:
   // The last position of each range. If two quantiles are equal, there is one range less.
-  static std::vector<std::uint64_t> cuts(std::uint64_t partitions,
-                                         const std::vector<std::uint64_t>& sample) {
+  static std::vector<std::uint64_t> range_ends(std::uint64_t partitions,
+                                               const std::vector<std::uint64_t>& sample) {
     __extension__ using Wide = unsigned __int128;
     std::vector<std::uint64_t> lasts;
     lasts.reserve(partitions);

@@ -13,14 +13,14 @@ namespace {
 
 // The hash by which a range draws among members. It depends on the range's number and the seed
 // alone, so it is the same in every epoch.
-std::uint64_t range_draw(std::size_t range, std::uint64_t seed) {
+std::uint64_t range_hash(std::size_t range, std::uint64_t seed) {
   return RandomStream{seed, Purpose::placement}.bits({.request = range}).b;
 }
 
 using Ranges = std::vector<std::uint32_t>;
 
 // The ranges of each node after nodes 0 .. last have joined one after the other.
-std::vector<Ranges> join_in_order(Ranges all, std::uint32_t last) {
+std::vector<Ranges> replay_joins(Ranges all, std::uint32_t last) {
   struct Load {
     std::size_t ranges;
     std::uint32_t node;
@@ -29,25 +29,25 @@ std::vector<Ranges> join_in_order(Ranges all, std::uint32_t last) {
     }
   };
   std::vector<Ranges> held(std::size_t{last} + 1);
-  std::priority_queue<Load> fullest;
-  fullest.push({all.size(), 0});
+  std::priority_queue<Load> most_loaded;
+  most_loaded.push({all.size(), 0});
   held[0] = std::move(all);
   for (std::uint32_t node = 1; node <= last; ++node) {
-    while (fullest.top().ranges >= held[node].size() + 2) {
-      const Load from = fullest.top();
-      fullest.pop();
+    while (most_loaded.top().ranges >= held[node].size() + 2) {
+      const Load from = most_loaded.top();
+      most_loaded.pop();
       held[node].push_back(held[from.node].back());
       held[from.node].pop_back();
-      fullest.push({from.ranges - 1, from.node});
+      most_loaded.push({from.ranges - 1, from.node});
     }
-    fullest.push({held[node].size(), node});
+    most_loaded.push({held[node].size(), node});
   }
   return held;
 }
 
 Ranges shuffled_ranges(std::size_t ranges, std::uint64_t seed) {
   std::vector<std::pair<std::uint64_t, std::uint32_t>> shuffled;
-  for (std::uint32_t r = 0; r < ranges; ++r) shuffled.emplace_back(range_draw(r, seed), r);
+  for (std::uint32_t r = 0; r < ranges; ++r) shuffled.emplace_back(range_hash(r, seed), r);
   std::ranges::sort(shuffled);
   Ranges all;
   for (const auto& [draw, range] : shuffled) all.push_back(range);
@@ -55,47 +55,49 @@ Ranges shuffled_ranges(std::size_t ranges, std::uint64_t seed) {
 }
 
 // The fewest and the most ranges that a member may have: its share by weight, rounded down and up.
-struct RangeShares {
-  std::vector<std::size_t> least;
-  std::vector<std::size_t> most;
+struct RangeQuotas {
+  std::vector<std::size_t> min_ranges;
+  std::vector<std::size_t> max_ranges;
 };
-RangeShares shares_of(std::size_t ranges, const std::vector<Member>& members) {
+RangeQuotas range_quotas(std::size_t ranges, const std::vector<Member>& members) {
   double weights = 0;
   for (const Member& m : members) weights += m.weight;
-  RangeShares shares;
+  RangeQuotas shares;
   for (const Member& m : members) {
     const double share = static_cast<double>(ranges) * m.weight / weights;
-    shares.least.push_back(static_cast<std::size_t>(std::floor(share)));
-    shares.most.push_back(static_cast<std::size_t>(std::ceil(share)));
+    shares.min_ranges.push_back(static_cast<std::size_t>(std::floor(share)));
+    shares.max_ranges.push_back(static_cast<std::size_t>(std::ceil(share)));
   }
   return shares;
 }
 
 // Takes the fewest ranges away from the members in `held` that must move so that every member can
 // get its share.
-void take_surplus(const RangeShares& shares, std::vector<Ranges>& held, Ranges& free) {
+void release_surplus_ranges(const RangeQuotas& shares, std::vector<Ranges>& held, Ranges& free) {
   std::size_t missing = 0;  // ranges that members lack to reach their shares rounded down
   for (std::size_t i = 0; i < held.size(); ++i) {
-    if (held[i].size() < shares.least[i]) missing += shares.least[i] - held[i].size();
+    if (held[i].size() < shares.min_ranges[i]) missing += shares.min_ranges[i] - held[i].size();
   }
   const auto give = [&](std::size_t member) {
     free.push_back(held[member].back());
     held[member].pop_back();
   };
   for (std::size_t i = 0; i < held.size(); ++i) {
-    while (held[i].size() > shares.most[i]) give(i);
+    while (held[i].size() > shares.max_ranges[i]) give(i);
   }
   for (std::size_t i = 0; i < held.size() && free.size() < missing; ++i) {
-    while (held[i].size() > shares.least[i] && free.size() < missing) give(i);
+    while (held[i].size() > shares.min_ranges[i] && free.size() < missing) give(i);
   }
 }
 
 // Deals the free ranges out in ascending order: first to members below their share rounded down,
 // then to those below their share rounded up. Returns the owner of each range.
-std::vector<std::uint32_t> deal(const RangeShares& shares, std::vector<Ranges> held, Ranges free,
-                                std::size_t ranges, const Election& election, std::uint64_t seed) {
+std::vector<std::uint32_t> assign_free_ranges(const RangeQuotas& shares, std::vector<Ranges> held,
+                                              Ranges free, std::size_t ranges,
+                                              const RendezvousHash& rendezvous_hash,
+                                              std::uint64_t seed) {
   std::vector<char> eligible(held.size());
-  for (const auto& limit : {shares.least, shares.most}) {
+  for (const auto& limit : {shares.min_ranges, shares.max_ranges}) {
     std::size_t open = 0;
     for (std::size_t i = 0; i < held.size(); ++i) {
       eligible[i] = held[i].size() < limit[i] ? 1 : 0;
@@ -107,7 +109,7 @@ std::vector<std::uint32_t> deal(const RangeShares& shares, std::vector<Ranges> h
         rest.push_back(range);
         continue;
       }
-      const std::uint32_t to = election.preferred(range_draw(range, seed), eligible);
+      const std::uint32_t to = rendezvous_hash.preferred(range_hash(range, seed), eligible);
       held[to].push_back(range);
       if (held[to].size() >= limit[to]) {
         eligible[to] = 0;
@@ -126,18 +128,21 @@ std::vector<std::uint32_t> deal(const RangeShares& shares, std::vector<Ranges> h
 
 }  // namespace
 
-SpreadRule::Choice copies_of_range(std::uint32_t owner, std::size_t range, const SpreadRule& rule,
-                                   const Election& election, std::uint64_t seed) {
+SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
+                                         const SpreadRule& rule,
+                                         const RendezvousHash& rendezvous_hash,
+                                         std::uint64_t seed) {
   SpreadRule::Choice choice{rule};
   choice.take(owner);
-  election.complete(range_draw(range, seed), choice);
+  rendezvous_hash.complete(range_hash(range, seed), choice);
   return choice;
 }
 
 std::vector<std::uint32_t> assign_ranges(std::size_t ranges, const std::vector<Member>& members,
-                                         const Election& election, std::uint64_t seed) {
+                                         const RendezvousHash& rendezvous_hash,
+                                         std::uint64_t seed) {
   std::vector<Ranges> joined =
-      join_in_order(shuffled_ranges(ranges, seed), members.back().node.value);
+      replay_joins(shuffled_ranges(ranges, seed), members.back().node.value);
   std::vector<Ranges> held(members.size());
   for (std::size_t i = 0; i < members.size(); ++i) {
     held[i] = std::move(joined[members[i].node.index()]);
@@ -146,15 +151,17 @@ std::vector<std::uint32_t> assign_ranges(std::size_t ranges, const std::vector<M
   for (const Ranges& left_behind : joined) {
     free.insert(free.end(), left_behind.begin(), left_behind.end());
   }
-  const RangeShares shares = shares_of(ranges, members);
-  take_surplus(shares, held, free);
+  const RangeQuotas shares = range_quotas(ranges, members);
+  release_surplus_ranges(shares, held, free);
   std::ranges::sort(free);
-  return deal(shares, std::move(held), std::move(free), ranges, election, seed);
+  return assign_free_ranges(shares, std::move(held), std::move(free), ranges, rendezvous_hash,
+                            seed);
 }
 
 std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* previous,
                                            const std::vector<Member>& members,
-                                           const Election& election, std::uint64_t seed) {
+                                           const RendezvousHash& rendezvous_hash,
+                                           std::uint64_t seed) {
   std::vector<Ranges> held(members.size());
   Ranges free;
   for (const std::uint32_t range : shuffled_ranges(ranges, seed)) {
@@ -170,9 +177,10 @@ std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* 
       held[static_cast<std::size_t>(owner - members.begin())].push_back(range);
     }
   }
-  const RangeShares shares = shares_of(ranges, members);
-  take_surplus(shares, held, free);
-  return deal(shares, std::move(held), std::move(free), ranges, election, seed);
+  const RangeQuotas shares = range_quotas(ranges, members);
+  release_surplus_ranges(shares, held, free);
+  return assign_free_ranges(shares, std::move(held), std::move(free), ranges, rendezvous_hash,
+                            seed);
 }
 
 }  // namespace shardsim

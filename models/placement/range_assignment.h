@@ -26,7 +26,7 @@ namespace shardsim {
 /// shuffled by `seed` first. Takes O(last number + ranges * log(members)), and O(members) for each
 /// range given away.
 std::vector<std::uint32_t> assign_ranges(std::size_t ranges, const std::vector<Member>& members,
-                                         const Election& election, std::uint64_t seed);
+                                         const RendezvousHash& rendezvous_hash, std::uint64_t seed);
 
 /// Gives members the same shares, but starts from the first copies in `previous`, whose partitions
 /// are the ranges, or from none if it is null. Moves the fewest ranges that bring every member to
@@ -34,12 +34,17 @@ std::vector<std::uint32_t> assign_ranges(std::size_t ranges, const std::vector<M
 /// prefers by rendezvous. Takes O(ranges * log(members)), and O(members) for each range that moves.
 std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* previous,
                                            const std::vector<Member>& members,
-                                           const Election& election, std::uint64_t seed);
+                                           const RendezvousHash& rendezvous_hash,
+                                           std::uint64_t seed);
 
 /// The copies of a range whose first copy is at `owner`. The others go to the members that the
 /// range prefers by rendezvous, so that a join changes only what the new node gets. Takes
 /// O(members).
-SpreadRule::Choice copies_of_range(std::uint32_t owner, std::size_t range, const SpreadRule& rule,
-                                   const Election& election, std::uint64_t seed);
+SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
+                                         const SpreadRule& rule,
+                                         const RendezvousHash& rendezvous_hash, std::uint64_t seed);
+
+// Compatibility aliases.
+inline constexpr auto& copies_of_range = choose_range_replicas;
 
 }  // namespace shardsim

@@ -28,18 +28,18 @@ class Rendezvous final : public NodePlacement {
       : Rendezvous(ordered_members(input), input) {}
 
   Located locate(const Key& key) const override {
-    if (rule().copies() == 1) return located(election_.first(key.hash));
+    if (rule().copies() == 1) return located(rendezvous_hash_.first(key.hash));
     SpreadRule::Choice choice{rule()};
-    election_.complete(key.hash, choice);
+    rendezvous_hash_.complete(key.hash, choice);
     return located(choice);
   }
-  Bytes memory() const override { return memory_of_nodes() + election_.memory(); }
+  Bytes memory() const override { return memory_of_nodes() + rendezvous_hash_.memory(); }
 
  private:
   Rendezvous(const std::vector<Member>& members, const PlacementInput& input)
-      : NodePlacement(members, input), election_(members, input.seed) {}
+      : NodePlacement(members, input), rendezvous_hash_(members, input.seed) {}
 
-  Election election_;
+  RendezvousHash rendezvous_hash_;
 };
 
 }  // namespace

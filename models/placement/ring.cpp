@@ -41,8 +41,8 @@ class RingOfEqualShares final : public EqualPartitions {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const auto* previous = dynamic_cast<const RingOfEqualShares*>(input.previous);
-    const auto owners =
-        reassign_ranges(partitions, previous, members, Election{members, input.seed}, input.seed);
+    const auto owners = reassign_ranges(partitions, previous, members,
+                                        RendezvousHash{members, input.seed}, input.seed);
     const auto n = static_cast<std::uint32_t>(members.size());
     place(members, rule, [&](std::size_t p) {
       // If the partitions that follow name too few members, the other members come next.
@@ -140,7 +140,7 @@ class RingFactory final : public PlacementFactory {
   }
   std::optional<std::string> objection(const PlacementInput& input) const override {
     if (parameters_.tokens == Tokens::equal_partitions) return {};
-    return objection_to_tokens(parameters_.virtual_nodes, input);
+    return validate_virtual_nodes(parameters_.virtual_nodes, input);
   }
   std::optional<PlacementSize> size(const PlacementInput& input) const override {
     if (parameters_.tokens == Tokens::random) return {};

@@ -11,11 +11,11 @@ namespace shardsim {
 
 namespace {
 
-constexpr double kMostTokens = 1u << 27;
+constexpr double kMaxRingTokens = 1u << 27;
 
 // The number of tokens depends on the node's own weight alone, so that a join leaves the tokens of
 // others as they are.
-double tokens_of(std::uint32_t virtual_nodes, const Member& m) {
+double token_count(std::uint32_t virtual_nodes, const Member& m) {
   return std::floor(virtual_nodes * m.weight + 0.5);
 }
 
@@ -26,11 +26,11 @@ std::vector<RingToken> random_tokens(const std::vector<Member>& members,
   const RandomStream stream{seed, Purpose::placement};
   std::vector<RingToken> tokens;
   double count = 0;
-  for (const Member& m : members) count += tokens_of(virtual_nodes, m);
+  for (const Member& m : members) count += token_count(virtual_nodes, m);
   tokens.reserve(static_cast<std::size_t>(count) + members.size());
   for (std::uint32_t i = 0; i < members.size(); ++i) {
     const auto own = std::max<std::uint64_t>(
-        1, static_cast<std::uint64_t>(tokens_of(virtual_nodes, members[i])));
+        1, static_cast<std::uint64_t>(token_count(virtual_nodes, members[i])));
     for (std::uint64_t number = 0; number < own; number += 2) {  // each draw gives two tokens
       const RandomBits bits = stream.bits({.request = number / 2, .entity = members[i].node.value});
       tokens.push_back({bits.a, i});
@@ -46,25 +46,25 @@ std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t
   return at == tokens.end() ? 0 : static_cast<std::size_t>(at - tokens.begin());
 }
 
-std::optional<std::string> objection_to_tokens(std::uint32_t virtual_nodes,
-                                               const PlacementInput& input) {
+std::optional<std::string> validate_virtual_nodes(std::uint32_t virtual_nodes,
+                                                  const PlacementInput& input) {
   double all = 0;
-  double least = 1;
+  double min_weight = 1;
   for (const Member& m : input.membership.members) {
-    all += tokens_of(virtual_nodes, m);
-    least = std::min(least, m.weight);
+    all += token_count(virtual_nodes, m);
+    min_weight = std::min(min_weight, m.weight);
   }
-  if (virtual_nodes * least < 0.5) {
+  if (virtual_nodes * min_weight < 0.5) {
     return fmt::format(
         "a node of weight {} (/cluster/node/weight, /cluster/classes) gets none of {} "
         "virtual_nodes (/store/placement/virtual_nodes); at least {} give it one",
-        least, virtual_nodes, std::ceil(0.5 / least));
+        min_weight, virtual_nodes, std::ceil(0.5 / min_weight));
   }
-  if (all > kMostTokens) {
+  if (all > kMaxRingTokens) {
     return fmt::format(
         "a ring of {:.0f} virtual nodes is larger than the {:.0f} that fit; at most {:.0f} "
         "virtual_nodes for a node (/store/placement/virtual_nodes)",
-        all, kMostTokens, std::floor(virtual_nodes * (kMostTokens / all)));
+        all, kMaxRingTokens, std::floor(virtual_nodes * (kMaxRingTokens / all)));
   }
   return {};
 }

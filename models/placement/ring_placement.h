@@ -29,8 +29,8 @@ std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t
 
 /// Checks the setting "virtual_nodes" of a placement. Returns a sentence if a member is too light
 /// to get a token, or if there are too many tokens; else nullopt.
-std::optional<std::string> objection_to_tokens(std::uint32_t virtual_nodes,
-                                               const PlacementInput& input);
+std::optional<std::string> validate_virtual_nodes(std::uint32_t virtual_nodes,
+                                                  const PlacementInput& input);
 
 /// The base of all rings, however their tokens are drawn. A key belongs to the first token at or
 /// after its hash, or to the first token of all if none follows. Its further copies go to the nodes
@@ -65,5 +65,8 @@ class RingPlacement : public Placement {
   IntervalTable arcs_;
   std::size_t tokens_;
 };
+
+// Compatibility aliases.
+inline constexpr auto& objection_to_tokens = validate_virtual_nodes;
 
 }  // namespace shardsim

@@ -31,10 +31,10 @@ std::vector<double> shares_by_weight(std::size_t slots, const std::vector<Member
 
 // The number of slots of each member: its share rounded down or up, so that all slots are given out
 // and members keep as many of their slots as possible.
-std::vector<std::size_t> quotas(std::size_t slots, const std::vector<double>& shares,
-                                const std::vector<std::size_t>& held) {
+std::vector<std::size_t> slot_quotas(std::size_t slots, const std::vector<double>& shares,
+                                     const std::vector<std::size_t>& held) {
   struct Rounding {
-    bool gives_less;
+    bool keeps_extra_slot;
     double remainder;
     std::size_t member;
   };
@@ -47,8 +47,8 @@ std::vector<std::size_t> quotas(std::size_t slots, const std::vector<double>& sh
     rest -= quota[i];
   }
   std::ranges::sort(roundings, [](const Rounding& a, const Rounding& b) {
-    return std::tuple(!a.gives_less, -a.remainder, a.member) <
-           std::tuple(!b.gives_less, -b.remainder, b.member);
+    return std::tuple(!a.keeps_extra_slot, -a.remainder, a.member) <
+           std::tuple(!b.keeps_extra_slot, -b.remainder, b.member);
   });
   SHARDSIM_CHECK(rest <= roundings.size(), "rounding takes less than one from each");
   for (std::size_t i = 0; i < rest; ++i) ++quota[roundings[i].member];
@@ -81,7 +81,7 @@ std::vector<std::uint32_t> rebalanced_slots(std::span<const NodeId> owners,
     slot_members.push_back(stays ? static_cast<std::uint32_t>(at - members.begin()) : kFree);
     if (stays) ++held[slot_members.back()];
   }
-  const auto quota = quotas(owners.size(), shares_by_weight(owners.size(), members), held);
+  const auto quota = slot_quotas(owners.size(), shares_by_weight(owners.size(), members), held);
   for (std::uint32_t& member : slot_members) {
     if (member == kFree || held[member] <= quota[member]) continue;
     --held[member];
@@ -142,13 +142,13 @@ class Slots final : public EqualPartitions {
     const std::vector<Member>& members = input.membership.members;
     double all = 0;
     for (const Member& m : members) all += m.weight;
-    const double least = std::ranges::min(members, {}, &Member::weight).weight;
-    if (p.slots * least / all >= 1) return {};
+    const double min_weight = std::ranges::min(members, {}, &Member::weight).weight;
+    if (p.slots * min_weight / all >= 1) return {};
     return fmt::format(
         "{} slots (/store/placement/slots) are too few for {} nodes: the share of one of weight {} "
         "(/cluster/node/weight, /cluster/classes) is less than a slot; at least {:.0f} slots give "
         "it one",
-        p.slots, members.size(), least, std::ceil(all / least));
+        p.slots, members.size(), min_weight, std::ceil(all / min_weight));
   }
 
  private:
@@ -166,14 +166,14 @@ class Slots final : public EqualPartitions {
       slot_members = contiguous_slots(p.slots, members);
     }
     const SpreadRule rule{members, input.replicas, input.spread};
-    const Election election{members, input.seed};
+    const RendezvousHash rendezvous_hash{members, input.seed};
     place(members, rule, [&](std::uint32_t slot) {
-      return copies_of_range(slot_members[slot], slot, rule, election, input.seed);
+      return choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed);
     });
   }
 };
 
-std::uint64_t hash_of_slot_and_name(std::string_view name) {
+std::uint64_t redis_key_hash(std::string_view name) {
   return hash_below_place(redis_slot(name), 14, name);
 }
 
@@ -189,6 +189,6 @@ constinit const PlacementStrategy slots{
         "evenly over all.",
     .source = "Redis Cluster specification; redis-cli --cluster create",
     .make = &PlacementFactoryOf<SlotsParameters, Slots>::make,
-    .hash_of_name = &hash_of_slot_and_name};
+    .hash_of_name = &redis_key_hash};
 
 }  // namespace shardsim::placement

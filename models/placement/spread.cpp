@@ -24,8 +24,8 @@ bool equal_weights(const std::vector<Member>& members) {
                              [&](const Member& m) { return m.weight == members.front().weight; });
 }
 
-std::optional<std::string> objection_to_weights(std::string_view strategy,
-                                                const PlacementInput& input) {
+std::optional<std::string> validate_equal_weights(std::string_view strategy,
+                                                  const PlacementInput& input) {
   if (equal_weights(input.membership.members)) return {};
   return fmt::format(
       "\"{}\" gives every node the same share and can't follow weights; give all nodes one weight "

@@ -24,8 +24,8 @@ bool equal_weights(const std::vector<Member>& members);
 
 /// For strategies that give every node the same share: nullopt when all weights are equal, else a
 /// sentence that says what to change.
-std::optional<std::string> objection_to_weights(std::string_view strategy,
-                                                const PlacementInput& input);
+std::optional<std::string> validate_equal_weights(std::string_view strategy,
+                                                  const PlacementInput& input);
 
 /// Chooses the replicas of a key out of a preference order: the one rule that all strategies share.
 ///
@@ -137,13 +137,13 @@ inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
 /// offers the choice the member that is drawn by rehash(hash, attempt), until one is taken. The
 /// choice refuses members whose node or failure domain is taken.
 ///
-/// After kMostDraws draws in a round, the copies that are missing go to the members that follow the
+/// After kMaxDraws draws in a round, the copies that are missing go to the members that follow the
 /// first one. Otherwise, a failure domain with few nodes among many would take as many draws as
 /// there are nodes.
 template <class Offer>
 void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const Offer& offer) {
-  constexpr std::uint32_t kMostDraws = 256;
-  for (std::uint32_t attempt = 1; !choice.complete() && attempt <= kMostDraws; ++attempt) {
+  constexpr std::uint32_t kMaxDraws = 256;
+  for (std::uint32_t attempt = 1; !choice.complete() && attempt <= kMaxDraws; ++attempt) {
     if (choice.round_over()) {
       choice.begin_round();
       attempt = 1;
@@ -159,8 +159,9 @@ void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const 
   }
 }
 
-/// The name of PlacementFactoryOf in strategies that were written for shardsim 0.1.
+// Compatibility aliases.
 template <class Parameters, class Type>
 using CheckedFactoryOf = PlacementFactoryOf<Parameters, Type>;
+inline constexpr auto& objection_to_weights = validate_equal_weights;
 
 }  // namespace shardsim

@@ -41,26 +41,27 @@ struct Straw2Parameters {
 class Straw2 final : public NodePlacement {
  public:
   Straw2(const Straw2Parameters&, const PlacementInput& input)
-      : Straw2(in_fixed_point(ordered_members(input)), input) {}
+      : Straw2(with_fixed_point_weights(ordered_members(input)), input) {}
   static std::optional<std::string> objection(const Straw2Parameters&,
                                               const PlacementInput& input) {
-    const double least = std::ranges::min(input.membership.members, {}, &Member::weight).weight;
-    if (fixed_point(least) > 0) return {};
+    const double min_weight =
+        std::ranges::min(input.membership.members, {}, &Member::weight).weight;
+    if (fixed_point(min_weight) > 0) return {};
     return fmt::format(
         "a node of weight {} (/cluster/node/weight, /cluster/classes) would get nothing: "
         "\"straw2\" has CRUSH's weights, whole multiples of 1/65536; give all nodes larger ones, "
         "or choose \"rendezvous\" (/store/placement/strategy)",
-        least);
+        min_weight);
   }
 
   Located locate(const Key& key) const override {
     SpreadRule::Choice choice{rule()};
-    choice.take(node_of(root_.first(key.hash), key.hash));
+    choice.take(pick_member(root_.first(key.hash), key.hash));
     const std::size_t draws = rule().copies() + kRetries;
     for (std::uint32_t r = 1; r < draws && !choice.complete() && !choice.round_over(); ++r) {
       const std::uint64_t draw = rehash(key.hash, r);
       const std::uint32_t domain = root_.first(draw);
-      if (!has_copy(choice, domain)) choice.take(node_of(domain, draw));
+      if (!domain_has_replica(choice, domain)) choice.take(pick_member(domain, draw));
     }
     nodes_.complete(key.hash, choice);
     return located(choice);
@@ -81,7 +82,7 @@ class Straw2 final : public NodePlacement {
 
   struct Domain {
     std::vector<std::uint32_t> members;
-    Election straws;
+    RendezvousHash straws;
   };
 
   Straw2(const std::vector<Member>& members, const PlacementInput& input)
@@ -92,7 +93,7 @@ class Straw2 final : public NodePlacement {
       const Member& m = members[i];
       by_domain[input.spread == Spread::zone ? m.zone.value : m.rack.value].push_back(i);
     }
-    std::vector<Member> items;  // the failure domains, given as members to Election
+    std::vector<Member> items;  // the failure domains, given as members to RendezvousHash
     for (auto& [number, own] : by_domain) {
       std::vector<Member> nodes;
       double weight = 0;
@@ -101,34 +102,34 @@ class Straw2 final : public NodePlacement {
         weight += members[i].weight;
       }
       items.push_back({.node = NodeId{number}, .weight = weight, .rack = {}, .zone = {}});
-      domains_.push_back({std::move(own), Election{nodes, input.seed}});
+      domains_.push_back({std::move(own), RendezvousHash{nodes, input.seed}});
     }
     // The inverted seed keeps a domain from drawing like the node of the same number.
-    root_ = Election{items, ~input.seed};
+    root_ = RendezvousHash{items, ~input.seed};
   }
 
   /// A weight in units of 1/65536, rounded down.
   static double fixed_point(double weight) { return std::floor(weight * 65536); }
-  static std::vector<Member> in_fixed_point(std::vector<Member> members) {
+  static std::vector<Member> with_fixed_point_weights(std::vector<Member> members) {
     for (Member& m : members) m.weight = fixed_point(m.weight);
     return members;
   }
 
-  bool has_copy(const SpreadRule::Choice& choice, std::uint32_t domain) const {
+  bool domain_has_replica(const SpreadRule::Choice& choice, std::uint32_t domain) const {
     for (std::size_t i = 0; i < choice.size(); ++i) {
       if (rule().domain_of(choice[i]) == domain) return true;
     }
     return false;
   }
   /// The member that `draw` chooses in a domain.
-  std::uint32_t node_of(std::uint32_t domain, std::uint64_t draw) const {
+  std::uint32_t pick_member(std::uint32_t domain, std::uint64_t draw) const {
     if (domains_.empty()) return domain;
     return domains_[domain].members[domains_[domain].straws.first(draw)];
   }
 
-  Election nodes_;  ///< draws among the nodes of all domains
+  RendezvousHash nodes_;  ///< draws among the nodes of all domains
   /// Draws among the failure domains, which are in the order in which rule() numbers them.
-  Election root_;
+  RendezvousHash root_;
   std::vector<Domain> domains_;  ///< empty if each node is its own failure domain
 };
 

@@ -13,9 +13,9 @@ namespace {
 
 // A move must lower the higher of the two levels by at least this fraction, or rounding errors
 // could move a partition to and fro for ever.
-constexpr double kLeastGain = 1e-9;
+constexpr double kMinMoveGain = 1e-9;
 // The report of a move names at most this many targets that were refused.
-constexpr std::size_t kMostRefusals = 4;
+constexpr std::size_t kMaxReportedRefusals = 4;
 
 std::uint32_t index_of(std::span<const PlannedNode> nodes, NodeId node) {
   const auto at =
@@ -67,38 +67,38 @@ Balance::Fit Balance::fit(std::uint32_t partition, std::uint32_t from, std::uint
   const ReplicaSet& replicas = replicas_[partition];
   if (replicas.contains(joins)) return Fit::holds_copy;
   if (replicas.size() == 1) return Fit::fits;
-  std::size_t there = 0;
-  std::size_t here = 0;
+  std::size_t in_target_domain = 0;
+  std::size_t in_source_domain = 0;
   for (const NodeId other : replicas) {
     if (other == leaves) continue;
     const std::uint32_t domain = domain_of(index_of(input_->nodes, other));
-    there += domain == domain_of(to) ? 1 : 0;
-    here += domain == domain_of(from) ? 1 : 0;
+    in_target_domain += domain == domain_of(to) ? 1 : 0;
+    in_source_domain += domain == domain_of(from) ? 1 : 0;
   }
-  return there > here ? Fit::crowds_domain : Fit::fits;
+  return in_target_domain > in_source_domain ? Fit::crowds_domain : Fit::fits;
 }
 
-bool Balance::lessens(double load, std::uint32_t from, std::uint32_t to, double& higher) const {
-  higher = std::max((load_[from] - load) / input_->nodes[from].capacity,
-                    (load_[to] + load) / input_->nodes[to].capacity);
-  return load > 0 && higher < level(from) * (1 - kLeastGain);
+bool Balance::lowers_peak(double load, std::uint32_t from, std::uint32_t to, double& peak) const {
+  peak = std::max((load_[from] - load) / input_->nodes[from].capacity,
+                  (load_[to] + load) / input_->nodes[to].capacity);
+  return load > 0 && peak < level(from) * (1 - kMinMoveGain);
 }
 
-std::optional<std::uint32_t> Balance::best(std::uint32_t from, std::uint32_t to,
-                                           bool skip_cooling) const {
+std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from, std::uint32_t to,
+                                                             bool skip_cooling) const {
   std::optional<std::uint32_t> found;
-  double least = std::numeric_limits<double>::infinity();
-  double least_load = 0;
+  double min_peak = std::numeric_limits<double>::infinity();
+  double min_load = 0;
   for (const std::uint32_t p : holds_[from]) {
     const PlannedPartition& partition = input_->partitions[p];
-    double higher = 0;
+    double peak = 0;
     if (skip_cooling && partition.cooling) continue;
-    if (!lessens(partition.load, from, to, higher)) continue;
-    if (higher > least || (higher == least && partition.load >= least_load)) continue;
+    if (!lowers_peak(partition.load, from, to, peak)) continue;
+    if (peak > min_peak || (peak == min_peak && partition.load >= min_load)) continue;
     if (fit(p, from, to) != Fit::fits) continue;
     found = p;
-    least = higher;
-    least_load = partition.load;
+    min_peak = peak;
+    min_load = partition.load;
   }
   return found;
 }
@@ -128,11 +128,11 @@ PlannedMove Balance::move(std::uint32_t partition, std::uint32_t from, std::uint
 
 std::string Balance::refusals(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
   std::string text;
-  std::size_t told = 0;
+  std::size_t reported = 0;
   std::size_t more = 0;
-  for (const Place& place : order_) {
-    if (place.node == to) break;
-    if (told == kMostRefusals) {
+  for (const NodeLevel& target : order_) {
+    if (target.node == to) break;
+    if (reported == kMaxReportedRefusals) {
       ++more;
       continue;
     }
@@ -141,24 +141,24 @@ std::string Balance::refusals(std::uint32_t from, std::uint32_t to, bool skip_co
     std::size_t crowding = 0;
     std::size_t useless = 0;
     for (const std::uint32_t p : holds_[from]) {
-      double higher = 0;
+      double peak = 0;
       if (skip_cooling && input_->partitions[p].cooling) {
         ++cooling;
-      } else if (!lessens(input_->partitions[p].load, from, place.node, higher)) {
+      } else if (!lowers_peak(input_->partitions[p].load, from, target.node, peak)) {
         ++useless;
       } else {
-        (fit(p, from, place.node) == Fit::holds_copy ? holding : crowding) += 1;
+        (fit(p, from, target.node) == Fit::holds_copy ? holding : crowding) += 1;
       }
     }
     const auto part = [&](std::size_t n, const char* why) {
       return n == 0 ? std::string() : fmt::format(", {} {}", n, why);
     };
     text += fmt::format(
-        "{}node {}: of {} partitions{}{}{}{}", told == 0 ? "" : "; ",
-        input_->nodes[place.node].member.node.value, holds_[from].size(),
+        "{}node {}: of {} partitions{}{}{}{}", reported == 0 ? "" : "; ",
+        input_->nodes[target.node].member.node.value, holds_[from].size(),
         part(holding, "have a copy there"), part(crowding, "would crowd its domain"),
         part(useless, "would not lessen the imbalance"), part(cooling, "have just moved"));
-    ++told;
+    ++reported;
   }
   if (more > 0) text += fmt::format("; and {} more", more);
   return text;

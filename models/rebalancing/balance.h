@@ -20,15 +20,15 @@ class Balance {
  public:
   explicit Balance(const PlannerInput& input);
 
-  struct Place {
+  struct NodeLevel {
     double level{};  ///< load over capacity
     std::uint32_t node{};
-    bool operator<(const Place& o) const {
+    bool operator<(const NodeLevel& o) const {
       return level != o.level ? level < o.level : node < o.node;
     }
   };
   /// The nodes that are up, in ascending order of their levels; equal ones by number.
-  const std::set<Place>& order() const { return order_; }
+  const std::set<NodeLevel>& order() const { return order_; }
   /// The mean level: the load of all nodes that are up over their capacity.
   double mean() const { return mean_; }
   double level(std::uint32_t node) const { return load_[node] / input_->nodes[node].capacity; }
@@ -40,7 +40,8 @@ class Balance {
   /// The partition at `from` that may go to `to`, and whose move leaves the higher of the two
   /// nodes' levels lowest. Of equally good ones it is the one with the least load, then the lowest
   /// index. Nullopt if no move makes that level lower than the present one of `from`.
-  std::optional<std::uint32_t> best(std::uint32_t from, std::uint32_t to, bool skip_cooling) const;
+  std::optional<std::uint32_t> best_partition_to_move(std::uint32_t from, std::uint32_t to,
+                                                      bool skip_cooling) const;
 
   /// Moves the copy and returns the move with its reason.
   PlannedMove move(std::uint32_t partition, std::uint32_t from, std::uint32_t to);
@@ -49,16 +50,22 @@ class Balance {
 
   const PlannerInput& input() const { return *input_; }
 
+  // Compatibility aliases.
+  using Place = NodeLevel;
+  auto best(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
+    return best_partition_to_move(from, to, skip_cooling);
+  }
+
  private:
   std::uint32_t domain_of(std::uint32_t node) const;
-  bool lessens(double load, std::uint32_t from, std::uint32_t to, double& higher) const;
+  bool lowers_peak(double load, std::uint32_t from, std::uint32_t to, double& peak) const;
 
   const PlannerInput* input_;
   std::vector<ReplicaSet> replicas_;  ///< the nodes that hold each partition
   /// The partitions that each node holds, in ascending order.
   std::vector<std::vector<std::uint32_t>> holds_;
   std::vector<double> load_;  ///< the load of each node
-  std::set<Place> order_;
+  std::set<NodeLevel> order_;
   double mean_{};
 };
 

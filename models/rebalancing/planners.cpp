@@ -28,10 +28,10 @@ std::vector<PlannedMove> plan_greedily(const PlannerInput& input) {
   for (bool moved = true; moved && !balance.order().empty();) {
     if (input.most_moves > 0 && moves.size() == input.most_moves) break;
     moved = false;
-    const Balance::Place from = *balance.order().rbegin();
-    for (const Balance::Place& to : balance.order()) {
+    const Balance::NodeLevel from = *balance.order().rbegin();
+    for (const Balance::NodeLevel& to : balance.order()) {
       if (to.level >= from.level) break;
-      const auto partition = balance.best(from.node, to.node, false);
+      const auto partition = balance.best_partition_to_move(from.node, to.node, false);
       if (!partition) continue;
       const std::uint32_t target = to.node;
       std::string refused = balance.refusals(from.node, target, false);
@@ -67,15 +67,15 @@ struct Pick {
 /// The next move: from the most loaded node that can give a partition to the least loaded one that
 /// can take it. One of the two must be outside the threshold, and they must be on different sides
 /// of the mean.
-std::optional<Pick> pick_next(const Balance& balance) {
+std::optional<Pick> pick_next_move(const Balance& balance) {
   const double mean = balance.mean();
   const double upper = mean * (1 + balance.input().threshold);
   const double lower = mean * (1 - balance.input().threshold);
   for (auto from = balance.order().rbegin(); from != balance.order().rend(); ++from) {
     if (from->level <= mean) break;
-    for (const Balance::Place& to : balance.order()) {
+    for (const Balance::NodeLevel& to : balance.order()) {
       if (to.level >= mean || (from->level <= upper && to.level >= lower)) break;
-      const auto partition = balance.best(from->node, to.node, true);
+      const auto partition = balance.best_partition_to_move(from->node, to.node, true);
       if (partition) return Pick{*partition, from->node, to.node};
     }
   }
@@ -86,7 +86,7 @@ std::vector<PlannedMove> plan_by_threshold(const PlannerInput& input) {
   Balance balance{input};
   std::vector<PlannedMove> moves;
   while (input.most_moves == 0 || moves.size() < input.most_moves) {
-    const auto pick = pick_next(balance);
+    const auto pick = pick_next_move(balance);
     if (!pick) break;
     std::string refused = balance.refusals(pick->from, pick->to, true);
     moves.push_back(balance.move(pick->partition, pick->from, pick->to));

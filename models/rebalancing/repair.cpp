@@ -31,13 +31,13 @@ class Repair {
 
   std::vector<PlannedMove> run() {
     for (PlannedPartition& p : partitions_) {
-      replace_leavers(p);
+      replace_departed_replicas(p);
       while (p.replicas.size() < wanted_) {
-        const PlannedNode& to = target(p.replicas);
-        tell(p, p.replicas[0], to, "a copy is missing");
+        const PlannedNode& to = pick_target(p.replicas);
+        record_move(p, p.replicas[0], to, "a copy is missing");
         p.replicas.push_back(to.member.node);
       }
-      part_neighbours(p);
+      spread_across_domains(p);
     }
     return std::move(moves_);
   }
@@ -56,7 +56,7 @@ class Repair {
   // same node.
   double weight(const PlannedPartition& p) const { return p.load + average_; }
 
-  void replace_leavers(PlannedPartition& p) {
+  void replace_departed_replicas(PlannedPartition& p) {
     ReplicaSet kept;  // replicas that stay, or that have a new node already
     for (const NodeId node : p.replicas) {
       if (find(node) != nullptr) kept.push_back(node);
@@ -67,8 +67,8 @@ class Repair {
       if (find(node) != nullptr) {
         placed.push_back(node);
       } else if (kept.size() < wanted_) {
-        const PlannedNode& to = target(kept);
-        tell(p, node, to, "its node leaves");
+        const PlannedNode& to = pick_target(kept);
+        record_move(p, node, to, "its node leaves");
         kept.push_back(to.member.node);
         placed.push_back(to.member.node);
       }
@@ -78,24 +78,24 @@ class Repair {
 
   /// Two copies may share a rack or zone if there was no better place. One of them moves as soon as
   /// there is one.
-  void part_neighbours(PlannedPartition& p) {
+  void spread_across_domains(PlannedPartition& p) {
     for (std::size_t i = p.replicas.size(); i-- > 0;) {
       const NodeId node = p.replicas[i];
       ReplicaSet others;
       for (const NodeId other : p.replicas) {
         if (other != node) others.push_back(other);
       }
-      const std::size_t neighbours = crowd(find(node)->member, others);
-      if (neighbours == 0) continue;
-      const PlannedNode& to = target(others);
-      if (crowd(to.member, others) >= neighbours) continue;
+      const std::size_t colocated = replicas_in_domain(find(node)->member, others);
+      if (colocated == 0) continue;
+      const PlannedNode& to = pick_target(others);
+      if (replicas_in_domain(to.member, others) >= colocated) continue;
       load(*find(node)) -= weight(p);
-      tell(p, node, to, "another copy is as near");
+      record_move(p, node, to, "another copy is as near");
       p.replicas[i] = to.member.node;
     }
   }
 
-  std::size_t crowd(const Member& at, const ReplicaSet& others) const {
+  std::size_t replicas_in_domain(const Member& at, const ReplicaSet& others) const {
     std::size_t n = 0;
     for (const NodeId other : others) {
       const PlannedNode* o = find(other);
@@ -104,16 +104,16 @@ class Repair {
     return n;
   }
 
-  const PlannedNode& target(const ReplicaSet& others) {
+  const PlannedNode& pick_target(const ReplicaSet& others) {
     const PlannedNode* best = nullptr;
-    std::tuple<bool, std::size_t, double> least;
+    std::tuple<bool, std::size_t, double> min_cost;
     for (const PlannedNode& n : nodes_) {
       if (others.contains(n.member.node)) continue;
-      const std::tuple<bool, std::size_t, double> cost{!n.up, crowd(n.member, others),
+      const std::tuple<bool, std::size_t, double> cost{!n.up, replicas_in_domain(n.member, others),
                                                        load(n) / n.capacity};
-      if (best != nullptr && cost >= least) continue;
+      if (best != nullptr && cost >= min_cost) continue;
       best = &n;
-      least = cost;
+      min_cost = cost;
     }
     SHARDSIM_CHECK(best != nullptr, "fewer copies than nodes leave a node without one");
     return *best;
@@ -131,7 +131,7 @@ class Repair {
     return false;
   }
 
-  void tell(const PlannedPartition& p, NodeId from, const PlannedNode& to, const char* why) {
+  void record_move(const PlannedPartition& p, NodeId from, const PlannedNode& to, const char* why) {
     load(to) += weight(p);
     PlannedMove& move = moves_.emplace_back();
     move = {.partition = p.id, .from = from, .to = to.member.node, .load = p.load};

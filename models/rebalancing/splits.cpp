@@ -6,75 +6,78 @@ namespace shardsim {
 
 namespace {
 
-using Places = std::span<const std::uint64_t>;
+using KeyPositions = std::span<const std::uint64_t>;
 
 // The fewest requests that must have been sampled in a partition to know where its middle is.
-constexpr std::size_t kFewestAsked = 20;
+constexpr std::size_t kMinSampledRequests = 20;
 // The largest share of the requests that the heavier half may have. The halves then differ by half
 // of their sum.
-constexpr double kHeaviest = 0.75;
+constexpr double kMaxHalfShare = 0.75;
 
-Places within(Places all, std::uint64_t first, std::uint64_t last) {
+KeyPositions positions_within(KeyPositions all, std::uint64_t first, std::uint64_t last) {
   const auto from = std::ranges::lower_bound(all, first);
   const auto to = std::ranges::upper_bound(from, all.end(), last);
   return {from, to};
 }
 
 struct Cut {
-  std::uint64_t last{};   ///< the last place of the left half
-  double left_of_rate{};  ///< the share of requests that the left half gets
-  double left_of_bytes{};
+  std::uint64_t last{};      ///< the last place of the left half
+  double left_rate_share{};  ///< the share of requests that the left half gets
+  double left_bytes_share{};
 };
 
-double part_until(Places places, std::uint64_t last) {
-  if (places.empty()) return 0.5;
-  const auto upto = std::ranges::upper_bound(places, last) - places.begin();
-  return static_cast<double>(upto) / static_cast<double>(places.size());
+double fraction_up_to(KeyPositions positions, std::uint64_t last) {
+  if (positions.empty()) return 0.5;
+  const auto upto = std::ranges::upper_bound(positions, last) - positions.begin();
+  return static_cast<double>(upto) / static_cast<double>(positions.size());
 }
 
 // A place at which to cut: the left half is [first, place), and neither half is empty.
-std::optional<std::uint64_t> middle(Places places, std::uint64_t first, std::uint64_t last) {
+std::optional<std::uint64_t> median_split_point(KeyPositions positions, std::uint64_t first,
+                                                std::uint64_t last) {
   if (first == last) return {};
-  if (places.empty()) return first + (last - first) / 2 + 1;
-  const std::uint64_t place = places[places.size() / 2];
-  if (place > first) return place;
+  if (positions.empty()) return first + (last - first) / 2 + 1;
+  const std::uint64_t position = positions[positions.size() / 2];
+  if (position > first) return position;
   // Half of all requests may be for the first place. Then the cut is at the next one.
-  const auto next = std::ranges::upper_bound(places, place);
-  return next == places.end() ? place + 1 : *next;
+  const auto next = std::ranges::upper_bound(positions, position);
+  return next == positions.end() ? position + 1 : *next;
 }
 
-std::optional<Cut> cut_at(std::optional<std::uint64_t> place, Places asked, Places stored) {
-  if (!place) return {};
-  return Cut{*place - 1, part_until(asked, *place - 1), part_until(stored, *place - 1)};
+std::optional<Cut> cut_at(std::optional<std::uint64_t> position, KeyPositions requested,
+                          KeyPositions stored) {
+  if (!position) return {};
+  return Cut{*position - 1, fraction_up_to(requested, *position - 1),
+             fraction_up_to(stored, *position - 1)};
 }
 
 class Resizing {
  public:
-  Resizing(std::span<const MeasuredPartition> partitions, const SplitRule& rule, Places asked,
-           Places stored)
-      : before_(partitions), rule_(rule), asked_(asked), stored_(stored) {
-    std::uint32_t most = 0;
+  Resizing(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
+           KeyPositions requested, KeyPositions stored)
+      : before_(partitions), rule_(rule), requested_(requested), stored_(stored) {
+    std::uint32_t max_id = 0;
     for (const MeasuredPartition& p : partitions) {
-      most = std::max(most, p.piece.located.partition.value);
+      max_id = std::max(max_id, p.piece.located.partition.value);
     }
-    taken_.assign(std::size_t{most} + 1, false);
+    taken_.assign(std::size_t{max_id} + 1, false);
     for (const MeasuredPartition& p : partitions) taken_[p.piece.located.partition.index()] = true;
   }
 
-  Resized run() {
+  ResizeResult run() {
     std::uint64_t first = 0;
     // Whether the last partition was split or merged in this round, or there is none yet.
-    bool fresh = true;
+    bool just_resized = true;
     for (const MeasuredPartition& p : before_) {
-      if (const auto cut = cut_of(p, first)) {
+      if (const auto cut = choose_cut(p, first)) {
         split(p, *cut);
-        fresh = true;
-      } else if (!fresh && may_merge(result_.partitions.back(), p)) {
+        just_resized = true;
+      } else if (!just_resized && may_merge(result_.partitions.back(), p)) {
         merge(p);
-        fresh = true;
+        just_resized = true;
       } else {
         result_.partitions.push_back(p);
-        fresh = false;
+        just_resized = false;
       }
       first = p.piece.last + 1;
     }
@@ -82,32 +85,34 @@ class Resizing {
   }
 
  private:
-  std::optional<Cut> cut_of(const MeasuredPartition& p, std::uint64_t first) {
+  std::optional<Cut> choose_cut(const MeasuredPartition& p, std::uint64_t first) {
     const bool hot = (rule_.above_rate > 0 && p.rate > rule_.above_rate) ||
                      (rule_.above_work > 0 && p.work > rule_.above_work);
     const bool large = rule_.above_bytes > 0 && p.bytes > rule_.above_bytes;
     if (!hot && !large) return {};
-    const Places asked = within(asked_, first, p.piece.last);
-    const Places stored = within(stored_, first, p.piece.last);
-    if (hot && asked.size() >= kFewestAsked) {
-      const auto cut = cut_at(middle(asked, first, p.piece.last), asked, stored);
-      if (cut && std::max(cut->left_of_rate, 1 - cut->left_of_rate) <= kHeaviest) return cut;
+    const KeyPositions requested = positions_within(requested_, first, p.piece.last);
+    const KeyPositions stored = positions_within(stored_, first, p.piece.last);
+    if (hot && requested.size() >= kMinSampledRequests) {
+      const auto cut =
+          cut_at(median_split_point(requested, first, p.piece.last), requested, stored);
+      if (cut && std::max(cut->left_rate_share, 1 - cut->left_rate_share) <= kMaxHalfShare)
+        return cut;
     }
     if (hot) ++result_.unsplittable;
     if (!large) return {};
-    const auto cut = cut_at(middle(stored, first, p.piece.last), asked, stored);
-    const bool two_parts = cut && cut->left_of_bytes > 0 && cut->left_of_bytes < 1;
+    const auto cut = cut_at(median_split_point(stored, first, p.piece.last), requested, stored);
+    const bool two_parts = cut && cut->left_bytes_share > 0 && cut->left_bytes_share < 1;
     return two_parts ? cut : std::nullopt;
   }
 
   void split(const MeasuredPartition& p, const Cut& cut) {
     MeasuredPartition left = p;
     left.piece.last = cut.last;
-    left.rate *= cut.left_of_rate;
-    left.work *= cut.left_of_rate;
-    left.bytes *= cut.left_of_bytes;
+    left.rate *= cut.left_rate_share;
+    left.work *= cut.left_rate_share;
+    left.bytes *= cut.left_bytes_share;
     MeasuredPartition right = p;
-    right.piece.located.partition = free_number();
+    right.piece.located.partition = allocate_partition_id();
     right.rate -= left.rate;
     right.work -= left.work;
     right.bytes -= left.bytes;
@@ -136,7 +141,7 @@ class Resizing {
     ++result_.merges;
   }
 
-  PartitionId free_number() {
+  PartitionId allocate_partition_id() {
     std::uint32_t number = next_free_;
     while (number < taken_.size() && taken_[number]) ++number;
     if (number == taken_.size()) taken_.push_back(true);
@@ -147,19 +152,19 @@ class Resizing {
 
   std::span<const MeasuredPartition> before_;
   const SplitRule& rule_;
-  Places asked_;
-  Places stored_;
+  KeyPositions requested_;
+  KeyPositions stored_;
   std::vector<bool> taken_;
   std::uint32_t next_free_{};
-  Resized result_;
+  ResizeResult result_;
 };
 
 }  // namespace
 
-Resized resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
-                          std::span<const std::uint64_t> asked,
-                          std::span<const std::uint64_t> stored) {
-  return Resizing{partitions, rule, asked, stored}.run();
+ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
+                               std::span<const std::uint64_t> requested,
+                               std::span<const std::uint64_t> stored) {
+  return Resizing{partitions, rule, requested, stored}.run();
 }
 
 }  // namespace shardsim

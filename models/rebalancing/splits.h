@@ -29,7 +29,7 @@ struct MeasuredPartition {
   double work{};  ///< as SplitRule::above_work
 };
 
-struct Resized {
+struct ResizeResult {
   std::vector<MeasuredPartition> partitions{};
   std::size_t splits{};
   std::size_t merges{};
@@ -54,8 +54,11 @@ struct Resized {
 /// O(partitions + requests sampled) and O(log(keys)) for each cut.
 /// Sources: TiKV, load base split (a balance score of 0.25 at most there); CockroachDB, range
 /// splits and merge queue.
-Resized resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
-                          std::span<const std::uint64_t> asked,
-                          std::span<const std::uint64_t> stored);
+ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
+                               std::span<const std::uint64_t> requested,
+                               std::span<const std::uint64_t> stored);
+
+// Compatibility aliases.
+using Resized = ResizeResult;
 
 }  // namespace shardsim

@@ -16,14 +16,14 @@
 namespace shardsim::lab_tests {
 namespace {
 
-nlohmann::json thrown(const std::string& parameters, std::uint64_t seed = 1) {
+nlohmann::json run_balls_in_bins(const std::string& parameters, std::uint64_t seed = 1) {
   return answer(study::balls_in_bins, parameters, seed);
 }
 
 TEST(BallsInBins, EveryBallIsInABin) {
   for (const char* choices : {"1", "2", "5"}) {
-    const auto m =
-        thrown(fmt::format(R"({{"bins": 100, "balls": 12345, "choices": {}}})", choices));
+    const auto m = run_balls_in_bins(
+        fmt::format(R"({{"bins": 100, "balls": 12345, "choices": {}}})", choices));
     double bins = 0;
     double balls = 0;
     for (const auto& row : m["bins_by_load"]) {
@@ -38,28 +38,28 @@ TEST(BallsInBins, EveryBallIsInABin) {
 }
 
 TEST(BallsInBins, ChoosingAmongAllBinsFillsThemEvenly) {
-  const auto m = thrown(R"({"bins": 7, "balls": 703, "choices": 7})");
+  const auto m = run_balls_in_bins(R"({"bins": 7, "balls": 703, "choices": 7})");
   EXPECT_EQ(m["bins_by_load"], nlohmann::json::parse("[[100, 4], [101, 3]]"));
 }
 
-TEST(BallsInBins, TwoChoicesOfTwoBinsAreEvenOnlyWhereTheyAreDistinct) {
-  EXPECT_EQ(thrown(R"({"bins": 2, "balls": 10000, "choices": 2})")["max"], 5000);
+TEST(BallsInBins, TwoBinsAreExactlyBalancedOnlyWithDistinctChoices) {
+  EXPECT_EQ(run_balls_in_bins(R"({"bins": 2, "balls": 10000, "choices": 2})")["max"], 5000);
   // Two independent choices of two bins are the same half of the time. The difference between the
   // bins is then a random walk, which is 0 at two of three even steps; all 40 seeds give 0 with
   // probability 9e-8.
   const std::string independent = R"({"bins": 2, "balls": 10000, "choices": 2, "distinct": false})";
   bool uneven = false;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
-    uneven = uneven || thrown(independent, seed)["max"] != 5000;
+    uneven = uneven || run_balls_in_bins(independent, seed)["max"] != 5000;
   }
   EXPECT_TRUE(uneven);
   EXPECT_TRUE(study_with(study::balls_in_bins, R"({"bins": 2, "choices": 3})")->objections() !=
               std::vector<std::string>{});
 }
 
-TEST(BallsInBins, OneChoiceLeavesAsManyBinsEmptyAsTheoryHasIt) {
+TEST(BallsInBins, EmptyBinCountMatchesTheoryForOneChoice) {
   const double n = 65536;
-  const auto m = thrown(R"({"bins": 65536, "balls": 65536, "choices": 1})");
+  const auto m = run_balls_in_bins(R"({"bins": 65536, "balls": 65536, "choices": 1})");
   const double empty = std::pow(1 - 1 / n, n);
   const double two_empty = std::pow(1 - 2 / n, n);
   const double variance = n * empty + n * (n - 1) * two_empty - n * n * empty * empty;
@@ -69,8 +69,8 @@ TEST(BallsInBins, OneChoiceLeavesAsManyBinsEmptyAsTheoryHasIt) {
 
 TEST(BallsInBins, TheSeedDecidesTheResult) {
   const std::string p = R"({"bins": 1000, "balls": 100000})";
-  EXPECT_EQ(thrown(p, 4), thrown(p, 4));
-  EXPECT_NE(thrown(p, 4), thrown(p, 5));
+  EXPECT_EQ(run_balls_in_bins(p, 4), run_balls_in_bins(p, 4));
+  EXPECT_NE(run_balls_in_bins(p, 4), run_balls_in_bins(p, 5));
 }
 
 /// Mean of max_minus_mean over 20 seeds, and its standard error.
@@ -82,7 +82,7 @@ Gap gap(std::uint32_t choices, std::uint64_t balls) {
   std::vector<double> gaps;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const auto p = fmt::format(R"({{"bins": 100, "balls": {}, "choices": {}}})", balls, choices);
-    gaps.push_back(thrown(p, seed)["max_minus_mean"].get<double>());
+    gaps.push_back(run_balls_in_bins(p, seed)["max_minus_mean"].get<double>());
   }
   const double mean = std::accumulate(gaps.begin(), gaps.end(), 0.0) / 20;
   double squares = 0;
@@ -98,7 +98,7 @@ TEST(BallsInBins, WithTwoChoicesTheGapDoesNotGrowWithTheBalls) {
   EXPECT_GT(one.mean, 20 * many.mean) << "with one choice it grows as sqrt(2 (m/n) ln n)";
 }
 
-TEST(Choices, AreDistinctUniformAndTheFirstOfMore) {
+TEST(Choices, AreDistinctUniformAndPrefixStable) {
   const RandomStream stream{1, Purpose::test};
   std::vector<std::uint32_t> hits(10, 0);
   for (std::uint64_t item = 0; item < 30'000; ++item) {

@@ -14,14 +14,14 @@
 namespace shardsim::lab_tests {
 namespace {
 
-nlohmann::json lost(const std::string& parameters, std::uint64_t seed = 1) {
+nlohmann::json run_data_loss(const std::string& parameters, std::uint64_t seed = 1) {
   return answer(study::data_loss, parameters, seed);
 }
 double number(const nlohmann::json& m, const char* name) { return m[name].get<double>(); }
 
 TEST(DataLoss, IsTotalIfAllNodesFail) {
   for (const char* sets : {"random", "window", "copysets"}) {
-    const auto m = lost(fmt::format(
+    const auto m = run_data_loss(fmt::format(
         R"({{"nodes": 31, "copies_per_node": 30, "failed_fraction": 1, "trials": 3,
              "replica_sets": "{}"}})",
         sets));
@@ -31,9 +31,9 @@ TEST(DataLoss, IsTotalIfAllNodesFail) {
   }
 }
 
-TEST(DataLoss, IsNoneIfFewerNodesFailThanAChunkHasCopies) {
+TEST(DataLoss, IsZeroWithFewerFailuresThanReplicas) {
   for (const char* sets : {"random", "window", "copysets"}) {
-    const auto m = lost(fmt::format(
+    const auto m = run_data_loss(fmt::format(
         R"({{"nodes": 30, "copies_per_node": 30, "failed_fraction": 0.0667, "replica_sets": "{}"}})",
         sets));
     EXPECT_EQ(m["loss_probability"], 0) << sets;
@@ -47,13 +47,14 @@ TEST(DataLoss, AgreesWithTheClosedFormForDisjointGroups) {
   double safe = 1;
   for (int i = 0; i < 10; ++i) safe *= (20.0 - i) * 2 / (40.0 - i);
   const double expected = 1 - safe;
-  const auto m = lost(R"({"nodes": 40, "replicas": 2, "copies_per_node": 400, "scatter_width": 1,
+  const auto m =
+      run_data_loss(R"({"nodes": 40, "replicas": 2, "copies_per_node": 400, "scatter_width": 1,
       "failed_fraction": 0.25, "trials": 20000, "replica_sets": "copysets"})");
   EXPECT_NEAR(number(m, "loss_probability"), expected,
               5 * std::sqrt(expected * (1 - expected) / 20000));
 }
 
-TEST(DataLoss, IsTheSameOnAverageWhateverTheReplicaSets) {
+TEST(DataLoss, MeanLossIsIndependentOfPlacementScheme) {
   // Losses of chunks are independent between trials, but not within a trial. So the error is
   // estimated from 40 seeds.
   for (const char* sets : {"random", "window", "copysets"}) {
@@ -61,10 +62,11 @@ TEST(DataLoss, IsTheSameOnAverageWhateverTheReplicaSets) {
     double squares = 0;
     double expected = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
-      const auto m = lost(fmt::format(R"({{"nodes": 60, "copies_per_node": 90, "scatter_width": 4,
+      const auto m =
+          run_data_loss(fmt::format(R"({{"nodes": 60, "copies_per_node": 90, "scatter_width": 4,
           "failed_fraction": 0.2, "trials": 500, "replica_sets": "{}"}})",
-                                      sets),
-                          seed);
+                                    sets),
+                        seed);
       const double mean = number(m, "lost_chunks_mean");
       sum += mean;
       squares += mean * mean;
@@ -79,9 +81,9 @@ TEST(DataLoss, IsTheSameOnAverageWhateverTheReplicaSets) {
 
 TEST(DataLoss, IsRarerWithFewerReplicaSets) {
   const auto with = [](const std::string& sets) {
-    return number(lost(R"({"nodes": 500, "copies_per_node": 300, "failed_fraction": 0.02,
+    return number(run_data_loss(R"({"nodes": 500, "copies_per_node": 300, "failed_fraction": 0.02,
         "scatter_width": 10, "trials": 2000, "replica_sets": ")" +
-                       sets + "\"}"),
+                                sets + "\"}"),
                   "loss_probability");
   };
   EXPECT_GT(with("random"), 2 * with("window"));

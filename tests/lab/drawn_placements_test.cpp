@@ -17,17 +17,17 @@ double sum(const nlohmann::json& numbers) {
   return all;
 }
 
-TEST(DrawnPlacements, HaveEachWayThatKeysTake) {
+TEST(DrawnPlacements, FlowsSumToMovedFraction) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 20000, "nodes": 5, "add": 2,
                                  "remove": 1, "replicas": 2, "strategies": ["modulo", "ring"]})");
   for (const auto& s : m["strategies"]) {
     for (const char* change : {"add", "remove"}) {
       double moved = 0;
       double between_survivors = 0;
-      for (const auto& way : s[change]["moves"]) {
-        moved += way[2].get<double>();
-        const bool survivors = change == std::string{"add"} ? way[1] < 5 : way[0] != 4;
-        if (survivors) between_survivors += way[2].get<double>();
+      for (const auto& flow : s[change]["moves"]) {
+        moved += flow[2].get<double>();
+        const bool survivors = change == std::string{"add"} ? flow[1] < 5 : flow[0] != 4;
+        if (survivors) between_survivors += flow[2].get<double>();
       }
       EXPECT_NEAR(moved, s[change]["keys_moved_fraction"], 1e-5);
       EXPECT_NEAR(between_survivors, s[change]["moved_between_survivors_fraction"], 1e-5);
@@ -42,7 +42,7 @@ TEST(DrawnPlacements, HaveEachWayThatKeysTake) {
   }
 }
 
-TEST(DrawnPlacements, ListAFewKeysWithTheNodesWhoseArcsTheyLieIn) {
+TEST(DrawnPlacements, ListedKeysAreOnTheOwnersOfTheirArcs) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 12, "nodes": 4,
                                  "strategies": [{"strategy": "ring", "virtual_nodes": 3}]})");
   const auto& s = m["strategies"][0];
@@ -67,7 +67,7 @@ TEST(DrawnPlacements, ListAFewKeysWithTheNodesWhoseArcsTheyLieIn) {
 
 // Of 1,000 keys by Zipf's law with exponent 1, the k-th has 1 / (k H) of the load, H = 7.4855. Five
 // nodes call a key hot if it has 1/25 of the load: these are the first three.
-TEST(DrawnPlacements, TellWhatHotKeysCauseBeforeAndAfterSalting) {
+TEST(DrawnPlacements, ReportHotKeyLoadBeforeAndAfterSalting) {
   const double hot = (1 + 1.0 / 2 + 1.0 / 3) / 7.4854708606;
   for (const std::string salt : {"1", "4"}) {
     const auto m = lab_metrics(R"({"study": "placements", "keys": 1000, "nodes": 5, "zipf": 1,

@@ -58,7 +58,7 @@ TEST_P(ModuloPlacement, KeepsOnlyKeysWithTheSameResidueForBothNodeCounts) {
 }
 
 // Ten partitions on twelve nodes leave two nodes empty: the others have 12/10 of the mean.
-TEST(Placements, SayHowEvenTheLoadIsAfterAChange) {
+TEST(Placements, ReportImbalanceAfterMembershipChange) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"([{"strategy": "directory", "partitions": 10}])", 10, 2, 5, kKeys);
   const auto& of = m["strategies"][0];
@@ -66,7 +66,7 @@ TEST(Placements, SayHowEvenTheLoadIsAfterAChange) {
   EXPECT_NEAR(of["remove"]["max_over_mean"], 1, 5 * tolerance(0.2, kKeys));
 }
 
-TEST(Placements, ThatMoveTheLeastMoveNothingBetweenRemainingNodes) {
+TEST(Placements, MinimalStrategiesMoveNothingBetweenSurvivors) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["jump", "rendezvous", "straw2", "memento"])", 10, 1, 3, kKeys);
   for (const auto& s : m["strategies"]) {
@@ -79,7 +79,7 @@ TEST(Placements, ThatMoveTheLeastMoveNothingBetweenRemainingNodes) {
   }
 }
 
-TEST(Placements, MoveAsManyCountedKeysAsTheirHashIntervalsPredict) {
+TEST(Placements, CountedMovementMatchesExactHashIntervals) {
   constexpr double kKeys = 400'000;
   const auto m =
       compare(R"(["ring", "ketama", "multi_probe", "slots", "directory", "bounded_load"])", 10, 2,
@@ -96,13 +96,13 @@ TEST(Placements, MoveAsManyCountedKeysAsTheirHashIntervalsPredict) {
     }
     if (s["exact_shares"]["cv"].is_null()) continue;
     // The fullest of ten nodes: its share is about 1/10, over a mean of 1/10.
-    const double most = s["exact_shares"]["max_over_mean"];
-    EXPECT_NEAR(s["keys"]["max_over_mean"], most, 10 * tolerance(most / 10, kKeys)) << name;
+    const double peak = s["exact_shares"]["max_over_mean"];
+    EXPECT_NEAR(s["keys"]["max_over_mean"], peak, 10 * tolerance(peak / 10, kKeys)) << name;
   }
   EXPECT_GE(exact, 8U) << "hardly a strategy knows its intervals";
 }
 
-TEST(Placements, ReportWhichNodesTakeOverFromThoseThatLeft) {
+TEST(Placements, ReportNewOwnersAfterRemoval) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 20000, "nodes": 10, "remove": 1,
       "strategies": [{"strategy": "ring", "virtual_nodes": 1}, "rendezvous"]})");
   EXPECT_EQ(m["strategies"][0]["remove"]["heirs"], 1) << "the successor on the ring";
@@ -115,7 +115,7 @@ TEST(Placements, ReportWhichNodesTakeOverFromThoseThatLeft) {
 
 // K keys of one load on even shares: K cv^2 is Pearson's chi-squared of n - 1 degrees. For 99
 // degrees 44.2 and 184.4 leave out 1e-7 at either end (Wilson and Hilferty, to 0.5%).
-TEST(Placements, SpreadEqualKeysAsEvenlyAsIndependentDrawsWould) {
+TEST(Placements, UniformKeysPassChiSquareTest) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["modulo", "jump", "rendezvous"])", 100, 0, 0, kKeys);
   for (const auto& s : m["strategies"]) {
@@ -128,7 +128,7 @@ TEST(Placements, SpreadEqualKeysAsEvenlyAsIndependentDrawsWould) {
 
 // E[cv^2] = (n - 1) S2 for even shares, S2 the sum of squared popularities; the mean of 40 seeds
 // within 6 of its own standard errors, a false alarm below 1e-6 for 39 degrees of Student's t.
-TEST(Placements, SpreadSkewedLoadByTheLawOfIdealHashes) {
+TEST(Placements, SkewedLoadVarianceMatchesIdealHashes) {
   constexpr int kNodes = 100;
   constexpr int kKeys = 20'000;
   constexpr int kSeeds = 40;
@@ -151,9 +151,9 @@ TEST(Placements, SpreadSkewedLoadByTheLawOfIdealHashes) {
     sum += cv * cv;
     sum_of_squares += std::pow(cv, 4);
     // In every placement, the node of the hottest key has at least the load of this key.
-    const double most = m["strategies"][0]["load"]["max_over_mean"];
-    EXPECT_GE(most, kNodes / total * (1 - 1e-5));
-    EXPECT_GE(most, m["strategies"][0]["load"]["best"].get<double>() * (1 - 1e-5));
+    const double peak = m["strategies"][0]["load"]["max_over_mean"];
+    EXPECT_GE(peak, kNodes / total * (1 - 1e-5));
+    EXPECT_GE(peak, m["strategies"][0]["load"]["best"].get<double>() * (1 - 1e-5));
   }
   const double mean = sum / kSeeds;
   const double variance = (sum_of_squares / kSeeds - mean * mean) / (kSeeds - 1);
@@ -174,7 +174,7 @@ TEST(Placements, WithWeightsGiveEachNodeItsShare) {
 
 // With n = 100 nodes, 33 of a million keys have 1/(5n) of the load or more. Each of them is written
 // under one of 10 names, and a read must ask for all 10.
-TEST(Placements, SaltingSplitsTheHotKeysAndCostsReads) {
+TEST(Placements, SaltingSpreadsHotKeysAndAmplifiesReads) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 1000000, "nodes": 100,
       "zipf": 0.99, "salt": 10, "add": 0, "remove": 0, "strategies": ["jump"]})");
   double total = 0;
@@ -202,7 +202,7 @@ TEST(Placements, SaltingSplitsTheHotKeysAndCostsReads) {
   EXPECT_LT(s["salted_load"]["max_over_mean"], 6.49 / 2);
 }
 
-TEST(Placements, OfSeveralCopiesShareALoadAndMoveByCopies) {
+TEST(Placements, MovementIsCountedPerReplica) {
   constexpr double kKeys = 200'000;
   const auto m = lab_metrics(R"({"study": "placements", "keys": 200000, "nodes": 10, "zipf": 0,
       "replicas": 3, "strategies": ["rendezvous"]})");
@@ -253,7 +253,7 @@ TEST(Placements, CountTheLoadThatMoves) {
 }
 
 // If another independent hash places the keys, a key keeps its node with probability 1/n.
-TEST(Placements, CountWhatReplacingTheFirstStrategyMoves) {
+TEST(Placements, CountKeysMovedBySwitchingFromFirstStrategy) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["modulo", "jump", "modulo"])", 10, 0, 0, kKeys);
   EXPECT_EQ(m["strategies"][0]["from_first"]["keys_moved_fraction"], 0);
@@ -264,7 +264,7 @@ TEST(Placements, CountWhatReplacingTheFirstStrategyMoves) {
 
 // With three copies in three zones, each zone has a copy of every key, and so a third of all
 // copies.
-TEST(Placements, SpreadCopiesOverZonesAndRacks) {
+TEST(Placements, SpreadReplicasOverZonesAndRacks) {
   const auto share_of_first = [](const char* spread, int nodes_in_it) {
     const auto m = lab_metrics(fmt::format(
         R"({{"study": "placements", "keys": 20000, "nodes": 12, "replicas": 3, "zones": 3,
@@ -283,7 +283,7 @@ TEST(Placements, SpreadCopiesOverZonesAndRacks) {
 }
 
 // With five nodes in three zones, node 2 is alone in its zone and has a copy of every key.
-TEST(Placements, AreNeverBetterThanTheBestThatTheSpreadAllows) {
+TEST(Placements, ImbalanceRespectsFailureDomainLowerBound) {
   const auto m = lab_metrics(
       R"({"study": "placements", "keys": 20000, "nodes": 5, "replicas": 3, "spread": "zone", "zipf": 0,
           "add": 0, "remove": 0, "strategies": ["modulo", "ring", "jump", "rendezvous", "maglev",
@@ -315,7 +315,7 @@ class KeyFiles : public testing::Test {
   InFreshFolder folder_{"key_files"};
 };
 
-TEST_F(KeyFiles, CountAKeyOnceAndItsLoadByTheNumberOfItsLines) {
+TEST_F(KeyFiles, RepeatedLinesAddToOneKeysLoad) {
   const auto m = metrics_of("a\nb\r\na\n\na\nc");
   EXPECT_EQ(m["keys"], 3);
   EXPECT_EQ(m["hot_keys"][0]["name"], "a");
@@ -324,7 +324,7 @@ TEST_F(KeyFiles, CountAKeyOnceAndItsLoadByTheNumberOfItsLines) {
   EXPECT_EQ(m["hot_keys"][1]["name"], "b") << "equals stand as in the file";
 }
 
-TEST_F(KeyFiles, TakeANegativeNumberForAPartOfTheKeyAndNotForAHeader) {
+TEST_F(KeyFiles, NegativeNumberIsPartOfKeyNotAHeader) {
   EXPECT_EQ(metrics_of("alice,-5\nbob,2\n")["keys"], 2);
   EXPECT_EQ(metrics_of("key,requests\nalice,5\nbob,2\n")["keys"], 2) << "below a header";
 }

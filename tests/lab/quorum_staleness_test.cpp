@@ -78,7 +78,7 @@ TEST(QuorumStaleness, DrawsDelaysFromThePublishedDistributions) {
   EXPECT_EQ(disk["read_p50_us"], ssd["read_p50_us"]) << "the same draws";
 }
 
-TEST(QuorumStaleness, OneReadInThreeAsksTheReplicaThatCoordinatedTheWrite) {
+TEST(QuorumStaleness, OneReadInThreeHitsTheWriteCoordinator) {
   // The replica that coordinates has the write at once, and one read in three asks this replica.
   const auto remote = staleness(R"("latencies": "lnkd_disk")");
   const auto replica = staleness(R"("latencies": "lnkd_disk", "coordinator": "replica")");

@@ -14,12 +14,14 @@
 namespace shardsim::lab_tests {
 namespace {
 
-nlohmann::json salted(const std::string& parameters) { return answer(study::salting, parameters); }
+nlohmann::json run_salting(const std::string& parameters) {
+  return answer(study::salting, parameters);
+}
 
-TEST(Salting, TheFirstKeyWithoutSaltsBoundsTheBusiestNode) {
+TEST(Salting, HottestUnsaltedKeyBoundsImbalance) {
   const workloads::Zipf zipf{10'000, 1.2};
   for (const std::uint64_t top : {0u, 1u, 5u}) {
-    const auto m = salted(fmt::format(
+    const auto m = run_salting(fmt::format(
         R"({{"nodes": 100, "keys": 10000, "zipf": 1.2, "salted_keys": {}, "salts": 100,
              "requests": 200000}})",
         top));
@@ -32,10 +34,10 @@ TEST(Salting, TheFirstKeyWithoutSaltsBoundsTheBusiestNode) {
   }
 }
 
-TEST(Salting, SaltsReachAsManyNodesAsRandomDraws) {
+TEST(Salting, NodesPerSaltedKeyMatchOccupancyFormula) {
   const double n = 100;
   for (const int s : {10, 100}) {
-    const auto m = salted(fmt::format(
+    const auto m = run_salting(fmt::format(
         R"({{"nodes": 100, "keys": 400, "salted_keys": 400, "salts": {}, "requests": 1}})", s));
     const double out = std::pow(1 - 1 / n, s);
     const double two_out = std::pow(1 - 2 / n, s);
@@ -45,11 +47,11 @@ TEST(Salting, SaltsReachAsManyNodesAsRandomDraws) {
   }
 }
 
-TEST(Salting, TheLeastLoadedReplicaIsEvenWhereAnyNodeIsOne) {
+TEST(Salting, LeastLoadedRoutingIsBalancedUnderFullReplication) {
   const std::string p = R"({"nodes": 4, "keys": 1, "replicas": 4, "requests": 4000, "ask": )";
-  EXPECT_EQ(salted(p + R"("least_loaded"})")["max_over_mean"], 1);
-  EXPECT_GT(salted(p + R"("random"})")["max_over_mean"], 1);
-  EXPECT_EQ(salted(R"({"nodes": 4, "keys": 1, "requests": 4000})")["max_over_mean"], 4);
+  EXPECT_EQ(run_salting(p + R"("least_loaded"})")["max_over_mean"], 1);
+  EXPECT_GT(run_salting(p + R"("random"})")["max_over_mean"], 1);
+  EXPECT_EQ(run_salting(R"({"nodes": 4, "keys": 1, "requests": 4000})")["max_over_mean"], 4);
 }
 
 TEST(Salting, RefusesContradictorySettings) {

@@ -20,7 +20,7 @@ nlohmann::json by_load(const std::string& parameters) {
   return answer(study::load_splits, parameters);
 }
 
-TEST(SizeSplits, ASmallCaseByHand) {
+TEST(SizeSplits, MatchesSmallWorkedExample) {
   // Ranges of 2: 0 1 | 0, 1 2 | 0, 1, 2 3 | ...: each key above the second splits the last range.
   const auto m = by_size(R"({"order": "ascending", "records": 12, "capacity": 2})");
   EXPECT_EQ(m["ranges"], 11);
@@ -33,7 +33,7 @@ TEST(SizeSplits, AscendingKeysLeaveHalfFullRangesBehind) {
   EXPECT_NEAR(m["fill"].get<double>(), 0.5, 0.002);
 }
 
-TEST(SizeSplits, RandomKeysFillRangesBetweenHalfAndAll) {
+TEST(SizeSplits, RandomKeysKeepFillFactorBetweenHalfAndOne) {
   const auto m = by_size(R"({"records": 400000, "capacity": 1000})");
   EXPECT_GE(m["fill_over_time"]["min"].get<double>(), 0.5);
   EXPECT_LE(m["fill_over_time"]["max"].get<double>(), 1.0);
@@ -44,7 +44,7 @@ TEST(SizeSplits, RandomKeysFillRangesBetweenHalfAndAll) {
   EXPECT_LT(m["last_range_writes"].get<double>(), 0.02);
 }
 
-TEST(SizeSplits, HbasesRangesGrowWithTheCubeOfTheirNumberUpToALimit) {
+TEST(SizeSplits, HbaseThresholdGrowsWithCubeOfRangeCountUpToLimit) {
   const auto m = by_size(
       R"({"order": "ascending", "records": 3000, "rule": "hbase", "capacity": 2, "most": 100})");
   std::vector<int> above;
@@ -64,7 +64,7 @@ TEST(LoadSplits, UniformKeysHalveInEveryRound) {
   EXPECT_EQ(by_load(R"({"rate": 2500, "threshold": 2501})")["ranges"], 1);
 }
 
-TEST(LoadSplits, OneHotKeyGainsNothing) {
+TEST(LoadSplits, SplittingCannotRelieveASingleHotKey) {
   const auto m = by_load(R"({"rate": 36000, "threshold": 2500, "hot_key": 0.5, "rounds": 1000})");
   EXPECT_NEAR(m["hottest_key_per_s"].get<double>(), 18'000, 1);
   EXPECT_NEAR(m["hottest_range_per_s"].get<double>(), 18'000, 1) << "a range of one key";

@@ -39,7 +39,7 @@ TEST(StreamPartitioning, UnderKeyGroupingAKeyHasOneWorker) {
   EXPECT_NEAR(m["imbalance"].get<double>(), m["max_over_mean"].get<double>() / 50 - 0.02, 1e-6);
 }
 
-TEST(StreamPartitioning, TwoChoicesHalveTheHottestKey) {
+TEST(StreamPartitioning, TwoChoicesHalveHottestKeyLoadPerWorker) {
   const auto m = partitioned("partial_key_grouping", 50, 1.4);
   const double p1 = workloads::Zipf{10'000, 1.4}.share(0);
   // The two workers of the hottest key end with half of its messages each, since they soon have
@@ -69,7 +69,7 @@ TEST(StreamPartitioning, IndependentHashesMayCoincide) {
   EXPECT_LE(coincide, 35);
 }
 
-TEST(StreamPartitioning, MoreChoicesForTheHeadMakeItEven) {
+TEST(StreamPartitioning, MoreChoicesForHotKeysBalanceLoad) {
   for (const char* scheme : {"d_choices", "w_choices"}) {
     const auto m = partitioned(scheme, 50, 2.0);
     EXPECT_LT(m["max_over_mean"].get<double>(), 1.01) << scheme;
@@ -104,7 +104,7 @@ TEST(HeadChoices, AgreeWithAnIndependentProgram) {
   EXPECT_EQ(choices(100, 2.0), 95U);
 }
 
-TEST(HeadChoices, AreTwoForAnEvenStreamAndAllWorkersForOneKey) {
+TEST(HeadChoices, AreTwoWithoutHotKeysAndAllWorkersForOneKey) {
   EXPECT_EQ(head_choices({}, 50, 1e-4).choices, 2U);
   EXPECT_EQ(head_choices({1.0}, 50, 1e-4).choices, 50U);
 }

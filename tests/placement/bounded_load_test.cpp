@@ -43,7 +43,7 @@ std::vector<double> loads(const std::vector<NodeId>& owners, std::size_t nodes) 
   for (const NodeId node : owners) loads[node.index()] += 1;
   return loads;
 }
-double differing(const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
+double count_differences(const std::vector<NodeId>& a, const std::vector<NodeId>& b) {
   double count = 0;
   for (std::size_t i = 0; i < a.size(); ++i) count += a[i] == b[i] ? 0 : 1;
   return count;
@@ -67,7 +67,7 @@ struct Sample {
 // 100 nodes and 1e5 equal keys on a ring with overflow clockwise: a reference simulation,
 // independent of this code, of its largest load, of what is not where a ring without bound has it,
 // and of what moves when a node leaves over what it had. `digit`: half the last one of `displaced`.
-TEST(BoundedLoad, DisplacesAndMovesAsTheReferenceSimulationDoes) {
+TEST(BoundedLoad, DisplacementAndMovementMatchReferenceSimulation) {
   struct Row {
     double epsilon;
     std::uint32_t virtual_nodes;
@@ -99,10 +99,10 @@ TEST(BoundedLoad, DisplacesAndMovesAsTheReferenceSimulationDoes) {
       double overflow = 0;
       for (const double x : loads(unbounded, kNodes)) overflow += std::max(0.0, x - bound);
       EXPECT_LE(*std::ranges::max_element(load), bound);
-      EXPECT_GE(differing(at, unbounded), overflow);
-      EXPECT_GE(differing(at, after), load[leaver]);
-      displaced.add(differing(at, unbounded) / kBalls);
-      ratio.add(differing(at, after) / load[leaver]);
+      EXPECT_GE(count_differences(at, unbounded), overflow);
+      EXPECT_GE(count_differences(at, after), load[leaver]);
+      displaced.add(count_differences(at, unbounded) / kBalls);
+      ratio.add(count_differences(at, after) / load[leaver]);
     }
     EXPECT_NEAR(displaced.mean(), row.displaced,
                 0.15 * row.displaced + row.digit + kSigmas * displaced.standard_error())
@@ -113,7 +113,7 @@ TEST(BoundedLoad, DisplacesAndMovesAsTheReferenceSimulationDoes) {
 }
 
 // A slow twin: it follows the paper's rule ball by ball and token by token.
-TEST(BoundedLoad, IsWhatAWalkFromTokenToTokenGives) {
+TEST(BoundedLoad, MatchesNaiveTokenWalk) {
   auto input = cluster_of(12, 1, Spread::node, 5);
   input.membership.members[3].weight = 2.5;
   const std::uint32_t balls = 3000;
@@ -138,7 +138,7 @@ TEST(BoundedLoad, IsWhatAWalkFromTokenToTokenGives) {
   }
 }
 
-TEST(BoundedLoad, IsTheRingOfItsPartitionsWithoutABound) {
+TEST(BoundedLoad, WithoutBoundJoinMovesReplicasOnlyToNewNode) {
   const auto input = cluster_of(20, 3, Spread::rack);
   const auto before = bounded(kUnbounded, 16, 5000)->build(input);
   const auto after = bounded(kUnbounded, 16, 5000)->build(with(input, member(20)));
@@ -150,13 +150,13 @@ TEST(BoundedLoad, IsTheRingOfItsPartitionsWithoutABound) {
   }
 }
 
-TEST(BoundedLoad, LetsEachNodeHaveJustItsShareAtEpsilonZero) {
+TEST(BoundedLoad, EpsilonZeroGivesExactlyEqualShares) {
   for (const double load : loads(owners(*bounded(0, 8, 4000)->build(cluster_of(40))), 40)) {
     EXPECT_EQ(load, 100);
   }
 }
 
-TEST(BoundedLoad, RefusesANodeTooLightForOneToken) {
+TEST(BoundedLoad, RejectsWeightTooLowForOneToken) {
   auto input = cluster_of(3);
   input.membership.members[1].weight = 0.001;
   EXPECT_EQ(strategy("bounded_load")->objection(input), strategy("ring")->objection(input));
@@ -165,7 +165,7 @@ TEST(BoundedLoad, RefusesANodeTooLightForOneToken) {
 
 // ceil() by whole numbers, since hundredths of epsilon and tenths of a weight are not exact in
 // binary.
-TEST(BoundedCaps, AreTheCeilingOfWhatTheDecimalsSay) {
+TEST(BoundedCaps, MatchExactDecimalArithmetic) {
   for (std::uint64_t hundredths = 0; hundredths <= 300; ++hundredths) {
     const double epsilon = static_cast<double>(hundredths) / 100;
     for (const std::uint64_t partitions : {7u, 1000u, 65'536u, 100'000u}) {
@@ -191,7 +191,7 @@ TEST(BoundedCaps, AreTheCeilingOfWhatTheDecimalsSay) {
   }
 }
 
-TEST(BoundedCaps, TakeAnyEpsilonAndWeight) {
+TEST(BoundedCaps, HandleExtremeEpsilonAndWeights) {
   std::vector<Member> members(2);
   members[1].weight = 1e9;
   EXPECT_EQ(bounded_caps(1e6, 100, members), (std::vector<std::uint64_t>{1, 100}));
@@ -202,7 +202,7 @@ TEST(BoundedCaps, TakeAnyEpsilonAndWeight) {
   EXPECT_EQ(bounded_caps(1e-12, 100, {Member{}, Member{}}), (std::vector<std::uint64_t>{51, 51}));
 }
 
-TEST(BoundedLoad, HoldsTheBoundOfADecimalToThePartition) {
+TEST(BoundedLoad, CapIsExactForDecimalEpsilon) {
   // (1 + 0.1) 1,000 is above 1,100 in binary.
   const auto placement = bounded(0.1, 1, 100'000)->build(cluster_of(100));
   const std::vector<double> of_nodes = loads(owners(*placement), 100);

@@ -39,8 +39,8 @@ PlacementInput changed(PlacementInput input) {
     const auto at = *rc::gen::inRange<std::size_t>(0, members.size());
     members[at].weight = *rc::gen::elementOf(kWeights);
   } else {
-    const auto most = kind == Kind::fail ? std::min<std::size_t>(members.size() - 1, 4) : 1;
-    for (std::size_t i = 0; i < most; ++i) {
+    const auto leaving = kind == Kind::fail ? std::min<std::size_t>(members.size() - 1, 4) : 1;
+    for (std::size_t i = 0; i < leaving; ++i) {
       const auto at = *rc::gen::inRange<std::size_t>(0, members.size());
       members.erase(members.begin() + static_cast<std::ptrdiff_t>(at));
     }
@@ -50,7 +50,7 @@ PlacementInput changed(PlacementInput input) {
   return input;
 }
 
-double copies_of(const Movement& m, NodeId from, NodeId to) {
+double flow_fraction(const Movement& m, NodeId from, NodeId to) {
   for (const Flow& f : m.flows) {
     if (f.source == from && f.destination == to) return f.fraction;
   }
@@ -59,18 +59,18 @@ double copies_of(const Movement& m, NodeId from, NodeId to) {
 
 /// A strategy that moves copies only to a node that joins, and only from a node that leaves, if it
 /// keeps at most so many copies and all weights are equal.
-struct LeastMovement {
+struct MinimalMovement {
   std::string_view strategy;
   std::size_t copies;
 };
-constexpr std::array kLeastMovement{
-    LeastMovement{"ring", 3},  LeastMovement{"ketama", 3}, LeastMovement{"rendezvous", 3},
-    LeastMovement{"slots", 3}, LeastMovement{"straw2", 1}, LeastMovement{"multi_probe", 3}};
+constexpr std::array kMinimalMovement{
+    MinimalMovement{"ring", 3},  MinimalMovement{"ketama", 3}, MinimalMovement{"rendezvous", 3},
+    MinimalMovement{"slots", 3}, MinimalMovement{"straw2", 1}, MinimalMovement{"multi_probe", 3}};
 
 // Nodes come and go one by one, in any order. Strategies with numbered buckets are in history_test.
-TEST(PlacementChanges, MoveOnlyToJoinersAndFromLeaversWhereAStrategyPromisesIt) {
+TEST(PlacementChanges, MinimalStrategiesMoveOnlyToJoiningOrFromLeavingNodes) {
   const auto keys = random_keys(1000);
-  for (const LeastMovement& promise : kLeastMovement) {
+  for (const MinimalMovement& promise : kMinimalMovement) {
     SCOPED_TRACE(std::string{promise.strategy});
     const auto factory = strategy(promise.strategy);
     const RandomStream stream{11, Purpose::test};
@@ -99,7 +99,7 @@ TEST(PlacementChanges, MoveOnlyToJoinersAndFromLeaversWhereAStrategyPromisesIt) 
   }
 }
 
-RC_GTEST_PROP(PlacementChanges, InAnyOrderMoveWhatComparingAllKeysSays, ()) {
+RC_GTEST_PROP(PlacementChanges, ReportedMovementMatchesPerKeyComparison, ()) {
   const auto start = any_input();
   const auto steps = *rc::gen::inRange(1, 6);
   std::vector<PlacementInput> history{start};
@@ -110,7 +110,7 @@ RC_GTEST_PROP(PlacementChanges, InAnyOrderMoveWhatComparingAllKeysSays, ()) {
     auto before = factory->build(history[0]);
     for (std::size_t i = 1; i < history.size(); ++i) {
       auto after = factory->build(following(*before, history[i]));
-      const Movement said = movement(*before, *after, keys);
+      const Movement reported = movement(*before, *after, keys);
       std::size_t moved = 0;
       std::size_t copies = 0;
       for (const Key& key : keys) {
@@ -121,11 +121,11 @@ RC_GTEST_PROP(PlacementChanges, InAnyOrderMoveWhatComparingAllKeysSays, ()) {
         RC_ASSERT((std::set<NodeId>{is.begin(), is.end()}.size() == is.size()));
         for (const NodeId node : is) moved += was.contains(node) ? 0 : 1;
         // Each copy that moves is part of a flow.
-        for (const SlotMove& m : pair_replicas(was, is))
-          RC_ASSERT(copies_of(said, m.from, m.to) > 0);
+        for (const ReplicaMove& m : pair_replicas(was, is))
+          RC_ASSERT(flow_fraction(reported, m.from, m.to) > 0);
       }
-      if (!said.exact) {
-        RC_ASSERT(std::abs(said.keys_moved_fraction * static_cast<double>(copies) -
+      if (!reported.exact) {
+        RC_ASSERT(std::abs(reported.keys_moved_fraction * static_cast<double>(copies) -
                            static_cast<double>(moved)) < 1e-6);
       }
       before = std::move(after);
@@ -135,7 +135,7 @@ RC_GTEST_PROP(PlacementChanges, InAnyOrderMoveWhatComparingAllKeysSays, ()) {
 
 // When a node's weight rises, it only gains copies; when it falls, it only loses them. No copy
 // moves between other nodes.
-RC_GTEST_PROP(PlacementChanges, OfAWeightMoveOnlyToOrFromThatNode, ()) {
+RC_GTEST_PROP(PlacementChanges, ReweightingMovesOnlyToOrFromThatNode, ()) {
   auto light = any_input();
   // With racks or zones, the weight of the node's domain would change, too.
   light.spread = Spread::node;
@@ -163,7 +163,7 @@ RC_GTEST_PROP(PlacementChanges, OfAWeightMoveOnlyToOrFromThatNode, ()) {
 
 // Slots and the directory are left out: they move the fewest partitions, so the way back differs
 // from the way there.
-RC_GTEST_PROP(PlacementChanges, ThatAreTakenBackLeaveNoTrace, ()) {
+RC_GTEST_PROP(PlacementChanges, RevertingAChangeRestoresPlacement, ()) {
   const auto start = any_input();
   const auto other = changed(start);
   const auto keys = random_keys(30, start.seed);
@@ -180,7 +180,7 @@ RC_GTEST_PROP(PlacementChanges, ThatAreTakenBackLeaveNoTrace, ()) {
 }
 
 // Where a strategy keeps no history, two ways to one membership lead to one placement.
-RC_GTEST_PROP(PlacementChanges, LeadToTheSamePlacementByAnyWay, ()) {
+RC_GTEST_PROP(PlacementChanges, StatelessStrategiesIgnoreHistory, ()) {
   auto input = any_input();
   const auto end = any_input();
   input.replicas = end.replicas;

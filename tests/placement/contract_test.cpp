@@ -50,15 +50,15 @@ void expect_well_spread(const ReplicaSet& replicas, const PlacementInput& input)
   }
   EXPECT_EQ(copies.size(), std::min(replicas.size(), nodes.size())) << "too few domains";
   // No domain with nodes left has two copies fewer than another one.
-  std::size_t most = 0;
-  for (const auto& [name, held] : copies) most = std::max(most, held);
+  std::size_t max_held = 0;
+  for (const auto& [name, held] : copies) max_held = std::max(max_held, held);
   for (const auto& [name, size] : nodes) {
     const std::size_t held = copies[name];
-    EXPECT_TRUE(held == size || held + 1 >= most) << "domain " << name << " was passed over";
+    EXPECT_TRUE(held == size || held + 1 >= max_held) << "domain " << name << " was passed over";
   }
 }
 
-TEST_P(PlacementContract, PlacesEveryKeyOnDistinctNodesInAsDistinctDomainsAsThereAre) {
+TEST_P(PlacementContract, PlacesReplicasOnDistinctNodesAndFailureDomains) {
   const auto keys = random_keys(200);
   for (const std::uint32_t nodes : {1u, 2u, 3u, 5u, 13u, 40u}) {
     for (std::size_t replicas = 1; replicas <= kMostReplicas; ++replicas) {
@@ -92,7 +92,7 @@ TEST_P(PlacementContract, SpreadsOverDomainsOfUnequalSize) {
     expect_well_spread(placement->locate(key).replicas, input);
 }
 
-TEST_P(PlacementContract, DependsOnTheKeyAndTheInputAlone) {
+TEST_P(PlacementContract, IsDeterministicAndIgnoresMemberOrder) {
   auto input = cluster_of(20, 3, Spread::rack);
   const auto one = build(input);
   const auto other = build(input);
@@ -109,7 +109,7 @@ TEST_P(PlacementContract, DependsOnTheKeyAndTheInputAlone) {
   }
 }
 
-TEST_P(PlacementContract, SaysTheSameAgainWhenANodeHasComeAndGone) {
+TEST_P(PlacementContract, JoinThenLeaveRestoresPlacement) {
   const auto input = cluster_of(10, 3);
   const auto before = build(input);
   const auto between = build(with(input, member(10)));
@@ -122,7 +122,7 @@ TEST_P(PlacementContract, SaysTheSameAgainWhenANodeHasComeAndGone) {
   EXPECT_GT(changed, 0u);
 }
 
-TEST_P(PlacementContract, HasTheSizeThatItsFactorySaysBeforehand) {
+TEST_P(PlacementContract, SizeMatchesFactoryPrediction) {
   for (const std::uint32_t nodes : {2U, 20U}) {
     const auto input = cluster_of(nodes, 3, Spread::rack);
     const std::optional<PlacementSize> size = GetParam()->make()->size(input);
@@ -141,7 +141,7 @@ TEST_P(PlacementContract, UsesEveryNode) {
   EXPECT_EQ(used.size(), 50u);
 }
 
-TEST_P(PlacementContract, TellsTheReplicasOfAPartitionOrThatItsKeysDiffer) {
+TEST_P(PlacementContract, PartitionReplicasMatchLookupOrAreEmpty) {
   for (const std::size_t replicas : {1u, 3u}) {
     const auto placement = build(cluster_of(10, replicas));
     for (const Key& key : random_keys(500)) {
@@ -156,7 +156,7 @@ TEST_P(PlacementContract, TellsTheReplicasOfAPartitionOrThatItsKeysDiffer) {
   }
 }
 
-TEST_P(PlacementContract, HasPiecesThatAgreeWithLookUps) {
+TEST_P(PlacementContract, IntervalsAgreeWithLookups) {
   const auto placement = build(cluster_of(10, 3, Spread::rack));
   const auto pieces = placement->pieces();
   if (pieces.empty()) GTEST_SKIP() << "no pieces";
@@ -182,7 +182,7 @@ TEST_P(PlacementContract, HasPiecesThatAgreeWithLookUps) {
   }
 }
 
-TEST_P(PlacementContract, MovesWhatBruteForceCounts) {
+TEST_P(PlacementContract, MovementMatchesBruteForceCount) {
   const auto keys = random_keys(3000);
   const auto five = cluster_of(5, 3, Spread::rack);
   const std::array changes{
@@ -202,7 +202,7 @@ TEST_P(PlacementContract, MovesWhatBruteForceCounts) {
       const ReplicaSet to = after->locate(key).replicas;
       copies += to.size();
       for (const NodeId node : to) joined += from.contains(node) ? 0 : 1;
-      for (const SlotMove& m : pair_replicas(from, to)) ++flows[{m.from, m.to}];
+      for (const ReplicaMove& m : pair_replicas(from, to)) ++flows[{m.from, m.to}];
     }
     const Movement moved = movement(*before, *after, keys);
     const double all = static_cast<double>(copies);
@@ -236,20 +236,20 @@ TEST_P(PlacementContract, MovesWhatBruteForceCounts) {
 // Strategies that find each further copy by a draw of its own. If a change affects two draws of one
 // key, a copy may also move between other nodes. That is rare; placement_oracle_test says how rare.
 // In copysets, further copies follow the first.
-bool further_copies_follow_the_first(std::string_view name) {
+bool may_move_secondaries_between_survivors(std::string_view name) {
   return name == "jump" || name == "anchor" || name == "dx" || name == "memento" ||
          name == "straw2" || name.ends_with("_in_copysets");
 }
 
 // What moves when nodes have equal weights. modulo promises nothing; maglev gives up the least
 // movement for even shares (NSDI 2016, section 3.4).
-TEST_P(PlacementContract, MovesOnlyToTheNewNodeWhereItPromisesTo) {
+TEST_P(PlacementContract, JoinMovesDataOnlyToNewNode) {
   const std::string name{GetParam()->name};
   if (name == "modulo" || name == "maglev") GTEST_SKIP() << "promises nothing";
   if (name == "bounded_load") GTEST_SKIP() << "what overflows moves between others";
   const auto keys = random_keys(20'000);
   for (const std::size_t replicas : {1u, 3u}) {
-    if (replicas > 1 && further_copies_follow_the_first(name)) continue;
+    if (replicas > 1 && may_move_secondaries_between_survivors(name)) continue;
     const auto input = cluster_of(10, replicas);
     const auto before = build(input);
     const auto after = build(following(*before, with(input, member(10))));
@@ -259,7 +259,7 @@ TEST_P(PlacementContract, MovesOnlyToTheNewNodeWhereItPromisesTo) {
   }
 }
 
-TEST_P(PlacementContract, MovesOnlyFromTheLeaverWhereItPromisesTo) {
+TEST_P(PlacementContract, LeaveMovesDataOnlyFromLeavingNode) {
   const std::string name{GetParam()->name};
   if (name == "modulo" || name == "jump" || name == "maglev") {
     GTEST_SKIP() << "promises nothing";
@@ -269,7 +269,7 @@ TEST_P(PlacementContract, MovesOnlyFromTheLeaverWhereItPromisesTo) {
   for (const std::size_t replicas : {1u, 3u}) {
     // If the first copy moves to a node that has a further copy, that one moves on.
     if (replicas > 1 && (name == "range" || name == "directory")) continue;
-    if (replicas > 1 && further_copies_follow_the_first(name)) continue;
+    if (replicas > 1 && may_move_secondaries_between_survivors(name)) continue;
     const auto input = cluster_of(10, replicas);
     const auto before = build(input);
     for (const std::uint32_t leaver : {0u, 4u, 9u}) {
@@ -281,7 +281,7 @@ TEST_P(PlacementContract, MovesOnlyFromTheLeaverWhereItPromisesTo) {
   }
 }
 
-TEST_P(PlacementContract, SaysWhatItIs) {
+TEST_P(PlacementContract, HasDescriptionAndAcceptsDefaults) {
   EXPECT_FALSE(GetParam()->summary.empty());
   EXPECT_FALSE(GetParam()->theory.empty());
   EXPECT_FALSE(GetParam()->source.empty());
@@ -300,7 +300,7 @@ class InCopysets final : public PlacementFactory {
   std::unique_ptr<Placement> build(const PlacementInput& input) const override {
     if (input.replicas == 1) return first_->build(input);
     const auto replicas = static_cast<std::uint32_t>(input.replicas);
-    return place_in_copysets(*first_, input, 2 * least_scatter_width(replicas));
+    return place_in_copysets(*first_, input, 2 * min_scatter_width(replicas));
   }
   static std::unique_ptr<PlacementFactory> make() { return std::make_unique<InCopysets>(); }
 

@@ -25,7 +25,7 @@ std::vector<NodeId> sorted(const ReplicaSet& replicas) {
 
 struct Sets {
   std::set<std::vector<NodeId>> sets;
-  std::size_t widest{};  ///< the most nodes that any node shares keys with
+  std::size_t scatter_width{};  ///< the most nodes that any node shares keys with
 };
 Sets sets_of(const Placement& placement) {
   Sets found;
@@ -36,11 +36,12 @@ Sets sets_of(const Placement& placement) {
   for (const auto& set : found.sets) {
     for (const NodeId node : set) others[node].insert(set.begin(), set.end());
   }
-  for (const auto& [node, with] : others) found.widest = std::max(found.widest, with.size() - 1);
+  for (const auto& [node, with] : others)
+    found.scatter_width = std::max(found.scatter_width, with.size() - 1);
   return found;
 }
 
-TEST(Copysets, AreAsManyAsTheScatterWidthAllows) {
+TEST(Copysets, CountMatchesScatterWidth) {
   for (const Spread spread : {Spread::node, Spread::rack, Spread::zone}) {
     for (const std::uint32_t width : {4u, 8u, 15u}) {
       const Sets found =
@@ -48,7 +49,7 @@ TEST(Copysets, AreAsManyAsTheScatterWidthAllows) {
       // Two orders may have a set in common.
       EXPECT_LE(found.sets.size(), 120u * (width / 4));
       EXPECT_GE(found.sets.size(), 114u * (width / 4));
-      EXPECT_LE(found.widest, width);
+      EXPECT_LE(found.scatter_width, width);
     }
   }
   const auto any = strategy("ring")->build(cluster_of(120, 3));
@@ -56,26 +57,26 @@ TEST(Copysets, AreAsManyAsTheScatterWidthAllows) {
 }
 
 // With failure domains of one size a node is in as many sets as there are copies.
-TEST(Copysets, TakeEveryNodeAsOften) {
+TEST(Copysets, EveryNodeIsInEquallyManySets) {
   for (const Spread spread : {Spread::node, Spread::rack, Spread::zone}) {
     const auto placement = place_in_copysets(*strategy("jump"), cluster_of(120, 3, spread), 4);
     std::map<NodeId, std::size_t> in;
     for (const auto& set : sets_of(*placement).sets) {
       for (const NodeId node : set) ++in[node];
     }
-    std::size_t most = 0;
+    std::size_t max_sets = 0;
     std::size_t uneven = 0;
     for (const auto& [node, sets] : in) {
-      most = std::max(most, sets);
+      max_sets = std::max(max_sets, sets);
       uneven += sets == 3 ? 0 : 1;
     }
     // Neighbours may share a domain where the circle closes.
     EXPECT_LE(uneven, 4u);
-    EXPECT_LE(most, 4u);
+    EXPECT_LE(max_sets, 4u);
   }
 }
 
-TEST(Copysets, ChangeForTheNeighboursOfWhoComesOrGoesAlone) {
+TEST(Copysets, JoinOrLeaveChangesOnlyNeighboringSets) {
   const auto ring = strategy("ring");
   const auto keys = random_keys(50'000);
   const auto input = cluster_of(60, 3, Spread::rack);

@@ -24,14 +24,14 @@ TEST(PortableLog, IsTheNaturalLogarithm) {
   EXPECT_EQ(portable_log(1), 0);
 }
 
-TEST(Election, ComparesDrawsAsWeightsThatAreAllEqualWould) {
+TEST(Election, EqualWeightFastPathMatchesWeightedPath) {
   // Equal weights are compared as integers. A weight of nearly 1 makes the code compare logarithms,
   // with the same result.
   auto members = cluster_of(20, 3).membership.members;
   const SpreadRule rule{members, 3, Spread::node};
-  const Election even{members, 9};
+  const RendezvousHash even{members, 9};
   members.back().weight = 1 + 1e-12;
-  const Election nearly_even{members, 9};
+  const RendezvousHash nearly_even{members, 9};
   for (const Key& key : random_keys(2000)) {
     SpreadRule::Choice one{rule};
     SpreadRule::Choice other{rule};
@@ -41,29 +41,29 @@ TEST(Election, ComparesDrawsAsWeightsThatAreAllEqualWould) {
   }
 }
 
-TEST(Election, RanksAsSortingAllCostsDoes) {
+TEST(Election, ReplicaChoiceMatchesFullRanking) {
   auto members = cluster_of(30, 5).membership.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
     members[i].weight = 1 + static_cast<double>(i % 4);
   }
   const SpreadRule rule{members, 5, Spread::zone};
-  const Election election{members, 3};
+  const RendezvousHash rendezvous_hash{members, 3};
   for (const Key& key : random_keys(500)) {
     // preferred() one after the other gives the whole order; the spread rule walks it.
     std::vector<char> eligible(members.size(), 1);
     std::vector<std::uint32_t> order;
     while (order.size() < members.size()) {
-      order.push_back(election.preferred(key.hash, eligible));
+      order.push_back(rendezvous_hash.preferred(key.hash, eligible));
       eligible[order.back()] = 0;
     }
     const auto expected = rule.choose(order.size(), [&](std::size_t i) { return order[i]; });
     SpreadRule::Choice choice{rule};
-    election.complete(key.hash, choice);
+    rendezvous_hash.complete(key.hash, choice);
     for (std::size_t i = 0; i < 5; ++i) ASSERT_EQ(choice[i], expected[i]) << i;
   }
 }
 
-TEST(Rendezvous, MovesKeysOnlyToANodeThatGetsHeavier) {
+TEST(Rendezvous, WeightIncreaseMovesKeysOnlyToThatNode) {
   const auto factory = strategy("rendezvous");
   auto input = cluster_of(20);
   for (std::size_t i = 0; i < 20; ++i) {

@@ -11,7 +11,7 @@ namespace shardsim {
 namespace {
 
 // Three zones have as many nodes each, so that copies in distinct zones can be spread evenly.
-TEST(EvenPartitions, HaveAsManyCopiesOnEveryNodeToWithinOne) {
+TEST(EvenPartitions, ReplicaCountsPerNodeDifferByAtMostOne) {
   for (const std::uint32_t nodes : {3U, 12U, 24U}) {
     for (const std::uint32_t partitions : {nodes, 2 * nodes, 1024U}) {
       PlacementInput input;

@@ -46,7 +46,7 @@ TEST(JumpHash, GivesThePublishedBucketsOfSingleKeys) {
   }
 }
 
-TEST(JumpHash, GivesThePublishedBucketsOfOneKeyAsTheyGrow) {
+TEST(JumpHash, MatchesPublishedBucketsAsBucketCountGrows) {
   constexpr std::array<std::uint32_t, 19> kBuckets{0, 1, 2, 3, 3, 5, 5,  5,  5, 5,
                                                    5, 5, 5, 5, 5, 5, 16, 16, 16};
   for (std::uint32_t n = 1; n <= kBuckets.size(); ++n) {
@@ -54,7 +54,7 @@ TEST(JumpHash, GivesThePublishedBucketsOfOneKeyAsTheyGrow) {
   }
 }
 
-TEST(JumpHash, OfSeveralKeysIsThatOfEach) {
+TEST(JumpHash, BatchedVersionMatchesScalar) {
   for (std::uint64_t i = 0; i < 10'000; ++i) {
     const auto buckets = static_cast<std::uint32_t>(i < 100 ? i + 1 : i * i);
     const std::array<std::uint64_t, 3> keys{i * 0x9e3779b97f4a7c15u, i, ~i};

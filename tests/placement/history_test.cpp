@@ -21,7 +21,7 @@ namespace {
 using namespace placement_tests;
 
 // Chi-square of even shares as standard deviations of a normal (Wilson and Hilferty).
-double deviation(const std::vector<std::uint32_t>& counts) {
+double chi_square_z_score(const std::vector<std::uint32_t>& counts) {
   const double n = static_cast<double>(counts.size());
   const double keys = std::accumulate(counts.begin(), counts.end(), 0.0);
   double chi_square = 0;
@@ -47,9 +47,9 @@ std::vector<std::uint32_t> leaving_order(std::uint32_t count, Order order, std::
 }
 
 /// A cluster that changes, with its placement and the first copies of some keys.
-class Chain {
+class ChangingCluster {
  public:
-  Chain(std::string_view name, std::uint32_t nodes, std::size_t keys)
+  ChangingCluster(std::string_view name, std::uint32_t nodes, std::size_t keys)
       : factory_(strategy(name)), keys_(random_keys(keys, 3)), input_(cluster_of(nodes)) {
     placement_ = factory_->build(input_);
     owners_ = look_up();
@@ -87,13 +87,13 @@ class Chain {
     EXPECT_DOUBLE_EQ(movement_, static_cast<double>(moved) / static_cast<double>(owners_.size()));
     return moved;
   }
-  double unevenness() const {
+  double imbalance_z_score() const {
     std::map<NodeId, std::uint32_t> counts;
     for (const Member& m : input_.membership.members) counts[m.node] = 0;
     for (const NodeId node : owners_) ++counts.at(node);
     std::vector<std::uint32_t> all;
     for (const auto& [node, count] : counts) all.push_back(count);
-    return deviation(all);
+    return chi_square_z_score(all);
   }
   const std::vector<NodeId>& owners() const { return owners_; }
   const PlacementInput& input() const { return input_; }
@@ -118,81 +118,81 @@ class Chain {
 
 class RemovableBuckets : public testing::TestWithParam<const char*> {};
 
-TEST_P(RemovableBuckets, MoveOnlyTheLeaversKeysThenOnlyToThoseWhoJoin) {
+TEST_P(RemovableBuckets, MovementIsMinimalForLeavesThenJoins) {
   constexpr std::uint32_t kNodes = 60;
   for (const Order order : {Order::fifo, Order::lifo, Order::random}) {
-    Chain chain{GetParam(), kNodes, 12'000};
-    EXPECT_LT(chain.unevenness(), kSigmas);
+    ChangingCluster cluster{GetParam(), kNodes, 12'000};
+    EXPECT_LT(cluster.imbalance_z_score(), kSigmas);
     const auto leaving = leaving_order(kNodes, order, 1);
     for (std::uint32_t i = 0; i < 54; ++i) {
-      EXPECT_GT(chain.leave(leaving[i]), 0u);
-      EXPECT_LT(chain.unevenness(), kSigmas) << i << " left";
+      EXPECT_GT(cluster.leave(leaving[i]), 0u);
+      EXPECT_LT(cluster.imbalance_z_score(), kSigmas) << i << " left";
     }
     // New nodes join, then some of the old ones return, until there are more nodes than at the
     // start.
     for (std::uint32_t i = 0; i < 70; ++i) {
-      EXPECT_GT(chain.join(i % 3 == 0 ? leaving[i / 3] : 100 + i), 0u);
-      EXPECT_LT(chain.unevenness(), kSigmas) << i << " joined";
+      EXPECT_GT(cluster.join(i % 3 == 0 ? leaving[i / 3] : 100 + i), 0u);
+      EXPECT_LT(cluster.imbalance_z_score(), kSigmas) << i << " joined";
     }
   }
 }
 
-TEST_P(RemovableBuckets, MixLeavesAndJoins) {
-  Chain chain{GetParam(), 20, 4000};
+TEST_P(RemovableBuckets, StayBalancedUnderRandomChurn) {
+  ChangingCluster cluster{GetParam(), 20, 4000};
   const RandomStream stream{11, Purpose::test};
   for (std::uint32_t step = 0; step < 200; ++step) {
     const RandomBits bits = stream.bits({.entity = step});
-    const auto& members = chain.input().membership.members;
+    const auto& members = cluster.input().membership.members;
     const bool leave = members.size() > 35 || (members.size() > 2 && (bits.a & 1) == 0);
     if (leave) {
-      chain.leave(members[below(bits.b, members.size())].node.value);
+      cluster.leave(members[below(bits.b, members.size())].node.value);
     } else {
-      chain.join(1000 + step);
+      cluster.join(1000 + step);
     }
-    EXPECT_LT(chain.unevenness(), kSigmas);
+    EXPECT_LT(cluster.imbalance_z_score(), kSigmas);
   }
 }
 
-TEST_P(RemovableBuckets, SayTheSameAgainWhenTheLastToLeaveComesBackFirst) {
-  Chain chain{GetParam(), 30, 5000};
-  chain.leave(4);
+TEST_P(RemovableBuckets, RejoiningInReverseOrderRestoresPlacement) {
+  ChangingCluster cluster{GetParam(), 30, 5000};
+  cluster.leave(4);
   std::vector<std::vector<NodeId>> seen;
   const auto leaving = leaving_order(30, Order::random, 2);
   std::vector<std::uint32_t> left;
   for (const std::uint32_t node : leaving) {
     if (node == 4 || left.size() == 25) continue;
-    seen.push_back(chain.owners());
-    chain.leave(node);
+    seen.push_back(cluster.owners());
+    cluster.leave(node);
     left.push_back(node);
   }
   for (std::size_t i = left.size(); i-- > 0;) {
-    chain.join(left[i]);
-    EXPECT_EQ(chain.owners(), seen[i]) << left[i];
+    cluster.join(left[i]);
+    EXPECT_EQ(cluster.owners(), seen[i]) << left[i];
   }
 }
 
-TEST_P(RemovableBuckets, GiveASetThatGoesAndComesBackItsOldKeys) {
-  Chain chain{GetParam(), 30, 5000};
-  const PlacementInput all = chain.input();
-  const std::vector<NodeId> owners = chain.owners();
-  chain.change(without(without(without(all, 7), 22), 29));
-  EXPECT_NE(chain.owners(), owners);
-  chain.change(all);
-  EXPECT_EQ(chain.owners(), owners);
+TEST_P(RemovableBuckets, NodesThatRejoinTogetherRegainTheirKeys) {
+  ChangingCluster cluster{GetParam(), 30, 5000};
+  const PlacementInput all = cluster.input();
+  const std::vector<NodeId> owners = cluster.owners();
+  cluster.change(without(without(without(all, 7), 22), 29));
+  EXPECT_NE(cluster.owners(), owners);
+  cluster.change(all);
+  EXPECT_EQ(cluster.owners(), owners);
 }
 
-TEST_P(RemovableBuckets, GiveTheLeaversKeysToTheNodeThatTakesItsPlace) {
-  Chain chain{GetParam(), 30, 5000};
-  chain.change(with(without(chain.input(), 7), member(40)));
-  EXPECT_GT(chain.moved([](NodeId from, NodeId to) { return from.value == 7 && to.value == 40; }),
+TEST_P(RemovableBuckets, ReplacementNodeInheritsKeys) {
+  ChangingCluster cluster{GetParam(), 30, 5000};
+  cluster.change(with(without(cluster.input(), 7), member(40)));
+  EXPECT_GT(cluster.moved([](NodeId from, NodeId to) { return from.value == 7 && to.value == 40; }),
             0u);
   auto others = cluster_of(0);
   for (std::uint32_t i = 50; i < 80; ++i) others = with(others, member(i));
-  chain.change(others);  // all nodes are replaced at once
-  EXPECT_LT(chain.unevenness(), kSigmas);
+  cluster.change(others);  // all nodes are replaced at once
+  EXPECT_LT(cluster.imbalance_z_score(), kSigmas);
 }
 
-TEST_P(RemovableBuckets, StartAnewAfterAPlacementOfAnotherStrategy) {
+TEST_P(RemovableBuckets, IgnorePreviousPlacementOfAnotherStrategy) {
   const auto ring = strategy("ring")->build(cluster_of(9));
   auto input = cluster_of(10);
   const auto fresh = strategy(GetParam())->build(input);
@@ -206,7 +206,7 @@ TEST_P(RemovableBuckets, StartAnewAfterAPlacementOfAnotherStrategy) {
 INSTANTIATE_TEST_SUITE_P(Each, RemovableBuckets, testing::Values("anchor", "dx", "memento"),
                          [](const auto& row) { return std::string{row.param}; });
 
-TEST(BucketPlacement, StartsAnewWhereANodeJoinsBeyondTheCapacity) {
+TEST(BucketPlacement, RebuildsWhenJoinExceedsCapacity) {
   const auto factory = strategy("anchor");
   SetReal full{"capacity_factor", 1};
   factory->describe(full);
@@ -271,34 +271,34 @@ TEST(Directory, MovesTheFewestPartitionsWhateverTheHistory) {
 
 // Many buckets, where published code, which draws by a CRC, gives uneven shares.
 template <class Buckets>
-double unevenness_of(const Buckets& buckets, const std::vector<std::uint32_t>& gone,
-                     std::uint32_t most, std::size_t keys) {
-  std::vector<std::uint32_t> counts(most, 0);
+double bucket_imbalance_z_score(const Buckets& buckets, const std::vector<std::uint32_t>& gone,
+                                std::uint32_t bucket_count, std::size_t keys) {
+  std::vector<std::uint32_t> counts(bucket_count, 0);
   for (const Key& key : random_keys(keys, 9)) ++counts[buckets.find(key.hash)];
-  std::vector<char> removed(most, 0);
+  std::vector<char> removed(bucket_count, 0);
   for (const std::uint32_t bucket : gone) removed[bucket] = 1;
   std::vector<std::uint32_t> all;
-  for (std::uint32_t b = 0; b < most; ++b) {
+  for (std::uint32_t b = 0; b < bucket_count; ++b) {
     if (removed[b] == 0) all.push_back(counts[b]);
     EXPECT_TRUE(removed[b] == 0 || counts[b] == 0) << "a removed bucket is found";
   }
-  return deviation(all);
+  return chi_square_z_score(all);
 }
 
-TEST(AnchorHash, IsEvenAtAMillionBucketsAndWithNineTenthsOfThemRemoved) {
+TEST(AnchorHash, IsBalancedAtAMillionBucketsAndWith90PercentRemoved) {
   constexpr std::uint32_t kBuckets = 1'000'000;
   AnchorHash anchor{kBuckets, kBuckets};
-  EXPECT_LT(std::abs(unevenness_of(anchor, {}, kBuckets, 4'000'000)), kSigmas);
+  EXPECT_LT(std::abs(bucket_imbalance_z_score(anchor, {}, kBuckets, 4'000'000)), kSigmas);
   auto gone = leaving_order(kBuckets, Order::random, 3);
   gone.resize(kBuckets / 10 * 9);
   for (const std::uint32_t bucket : gone) anchor.remove(bucket);
-  EXPECT_LT(std::abs(unevenness_of(anchor, gone, kBuckets, 2'000'000)), kSigmas);
+  EXPECT_LT(std::abs(bucket_imbalance_z_score(anchor, gone, kBuckets, 2'000'000)), kSigmas);
 }
-TEST(AnchorHash, IsEvenWithTenTimesTheCapacity) {
+TEST(AnchorHash, IsBalancedWithTenfoldCapacity) {
   const AnchorHash anchor{100'000, 1'000'000};
-  EXPECT_LT(std::abs(unevenness_of(anchor, {}, 100'000, 2'000'000)), kSigmas);
+  EXPECT_LT(std::abs(bucket_imbalance_z_score(anchor, {}, 100'000, 2'000'000)), kSigmas);
 }
-TEST(DxAndMementoHash, AreEvenWithNineTenthsRemoved) {
+TEST(DxAndMementoHash, AreBalancedWith90PercentRemoved) {
   constexpr std::uint32_t kBuckets = 1u << 17;
   DxHash dx{kBuckets, kBuckets};
   MementoHash memento{kBuckets};
@@ -308,12 +308,12 @@ TEST(DxAndMementoHash, AreEvenWithNineTenthsRemoved) {
     dx.remove(bucket);
     memento.remove(bucket);
   }
-  EXPECT_LT(std::abs(unevenness_of(dx, gone, kBuckets, 500'000)), kSigmas);
-  EXPECT_LT(std::abs(unevenness_of(memento, gone, kBuckets, 500'000)), kSigmas);
+  EXPECT_LT(std::abs(bucket_imbalance_z_score(dx, gone, kBuckets, 500'000)), kSigmas);
+  EXPECT_LT(std::abs(bucket_imbalance_z_score(memento, gone, kBuckets, 500'000)), kSigmas);
 }
 
 // The paper's algorithms with a map for the table.
-TEST(MementoHash, IsWhatItsAlgorithmsSayWithAMap) {
+TEST(MementoHash, MatchesMapBasedReferenceImplementation) {
   MementoHash memento{50};
   std::uint32_t size = 50;
   std::vector<std::uint32_t> stack;
@@ -361,7 +361,7 @@ TEST(MementoHash, IsWhatItsAlgorithmsSayWithAMap) {
   }
 }
 
-TEST(MementoHash, RemembersOnlyWhatWasRemoved) {
+TEST(MementoHash, UsesMemoryOnlyForRemovedBuckets) {
   MementoHash memento{1'000'000};
   EXPECT_EQ(memento.memory(), Bytes{0});
   for (std::uint32_t bucket = 0; bucket < 1000; ++bucket) memento.remove(bucket * 7);
@@ -371,7 +371,7 @@ TEST(MementoHash, RemembersOnlyWhatWasRemoved) {
 }
 
 // With few of many buckets left, a look-up ends, and only at the one that follows its last probe.
-TEST(DxHash, EndsWhereOneOfManyBucketsWorks) {
+TEST(DxHash, LookupTerminatesWithOneWorkingBucket) {
   DxHash dx{64, 64};
   for (std::uint32_t bucket = 0; bucket < 64; ++bucket) {
     if (bucket != 37) dx.remove(bucket);

@@ -39,13 +39,13 @@ std::vector<std::uint64_t> hashes(std::size_t count, std::uint64_t seed) {
   return values;
 }
 
-TEST(IntervalTable, FindsWhatABinarySearchFindsWhereRowsAreSpreadEvenly) {
+TEST(IntervalTable, MatchesBinarySearchOnUniformRows) {
   for (const std::size_t rows : {0u, 1u, 2u, 3u, 7u, 8u, 1000u}) {
     expect_as_lower_bound(hashes(rows, rows + 1), hashes(500, 99));
   }
 }
 
-TEST(IntervalTable, FindsItWhereManyRowsShareOneEntryOfTheIndex) {
+TEST(IntervalTable, MatchesBinarySearchOnClusteredRows) {
   std::vector<std::uint64_t> crowded = hashes(100, 5);
   std::vector<std::uint64_t> probes = hashes(500, 6);
   for (std::uint64_t i = 0; i < 3000; ++i) crowded.push_back((std::uint64_t{1} << 60) + 7 * i);
@@ -53,7 +53,7 @@ TEST(IntervalTable, FindsItWhereManyRowsShareOneEntryOfTheIndex) {
   expect_as_lower_bound(crowded, probes);
 }
 
-RC_GTEST_PROP(IntervalTable, FindsWhatABinarySearchFinds, ()) {
+RC_GTEST_PROP(IntervalTable, MatchesBinarySearchOnArbitraryRows, ()) {
   const auto lasts = *rc::gen::arbitrary<std::vector<std::uint64_t>>();
   const auto probes = *rc::gen::arbitrary<std::vector<std::uint64_t>>();
   expect_as_lower_bound(lasts, probes);

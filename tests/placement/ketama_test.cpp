@@ -31,7 +31,7 @@ std::uint32_t owner(const std::vector<KetamaPoint>& ring, std::uint32_t place) {
 
 // The compatibility test of go-ketama: servers have names without a port, and so the places that
 // libmemcached gives them at port 11211.
-TEST(KetamaRing, PutsAHundredThousandKeysWherePublishedCountsSay) {
+TEST(KetamaRing, MatchesPublishedKeyCountsPerServer) {
   const auto ring = ketama_ring(ten_servers());
   ASSERT_EQ(ring.size(), 1600u);
   std::array<std::uint32_t, 10> count{};
@@ -50,7 +50,7 @@ TEST(KetamaRing, HashesByMd5) {
   EXPECT_EQ(ketama_hash("abc"), 0x98500190u);
 }
 
-TEST(KetamaRing, GivesPointsByWeightInDigestsOfFour) {
+TEST(KetamaRing, AssignsPointsByWeightInGroupsOfFour) {
   // 40 * 2 * w / 3, rounded down: w = 1 has 26 digests, w = 2 has 53.
   const auto ring = ketama_ring({{"a", 1}, {"b", 2}});
   EXPECT_EQ(std::ranges::count(ring, 0u, &KetamaPoint::server), 4 * 26);
@@ -62,7 +62,7 @@ TEST(KetamaRing, GivesPointsByWeightInDigestsOfFour) {
   EXPECT_EQ(ketama_digests(1, 25, 25), 39u);
 }
 
-TEST(Ketama, LooksUpTheTopBitsOfTheHashOnThatRing) {
+TEST(Ketama, LooksUpTop32HashBitsOnKetamaRing) {
   const auto placement = strategy("ketama")->build(cluster_of(10));
   const auto ring = ketama_ring(ten_servers());
   EXPECT_EQ(placement->partitions(), ring.size());
@@ -81,7 +81,7 @@ TEST(Ketama, LooksUpTheTopBitsOfTheHashOnThatRing) {
 
 // 160 points a node: squared coefficient of variation (n-1)/(160n+1). The ring has no seed, but no
 // two of these clusters share a server. 5.5 standard errors of their mean: 4e-8.
-TEST(Ketama, HasSharesThatVaryAsOnARingOf160RandomPoints) {
+TEST(Ketama, ShareVarianceMatchesRingWith160Vnodes) {
   constexpr std::uint32_t kNodes = 10;
   constexpr std::uint32_t kClusters = 300;
   double sum = 0;
@@ -116,7 +116,7 @@ TEST(Ketama, IsTheSameUnderEverySeed) {
   }
 }
 
-TEST(Ketama, RefusesANodeTooLightForOneDigest) {
+TEST(Ketama, RejectsWeightTooLowForOneDigest) {
   auto input = cluster_of(2);
   input.membership.members[1].weight = 0.01;
   EXPECT_EQ(strategy("ketama")->objection(input),

@@ -19,7 +19,7 @@ using namespace placement_tests;
 
 #ifdef SHARDSIM_HAS_LIBMEMCACHED
 
-void expect_libmemcacheds_servers(const std::vector<std::uint32_t>& weights) {
+void expect_same_servers_as_libmemcached(const std::vector<std::uint32_t>& weights) {
   auto input = cluster_of(static_cast<std::uint32_t>(weights.size()));
   memcached_st* client = memcached_create(nullptr);
   ASSERT_EQ(memcached_behavior_set(client, MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED, 1),
@@ -41,16 +41,16 @@ void expect_libmemcacheds_servers(const std::vector<std::uint32_t>& weights) {
   memcached_free(client);
 }
 
-TEST(Libmemcached, HasNamedKeysWhereKetamaPutsThem) {
-  expect_libmemcacheds_servers(std::vector<std::uint32_t>(10, 1));
-  expect_libmemcacheds_servers(
+TEST(Libmemcached, MapsKeysToSameServersAsKetamaStrategy) {
+  expect_same_servers_as_libmemcached(std::vector<std::uint32_t>(10, 1));
+  expect_same_servers_as_libmemcached(
       std::vector<std::uint32_t>(25, 1));  // the first with 39 digests each
-  expect_libmemcacheds_servers({1, 2, 3, 5, 8, 13, 21});
+  expect_same_servers_as_libmemcached({1, 2, 3, 5, 8, 13, 21});
 }
 
 #else
 
-TEST(Libmemcached, HasNamedKeysWhereKetamaPutsThem) {
+TEST(Libmemcached, MapsKeysToSameServersAsKetamaStrategy) {
   GTEST_SKIP() << "there is no libmemcached; it is in Debian's package libmemcached-dev";
 }
 

@@ -17,7 +17,7 @@ namespace {
 
 using namespace placement_tests;
 
-TEST(MaglevTable, IsThePublishedOneOfSevenSlots) {
+TEST(MaglevTable, MatchesPublishedSevenSlotExamples) {
   struct Row {
     const char* source;
     std::vector<MaglevBackend> backends;
@@ -57,7 +57,7 @@ TEST(Maglev, GivesEqualNodesSlotsThatDifferByOneAtMost) {
 
 // After R rounds of which the last may be broken off, a node of weight w beside a heaviest h has
 // (R-1)w/h to Rw/h + 1 slots, and R follows from all slots.
-TEST(Maglev, FollowsWeightsAsItsRoundsAllow) {
+TEST(Maglev, SlotCountsAreProportionalToWeights) {
   auto input = cluster_of(40);
   double all = 0;
   for (std::size_t i = 0; i < 40; ++i) {
@@ -75,7 +75,7 @@ TEST(Maglev, FollowsWeightsAsItsRoundsAllow) {
 
 // Section 5.3 of the paper has its figures in a plot only. That a slot moves between nodes that
 // stay is the price of even shares: some of them do, and fewer than 1% at 65537 slots.
-TEST(Maglev, MovesLittleMoreThanItMust) {
+TEST(Maglev, MovementIsNearMinimal) {
   const auto factory = strategy("maglev");
   for (const std::uint32_t nodes : {3u, 10u, 100u}) {
     const auto input = cluster_of(nodes);
@@ -99,7 +99,7 @@ TEST(Maglev, RefusesTablesThatAreNotPrimeOrTooSmall) {
   EXPECT_EQ(strategy("maglev", "table_size", 2)->objection(cluster_of(2)), std::nullopt);
 }
 
-TEST(IsPrime, KnowsPrimes) {
+TEST(IsPrime, ClassifiesKnownPrimesAndComposites) {
   std::uint32_t found = 0;
   for (std::uint32_t n = 0; n < 1000; ++n) found += is_prime(n) ? 1 : 0;
   EXPECT_EQ(found, 168u);

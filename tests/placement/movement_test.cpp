@@ -23,13 +23,14 @@ ReplicaSet nodes(std::initializer_list<std::uint32_t> ids) {
   return set;
 }
 
-struct Hand {
+struct ExpectedMove {
   std::uint32_t from;
   std::uint32_t to;
   bool copy;
 };
 
-void expect_pairs(const ReplicaSet& before, const ReplicaSet& after, std::vector<Hand> expected) {
+void expect_pairs(const ReplicaSet& before, const ReplicaSet& after,
+                  std::vector<ExpectedMove> expected) {
   const Transition moves = pair_replicas(before, after);
   ASSERT_EQ(moves.size(), expected.size());
   for (std::size_t i = 0; i < moves.size(); ++i) {
@@ -39,27 +40,28 @@ void expect_pairs(const ReplicaSet& before, const ReplicaSet& after, std::vector
   }
 }
 
-TEST(PairReplicas, LeavesAloneWhoStaysWhateverTheOrder) {
+TEST(PairReplicas, ReorderedReplicasDoNotMove) {
   expect_pairs(nodes({1, 2, 3}), nodes({3, 1, 2}), {});
 }
-TEST(PairReplicas, PairsTheFirstLeaverWithTheFirstJoinerAndSoOn) {
+TEST(PairReplicas, PairsLeavingAndJoiningNodesInOrder) {
   expect_pairs(nodes({1, 2, 3}), nodes({7, 2, 8}), {{1, 7, false}, {3, 8, false}});
   expect_pairs(nodes({1, 2, 3}), nodes({3, 9, 1}), {{2, 9, false}});
 }
-TEST(PairReplicas, LetsFurtherJoinersCopyFromThoseWhoStayInTurn) {
+TEST(PairReplicas, ExtraReplicasCopyFromSurvivorsRoundRobin) {
   expect_pairs(nodes({1, 2}), nodes({1, 2, 3}), {{1, 3, true}});
   expect_pairs(nodes({1, 2}), nodes({1, 3, 2, 4}), {{1, 3, true}, {2, 4, true}});
   expect_pairs(nodes({1, 2}), nodes({2, 3, 4}), {{1, 3, false}, {2, 4, true}});
   expect_pairs(nodes({1}), nodes({2, 3}), {{1, 2, false}, {1, 3, true}});
 }
-TEST(PairReplicas, LetsFurtherLeaversDropTheirCopy) {
+TEST(PairReplicas, SurplusReplicasAreDropped) {
   expect_pairs(nodes({1, 2, 3}), nodes({2}), {});
   expect_pairs(nodes({1, 2, 3}), nodes({4}), {{1, 4, false}});
 }
 
-TEST(LeastFraction, IsTheNewNodesShareOfEqualNodes) {
+TEST(LeastFraction, EqualsShareOfAddedNodesForEqualWeights) {
   const auto of = [](std::uint32_t before, std::uint32_t after, std::size_t replicas) {
-    return least_fraction(cluster_of(before).membership, cluster_of(after).membership, replicas);
+    return min_moved_fraction(cluster_of(before).membership, cluster_of(after).membership,
+                              replicas);
   };
   EXPECT_DOUBLE_EQ(of(10, 11, 1), 1.0 / 11);
   EXPECT_DOUBLE_EQ(of(10, 11, 3), 1.0 / 11);
@@ -73,14 +75,14 @@ TEST(LeastFraction, FollowsWeights) {
   const auto twenty = cluster_of(20).membership;
   auto one_doubled = twenty;
   one_doubled.members[7].weight = 2;
-  EXPECT_NEAR(least_fraction(twenty, one_doubled, 1), 2.0 / 21 - 1.0 / 20, 1e-15);
+  EXPECT_NEAR(min_moved_fraction(twenty, one_doubled, 1), 2.0 / 21 - 1.0 / 20, 1e-15);
 }
-TEST(LeastFraction, KnowsThatANodeHoldsAKeyOnce) {
+TEST(LeastFraction, CapsANodeAtOneReplicaPerKey) {
   // A node of weight 10 among four of weight 1 holds all keys, not 10/14 of three copies.
   auto before = cluster_of(4).membership;
   auto after = before;
   after.members.push_back(member(4, 10));
-  EXPECT_NEAR(least_fraction(before, after, 3), 1.0 / 3, 1e-15);
+  EXPECT_NEAR(min_moved_fraction(before, after, 3), 1.0 / 3, 1e-15);
 }
 
 // Counts what moves interval by interval: the boundaries of both placements cut the hashes into
@@ -122,7 +124,7 @@ TEST(Movement, IsExactOverIntervals) {
     }
   }
 }
-TEST(Movement, CountsKeysWherePositionsNeedNotBeEven) {
+TEST(Movement, CountsActualKeysForOrderedPlacements) {
   // All keys lie in one of 4096 ranges, so either all of them move or none.
   const auto factory = strategy("range");
   const auto from = factory->build(cluster_of(10));
@@ -138,7 +140,7 @@ TEST(Movement, CountsKeysWherePositionsNeedNotBeEven) {
   }
   EXPECT_EQ(seen, (std::set<double>{0.0, 1.0}));
 }
-TEST(Movement, TellsMovesBetweenSurvivorsFromTheOthers) {
+TEST(Movement, ReportsMovesBetweenSurvivorsSeparately) {
   const auto keys = random_keys(20'000);
   const auto modulo = strategy("modulo");
   const auto four = modulo->build(cluster_of(4));
@@ -158,7 +160,7 @@ TEST(Movement, TellsMovesBetweenSurvivorsFromTheOthers) {
   EXPECT_DOUBLE_EQ(one_more.moved_between_survivors,
                    1 - static_cast<double>(stay + to_new) / 20'000);
 }
-TEST(Movement, SaysHowManyCopiesAKeyHas) {
+TEST(Movement, ReportsReplicasPerKey) {
   const auto ring = strategy("ring");
   const Movement moved =
       movement(*ring->build(cluster_of(1, 3)), *ring->build(cluster_of(2, 3)), {});
@@ -170,36 +172,36 @@ TEST(Movement, SaysHowManyCopiesAKeyHas) {
 
 /// The places in the move's order, as parts of 1, of keys that hand over a copy which is not their
 /// first: one place a key, ascending.
-std::vector<double> places_of_further_copies(const Placement& before, const Placement& after,
+std::vector<double> secondary_move_positions(const Placement& before, const Placement& after,
                                              const std::vector<Key>& keys) {
-  std::vector<double> places;
+  std::vector<double> positions;
   for (const Key& key : keys) {
     const ReplicaSet from = before.locate(key).replicas;
     const ReplicaSet to = after.locate(key).replicas;
     const Transition moves = pair_replicas(from, to);
     const bool further = std::ranges::any_of(
-        moves, [&](const SlotMove& m) { return m.from != from[0] && m.to != to[0]; });
-    if (further) places.push_back(unit(move_order(key)));
+        moves, [&](const ReplicaMove& m) { return m.from != from[0] && m.to != to[0]; });
+    if (further) positions.push_back(unit(move_order(key)));
   }
-  std::ranges::sort(places);
-  return places;
+  std::ranges::sort(positions);
+  return positions;
 }
 
 /// Fails where the places are not spread evenly over 0 to 1, whose distribution function is x. The
 /// distance of Kolmogorov and Smirnov exceeds the bound by chance in one of 1e9 cases: Massart,
 /// "The tight constant in the Dvoretzky-Kiefer-Wolfowitz inequality", Annals of Probability 1990.
-void expect_even(const std::vector<double>& places) {
-  constexpr double kFalseAlarm = 1e-9;
-  const auto n = static_cast<double>(places.size());
+void expect_uniform(const std::vector<double>& positions) {
+  constexpr double kSignificanceLevel = 1e-9;
+  const auto n = static_cast<double>(positions.size());
   double distance = 0;
-  for (std::size_t i = 0; i < places.size(); ++i) {
-    distance = std::max({distance, places[i] - static_cast<double>(i) / n,
-                         static_cast<double>(i + 1) / n - places[i]});
+  for (std::size_t i = 0; i < positions.size(); ++i) {
+    distance = std::max({distance, positions[i] - static_cast<double>(i) / n,
+                         static_cast<double>(i + 1) / n - positions[i]});
   }
-  EXPECT_LT(distance, std::sqrt(std::log(2 / kFalseAlarm) / (2 * n)));
+  EXPECT_LT(distance, std::sqrt(std::log(2 / kSignificanceLevel) / (2 * n)));
 }
 
-TEST(MoveOrder, TakesFurtherCopiesEvenlyWhereverAPlacementPutsThem) {
+TEST(MoveOrder, SecondaryReplicaMovesAreUniformOverTheMigration) {
   const auto keys = random_keys(100'000);
   const PlacementInput ten = cluster_of(10, 3);
   for (const PlacementStrategy* s : built_in_placements()) {
@@ -213,9 +215,9 @@ TEST(MoveOrder, TakesFurtherCopiesEvenlyWhereverAPlacementPutsThem) {
         SCOPED_TRACE(std::string{s->name} + (in_copysets ? " in copysets, " : ", ") +
                      std::to_string(next.membership.members.size()) + " nodes");
         const auto after = place(following(*before, next));
-        const auto places = places_of_further_copies(*before, *after, keys);
-        EXPECT_GT(places.size(), 5'000u);
-        expect_even(places);
+        const auto positions = secondary_move_positions(*before, *after, keys);
+        EXPECT_GT(positions.size(), 5'000u);
+        expect_uniform(positions);
       }
     }
   }

@@ -75,7 +75,7 @@ TEST(MultiProbeRing, PutsKeysWhereGoMpchashDoes) {
   }
 }
 
-TEST(MultiProbeRing, WalksInOrderOfTheLeastDistance) {
+TEST(MultiProbeRing, WalksPointsInOrderOfIncreasingDistance) {
   const auto points = random_tokens(cluster_of(30).membership.members, 2, 5);
   const MultiProbeRing ring{points, 7};
   for (const Key& key : random_keys(300)) {
@@ -101,7 +101,8 @@ TEST(MultiProbeRing, WalksInOrderOfTheLeastDistance) {
 // exceeds x with probability G(x) = sum of max(0, s - x) over the arcs s, so of k independent ones
 // a point with arc s is the nearest with probability k * integral of G^(k-1) from 0 to s. G is
 // linear between arcs' lengths: with m arcs longer, a stretch adds (G(from)^k - G(to)^k) / m.
-std::vector<double> chances(const std::vector<RingToken>& points, std::uint32_t probes) {
+std::vector<double> ownership_probabilities(const std::vector<RingToken>& points,
+                                            std::uint32_t probes) {
   std::vector<std::pair<double, std::uint32_t>> arcs;
   for (std::size_t i = 0; i < points.size(); ++i) {
     const RingToken& before = points[i > 0 ? i - 1 : points.size() - 1];
@@ -109,7 +110,7 @@ std::vector<double> chances(const std::vector<RingToken>& points, std::uint32_t 
                       points[i].member);
   }
   std::ranges::sort(arcs);
-  std::vector<double> chance(points.size());
+  std::vector<double> probability(points.size());
   double sum = 0;
   double exceeds = 1;  // G
   double from = 0;
@@ -117,34 +118,35 @@ std::vector<double> chances(const std::vector<RingToken>& points, std::uint32_t 
     const double longer = static_cast<double>(arcs.size() - i);
     const double next = std::max(0.0, exceeds - longer * (arcs[i].first - from));
     sum += (std::pow(exceeds, probes) - std::pow(next, probes)) / longer;
-    chance[arcs[i].second] = sum;
+    probability[arcs[i].second] = sum;
     exceeds = next;
     from = arcs[i].first;
   }
-  return chance;
+  return probability;
 }
 
 // 5.7 standard errors of the binomial distribution for each of 60 nodes: 7e-7 of other seeds in
 // all, if probes by double hashing were independent.
-TEST(MultiProbe, GivesEachNodeTheShareThatItsArcPromises) {
+TEST(MultiProbe, SharesMatchArcLengthFormula) {
   constexpr std::size_t kKeys = 100'000;
   constexpr std::uint32_t kProbes = 21;
   const auto input = cluster_of(60);
-  const auto chance = chances(random_tokens(input.membership.members, 1, input.seed), kProbes);
+  const auto probability =
+      ownership_probabilities(random_tokens(input.membership.members, 1, input.seed), kProbes);
   const auto placement = strategy("multi_probe")->build(input);
   std::vector<double> count(60);
   for (const Key& key : random_keys(kKeys)) {
     count[placement->locate(key).replicas[0].index()] += 1;
   }
   for (std::size_t i = 0; i < 60; ++i) {
-    const double p = chance[i];
+    const double p = probability[i];
     EXPECT_NEAR(count[i] / kKeys, p, 5.7 * std::sqrt(p * (1 - p) / kKeys)) << i;
   }
 }
 
 // Peak k/(k-1) and squared coefficient of variation 1/(2k-1), in the limit of many nodes, by the
 // chances above. Bounds: 5.5 standard errors over seeds, and 4/n for what the limit leaves out.
-TEST(MultiProbe, HasAFlatPeakAndALongTail) {
+TEST(MultiProbe, PeakLoadAndVarianceMatchTheory) {
   constexpr std::uint32_t kNodes = 1000;
   constexpr std::size_t kSeeds = 40;
   struct OverSeeds {
@@ -165,18 +167,18 @@ TEST(MultiProbe, HasAFlatPeakAndALongTail) {
     OverSeeds peak;
     OverSeeds cv_squared;
     for (std::size_t seed = 1; seed <= kSeeds; ++seed) {
-      const auto chance = chances(random_tokens(members, 1, seed), probes);
+      const auto probability = ownership_probabilities(random_tokens(members, 1, seed), probes);
       double squares = 0;
-      for (const double p : chance) squares += p * p;
+      for (const double p : probability) squares += p * p;
       cv_squared.add(kNodes * squares - 1);
-      peak.add(*std::ranges::max_element(chance) * kNodes);
+      peak.add(*std::ranges::max_element(probability) * kNodes);
     }
     peak.expect_mean(probes / (probes - 1.0));
     cv_squared.expect_mean(1 / (2.0 * probes - 1));
   }
 }
 
-TEST(MultiProbe, RefusesWeightsThatItsPointsMiss) {
+TEST(MultiProbe, RejectsWeightsWithLargeRoundingError) {
   auto input = cluster_of(3);
   input.membership.members[1].weight = 1.5;
   EXPECT_EQ(strategy("multi_probe")->objection(input),
@@ -190,7 +192,7 @@ TEST(MultiProbe, RefusesWeightsThatItsPointsMiss) {
 
 // OverSeeds that are worked out against counts: of probes that are independent, found one by one,
 // and of keys with two probes, which are so too. 5.4 deviations of a binomial count: 7e-8.
-TEST(MultiProbeRing, KnowsTheSharesOfItsMembers) {
+TEST(MultiProbeRing, ComputedSharesMatchIndependentProbes) {
   constexpr std::uint32_t kMembers = 10;
   constexpr std::size_t kKeys = 200'000;
   const auto points = random_tokens(cluster_of(kMembers).membership.members, 3, 5);
@@ -198,13 +200,13 @@ TEST(MultiProbeRing, KnowsTheSharesOfItsMembers) {
   for (const std::uint32_t probes : {1u, 2u, 5u}) {
     std::vector<double> counted(kMembers, 0);
     for (std::uint64_t key = 0; key < kKeys; ++key) {
-      std::uint64_t least = UINT64_MAX;
+      std::uint64_t min_distance = UINT64_MAX;
       std::uint32_t owner = 0;
       for (std::uint32_t probe = 0; probe < probes; ++probe) {
         const std::uint64_t place = stream.bits({.request = key, .entity = probe}).a;
         for (const RingToken& p : points) {
-          if (p.place - place >= least) continue;
-          least = p.place - place;
+          if (p.place - place >= min_distance) continue;
+          min_distance = p.place - place;
           owner = p.member;
         }
       }
@@ -222,7 +224,7 @@ TEST(MultiProbeRing, KnowsTheSharesOfItsMembers) {
   }
 }
 
-TEST(MultiProbe, OfTwoProbesHasTheseShares) {
+TEST(MultiProbe, TwoProbeSharesMatchComputedShares) {
   constexpr std::size_t kKeys = 400'000;
   const auto input = cluster_of(10);
   const auto placement = strategy("multi_probe", "probes", 2)->build(input);
@@ -237,7 +239,7 @@ TEST(MultiProbe, OfTwoProbesHasTheseShares) {
   }
 }
 
-TEST(MultiProbeRing, OfOnePointHasItAll) {
+TEST(MultiProbeRing, SinglePointOwnsAllKeys) {
   EXPECT_EQ(MultiProbeRing({{7, 0}}, 21).shares(1), std::vector<double>{1});
 }
 

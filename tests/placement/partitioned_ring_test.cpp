@@ -70,7 +70,7 @@ TEST(PartitionedRing, IsAsEfficientAsTheReferenceSimulation) {
   }
 }
 
-TEST(PartitionedRing, PutsAPartitionWhereThePlainRingPutsItsEnd) {
+TEST(PartitionedRing, PartitionHasPlainRingReplicasOfItsLastHash) {
   const auto input = cluster_of(25, 3, Spread::rack, 4);
   const auto plain = ring("random", 16, 500)->build(input);
   const auto parted = ring("random_equal_partitions", 16, 500)->build(input);
@@ -80,7 +80,7 @@ TEST(PartitionedRing, PutsAPartitionWhereThePlainRingPutsItsEnd) {
   }
 }
 
-TEST(PartitionedRing, SharesEqualPartitionsOutEvenlyAndMovesOwnersOnlyToTheNewNode) {
+TEST(PartitionedRing, EqualPartitionsStayBalancedWithMinimalMovement) {
   const auto factory = ring("equal_partitions", 1, 1000);
   auto input = cluster_of(10);
   auto placement = factory->build(input);
@@ -90,7 +90,7 @@ TEST(PartitionedRing, SharesEqualPartitionsOutEvenlyAndMovesOwnersOnlyToTheNewNo
     const Movement moved = movement(*placement, *after, {});
     EXPECT_EQ(moved.moved_between_survivors, 0.0);
     EXPECT_LE(moved.keys_moved_fraction,
-              least_fraction(input.membership, next.membership, 1) + 1.0 / 1000);
+              min_moved_fraction(input.membership, next.membership, 1) + 1.0 / 1000);
     placement = std::move(after);
     input = next;
     std::vector<std::uint32_t> owned(40, 0);
@@ -105,7 +105,7 @@ TEST(PartitionedRing, SharesEqualPartitionsOutEvenlyAndMovesOwnersOnlyToTheNewNo
   for (const std::uint32_t leaver : {3u, 19u, 0u, 11u, 7u, 12u}) change(without(input, leaver));
 }
 
-TEST(PartitionedRing, PlacesCopiesOnDistinctNodesAlsoWithFewerPartitionsThanNodes) {
+TEST(PartitionedRing, ReplicasAreDistinctWithFewerPartitionsThanNodes) {
   for (const char* tokens : {"random_equal_partitions", "equal_partitions"}) {
     const auto placement = ring(tokens, 4, 2)->build(cluster_of(9, 5, Spread::zone));
     for (std::uint32_t p = 0; p < 2; ++p) {

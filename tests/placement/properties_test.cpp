@@ -15,7 +15,7 @@ namespace {
 
 using namespace placement_tests;
 
-RC_GTEST_PROP(PlacementProperties, MovementAddsUpAndIsNoneBetweenEqualPlacements, ()) {
+RC_GTEST_PROP(PlacementProperties, FlowsSumToTotalAndAreEmptyForEqualPlacements, ()) {
   const auto input = any_input();
   auto other = any_input();
   other.replicas = input.replicas;
@@ -36,7 +36,7 @@ RC_GTEST_PROP(PlacementProperties, MovementAddsUpAndIsNoneBetweenEqualPlacements
   }
 }
 
-RC_GTEST_PROP(PairReplicasProperties, BringsEveryCopyToTheNewSetAndKeepsNoneTwice, ()) {
+RC_GTEST_PROP(PairReplicasProperties, EveryNewReplicaHasExactlyOneSource, ()) {
   const auto set = [] {
     ReplicaSet replicas;
     for (const std::uint32_t id : any_numbers(12)) {
@@ -49,7 +49,7 @@ RC_GTEST_PROP(PairReplicasProperties, BringsEveryCopyToTheNewSetAndKeepsNoneTwic
   const ReplicaSet after = set();
   std::set<NodeId> joined;
   std::set<NodeId> handed_over;
-  for (const SlotMove& m : pair_replicas(before, after)) {
+  for (const ReplicaMove& m : pair_replicas(before, after)) {
     RC_ASSERT(before.contains(m.from));
     RC_ASSERT(after.contains(m.to) && !before.contains(m.to));
     RC_ASSERT(joined.insert(m.to).second);

@@ -41,7 +41,7 @@ TEST(Range, CutsASampleIntoEqualCounts) {
 }
 
 // The positions are those that generated keys have.
-RC_GTEST_PROP(Range, HasAsManyKeysAsAnyOtherToWithinOne, ()) {
+RC_GTEST_PROP(Range, KeyCountsPerRangeDifferByAtMostOne, ()) {
   const auto keys = *rc::gen::inRange<std::uint64_t>(1, 2000);
   const auto ranges = *rc::gen::inRange<std::uint64_t>(1, keys + 1);
   const workloads::KeySpace space{keys, workloads::Locality::adjacent, 1};
@@ -78,7 +78,7 @@ TEST(Range, HasFewerRangesWhereTheSampleHasFewDistinctPositions) {
   EXPECT_EQ(at(UINT64_MAX), 2u);
 }
 
-TEST(Range, LeavesNodesEmptyBeyondTheNumberOfRanges) {
+TEST(Range, AllowsFewerRangesThanNodes) {
   const auto range = strategy("range", "partitions", 1)->build(cluster_of(5));
   EXPECT_EQ(range->partitions(), 1u);
   EXPECT_EQ(range->locate({.hash = 1, .position = 1}).replicas,
@@ -101,7 +101,8 @@ RC_GTEST_PROP(RangeAssignment, GivesEveryMemberItsShareToWithinOneRange, ()) {
   const auto input = any_cluster(*rc::gen::arbitrary<bool>());
   const auto ranges = *rc::gen::inRange<std::size_t>(1, 500);
   const auto& members = input.membership.members;
-  const auto owners = assign_ranges(ranges, members, Election{members, input.seed}, input.seed);
+  const auto owners =
+      assign_ranges(ranges, members, RendezvousHash{members, input.seed}, input.seed);
   RC_ASSERT(owners.size() == ranges);
   std::vector<double> held(members.size());
   double weights = 0;
@@ -113,13 +114,13 @@ RC_GTEST_PROP(RangeAssignment, GivesEveryMemberItsShareToWithinOneRange, ()) {
   }
 }
 
-RC_GTEST_PROP(RangeAssignment, MovesOnlyTheNewNodesRangesWhileNodesOnlyJoin, ()) {
+RC_GTEST_PROP(RangeAssignment, JoinMovesRangesOnlyToNewNode, ()) {
   const auto nodes = *rc::gen::inRange(1u, 40u);
   const auto ranges = *rc::gen::inRange<std::size_t>(1, 500);
   const auto seed = *rc::gen::arbitrary<std::uint64_t>();
   const auto owners = [&](std::uint32_t n) {
     const auto members = cluster_of(n).membership.members;
-    return assign_ranges(ranges, members, Election{members, seed}, seed);
+    return assign_ranges(ranges, members, RendezvousHash{members, seed}, seed);
   };
   const auto before = owners(nodes);
   const auto after = owners(nodes + 1);
@@ -134,24 +135,24 @@ RC_GTEST_PROP(RangeAssignment, MovesOnlyTheNewNodesRangesWhileNodesOnlyJoin, ())
 
 // Ten nodes of which each is replaced by a new one, one after the other: whatever the history, a
 // change moves at most twice the least.
-TEST(Range, MovesLittleMoreThanTheLeastInARollingReplacement) {
+TEST(Range, RollingReplacementMovesUnderTwiceTheMinimum) {
   const auto factory = strategy("range");
   auto input = cluster_of(10);
   double moved = 0;
-  double least = 0;
+  double minimum = 0;
   const auto change = [&](const PlacementInput& next) {
     const auto from = factory->build(input);
     const auto to = factory->build(next);
     moved += movement(*from, *to, {}).keys_moved_fraction;
-    least += least_fraction(input.membership, next.membership, 1);
+    minimum += min_moved_fraction(input.membership, next.membership, 1);
     input = next;
   };
   for (std::uint32_t i = 0; i < 10; ++i) {
     change(with(input, member(10 + i)));
     change(without(input, i));
   }
-  RecordProperty("moved_over_least", std::to_string(moved / least));
-  EXPECT_LT(moved, 2 * least);
+  RecordProperty("moved_over_least", std::to_string(moved / minimum));
+  EXPECT_LT(moved, 2 * minimum);
 }
 
 }  // namespace

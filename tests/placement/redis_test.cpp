@@ -39,7 +39,7 @@ class Loopback {
   Loopback(const Loopback&) = delete;
   Loopback& operator=(const Loopback&) = delete;
   ~Loopback() { close(socket_); }
-  bool answers() { return connect(socket_, generic(), sizeof address_) == 0; }
+  bool accepts_connection() { return connect(socket_, generic(), sizeof address_) == 0; }
   /// A port that nobody uses.
   std::uint16_t free_port() {
     socklen_t size = sizeof address_;
@@ -85,7 +85,7 @@ class RedisNode {
   /// Waits until it listens; false where it ended before, or takes a minute.
   bool ready() {
     const auto give_up = std::chrono::steady_clock::now() + std::chrono::minutes{1};
-    while (!Loopback{port_}.answers()) {
+    while (!Loopback{port_}.accepts_connection()) {
       if (waitpid(process_, nullptr, WNOHANG) != 0) process_ = 0;
       if (process_ <= 0 || std::chrono::steady_clock::now() > give_up) return false;
       std::this_thread::sleep_for(std::chrono::milliseconds{2});
@@ -136,7 +136,7 @@ std::vector<std::string> names_for_redis() {
   return names;
 }
 
-TEST_F(Redis, HasNamedKeysWhereSlotsPutsThem) {
+TEST_F(Redis, MapsKeysToSameSlotsAndNodesAsSlotsStrategy) {
   constexpr std::uint32_t kNodes = 5;
   std::vector<std::unique_ptr<RedisNode>> nodes;
   std::string addresses;
@@ -165,13 +165,13 @@ TEST_F(Redis, HasNamedKeysWhereSlotsPutsThem) {
   ASSERT_EQ(owners.size(), 16384u) << plan;
 
   const std::vector<std::string> names = names_for_redis();
-  std::string questions;
+  std::string commands;
   for (const std::string& name : names) {
-    questions += "CLUSTER KEYSLOT \"";
-    for (const char c : name) questions += fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
-    questions += "\"\n";
+    commands += "CLUSTER KEYSLOT \"";
+    for (const char c : name) commands += fmt::format("\\x{:02x}", static_cast<unsigned char>(c));
+    commands += "\"\n";
   }
-  std::istringstream slots{redis_cli(fmt::format("-p {}", nodes[0]->port()), questions)};
+  std::istringstream slots{redis_cli(fmt::format("-p {}", nodes[0]->port()), commands)};
 
   const auto built = strategy("slots")->build(cluster_of(kNodes));
   for (const std::string& name : names) {

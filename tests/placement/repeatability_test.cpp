@@ -13,7 +13,7 @@ namespace {
 
 using namespace placement_tests;
 
-TEST(Placement, AllocatesNothingInALookUp) {
+TEST(Placement, LookupDoesNotAllocate) {
   const auto keys = random_keys(5000);
   for (const PlacementStrategy* s : built_in_placements()) {
     for (const Spread spread : {Spread::node, Spread::zone}) {
@@ -54,7 +54,7 @@ std::uint64_t fingerprint(const PlacementStrategy& s) {
 }
 
 // Changes only when a strategy is meant to place differently: results of old runs change with it.
-TEST(Placement, PlacesAsItAlwaysDid) {
+TEST(Placement, MatchesGoldenFingerprints) {
   const std::map<std::string, std::uint64_t, std::less<>> known{
       {"modulo", 11591124356372868976u},       {"ring", 1566916145168075115u},
       {"jump", 8594734244445841442u},          {"rendezvous", 5782820997130593581u},
@@ -71,7 +71,7 @@ TEST(Placement, PlacesAsItAlwaysDid) {
   }
 }
 
-TEST(Placement, PlacesAsItAlwaysDidAfterNodesCameAndWent) {
+TEST(Placement, MatchesGoldenFingerprintsAfterChurn) {
   const std::map<std::string, std::uint64_t, std::less<>> known{
       {"anchor", 1325444923583865470u},
       {"dx", 5243779204186006525u},

@@ -15,8 +15,8 @@ using namespace placement_tests;
 
 // A slow twin of Dynamo's rule: walk clockwise and skip nodes that have a copy; first take only
 // racks without a copy, then any.
-ReplicaSet by_walking(const PlacementInput& input, std::uint32_t virtual_nodes,
-                      std::uint64_t hash) {
+ReplicaSet replicas_by_naive_walk(const PlacementInput& input, std::uint32_t virtual_nodes,
+                                  std::uint64_t hash) {
   const RandomStream stream{input.seed, Purpose::placement};
   std::vector<std::pair<std::uint64_t, Member>> tokens;
   for (const Member& m : input.membership.members) {
@@ -42,26 +42,26 @@ ReplicaSet by_walking(const PlacementInput& input, std::uint32_t virtual_nodes,
   return replicas;
 }
 
-TEST(Ring, IsWhatAWalkAlongAllTokensGives) {
+TEST(Ring, MatchesNaiveTokenWalk) {
   auto input = cluster_of(30, 3, Spread::rack, 42);
   input.membership.members[4].weight = 2;
   input.membership.members[9].weight = 0.25;
   const auto ring = strategy("ring", "virtual_nodes", 8)->build(input);
   EXPECT_EQ(ring->partitions(), 8u * 28 + 16 + 2);
   for (const Key& key : random_keys(500)) {
-    EXPECT_EQ(ring->locate(key).replicas, by_walking(input, 8, key.hash));
+    EXPECT_EQ(ring->locate(key).replicas, replicas_by_naive_walk(input, 8, key.hash));
   }
   // A hash after the last token, and one at it.
   const auto pieces = ring->pieces();
   const std::uint64_t last_token = pieces[pieces.size() - 2].last;
   for (const std::uint64_t hash : {last_token, last_token + 1, UINT64_MAX, std::uint64_t{0}}) {
     const Key key{.hash = hash, .position = 0};
-    EXPECT_EQ(ring->locate(key).replicas, by_walking(input, 8, hash));
+    EXPECT_EQ(ring->locate(key).replicas, replicas_by_naive_walk(input, 8, hash));
   }
   EXPECT_EQ(ring->locate({.hash = UINT64_MAX, .position = 0}).partition, PartitionId{0});
 }
 
-TEST(Ring, DrawsAnewUnderAnotherSeed) {
+TEST(Ring, TokensDependOnSeed) {
   const auto one = strategy("ring")->build(cluster_of(10, 1, Spread::node, 1));
   const auto other = strategy("ring")->build(cluster_of(10, 1, Spread::node, 2));
   std::size_t same = 0;
@@ -71,13 +71,13 @@ TEST(Ring, DrawsAnewUnderAnotherSeed) {
   EXPECT_LT(same, 200u);
 }
 
-TEST(Ring, TakesOneVirtualNodeANode) {
+TEST(Ring, SupportsOneVnodePerNode) {
   const auto ring = strategy("ring", "virtual_nodes", 1)->build(cluster_of(1, 3));
   EXPECT_EQ(ring->partitions(), 1u);
   EXPECT_EQ(ring->locate({.hash = 5, .position = 0}).replicas.size(), 1u);
 }
 
-TEST(Ring, RefusesANodeTooLightForOneToken) {
+TEST(Ring, RejectsWeightTooLowForOneToken) {
   auto input = cluster_of(3);
   input.membership.members[1].weight = 0.001;
   EXPECT_EQ(strategy("ring")->objection(input),
@@ -86,13 +86,13 @@ TEST(Ring, RefusesANodeTooLightForOneToken) {
   EXPECT_EQ(strategy("ring", "virtual_nodes", 500)->objection(input), std::nullopt);
 }
 
-TEST(Ring, RefusesMoreTokensThanFit) {
+TEST(Ring, RejectsTooManyTokens) {
   EXPECT_EQ(strategy("ring", "virtual_nodes", 65536)->objection(cluster_of(2049)),
             "a ring of 134283264 virtual nodes is larger than the 134217728 that fit; at most "
             "65504 virtual_nodes for a node (/store/placement/virtual_nodes)");
 }
 
-TEST(PlacementsOfEqualNodes, RefuseWeights) {
+TEST(PlacementsOfEqualNodes, RejectUnequalWeights) {
   auto input = cluster_of(3);
   input.membership.members[1].weight = 2;
   for (const char* name : {"modulo", "jump", "anchor", "dx", "memento"}) {

@@ -20,7 +20,7 @@ namespace {
 
 using namespace placement_tests;
 
-TEST(RedisSlot, IsThePublishedOne) {
+TEST(RedisSlot, MatchesPublishedVectors) {
   EXPECT_EQ(crc16_xmodem("123456789"), 0x31c3u);
   constexpr std::array<std::pair<std::string_view, std::uint32_t>, 12> kSlots{
       {{"123456789", 12739},
@@ -40,7 +40,7 @@ TEST(RedisSlot, IsThePublishedOne) {
   EXPECT_EQ(redis_slot("no}tag{here"), crc16_xmodem("no}tag{here") % 16384u);
 }
 
-TEST(ContiguousSlots, AreThoseOfRedisCli) {
+TEST(ContiguousSlots, MatchRedisCliClusterCreate) {
   // `redis-cli --cluster create` of three masters: 0 - 5460, 5461 - 10922, 10923 - 16383.
   const auto slots = contiguous_slots(16384, cluster_of(3).membership.members);
   EXPECT_EQ(std::ranges::lower_bound(slots, 1u) - slots.begin(), 5461);
@@ -57,7 +57,7 @@ std::map<NodeId, double> slots_held(const Placement& placement) {
   return held;
 }
 
-TEST(Slots, MoveToANewNodeAsManyAsItsShareRoundedDown) {
+TEST(Slots, JoinMovesFloorOfFairShareToNewNode) {
   const auto factory = strategy("slots");
   const auto six = factory->build(cluster_of(6));
   auto input = cluster_of(7);
@@ -68,7 +68,7 @@ TEST(Slots, MoveToANewNodeAsManyAsItsShareRoundedDown) {
   for (const Flow& f : m.flows) EXPECT_EQ(f.destination, NodeId{6});
 }
 
-TEST(Slots, StayWhereTheyAreWhileNobodyComesOrGoes) {
+TEST(Slots, DoNotMoveWithoutMembershipChange) {
   const auto factory = strategy("slots");
   auto input = cluster_of(10, 3, Spread::rack);
   const auto first = factory->build(input);
@@ -82,7 +82,7 @@ TEST(Slots, StayWhereTheyAreWhileNobodyComesOrGoes) {
 
 // Over all ways to round the shares so that they add up, the most slots that nodes could have kept,
 // compared with what they kept.
-TEST(Slots, MoveAsFewAsSharesToWithinASlotAllow) {
+TEST(Slots, RebalancingMovesMinimumNumberOfSlots) {
   const auto factory = strategy("slots", "slots", 1009);
   const RandomStream stream{5, Purpose::test};
   auto input = cluster_of(12);
@@ -121,7 +121,7 @@ TEST(Slots, MoveAsFewAsSharesToWithinASlotAllow) {
   }
 }
 
-TEST(Slots, RefuseToBeFewerThanNodesNeed) {
+TEST(Slots, RejectTooFewSlotsForTheNodes) {
   EXPECT_EQ(
       strategy("slots", "slots", 4)->objection(cluster_of(5)),
       "4 slots (/store/placement/slots) are too few for 5 nodes: the share of one of weight 1 "

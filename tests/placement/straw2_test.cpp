@@ -26,7 +26,7 @@ void expect_share(double count, double p) {
 }
 
 // Zones of 1, 2 and 5 nodes, with weights of 1 to 3.
-PlacementInput uneven(std::size_t replicas = 1) {
+PlacementInput uneven_zones(std::size_t replicas = 1) {
   auto input = cluster_of(0, replicas, Spread::zone);
   for (std::uint32_t i = 0; i < 8; ++i) {
     const std::uint32_t zone = i == 0 ? 0 : i <= 2 ? 1 : 2;
@@ -46,7 +46,7 @@ double weight(const PlacementInput& input) {
   return sum;
 }
 
-TEST(Straw2, IsRendezvousOverNodesAlone) {
+TEST(Straw2, FlatHierarchyMatchesRendezvous) {
   auto input = cluster_of(20, 3);
   input.membership.members[3].weight = 2.5;
   const auto straw2 = strategy("straw2")->build(input);
@@ -57,8 +57,8 @@ TEST(Straw2, IsRendezvousOverNodesAlone) {
   }
 }
 
-TEST(Straw2, GivesFirstCopiesByWeightInDomainsOfAnySize) {
-  const auto input = uneven();
+TEST(Straw2, PrimariesFollowWeightsInUnequalDomains) {
+  const auto input = uneven_zones();
   const auto placement = strategy("straw2")->build(input);
   std::map<NodeId, double> count;
   for (const Key& key : random_keys(kKeys)) count[placement->locate(key).replicas[0]] += 1;
@@ -69,8 +69,8 @@ TEST(Straw2, GivesFirstCopiesByWeightInDomainsOfAnySize) {
 
 // A second copy lies in another domain b != a: by successive draws, with probability
 // sum over a of W_a/W * W_b/(W - W_a).
-TEST(Straw2, GivesSecondCopiesBySuccessiveDrawsOfDomains) {
-  const auto input = uneven(2);
+TEST(Straw2, SecondReplicaSamplesDomainsWithoutReplacement) {
+  const auto input = uneven_zones(2);
   const auto placement = strategy("straw2")->build(input);
   std::map<ZoneId, double> count;
   for (const Key& key : random_keys(kKeys)) {
@@ -91,8 +91,8 @@ TEST(Straw2, GivesSecondCopiesBySuccessiveDrawsOfDomains) {
 
 // A node of weight w joins a domain of W_d among W. Keys stay, or come to the domain from others,
 // (W_d+w)/(W+w) - W_d/W of them, or move inside it, to the new node: W_d/W * w/(W_d+w).
-TEST(Straw2, MovesKeysToTheHeavierDomainAndInsideItToTheNewNode) {
-  const auto before_input = uneven();
+TEST(Straw2, JoinMovesKeysIntoItsDomainAndToNewNode) {
+  const auto before_input = uneven_zones();
   const Member joiner{NodeId{8}, 2, RackId{8}, ZoneId{1}};
   const auto before = strategy("straw2")->build(before_input);
   const auto after = strategy("straw2")->build(with(before_input, joiner));
@@ -157,7 +157,7 @@ const Crush kCrush[] = {
      0.095933, 0.2731},
 };
 
-TEST(Straw2, MovesWhatCrushMoves) {
+TEST(Straw2, MovementMatchesCrushtool) {
   for (const Crush& crush : kCrush) {
     auto input = cluster_of(0, 3, Spread::zone);
     for (std::uint32_t i = 0; i < crush.nodes; ++i) {
@@ -184,7 +184,7 @@ TEST(Straw2, MovesWhatCrushMoves) {
   }
 }
 
-TEST(Straw2, PlacesCopiesThatCrushLeavesOut) {
+TEST(Straw2, PlacesReplicasThatCrushWouldOmit) {
   // Three copies in two zones; and a zone so light that 50 draws hardly ever choose it.
   auto few = cluster_of(12, 3, Spread::zone);
   for (Member& m : few.membership.members) m.zone = ZoneId{m.node.value % 2};
@@ -206,7 +206,7 @@ TEST(Straw2, PlacesCopiesThatCrushLeavesOut) {
   }
 }
 
-TEST(Straw2, RefusesAWeightThatCrushDoesNotHave) {
+TEST(Straw2, RejectsWeightBelowCrushResolution) {
   auto input = cluster_of(2);
   input.membership.members[1].weight = 1e-5;
   EXPECT_EQ(strategy("straw2")->objection(input),

@@ -11,7 +11,7 @@ constexpr NodeId kA{0};
 constexpr NodeId kB{1};
 constexpr NodeId kC{2};
 
-TEST(MoveHistory, TellsOfACopyThatMovesOnAndOfOneThatComesBack) {
+TEST(MoveHistory, DetectsRepeatedAndReturningMoves) {
   MoveHistory history{60s};
   EXPECT_FALSE(history.record(kHot, kA, kB, kStart + 1s).repeated);
   const auto on = history.record(kHot, kB, kC, kStart + 10s);
@@ -22,7 +22,7 @@ TEST(MoveHistory, TellsOfACopyThatMovesOnAndOfOneThatComesBack) {
   EXPECT_TRUE(back.returned);
 }
 
-TEST(MoveHistory, TakesAnotherCopyOrAnotherPartitionForNoRepetition) {
+TEST(MoveHistory, OtherReplicaOrPartitionIsNotARepeat) {
   MoveHistory history{60s};
   history.record(kHot, kA, kB, kStart + 1s);
   EXPECT_FALSE(history.record(kHot, kC, NodeId{7}, kStart + 2s).repeated);
@@ -40,7 +40,7 @@ TEST(MoveHistory, ForgetsAfterTheWindow) {
   EXPECT_FALSE(history.moved_within(PartitionId{99}, 10s, kStart));
 }
 
-TEST(MoveHistory, FindsAnOscillationWhollyUndoneAndATrendNotAtAll) {
+TEST(MoveHistory, ThrashIsOneForOscillationAndZeroForTrend) {
   MoveHistory trend{60s};
   EXPECT_EQ(trend.thrash(), 0);
   for (int i = 0; i < 10; ++i) trend.shift(kA, kB, 0.1);

@@ -21,12 +21,12 @@ struct PlanWorld {
   Spread spread{Spread::node};
   std::size_t replicas{1};
 
-  PlannerInput input(double threshold = 0.1, std::size_t most = 0) const {
+  PlannerInput input(double threshold = 0.1, std::size_t limit = 0) const {
     return {.partitions = partitions,
             .nodes = nodes,
             .spread = spread,
             .threshold = threshold,
-            .most_moves = most};
+            .most_moves = limit};
   }
   double level(const std::vector<PlannedPartition>& now, std::size_t node) const {
     double load = 0;
@@ -35,12 +35,12 @@ struct PlanWorld {
     }
     return load / nodes[node].capacity;
   }
-  double highest(const std::vector<PlannedPartition>& now) const {
-    double most = 0;
+  double max_level(const std::vector<PlannedPartition>& now) const {
+    double peak = 0;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
-      if (nodes[i].up) most = std::max(most, level(now, i));
+      if (nodes[i].up) peak = std::max(peak, level(now, i));
     }
-    return most;
+    return peak;
   }
   double mean() const {
     double load = 0;
@@ -73,7 +73,7 @@ PlannedNode plan_node(std::uint32_t i, std::uint32_t racks) {
   return {.member = {.node = NodeId{i}, .weight = 1, .rack = RackId{i % racks}, .zone = {}}};
 }
 
-PlanWorld some_world() {
+PlanWorld random_plan_world() {
   PlanWorld world;
   const auto nodes = *rc::gen::inRange<std::uint32_t>(2, 12);
   const auto racks = *rc::gen::inRange<std::uint32_t>(1, 5);
@@ -98,7 +98,7 @@ PlanWorld some_world() {
   return world;
 }
 
-std::vector<const PlannerKind*> those_that_plan() {
+std::vector<const PlannerKind*> load_based_planners() {
   std::vector<const PlannerKind*> all;
   for (const PlannerKind* kind : built_in_planners()) {
     if (kind->plan != nullptr) all.push_back(kind);
@@ -106,12 +106,12 @@ std::vector<const PlannerKind*> those_that_plan() {
   return all;
 }
 
-RC_GTEST_PROP(Planners, NeverRaiseTheHighestLoadNorSpoilAPartition, ()) {
-  const PlanWorld world = some_world();
-  for (const PlannerKind* kind : those_that_plan()) {
+RC_GTEST_PROP(Planners, NeverRaiseMaxLoadOrReduceRackSpread, ()) {
+  const PlanWorld world = random_plan_world();
+  for (const PlannerKind* kind : load_based_planners()) {
     const auto moves = kind->plan(world.input(*rc::gen::elementOf(std::vector{0.0, 0.1, 0.5})));
     const auto now = world.after(moves);
-    RC_ASSERT(world.highest(now) <= world.highest(world.partitions) * (1 + 1e-12));
+    RC_ASSERT(world.max_level(now) <= world.max_level(world.partitions) * (1 + 1e-12));
     for (std::size_t p = 0; p < now.size(); ++p) {
       RC_ASSERT(now[p].replicas.size() == world.replicas);
       if (world.spread == Spread::rack) {
@@ -126,13 +126,13 @@ RC_GTEST_PROP(Planners, NeverRaiseTheHighestLoadNorSpoilAPartition, ()) {
   }
 }
 
-RC_GTEST_PROP(Planners, KeepToTheMovesAtOnceAndPlanTheSameAgain, ()) {
-  const PlanWorld world = some_world();
-  const auto most = *rc::gen::inRange<std::size_t>(1, 6);
-  for (const PlannerKind* kind : those_that_plan()) {
-    const auto moves = kind->plan(world.input(0.1, most));
+RC_GTEST_PROP(Planners, RespectMoveLimitAndAreDeterministic, ()) {
+  const PlanWorld world = random_plan_world();
+  const auto limit = *rc::gen::inRange<std::size_t>(1, 6);
+  for (const PlannerKind* kind : load_based_planners()) {
+    const auto moves = kind->plan(world.input(0.1, limit));
     const auto all = kind->plan(world.input(0.1));
-    RC_ASSERT(moves.size() == std::min(most, all.size()));
+    RC_ASSERT(moves.size() == std::min(limit, all.size()));
     for (std::size_t i = 0; i < moves.size(); ++i) {
       RC_ASSERT(moves[i].partition == all[i].partition && moves[i].from == all[i].from &&
                 moves[i].to == all[i].to && moves[i].reason == all[i].reason);
@@ -140,8 +140,8 @@ RC_GTEST_PROP(Planners, KeepToTheMovesAtOnceAndPlanTheSameAgain, ()) {
   }
 }
 
-RC_GTEST_PROP(Planners, ByThresholdLeaveAloneWhatIsWithinTheBand, ()) {
-  PlanWorld world = some_world();
+RC_GTEST_PROP(Planners, ThresholdPlannerActsOnlyOutsideTheBand, ()) {
+  PlanWorld world = random_plan_world();
   const double threshold = *rc::gen::elementOf(std::vector{0.05, 0.3, 1.0});
   const double mean = world.mean();
   bool within = true;
@@ -164,7 +164,7 @@ RC_GTEST_PROP(Planners, ByThresholdLeaveAloneWhatIsWithinTheBand, ()) {
 }
 
 /// By brute force, the lowest possible load of the fullest node, for single copies on equal nodes.
-double best_by_brute_force(const std::vector<double>& loads, std::size_t nodes) {
+double optimal_max_load(const std::vector<double>& loads, std::size_t nodes) {
   double best = INFINITY;
   std::size_t all = 1;
   for (std::size_t i = 0; i < loads.size(); ++i) all *= nodes;
@@ -182,7 +182,7 @@ double best_by_brute_force(const std::vector<double>& loads, std::size_t nodes) 
 
 // A schedule that no single move from its fullest machine improves is at most 2 - 2/(m+1) times
 // the best (Finn and Horowitz 1979), and never below it.
-RC_GTEST_PROP(Planners, GreedyPlansComeWithinTheBoundOfTheBestByBruteForce, ()) {
+RC_GTEST_PROP(Planners, GreedyIsWithinApproximationBoundOfOptimum, ()) {
   PlanWorld world;
   const auto nodes = *rc::gen::inRange<std::uint32_t>(2, 5);
   for (std::uint32_t i = 0; i < nodes; ++i) world.nodes.push_back(plan_node(i, 1));
@@ -195,13 +195,13 @@ RC_GTEST_PROP(Planners, GreedyPlansComeWithinTheBoundOfTheBestByBruteForce, ()) 
     partition.load = loads.back();
     partition.replicas.push_back(NodeId{*rc::gen::inRange<std::uint32_t>(0, nodes)});
   }
-  const double best = best_by_brute_force(loads, nodes);
-  const double reached = world.highest(world.after(planner::greedy.plan(world.input())));
+  const double best = optimal_max_load(loads, nodes);
+  const double reached = world.max_level(world.after(planner::greedy.plan(world.input())));
   RC_ASSERT(reached >= best);
   RC_ASSERT(reached <= (2 - 2.0 / (nodes + 1)) * best + 1e-9);
 }
 
-TEST(Planners, TellWhyAndWhomTheyPassedOver) {
+TEST(Planners, ReportReasonAndRejectedTargets) {
   PlanWorld world;
   for (std::uint32_t i = 0; i < 4; ++i) world.nodes.push_back(plan_node(i, 4));
   // Partition 0 has copies at 0 and 1; node 1 is the least loaded but has a copy.
@@ -224,8 +224,8 @@ TEST(Planners, TellWhyAndWhomTheyPassedOver) {
             "node 1: of 2 partitions, 1 have a copy there, 1 would not lessen the imbalance");
 }
 
-RC_GTEST_PROP(Repair, GivesEachPartitionItsCopiesOnMembersAndMovesOnlyWhatMust, ()) {
-  PlanWorld world = some_world();
+RC_GTEST_PROP(Repair, RestoresReplicationWithMinimalMoves, ()) {
+  PlanWorld world = random_plan_world();
   const std::vector<PlannedPartition> before = world.partitions;
   std::vector<PlannedNode> stay;
   for (const PlannedNode& n : world.nodes) {
@@ -251,7 +251,7 @@ RC_GTEST_PROP(Repair, GivesEachPartitionItsCopiesOnMembersAndMovesOnlyWhatMust, 
   RC_ASSERT(moves.size() == gone);
 }
 
-TEST(Repair, SpreadsWhatALeaverHadOverTheOthers) {
+TEST(Repair, SpreadsDepartedNodesReplicasEvenly) {
   PlanWorld world;
   for (std::uint32_t i = 0; i < 5; ++i) world.nodes.push_back(plan_node(i, 5));
   for (std::uint32_t p = 0; p < 100; ++p) {

@@ -21,11 +21,11 @@ MeasuredPartition measured(std::uint32_t number, std::uint64_t last, double byte
   return p;
 }
 
-TEST(Splits, CutAHotPartitionAtTheMiddleOfItsRequests) {
+TEST(Splits, HotPartitionSplitsAtRequestMedian) {
   const std::vector before{measured(0, 999, 100, 10), measured(1, UINT64_MAX, 100, 5000)};
-  std::vector<std::uint64_t> asked;
-  for (std::uint64_t i = 0; i < 100; ++i) asked.push_back(1000 + 10 * i);
-  const Resized now = resize_partitions(before, {.above_rate = 2500}, asked, {});
+  std::vector<std::uint64_t> requested;
+  for (std::uint64_t i = 0; i < 100; ++i) requested.push_back(1000 + 10 * i);
+  const ResizeResult now = resize_partitions(before, {.above_rate = 2500}, requested, {});
   ASSERT_EQ(now.partitions.size(), 3u);
   EXPECT_EQ(now.splits, 1u);
   EXPECT_EQ(now.partitions[1].piece.last, 1499u);
@@ -35,14 +35,14 @@ TEST(Splits, CutAHotPartitionAtTheMiddleOfItsRequests) {
   EXPECT_EQ(now.partitions[2].rate, 2500);
 }
 
-TEST(Splits, CutThePartitionWhoseOwnRequestsTakeTheMostTime) {
+TEST(Splits, PartitionAboveCpuThresholdSplits) {
   // Both partitions get 1,000 requests a second. Those of the second one take six times as long.
   std::vector before{measured(0, 999, 100, 1000), measured(1, UINT64_MAX, 100, 1000)};
   before[0].work = 0.1;
   before[1].work = 0.6;
-  std::vector<std::uint64_t> asked;
-  for (std::uint64_t i = 0; i < 200; ++i) asked.push_back(10 * i);
-  const Resized now = resize_partitions(before, {.above_work = 0.5}, asked, {});
+  std::vector<std::uint64_t> requested;
+  for (std::uint64_t i = 0; i < 200; ++i) requested.push_back(10 * i);
+  const ResizeResult now = resize_partitions(before, {.above_work = 0.5}, requested, {});
   ASSERT_EQ(now.partitions.size(), 3u);
   EXPECT_EQ(now.partitions[0].piece.last, 999u);
   EXPECT_EQ(now.partitions[1].piece.last, 1499u);
@@ -52,27 +52,27 @@ TEST(Splits, CutThePartitionWhoseOwnRequestsTakeTheMostTime) {
 
 TEST(Splits, LeaveASingleHotKeyAlone) {
   const std::vector before{measured(0, UINT64_MAX, 100, 5000)};
-  std::vector<std::uint64_t> asked(90, 7777);
-  for (std::uint64_t i = 0; i < 10; ++i) asked.push_back(100'000 + i);
-  const Resized now = resize_partitions(before, {.above_rate = 2500}, asked, {});
+  std::vector<std::uint64_t> requested(90, 7777);
+  for (std::uint64_t i = 0; i < 10; ++i) requested.push_back(100'000 + i);
+  const ResizeResult now = resize_partitions(before, {.above_rate = 2500}, requested, {});
   EXPECT_EQ(now.partitions.size(), 1u);
   EXPECT_EQ(now.unsplittable, 1u);
 }
 
-TEST(Splits, CutALargePartitionAtTheMiddleOfItsKeys) {
+TEST(Splits, LargePartitionSplitsAtMedianKey) {
   const std::vector before{measured(5, UINT64_MAX, 1000, 0)};
   const std::vector<std::uint64_t> stored{1, 2, 3, 10, 20, 30};
-  const Resized now = resize_partitions(before, {.above_bytes = 999}, {}, stored);
+  const ResizeResult now = resize_partitions(before, {.above_bytes = 999}, {}, stored);
   ASSERT_EQ(now.partitions.size(), 2u);
   EXPECT_EQ(now.partitions[0].piece.last, 9u);
   EXPECT_EQ(now.partitions[0].bytes, 500);
   EXPECT_EQ(now.partitions[1].piece.located.partition, PartitionId{0}) << "the lowest free number";
 }
 
-TEST(Merges, JoinTwoColdNeighboursWhereMostOfTheirBytesAre) {
+TEST(Merges, ColdNeighborsMergeOntoReplicasOfTheLarger) {
   const std::vector before{measured(0, 99, 10, 1, 4), measured(1, 199, 30, 1, 5),
                            measured(2, UINT64_MAX, 500, 1, 6)};
-  const Resized now = resize_partitions(before, {.below_bytes = 100}, {}, {});
+  const ResizeResult now = resize_partitions(before, {.below_bytes = 100}, {}, {});
   ASSERT_EQ(now.partitions.size(), 2u);
   EXPECT_EQ(now.merges, 1u);
   EXPECT_EQ(now.partitions[0].piece.last, 199u);
@@ -80,13 +80,13 @@ TEST(Merges, JoinTwoColdNeighboursWhereMostOfTheirBytesAre) {
   EXPECT_EQ(now.partitions[0].piece.located.replicas[0], NodeId{5});
 }
 
-TEST(Merges, MakeNothingThatWouldBeSplitSoon) {
+TEST(Merges, AreSkippedIfResultIsNearSplitThreshold) {
   const std::vector before{measured(0, 99, 40, 1), measured(1, UINT64_MAX, 40, 1)};
   const SplitRule rule{.above_bytes = 150, .below_bytes = 50};
   EXPECT_EQ(resize_partitions(before, rule, {}, {}).merges, 0u);
 }
 
-RC_GTEST_PROP(Splits, CoverAllPlacesOnceAndKeepBytesAndRates, ()) {
+RC_GTEST_PROP(Splits, CoverKeySpaceAndConserveBytesAndRates, ()) {
   const auto n = *rc::gen::inRange<std::uint32_t>(1, 20);
   std::vector<MeasuredPartition> before;
   for (std::uint32_t i = 0; i < n; ++i) {
@@ -94,10 +94,10 @@ RC_GTEST_PROP(Splits, CoverAllPlacesOnceAndKeepBytesAndRates, ()) {
     before.push_back(measured(*rc::gen::just(n - 1 - i), last, *rc::gen::inRange(0, 100),
                               *rc::gen::inRange(0, 100), i));
   }
-  std::vector<std::uint64_t> asked;
-  for (std::uint64_t i = 0; i < 2000; ++i) asked.push_back(i * 11);
+  std::vector<std::uint64_t> requested;
+  for (std::uint64_t i = 0; i < 2000; ++i) requested.push_back(i * 11);
   const SplitRule rule{.above_bytes = 60, .above_rate = 50, .below_bytes = 30, .below_rate = 40};
-  const Resized now = resize_partitions(before, rule, asked, {});
+  const ResizeResult now = resize_partitions(before, rule, requested, {});
   RC_ASSERT(now.partitions.size() == before.size() + now.splits - now.merges);
   std::set<std::uint32_t> numbers;
   const auto sum = [](const std::vector<MeasuredPartition>& all, double MeasuredPartition::*of) {
