@@ -40,7 +40,7 @@ std::vector<std::string> objections_of(const BallsInBins& p) {
 }
 
 struct BallsAnswer {
-  std::vector<std::uint32_t> sorted{0};  ///< number of balls in each bin, in ascending order
+  std::vector<std::uint32_t> sorted{0};  ///< ball count of each bin, in ascending order
   double mean{};
 };
 

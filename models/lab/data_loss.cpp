@@ -31,7 +31,7 @@ struct DataLoss {
   std::uint32_t failed() const {
     return static_cast<std::uint32_t>(std::lround(failed_fraction * nodes));
   }
-  /// The number of chunks whose first copy is on the same node.
+  /// The number of chunks whose primary replica is on the same node.
   std::uint32_t chunks_per_node() const { return std::max(1u, copies_per_node / replicas); }
   std::uint32_t permutations() const { return std::max(1u, scatter_width / (replicas - 1)); }
 
@@ -81,8 +81,7 @@ std::vector<std::string> objections_of(const DataLoss& p) {
   return errors;
 }
 
-/// Random orders of all nodes. Each order is cut into groups of as many nodes as a chunk has
-/// copies.
+/// Random permutations of the nodes, each cut into copysets of `replicas` nodes.
 class Copysets {
  public:
   explicit Copysets(const DataLoss& p, std::uint64_t seed) : p_(p) {
@@ -102,8 +101,8 @@ class Copysets {
       orders_.push_back(std::move(order));
     }
   }
-  /// The node's group in one of the orders. If too few nodes are left for the last group, it also
-  /// takes nodes from the group before.
+  /// The node's copyset in permutation `order`. If too few nodes remain for the last copyset, it
+  /// overlaps the previous one.
   std::span<const std::uint32_t> group(std::uint32_t order, std::uint32_t node) const {
     const std::uint32_t r = p_.replicas;
     const std::uint32_t first = std::min(positions_[order][node] / r * r, p_.nodes - r);
@@ -113,7 +112,7 @@ class Copysets {
  private:
   DataLoss p_;
   std::vector<std::vector<std::uint32_t>> orders_;
-  /// By order and node: the place of the node in the order.
+  /// Indexed by permutation and node: the node's position in the permutation.
   std::vector<std::vector<std::uint32_t>> positions_;
 };
 
@@ -129,7 +128,8 @@ class SimultaneousFailure {
         failed_(p.failed()),
         others_(p.replicas - 1) {}
 
-  /// The number of chunks that are lost in this trial, since all their copies are on failed nodes.
+  /// The number of chunks that are lost in this trial, since all their replicas are on failed
+  /// nodes.
   std::uint64_t lost(std::uint64_t trial) {
     draw_choices(failures_, trial, p_.nodes, true, failed_);
     for (const std::uint32_t node : failed_) down_[node] = 1;
@@ -147,7 +147,7 @@ class SimultaneousFailure {
     return std::ranges::all_of(nodes, [&](std::uint32_t n) { return down_[n] != 0; });
   }
 
-  /// The number of lost chunks among those whose first copy is on `node`.
+  /// The number of lost chunks among those whose primary replica is on `node`.
   std::uint64_t lost_chunks_of_primary(std::uint32_t node) {
     std::uint64_t chunks = 0;
     if (p_.replica_sets == ReplicaSets::copysets) {

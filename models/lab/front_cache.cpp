@@ -58,13 +58,13 @@ std::vector<std::string> objections_of(const FrontCache& p) {
                   p.cache, p.entries(), p.keys)};
 }
 
-/// The load of the busiest node, as a multiple of R/n: the load of each node if all R requests were
-/// spread evenly over n nodes.
+/// `load` is the maximum node load, as a multiple of R/n: the load of each node if all R requests
+/// were spread evenly over n nodes.
 struct FrontCacheAnswer {
   double load{};
-  double hit{};  ///< share of the requests that the cache answers
+  double hit{};  ///< cache hit rate
   std::uint64_t entries{};
-  std::uint64_t asked{};  ///< how many different keys are requested
+  std::uint64_t asked{};  ///< number of distinct keys requested
 };
 
 /// The numbers of keys that an adversary tries: those just above the size of the cache one by one,
@@ -78,7 +78,7 @@ std::vector<std::uint64_t> attack_sizes(std::uint64_t entries, std::uint64_t key
   return sizes;
 }
 
-/// Finds the number of requested keys that is worst for the busiest node, on average over
+/// Finds the number of requested keys that maximizes the peak node load, on average over
 /// placements. If x keys get R/x requests each, a node with u uncached keys has the load u n/x
 /// times R/n.
 FrontCacheAnswer max_load_under_attack(const FrontCache& p, const StudyInput& input) {

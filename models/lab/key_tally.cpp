@@ -12,7 +12,7 @@ namespace shardsim {
 namespace {
 
 constexpr std::uint64_t kKeysPerBlock = 65'536;
-constexpr std::size_t kMaxPairwiseNodes = 32;  ///< nodes up to which moves are counted pair by pair
+constexpr std::size_t kMaxPairwiseNodes = 32;  ///< largest cluster with per-pair move counts
 
 void count_moves(const ReplicaSet& before, const ReplicaSet& after, double share,
                  std::uint64_t place, const std::vector<bool>& was_member,
@@ -53,7 +53,7 @@ void add_elementwise(const std::vector<Number>& more, std::vector<Number>& sums)
   for (std::size_t i = 0; i < more.size(); ++i) sums[i] += more[i];
 }
 
-/// What to count. All threads read it.
+/// The inputs of a tally, shared read-only by all threads.
 struct TallyTask {
   const LabKeys& keys;
   std::span<const EpochsOfStrategy> strategies;
@@ -134,12 +134,11 @@ class KeyBlock {
   std::uint64_t first_{};
   std::vector<Key> keys_;
   std::vector<double> shares_;
-  std::vector<ReplicaSet> baseline_replicas_;  ///< where the first strategy has the block's keys
+  std::vector<ReplicaSet> baseline_replicas_;  ///< replica sets under the first strategy
 };
 
-/// Hands blocks to threads and adds the sums of the blocks in order. Sums that are ready before
-/// those of an earlier block wait in one of a few places, so that threads seldom wait for each
-/// other.
+/// Hands blocks to threads and adds the sums of the blocks in order. Blocks that finish out of
+/// order wait in a small ring of slots, so that threads rarely block.
 class OrderedSums {
  public:
   OrderedSums(const TallyTask& task, std::uint64_t blocks, std::size_t threads)
@@ -150,7 +149,7 @@ class OrderedSums {
     for (PendingBlock& w : slots_) w.tallies = task.empty_tallies();
   }
 
-  /// Works on blocks until none is left. Calls `after_each` with the number of blocks that are
+  /// Processes blocks until none is left. Calls `after_each` with the number of blocks that are
   /// done.
   template <class AfterEach>
   void process(KeyBlock& keys, const AfterEach& after_each) {
@@ -211,7 +210,7 @@ class OrderedSums {
   std::condition_variable freed_;
   std::uint64_t blocks_;
   std::uint64_t next_{};   ///< the next block to hand out
-  std::uint64_t added_{};  ///< how many blocks have had their sums added
+  std::uint64_t added_{};  ///< number of blocks merged into sums_
   bool stopped_{};
   std::vector<PendingBlock> slots_;
   std::vector<StrategyTally> sums_;

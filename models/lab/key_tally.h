@@ -12,26 +12,26 @@
 
 namespace shardsim {
 
-/// Where a key lies among all possible ones: its position if the placement keeps the order of keys,
-/// and else its hash.
+/// A key's coordinate in the placement's key space: its position if the placement preserves key
+/// order, else its hash.
 inline std::uint64_t key_space_position(const Key& key, const Placement& placement) {
   return placement.keeps_order() ? key.position : key.hash;
 }
 
-/// Counts of the copies that move when one placement replaces another.
+/// Counts of the replicas that move when one placement replaces another.
 struct MovedReplicas {
-  std::uint64_t copies{};  ///< how many copies of keys the new placement has
-  std::uint64_t moved{};   ///< how many copies are on a node that did not have the key before
-  /// How many copies moved between nodes that are members both before and after.
+  std::uint64_t copies{};  ///< total replicas in the new placement
+  std::uint64_t moved{};   ///< replicas on a node that did not hold the key before
+  /// Replicas moved between nodes that are members both before and after.
   std::uint64_t between_survivors{};
-  double load{};                ///< share of the load that the moved copies are expected to have
-  std::vector<double> loads{};  ///< by node: its share of the load afterwards
-  std::vector<std::uint64_t> inherited{};  ///< by node: copies from nodes that left
-  /// Copies that moved from one node to another, at `from * inherited.size() + to`. Only clusters
-  /// that are small enough to be drawn have it.
+  double load{};                           ///< expected load share of the moved replicas
+  std::vector<double> loads{};             ///< by node: its share of the load afterwards
+  std::vector<std::uint64_t> inherited{};  ///< by node: replicas from nodes that left
+  /// Replicas that moved from one node to another, at `from * inherited.size() + to`. Empty for
+  /// clusters too large to chart.
   std::vector<std::uint64_t> between{};
-  /// By the first byte of the keys' key_space_position(): the copies that moved, and how many of
-  /// them between survivors.
+  /// Indexed by the top byte of key_space_position(): the replicas that moved, and how many of them
+  /// between survivors.
   std::array<std::array<std::uint64_t, 2>, 256> by_place{};
   void add(const MovedReplicas& other);
 };
@@ -45,7 +45,7 @@ struct EpochsOfStrategy {
   NameHash hash_of_name{&xxhash_of_name};
 };
 
-/// For each placement, which nodes are members, by node id.
+/// Which nodes are members in each epoch, indexed by node ID.
 struct MembershipFlags {
   std::vector<bool> now;
   std::vector<bool> grown;
@@ -53,16 +53,16 @@ struct MembershipFlags {
   std::vector<bool> same_weight;  ///< nodes that keep their weight when weights change
 };
 
-/// Where one strategy puts the keys. The vectors are indexed by node id.
+/// Per-node replica counts, loads and movement of one strategy. The vectors are indexed by node id.
 struct StrategyTally {
-  std::vector<std::uint64_t> copies;  ///< copies of keys on the node
-  std::vector<double> load;       ///< share of the load; the copies of a key share its load equally
+  std::vector<std::uint64_t> copies;  ///< replicas of keys on the node
+  std::vector<double> load;  ///< share of the load; the replicas of a key share its load equally
   std::vector<double> cold_load;  ///< like `load`, but without the `hot` most popular keys
-  std::vector<double> hot_load;   ///< like `load`, but of these alone
+  std::vector<double> hot_load;   ///< like `load`, but only of the `hot` keys
   MovedReplicas grown;
   MovedReplicas shrunk;
   MovedReplicas reweighted;
-  MovedReplicas from_first;  ///< what would move if this strategy replaced the first one
+  MovedReplicas from_first;  ///< movement if this strategy replaced the first one
 };
 
 struct TallyOptions {
@@ -73,7 +73,7 @@ struct TallyOptions {
 
 /// Looks every key up in every placement. Threads work on blocks of 65,536 keys. The sums of the
 /// blocks are added in order, so that the result does not depend on the number of threads. Time is
-/// O(keys * placements). Memory holds one block a thread, and the sums of a few blocks.
+/// O(keys * placements). Memory holds one block per thread, and the sums of a few blocks.
 std::vector<StrategyTally> tally_keys(const LabKeys& keys,
                                       std::span<const EpochsOfStrategy> strategies,
                                       const MembershipFlags& present, const TallyOptions& options);

@@ -51,8 +51,8 @@ class GeneratedKeys final : public LabKeys {
   Popularity popularity_;
 };
 
-/// The keys of a file. They are numbered by rank; until sort_by_weight() by their first line in the
-/// file.
+/// The keys of a file. Keys are numbered in file order until sort_by_weight(), and by popularity
+/// rank afterwards.
 class FileKeys final : public LabKeys {
  public:
   FileKeys(const std::string& path, const std::string& name, const std::string& column) {
@@ -96,7 +96,7 @@ class FileKeys final : public LabKeys {
   double share(std::uint64_t rank) const { return weights_[rank] / total_; }
 
   void read(KeyReader& reader) {
-    // Cache misses take most of the time, so a few keys are numbered together.
+    // Cache misses take most of the time, so keys are prefetched and interned in batches.
     struct Line {
       std::uint64_t hash{};
       std::size_t size{};
@@ -135,7 +135,7 @@ class FileKeys final : public LabKeys {
       if (lines_ == kSample) reserve_for_file(reader.size());
     }
   }
-  /// Takes the memory for all keys at once, if nearly every line has a new one.
+  /// Reserves memory for the whole file if nearly every line so far has a new key.
   void reserve_for_file(std::uint64_t bytes) {
     const std::uint64_t lines = std::min(bytes / (bytes_ / kSample), std::uint64_t{1} << 28);
     if (10 * count() < 9 * kSample || lines < kSample) return;
@@ -144,10 +144,10 @@ class FileKeys final : public LabKeys {
     weights_.reserve(lines);
   }
 
-  /// Puts the keys with the largest weights first. Equals stand as in the file.
+  /// Sorts the keys by descending weight; ties keep file order.
   void sort_by_weight() {
     if (std::ranges::is_sorted(weights_, std::greater{})) return;
-    // Numbers of at least 0 are in the same order as their bits.
+    // Non-negative doubles sort like their bit patterns.
     const LargeVector<std::uint32_t> order = descending(
         count(), [this](std::uint32_t i) { return std::bit_cast<std::uint64_t>(weights_[i]); });
     names_.reorder(order);
@@ -174,11 +174,11 @@ class FileKeys final : public LabKeys {
 
   NameNumbers numbers_;
   NameTexts names_;
-  LargeVector<double> weights_;  ///< how often each key is asked for
+  LargeVector<double> weights_;  ///< request count of each key
   double total_{};
-  std::string prefix_;  ///< the beginning that all keys have in common
+  std::string prefix_;  ///< common prefix of all keys
   std::uint64_t lines_{};
-  std::uint64_t bytes_{};  ///< of these lines
+  std::uint64_t bytes_{};  ///< size of the lines read so far
   std::string read_;
   Popularity popularity_;
 };
@@ -198,7 +198,7 @@ std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
                                                     const std::string& name,
                                                     const std::string& column) {
   static std::mutex mutex;
-  static std::string text;  // the hash of the file's text, and the column
+  static std::string text;  // cache key: content hash and column name
   static std::shared_ptr<const LabKeys> keys;
   const std::lock_guard lock{mutex};
   std::string now;
@@ -208,7 +208,7 @@ std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
     throw RunError(e.what());
   }
   if (keys && now == text) return keys;
-  keys = nullptr;  // memory may not hold two of them
+  keys = nullptr;  // free the old keys first, to limit peak memory
   keys = read_key_file(path, name, column);
   text = now;
   return keys;

@@ -27,10 +27,10 @@ class LabKeys {
     static_cast<void>(keys);
     static_cast<void>(hash);
   }
-  /// The name of the key with this rank, to show to people.
+  /// The name of the key with this rank, for display.
   virtual std::string name(std::uint64_t rank) const = 0;
   virtual const Popularity& popularity() const = 0;
-  /// How the keys' file was read, for people; empty if there is none.
+  /// A display summary of how the key file was parsed; empty for generated keys.
   virtual std::string how_read() const { return {}; }
   /// A sample of the keys' positions in ascending order; empty if positions are spread evenly.
   virtual std::vector<std::uint64_t> sorted_positions() const { return {}; }
@@ -44,11 +44,11 @@ std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, st
 /// or for as many as the number beside its key says. Keys with equal shares keep the order of the
 /// file. A key's hash is xxhash_of_name() until rehash(); its position is made of the eight bytes
 /// after the prefix that all keys share. Takes some 40 bytes for each key, and its name. Throws
-/// RunError if the file can't be read or has no key.
-/// `column` names the column of a table that has the keys; if it is empty, the file tells.
+/// RunError if the file can't be read or has no key. `column` names the column of a table that has
+/// the keys; if it is empty, the column is detected from the header.
 std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& name,
                                        const std::string& column = "");
-/// The same keys, which are kept, and returned again while the file has the same text.
+/// Like read_key_file(), but caches the last result until the file's content or `column` changes.
 std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
                                                     const std::string& name,
                                                     const std::string& column = "");

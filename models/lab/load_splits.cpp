@@ -51,8 +51,7 @@ struct LoadSplitsAnswer {
 /// A range of keys as [first, last).
 using KeyRange = std::pair<std::uint64_t, std::uint64_t>;
 
-/// Puts the keys into random order. Element i of the result is the sum of the rates of the first i
-/// keys.
+/// Shuffles the keys. Element i of the result is the sum of the rates of the first i keys.
 std::vector<double> cumulative_rates(const LoadSplits& p, std::uint64_t seed) {
   const workloads::Zipf zipf{p.keys, p.zipf};
   const RandomStream stream{seed, Purpose::key};

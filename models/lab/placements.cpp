@@ -45,8 +45,7 @@ struct Epochs {
   std::unique_ptr<Placement> reweighted{};
 };
 
-/// The key that is written when `salt` is put in front of the key's name. Such names are scattered
-/// over the whole order of keys, too.
+/// The key of a name prefixed with `salt`. Salted names are also scattered over the key order.
 Key salted_lab_key(const Key& key, std::uint32_t salt) {
   std::array<unsigned char, 12> bytes{};
   for (std::size_t i = 0; i < 8; ++i) bytes[i] = static_cast<unsigned char>(key.hash >> (8 * i));
@@ -55,8 +54,7 @@ Key salted_lab_key(const Key& key, std::uint32_t salt) {
   return {.hash = hash, .position = hash};
 }
 
-/// By node: the fraction of all possible hashes that it has. nullopt if the strategy has no
-/// intervals of hashes.
+/// Each node's share of the hash space. nullopt if the strategy has no intervals of hashes.
 std::optional<std::vector<double>> exact_shares(const Placement& placement, std::size_t nodes) {
   if (placement.keeps_order()) return {};
   const std::vector<Placement::Piece> pieces = placement.pieces();
@@ -104,8 +102,8 @@ Popularity salted_popularity(const Popularity& p, std::uint64_t salted_keys, std
   return after;
 }
 
-/// Replaces the names of a store's settings in a strategy's objection by those of the lab's
-/// settings.
+/// Rewrites the /cluster and /store setting paths in a strategy's error message to their /lab
+/// equivalents.
 std::string with_lab_setting_paths(std::string text, std::size_t strategy) {
   const std::string own = fmt::format("/lab/strategies/{}/", strategy);
   for (const auto& [store, lab] : {std::pair<std::string, std::string>{
@@ -136,27 +134,26 @@ std::string changed_settings(PlacementFactory& factory, const PlacementStrategy&
   return text;
 }
 
-/// What the strategies have in common: the cluster before and after each change, the hottest keys,
-/// and the limits of how evenly any strategy can spread keys and load.
+/// Inputs shared by all strategies: the cluster before and after each change, the hottest keys, and
+/// the imbalance baselines for keys and load.
 struct SharedSetup {
   Membership start{};
   Membership grown{};
   Membership shrunk{};
   Membership reweighted{};
   std::uint32_t replicas{};
-  std::uint32_t salts{};          ///< how many names each salted key has
-  std::uint64_t hot_keys{};       ///< how many of the hottest keys salting is for
-  std::uint64_t salted_keys{};    ///< how many keys are written under several names: these, or none
-  std::vector<Key> hottest{};     ///< the salted keys, but at least ten if there are as many
-  std::vector<double> shares{};   ///< by key of `hottest`: its share of all requests
-  std::vector<double> weights{};  ///< by node: its weight at the start
-  ShareDistribution key_baselines{};  ///< has only the limits `best` and `chance`, no loads
+  std::uint32_t salts{};              ///< salts per salted key
+  std::uint64_t hot_keys{};           ///< number of keys that qualify for salting
+  std::uint64_t salted_keys{};        ///< hot_keys, or 0 if salting is off
+  std::vector<Key> hottest{};         ///< the salted keys, and at least the top ten
+  std::vector<double> shares{};       ///< by key of `hottest`: its share of all requests
+  std::vector<double> weights{};      ///< by node: its weight at the start
+  ShareDistribution key_baselines{};  ///< only `best` and `chance` are set
   ShareDistribution load_baselines{};
   ShareDistribution salted_baselines{};
 };
 
-/// Adds the ten hottest keys to the answer, and how many reads a single read becomes on average by
-/// salting.
+/// Adds the ten hottest keys to the answer, and the mean read amplification from salting.
 void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const SharedSetup& setup) {
   for (std::size_t i = 0; i < setup.hottest.size(); ++i) {
     const bool salted = i < setup.salted_keys;
@@ -175,7 +172,7 @@ ShareDistribution share_distribution(std::vector<double> loads, const ShareDistr
   return s;
 }
 
-/// Each node's share of the copies.
+/// Each node's share of the replicas.
 std::vector<double> replica_shares(const std::vector<std::uint64_t>& copies) {
   std::uint64_t all = 0;
   for (const std::uint64_t c : copies) all += c;
@@ -200,7 +197,8 @@ std::vector<double> salted_load(const Placement& placement, std::vector<double> 
   return cold_load;
 }
 
-/// What moves when the placement `now` becomes `after` (null: nothing changes) for `members`.
+/// Measures the movement when the placement `now` becomes `after` (null: nothing changes) for
+/// `members`.
 PlacementChange measure_change(const Placement* after, const Membership& members,
                                const MovedReplicas& counted, const Placement& now,
                                const SharedSetup& setup) {
@@ -251,7 +249,7 @@ StrategyAnswer strategy_answer(const Epochs& epochs, const StrategyTally& tally,
   return a;
 }
 
-/// Looks each key up, if there are so few that one can follow them one by one.
+/// Returns the replica sets of every key; empty if there are too many keys to list.
 std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, NameHash hash) {
   constexpr std::uint64_t kMaxListedKeys = 32;
   if (keys.count() > kMaxListedKeys) return {};
@@ -278,13 +276,13 @@ std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs
 
 /// Measures how long each strategy takes to look a key up.
 void measure_lookups(const LabKeys& keys, std::span<const Epochs> epochs, const StudyInput& input) {
-  // With so many keys the processor's caches matter, as they do in use.
+  // Enough keys to make CPU cache misses count, as in real use.
   std::vector<Key> sample(std::min<std::uint64_t>(keys.count(), 65'536));
   std::vector<double> unused(sample.size());
   keys.fill(0, sample, unused);
   for (std::size_t s = 0; s < epochs.size(); ++s) {
     std::size_t next = 0;
-    // Measures in chunks, since a single look-up may be slow.
+    // Measures in chunks, since a single lookup may be slow.
     input.measure(fmt::format("/strategies/{}/lookup_ns", s), [&] {
       const std::size_t end = std::min(next + 256, sample.size());
       const std::size_t done = end - next;
@@ -400,7 +398,7 @@ class Placements final : public Study {
   std::string folder_;
 };
 
-/// How many of the hottest keys are salted if any are.
+/// The number of hot keys, which are salted if salting is on.
 std::uint64_t Placements::hot_keys(const LabKeys& keys) const {
   if (parameters_.salted_keys) {
     return std::min<std::uint64_t>(*parameters_.salted_keys, keys.count());
@@ -452,7 +450,7 @@ std::vector<StrategyTally> Placements::tally(const LabKeys& keys, std::span<cons
                     {.hot = setup.hot_keys, .threads = input.threads, .progress = input.progress});
 }
 
-/// The keys, the cluster, and what its load could be: the same for all strategies.
+/// Builds the memberships, hot keys and imbalance baselines that all strategies share.
 SharedSetup Placements::setup(const LabKeys& keys, std::uint64_t seed) const {
   const PlacementsParameters& p = parameters_;
   SharedSetup s{.start = members_at_start(p),

@@ -48,13 +48,13 @@ void describe_percentiles(const Evenness& e, MetricSink& sink) {
   sink.called("the part of nodes out of balance", "", "out of balance");
 }
 
-/// The words for a spreading's max_over_mean and cv in the descriptions of metrics; may be empty.
+/// Display phrases for a distribution's max_over_mean and cv metrics; may be empty.
 struct DistributionPhrases {
   const char* max_over_mean{""};
   const char* cv{""};
 };
 
-constexpr std::size_t kMaxListedNodes = 1000;  ///< nodes up to which the share of each is listed
+constexpr std::size_t kMaxListedNodes = 1000;  ///< largest cluster with per-node shares
 
 void describe(const ShareDistribution& s, const char* what, const DistributionPhrases& phrases,
               MetricSink& sink) {
@@ -97,7 +97,7 @@ void describe(const Arcs& arcs, MetricSink& sink) {
             "that has its first copy]; none where there are more than 200.");
 }
 
-/// The words for the figures of a change in the descriptions of metrics; may be empty.
+/// Display phrases for the metrics of a membership or weight change; may be empty.
 struct ChangePhrases {
   const char* moved{""};
   const char* exact_moved{""};
@@ -105,7 +105,7 @@ struct ChangePhrases {
   const char* between_survivors{""};
 };
 
-/// A row for each two nodes between which copies move: { from, to, part of all copies }.
+/// A row for each node pair with moves: { from, to, fraction of all replicas }.
 std::vector<std::vector<double>> pairwise_moves(const MovedReplicas& counted) {
   std::vector<std::vector<double>> moves;
   const std::size_t nodes = counted.inherited.size();
@@ -118,7 +118,7 @@ std::vector<std::vector<double>> pairwise_moves(const MovedReplicas& counted) {
   return moves;
 }
 
-/// MovedReplicas::by_place as parts of all copies; none if nothing moves.
+/// MovedReplicas::by_place as fractions of all replicas; empty if nothing moves.
 std::vector<std::vector<double>> moved_by_key_range(const MovedReplicas& counted) {
   std::vector<std::vector<double>> rows;
   if (counted.moved == 0) return rows;

@@ -14,8 +14,8 @@
 
 namespace shardsim {
 
-/// How even the nodes' shares are. Each share is divided by the weight of its node and compared
-/// with the mean of all.
+/// Imbalance statistics of the nodes' shares. Each share is divided by the weight of its node and
+/// compared with the mean of all.
 struct Evenness {
   Imbalance imbalance{};
   double range{std::numeric_limits<double>::quiet_NaN()};  ///< (largest - smallest) / mean
@@ -28,31 +28,32 @@ struct Evenness {
 /// Requires as many weights as shares, all above 0. Takes O(n log n).
 Evenness evenness(std::span<const double> shares, std::span<const double> weights);
 
-/// How evenly keys or load are spread over the nodes, and what to compare this with.
+/// The distribution of keys or load over the nodes, with two baselines for max/mean: `best` is the
+/// lower bound for any placement, and `chance` the expected value under a random hash.
 struct ShareDistribution {
   std::vector<double> loads{};  ///< by node: its share of the whole
-  std::vector<double> hot{};    ///< by node: the part of that share which hot keys cause
+  std::vector<double> hot{};    ///< by node: the part of that share due to hot keys
   Evenness balance{};
   double best{std::numeric_limits<double>::quiet_NaN()};
   double chance{std::numeric_limits<double>::quiet_NaN()};
 };
 
 /// The hash space as a ring of arcs. Each row is { end of the arc as a fraction of the ring, node
-/// with the first copy }. Empty if the strategy has no arcs, or too many to be drawn.
+/// with the primary replica }. Empty if the strategy has no arcs, or too many to be drawn.
 using Arcs = std::vector<std::vector<double>>;
 
-/// What moves when members or weights change.
+/// The data movement of a membership or weight change. `least` is its lower bound, as a fraction of
+/// all replicas.
 struct PlacementChange {
   std::size_t nodes{};
   Arcs arcs{};  ///< the ring after the change
   double least{};
-  double max_over_mean{std::numeric_limits<double>::quiet_NaN()};  ///< of the load afterwards
+  double max_over_mean{std::numeric_limits<double>::quiet_NaN()};  ///< load imbalance afterwards
   MovedReplicas counted{};
   Movement exact{};  ///< computed from intervals of hashes, if the strategy has them
 };
 
-/// A key and the nodes that have it: at the start, after nodes have joined, and after nodes have
-/// left.
+/// A key and its replica nodes: at the start, after nodes have joined, and after nodes have left.
 struct PlacedKey {
   std::string name{};
   double place{};  ///< as a fraction of the ring
@@ -61,7 +62,7 @@ struct PlacedKey {
   std::vector<std::uint64_t> remove{};
 };
 
-/// The answer about one strategy.
+/// The results of one strategy.
 struct StrategyAnswer {
   std::string name{};
   std::string settings{};
@@ -84,7 +85,7 @@ struct HotKey {
   std::uint32_t salts{1};
 };
 
-/// The answer of the study `placements`.
+/// The results of the study `placements`.
 struct PlacementsAnswer {
   std::uint64_t keys{};
   std::size_t nodes{};
@@ -95,7 +96,7 @@ struct PlacementsAnswer {
   std::vector<StrategyAnswer> strategies{};
 };
 
-/// Gives `sink` each metric of the study with its value and meaning.
+/// Emits each metric of the study to `sink`, with its value and description.
 void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
 
 /// Returns part / whole, or 0 if `whole` is 0.

@@ -58,8 +58,8 @@ void validate_placements_parameters(const PlacementsParameters& p, Fields& f) {
   }
 }
 
-// Nodes are distributed as in a cluster (sim/cluster/topology.h): they go to the zones in turn, and
-// in each zone to the racks in turn.
+// Nodes are distributed as in a cluster (sim/cluster/topology.h): round-robin over zones, and over
+// racks within a zone.
 Member member_of(const PlacementsParameters& p, std::uint32_t node) {
   const std::uint32_t zone = node % p.zones;
   const std::uint32_t rack = node / p.zones % p.racks;

@@ -30,7 +30,7 @@ enum class RemoveOrder : std::uint8_t { last, first, random };
 struct PlacementsParameters {
   std::uint64_t keys{1'000'000};
   std::string key_file{};
-  std::string key_column{};  ///< of the file; if empty, its header tells
+  std::string key_column{};  ///< column of `key_file`; if empty, detected from the header
   double zipf{0.99};
   std::uint32_t nodes{10};
   std::vector<WeightGroup> weights{};
@@ -51,7 +51,7 @@ struct PlacementsParameters {
 };
 
 Membership members_at_start(const PlacementsParameters& p);
-/// The members after the nodes of `add` have joined. These have weight 1 and the next free numbers.
+/// The members after the nodes of `add` have joined. These have weight 1 and the next free IDs.
 Membership grown(const PlacementsParameters& p);
 /// The members after nodes have left; `seed` decides which ones if the order is random.
 Membership shrunk(const PlacementsParameters& p, std::uint64_t seed);

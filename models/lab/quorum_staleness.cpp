@@ -23,12 +23,12 @@ enum class Latencies : std::uint8_t { lnkd_ssd, lnkd_disk, ymmr, custom };
 enum class CoordinatorKind : std::uint8_t { remote, replica };
 
 /// One-way delays of the messages between the coordinator and one replica. The paper calls this
-/// model WARS, after the four members.
+/// model WARS, after the four delays.
 struct WarsDelays {
-  Durations write;  ///< time from the coordinator's message until the replica has applied the write
-  Durations acknowledge;  ///< time of the answer to a write, from the replica to the coordinator
-  Durations read;         ///< time of the question of a read, from the coordinator to the replica
-  Durations respond;      ///< time of the answer to a read, from the replica to the coordinator
+  Durations write;  ///< W: from the coordinator's send until the replica has applied the write
+  Durations acknowledge;  ///< A: write acknowledgment, replica to coordinator
+  Durations read;         ///< R: read request, coordinator to replica
+  Durations respond;      ///< S: read response, replica to coordinator
 };
 
 struct QuorumStaleness {
@@ -108,7 +108,7 @@ WarsDelays delays_of(const QuorumStaleness& p) {
 }
 
 struct StalenessAnswer {
-  std::vector<Duration> visible{};  ///< by trial: the shortest time from commit to read with which
+  std::vector<Duration> visible{};  ///< by trial: minimum delay after commit at which
                                     ///< the read sees the write
   std::vector<Duration> read{};     ///< by trial: latency of the read
   std::vector<Duration> write{};
@@ -169,8 +169,7 @@ StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
 
 double unknown() { return std::numeric_limits<double>::quiet_NaN(); }
 
-/// The quantile `q` in microseconds: the shortest duration that is not exceeded by a fraction `q`
-/// of all. Negative durations count as 0.
+/// The nearest-rank quantile `q` in microseconds. Negative durations count as 0.
 double percentile_us(const std::vector<Duration>& sorted, double q) {
   if (sorted.empty()) return unknown();
   const double rank = q * static_cast<double>(sorted.size());

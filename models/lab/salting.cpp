@@ -81,7 +81,7 @@ SaltingAnswer answer_to(const Salting& p, const StudyInput& input) {
     report_progress(input, request, p.requests);
     const RandomBits bits = route_draws.bits({.request = request});
     std::uint64_t item = zipf.draw(keys, RequestId{request});
-    // The salted names have numbers after those of all keys.
+    // Salted names get IDs above all key IDs.
     if (item < p.salted_keys) item = p.keys + item * p.salts + below(bits.a, p.salts);
     draw_choices(placement_draws, item, p.nodes, true, replicas);
     const std::uint32_t node = p.ask == ReplicaChoice::random

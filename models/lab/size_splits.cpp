@@ -32,7 +32,7 @@ struct SizeSplits {
   std::uint32_t capacity{1000};
   std::uint32_t max_capacity{40'000};
 
-  /// The records that a range can hold when there are this many ranges.
+  /// The record count above which a range splits, given the number of ranges.
   std::uint64_t split_threshold(std::uint64_t ranges) const {
     if (rule == SplitRule::fixed) return capacity;
     if (ranges >= 1000) return max_capacity;  // the cube of so many ranges is above any limit
@@ -61,7 +61,7 @@ struct SizeSplitsAnswer {
   double fill_min{};
   double fill_max{};
   double last_range_writes{};
-  /// Sizes at which ranges split, each once, in the order of time.
+  /// Distinct split thresholds, in chronological order.
   std::vector<std::uint64_t> capacities{};
 };
 

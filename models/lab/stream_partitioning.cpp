@@ -116,7 +116,7 @@ class Stream {
   const HeadChoices& head() const { return head_; }
   double hottest_share() const { return zipf_.share(0); }
   std::vector<double> loads() const { return {loads_.begin(), loads_.end()}; }
-  /// The number of pairs of a key and a worker that has seen it.
+  /// The number of (key, worker) pairs that hold state.
   std::uint64_t states() const {
     std::uint64_t sum = static_cast<std::uint64_t>(std::ranges::count(seen_by_head_, true));
     for (const std::uint8_t workers : seen_) sum += static_cast<unsigned>(std::popcount(workers));
@@ -139,13 +139,13 @@ class Stream {
   RandomStream keys_;
   HeadChoices head_;
   std::vector<std::uint32_t> all_;
-  /// By popular key (see HeadChoices): the workers that its messages may go to. Empty if they may
-  /// go to all workers.
+  /// Indexed by head key (see HeadChoices): the workers that its messages may go to. Empty if they
+  /// may go to all workers.
   std::vector<std::vector<std::uint32_t>> head_workers_;
   std::vector<std::uint64_t> loads_;
-  /// A row for each popular key, a column for each worker: whether the worker has seen the key.
+  /// A row for each head key, a column for each worker: whether the worker has seen the key.
   std::vector<bool> seen_by_head_;
-  /// By less popular key: bit 0 is set if the first of the key's two workers has seen the key, bit
+  /// Indexed by tail key: bit 0 is set if the first of the key's two workers has seen the key, bit
   /// 1 if the second has.
   std::vector<std::uint8_t> seen_;
 };

@@ -17,7 +17,12 @@ namespace shardsim::study {
 
 namespace shardsim {
 
-/// A study made of a struct of settings (see Fields), a struct with the answer, and three functions
+/// Lab studies are small Monte Carlo or analytic experiments that need no simulated cluster:
+/// balance and data movement of placement strategies, balls into bins, salting, front caches, range
+/// splits, copysets and quorum staleness. A study reads its settings from a scenario's `lab`
+/// section, is deterministic for a seed, and reports metrics like a simulation run.
+///
+/// StudyOf builds a study from a settings struct (see Fields), a result struct, and three functions
 /// in the namespace of Parameters:
 ///   std::vector<std::string> objections_of(const Parameters&)
 ///   Answer answer_to(const Parameters&, const StudyInput&)
@@ -45,8 +50,8 @@ inline void report_progress(const StudyInput& input, std::uint64_t step, std::ui
   input.progress(static_cast<double>(step) / static_cast<double>(steps));
 }
 
-/// The studies that come with the simulator, in the order of studies.inc, which is the order in
-/// which `list` and the schema show them.
+/// The built-in studies, in the order of studies.inc, which is the order in which `list` and the
+/// schema show them.
 ///
 /// To add a study `foo`, define `const StudyKind study::foo` in foo.cpp beside this file, and add
 /// the line `STUDY(foo)` to studies.inc.

@@ -16,7 +16,7 @@ AnchorHash::AnchorHash(std::uint32_t working, std::uint32_t capacity)
   std::iota(order_.begin(), order_.end(), 0u);
   position_ = order_;
   successor_ = order_;
-  // The state is as if all buckets had worked and those from `working` on had been removed, the
+  // Initial state: as if all buckets had been working and those from `working` on had been removed,
   // highest first.
   for (std::uint32_t b = capacity; b-- > working;) {
     working_at_removal_[b] = b;

@@ -11,18 +11,18 @@
 
 namespace shardsim {
 
-/// AnchorHash over a fixed number of buckets, of which some work and the others are removed.
+/// AnchorHash over a fixed number of buckets, each either working (owned by a node) or removed.
 ///
-/// A hash draws one of all buckets. If that bucket was removed, the hash draws again, among the
-/// buckets that worked right after that removal, until it hits one that works. This takes 1 +
-/// ln(buckets / working) draws on average. remove() and add() are O(1). Memory is 16 bytes for each
-/// bucket, of which most look-ups read 4. Draws use 64-bit finalisers: with a CRC, as in published
-/// C++ code, the shares of buckets drift apart from a million buckets on. Source: Mendelson,
+/// A key hashes to one of all buckets. If that bucket was removed, the key is rehashed among the
+/// buckets that were working right after that removal, until it hits a working bucket. This takes 1
+/// + ln(buckets / working) draws on average. remove() and add() are O(1). Memory is 16 bytes for
+/// each bucket, of which most lookups read 4. Rehashing uses a 64-bit finalizer: with a CRC, as in
+/// published C++ code, bucket shares become uneven from a million buckets on. Source: Mendelson,
 /// Vargaftik, Barabash, Lorenz, Keslassy and Orda, "AnchorHash: A Scalable Consistent Hash",
-/// IEEE/ACM ToN 2021, in its form of least memory (arrays A, W, L and K).
+/// IEEE/ACM ToN 2021, minimal-memory variant (arrays A, W, L and K).
 class AnchorHash {
  public:
-  /// Buckets 0 .. working-1 work; 1 <= working <= capacity.
+  /// Buckets 0 .. working-1 start as working; 1 <= working <= capacity.
   AnchorHash(std::uint32_t working, std::uint32_t capacity);
 
   /// Returns the working bucket to which `hash` belongs.
@@ -35,10 +35,9 @@ class AnchorHash {
     }
     return bucket;
   }
-  /// Removes `bucket`, which must be working. At least one other bucket must work, too.
+  /// Removes `bucket`, which must be working and not the only working bucket.
   void remove(std::uint32_t bucket);
-  /// Lets the bucket that was removed last work again, and returns it. At least one bucket must be
-  /// removed.
+  /// Restores and returns the most recently removed bucket. Requires !full().
   std::uint32_t add();
   bool full() const { return removed_.empty(); }
 
@@ -46,14 +45,15 @@ class AnchorHash {
   Bytes memory() const;
 
  private:
-  std::uint32_t working_;  ///< how many buckets work: N in the paper
-  /// A in the paper: how many buckets worked right after this one was removed; 0 if it works.
+  std::uint32_t working_;  ///< number of working buckets: N in the paper
+  /// A in the paper: number of working buckets right after this one was removed; 0 if working.
   LargeVector<std::uint32_t> working_at_removal_;
-  /// K in the paper: the bucket that took this one's place in W when this one was removed.
+  /// K in the paper: the bucket that replaced this one in W when this one was removed.
   LargeVector<std::uint32_t> successor_;
-  LargeVector<std::uint32_t> order_;     ///< W in the paper: the working buckets
-  LargeVector<std::uint32_t> position_;  ///< L in the paper: the last place of each bucket in W
-  std::vector<std::uint32_t> removed_;   ///< R in the paper: removed buckets, the latest at the end
+  LargeVector<std::uint32_t> order_;  ///< W in the paper: the working buckets
+  /// L in the paper: the latest position of each bucket in W.
+  LargeVector<std::uint32_t> position_;
+  std::vector<std::uint32_t> removed_;  ///< R in the paper: removed buckets, the latest at the end
 };
 
 }  // namespace shardsim

@@ -30,7 +30,7 @@ struct Decimal {
   int exponent{};
 };
 
-// The decimal number with the fewest digits, at most 17, that is read as `value`.
+// The shortest decimal (at most 17 digits) that round-trips to `value`.
 Decimal shortest_decimal(double value) {
   std::array<char, 32> text{};
   const auto [end, error] =
@@ -67,7 +67,7 @@ std::vector<std::uint64_t> bounded_caps(double epsilon, std::uint32_t partitions
   const cpp_int scale = power_of_ten(std::max(0, -e.exponent));
   const cpp_int bound =
       (scale + cpp_int{e.digits} * power_of_ten(std::max(0, e.exponent))) * partitions;
-  // Turns the weights into whole numbers, all in the same unit.
+  // Scales the weights to integers with a common power of ten.
   std::vector<Decimal> weights;
   int min_exponent = 0;
   for (const Member& m : members) {
@@ -113,15 +113,16 @@ struct BoundedLoadParameters {
   }
 };
 
-/// Consistent hashing with bounded loads. Partitions are thrown on a ring at random places, in the
-/// order of their numbers, and each goes to the first node clockwise that has room.
+/// Consistent hashing with bounded loads. Partitions get random ring positions and are assigned in
+/// ID order, each to the first node clockwise that is below its cap.
 ///
-/// A node has room while it has fewer than ceil((1 + epsilon) * its share by weight) partitions.
-/// When a node joins or leaves, O(1/epsilon^2) times as many partitions move as must move, also
-/// between other nodes. The bound holds for first copies; further copies go to the nodes whose
-/// tokens follow. A look-up takes O(1), building takes O(partitions * log(tokens)). Source:
-/// Mirrokni, Thorup and Zadimoghaddam, "Consistent Hashing with Bounded Loads", SODA 2018. Here,
-/// the places of partitions are drawn once, and partitions come in the order of their numbers.
+/// The cap is ceil((1 + epsilon) * the node's weighted share of the partitions). It bounds the
+/// number of partitions per node, not requests. A join or leave moves O(1/epsilon^2) times the
+/// minimum number of partitions, some of them between other nodes. The cap applies to primary
+/// replicas; secondary replicas go to the nodes of the following tokens. A lookup takes O(1),
+/// building takes O(partitions * log(tokens)). Source: Mirrokni, Thorup and Zadimoghaddam,
+/// "Consistent Hashing with Bounded Loads", SODA 2018. Here, partition positions are drawn once,
+/// and partitions are inserted in ID order.
 class BoundedLoad final : public EqualPartitions {
  public:
   static PlacementSize size(const BoundedLoadParameters& p, const PlacementInput& input) {
@@ -134,8 +135,8 @@ class BoundedLoad final : public EqualPartitions {
     const std::vector<RingToken> tokens = random_tokens(members, p.virtual_nodes, input.seed);
     const RandomStream stream{input.seed, Purpose::placement};
     std::vector<std::uint64_t> remaining = bounded_caps(p.epsilon, p.partitions, members);
-    // `next` has, for each token, a token at or after it whose node may still have room. Searches
-    // shorten these paths as they go (path halving).
+    // `next` maps each token to a token at or after it whose node may still be below its cap.
+    // Searches compress these paths (path halving).
     std::vector<std::uint32_t> next(tokens.size());
     std::iota(next.begin(), next.end(), 0u);
     place(members, rule, [&](std::uint32_t partition) {
@@ -158,8 +159,7 @@ class BoundedLoad final : public EqualPartitions {
   }
 
  private:
-  // Takes the place of a node's number in the random draws of partitions, so that they differ from
-  // the draws of nodes.
+  // Stands in for the node ID in partition draws, to keep them distinct from node draws.
   static constexpr std::uint32_t kNoNode = UINT32_MAX;
 };
 

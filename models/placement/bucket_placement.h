@@ -13,8 +13,7 @@
 
 namespace shardsim {
 
-/// A setting of strategies with a fixed number of buckets, some of which are to spare for nodes
-/// that join.
+/// Setting of the strategies with a fixed number of buckets: spare capacity for nodes that join.
 struct SpareBuckets {
   double capacity_factor{2};
 
@@ -24,22 +23,22 @@ struct SpareBuckets {
   }
 };
 
-/// Places nodes in numbered buckets, of which any can be removed. AnchorHash, DxHash and
-/// MementoHash share this class: `Buckets` is one of them, made with buckets 0 .. working-1 in use.
+/// Maps nodes to numbered buckets, any of which can be removed. AnchorHash, DxHash and MementoHash
+/// share this class: `Buckets` is one of them, constructed with buckets 0 .. working-1 in use.
 /// `Parameters` has the strategy's name, kName, and capacity(nodes) if the number of buckets is
 /// fixed.
 ///
 /// In the first epoch, nodes get the buckets in ascending order of NodeId. In a later epoch, nodes
 /// that join take the buckets of those that leave, in ascending order. If more nodes leave than
 /// join, the remaining buckets are removed in descending order; if more nodes join, buckets are
-/// added in ascending order. So a set of nodes that leaves and comes back with the next change
-/// finds its old buckets. If more nodes join than `Buckets` can hold, all buckets are given out
-/// anew as in a first epoch, and nearly every key moves.
+/// added in ascending order. So nodes that leave together and rejoin in the next change regain
+/// their buckets. If joins exceed the capacity of `Buckets`, all buckets are reassigned as in the
+/// first epoch, and nearly every key moves.
 ///
-/// The further copies of a key are placed by rehash() of its hash, as in the strategy jump. If a
-/// change affects two draws of a key, copies also move between other nodes; this is about as rare
-/// as 1/n^2. A partition is a bucket, so it keeps its number over epochs; its keys differ in their
-/// further copies.
+/// The secondary replicas of a key are placed by rehash() of its hash, as in the strategy jump. If
+/// a change affects two draws of a key, replicas also move between other nodes; the probability is
+/// about 1/n^2. A partition is a bucket, so it keeps its ID across epochs; keys of one partition
+/// have different secondary replicas.
 template <class Parameters, class Buckets>
 class BucketPlacement final : public Placement {
  public:
@@ -66,8 +65,7 @@ class BucketPlacement final : public Placement {
                       [&](std::uint32_t attempt) {
                         offer(owner_info_[buckets_.find(rehash(key.hash, attempt))]);
                       });
-    // If the draws did not find enough, complete_by_draws() has added members that follow the
-    // first.
+    // Append the fallback members that complete_by_draws() chose if rehashing found too few.
     while (replicas.size() < choice.size()) replicas.push_back(nodes_[choice[replicas.size()]]);
     return located;
   }
@@ -88,8 +86,7 @@ class BucketPlacement final : public Placement {
 
  private:
   static constexpr NodeId kNoOwner{UINT32_MAX};
-  /// What a look-up needs to know of a bucket's owner, in one place, so that each copy costs one
-  /// cache miss.
+  /// Lookup data of a bucket's owner, packed so that each replica costs one cache miss.
   struct BucketOwner {
     NodeId node{};
     std::uint32_t member{};
@@ -120,11 +117,11 @@ class BucketPlacement final : public Placement {
     }
   }
 
-  // Takes the buckets over from the epoch before. If there are too few buckets, it returns false,
-  // and has changed nothing but owners_.
+  // Inherits the bucket assignment of the previous epoch. Returns false if capacity is exceeded;
+  // then only owners_ has been modified.
   bool inherit_buckets(const BucketPlacement& previous) {
     owners_ = previous.owners_;
-    // The nodes of the epoch before, with their buckets.
+    // The nodes of the previous epoch, with their buckets.
     std::vector<std::pair<NodeId, std::uint32_t>> held;
     for (std::uint32_t bucket = 0; bucket < owners_.size(); ++bucket) {
       if (owners_[bucket] != kNoOwner) held.emplace_back(owners_[bucket], bucket);
@@ -166,7 +163,7 @@ class BucketPlacement final : public Placement {
 
   SpreadRule rule_;
   Buckets buckets_;
-  LargeVector<NodeId> owners_;  ///< the owner of each bucket, up to the last bucket that works
+  LargeVector<NodeId> owners_;  ///< the owner of each bucket, up to the last working bucket
   LargeVector<BucketOwner> owner_info_;  ///< indexed by bucket
   LargeVector<NodeId> nodes_;            ///< indexed by member
 };

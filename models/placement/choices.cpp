@@ -6,7 +6,7 @@ namespace shardsim {
 
 namespace {
 
-/// x^d by multiplication, since libm's pow differs in the last bit by processor.
+/// x^d by multiplication, since libm's pow differs in the last bit between CPUs.
 double power(double x, std::uint32_t d) {
   double result = 1;
   for (; d > 0; d /= 2, x *= x) {

@@ -12,8 +12,8 @@ namespace shardsim {
 
 /// Fills `chosen` with uniform draws from [0, n). If `distinct`, all are different, and n must be
 /// large enough for that. The draws depend on (stream, item) alone. Their order is random too, so
-/// the first of several equal choices is a fair one. If fewer choices are drawn for the same item,
-/// they are the first ones of the longer list.
+/// breaking ties by first position is unbiased. Drawing fewer choices for the same item gives a
+/// prefix of the longer list.
 inline void draw_choices(const RandomStream& stream, std::uint64_t item, std::uint64_t n,
                          bool distinct, std::span<std::uint32_t> chosen) {
   SHARDSIM_CHECK(!distinct || chosen.size() <= n, "there are as many to choose from as choices");
@@ -30,7 +30,7 @@ inline void draw_choices(const RandomStream& stream, std::uint64_t item, std::ui
   }
 }
 
-/// The choice with the least load; if several have it, the first of them. `choices` is not empty.
+/// Returns the least loaded choice; ties go to the first. `choices` must not be empty.
 template <class Load>
 std::uint32_t least_loaded(std::span<const std::uint32_t> choices, std::span<const Load> loads) {
   return *std::ranges::min_element(choices, {}, [&](std::uint32_t c) { return loads[c]; });
@@ -38,13 +38,13 @@ std::uint32_t least_loaded(std::span<const std::uint32_t> choices, std::span<con
 
 /// The head of a stream: its most popular keys, which may go to more than two workers.
 struct HeadChoices {
-  std::uint64_t keys{};      ///< how many keys belong to the head
-  double share{};            ///< the share of all messages that these keys have together
-  std::uint32_t choices{2};  ///< how many workers may get the messages of such a key
+  std::uint64_t keys{};      ///< number of keys in the head
+  double share{};            ///< combined share of all messages
+  std::uint32_t choices{2};  ///< number of candidate workers per head key
 };
 
-/// How many workers each popular key of a stream needs, so that no load is above 1/n + epsilon.
-/// This is the least d with which every prefix of the head satisfies
+/// Computes how many candidate workers each hot key of a stream needs so that no worker's load
+/// exceeds 1/n + epsilon. This is the smallest d for which every prefix of the head satisfies
 ///
 ///   P + (b/n)^d (head - P) + (b/n)^2 tail <= b (1/n + epsilon).
 ///

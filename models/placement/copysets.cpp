@@ -17,8 +17,8 @@ namespace shardsim {
 
 namespace {
 
-/// Puts all members in a random order in which neighbours are in distinct failure domains as far as
-/// possible. Otherwise the members that the spread rule skips would hold less data than others.
+/// A random circular permutation of the members in which neighbors are in distinct failure domains
+/// where possible. Otherwise members skipped by the spread rule would hold less data.
 class CopysetPermutation {
  public:
   CopysetPermutation(const std::vector<Member>& members, const SpreadRule& rule, std::uint64_t seed,
@@ -29,8 +29,8 @@ class CopysetPermutation {
         stream_(seed, Purpose::placement),
         permutation_index_(order) {}
 
-  /// Makes the order for the first epoch. Each next member comes from the domain that has the most
-  /// members left, except the domains of the members taken just before.
+  /// Builds the first epoch's permutation. Each next member comes from the domain with the most
+  /// members left, excluding the domains of the preceding neighbors.
   std::vector<std::uint32_t> initial_permutation() const {
     std::vector<std::uint32_t> shuffled(members_.size());
     std::iota(shuffled.begin(), shuffled.end(), 0u);
@@ -38,7 +38,7 @@ class CopysetPermutation {
     std::vector<std::vector<std::uint32_t>> left(rule_.domains());
     for (const std::uint32_t m : shuffled) left[rule_.domain_of(m)].push_back(m);
 
-    // Sorts domains by the number of members left, and equal ones at random.
+    // Orders domains by the number of members left; ties are broken at random.
     std::priority_queue<std::tuple<std::size_t, std::uint64_t, std::uint32_t>> domains;
     const auto offer = [&](std::uint32_t d) {
       if (!left[d].empty()) domains.emplace(left[d].size(), draw(left[d].back()), d);
@@ -61,8 +61,8 @@ class CopysetPermutation {
     return permutation;
   }
 
-  /// Inserts a member that joins in a later epoch, at the place where the fewest neighbours are of
-  /// the member's own domain.
+  /// Inserts a member that joins in a later epoch, at the position with the fewest neighbors in its
+  /// own failure domain.
   void insert(std::uint32_t member, std::vector<std::uint32_t>& permutation) const {
     const std::size_t n = permutation.size();
     const std::size_t start = below(draw(member), n);
@@ -97,8 +97,7 @@ class CopysetPermutation {
 
   const std::vector<Member>& members_;
   const SpreadRule& rule_;
-  std::size_t
-      neighbors_per_side_;  ///< how many neighbours on each side of a node share copysets with it
+  std::size_t neighbors_per_side_;  ///< how many share a copyset with a node
   RandomStream stream_;
   std::uint32_t permutation_index_;
 };
@@ -125,8 +124,8 @@ class Copysets final : public Placement {
       }
     }
     for (const Piece& piece : primary_placement_->pieces()) {
-      // The interval's order is drawn from its last hash, which stays the same when its neighbours
-      // change.
+      // The interval's permutation is chosen by its last hash, which is stable when neighboring
+      // intervals change.
       permutation_of_.resize(primary_placement_->partitions(), kNoPermutation);
       std::uint32_t& order = permutation_of_[piece.located.partition.index()];
       if (order == kNoPermutation) order = pick_permutation(mix64(piece.last, HashStream::scatter));
@@ -168,7 +167,8 @@ class Copysets final : public Placement {
  private:
   static constexpr std::uint32_t kNoPermutation = UINT32_MAX;
 
-  /// The members in order number `order`. Nodes keep the places that they had in the epoch before.
+  /// Builds permutation number `order`. Nodes keep their relative positions from the previous
+  /// epoch.
   std::vector<std::uint32_t> build_permutation(const std::vector<Member>& members,
                                                const SpreadRule& rule, const Copysets* previous,
                                                std::uint32_t order, std::uint64_t seed) const {
@@ -202,7 +202,8 @@ class Copysets final : public Placement {
     for (std::size_t i = 0; i < copies_; ++i) set.push_back(row[i]);
     return set;
   }
-  /// If partitions are intervals, all keys of a partition have the same copyset.
+  /// Expands the primary replica to its copyset. If partitions are intervals, all keys of a
+  /// partition have the same copyset.
   Located with_copyset(Located located, std::uint64_t hash) const {
     const std::uint32_t order = permutation_of_.empty()
                                     ? pick_permutation(mix64(hash, HashStream::copyset))
@@ -213,11 +214,11 @@ class Copysets final : public Placement {
 
   std::unique_ptr<Placement> primary_placement_;
   std::size_t permutation_count_;
-  std::vector<std::vector<NodeId>> permutations_;  ///< the nodes of each order
-  std::size_t nodes_{};                            ///< one more than the greatest node number
+  std::vector<std::vector<NodeId>> permutations_;  ///< the nodes of each permutation
+  std::size_t nodes_{};                            ///< one more than the highest node ID
   std::size_t copies_{};
-  LargeVector<NodeId> sets_;  ///< the copysets, in the order of (order, first node)
-  /// The order that each partition uses; empty if partitions are not intervals.
+  LargeVector<NodeId> sets_;  ///< the copysets, indexed by (permutation, primary node)
+  /// The permutation that each partition uses; empty if partitions are not intervals.
   std::vector<std::uint32_t> permutation_of_;
 };
 

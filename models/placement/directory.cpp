@@ -26,12 +26,12 @@ struct DirectoryParameters {
 
 /// An explicit map from partitions to nodes, as masters and metadata services keep it.
 ///
-/// reassign_ranges() places first copies. So only what must move does, whatever the history, and
-/// every node has its share by weight to within one partition. Further copies go to the members
-/// that the partition prefers by rendezvous, so that a join changes only what the new node gets.
-/// When a node leaves, a new first copy may displace a further copy. A look-up takes O(1). If there
-/// are several replicas, building draws once for each partition and member. Sources: Ghemawat,
-/// Gobioff and Leung (GFS), SOSP 2003, a master's map; Adya et al. (Slicer), OSDI 2016.
+/// reassign_ranges() places primary replicas. So movement is minimal for any membership history,
+/// and every node is within one partition of its weighted share. Secondary replicas are chosen by
+/// rendezvous hashing, so a join moves data only to the new node. When a node leaves, a new primary
+/// may displace a secondary. A lookup takes O(1). With replication, building takes O(partitions *
+/// members). Sources: Ghemawat, Gobioff and Leung (GFS), SOSP 2003, a master's map; Adya et al.
+/// (Slicer), OSDI 2016.
 class Directory final : public EqualPartitions {
  public:
   static PlacementSize size(const DirectoryParameters& p, const PlacementInput& input) {

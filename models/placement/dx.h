@@ -8,17 +8,18 @@
 
 namespace shardsim {
 
-/// DxHash over a power of two of buckets, of which some work. The hash seeds a sequence of
-/// pseudo-random buckets, and gets the first one in it that works.
+/// DxHash over a power-of-two number of buckets, each working or removed. The key's hash seeds a
+/// pseudo-random sequence of buckets, and the key goes to the first working bucket in the sequence.
 ///
-/// A look-up takes buckets / working probes on average, each of one bit. So that it ends even if
-/// few buckets work, it stops after 8 * buckets probes and takes the working bucket that follows
-/// the last probe. This happens to a key with probability exp(-8 working). remove() and add() are
-/// O(1). Source: Dong and Wang, "DxHash: A Scalable Consistent Hash Based on the Pseudo-Random
-/// Sequence", arXiv 2107.07930, 2021.
+/// A lookup takes buckets / working probes on average, each of one bit. To guarantee termination
+/// with few working buckets, it stops after 8 * buckets probes and takes the working bucket that
+/// follows the last probe. This happens to a key with probability exp(-8 working). remove() and
+/// add() are O(1). Source: Dong and Wang, "DxHash: A Scalable Consistent Hash Based on the
+/// Pseudo-Random Sequence", arXiv 2107.07930, 2021.
 class DxHash {
  public:
-  /// Buckets 0 .. working-1 work; 1 <= working <= capacity, which is rounded up to a power of two.
+  /// Buckets 0 .. working-1 start as working; 1 <= working <= capacity, which is rounded up to a
+  /// power of two.
   DxHash(std::uint32_t working, std::uint32_t capacity);
 
   /// Returns the working bucket to which `hash` belongs.
@@ -32,10 +33,9 @@ class DxHash {
     }
     return bucket;
   }
-  /// Removes `bucket`, which must be working. At least one other bucket must work, too.
+  /// Removes `bucket`, which must be working and not the only working bucket.
   void remove(std::uint32_t bucket);
-  /// Lets the bucket that was removed last work again, and returns it. At least one bucket must be
-  /// removed.
+  /// Restores and returns the most recently removed bucket. Requires !full().
   std::uint32_t add();
   bool full() const { return removed_.empty(); }
 
@@ -55,8 +55,8 @@ class DxHash {
 
   int bits_;
   std::uint64_t max_probes_;
-  std::uint32_t count_;                 ///< how many buckets work
-  LargeVector<std::uint64_t> working_;  ///< one bit a bucket: whether it works
+  std::uint32_t count_;                 ///< number of working buckets
+  LargeVector<std::uint64_t> working_;  ///< bitmap of working buckets
   std::vector<std::uint32_t> removed_;  ///< removed buckets, the latest at the end
 };
 

@@ -26,7 +26,7 @@ double portable_log(double x) {
 
 namespace {
 
-// Makes a draw without its last step, which does not change the highest 33 bits.
+// The hash of (key, member) without its last mixing step, which leaves the top 33 bits unchanged.
 std::uint64_t partial_hash(std::uint64_t key, std::uint64_t salt) {
   std::uint64_t z = key ^ salt;
   z = (z ^ (z >> 33)) * 0xff51afd7ed558ccdu;
@@ -37,16 +37,17 @@ std::uint64_t finalize_hash(std::uint64_t partial) { return partial ^ (partial >
 constexpr std::size_t kMembersPerBatch = 4;
 constexpr std::size_t kBranchlessPrefix = 16;
 
-// The costs of all members for one key. A look-up passes over all members, and most costs are not
-// below the limit, so each is first compared with a `Bound`, which is cheaper. With equal weights,
-// every falling function of u gives the same order, so the cost is 1 - u instead of -ln(u).
+// The costs of all members for one key. A lookup scans all members, and most costs are not below
+// the best so far (the limit), so each member is first tested against a cheaper `Bound`. With equal
+// weights, every decreasing function of u gives the same order, so the cost is 1 - u instead of
+// -ln(u).
 struct EqualWeightCosts {
   using Cost = std::uint64_t;
-  using Bound = std::uint64_t;  // a rough draw below the bound has a cost of at least the limit
+  using Bound = std::uint64_t;  // a partial hash below the bound implies cost >= limit
   std::uint64_t key;
   const std::uint64_t* salts;
   static constexpr bool kCheap = true;
-  // the cost is always below kMaxCost
+  // The cost of member i; always below kMaxCost
   Cost of(std::size_t i) const { return ~finalize_hash(partial_hash(key, salts[i])) >> 1; }
   static Bound bound(Cost limit) {
     constexpr std::uint64_t kUntouched = ~std::uint64_t{0} << 31;
@@ -87,8 +88,8 @@ struct WeightedCosts {
   static constexpr Cost kMaxCost = 1e300;
 };
 
-// If there are enough failure domains for all copies, one pass finds the best member of each of the
-// best domains.
+// With at least as many failure domains as replicas, one pass finds the lowest-cost domains and the
+// lowest-cost member of each.
 template <class Costs>
 void take_from_distinct_domains(const Costs& costs, std::size_t members,
                                 SpreadRule::Choice& choice) {
@@ -138,8 +139,8 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
   };
   std::uint32_t i = 0;
   if constexpr (Costs::kCheap) {
-    // The first members are often the best so far, which a processor cannot predict. So this finds
-    // their least cost first, without a branch, and then the member that has it.
+    // The running minimum changes often among the first members, which defeats branch prediction.
+    // So find their minimum cost without branches first, and then the member that has it.
     std::array<typename Costs::Cost, kBranchlessPrefix> cost;
     const auto n = static_cast<std::uint32_t>(std::min(members, kBranchlessPrefix));
     for (; i < n; ++i) {

@@ -10,26 +10,26 @@
 namespace shardsim {
 
 /// Weighted rendezvous hashing: for each key, every member draws u in (0, 1), and the key prefers
-/// the member with the lowest cost -ln(u) / weight. So a member comes first with probability weight
-/// / sum of all weights, and a change of one member moves nothing between the others.
+/// the member with the lowest cost -ln(u) / weight. So a member ranks first with probability weight
+/// / total weight, and changing one member moves no keys between the others.
 ///
 /// With equal weights, draws are compared as integers. Otherwise portable_log() computes the costs,
-/// so that all machines agree. Of equal costs, the one with the lower NodeId wins. Takes O(members)
-/// for each key, and allocates nothing. Sources: Thaler and Ravishankar 1998; Schindelhauer and
-/// Schomaker, SPAA 2005 (weights).
+/// so that all machines agree. Ties go to the lower NodeId. Takes O(members) for each key, and
+/// allocates nothing. Sources: Thaler and Ravishankar 1998; Schindelhauer and Schomaker, SPAA 2005
+/// (weights).
 class RendezvousHash {
  public:
-  /// `members` must be as ordered_members() gives them. The draws of a member depend on the seed
-  /// and its NodeId alone.
+  /// `members` must come from ordered_members(). The draws of a member depend on the seed and its
+  /// NodeId alone.
   RendezvousHash(const std::vector<Member>& members, std::uint64_t seed);
 
-  /// Takes preferred members into `choice` until it is complete.
+  /// Adds members in rank order to `choice` until it is complete.
   void complete(std::uint64_t key, SpreadRule::Choice& choice) const;
 
-  /// The member that this key prefers.
+  /// The top-ranked member for `key`.
   std::uint32_t first(std::uint64_t key) const;
 
-  /// The member that this key prefers among the `eligible` ones, of which there must be one.
+  /// The top-ranked `eligible` member for `key`; at least one must be eligible.
   std::uint32_t preferred(std::uint64_t key, std::span<const char> eligible) const;
 
   Bytes memory() const;
@@ -41,7 +41,7 @@ class RendezvousHash {
 };
 
 /// The natural logarithm of a normal positive number. It uses only operations that IEEE 754 rounds
-/// exactly, so it gives the same bits on every machine. The relative error is below 1e-14.
+/// exactly, so it is bit-identical on every machine. The relative error is below 1e-14.
 double portable_log(double x);
 
 // Compatibility aliases.

@@ -11,8 +11,8 @@
 
 namespace shardsim {
 
-/// A placement whose partitions are equal parts of the hash space, each with replicas of its own. A
-/// look-up takes O(1) and one read of a table, which has 4 bytes for each copy of each partition.
+/// A placement whose partitions are equal parts of the hash space, each with its own replica set. A
+/// lookup takes O(1) and one read of a table, which has 4 bytes for each replica of each partition.
 class EqualPartitions : public Placement {
  public:
   Located locate(const Key& key) const final {

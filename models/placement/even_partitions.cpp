@@ -26,8 +26,8 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
   double weights = 0;
   for (const Member& m : members) weights += m.weight;
   std::vector<char> eligible(members.size());
-  // Says which members may hold the next copy. Those that have their share may only if no other
-  // can.
+  // Marks the members eligible for the next replica. Members that have reached their share are
+  // eligible only if no other member is.
   const auto find_eligible = [&](const SpreadRule::Choice& so_far) {
     bool any = false;
     for (const bool beyond_share : {false, true}) {

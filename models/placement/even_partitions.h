@@ -7,17 +7,16 @@
 
 namespace shardsim {
 
-/// Places the partitions of a log, which are equal parts of the key order. Every node has its share
-/// by weight of the first copies, to within one, and about its share of all copies.
+/// Places the partitions of a log, which are equal ranges of the key order. Every node is within
+/// one of its weighted share of primary replicas, and near its share of all replicas.
 ///
-/// So it is at Kafka, which assigns first copies in turn and the others at growing distances from
-/// them; see assignReplicasToBrokers() in
+/// Kafka achieves the same by assigning primaries round-robin and the other replicas at growing
+/// offsets; see assignReplicasToBrokers() in
 /// https://github.com/apache/kafka/blob/0180feee/core/src/main/scala/kafka/admin/AdminUtils.scala.
-/// Here assign_ranges() decides on the first copies, and each further copy goes to the node that
-/// its partition prefers by rendezvous, among those with room. So little moves when a node joins.
+/// Here assign_ranges() places the primaries, and each secondary is chosen by rendezvous hashing
+/// among the nodes below their share, so a join moves little data.
 ///
-/// A scan of all partitions asks each node once, so this placement does not say that it keeps the
-/// order of keys.
+/// A scan of all partitions queries each node once, so keeps_order() is false for this placement.
 class EvenPartitions final : public Placement {
  public:
   EvenPartitions(std::uint32_t partitions, const PlacementInput& input);
@@ -34,7 +33,7 @@ class EvenPartitions final : public Placement {
  private:
   std::uint32_t count_;
   std::size_t copies_;
-  std::vector<NodeId> nodes_;  ///< the copies of the first partition, then those of the second …
+  std::vector<NodeId> nodes_;  ///< the replicas of all partitions, concatenated
 };
 
 }  // namespace shardsim

@@ -20,8 +20,8 @@ IntervalTable::IntervalTable(const std::vector<std::uint64_t>& lasts, std::span<
       words_[row * stride_ + 2 + i] = nodes[row * copies + i].value;
     }
   }
-  // The index has one to two entries a row. It has at least two, since a shift by 64 bits would be
-  // undefined.
+  // The index has one to two entries per row. It has at least two, since a shift by 64 bits would
+  // be undefined.
   const auto bits = static_cast<int>(std::bit_width(rows_));
   shift_ = 64 - bits;
   const std::size_t entries = std::size_t{1} << bits;

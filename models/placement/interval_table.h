@@ -11,18 +11,18 @@
 
 namespace shardsim {
 
-/// A table of intervals that cover [0, 2^64), with the replicas of each. Rings and ranges look keys
-/// up in it.
+/// A table of intervals that cover [0, 2^64), with the replicas of each. This is the lookup
+/// structure of ring and range placements.
 ///
-/// A row has an interval's last value and its nodes: 8 bytes, and 4 for each copy, in one place. A
-/// look-up reads one entry of an index (4 bytes; there are one to two entries for each row), then
-/// one or two neighbouring rows. If rows are spread evenly, as the tokens of a ring are, that is
-/// about one step of a scan. If many rows share an entry of the index, a binary search finds the
-/// right one.
+/// A row stores an interval's last value and its nodes: 8 bytes, and 4 for each replica,
+/// contiguously. A lookup reads one entry of an index (4 bytes; there are one to two entries for
+/// each row), then one or two neighboring rows. If rows are spread evenly, as the tokens of a ring
+/// are, that is about one step of a scan. If many rows share an entry of the index, a binary search
+/// finds the right one.
 ///
-/// Measured for a ring of 1,000 nodes with 128 tokens each, and 3 copies in distinct racks: a
-/// look-up takes 16 ns (37 if each waits for the one before), where std::lower_bound and a walk
-/// take 113. With 10,000 nodes it takes 55 ns instead of 213. See tests/bench/placement_bench.cpp.
+/// Measured for a ring of 1,000 nodes with 128 tokens each, and 3 replicas in distinct racks: a
+/// lookup takes 16 ns (37 ns for dependent lookups), where std::lower_bound and a walk take 113.
+/// With 10,000 nodes it takes 55 ns instead of 213. See tests/bench/placement_bench.cpp.
 class IntervalTable {
  public:
   IntervalTable() = default;
@@ -31,7 +31,7 @@ class IntervalTable {
   IntervalTable(const std::vector<std::uint64_t>& lasts, std::span<const NodeId> nodes,
                 std::size_t copies);
 
-  /// The number of the row whose interval has `value`.
+  /// The index of the row whose interval contains `value`.
   std::size_t find(std::uint64_t value) const {
     const std::uint32_t* entry = &first_[value >> shift_];
     std::size_t row = entry[0];
@@ -40,7 +40,7 @@ class IntervalTable {
     while (last(row) < value) ++row;
     return row;
   }
-  /// Fetches the memory that find() will read: first the index, then the rows.
+  /// Prefetches the memory that find() will read: first the index, then the rows.
   void prefetch(std::uint64_t value, Soon when) const {
     if (when == Soon::after_next) return prefetch_line(&first_[value >> shift_]);
     const std::uint32_t* row = &words_[first_[value >> shift_] * stride_];

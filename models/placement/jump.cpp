@@ -18,16 +18,15 @@ struct JumpParameters {
 
 /// Jump hash over the members in ascending order of NodeId: buckets 0 .. n-1.
 ///
-/// The first copy goes to the bucket jump(hash). Further copies go to jumps of the rehashed hash;
-/// those that hit a node or failure domain that is taken are skipped. The buckets that follow the
-/// first one would be cheaper to find. But then a join would move 2R-1 copies where R must move,
-/// since a key that goes to the new last bucket would take its further copies along. So keys of one
-/// bucket differ in their further copies.
+/// The primary replica goes to the bucket jump(hash). Secondary replicas use the jump hash of
+/// rehashed keys, skipping nodes and failure domains that already hold a replica. Using the
+/// primary's successor buckets would be cheaper, but a join would then move 2R-1 replicas instead
+/// of R, since a key that goes to the new last bucket would take its secondaries along. So keys of
+/// one bucket have different secondaries.
 ///
-/// Only the last bucket can be removed cheaply. When the member at place k < n-1 leaves, the
-/// members behind it move up by one bucket, and (n-1-k)/n + (n-2)/(n(n-1)) of the keys move (with
-/// single copies). A draw takes O(log n), also if it is skipped. The only memory is the list of
-/// nodes.
+/// Only the last bucket can be removed cheaply. When the member at index k < n-1 leaves, the later
+/// members shift by one bucket, and (n-1-k)/n + (n-2)/(n(n-1)) of the keys move (with replication
+/// factor 1). A draw takes O(log n), also if it is skipped. The only memory is the list of nodes.
 class Jump final : public NodePlacement {
  public:
   Jump(const JumpParameters&, const PlacementInput& input) : Jump(ordered_members(input), input) {}

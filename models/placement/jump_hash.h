@@ -6,7 +6,7 @@
 
 namespace shardsim {
 
-/// The bucket that jump hash found, and how often its loop ran.
+/// The bucket that jump hash found, and the number of loop iterations (`turns`).
 struct JumpHashResult {
   std::uint32_t bucket{};
   std::uint32_t turns{};
@@ -35,8 +35,8 @@ inline std::uint32_t jump_hash(std::uint64_t key, std::uint32_t buckets) {
   return jump_hash_with_steps(key, buckets).bucket;
 }
 
-/// Jump hash for several keys at once, so that their divisions overlap: three keys together take
-/// three quarters of the time that they take one after the other.
+/// Jump hash for several keys at once, so that their divisions are pipelined: three keys take three
+/// quarters of the sequential time.
 template <std::size_t N>
 std::array<std::uint32_t, N> jump_hashes(std::array<std::uint64_t, N> keys, std::uint32_t buckets) {
   std::array<std::int64_t, N> next{};

@@ -17,8 +17,8 @@ namespace shardsim {
 
 namespace {
 
-// Byte i of an MD5 digest. Boost gives a digest as four numbers whose first byte is the highest
-// one, and from version 1.86 on as bytes.
+// Byte i of an MD5 digest. Boost gives a digest as four big-endian words, and from version 1.86 on
+// as bytes.
 [[maybe_unused]] std::uint32_t digest_byte(const unsigned int (&digest)[4], std::size_t i) {
   return (digest[i / 4] >> (8 * (3 - i % 4))) & 0xff;
 }
@@ -26,7 +26,7 @@ namespace {
   return digest[i];
 }
 
-// The MD5 digest of a text as four words, in each of which the first byte is the lowest one.
+// The MD5 digest of a text as four little-endian words.
 std::array<std::uint32_t, 4> md5_words(std::string_view text) {
   boost::uuids::detail::md5 md5;
   md5.process_bytes(text.data(), text.size());
@@ -77,19 +77,19 @@ void KetamaParameters::describe(Fields&) {}
 /// The ring of memcached's clients: each server has 160 points, four from each MD5 digest of
 /// "name-number".
 ///
-/// NodeId i is the server "server{i+1}" at memcached's own port, so the ring is the same under
-/// every seed. A key with a name lies where its MD5 says, as in libmemcached under
+/// NodeId i is the server "server{i+1}" at memcached's default port, so the ring is the same under
+/// every seed. A named key is positioned by its MD5, as in libmemcached under
 /// MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED. A generated key is a number, and lies at the top 32 bits of
 /// its hash.
 ///
 /// A node's share varies as on a ring with 160 virtual nodes: its coefficient of variation is
-/// sqrt((n-1)/(160n+1)). A join moves 1/(n+1) of the copies in expectation, to the new node only,
-/// as long as the other nodes keep their points. They do not if weights differ, since the number of
-/// points depends on the weight relative to the mean. Nor do they at the numbers of nodes at which
-/// rounding costs each node four points: 25 is the first, see ketama_digests().
+/// sqrt((n-1)/(160n+1)). A join moves 1/(n+1) of the replicas in expectation, to the new node only,
+/// as long as the other nodes keep their points. They lose or gain points if weights differ, since
+/// point counts depend on weight relative to the mean, and at cluster sizes where rounding costs
+/// each node four points: 25 is the first, see ketama_digests().
 ///
-/// Memory: 12 to 16 bytes for each point, and 4 for each copy of it. Sources: see ketama_ring();
-/// further copies by Dynamo's walk.
+/// Memory: 12 to 16 bytes for each point, and 4 for each replica of it. Sources: see ketama_ring();
+/// secondary replicas follow Dynamo's clockwise walk.
 class Ketama final : public RingPlacement {
  public:
   Ketama(const KetamaParameters&, const PlacementInput& input)

@@ -74,15 +74,15 @@ struct MaglevParameters {
   }
 };
 
-/// The hashing of Google's load balancer. Nodes fill a table of slots in turn, each along an order
-/// of its own. So their numbers of slots differ by one at most, and few slots change hands when
-/// nodes come or go.
+/// The consistent hashing of Google's Maglev load balancer. Nodes take turns claiming slots of a
+/// lookup table, each along its own permutation. So slot counts differ by at most one, and few
+/// slots change owner when nodes join or leave.
 ///
-/// A node's order depends on (seed, NodeId) alone. A join moves 1/(n+1) of the slots to the new
-/// node, and a few more between the others: even shares cost more than the least movement. Further
-/// copies go to the nodes of the slots that follow (the paper has single copies). With weights, a
-/// node has its share of the slots to within a few. Building takes O(M ln M) for M slots. Source:
-/// Eisenbud et al., NSDI 2016, section 3.4; for weights see maglev_table().
+/// A node's permutation depends on (seed, NodeId) alone. A join moves 1/(n+1) of the slots to the
+/// new node, and a few more between the others: Maglev trades minimal movement for even shares.
+/// Secondary replicas go to the nodes of the slots that follow (the paper has replication factor
+/// 1). With weights, a node has its share of the slots to within a few. Building takes O(M ln M)
+/// for M slots. Source: Eisenbud et al., NSDI 2016, section 3.4; for weights see maglev_table().
 class Maglev final : public EqualPartitions {
  public:
   static PlacementSize size(const MaglevParameters& p, const PlacementInput& input) {

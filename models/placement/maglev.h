@@ -9,7 +9,7 @@ namespace shardsim {
 /// How a backend walks the table's slots: offset, offset + skip, ... modulo the table's size.
 struct MaglevBackend {
   std::uint32_t offset{};  ///< the slot where the walk begins; below the table's size
-  std::uint32_t skip{};    ///< how many slots each step of the walk goes on: 1 .. size - 1
+  std::uint32_t skip{};    ///< step size of the walk: 1 .. size - 1
   double weight{1};        ///< must be above 0
 };
 

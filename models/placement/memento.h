@@ -13,18 +13,18 @@ namespace shardsim {
 
 /// MementoHash: jump hash over buckets 0 .. size-1, which remembers the buckets that were removed.
 ///
-/// If a hash jumps to a removed bucket, it draws again, among as many buckets as worked right after
-/// that removal. If the draw hits a bucket that had been removed earlier, it goes on to the one
-/// that took that bucket's place.
+/// A key that jumps to a removed bucket is rehashed among as many buckets as were working right
+/// after that removal. If the rehash hits a bucket that was removed earlier, the lookup continues
+/// with that bucket's replacement.
 ///
-/// A look-up takes as long as with jump hash if nothing is removed, and about ln(size / working)
+/// A lookup takes as long as with jump hash if nothing is removed, and about ln(size / working)
 /// more draws otherwise. Memory is 20 to 36 bytes for each removed bucket, and none for the others.
-/// There may be any number of buckets. remove() and add() take amortised O(1). Source: Coluzzi,
+/// There may be any number of buckets. remove() and add() take amortized O(1). Source: Coluzzi,
 /// Brocco, Antonucci and Leidi, "MementoHash: A Stateful, Minimal Memory, Best Performing
 /// Consistent Hash Algorithm", IEEE/ACM ToN 2024.
 class MementoHash {
  public:
-  /// Begins with the buckets 0 .. working-1, all of which work. There must be at least one.
+  /// Starts with the working buckets 0 .. working-1; working >= 1.
   explicit MementoHash(std::uint32_t working) : size_(working) {}
 
   /// Returns the working bucket to which `hash` belongs.
@@ -39,10 +39,10 @@ class MementoHash {
     }
     return bucket;
   }
-  /// Removes `bucket`, which must be working. At least one other bucket must work, too.
+  /// Removes `bucket`, which must be working and not the only working bucket.
   void remove(std::uint32_t bucket);
-  /// Lets the bucket that was removed last work again, and returns it. If none is removed, adds a
-  /// bucket at the end.
+  /// Restores and returns the most recently removed bucket. If none is removed, appends a new
+  /// bucket.
   std::uint32_t add();
 
   static constexpr bool full() { return false; }
@@ -52,15 +52,15 @@ class MementoHash {
   Bytes memory() const;
 
  private:
-  // An entry of the table of removed buckets, which uses open addressing with steps of one and is
-  // at most half full. Entries come and go as on a stack, so clearing the last one leaves no gap at
-  // which a search would stop too early.
+  // An entry of the table of removed buckets, which uses linear probing and is at most half full.
+  // Entries are deleted in LIFO order, so a deletion leaves no gap in a probe sequence and needs no
+  // tombstone.
   struct Entry {
     std::uint32_t bucket{};
-    /// How many buckets worked after this one was removed; 0: the entry is free.
+    /// Number of working buckets after this one was removed; 0: the entry is free.
     std::uint32_t left{};
   };
-  // How many buckets worked after this one was removed; 0 if it works.
+  // Number of working buckets after `bucket` was removed; 0 if it is working.
   std::uint32_t working_at_removal(std::uint32_t bucket) const {
     std::size_t at = home_slot(bucket);
     while (table_[at].left != 0 && table_[at].bucket != bucket) at = (at + 1) & (table_.size() - 1);
@@ -72,7 +72,8 @@ class MementoHash {
 
   std::uint32_t size_;
   std::vector<std::uint32_t> removed_;  ///< removed buckets, the latest at the end
-  LargeVector<Entry> table_;  ///< its length is a power of two, or 0 while nothing is removed
+  /// Hash table; its size is a power of two, or 0 while nothing is removed.
+  LargeVector<Entry> table_;
   int shift_{};
 };
 

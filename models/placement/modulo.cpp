@@ -13,12 +13,12 @@ struct ModuloParameters {
   void describe(Fields&) {}
 };
 
-/// Puts a key into the bucket hash mod n. The buckets are the members in ascending order of NodeId.
-/// Further copies go to the buckets that follow.
+/// Modulo hashing: a key goes to bucket hash mod n. The buckets are the members in ascending order
+/// of NodeId. Secondary replicas go to the buckets that follow.
 ///
 /// Shares are even. When the number of nodes changes from a to b, only min(a,b)/lcm(a,b) of the
-/// keys stay: from 10 to 11 nodes, 10/11 of the keys move. A look-up takes O(1), and reads a table
-/// that has 4 bytes for each copy and node.
+/// keys stay: from 10 to 11 nodes, 10/11 of the keys move. A lookup takes O(1), and reads a table
+/// that has 4 bytes for each replica and node.
 class Modulo final : public Placement {
  public:
   Modulo(const ModuloParameters&, const PlacementInput& input) {

@@ -79,7 +79,7 @@ class MovementTally {
 
 using Pieces = std::vector<Placement::Piece>;
 
-/// `amount(first, last)` is that of the keys in an interval.
+/// `amount(first, last)` measures the keys in an interval.
 template <class Measure>
 void for_each_common_interval(const Pieces& before, const Pieces& after, const Measure& amount,
                               const std::function<void(const MovedPart&)>& f) {
@@ -94,7 +94,7 @@ void for_each_common_interval(const Pieces& before, const Pieces& after, const M
   }
 }
 
-// How many copies of a key each node holds on average: min(1, level * weight), where `level` is
+// The expected number of replicas of a key on each node: min(1, level * weight), where `level` is
 // such that they add up to `copies`.
 std::vector<double> expected_replicas_per_node(const std::vector<Member>& members, double copies) {
   std::vector<double> held(members.size(), 0);

@@ -13,14 +13,14 @@
 
 namespace shardsim {
 
-/// One copy of a key that goes to a new node.
+/// One replica of a key that goes to a new node.
 struct ReplicaMove {
   NodeId from{};
   NodeId to{};
-  bool copy{};  ///< whether the source keeps its copy, so that the key gets one more
+  bool copy{};  ///< true: the source keeps its replica, so the key gains one
 };
 
-/// The copies of one key that move between two epochs. At most kMostReplicas of them.
+/// The replicas of one key that move between two epochs. At most kMostReplicas of them.
 class Transition {
  public:
   constexpr void push_back(const ReplicaMove& move) {
@@ -38,15 +38,15 @@ class Transition {
   std::size_t size_{};
 };
 
-/// Decides which node hands its copy of a key to which. Everything that counts moves or carries
-/// them out uses this rule.
+/// Pairs the source and destination of each replica move of one key. All code that counts or
+/// performs moves uses this rule.
 ///
-/// Nodes that are in both sets stay. The j-th node of `before` that leaves hands its copy to the
-/// j-th node of `after` that joins. So what a quorum wrote is on as many replicas after the move as
-/// before. If more nodes join than leave (the key had fewer copies), the other joining nodes copy
-/// from the nodes that stay, in turn, so that no source feeds two while another feeds none. If no
-/// node stays, they copy from all of `before`. If more nodes leave than join, the other leaving
-/// nodes drop their copies. Allocates nothing.
+/// Nodes that are in both sets stay. The j-th node of `before` that leaves hands its replica over
+/// to the j-th node of `after` that joins. So a quorum write is on as many replicas after the move
+/// as before. If more nodes join than leave (the key was under-replicated), the extra nodes copy
+/// from the staying nodes round-robin, which balances the sources; if no node stays, they copy from
+/// all of `before`. If more nodes leave than join, the extra replicas are dropped. Allocates
+/// nothing.
 constexpr Transition pair_replicas(const ReplicaSet& before, const ReplicaSet& after) {
   Transition moves;
   if (before.empty()) return moves;
@@ -67,61 +67,65 @@ constexpr Transition pair_replicas(const ReplicaSet& before, const ReplicaSet& a
   return moves;
 }
 
-/// A key's place in the order in which a move takes the keys. It is independent of where a
-/// placement puts the key's copies, so that a node gains and loses its keys evenly over a move.
+/// A key's position in the migration order. It is independent of the key's placement, so that a
+/// node gains and loses keys at an even rate during a migration.
 inline std::uint64_t move_order(const Key& key) { return mix64(key.hash, HashStream::move_order); }
 
 /// A number of hashes or of keys. It is an integer, so that sums are exact.
 __extension__ using Amount = unsigned __int128;
 
-/// Keys that lie together both before and after a move.
+/// Keys that share a replica set both before and after a move.
 struct MovedPart {
   ReplicaSet before{};
   ReplicaSet after{};
   Amount amount{};
 };
-/// Cuts the keys into parts that stay together before and after, and calls `f` for each. An amount
-/// is the width of an interval, or its number of `keys` if the placement keeps their order. Without
+/// Groups the keys by their replica sets before and after, and calls `f` for each. An amount is the
+/// width of an interval, or its number of `keys` if the placement keeps their order. Without
 /// intervals, each key is a part. Returns whether the amounts are exact.
 bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
                          const std::function<void(const MovedPart&)>& f);
 
-/// Copies that go from one node to another between two placements.
+/// Replicas that go from one node to another between two placements.
 struct Flow {
   NodeId source{};
   NodeId destination{};
-  double fraction{};  ///< share of all copies of all keys, after the move, that go this way
+  double fraction{};  ///< share of all replicas (counted after the move) in this flow
 };
 
-/// What moves between two placements.
+/// The data movement between two placements.
 struct Movement {
-  std::vector<Flow> flows;  ///< in the order of (source, destination), each pair once
-  /// Copies that go to another node, as a fraction of all copies after the move.
+  std::vector<Flow> flows;  ///< sorted by (source, destination), each pair once
+  /// Replicas that go to another node, as a fraction of all replicas after the move.
   double keys_moved_fraction{};
-  /// The part of all copies that moves between nodes that hold data both before and after the move.
-  /// If nodes only join or only leave, and weights are equal, these copies need not have moved.
+  /// The fraction of all replicas that moves between nodes that hold data both before and after the
+  /// move. If nodes only join or only leave, and weights are equal, these replicas need not have
+  /// moved.
   double moved_between_survivors{};
-  /// The mean number of copies of a key after the move: `fraction * copies` is a share of the keys.
+  /// The mean number of replicas of a key after the move: `fraction * copies` is a share of the
+  /// keys.
   double copies{1};
   bool exact{false};  ///< whether this was computed over intervals instead of counted over `keys`
 };
 
-/// Computes what moves from `before` to `after`, which were built for the same number of replicas.
-/// pair_replicas() decides which node hands which copy to whom.
+/// Computes the data movement from `before` to `after`, which were built for the same number of
+/// replicas. pair_replicas() pairs sources with destinations.
 ///
 /// If both placements have intervals of hashes (Placement::pieces()), the result is exact, since
 /// hashes are spread evenly. Otherwise it is counted over `keys`, which must then not be empty: it
 /// is exact if these are all keys, and else an estimate. Placements that keep the order of keys are
 /// also counted over `keys`, since positions are not spread evenly. If there are no keys, positions
-/// are taken to be spread evenly. Takes O(pieces of both), or O(keys) look-ups, and then sorts what
-/// moves.
+/// are taken to be spread evenly. Takes O(pieces of both), or O(keys) lookups, and then sorts the
+/// flows.
 Movement movement(const Placement& before, const Placement& after, std::span<const Key> keys);
 
-/// The least that any placement must move, as a fraction of all copies after the move, if each node
-/// holds its share by weight before and after it. This is the sum of the increases of the shares.
+/// The lower bound on movement for any placement, as a fraction of all replicas after the move, if
+/// each node holds its weighted share before and after it. This is the sum of the increases of the
+/// shares.
 ///
-/// A node holds at most one copy of a key, so a heavy node's share ends at 1 / replicas, and the
-/// others share the rest by weight. If one node joins n nodes of the same weight, this is 1/(n+1).
+/// A node holds at most one replica of a key, so a heavy node's share is capped at 1 / replicas,
+/// and the others share the rest by weight. If one node joins n nodes of the same weight, this is
+/// 1/(n+1).
 double min_moved_fraction(const Membership& before, const Membership& after, std::size_t replicas);
 
 // Compatibility aliases.

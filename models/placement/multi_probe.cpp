@@ -32,16 +32,16 @@ struct MultiProbeParameters {
 /// probes.
 ///
 /// With k probes, the most loaded of n nodes has k/(k-1) times the mean load: 1.05 times with 21
-/// probes. The least loaded nodes have next to nothing, so shares are even only at the top. A
-/// share's coefficient of variation is 1/sqrt(2k-1), as on a ring with 2k-1 virtual nodes.
+/// probes. The least loaded nodes get almost no keys, so only the peak load is bounded. A share's
+/// coefficient of variation is 1/sqrt(2k-1), as on a ring with 2k-1 virtual nodes.
 ///
-/// A point depends on (seed, NodeId) alone. A join moves 1/(n+1) of the copies in expectation, to
-/// the new node only. Further copies go to the nodes that are next in distance (the paper has
-/// single copies). If they went to the points that follow the first copy's point, they would move
-/// whenever that point changes. Keys of one node do not lie together on the ring, so a partition is
-/// the set of keys that prefer one node.
+/// A point depends on (seed, NodeId) alone. A join moves 1/(n+1) of the replicas in expectation, to
+/// the new node only. Secondary replicas go to the nodes that are next in distance (the paper has
+/// replication factor 1). If they went to the points that follow the primary replica's point, they
+/// would move whenever that point changes. A node's keys are not contiguous on the ring, so a
+/// partition is the set of keys with the same primary.
 ///
-/// A look-up makes k probes. Memory: 28 to 44 bytes for each point. Source: Appleton and O'Reilly,
+/// A lookup makes k probes. Memory: 28 to 44 bytes for each point. Source: Appleton and O'Reilly,
 /// "Multi-probe consistent hashing", arXiv:1505.00062, 2015.
 class MultiProbe final : public NodePlacement {
  public:
@@ -49,8 +49,8 @@ class MultiProbe final : public NodePlacement {
       : MultiProbe(p, input, ordered_members(input)) {}
   static std::optional<std::string> objection(const MultiProbeParameters& p,
                                               const PlacementInput& input) {
-    // A node gets a whole number of points for its weight. Rounding that number must not make
-    // shares more uneven than the probes leave them anyway.
+    // A node's point count is rounded to an integer. The rounding must not add more imbalance than
+    // multi-probe hashing has anyway.
     constexpr double kMaxRoundingError = 0.1;
     double min_weight = 1;
     for (const Member& m : input.membership.members) min_weight = std::min(min_weight, m.weight);

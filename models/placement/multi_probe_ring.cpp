@@ -28,7 +28,7 @@ MultiProbeRing::MultiProbeRing(const std::vector<RingToken>& points, std::uint32
 
 std::vector<double> MultiProbeRing::shares(std::size_t members) const {
   struct Arc {
-    double length;  ///< length of the arc, as a part of the whole ring
+    double length;  ///< length of the arc, as a fraction of the whole ring
     std::uint32_t member;
   };
   std::vector<Arc> arcs;
@@ -72,8 +72,8 @@ MultiProbeRing::Walk::Walk(const MultiProbeRing& ring, std::uint64_t h1, std::ui
 }
 
 std::uint32_t MultiProbeRing::Walk::next() {
-  // Of points at equal distances, the one of the lower member is preferred, whatever else lies on
-  // the ring. Equal distances are rare, so they cost one branch.
+  // Distance ties go to the lower member, independently of the other points. Ties are rare, so they
+  // cost one well-predicted branch.
   std::uint32_t best = 0;
   std::uint64_t min_distance = distance_[0];
   for (std::uint32_t probe = 1; probe < ring_->probes_; ++probe) {

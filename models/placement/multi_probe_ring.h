@@ -10,35 +10,35 @@
 
 namespace shardsim {
 
-/// The most probes that a key makes.
+/// Maximum number of probes per key.
 inline constexpr std::uint32_t kMaxProbes = 128;
 
-/// Multi-probe consistent hashing: a ring with few points, on which each key looks from several
-/// places.
+/// Multi-probe consistent hashing: a ring with few points, which each key probes at several
+/// positions.
 ///
 /// A key probes at h1, h1 + h2, h1 + 2 h2, ... and belongs to the point with the shortest clockwise
 /// distance from any probe. All points, ordered by that distance, are the key's order of
-/// preference. A point that comes or goes changes nothing between the others.
+/// preference. Adding or removing a point moves no keys between the other points.
 ///
-/// An index by the top bits of a probe's place finds its point. It has four to eight entries for
-/// each point, so a look-up seldom has to step on by more than one. Measured with 21 probes and 3
-/// copies in distinct racks among 1,000 nodes: a look-up takes 100 ns, where a binary search for
-/// each probe takes 1,120. See tests/bench/placement_bench.cpp.
+/// An index by the top bits of a probe's position finds its point. It has four to eight entries for
+/// each point, so a lookup rarely scans more than one point. Measured with 21 probes and 3 replicas
+/// in distinct racks among 1,000 nodes: a lookup takes 100 ns, where a binary search for each probe
+/// takes 1,120. See tests/bench/placement_bench.cpp.
 ///
 /// Sources: Appleton and O'Reilly, "Multi-probe consistent hashing", arXiv:1505.00062, 2015,
 /// section 3; double hashing as in go-mpchash.
 class MultiProbeRing {
  public:
-  /// `points` must be in ascending order, and at least one. `probes` is 1 .. kMaxProbes.
+  /// `points` must be sorted and non-empty. `probes` is 1 .. kMaxProbes.
   MultiProbeRing(const std::vector<RingToken>& points, std::uint32_t probes);
 
   /// Walks the members in the order in which a key prefers them. Allocates nothing.
   class Walk {
    public:
     Walk(const MultiProbeRing& ring, std::uint64_t h1, std::uint64_t h2);
-    /// Returns the member of the next point. A member comes as often as it has points, and a point
-    /// as often as probes reach it. All members have come before the same probe reaches a point
-    /// again.
+    /// Returns the member of the next point. A member repeats once for each of its points and each
+    /// probe that reaches the point. Every member is returned before any probe wraps around the
+    /// ring.
     std::uint32_t next();
 
    private:
@@ -51,10 +51,10 @@ class MultiProbeRing {
 
   std::size_t points() const { return members_.size(); }
 
-  /// How large a share of the keys prefers each of `members`, if the probes of a key were
-  /// independent of each other, as in the paper's analysis. In fact they are only independent in
-  /// pairs. With two probes, or with many points, this makes no difference. In a ring of 10 points
-  /// with 21 probes, one point had 1.16 times the mean, where this function gives 1.11.
+  /// The share of keys that each of `members` owns, assuming independent probes, as in the paper's
+  /// analysis. In fact they are only pairwise independent. With two probes, or with many points,
+  /// this makes no difference. In a ring of 10 points with 21 probes, one point had 1.16 times the
+  /// mean, where this function gives 1.11.
   ///
   /// A point owns a key if a probe lies in the arc before the point, and is nearer to it than all
   /// other probes are to their points. The share is thus the integral over the point's arc of k
@@ -68,10 +68,10 @@ class MultiProbeRing {
   }
 
  private:
-  /// The first point at or after `place`, or the first point of all if none follows.
+  /// The first point at or after `place`, wrapping around.
   std::uint32_t first_point_from(std::uint64_t place) const {
     std::uint32_t point = first_[place >> shift_];
-    // This is no branch, since a processor could not predict it.
+    // Branchless, since the outcome is unpredictable.
     point += positions_[point] < place ? 1u : 0u;
     while (positions_[point] < place) [[unlikely]]
       ++point;
@@ -79,9 +79,9 @@ class MultiProbeRing {
   }
 
   std::uint32_t probes_;
-  std::vector<std::uint64_t> positions_;  ///< the places of the points, then 2^64-1
+  std::vector<std::uint64_t> positions_;  ///< ring positions of the points, then 2^64-1
   std::vector<std::uint32_t> members_;    ///< the member of each point
-  /// Indexed by the top bits of a place: the first point to which such a place can belong.
+  /// Indexed by the top bits of a position: the first point to which the position can belong.
   std::vector<std::uint32_t> first_;
   int shift_;
 };

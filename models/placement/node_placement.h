@@ -9,9 +9,9 @@
 
 namespace shardsim {
 
-/// A placement whose partitions are nodes: a partition is the set of keys that have their first
-/// copy at one node. Their further copies are at different nodes, so the partition tells where a
-/// key lies only if there are single copies.
+/// A placement whose partitions are nodes: a partition is the set of keys whose primary replica is
+/// on one node. These keys have different secondaries, so the partition determines the replica set
+/// only with replication factor 1.
 class NodePlacement : public Placement {
  public:
   std::size_t partitions() const final { return nodes_.size(); }
@@ -30,7 +30,7 @@ class NodePlacement : public Placement {
 
   const SpreadRule& rule() const { return rule_; }
   NodeId node(std::uint32_t member) const { return nodes_[member]; }
-  /// Where a key with a single copy lies if this member has it.
+  /// The location of an unreplicated key that `member` owns.
   Located located(std::uint32_t member) const {
     Located located{.partition = PartitionId{member}, .replicas = {}};
     located.replicas.push_back(nodes_[member]);

@@ -10,18 +10,18 @@
 
 namespace shardsim {
 
-/// A placement by a table: each interval of the hashes, or of the key order, is a partition whose
-/// nodes are listed. Planners make such tables, and the metadata services of range stores keep them
-/// (Bigtable, OSDI 2006, section 5.1).
+/// An explicit partition map: each interval of the hash space or key order is a partition with a
+/// listed replica set. Rebalancing planners produce such maps, and the metadata services of range
+/// stores keep them (Bigtable, OSDI 2006, section 5.1).
 ///
-/// A partition keeps its number when others are split or merged, so that its counters stay valid.
-/// When a partition is merged into its neighbour, its number becomes free: no key has it, it has no
-/// replicas, and the next split takes it. A look-up takes as long as in an IntervalTable, and also
-/// reads the partition's number.
+/// A partition keeps its ID when others are split or merged, so that its counters stay valid. When
+/// a partition is merged into its neighbor, its ID becomes free: it has no keys or replicas, and
+/// the next split reuses it. A lookup takes as long as in an IntervalTable, and also reads the
+/// partition's ID.
 class PartitionMap final : public Placement {
  public:
-  /// `pieces` cover [0, 2^64) as Placement::pieces() does. Each has a number of its own, and all
-  /// have equally many distinct nodes.
+  /// `pieces` cover [0, 2^64) as Placement::pieces() does. Each has a unique partition ID, and all
+  /// have the same number of distinct replicas.
   PartitionMap(std::span<const Piece> pieces, bool keeps_order);
 
   Located locate(const Key& key) const override {
@@ -49,9 +49,9 @@ class PartitionMap final : public Placement {
   bool keeps_order_;
 };
 
-/// Whether planners can decide where the strategy's partitions lie. This is so for slots, range and
-/// directory: each of their partitions is one interval with replicas of its own, and they have the
-/// same partitions in every epoch. In other strategies, the members alone decide where a key lies.
+/// Whether rebalancing planners can move the strategy's partitions. True for slots, range and
+/// directory: each partition is one interval with its own replica set, and the partitions are the
+/// same in every epoch. In other strategies, membership alone determines a key's location.
 bool keeps_partition_map(const PlacementStrategy& strategy);
 
 }  // namespace shardsim

@@ -24,15 +24,14 @@ struct RangeParameters {
 };
 
 /// Contiguous ranges of the key order, as tables are pre-split in HBase, TiKV or CockroachDB: scans
-/// touch few partitions, and keys that are hot together lie together.
+/// touch few partitions, and adjacent hot keys share a partition.
 ///
 /// The ranges are cut at quantiles of the sample of positions, or evenly if there is no sample, so
 /// that every range has equally many keys. The cuts stay the same when nodes change.
-/// assign_ranges() places first copies. Further copies go to the members that the range prefers by
-/// rendezvous, so that a join changes only what the new node gets. A look-up takes O(1) if
-/// positions are spread evenly, else up to O(log partitions). If there are several replicas,
-/// building draws once for each range and member. Source: Chang et al. (Bigtable), OSDI 2006,
-/// section 5.2 and after it HBase, TiKV, CockroachDB.
+/// assign_ranges() places primary replicas. Secondary replicas are chosen by rendezvous hashing, so
+/// a join moves data only to the new node. A lookup takes O(1) if positions are spread evenly, else
+/// up to O(log partitions). With replication, building takes O(ranges * members). Source: Chang et
+/// al. (Bigtable), OSDI 2006, section 5.2 and after it HBase, TiKV, CockroachDB.
 class KeyRanges final : public Placement {
  public:
   KeyRanges(const RangeParameters& p, const PlacementInput& input) {
@@ -71,13 +70,13 @@ class KeyRanges final : public Placement {
   Bytes memory() const override { return ranges_.memory(); }
 
  private:
-  // The last position of each range. If two quantiles are equal, there is one range less.
+  // The last position of each range. If two quantiles are equal, there is one range fewer.
   static std::vector<std::uint64_t> range_ends(std::uint64_t partitions,
                                                const std::vector<std::uint64_t>& sample) {
     __extension__ using Wide = unsigned __int128;
     std::vector<std::uint64_t> lasts;
     lasts.reserve(partitions);
-    // Positions below all keys belong to the first range, and are no range of their own.
+    // Positions below all keys belong to the first range, instead of forming an empty range.
     std::uint64_t first = sample.empty() ? 0 : sample.front();
     for (std::uint64_t i = 1; i < partitions; ++i) {
       const std::uint64_t next =

@@ -11,8 +11,8 @@ namespace shardsim {
 
 namespace {
 
-// The hash by which a range draws among members. It depends on the range's number and the seed
-// alone, so it is the same in every epoch.
+// A range's key for rendezvous hashing. It depends on the range's number and the seed alone, so it
+// is the same in every epoch.
 std::uint64_t range_hash(std::size_t range, std::uint64_t seed) {
   return RandomStream{seed, Purpose::placement}.bits({.request = range}).b;
 }
@@ -54,7 +54,7 @@ Ranges shuffled_ranges(std::size_t ranges, std::uint64_t seed) {
   return all;
 }
 
-// The fewest and the most ranges that a member may have: its share by weight, rounded down and up.
+// The minimum and maximum range count of each member: its weighted share, rounded down and up.
 struct RangeQuotas {
   std::vector<std::size_t> min_ranges;
   std::vector<std::size_t> max_ranges;
@@ -71,8 +71,7 @@ RangeQuotas range_quotas(std::size_t ranges, const std::vector<Member>& members)
   return shares;
 }
 
-// Takes the fewest ranges away from the members in `held` that must move so that every member can
-// get its share.
+// Moves the minimum number of ranges from `held` to `free` that lets every member reach its share.
 void release_surplus_ranges(const RangeQuotas& shares, std::vector<Ranges>& held, Ranges& free) {
   std::size_t missing = 0;  // ranges that members lack to reach their shares rounded down
   for (std::size_t i = 0; i < held.size(); ++i) {
@@ -90,8 +89,8 @@ void release_surplus_ranges(const RangeQuotas& shares, std::vector<Ranges>& held
   }
 }
 
-// Deals the free ranges out in ascending order: first to members below their share rounded down,
-// then to those below their share rounded up. Returns the owner of each range.
+// Assigns the free ranges in ascending order: first to members below their share rounded down, then
+// to those below their share rounded up. Returns the owner of each range.
 std::vector<std::uint32_t> assign_free_ranges(const RangeQuotas& shares, std::vector<Ranges> held,
                                               Ranges free, std::size_t ranges,
                                               const RendezvousHash& rendezvous_hash,

@@ -10,36 +10,34 @@
 
 namespace shardsim {
 
-/// Which member has the first copy of each of `ranges` ranges, as indices into `members`.
+/// Returns the primary owner of each of `ranges` ranges, as indices into `members`.
 ///
-/// Production range stores move ranges from the fullest node to a new one, and spread the ranges of
-/// a node that leaves over the others. So where a range lies depends on history. A placement must
-/// not depend on it, so this function replays one history that follows from the members alone:
-/// nodes 0, 1, 2 ... joined in the order of their numbers, and each took ranges from the fullest
-/// nodes until it was level with them. Then the nodes that are no members left, and each of their
-/// ranges went by rendezvous to a member with room. With weights, members above their share then
-/// give ranges away in the same manner.
+/// Production range stores move ranges from the most loaded node to a new one, and spread a leaving
+/// node's ranges over the others, so range locations depend on history. This placement must be
+/// stateless, so the function replays a canonical history derived from the membership: nodes 0, 1,
+/// 2 ... joined in ID order, and each took ranges from the most loaded nodes until it was level
+/// with them. Then the non-members left, and each of their ranges went by rendezvous hashing to a
+/// member below its share. With weights, members above their share then give ranges away in the
+/// same manner.
 ///
-/// Every member ends within one range of its share by weight. If weights are equal and all numbers
-/// up to the last one are members, a join of the next number moves only what the new node takes,
-/// and a leave only what the leaving node had. Otherwise a little more moves. The ranges are
-/// shuffled by `seed` first. Takes O(last number + ranges * log(members)), and O(members) for each
-/// range given away.
+/// Every member ends within one range of its weighted share. With equal weights and contiguous node
+/// IDs, a join of the next ID moves ranges only to the new node, and a leave only from the leaving
+/// node. Otherwise slightly more ranges move. The ranges are shuffled by `seed` first. Takes
+/// O(highest ID + ranges * log(members)), and O(members) for each range given away.
 std::vector<std::uint32_t> assign_ranges(std::size_t ranges, const std::vector<Member>& members,
                                          const RendezvousHash& rendezvous_hash, std::uint64_t seed);
 
-/// Gives members the same shares, but starts from the first copies in `previous`, whose partitions
-/// are the ranges, or from none if it is null. Moves the fewest ranges that bring every member to
-/// within one range of its share by weight. Each of them goes to the member with room that it
-/// prefers by rendezvous. Takes O(ranges * log(members)), and O(members) for each range that moves.
+/// Like assign_ranges(), but starts from the primary replicas in `previous`, whose partitions are
+/// the ranges, or from none if it is null. Moves the fewest ranges that bring every member to
+/// within one range of its weighted share. Each moved range goes by rendezvous hashing to a member
+/// below its share. Takes O(ranges * log(members)), and O(members) for each range that moves.
 std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* previous,
                                            const std::vector<Member>& members,
                                            const RendezvousHash& rendezvous_hash,
                                            std::uint64_t seed);
 
-/// The copies of a range whose first copy is at `owner`. The others go to the members that the
-/// range prefers by rendezvous, so that a join changes only what the new node gets. Takes
-/// O(members).
+/// Chooses the replicas of a range whose primary is `owner`. Secondaries are chosen by rendezvous
+/// hashing, so a join moves data only to the new node. Takes O(members).
 SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
                                          const SpreadRule& rule,
                                          const RendezvousHash& rendezvous_hash, std::uint64_t seed);

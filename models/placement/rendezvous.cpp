@@ -13,15 +13,16 @@ struct RendezvousParameters {
   void describe(Fields&) {}
 };
 
-/// Highest random weight: every node draws for the key, and the copies go to the best ones.
+/// Rendezvous (highest random weight) hashing: each key gives every node a pseudo-random score, and
+/// the replicas go to the top-ranked nodes.
 ///
 /// A node's share is exactly weight / sum of all weights. A join or leave moves only what the node
-/// gains or loses, and a change of a weight moves keys only to or from that node. A look-up takes
-/// O(nodes): about 1 ns for each node, since one branch decides for four of them. Draws in a tree
-/// of nodes would take O(log nodes), but that is another placement, which moves more when the tree
-/// changes its shape. Memory: 16 bytes for each node. A partition is the set of keys that prefer
-/// one node; their further copies differ. Source: Thaler and Ravishankar, IEEE/ACM ToN 1998; straw2
-/// of Ceph is this rule.
+/// gains or loses, and a change of a weight moves keys only to or from that node. A lookup takes
+/// O(nodes): about 1 ns for each node, since four nodes are tested per branch. Hierarchical
+/// rendezvous would take O(log nodes), but is a different placement, which moves more when the tree
+/// changes its shape. Memory: 16 bytes for each node. A partition is the set of keys with the same
+/// primary; their secondaries differ. Source: Thaler and Ravishankar, IEEE/ACM ToN 1998; straw2 of
+/// Ceph uses the same rule.
 class Rendezvous final : public NodePlacement {
  public:
   Rendezvous(const RendezvousParameters&, const PlacementInput& input)

@@ -45,7 +45,7 @@ class RingOfEqualShares final : public EqualPartitions {
                                         RendezvousHash{members, input.seed}, input.seed);
     const auto n = static_cast<std::uint32_t>(members.size());
     place(members, rule, [&](std::size_t p) {
-      // If the partitions that follow name too few members, the other members come next.
+      // If the following partitions have too few distinct owners, fall back to the other members.
       return rule.choose(partitions + members.size(), [&](std::size_t i) {
         return i < partitions ? owners[(p + i) % partitions]
                               : static_cast<std::uint32_t>((owners[p] + i - partitions) % n);
@@ -105,13 +105,14 @@ void RingParameters::describe(Fields& f) {
 }
 
 /// Consistent hashing with virtual nodes. A key belongs to the first token clockwise of its hash.
-/// Its further copies go to the nodes whose tokens follow, and each node gets one copy at most.
+/// Its secondary replicas go to the nodes whose tokens follow, and each node gets one replica at
+/// most.
 ///
 /// A token depends on (seed, NodeId, number) alone. A node's share is 1/n on average, with a
 /// coefficient of variation of sqrt((n-1)/(nv+1)) for v virtual nodes. A join moves 1/(n+1) of the
-/// copies in expectation, to the new node only. Partitions are the arcs between tokens, numbered
-/// clockwise. Memory: 12 to 16 bytes for each token, and 4 for each copy of it. Building sorts the
-/// tokens. Sources: Karger et al., STOC 1997; Dynamo, SOSP 2007, section 4.2.
+/// replicas in expectation, to the new node only. Partitions are the arcs between tokens, numbered
+/// clockwise. Memory: 12 to 16 bytes for each token, and 4 for each replica of it. Building sorts
+/// the tokens. Sources: Karger et al., STOC 1997; Dynamo, SOSP 2007, section 4.2.
 class Ring final : public RingPlacement {
  public:
   Ring(const RingParameters& p, const PlacementInput& input)

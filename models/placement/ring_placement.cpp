@@ -13,8 +13,8 @@ namespace {
 
 constexpr double kMaxRingTokens = 1u << 27;
 
-// The number of tokens depends on the node's own weight alone, so that a join leaves the tokens of
-// others as they are.
+// The number of tokens depends on the node's own weight alone, so that a join leaves other nodes'
+// tokens unchanged.
 double token_count(std::uint32_t virtual_nodes, const Member& m) {
   return std::floor(virtual_nodes * m.weight + 0.5);
 }
@@ -94,7 +94,7 @@ std::vector<Placement::Piece> RingPlacement::pieces() const {
   std::vector<Piece> pieces;
   pieces.reserve(tokens_ + 1);
   for (std::size_t row = 0; row <= tokens_; ++row) {
-    // The arc of a token that shares its place with another one is empty.
+    // The arc of a token that has the same position as its predecessor is empty.
     if (row > 0 && arcs_.last(row) == arcs_.last(row - 1)) continue;
     pieces.push_back({arcs_.last(row), {partition_of(row), arcs_.replicas(row)}});
   }

@@ -12,7 +12,7 @@
 
 namespace shardsim {
 
-/// A point on the ring of hashes, and the index of the member that owns it.
+/// A token's position (`place`) on the hash ring, and the index of the member that owns it.
 struct RingToken {
   std::uint64_t place{};
   std::uint32_t member{};
@@ -27,21 +27,21 @@ std::vector<RingToken> random_tokens(const std::vector<Member>& members,
 /// The index of the first token at or after `place`; 0 if none follows.
 std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t place);
 
-/// Checks the setting "virtual_nodes" of a placement. Returns a sentence if a member is too light
-/// to get a token, or if there are too many tokens; else nullopt.
+/// Validates the setting "virtual_nodes". Returns an error message if a member's weight is too low
+/// for one token, or if there are too many tokens; else nullopt.
 std::optional<std::string> validate_virtual_nodes(std::uint32_t virtual_nodes,
                                                   const PlacementInput& input);
 
-/// The base of all rings, however their tokens are drawn. A key belongs to the first token at or
-/// after its hash, or to the first token of all if none follows. Its further copies go to the nodes
-/// whose tokens follow, as the spread rule takes them (Dynamo, SOSP 2007, section 4.3).
+/// Base class of consistent hash rings. A key belongs to the first token at or after its hash,
+/// wrapping around. Its secondary replicas go to the nodes whose tokens follow, subject to the
+/// spread rule (Dynamo, SOSP 2007, section 4.3).
 ///
-/// Partitions are the arcs between tokens, numbered clockwise. For the cost of a look-up see
+/// Partitions are the arcs between tokens, numbered clockwise. For the cost of a lookup see
 /// IntervalTable.
 class RingPlacement : public Placement {
  public:
-  /// `tokens` must be in ascending order, with at least one of each member. `members` must be as
-  /// ordered_members() gives them. Takes O(tokens * copies) if there are many failure domains.
+  /// `tokens` must be in ascending order, with at least one of each member. `members` must come
+  /// from ordered_members(). Takes O(tokens * copies) if there are many failure domains.
   RingPlacement(const std::vector<RingToken>& tokens, const std::vector<Member>& members,
                 const SpreadRule& rule);
 

@@ -114,22 +114,21 @@ struct SlotsParameters {
   }
 };
 
-/// Redis Cluster: hashes are cut into slots once and for all. Which node has a slot is agreed on,
-/// not computed.
+/// Redis Cluster: the hash space is divided into a fixed number of slots, and slot ownership is
+/// cluster state rather than a function of membership.
 ///
-/// So where a slot lies depends on what happened before. The first epoch has contiguous runs, as
-/// `redis-cli --cluster create` makes them. Each further epoch moves the fewest slots that give
-/// every node its share by weight, rounded down or up, starting from the epoch before
-/// (PlacementInput::previous). So a node that comes and goes again may leave slots elsewhere. If
-/// there is no epoch before, the slots are laid out anew. Further copies go to the nodes that the
-/// slot prefers by rendezvous, so that single slots can move. In Redis, a node's replicas have all
-/// of its slots.
+/// So slot locations depend on history. The first epoch has contiguous runs, as `redis-cli
+/// --cluster create` makes them. Each later epoch starts from the previous one
+/// (PlacementInput::previous) and moves the fewest slots that give every node its weighted share,
+/// rounded down or up. So a join followed by a leave may not restore the original layout. Without a
+/// previous epoch, the slots are laid out from scratch. Secondary replicas are chosen per slot by
+/// rendezvous hashing, so that single slots can move; in Redis, a node's replicas hold all of its
+/// slots.
 ///
-/// A key with a name has the slot, of 16384, that Redis gives it, hash tags included. If there are
-/// more slots or fewer, they cut those of Redis finer or coarser. A generated key is a number, and
-/// its slot is the top bits of its hash, which are spread as evenly as CRC-16 should be. If there
-/// are further copies, building draws once for each slot and node. Source: Redis Cluster
-/// specification; src/redis-cli.c (cluster create).
+/// A named key gets its Redis slot (of 16384), hash tags included. Other slot counts subdivide or
+/// merge the Redis slots. A generated key is a number, and its slot is the top bits of its hash,
+/// which are spread as evenly as CRC-16 should be. With replication, building takes O(slots *
+/// nodes). Source: Redis Cluster specification; src/redis-cli.c (cluster create).
 class Slots final : public EqualPartitions {
  public:
   static PlacementSize size(const SlotsParameters& p, const PlacementInput& input) {

@@ -34,14 +34,14 @@ inline std::uint32_t redis_slot(std::string_view key) {
 }
 
 /// The member (by index) of each of `slots` slots in a new cluster. Members get contiguous runs of
-/// slots in their order, which end where the shares by weight, added up and rounded, say;
-/// `redis-cli --cluster create` does the same. Since redis-cli adds up in single precision, a few
-/// of its runs end one slot earlier or later from 78 masters on. Takes O(slots).
+/// slots in member order, ending at the rounded cumulative weighted shares; `redis-cli --cluster
+/// create` does the same. Since redis-cli adds up in single precision, a few of its runs end one
+/// slot earlier or later from 78 masters on. Takes O(slots).
 std::vector<std::uint32_t> contiguous_slots(std::size_t slots, const std::vector<Member>& members);
 
-/// The member (by index) of each slot after a change of the cluster. `owners` had the slots before;
-/// `members` may be other nodes, or have other weights. Every member gets its share by weight,
-/// rounded down or up, and no assignment with such shares moves fewer slots.
+/// The member (by index) of each slot after a change of the cluster. `owners` are the previous slot
+/// owners; `members` may be other nodes, or have other weights. Every member gets its weighted
+/// share, rounded down or up, and no assignment with such shares moves fewer slots.
 ///
 /// Shares are rounded up for members that would otherwise give one more slot away, and then for
 /// those with the largest remainders. Members give away their lowest slots. These slots, and those

@@ -15,44 +15,44 @@
 
 namespace shardsim {
 
-/// The members of `input` in ascending order of NodeId. Aborts if there are none, if one comes
-/// twice, or if a weight is not positive, since configs are checked before.
+/// The members of `input` in ascending order of NodeId. Aborts if there are none, if one is
+/// duplicated, or if a weight is not positive; config validation rules these out.
 std::vector<Member> ordered_members(const PlacementInput& input);
 
 /// True when all members have the same weight.
 bool equal_weights(const std::vector<Member>& members);
 
-/// For strategies that give every node the same share: nullopt when all weights are equal, else a
-/// sentence that says what to change.
+/// For strategies without weight support: nullopt if all weights are equal, else an error message.
 std::optional<std::string> validate_equal_weights(std::string_view strategy,
                                                   const PlacementInput& input);
 
-/// Chooses the replicas of a key out of a preference order: the one rule that all strategies share.
+/// Rack- and zone-aware replica selection from a key's preference order, shared by all strategies.
 ///
-/// Copies go to distinct nodes, and round by round to failure domains (racks, zones): in round r a
-/// domain takes at most r copies. So with enough domains they are all distinct, and with fewer the
-/// copies differ by at most one between domains that have nodes left. Within a round the first node
-/// in preference order wins. Nodes are named by their index into the ordered members.
+/// Replicas go to distinct nodes, and round by round to failure domains (racks, zones): in round r
+/// a domain takes at most r replicas. So with enough domains they are all distinct, and with fewer
+/// the replicas differ by at most one between domains that have nodes left. Within a round the
+/// first node in preference order wins. Nodes are identified by their index into the ordered
+/// members.
 class SpreadRule {
  public:
   SpreadRule(const std::vector<Member>& members, std::size_t replicas, Spread spread);
 
-  /// The number of copies of each key: min(replicas, members).
+  /// The number of replicas of each key: min(replicas, members).
   std::size_t copies() const { return copies_; }
   std::size_t domains() const { return domains_; }
   std::uint32_t domain_of(std::uint32_t member) const { return domain_[member]; }
 
-  /// The replicas of one key that have been chosen so far. Trivial to copy; allocates nothing.
+  /// The replicas of one key that have been chosen so far. Trivially copyable; allocates nothing.
   class Choice {
    public:
     explicit Choice(const SpreadRule& rule) : rule_(&rule) {}
     const SpreadRule& rule() const { return *rule_; }
     bool complete() const { return size_ == rule_->copies_; }
-    /// Whether no node is left that may be taken in this round. Then call begin_round() and offer
-    /// the preference order from its start again.
+    /// Whether no eligible node is left in this round. Then call begin_round() and offer the
+    /// preference order from its start again.
     bool round_over() const { return size_ >= rule_->reachable_[round_]; }
     void begin_round() { ++round_; }
-    /// Whether the member may hold the next copy in this round.
+    /// Whether the member may hold the next replica in this round.
     bool may_take(std::uint32_t member) const { return may_take(member, rule_->domain_[member]); }
     void take(std::uint32_t member) { take(member, rule_->domain_[member]); }
     void offer(std::uint32_t member) { offer(member, rule_->domain_[member]); }
@@ -93,9 +93,9 @@ class SpreadRule {
     std::size_t round_{};  // the current round, from 0
   };
 
-  /// Makes a choice by a walk through a preference order. `member(i)` is the i-th entry, for i
-  /// below `length`. Entries may repeat members, but must name each member at least once. The walk
-  /// ends at the entry of the last copy.
+  /// Chooses replicas by walking a preference order. `member(i)` is the i-th entry, for i below
+  /// `length`. Entries may repeat members, but must name each member at least once. The walk ends
+  /// at the entry of the last replica.
   template <class MemberAt>
   Choice choose(std::size_t length, const MemberAt& member) const {
     Choice choice{*this};
@@ -114,17 +114,17 @@ class SpreadRule {
   std::size_t copies_;
   std::size_t domains_{};
   LargeVector<std::uint32_t> domain_;  ///< the failure domain of each member, numbered from 0
-  /// Indexed by round: how many copies can be placed by the end of that round.
+  /// Indexed by round: how many replicas can be placed by the end of that round.
   std::array<std::size_t, kMostReplicas> reachable_{};
 };
 
-/// The hash that replaces a key's own hash when a place for a further copy is drawn; `attempt` >= 1
-/// numbers the draws.
+/// Rehashes a key to draw a candidate node for a secondary replica; `attempt` >= 1 numbers the
+/// draws.
 inline std::uint64_t rehash(std::uint64_t hash, std::uint32_t attempt) {
   return mix64(hash, HashStream::copy, attempt);
 }
 
-/// A random number for `hash` at `step`, made by murmur3's finaliser. It is independent of the hash
+/// A random number for `hash` at `step`, made by murmur3's finalizer. It is independent of the hash
 /// itself and of rehash().
 inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
   std::uint64_t z = hash ^ ((step + 1) * 0xd6e8feb86659fd93u);
@@ -133,13 +133,12 @@ inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
   return z ^ (z >> 33);
 }
 
-/// Completes a choice that has its first copy already. For each further copy, `offer(attempt)`
-/// offers the choice the member that is drawn by rehash(hash, attempt), until one is taken. The
-/// choice refuses members whose node or failure domain is taken.
+/// Adds secondary replicas to a choice that has its primary. `offer(attempt)` offers the member
+/// drawn by rehash(hash, attempt), and is retried until the choice is complete. The choice rejects
+/// members whose node or failure domain is already used.
 ///
-/// After kMaxDraws draws in a round, the copies that are missing go to the members that follow the
-/// first one. Otherwise, a failure domain with few nodes among many would take as many draws as
-/// there are nodes.
+/// After kMaxDraws draws in a round, the missing replicas go to the primary's successors.
+/// Otherwise, hitting a small failure domain in a large cluster would take O(nodes) draws.
 template <class Offer>
 void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const Offer& offer) {
   constexpr std::uint32_t kMaxDraws = 256;

@@ -20,23 +20,24 @@ struct Straw2Parameters {
   void describe(Fields&) {}
 };
 
-/// Ceph's CRUSH with straw2 buckets. The tree has a root, the racks or zones that copies are spread
-/// over, and the nodes in them. If copies only have to be on distinct nodes, it has a root and the
-/// nodes. The rule is `chooseleaf firstn 0 type D`, with D the failure domain and Ceph's default
-/// tunables.
+/// Ceph's CRUSH with straw2 buckets. The tree has a root, the racks or zones that replicas are
+/// spread over, and the nodes in them. If replicas only have to be on distinct nodes, it has a root
+/// and the nodes. The rule is `chooseleaf firstn 0 type D`, with D the failure domain and Ceph's
+/// default tunables.
 ///
-/// A draw goes down from the root: every item of a bucket draws ln(u)/weight, and the largest wins.
-/// If the draw ends in a domain that is taken, the copy draws again. CRUSH numbers the draws of a
-/// copy from the copy's own number on. But the draws with lower numbers, which earlier copies made,
-/// only lead to taken domains, so here one sequence of draws serves all copies.
+/// A draw descends from the root: every item of a bucket draws ln(u)/weight, and the largest wins.
+/// If the draw ends in a domain that already has a replica, it is retried. CRUSH numbers a
+/// replica's draws starting at the replica's index. The lower-numbered draws, made for earlier
+/// replicas, only lead to used domains, so here one sequence of draws serves all replicas.
 ///
-/// First copies follow weights exactly. A node that joins makes its domain heavier, so keys come to
-/// that domain from others, and there go to any of its nodes. A draw that changes may also take the
-/// domain of a later copy, which then moves, too. If there are fewer domains than copies, or if a
-/// domain is too light to be drawn in time, CRUSH leaves a copy out; here rendezvous places it.
+/// Primary replicas follow weights exactly. A join increases the weight of its domain, so keys move
+/// there from other domains and land on any of its nodes. A changed draw may also take the domain
+/// of a later replica, which then moves too. With fewer domains than replicas, or a domain too
+/// light to be drawn within the retry limit, CRUSH omits a replica; here rendezvous hashing places
+/// it.
 ///
-/// A draw takes O(domains + nodes of one domain), and there are somewhat more draws than copies. A
-/// partition is the set of keys that prefer one node; their further copies differ. Sources: Weil et
+/// A draw takes O(domains + nodes of one domain), and there are somewhat more draws than replicas.
+/// A partition is the set of keys with the same primary; their secondaries differ. Sources: Weil et
 /// al. (CRUSH), SC 2006, section 3.2; straw2: Linux commit 958a27658d94.
 class Straw2 final : public NodePlacement {
  public:
@@ -104,7 +105,7 @@ class Straw2 final : public NodePlacement {
       items.push_back({.node = NodeId{number}, .weight = weight, .rack = {}, .zone = {}});
       domains_.push_back({std::move(own), RendezvousHash{nodes, input.seed}});
     }
-    // The inverted seed keeps a domain from drawing like the node of the same number.
+    // The inverted seed keeps a domain independent of the node with the same ID.
     root_ = RendezvousHash{items, ~input.seed};
   }
 

@@ -11,10 +11,10 @@ namespace shardsim {
 
 namespace {
 
-// A move must lower the higher of the two levels by at least this fraction, or rounding errors
-// could move a partition to and fro for ever.
+// A move must lower the higher of the two nodes' relative loads by at least this fraction, or
+// rounding errors could move a partition back and forth forever.
 constexpr double kMinMoveGain = 1e-9;
-// The report of a move names at most this many targets that were refused.
+// The report of a move names at most this many rejected targets.
 constexpr std::size_t kMaxReportedRefusals = 4;
 
 std::uint32_t index_of(std::span<const PlannedNode> nodes, NodeId node) {

@@ -11,11 +11,12 @@
 
 namespace shardsim {
 
-/// The loads of nodes while a planner adds moves to its plan. All planners work on this.
+/// Tracks node loads while a planner adds moves to its plan. A node's level is its load divided by
+/// its capacity.
 ///
-/// Nodes are named by their index in the input's list of nodes, and partitions by their index in
-/// its list of partitions. Nodes that are down do not count. A move costs O(log(nodes)) and a pass
-/// over the partitions of its source.
+/// Nodes are identified by their index in the input's list of nodes, and partitions by their index
+/// in its list of partitions. Nodes that are down do not count. A move costs O(log(nodes)) and a
+/// pass over the partitions of its source.
 class Balance {
  public:
   explicit Balance(const PlannerInput& input);
@@ -27,25 +28,26 @@ class Balance {
       return level != o.level ? level < o.level : node < o.node;
     }
   };
-  /// The nodes that are up, in ascending order of their levels; equal ones by number.
+  /// The nodes that are up, in ascending order of their levels; ties by index.
   const std::set<NodeLevel>& order() const { return order_; }
   /// The mean level: the load of all nodes that are up over their capacity.
   double mean() const { return mean_; }
   double level(std::uint32_t node) const { return load_[node] / input_->nodes[node].capacity; }
 
-  /// Whether a copy can move to a node, or what forbids it.
+  /// Whether a replica can move to a node (`fits`), or why not: the node already holds a replica
+  /// (`holds_copy`), or the move would worsen the failure-domain spread (`crowds_domain`).
   enum class Fit : std::uint8_t { fits, holds_copy, crowds_domain };
   Fit fit(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const;
 
-  /// The partition at `from` that may go to `to`, and whose move leaves the higher of the two
-  /// nodes' levels lowest. Of equally good ones it is the one with the least load, then the lowest
-  /// index. Nullopt if no move makes that level lower than the present one of `from`.
+  /// The partition on `from` whose move to `to` minimizes the higher of the two nodes' levels. Ties
+  /// go to the lowest load, then the lowest index. Nullopt if no allowed move brings that level
+  /// below the current level of `from`.
   std::optional<std::uint32_t> best_partition_to_move(std::uint32_t from, std::uint32_t to,
                                                       bool skip_cooling) const;
 
-  /// Moves the copy and returns the move with its reason.
+  /// Moves the replica and returns the move with its reason.
   PlannedMove move(std::uint32_t partition, std::uint32_t from, std::uint32_t to);
-  /// The first targets that were preferred to `to`, and why each was refused.
+  /// Describes the first targets that ranked ahead of `to`, and why each was rejected.
   std::string refusals(std::uint32_t from, std::uint32_t to, bool skip_cooling) const;
 
   const PlannerInput& input() const { return *input_; }

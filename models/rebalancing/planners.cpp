@@ -20,8 +20,8 @@ constinit const PlannerKind minimal{
 namespace {
 
 /// Moves partitions from the most loaded node to the least loaded one that can take one. Each time
-/// it takes the partition that leaves the higher of the two levels lowest. It ends when no single
-/// move lowers the highest level.
+/// it takes the partition that leaves the higher of the two levels lowest. It stops when no single
+/// move lowers the highest level (load / capacity).
 std::vector<PlannedMove> plan_greedily(const PlannerInput& input) {
   Balance balance{input};
   std::vector<PlannedMove> moves;

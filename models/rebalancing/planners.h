@@ -11,11 +11,16 @@
 
 namespace shardsim {
 
+/// Rebalancing decides which replicas move between nodes; models/store performs the migrations. A
+/// planner is a pure function from partition loads and node capacities to a list of moves. repair.h
+/// restores replication after a membership change, splits.h splits and merges partitions by size or
+/// load, and move_history.h detects thrashing.
+
 /// A partition as planners see it.
 struct PlannedPartition {
   PartitionId id{};
   ReplicaSet replicas{};
-  /// Load of each copy: requests a second, bytes, or 1, as the setting `by` says; >= 0.
+  /// Load of each replica: requests/s, bytes, or 1, as the setting `by` says; >= 0.
   double load{};
   /// Whether the partition moved less than the cool-down ago. If so, planners with keeps_threshold
   /// leave it where it is.
@@ -25,27 +30,28 @@ struct PlannedPartition {
 /// A node as planners see it.
 struct PlannedNode {
   Member member{};
-  double capacity{1};  ///< what the node's load is divided by; > 0
-  bool up{true};       ///< nodes that are down neither give nor get copies
+  double capacity{1};  ///< relative capacity, which normalizes the node's load; > 0
+  bool up{true};       ///< down nodes are neither sources nor targets
 };
 
-/// What a planner decides by. The same input gives the same moves.
+/// The input of a planner. The same input gives the same moves.
 struct PlannerInput {
   std::span<const PlannedPartition> partitions{};
-  std::span<const PlannedNode> nodes{};  ///< the members, in ascending order of their numbers
+  std::span<const PlannedNode> nodes{};  ///< the members, in ascending order of node ID
   Spread spread{Spread::node};
   double threshold{};        ///< a node is balanced if its load is within mean * (1 +- threshold)
-  std::size_t most_moves{};  ///< the most moves to plan; 0: no limit
+  std::size_t most_moves{};  ///< maximum number of moves to plan; 0: no limit
 };
 
-/// One copy of one partition that is to go from one node to another.
+/// A planned move of one partition replica from one node to another.
 struct PlannedMove {
   PartitionId partition{};
   NodeId from{};
   NodeId to{};
-  double load{};         ///< load of this copy
-  std::string reason{};  ///< why the copy moves, with the loads of both nodes relative to the mean
-  /// The nodes that were preferred as targets but could not take the copy, and why.
+  double load{};  ///< load of this replica
+  /// Why the replica moves, with the loads of both nodes relative to the mean.
+  std::string reason{};
+  /// The nodes that were preferred as targets but could not take the replica, and why.
   std::string refused{};
 };
 
@@ -56,21 +62,21 @@ constexpr void replace_node(ReplicaSet& replicas, NodeId from, NodeId to) {
   }
 }
 
-/// A planner as `list`, the schema and the config know it.
+/// Registry entry of a planner, used by `list`, the schema and configs.
 ///
-/// Planners are pure functions. None moves a copy to a node that already has one of the partition,
-/// nor to a failure domain that has more of its copies than the one that it leaves. After a move,
-/// both nodes are less loaded for their capacity than the source was before, so the most loaded
-/// node never gets more load.
+/// Planners are pure functions. None moves a replica to a node that already has one of the
+/// partition, nor to a failure domain that has more of its other replicas than the source domain.
+/// After a move, both nodes are below the source's previous load / capacity, so the maximum never
+/// rises.
 struct PlannerKind {
   std::string_view name;
   std::string_view summary;
   std::string_view theory;
   std::string_view source;
-  /// Plans moves. Null if the placement strategy itself decides where copies lie; then they move
-  /// only when members change.
+  /// Plans moves. Null if the placement strategy itself places the replicas; then they move only on
+  /// membership changes.
   std::vector<PlannedMove> (*plan)(const PlannerInput& input);
-  bool keeps_threshold;  ///< whether the planner heeds `threshold` and `cooling`
+  bool keeps_threshold;  ///< whether the planner honors `threshold` and `cooling`
 };
 
 namespace planner {
@@ -79,7 +85,7 @@ extern const PlannerKind greedy;
 extern const PlannerKind threshold;
 }  // namespace planner
 
-/// The planners that come with the simulator, in the order in which `list` shows them.
+/// The built-in planners, in the order in which `list` shows them.
 std::span<const PlannerKind* const> built_in_planners();
 
 }  // namespace shardsim

@@ -52,8 +52,8 @@ class Repair {
     return load_[static_cast<std::size_t>(&node - nodes_.data())];
   }
 
-  // A copy weighs its own load and the average load, so that idle partitions do not all go to the
-  // same node.
+  // A replica's weight is its load plus the average load, so that idle partitions do not all go to
+  // the same node.
   double weight(const PlannedPartition& p) const { return p.load + average_; }
 
   void replace_departed_replicas(PlannedPartition& p) {
@@ -76,8 +76,7 @@ class Repair {
     p.replicas = placed;
   }
 
-  /// Two copies may share a rack or zone if there was no better place. One of them moves as soon as
-  /// there is one.
+  /// Moves replicas that share a rack or zone to a domain with fewer replicas, if there is one.
   void spread_across_domains(PlannedPartition& p) {
     for (std::size_t i = p.replicas.size(); i-- > 0;) {
       const NodeId node = p.replicas[i];
@@ -145,7 +144,7 @@ class Repair {
   std::span<const PlannedNode> nodes_;
   std::size_t wanted_;
   Spread spread_;
-  double average_{};          ///< the mean load of a copy
+  double average_{};          ///< the mean load of a replica
   std::vector<double> load_;  ///< indexed by node
   std::vector<PlannedMove> moves_;
 };

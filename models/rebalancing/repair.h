@@ -8,19 +8,19 @@
 
 namespace shardsim {
 
-/// Brings the copies of all partitions onto the nodes that are members now: each partition gets
-/// min(replicas, nodes) copies, on distinct nodes. This is what must move at a change of
-/// membership, whatever the planner is. The planner decides about everything else.
+/// Re-replication after a membership change: gives each partition min(replicas, nodes) replicas on
+/// distinct current members. These moves are mandatory under every planner.
 ///
-/// The copy of a node that left goes to a member that has none of the partition. Members that are
-/// up come first, then those in the domain with the fewest other copies, then the least loaded
-/// ones, then those with the lowest number. The copy keeps its place in the preference order. Here
-/// it weighs its own load and the average load of a copy, so that idle copies are spread, too.
+/// A departed node's replica goes to a member without a replica of the partition. Targets rank by:
+/// being up, fewest other replicas in the failure domain, lowest load, lowest ID. The replica keeps
+/// its position in the preference order. It counts with its own load plus the average replica load,
+/// so that idle replicas are spread too.
 ///
-/// Missing copies are added in the same way, at the end of the preference order, and surplus ones
-/// are dropped from its end. If two copies share a domain and another domain has fewer copies, one
-/// of them moves there. `nodes` must be in ascending order. Returns what moved; a copy that was
-/// added counts as a move from the first copy. Takes O(nodes) for each copy that is placed.
+/// Missing replicas are added in the same way, at the end of the preference order, and surplus ones
+/// are dropped from its end. If two replicas share a domain and another domain has fewer replicas,
+/// one of them moves there. `nodes` must be in ascending order. Returns the moves; a replica that
+/// was added counts as a move from the primary replica. Takes O(nodes) for each replica that is
+/// placed.
 std::vector<PlannedMove> repair(std::vector<PlannedPartition>& partitions,
                                 std::span<const PlannedNode> nodes, std::size_t replicas,
                                 Spread spread);

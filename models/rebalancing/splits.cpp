@@ -8,7 +8,7 @@ namespace {
 
 using KeyPositions = std::span<const std::uint64_t>;
 
-// The fewest requests that must have been sampled in a partition to know where its middle is.
+// Minimum number of sampled requests in a partition to estimate its load median.
 constexpr std::size_t kMinSampledRequests = 20;
 // The largest share of the requests that the heavier half may have. The halves then differ by half
 // of their sum.
@@ -21,7 +21,7 @@ KeyPositions positions_within(KeyPositions all, std::uint64_t first, std::uint64
 }
 
 struct Cut {
-  std::uint64_t last{};      ///< the last place of the left half
+  std::uint64_t last{};      ///< the last position of the left half
   double left_rate_share{};  ///< the share of requests that the left half gets
   double left_bytes_share{};
 };
@@ -32,14 +32,14 @@ double fraction_up_to(KeyPositions positions, std::uint64_t last) {
   return static_cast<double>(upto) / static_cast<double>(positions.size());
 }
 
-// A place at which to cut: the left half is [first, place), and neither half is empty.
+// The split position: the left half is [first, position), and neither half is empty.
 std::optional<std::uint64_t> median_split_point(KeyPositions positions, std::uint64_t first,
                                                 std::uint64_t last) {
   if (first == last) return {};
   if (positions.empty()) return first + (last - first) / 2 + 1;
   const std::uint64_t position = positions[positions.size() / 2];
   if (position > first) return position;
-  // Half of all requests may be for the first place. Then the cut is at the next one.
+  // Half of all requests may be for the first position; then split at the next one.
   const auto next = std::ranges::upper_bound(positions, position);
   return next == positions.end() ? position + 1 : *next;
 }

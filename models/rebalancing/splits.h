@@ -11,17 +11,17 @@
 
 namespace shardsim {
 
-/// The limits above which a partition is cut in two, and below which two neighbours become one. A
-/// limit of 0 is not applied.
+/// Thresholds above which a partition splits, and below which two neighbors merge. 0 disables a
+/// threshold.
 struct SplitRule {
   double above_bytes{};
-  double above_rate{};  ///< requests a second
+  double above_rate{};  ///< requests/s
   double below_bytes{};
   double below_rate{};
-  double above_work{};  ///< server time of the partition's requests in a second, in seconds
+  double above_work{};  ///< CPU seconds per second spent on the partition's requests
 };
 
-/// A partition with what it holds and serves, in the order of the map.
+/// A partition with its measured size and load; lists of them are in partition map order.
 struct MeasuredPartition {
   Placement::Piece piece{};
   double bytes{};
@@ -33,27 +33,25 @@ struct ResizeResult {
   std::vector<MeasuredPartition> partitions{};
   std::size_t splits{};
   std::size_t merges{};
-  /// Partitions that are too hot, but that no cut would divide into halves of similar load.
+  /// Hot partitions that no split point would divide into halves of similar load.
   std::size_t unsplittable{};
 };
 
 /// Makes one round of splits and merges. Each partition takes part in at most one of them.
 ///
-/// A partition above `above_rate` or `above_work` is cut at the middle of the requests that it
-/// lately got; `asked` has their places in ascending order. The halves may differ by at most half
-/// of their sum, so a single hot key can't be split. Partitions of which too few requests were
-/// sampled are left alone. A partition above `above_bytes` is cut at the middle of its keys;
-/// `stored` has their places in ascending order, and is empty if keys are spread evenly. The left
-/// half keeps the partition's number, and the right half takes the lowest free one.
+/// A partition above `above_rate` or `above_work` splits at the median of its recent requests;
+/// `requested` has their key positions in ascending order. The halves may differ by at most half of
+/// their sum, so a single hot key can't be split. Partitions of which too few requests were sampled
+/// are left alone. A partition above `above_bytes` splits at its median key; `stored` has the key
+/// positions in ascending order, and is empty if keys are spread evenly. The left half keeps the
+/// partition's ID, and the right half takes the lowest free one.
 ///
-/// Two neighbours become one if both are below `below_bytes` and `below_rate` (as far as these are
-/// set), and if they are together below half of what would split them again. The result has the
-/// number of the left one, and the copies of the one with more bytes. So the data of the other one
-/// moves there.
+/// Two neighbors merge if both are below `below_bytes` and `below_rate` (where set), and their sum
+/// is below half of each split threshold. The merged partition has the left one's ID and the larger
+/// one's replicas, so the smaller one's data moves.
 ///
-/// O(partitions + requests sampled) and O(log(keys)) for each cut.
-/// Sources: TiKV, load base split (a balance score of 0.25 at most there); CockroachDB, range
-/// splits and merge queue.
+/// O(partitions + requests sampled) and O(log(keys)) for each cut. Sources: TiKV, load base split
+/// (a balance score of 0.25 at most there); CockroachDB, range splits and merge queue.
 ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
                                std::span<const std::uint64_t> requested,
                                std::span<const std::uint64_t> stored);

@@ -1,6 +1,6 @@
 // Goal: each ball goes to the emptiest of its choices, and the fullest bin has as many balls as
-// theory says. Method: sums that must agree, cases with one possible answer, exact moments within 5
-// standard errors (a false alarm has a probability of 6e-7), and published gaps.
+// theory says. Method: conservation checks, deterministic cases, exact moments within 5 standard
+// errors (significance level 6e-7), and published gaps.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

@@ -1,7 +1,6 @@
 // Goal: the probability of data loss under simultaneous failures is right for each kind of replica
-// sets. Method: compare with the exact mean of lost chunks, with cases that have one possible
-// answer, and with the closed form for disjoint groups, within 5 standard errors (a false alarm has
-// probability 6e-7).
+// sets. Method: compare with the exact mean of lost chunks, with deterministic cases, and with the
+// closed form for disjoint groups, within 5 standard errors (significance level 6e-7).
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -42,8 +41,8 @@ TEST(DataLoss, IsZeroWithFewerFailuresThanReplicas) {
 }
 
 TEST(DataLoss, AgreesWithTheClosedFormForDisjointGroups) {
-  // One order has 20 groups of 2 nodes, and 10 of 40 nodes fail. No data are lost if these 10 are
-  // in different groups, which has the probability C(20, 10) 2^10 / C(40, 10).
+  // One permutation has 20 groups of 2 nodes, and 10 of 40 nodes fail. No data are lost if these 10
+  // are in different groups, which has the probability C(20, 10) 2^10 / C(40, 10).
   double safe = 1;
   for (int i = 0; i < 10; ++i) safe *= (20.0 - i) * 2 / (40.0 - i);
   const double expected = 1 - safe;
@@ -74,7 +73,7 @@ TEST(DataLoss, MeanLossIsIndependentOfPlacementScheme) {
     }
     const double mean = sum / 40;
     const double error = std::sqrt((squares / 40 - mean * mean) / 39);
-    // Student's t with 39 degrees: beyond 5.9 with probability 7e-7.
+    // Student's t with 39 degrees of freedom: beyond 5.9 with probability 7e-7.
     EXPECT_NEAR(mean, expected, 5.9 * error) << sets;
   }
 }

@@ -1,5 +1,5 @@
-// Goal: what a report draws of placements is what the study counted. Method: the parts must add up
-// to the figures that placements_test.cpp holds against theory; no chance is involved.
+// Goal: the chart data of the placements study agrees with its totals. Method: the parts must sum
+// to the values that placements_test.cpp checks against theory; all checks are deterministic.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -65,8 +65,8 @@ TEST(DrawnPlacements, ListedKeysAreOnTheOwnersOfTheirArcs) {
   }
 }
 
-// Of 1,000 keys by Zipf's law with exponent 1, the k-th has 1 / (k H) of the load, H = 7.4855. Five
-// nodes call a key hot if it has 1/25 of the load: these are the first three.
+// Of 1,000 keys by Zipf's law with exponent 1, the k-th has 1 / (k H) of the load, H = 7.4855. With
+// five nodes, a key is hot if it has 1/25 of the load: these are the first three.
 TEST(DrawnPlacements, ReportHotKeyLoadBeforeAndAfterSalting) {
   const double hot = (1 + 1.0 / 2 + 1.0 / 3) / 7.4854708606;
   for (const std::string salt : {"1", "4"}) {

@@ -1,6 +1,6 @@
 // Goal: the cache answers requests for its keys, the adversary finds the worst attack, and a cache
-// with n ln n entries limits what this attack can do. Method: cases with one possible answer, and
-// figures that an independent program measured.
+// with n ln n entries limits what this attack can do. Method: deterministic cases, and values that
+// an independent program measured.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Goal: the study `placements` agrees with theory on what moves, how even placements are, and what
 // salting does. Method: counts over keys are compared with closed forms, within 5.4 standard
-// deviations of a binomial count. A false alarm has a probability of 7e-8 for each comparison.
+// deviations of a binomial count. The significance level is 7e-8 for each comparison.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -41,8 +41,8 @@ INSTANTIATE_TEST_SUITE_P(NodesGrow, ModuloPlacement,
                            return fmt::format("{}to{}", i.param.from, i.param.to);
                          });
 
-// When a nodes become b, a key stays if hash mod a = hash mod b, as for min(a, b) of lcm(a, b)
-// hashes.
+// When the node count changes from a to b, a key stays if hash mod a = hash mod b, as for min(a, b)
+// of lcm(a, b) hashes.
 TEST_P(ModuloPlacement, KeepsOnlyKeysWithTheSameResidueForBothNodeCounts) {
   const auto [from, to] = GetParam();
   constexpr double kKeys = 200'000;
@@ -51,7 +51,7 @@ TEST_P(ModuloPlacement, KeepsOnlyKeysWithTheSameResidueForBothNodeCounts) {
   const auto& add = m["strategies"][0]["add"];
   EXPECT_NEAR(add["keys_moved_fraction"], expected, tolerance(expected, kKeys));
   EXPECT_NEAR(add["least_fraction"], static_cast<double>(to - from) / to, 1e-6);
-  // The way back, where the nodes that joined last leave, moves as many keys.
+  // The reverse change, where the nodes that joined last leave, moves as many keys.
   const auto back = compare(R"(["modulo"])", to, 0, to - from, kKeys);
   EXPECT_NEAR(back["strategies"][0]["remove"]["keys_moved_fraction"], expected,
               tolerance(expected, kKeys));
@@ -95,7 +95,7 @@ TEST(Placements, CountedMovementMatchesExactHashIntervals) {
       EXPECT_NEAR(c["keys_moved_fraction"], p, tolerance(p, kKeys) + 1e-6) << name << change;
     }
     if (s["exact_shares"]["cv"].is_null()) continue;
-    // The fullest of ten nodes: its share is about 1/10, over a mean of 1/10.
+    // The most loaded of ten nodes: its share is about 1/10, over a mean of 1/10.
     const double peak = s["exact_shares"]["max_over_mean"];
     EXPECT_NEAR(s["keys"]["max_over_mean"], peak, 10 * tolerance(peak / 10, kKeys)) << name;
   }
@@ -108,13 +108,15 @@ TEST(Placements, ReportNewOwnersAfterRemoval) {
   EXPECT_EQ(m["strategies"][0]["remove"]["heirs"], 1) << "the successor on the ring";
   EXPECT_EQ(m["strategies"][0]["remove"]["heaviest_heir_fraction"], 1);
   EXPECT_EQ(m["strategies"][1]["remove"]["heirs"], 9) << "all others, in turn next best";
-  // 9 of about 2,000 keys each: a ninth, and at most 6 standard errors (9 of them: 2e-8).
+  // About 2,000 keys go to 9 new owners: a ninth each, within 6 standard errors (p = 2e-8 for all
+  // 9).
   EXPECT_NEAR(m["strategies"][1]["remove"]["heaviest_heir_fraction"], 1.0 / 9,
               6 * std::sqrt(8.0 / 81 / 1800));
 }
 
-// K keys of one load on even shares: K cv^2 is Pearson's chi-squared of n - 1 degrees. For 99
-// degrees 44.2 and 184.4 leave out 1e-7 at either end (Wilson and Hilferty, to 0.5%).
+// For K uniform keys and equal shares, K cv^2 is Pearson's chi-squared with n - 1 degrees of
+// freedom. For 99 degrees, 44.2 and 184.4 are the 1e-7 tail quantiles (Wilson and Hilferty, to
+// 0.5%).
 TEST(Placements, UniformKeysPassChiSquareTest) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["modulo", "jump", "rendezvous"])", 100, 0, 0, kKeys);
@@ -127,7 +129,8 @@ TEST(Placements, UniformKeysPassChiSquareTest) {
 }
 
 // E[cv^2] = (n - 1) S2 for even shares, S2 the sum of squared popularities; the mean of 40 seeds
-// within 6 of its own standard errors, a false alarm below 1e-6 for 39 degrees of Student's t.
+// within 6 of its own standard errors, a significance level below 1e-6 (Student's t, 39 degrees of
+// freedom).
 TEST(Placements, SkewedLoadVarianceMatchesIdealHashes) {
   constexpr int kNodes = 100;
   constexpr int kKeys = 20'000;
@@ -196,8 +199,8 @@ TEST(Placements, SaltingSpreadsHotKeysAndAmplifiesReads) {
     for (const double share : s[load]["shares"]) sum += share;
     EXPECT_NEAR(sum, 1, 1e-5) << load;
   }
-  // 7.5 and 2.22 on average over hashes; a node of the hottest key has 6.5 before, and no salt has
-  // more than 0.65.
+  // Max/mean averages 7.5 before and 2.22 after salting. The hottest key alone puts 6.5 times the
+  // mean on its node, and each of its salts 0.65.
   EXPECT_GT(s["load"]["max_over_mean"], 6.49);
   EXPECT_LT(s["salted_load"]["max_over_mean"], 6.49 / 2);
 }
@@ -262,8 +265,8 @@ TEST(Placements, CountKeysMovedBySwitchingFromFirstStrategy) {
   EXPECT_EQ(m["strategies"][2]["from_first"]["keys_moved_fraction"], 0);
 }
 
-// With three copies in three zones, each zone has a copy of every key, and so a third of all
-// copies.
+// With three replicas in three zones, each zone has a replica of every key, and so a third of all
+// replicas.
 TEST(Placements, SpreadReplicasOverZonesAndRacks) {
   const auto share_of_first = [](const char* spread, int nodes_in_it) {
     const auto m = lab_metrics(fmt::format(
@@ -282,7 +285,7 @@ TEST(Placements, SpreadReplicasOverZonesAndRacks) {
   EXPECT_GT(std::abs(share_of_first("node", 4) - 1.0 / 3), 1e-4);
 }
 
-// With five nodes in three zones, node 2 is alone in its zone and has a copy of every key.
+// With five nodes in three zones, node 2 is alone in its zone and has a replica of every key.
 TEST(Placements, ImbalanceRespectsFailureDomainLowerBound) {
   const auto m = lab_metrics(
       R"({"study": "placements", "keys": 20000, "nodes": 5, "replicas": 3, "spread": "zone", "zipf": 0,
@@ -299,7 +302,8 @@ TEST(Placements, CountNodesThatAreOutOfBalance) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 1000, "nodes": 1000, "add": 0,
       "remove": 0, "strategies": [{"strategy": "ring", "virtual_nodes": 4}]})");
   const auto& exact = m["strategies"][0]["exact_shares"];
-  // Gamma(4, 1) / 4 is more than 15% off 1 for 76.7% of the nodes.
+  // With 4 vnodes, a node's share / mean is Gamma(4, 1) / 4, which is more than 15% off 1 for 76.7%
+  // of the nodes.
   EXPECT_NEAR(exact["out_of_balance_fraction"], 0.7673, tolerance(0.7673, 1000));
   EXPECT_LT(exact["p0_5_over_mean"], 0.5);
   EXPECT_GT(exact["p99_5_over_mean"], 2.0);

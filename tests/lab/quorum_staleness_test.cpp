@@ -1,6 +1,6 @@
 // Goal: the probabilities of stale reads agree with theory, and the delays with the published
 // distributions. Method: writes with exponential delays, which have a closed form, within 5
-// standard errors; quorums that overlap; quantiles of the delays that were computed by hand.
+// standard errors; quorums that overlap; quantiles of the delays that were derived analytically.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -22,9 +22,9 @@ nlohmann::json staleness(const std::string& parameters) {
 
 TEST(QuorumStaleness, AgreesWithTheClosedFormForExponentialWriteDelays) {
   // A write reaches each of n replicas after an exponential time with a mean of 10 ms. Other
-  // messages take no time, except for the answers to reads, which decide the replica that is read.
-  // The write commits when the first replica has it. A read asks this replica with probability 1 /
-  // n. Another replica has the write t later with probability 1 - e^(-t / 10 ms).
+  // messages take no time, except for read responses, which decide the replica that is read. The
+  // write commits when the first replica has it. A read asks this replica with probability 1 / n.
+  // Another replica has the write t later with probability 1 - e^(-t / 10 ms).
   for (const int n : {2, 3, 5}) {
     const auto m = staleness(fmt::format(
         R"("replicas": {}, "latencies": "custom", "write": {{"exponential": "10ms"}},
@@ -37,7 +37,7 @@ TEST(QuorumStaleness, AgreesWithTheClosedFormForExponentialWriteDelays) {
                   5 * std::sqrt(p * (1 - p) / kTrials) + 1e-5)
           << n << " replicas, " << name;
     }
-    // The first of n: a mean of 10 / n ms, and the median ln 2 of that.
+    // The minimum of n exponentials has a mean of 10 / n ms, and a median of ln 2 times that.
     const double median = 1e4 / n * std::log(2.0);
     EXPECT_NEAR(m["write_p50_us"].get<double>(), median, 5 * 1e4 / n / std::sqrt(kTrials));
   }
@@ -66,9 +66,9 @@ TEST(QuorumStaleness, IsZeroIfReadAndWriteQuorumsOverlap) {
 }
 
 TEST(QuorumStaleness, DrawsDelaysFromThePublishedDistributions) {
-  // All of N = 1: a write takes W + A, a read R + S, so a median of the sum of two that are mostly
-  // a Pareto of shape 10 above 0.235 ms; with W of the disk, of shape 1.51 or an exponential of
-  // 5.5 ms, it is some ten times as long.
+  // With N = 1, a write takes W + A and a read R + S. On SSD, each delay is mostly Pareto with
+  // shape 10 and minimum 0.235 ms. On disk, W is Pareto with shape 1.51 or exponential with mean
+  // 5.5 ms, so the median write takes about ten times as long.
   const auto ssd = staleness(R"("replicas": 1, "latencies": "lnkd_ssd")");
   const auto disk = staleness(R"("replicas": 1, "latencies": "lnkd_disk")");
   EXPECT_GT(ssd["read_p50_us"].get<double>(), 2 * 235);

@@ -14,7 +14,7 @@
 /// Helpers for tests of studies: they make a study with parameters as in a config, and run it.
 namespace shardsim::lab_tests {
 
-/// Makes the study with the parameters of a JSON object. Wrong parameters fail the test.
+/// Makes the study with the parameters of a JSON object. Invalid parameters fail the test.
 inline std::unique_ptr<Study> study_with(const StudyKind& kind, const std::string& parameters) {
   std::unique_ptr<Study> study = kind.make({});
   const JsonValue root = parse_json(parameters, "test");

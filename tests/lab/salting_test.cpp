@@ -1,6 +1,5 @@
 // Goal: salts and replicas spread a hot key over the nodes that they reach, and over no others.
-// Method: closed forms within 5 standard errors (a false alarm has a probability of 6e-7), and
-// cases with one possible answer.
+// Method: closed forms within 5 standard errors (significance level 6e-7), and deterministic cases.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

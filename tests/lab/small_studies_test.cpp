@@ -1,5 +1,4 @@
-// Goal: studies of a single algorithm agree with results that were computed by hand or in closed
-// form.
+// Goal: studies of a single algorithm agree with worked examples and closed forms.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -34,14 +33,14 @@ std::vector<int> slots_of(const std::string& parameters) {
   return slots;
 }
 
-// The expected tables are Table 1 of the paper, which the defaults give, and those in the tests of
-// go-maglev.
 TEST(Supermarket, ReportsAllMetricsForFewRequests) {
   const auto m = answer(study::supermarket, R"({"requests": 100, "servers": 1000})");
   EXPECT_GT(m.at("mean_time"), 0.0);
   EXPECT_TRUE(m.at("with_two_fraction").is_number());
 }
 
+// The expected tables are Table 1 of the paper, which the defaults give, and those in the tests of
+// go-maglev.
 TEST(MaglevFill, FillsTheTableThatThePaperShows) {
   EXPECT_EQ(slots_of("{}"), (std::vector{1, 0, 1, 0, 2, 2, 0}));
   EXPECT_EQ(slots_of(R"({"without": [1]})"), (std::vector{0, 0, 0, 0, 2, 2, 2}));

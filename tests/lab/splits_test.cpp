@@ -1,6 +1,5 @@
 // Goal: ranges split into halves by size and by load, and only as often as necessary. Method: small
-// cases that were computed by hand, exact limits, and the closed form of how full ranges are on
-// average.
+// worked examples, exact limits, and the closed form of the mean fill factor.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -73,7 +72,7 @@ TEST(LoadSplits, SplittingCannotRelieveASingleHotKey) {
 
 TEST(LoadSplits, EndWithRangesBelowTheThresholdOrWithASingleKey) {
   const auto m = by_load(R"({"keys": 1000, "zipf": 0.99, "rate": 36000, "rounds": 1000})");
-  // H(1000, 0.99) = 7.73: the first key has 4657 a second, the second 2345.
+  // H(1000, 0.99) = 7.73: the first key gets 4657 requests/s, the second 2345.
   EXPECT_EQ(m["ranges_above_threshold"], 1);
   EXPECT_EQ(m["hottest_range_per_s"], m["hottest_key_per_s"]);
 }

@@ -1,6 +1,6 @@
-// Goal: messages go to the workers that their scheme chooses, and the busiest worker has the load
-// that the papers say. Method: closed forms within the sampling error of the messages. The papers'
-// rule for the number of choices is compared with results of an independent program.
+// Goal: messages go to the workers that their scheme chooses, and the maximum worker load matches
+// the papers. Method: closed forms within the sampling error of the messages. The papers' rule for
+// the number of choices is compared with results of an independent program.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -26,7 +26,8 @@ nlohmann::json partitioned(const std::string& scheme, int workers, double zipf,
                             scheme, workers, zipf, more));
 }
 
-/// 5 standard deviations (false alarm 6e-7) of n times the measured share of a key of share p.
+/// 5 standard deviations (significance level 6e-7) of n times the measured share of a key of share
+/// p.
 double sampling_error(double n, double p) { return 5 * n * std::sqrt(p * (1 - p) / kMessages); }
 
 TEST(StreamPartitioning, UnderKeyGroupingAKeyHasOneWorker) {

@@ -1,5 +1,5 @@
-// Bounded loads: the bound itself, and the published and simulated cost of it. Means over seeds are
-// within 15% of the reference and 5.5 standard errors of theirs (4e-8 two-sided).
+// Bounded loads: the per-node partition cap, and its cost in displaced and moved keys. Means over
+// seeds must be within 15% of the reference plus 5.5 standard errors (4e-8 two-sided).
 #include "models/placement/bounded_load.h"
 
 #include <gtest/gtest.h>
@@ -64,9 +64,9 @@ struct Sample {
   }
 };
 
-// 100 nodes and 1e5 equal keys on a ring with overflow clockwise: a reference simulation,
-// independent of this code, of its largest load, of what is not where a ring without bound has it,
-// and of what moves when a node leaves over what it had. `digit`: half the last one of `displaced`.
+// Reference values from an independent simulation of 100 nodes and 1e5 equal keys with clockwise
+// overflow. `displaced`: fraction of keys not on their unbounded-ring node. `ratio`: keys moved by
+// a leave / keys on the leaving node. `digit`: rounding error of `displaced`.
 TEST(BoundedLoad, DisplacementAndMovementMatchReferenceSimulation) {
   struct Row {
     double epsilon;
@@ -95,7 +95,7 @@ TEST(BoundedLoad, DisplacementAndMovementMatchReferenceSimulation) {
       if (unbounded.empty()) unbounded = owners(*ring->build(input));
       const auto after = owners(*factory->build(without(input, leaver)));
       const auto load = loads(at, kNodes);
-      // The least share of keys that must leave the node where a ring without a bound puts them.
+      // Lower bound on the keys displaced from their unbounded-ring node.
       double overflow = 0;
       for (const double x : loads(unbounded, kNodes)) overflow += std::max(0.0, x - bound);
       EXPECT_LE(*std::ranges::max_element(load), bound);
@@ -112,7 +112,7 @@ TEST(BoundedLoad, DisplacementAndMovementMatchReferenceSimulation) {
   }
 }
 
-// A slow twin: it follows the paper's rule ball by ball and token by token.
+// A naive reference implementation follows the paper's rule ball by ball and token by token.
 TEST(BoundedLoad, MatchesNaiveTokenWalk) {
   auto input = cluster_of(12, 1, Spread::node, 5);
   input.membership.members[3].weight = 2.5;
@@ -163,8 +163,8 @@ TEST(BoundedLoad, RejectsWeightTooLowForOneToken) {
   EXPECT_NE(strategy("bounded_load")->objection(input), std::nullopt);
 }
 
-// ceil() by whole numbers, since hundredths of epsilon and tenths of a weight are not exact in
-// binary.
+// Expected values use integer ceil(), since hundredths of epsilon and tenths of a weight are not
+// exact in binary.
 TEST(BoundedCaps, MatchExactDecimalArithmetic) {
   for (std::uint64_t hundredths = 0; hundredths <= 300; ++hundredths) {
     const double epsilon = static_cast<double>(hundredths) / 100;
@@ -197,7 +197,7 @@ TEST(BoundedCaps, HandleExtremeEpsilonAndWeights) {
   EXPECT_EQ(bounded_caps(1e6, 100, members), (std::vector<std::uint64_t>{1, 100}));
   EXPECT_EQ(bounded_caps(1e-12, 1u << 24, {Member{}}), std::vector<std::uint64_t>{1u << 24});
   members[1].weight = 1e-9;
-  // 99.9999999 of 100, and 1e-7 of one.
+  // The exact shares are 99.9999999 and 1e-7 partitions.
   EXPECT_EQ(bounded_caps(0, 100, members), (std::vector<std::uint64_t>{100, 1}));
   EXPECT_EQ(bounded_caps(1e-12, 100, {Member{}, Member{}}), (std::vector<std::uint64_t>{51, 51}));
 }

@@ -1,5 +1,5 @@
-// Any order of joins, leaves, failures of several nodes at once and changes of weight, for every
-// strategy: what must hold from one epoch to the next, against counts that are made here.
+// Invariants between consecutive epochs for every strategy, under random sequences of joins,
+// leaves, multi-node failures and weight changes, checked against per-key counts.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -22,8 +22,8 @@ using namespace placement_tests;
 
 constexpr std::array kWeights{0.5, 1.0, 2.0, 3.0};
 
-/// The members after one change of any kind. Weights change only where they differ already: a
-/// strategy that can't follow weights has them all alike.
+/// The members after one change of any kind. Weights change only if they already differ, so that
+/// equal-weight inputs stay valid for strategies without weight support.
 PlacementInput changed(PlacementInput input) {
   auto& members = input.membership.members;
   enum class Kind { join, leave, fail, reweight };
@@ -57,8 +57,8 @@ double flow_fraction(const Movement& m, NodeId from, NodeId to) {
   return 0;
 }
 
-/// A strategy that moves copies only to a node that joins, and only from a node that leaves, if it
-/// keeps at most so many copies and all weights are equal.
+/// A strategy that moves replicas only to a node that joins, and only from a node that leaves,
+/// given equal weights and a replication factor of at most `copies`.
 struct MinimalMovement {
   std::string_view strategy;
   std::size_t copies;
@@ -67,7 +67,8 @@ constexpr std::array kMinimalMovement{
     MinimalMovement{"ring", 3},  MinimalMovement{"ketama", 3}, MinimalMovement{"rendezvous", 3},
     MinimalMovement{"slots", 3}, MinimalMovement{"straw2", 1}, MinimalMovement{"multi_probe", 3}};
 
-// Nodes come and go one by one, in any order. Strategies with numbered buckets are in history_test.
+// Nodes join and leave one at a time, in random order. Strategies with numbered buckets are in
+// history_test.
 TEST(PlacementChanges, MinimalStrategiesMoveOnlyToJoiningOrFromLeavingNodes) {
   const auto keys = random_keys(1000);
   for (const MinimalMovement& promise : kMinimalMovement) {
@@ -76,7 +77,7 @@ TEST(PlacementChanges, MinimalStrategiesMoveOnlyToJoiningOrFromLeavingNodes) {
     const RandomStream stream{11, Purpose::test};
     auto input = cluster_of(8, promise.copies);
     auto& members = input.membership.members;
-    std::uint32_t next = 8;  // numbers are never used again
+    std::uint32_t next = 8;  // node IDs are never reused
     auto before = factory->build(input);
     for (std::uint64_t step = 0; step < 60; ++step) {
       const RandomBits bits = stream.bits({.request = step});
@@ -120,7 +121,7 @@ RC_GTEST_PROP(PlacementChanges, ReportedMovementMatchesPerKeyComparison, ()) {
         RC_ASSERT(is.size() == std::min(start.replicas, history[i].membership.members.size()));
         RC_ASSERT((std::set<NodeId>{is.begin(), is.end()}.size() == is.size()));
         for (const NodeId node : is) moved += was.contains(node) ? 0 : 1;
-        // Each copy that moves is part of a flow.
+        // Each replica that moves is part of a flow.
         for (const ReplicaMove& m : pair_replicas(was, is))
           RC_ASSERT(flow_fraction(reported, m.from, m.to) > 0);
       }
@@ -133,7 +134,7 @@ RC_GTEST_PROP(PlacementChanges, ReportedMovementMatchesPerKeyComparison, ()) {
   }
 }
 
-// When a node's weight rises, it only gains copies; when it falls, it only loses them. No copy
+// When a node's weight rises, it only gains replicas; when it falls, it only loses them. No replica
 // moves between other nodes.
 RC_GTEST_PROP(PlacementChanges, ReweightingMovesOnlyToOrFromThatNode, ()) {
   auto light = any_input();
@@ -161,8 +162,8 @@ RC_GTEST_PROP(PlacementChanges, ReweightingMovesOnlyToOrFromThatNode, ()) {
   }
 }
 
-// Slots and the directory are left out: they move the fewest partitions, so the way back differs
-// from the way there.
+// Slots and the directory are left out: they move the fewest partitions, so reverting a change need
+// not restore the placement.
 RC_GTEST_PROP(PlacementChanges, RevertingAChangeRestoresPlacement, ()) {
   const auto start = any_input();
   const auto other = changed(start);
@@ -179,7 +180,7 @@ RC_GTEST_PROP(PlacementChanges, RevertingAChangeRestoresPlacement, ()) {
   }
 }
 
-// Where a strategy keeps no history, two ways to one membership lead to one placement.
+// For a stateless strategy, the placement depends only on the current membership.
 RC_GTEST_PROP(PlacementChanges, StatelessStrategiesIgnoreHistory, ()) {
   auto input = any_input();
   const auto end = any_input();

@@ -1,4 +1,4 @@
-// What every placement strategy promises. Each strategy in strategies.inc is tested.
+// The contract of the Placement interface. Each strategy in strategies.inc is tested.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -34,7 +34,7 @@ std::uint32_t domain(const Member& m, Spread spread) {
                                   : m.node.value;
 }
 
-// Copies by failure domain, and how many nodes each domain has.
+// Expects replicas on distinct member nodes, balanced over the failure domains.
 void expect_well_spread(const ReplicaSet& replicas, const PlacementInput& input) {
   const auto& members = input.membership.members;
   ASSERT_EQ(replicas.size(), std::min(input.replicas, members.size()));
@@ -49,7 +49,7 @@ void expect_well_spread(const ReplicaSet& replicas, const PlacementInput& input)
     ++copies[domain(*m, input.spread)];
   }
   EXPECT_EQ(copies.size(), std::min(replicas.size(), nodes.size())) << "too few domains";
-  // No domain with nodes left has two copies fewer than another one.
+  // No domain with nodes left has two replicas fewer than another one.
   std::size_t max_held = 0;
   for (const auto& [name, held] : copies) max_held = std::max(max_held, held);
   for (const auto& [name, size] : nodes) {
@@ -208,7 +208,7 @@ TEST_P(PlacementContract, MovementMatchesBruteForceCount) {
     const double all = static_cast<double>(copies);
     if (moved.exact) {
       // `moved` is exact over all hashes, and the keys are a sample of them, so they agree within
-      // 4.9 standard errors. A key has at most 3 copies.
+      // 4.9 standard errors. A key has at most 3 replicas.
       const double share = moved.keys_moved_fraction;
       const double error = std::sqrt(share * (1 - share) * 3 / all);
       EXPECT_NEAR(static_cast<double>(joined) / all, share, 4.9 * error + 1e-12);
@@ -233,16 +233,16 @@ TEST_P(PlacementContract, MovementMatchesBruteForceCount) {
   }
 }
 
-// Strategies that find each further copy by a draw of its own. If a change affects two draws of one
-// key, a copy may also move between other nodes. That is rare; placement_oracle_test says how rare.
-// In copysets, further copies follow the first.
+// Strategies that draw each secondary replica independently. If a change affects two draws of one
+// key, a replica may also move between other nodes. That is rare; placement_oracle_test says how
+// rare. In copysets, secondary replicas follow the primary.
 bool may_move_secondaries_between_survivors(std::string_view name) {
   return name == "jump" || name == "anchor" || name == "dx" || name == "memento" ||
          name == "straw2" || name.ends_with("_in_copysets");
 }
 
-// What moves when nodes have equal weights. modulo promises nothing; maglev gives up the least
-// movement for even shares (NSDI 2016, section 3.4).
+// Minimal movement with equal weights. modulo has no such guarantee; maglev trades it for even
+// shares (NSDI 2016, section 3.4).
 TEST_P(PlacementContract, JoinMovesDataOnlyToNewNode) {
   const std::string name{GetParam()->name};
   if (name == "modulo" || name == "maglev") GTEST_SKIP() << "promises nothing";
@@ -267,7 +267,8 @@ TEST_P(PlacementContract, LeaveMovesDataOnlyFromLeavingNode) {
   if (name == "bounded_load") GTEST_SKIP() << "what overflows moves between others";
   const auto keys = random_keys(20'000);
   for (const std::size_t replicas : {1u, 3u}) {
-    // If the first copy moves to a node that has a further copy, that one moves on.
+    // If the primary replica moves to a node that has a secondary replica, that secondary moves
+    // too.
     if (replicas > 1 && (name == "range" || name == "directory")) continue;
     if (replicas > 1 && may_move_secondaries_between_survivors(name)) continue;
     const auto input = cluster_of(10, replicas);
@@ -292,7 +293,7 @@ TEST_P(PlacementContract, HasDescriptionAndAcceptsDefaults) {
 const auto kName = [](const auto& row) { return std::string{row.param->name}; };
 INSTANTIATE_TEST_SUITE_P(Every, PlacementContract, testing::ValuesIn(built_in_placements()), kName);
 
-/// Places first copies by a strategy and the others in copysets of two orders.
+/// Places primary replicas by a strategy and the others in copysets of two permutations.
 template <const PlacementStrategy& kFirst>
 class InCopysets final : public PlacementFactory {
  public:

@@ -1,5 +1,5 @@
-// Goal: copysets are few, even, and steady while nodes come and go. Method: the sets that a sample
-// of keys meets, against what their number and the scatter width allow.
+// Goal: copysets are few, balanced, and stable under membership changes. Method: collect the
+// replica sets of sampled keys, and compare with the bounds from the scatter width.
 #include "models/placement/copysets.h"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ std::vector<NodeId> sorted(const ReplicaSet& replicas) {
 
 struct Sets {
   std::set<std::vector<NodeId>> sets;
-  std::size_t scatter_width{};  ///< the most nodes that any node shares keys with
+  std::size_t scatter_width{};  ///< maximum number of peers that a node shares keys with
 };
 Sets sets_of(const Placement& placement) {
   Sets found;
@@ -46,7 +46,7 @@ TEST(Copysets, CountMatchesScatterWidth) {
     for (const std::uint32_t width : {4u, 8u, 15u}) {
       const Sets found =
           sets_of(*place_in_copysets(*strategy("ring"), cluster_of(120, 3, spread), width));
-      // Two orders may have a set in common.
+      // Two permutations may have a set in common.
       EXPECT_LE(found.sets.size(), 120u * (width / 4));
       EXPECT_GE(found.sets.size(), 114u * (width / 4));
       EXPECT_LE(found.scatter_width, width);
@@ -56,7 +56,7 @@ TEST(Copysets, CountMatchesScatterWidth) {
   EXPECT_GT(sets_of(*any).sets.size(), 10'000u);
 }
 
-// With failure domains of one size a node is in as many sets as there are copies.
+// With equally sized failure domains, each node is in `replicas` copysets.
 TEST(Copysets, EveryNodeIsInEquallyManySets) {
   for (const Spread spread : {Spread::node, Spread::rack, Spread::zone}) {
     const auto placement = place_in_copysets(*strategy("jump"), cluster_of(120, 3, spread), 4);
@@ -70,7 +70,7 @@ TEST(Copysets, EveryNodeIsInEquallyManySets) {
       max_sets = std::max(max_sets, sets);
       uneven += sets == 3 ? 0 : 1;
     }
-    // Neighbours may share a domain where the circle closes.
+    // Neighbors may share a domain where the permutation wraps around.
     EXPECT_LE(uneven, 4u);
     EXPECT_LE(max_sets, 4u);
   }
@@ -85,8 +85,8 @@ TEST(Copysets, JoinOrLeaveChangesOnlyNeighboringSets) {
   const auto joined = place_in_copysets(*ring, following(*before, larger), 4);
   const auto smaller = without(larger, 7);
   const auto left = place_in_copysets(*ring, following(*joined, smaller), 4);
-  // For 3 copies that must move, 5 do: all 3 of the keys whose first copy moves, and 1 of the data
-  // of each of two neighbours. A ring with 128 tokens gives a node up to half more than its share.
+  // Movement is 5/3 of the minimum: all 3 replicas of keys whose primary moves, plus 1 replica for
+  // each of two neighbors. With 128 tokens, a node may own up to 1.5 times its share.
   EXPECT_LT(movement(*before, *joined, keys).keys_moved_fraction, 1.5 * 5.0 / 3 / 61);
   EXPECT_LT(movement(*joined, *left, keys).keys_moved_fraction, 1.5 * 5.0 / 3 / 61);
   EXPECT_LE(sets_of(*left).sets.size(), 60u);

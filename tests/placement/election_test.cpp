@@ -1,4 +1,4 @@
-// Weighted rendezvous: the logarithm, ties, and that weights only change what they should.
+// Weighted rendezvous hashing: portable_log(), ranking, and movement on weight changes.
 #include "models/placement/election.h"
 
 #include <gtest/gtest.h>
@@ -49,7 +49,7 @@ TEST(Election, ReplicaChoiceMatchesFullRanking) {
   const SpreadRule rule{members, 5, Spread::zone};
   const RendezvousHash rendezvous_hash{members, 3};
   for (const Key& key : random_keys(500)) {
-    // preferred() one after the other gives the whole order; the spread rule walks it.
+    // Repeated preferred() calls give the full ranking; the spread rule walks it.
     std::vector<char> eligible(members.size(), 1);
     std::vector<std::uint32_t> order;
     while (order.size() < members.size()) {

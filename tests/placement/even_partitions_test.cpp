@@ -1,5 +1,5 @@
-// Goal: every node has as many partitions of a log as any other, as at Kafka. Method: all
-// partitions of several clusters are counted.
+// Goal: log partitions are balanced over the nodes, as in Kafka. Method: count all partitions in
+// several clusters.
 #include "models/placement/even_partitions.h"
 
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 namespace shardsim {
 namespace {
 
-// Three zones have as many nodes each, so that copies in distinct zones can be spread evenly.
+// The three zones are equally sized, so that replicas in distinct zones can be spread evenly.
 TEST(EvenPartitions, ReplicaCountsPerNodeDifferByAtMostOne) {
   for (const std::uint32_t nodes : {3U, 12U, 24U}) {
     for (const std::uint32_t partitions : {nodes, 2 * nodes, 1024U}) {

@@ -12,15 +12,14 @@
 
 namespace shardsim::placement_tests {
 
-/// Any set of numbers below `limit`. (RapidCheck's own sets give up where numbers are few.)
+/// Generates a set of numbers below `limit`. (RapidCheck's set generator gives up on small ranges.)
 inline std::set<std::uint32_t> any_numbers(std::uint32_t limit) {
   const auto numbers =
       *rc::gen::container<std::vector<std::uint32_t>>(rc::gen::inRange(std::uint32_t{0}, limit));
   return {numbers.begin(), numbers.end()};
 }
 
-// Swarm: whether there are weights, gaps in the numbers, and how racks and zones are filled differ
-// from case to case.
+// Swarm testing: weights, gaps in node IDs, and rack and zone layouts vary from case to case.
 inline PlacementInput any_input() {
   PlacementInput input;
   const auto racks = *rc::gen::inRange(1u, 9u);

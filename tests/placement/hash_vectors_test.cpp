@@ -1,5 +1,5 @@
-// Reference outputs: xxHash, which keys hash with (from the specification's own library, 0.8.1),
-// and jump hash (the authors' C++ code, and Guava's tests).
+// Reference outputs: xxHash, the key hash (from the specification's own library, 0.8.1), and jump
+// hash (the authors' C++ code, and Guava's tests).
 #include <gtest/gtest.h>
 #include <xxhash.h>
 

@@ -1,5 +1,5 @@
-// Strategies that go on from the placement before: whatever comes and goes in whatever order, only
-// what must move does, and shares stay even. Chi-square tests are at 5.5 sigma, 2e-8 one-sided.
+// Stateful strategies, which build on the previous placement: movement is minimal and shares stay
+// even for any sequence of joins and leaves. Chi-square tests are at 5.5 sigma, 2e-8 one-sided.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 
 using namespace placement_tests;
 
-// Chi-square of even shares as standard deviations of a normal (Wilson and Hilferty).
+// Chi-square statistic for uniform counts, converted to a z-score (Wilson and Hilferty).
 double chi_square_z_score(const std::vector<std::uint32_t>& counts) {
   const double n = static_cast<double>(counts.size());
   const double keys = std::accumulate(counts.begin(), counts.end(), 0.0);
@@ -32,7 +32,7 @@ double chi_square_z_score(const std::vector<std::uint32_t>& counts) {
 
 enum class Order : std::uint8_t { fifo, lifo, random };
 
-// The numbers 0 .. count-1 in the random order in which nodes leave.
+// The node IDs 0 .. count-1 in the order in which they leave.
 std::vector<std::uint32_t> leaving_order(std::uint32_t count, Order order, std::uint64_t seed) {
   std::vector<std::uint32_t> nodes(count);
   std::iota(nodes.begin(), nodes.end(), 0u);
@@ -46,7 +46,7 @@ std::vector<std::uint32_t> leaving_order(std::uint32_t count, Order order, std::
   return nodes;
 }
 
-/// A cluster that changes, with its placement and the first copies of some keys.
+/// A cluster that changes, with its placement and the primary replicas of some keys.
 class ChangingCluster {
  public:
   ChangingCluster(std::string_view name, std::uint32_t nodes, std::size_t keys)
@@ -220,7 +220,7 @@ TEST(BucketPlacement, RebuildsWhenJoinExceedsCapacity) {
   }
 }
 
-// As few partitions as bring every node to its share to within one, whatever came before.
+// Each change moves the minimum that brings every node within one partition of its share.
 TEST(Directory, MovesTheFewestPartitionsWhateverTheHistory) {
   constexpr double kPartitions = 1000;
   const auto factory = strategy("directory", "partitions", 1000);
@@ -269,7 +269,7 @@ TEST(Directory, MovesTheFewestPartitionsWhateverTheHistory) {
   }
 }
 
-// Many buckets, where published code, which draws by a CRC, gives uneven shares.
+// Checks balance at large bucket counts, where the published CRC-based code gives uneven shares.
 template <class Buckets>
 double bucket_imbalance_z_score(const Buckets& buckets, const std::vector<std::uint32_t>& gone,
                                 std::uint32_t bucket_count, std::size_t keys) {
@@ -312,7 +312,7 @@ TEST(DxAndMementoHash, AreBalancedWith90PercentRemoved) {
   EXPECT_LT(std::abs(bucket_imbalance_z_score(memento, gone, kBuckets, 500'000)), kSigmas);
 }
 
-// The paper's algorithms with a map for the table.
+// The reference is the paper's algorithm, with a std::map of removed buckets.
 TEST(MementoHash, MatchesMapBasedReferenceImplementation) {
   MementoHash memento{50};
   std::uint32_t size = 50;
@@ -333,7 +333,7 @@ TEST(MementoHash, MatchesMapBasedReferenceImplementation) {
   for (std::uint32_t step = 0; step < 3000; ++step) {
     const RandomBits bits = stream.bits({.entity = step});
     const auto working = size - static_cast<std::uint32_t>(left.size());
-    // Long falls and rises: the table grows and shrinks.
+    // Long phases of mostly removals or mostly additions make the hash table grow and shrink.
     const bool remove = working > 1 && (bits.a & 15) < (step / 200 % 2 == 0 ? 13 : 3);
     if (remove) {
       auto bucket = static_cast<std::uint32_t>(below(bits.b, size));
@@ -370,7 +370,8 @@ TEST(MementoHash, UsesMemoryOnlyForRemovedBuckets) {
   EXPECT_LE(memento.memory(), Bytes{10'000});  // for the stack of removed buckets
 }
 
-// With few of many buckets left, a look-up ends, and only at the one that follows its last probe.
+// With one working bucket, some lookups hit the probe limit and fall back to the next working
+// bucket.
 TEST(DxHash, LookupTerminatesWithOneWorkingBucket) {
   DxHash dx{64, 64};
   for (std::uint32_t bucket = 0; bucket < 64; ++bucket) {

@@ -1,4 +1,4 @@
-// Compares the look-up, which uses an index, with std::lower_bound.
+// Compares the lookup, which uses an index, with std::lower_bound.
 #include "models/placement/interval_table.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// libmemcached's ketama ring against published counts, the strategy against that ring, its weights.
+// Checks ketama_ring() against published key counts, and the ketama strategy against that ring.
 #include "models/placement/ketama.h"
 
 #include <gtest/gtest.h>
@@ -29,8 +29,8 @@ std::uint32_t owner(const std::vector<KetamaPoint>& ring, std::uint32_t place) {
   return (at == ring.end() ? ring.front() : *at).server;
 }
 
-// The compatibility test of go-ketama: servers have names without a port, and so the places that
-// libmemcached gives them at port 11211.
+// The compatibility test of go-ketama: servers have names without a port, and so the ring positions
+// that libmemcached gives them at port 11211.
 TEST(KetamaRing, MatchesPublishedKeyCountsPerServer) {
   const auto ring = ketama_ring(ten_servers());
   ASSERT_EQ(ring.size(), 1600u);
@@ -44,7 +44,7 @@ TEST(KetamaRing, MatchesPublishedKeyCountsPerServer) {
 }
 
 TEST(KetamaRing, HashesByMd5) {
-  // RFC 1321, A.5: d41d8cd9..., 0cc175b9..., 90015098...; the first byte is the lowest.
+  // RFC 1321, A.5: d41d8cd9..., 0cc175b9..., 90015098...; read little-endian.
   EXPECT_EQ(ketama_hash(""), 0xd98c1dd4u);
   EXPECT_EQ(ketama_hash("a"), 0xb975c10cu);
   EXPECT_EQ(ketama_hash("abc"), 0x98500190u);
@@ -55,7 +55,7 @@ TEST(KetamaRing, AssignsPointsByWeightInGroupsOfFour) {
   const auto ring = ketama_ring({{"a", 1}, {"b", 2}});
   EXPECT_EQ(std::ranges::count(ring, 0u, &KetamaPoint::server), 4 * 26);
   EXPECT_EQ(std::ranges::count(ring, 1u, &KetamaPoint::server), 4 * 53);
-  // Equal servers have all 40 digests, until rounding to single precision costs 25 of them one.
+  // Equal servers have all 40 digests, until single-precision rounding drops one at 25 servers.
   for (std::size_t n = 1; n <= 24; ++n) {
     EXPECT_EQ(ketama_digests(1, static_cast<double>(n), n), 40u) << n;
   }
@@ -79,8 +79,8 @@ TEST(Ketama, LooksUpTop32HashBitsOnKetamaRing) {
   }
 }
 
-// 160 points a node: squared coefficient of variation (n-1)/(160n+1). The ring has no seed, but no
-// two of these clusters share a server. 5.5 standard errors of their mean: 4e-8.
+// 160 points per node: squared coefficient of variation (n-1)/(160n+1). The ring has no seed, but
+// no two of these clusters share a server. Tolerance: 5.5 standard errors of the mean (p = 4e-8).
 TEST(Ketama, ShareVarianceMatchesRingWith160Vnodes) {
   constexpr std::uint32_t kNodes = 10;
   constexpr std::uint32_t kClusters = 300;

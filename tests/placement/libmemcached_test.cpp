@@ -1,4 +1,4 @@
-// Where libmemcached itself has keys; it needs no server for that.
+// Compares the ketama strategy with libmemcached's key-to-server mapping; no server is needed.
 #include <gtest/gtest.h>
 
 #ifdef SHARDSIM_HAS_LIBMEMCACHED
@@ -44,7 +44,7 @@ void expect_same_servers_as_libmemcached(const std::vector<std::uint32_t>& weigh
 TEST(Libmemcached, MapsKeysToSameServersAsKetamaStrategy) {
   expect_same_servers_as_libmemcached(std::vector<std::uint32_t>(10, 1));
   expect_same_servers_as_libmemcached(
-      std::vector<std::uint32_t>(25, 1));  // the first with 39 digests each
+      std::vector<std::uint32_t>(25, 1));  // smallest size with 39 digests each
   expect_same_servers_as_libmemcached({1, 2, 3, 5, 8, 13, 21});
 }
 

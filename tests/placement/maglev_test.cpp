@@ -1,4 +1,4 @@
-// Maglev's table against the paper's and go-maglev's examples, its shares, and what it refuses.
+// Maglev's table against the paper's and go-maglev's examples, its shares, and its validation.
 #include "models/placement/maglev.h"
 
 #include <gtest/gtest.h>
@@ -55,8 +55,8 @@ TEST(Maglev, GivesEqualNodesSlotsThatDifferByOneAtMost) {
   }
 }
 
-// After R rounds of which the last may be broken off, a node of weight w beside a heaviest h has
-// (R-1)w/h to Rw/h + 1 slots, and R follows from all slots.
+// After R rounds (the last may be partial), a node of weight w has (R-1)w/h to Rw/h + 1 slots,
+// where h is the largest weight; R follows from the table size.
 TEST(Maglev, SlotCountsAreProportionalToWeights) {
   auto input = cluster_of(40);
   double all = 0;
@@ -73,8 +73,8 @@ TEST(Maglev, SlotCountsAreProportionalToWeights) {
   }
 }
 
-// Section 5.3 of the paper has its figures in a plot only. That a slot moves between nodes that
-// stay is the price of even shares: some of them do, and fewer than 1% at 65537 slots.
+// Section 5.3 of the paper gives its values only in a plot. Even shares cost some movement between
+// surviving nodes: more than none, and below 1% at 65537 slots.
 TEST(Maglev, MovementIsNearMinimal) {
   const auto factory = strategy("maglev");
   for (const std::uint32_t nodes : {3u, 10u, 100u}) {

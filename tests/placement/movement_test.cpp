@@ -1,5 +1,4 @@
-// Which node hands a copy to which, how much moves in all, and the least that any placement must
-// move.
+// Source-destination pairing of replica moves, total movement, and its lower bound.
 #include "models/placement/movement.h"
 
 #include <gtest/gtest.h>
@@ -68,7 +67,7 @@ TEST(LeastFraction, EqualsShareOfAddedNodesForEqualWeights) {
   EXPECT_DOUBLE_EQ(of(10, 15, 3), 5.0 / 15);
   EXPECT_DOUBLE_EQ(of(11, 10, 1), 1.0 / 11);
   EXPECT_DOUBLE_EQ(of(10, 10, 3), 0.0);
-  EXPECT_DOUBLE_EQ(of(2, 3, 3), 1.0 / 3);  // two copies of each key become three
+  EXPECT_DOUBLE_EQ(of(2, 3, 3), 1.0 / 3);  // two replicas of each key become three
   EXPECT_DOUBLE_EQ(of(3, 2, 3), 0.0);
 }
 TEST(LeastFraction, FollowsWeights) {
@@ -78,7 +77,7 @@ TEST(LeastFraction, FollowsWeights) {
   EXPECT_NEAR(min_moved_fraction(twenty, one_doubled, 1), 2.0 / 21 - 1.0 / 20, 1e-15);
 }
 TEST(LeastFraction, CapsANodeAtOneReplicaPerKey) {
-  // A node of weight 10 among four of weight 1 holds all keys, not 10/14 of three copies.
+  // A node of weight 10 among four of weight 1 holds all keys, not 10/14 of three replicas.
   auto before = cluster_of(4).membership;
   auto after = before;
   after.members.push_back(member(4, 10));
@@ -165,13 +164,13 @@ TEST(Movement, ReportsReplicasPerKey) {
   const Movement moved =
       movement(*ring->build(cluster_of(1, 3)), *ring->build(cluster_of(2, 3)), {});
   EXPECT_EQ(moved.copies, 2.0);
-  EXPECT_EQ(moved.keys_moved_fraction, 0.5);  // each key gets a second copy
+  EXPECT_EQ(moved.keys_moved_fraction, 0.5);  // each key gets a second replica
   ASSERT_EQ(moved.flows.size(), 1u);
   EXPECT_EQ(moved.flows[0].source, NodeId{0});
 }
 
-/// The places in the move's order, as parts of 1, of keys that hand over a copy which is not their
-/// first: one place a key, ascending.
+/// Sorted positions in [0, 1) of the migration order, one for each key that moves a secondary
+/// replica.
 std::vector<double> secondary_move_positions(const Placement& before, const Placement& after,
                                              const std::vector<Key>& keys) {
   std::vector<double> positions;
@@ -187,9 +186,9 @@ std::vector<double> secondary_move_positions(const Placement& before, const Plac
   return positions;
 }
 
-/// Fails where the places are not spread evenly over 0 to 1, whose distribution function is x. The
-/// distance of Kolmogorov and Smirnov exceeds the bound by chance in one of 1e9 cases: Massart,
-/// "The tight constant in the Dvoretzky-Kiefer-Wolfowitz inequality", Annals of Probability 1990.
+/// Kolmogorov-Smirnov test that the positions are uniform on [0, 1], at significance level 1e-9.
+/// The bound is from Massart, "The tight constant in the Dvoretzky-Kiefer-Wolfowitz inequality",
+/// Annals of Probability 1990.
 void expect_uniform(const std::vector<double>& positions) {
   constexpr double kSignificanceLevel = 1e-9;
   const auto n = static_cast<double>(positions.size());

@@ -1,4 +1,4 @@
-// The probing ring against go-mpchash's keys and a slow twin, its peak, its weights.
+// Multi-probe hashing against go-mpchash's vectors and a naive reference; peak load; weights.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -59,7 +59,7 @@ std::uint64_t siphash(std::string_view text, std::uint64_t seed) {
   return v0 ^ v1 ^ v2 ^ v3;
 }
 
-// Its compatibility file: 6000 buckets, seeds 1 and 2, 21 probes.
+// go-mpchash's compatibility file: 6000 buckets, seeds 1 and 2, 21 probes.
 TEST(MultiProbeRing, PutsKeysWhereGoMpchashDoes) {
   std::vector<RingToken> points;
   for (std::uint32_t i = 1; i <= 6000; ++i) {
@@ -97,10 +97,10 @@ TEST(MultiProbeRing, WalksPointsInOrderOfIncreasingDistance) {
   }
 }
 
-// The chance that a key goes to each of n points, given where they lie. The distance of one probe
-// exceeds x with probability G(x) = sum of max(0, s - x) over the arcs s, so of k independent ones
-// a point with arc s is the nearest with probability k * integral of G^(k-1) from 0 to s. G is
-// linear between arcs' lengths: with m arcs longer, a stretch adds (G(from)^k - G(to)^k) / m.
+// The probability that a key goes to each of n points, given their positions. The distance of one
+// probe exceeds x with probability G(x) = sum of max(0, s - x) over the arcs s, so of k independent
+// ones a point with arc s is the nearest with probability k * integral of G^(k-1) from 0 to s. G is
+// linear between arcs' lengths: with m arcs longer, a segment adds (G(from)^k - G(to)^k) / m.
 std::vector<double> ownership_probabilities(const std::vector<RingToken>& points,
                                             std::uint32_t probes) {
   std::vector<std::pair<double, std::uint32_t>> arcs;
@@ -125,8 +125,8 @@ std::vector<double> ownership_probabilities(const std::vector<RingToken>& points
   return probability;
 }
 
-// 5.7 standard errors of the binomial distribution for each of 60 nodes: 7e-7 of other seeds in
-// all, if probes by double hashing were independent.
+// Tolerance: 5.7 binomial standard errors for each of 60 nodes, an overall significance level of
+// 7e-7, if probes by double hashing were independent.
 TEST(MultiProbe, SharesMatchArcLengthFormula) {
   constexpr std::size_t kKeys = 100'000;
   constexpr std::uint32_t kProbes = 21;
@@ -144,8 +144,9 @@ TEST(MultiProbe, SharesMatchArcLengthFormula) {
   }
 }
 
-// Peak k/(k-1) and squared coefficient of variation 1/(2k-1), in the limit of many nodes, by the
-// chances above. Bounds: 5.5 standard errors over seeds, and 4/n for what the limit leaves out.
+// Peak k/(k-1) and squared coefficient of variation 1/(2k-1), in the limit of many nodes, from
+// ownership_probabilities(). Bounds: 5.5 standard errors over seeds, and 4/n for finite-size
+// effects.
 TEST(MultiProbe, PeakLoadAndVarianceMatchTheory) {
   constexpr std::uint32_t kNodes = 1000;
   constexpr std::size_t kSeeds = 40;
@@ -190,8 +191,9 @@ TEST(MultiProbe, RejectsWeightsWithLargeRoundingError) {
   EXPECT_EQ(strategy("multi_probe")->objection(input), std::nullopt);
 }
 
-// OverSeeds that are worked out against counts: of probes that are independent, found one by one,
-// and of keys with two probes, which are so too. 5.4 deviations of a binomial count: 7e-8.
+// Compares computed shares with counts: here for independent probes by brute force, and in the next
+// test for two probes, which double hashing makes independent. Tolerance: 5.4 binomial standard
+// deviations (p = 7e-8).
 TEST(MultiProbeRing, ComputedSharesMatchIndependentProbes) {
   constexpr std::uint32_t kMembers = 10;
   constexpr std::size_t kKeys = 200'000;

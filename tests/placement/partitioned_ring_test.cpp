@@ -1,4 +1,4 @@
-// Dynamo's three ways to cut the ring: efficiency, shares, and what a change moves.
+// Dynamo's three partitioning strategies: load-balancing efficiency, shares and data movement.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -26,7 +26,7 @@ std::unique_ptr<PlacementFactory> ring(std::string_view tokens, std::uint32_t vi
   return set_tokens.found() && set_partitions.found() ? std::move(factory) : nullptr;
 }
 
-// Mean load over the largest, where all copies serve and keys are even.
+// Mean / max node load, with uniform keys and all replicas serving.
 double efficiency(const Placement& placement, std::uint32_t nodes) {
   std::vector<double> load(nodes, 0);
   double all = 0;
@@ -40,12 +40,13 @@ double efficiency(const Placement& placement, std::uint32_t nodes) {
   return all / nodes / *std::ranges::max_element(load);
 }
 
-// S = 30 nodes, N = 3 copies, as in Dynamo's figure 8: a reference simulation independent of this
+// S = 30 nodes, N = 3 replicas, as in Dynamo's figure 8: a reference simulation independent of this
 // code. Within 0.02 and 5.5 standard errors (4e-8 two-sided) of the mean over 40 seeds.
 TEST(PartitionedRing, IsAsEfficientAsTheReferenceSimulation) {
   struct Row {
     const char* tokens;
-    std::array<double, 5> efficiency;  // with 1, 4, 16, 64 and 256 tokens a node, Q = 30 times that
+    // With 1, 4, 16, 64 and 256 tokens per node, Q = 30 times that.
+    std::array<double, 5> efficiency;
   };
   constexpr std::uint32_t kNodes = 30;
   constexpr int kSeeds = 40;

@@ -11,17 +11,16 @@
 #include "sim/engine/random.h"
 #include "tests/support/silent_fields.h"
 
-/// What the tests of placements share: clusters, keys, and strategies with parameters.
+/// Shared fixtures of the placement tests: clusters, keys, and strategies with parameters.
 namespace shardsim::placement_tests {
 
 inline constexpr std::uint32_t kZones = 3;
 inline constexpr std::uint32_t kRacks = 12;
 
-/// The largest deviation, in standard errors, that tests accept as chance. One case in 3e7 exceeds
-/// it.
+/// Tolerance of statistical tests, in standard errors; exceeded by chance once in 3e7 cases.
 inline constexpr double kSigmas = 5.5;
 
-/// Nodes fill zones and racks in turn, as a cluster's do.
+/// Nodes are assigned to zones and racks round-robin, as in a cluster.
 inline Member member(std::uint32_t node, double weight = 1) {
   return {NodeId{node}, weight, RackId{node % kRacks}, ZoneId{node % kZones}};
 }
@@ -42,7 +41,8 @@ inline PlacementInput with(PlacementInput input, const Member& m) {
   input.membership.members.push_back(m);
   return input;
 }
-/// The input of the epoch after the one of `previous`, which must live until it is built.
+/// Returns `input` as the epoch after `previous`, which must stay alive until the placement is
+/// built.
 inline PlacementInput following(const Placement& previous, PlacementInput input) {
   input.previous = &previous;
   return input;
@@ -58,7 +58,7 @@ inline std::vector<Key> random_keys(std::size_t count, std::uint64_t seed = 1) {
   return keys;
 }
 
-/// Sets one number by its name and leaves all else as it is.
+/// Overrides one integer setting by name.
 class SetNumber final : public SilentFields {
  public:
   SetNumber(std::string_view name, std::uint32_t value) : name_(name), value_(value) {}
@@ -88,7 +88,7 @@ class SetReal final : public SilentFields {
   std::string_view name_;
   double value_;
 };
-/// Chooses one word by its name and place.
+/// Overrides one enum setting by name.
 class SetChoice final : public SilentFields {
  public:
   SetChoice(std::string_view name, std::string_view word) : name_(name), word_(word) {}

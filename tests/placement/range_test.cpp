@@ -1,4 +1,4 @@
-// Ranges: where the cuts are, how even the shares, and how little moves when histories get long.
+// Range partitioning: split points, balance, and movement over long membership histories.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -29,7 +29,7 @@ TEST(Range, CutsEvenlyWithoutASample) {
 
 TEST(Range, CutsASampleIntoEqualCounts) {
   auto input = cluster_of(4);
-  // Positions crowd at the low end: the square of an even spread.
+  // Positions crowd at the low end: squares of evenly spaced values.
   for (std::uint64_t i = 0; i < 8000; ++i) input.sorted_positions.push_back(i * i * 1000);
   const auto range = strategy("range", "partitions", 16)->build(input);
   EXPECT_EQ(range->partitions(), 16u);
@@ -133,8 +133,7 @@ RC_GTEST_PROP(RangeAssignment, JoinMovesRangesOnlyToNewNode, ()) {
   RC_ASSERT(moved == ranges / (nodes + 1));
 }
 
-// Ten nodes of which each is replaced by a new one, one after the other: whatever the history, a
-// change moves at most twice the least.
+// Ten nodes are replaced one by one; total movement stays below twice the lower bound.
 TEST(Range, RollingReplacementMovesUnderTwiceTheMinimum) {
   const auto factory = strategy("range");
   auto input = cluster_of(10);

@@ -40,7 +40,7 @@ class Loopback {
   Loopback& operator=(const Loopback&) = delete;
   ~Loopback() { close(socket_); }
   bool accepts_connection() { return connect(socket_, generic(), sizeof address_) == 0; }
-  /// A port that nobody uses.
+  /// Returns an unused port, or 0 on failure.
   std::uint16_t free_port() {
     socklen_t size = sizeof address_;
     if (bind(socket_, generic(), size) != 0) return 0;
@@ -53,7 +53,7 @@ class Loopback {
   sockaddr_in address_{};
 };
 
-/// An empty Redis node in cluster mode, which ends with the test.
+/// An empty Redis node in cluster mode, killed when the test ends.
 class RedisNode {
  public:
   explicit RedisNode(const std::filesystem::path& folder) {
@@ -82,7 +82,7 @@ class RedisNode {
     waitpid(process_, nullptr, 0);
   }
   std::uint16_t port() const { return port_; }
-  /// Waits until it listens; false where it ended before, or takes a minute.
+  /// Waits until the server listens; false if it exits first or takes over a minute.
   bool ready() {
     const auto give_up = std::chrono::steady_clock::now() + std::chrono::minutes{1};
     while (!Loopback{port_}.accepts_connection()) {
@@ -146,15 +146,15 @@ TEST_F(Redis, MapsKeysToSameSlotsAndNodesAsSlotsStrategy) {
   }
   for (const auto& node : nodes) ASSERT_TRUE(node->ready());
 
-  // Reads what redis-cli plans to do; the answer "no" ends it before it acts.
+  // Reads what redis-cli plans to do; answering "no" aborts before any change.
   const std::string plan = redis_cli("--cluster create" + addresses, "no\n");
-  std::vector<NodeId> owners;  // of slots
+  std::vector<NodeId> owners;  // owner of each slot
   std::istringstream lines{plan};
   for (std::string line; std::getline(lines, line);) {
     std::uint32_t master = 0;
     std::uint32_t first = 0;
     std::uint32_t last = 0;
-    const char* from = std::strstr(line.c_str(), "Master[");  // colours may stand before it
+    const char* from = std::strstr(line.c_str(), "Master[");  // may follow color codes
     if (from == nullptr ||
         std::sscanf(from, "Master[%u] -> Slots %u - %u", &master, &first, &last) != 3) {
       continue;

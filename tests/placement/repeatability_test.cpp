@@ -1,4 +1,5 @@
-// Look-ups allocate nothing, and answer alike on every machine, compiler and optimisation level.
+// Lookups allocate nothing, and give identical results on every machine, compiler and optimization
+// level.
 #include <gtest/gtest.h>
 #include <xxhash.h>
 
@@ -53,7 +54,7 @@ std::uint64_t fingerprint(const PlacementStrategy& s) {
   return hash;
 }
 
-// Changes only when a strategy is meant to place differently: results of old runs change with it.
+// Update these values only for an intended placement change, which also changes existing results.
 TEST(Placement, MatchesGoldenFingerprints) {
   const std::map<std::string, std::uint64_t, std::less<>> known{
       {"modulo", 11591124356372868976u},       {"ring", 1566916145168075115u},

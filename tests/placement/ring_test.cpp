@@ -1,4 +1,4 @@
-// The ring against a slow twin that walks a sorted list, its weights and what it refuses.
+// The ring against a naive reference that walks a sorted token list; weights; validation.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -13,8 +13,8 @@ namespace {
 
 using namespace placement_tests;
 
-// A slow twin of Dynamo's rule: walk clockwise and skip nodes that have a copy; first take only
-// racks without a copy, then any.
+// A naive implementation of Dynamo's rule: walk clockwise and skip nodes that have a replica; first
+// take only racks without a replica, then any.
 ReplicaSet replicas_by_naive_walk(const PlacementInput& input, std::uint32_t virtual_nodes,
                                   std::uint64_t hash) {
   const RandomStream stream{input.seed, Purpose::placement};
@@ -26,7 +26,7 @@ ReplicaSet replicas_by_naive_walk(const PlacementInput& input, std::uint32_t vir
       tokens.emplace_back(t % 2 == 0 ? bits.a : bits.b, m);
     }
   }
-  // Clockwise from the hash: the distance to each token, which wraps by itself.
+  // Clockwise from the hash: the distance to each token, with unsigned wraparound.
   std::ranges::sort(tokens, {}, [&](const auto& t) { return t.first - hash; });
   ReplicaSet replicas;
   std::vector<RackId> racks;

@@ -1,4 +1,5 @@
-// Redis Cluster's slots: of keys by the specification's vectors, and who has them over epochs.
+// Redis Cluster slots: key-to-slot vectors from the specification, and slot ownership across
+// epochs.
 #include "models/placement/slots.h"
 
 #include <gtest/gtest.h>
@@ -32,7 +33,7 @@ TEST(RedisSlot, MatchesPublishedVectors) {
        {"", 0},
        {"user1000", 3443},
        {"{user1000}.following", 3443},
-       {"foo{}{bar}", 8363},       // an empty tag is none
+       {"foo{}{bar}", 8363},       // an empty tag is ignored
        {"foo{{bar}}zap", 4015},    // the tag is "{bar"
        {"foo{bar}{zap}", 5061}}};  // only the first counts
   for (const auto& [key, slot] : kSlots) EXPECT_EQ(redis_slot(key), slot) << key;
@@ -80,8 +81,7 @@ TEST(Slots, DoNotMoveWithoutMembershipChange) {
   EXPECT_FALSE(movement(*first, *second, {}).flows.empty());
 }
 
-// Over all ways to round the shares so that they add up, the most slots that nodes could have kept,
-// compared with what they kept.
+// Compares the slots that nodes kept with the maximum over all valid roundings of the shares.
 TEST(Slots, RebalancingMovesMinimumNumberOfSlots) {
   const auto factory = strategy("slots", "slots", 1009);
   const RandomStream stream{5, Purpose::test};
@@ -104,9 +104,9 @@ TEST(Slots, RebalancingMovesMinimumNumberOfSlots) {
     for (const Member& m : members) all += m.weight;
     auto had = slots_held(*before);
     auto has = slots_held(*after);
-    double kept = 0;         // with everyone at the floor of its share
-    double could = 0;        // who would keep one more at the ceil
-    double ceilings = 1009;  // how many are at the ceil
+    double kept = 0;         // slots kept if every share is rounded down
+    double could = 0;        // nodes that keep one more slot if rounded up
+    double ceilings = 1009;  // number of shares to round up
     for (const Member& m : members) {
       const double share = 1009 * m.weight / all;
       EXPECT_GE(has[m.node], std::floor(share)) << step;

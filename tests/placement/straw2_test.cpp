@@ -1,9 +1,8 @@
-// Straw2 buckets: flat ones are rendezvous; over failure domains weights hold and joins cost more,
-// as much as with Ceph's own crushtool.
+// Straw2 buckets: a flat hierarchy equals rendezvous hashing; with failure domains, shares follow
+// weights and joins move extra data, as much as in Ceph's crushtool.
 //
 // Counts over independent keys are compared with their exact expectation, at 5.5 standard errors of
-// the binomial distribution: a false alarm in less than 1e-6 of other seeds, all comparisons
-// together.
+// the binomial distribution: an overall significance level below 1e-6.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -51,7 +50,7 @@ TEST(Straw2, FlatHierarchyMatchesRendezvous) {
   input.membership.members[3].weight = 2.5;
   const auto straw2 = strategy("straw2")->build(input);
   const auto rendezvous = strategy("rendezvous")->build(input);
-  // Further copies are left out, since straw2 finds them by draws of its own.
+  // Secondary replicas are left out, since straw2 finds them by its own retry sequence.
   for (const Key& key : random_keys(2000)) {
     EXPECT_EQ(straw2->locate(key).replicas[0], rendezvous->locate(key).replicas[0]);
   }
@@ -67,8 +66,8 @@ TEST(Straw2, PrimariesFollowWeightsInUnequalDomains) {
   }
 }
 
-// A second copy lies in another domain b != a: by successive draws, with probability
-// sum over a of W_a/W * W_b/(W - W_a).
+// A second replica lies in another domain b != a: by successive draws, with probability sum over a
+// of W_a/W * W_b/(W - W_a).
 TEST(Straw2, SecondReplicaSamplesDomainsWithoutReplacement) {
   const auto input = uneven_zones(2);
   const auto placement = strategy("straw2")->build(input);
@@ -89,8 +88,9 @@ TEST(Straw2, SecondReplicaSamplesDomainsWithoutReplacement) {
   }
 }
 
-// A node of weight w joins a domain of W_d among W. Keys stay, or come to the domain from others,
-// (W_d+w)/(W+w) - W_d/W of them, or move inside it, to the new node: W_d/W * w/(W_d+w).
+// A node of weight w joins a domain of weight W_d, of W in total. A fraction (W_d+w)/(W+w) - W_d/W
+// of the keys moves in from other domains, and W_d/W * w/(W_d+w) moves within the domain to the new
+// node.
 TEST(Straw2, JoinMovesKeysIntoItsDomainAndToNewNode) {
   const auto before_input = uneven_zones();
   const Member joiner{NodeId{8}, 2, RackId{8}, ZoneId{1}};
@@ -117,22 +117,22 @@ TEST(Straw2, JoinMovesKeysIntoItsDomainAndToNewNode) {
   expect_share(inside, domain / all * joiner.weight / (domain + joiner.weight));
 }
 
-// What Ceph 16.2.15's crushtool does with 1,000,000 inputs, three copies and a zone for each:
+// What Ceph 16.2.15's crushtool does with 1,000,000 inputs, three replicas and a zone for each:
 //
 //   crushtool --build --num_osds 12 zone straw2 3 root straw2 0 -o built
 //   crushtool -i built --create-replicated-rule spread root zone -o before
 //   crushtool -i before CHANGE -o after
 //   crushtool -i MAP --test --rule 0 --num-rep 3 --min-x 0 --max-x 999999 --show-mappings
 //
-// with the numbers of osds, and of those in a zone, that the row has. Moved: of all copies after
-// the change those whose osd did not have one of that input before.
+// Each row gives the OSD count and the OSDs per zone. `moved` is the fraction of replicas after the
+// change whose OSD held no replica of that input before.
 struct Crush {
   const char* change;  ///< a change of the map, without the option --loc root root
   std::uint32_t nodes;
   std::uint32_t in_zone;
   PlacementInput (*changed)(const PlacementInput&);
   double moved;
-  double on_first;  ///< inputs with a copy on osd.0, after the change
+  double on_first;  ///< inputs with a replica on osd.0, after the change
 };
 constexpr auto kFirstZoneGrows = [](const PlacementInput& before) {
   const auto next = static_cast<std::uint32_t>(before.membership.members.size());
@@ -173,7 +173,7 @@ TEST(Straw2, MovementMatchesCrushtool) {
       for (const NodeId node : is) moved += was.contains(node) ? 0 : 1;
       on_first += is.contains(NodeId{0}) ? 1 : 0;
     }
-    // Both are samples. A key's moved part lies between 0 and 1, so it varies by p(1-p) at most.
+    // Both are samples. A key's moved fraction is in [0, 1], so its variance is at most p(1-p).
     const auto expect_near = [&](double count, double p) {
       const double keys = static_cast<double>(kKeys);
       EXPECT_NEAR(count / keys, p, 5.5 * std::sqrt(p * (1 - p) * (1 / keys + 1e-6)))
@@ -185,7 +185,7 @@ TEST(Straw2, MovementMatchesCrushtool) {
 }
 
 TEST(Straw2, PlacesReplicasThatCrushWouldOmit) {
-  // Three copies in two zones; and a zone so light that 50 draws hardly ever choose it.
+  // Three replicas in two zones; and a zone so light that 50 draws hardly ever choose it.
   auto few = cluster_of(12, 3, Spread::zone);
   for (Member& m : few.membership.members) m.zone = ZoneId{m.node.value % 2};
   auto light = cluster_of(12, 3, Spread::zone);

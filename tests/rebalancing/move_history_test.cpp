@@ -1,4 +1,4 @@
-// Thrash: what is told of copies that move on or back, and how much of all moving was undone.
+// Thrash detection: repeated and returning moves, and the fraction of moved load that was undone.
 #include "models/rebalancing/move_history.h"
 
 #include <gtest/gtest.h>
@@ -51,7 +51,8 @@ TEST(MoveHistory, ThrashIsOneForOscillationAndZeroForTrend) {
     oscillation.shift(kB, kA, 0.25);
   }
   EXPECT_EQ(oscillation.thrash(), 1);
-  // A way of 4 there and 1 back, at both ends: variation 10, way 6, so 4 of 10 were undone.
+  // 4 units move one way and 1 back. Over both nodes, total variation is 10 and net change 6, so 4
+  // of 10 were undone.
   MoveHistory both{60s};
   both.shift(kA, kB, 4);
   both.shift(kB, kA, 1);

@@ -1,5 +1,5 @@
-// Planners: what no plan may do, whatever the loads; how near greedy plans come to the best; and
-// when the threshold planner stops.
+// Planners: invariants of every plan, the greedy planner's approximation ratio, and the threshold
+// planner's stopping rule.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -14,7 +14,7 @@
 namespace shardsim {
 namespace {
 
-/// A cluster with randomly placed copies. A few partitions have much more load than the others.
+/// A cluster with randomly placed replicas. A few partitions have much more load than the others.
 struct PlanWorld {
   std::vector<PlannedNode> nodes;
   std::vector<PlannedPartition> partitions;
@@ -163,7 +163,8 @@ RC_GTEST_PROP(Planners, ThresholdPlannerActsOnlyOutsideTheBand, ()) {
   }
 }
 
-/// By brute force, the lowest possible load of the fullest node, for single copies on equal nodes.
+/// By brute force, the lowest possible load of the most loaded node, for replication factor 1 on
+/// equal nodes.
 double optimal_max_load(const std::vector<double>& loads, std::size_t nodes) {
   double best = INFINITY;
   std::size_t all = 1;
@@ -180,8 +181,8 @@ double optimal_max_load(const std::vector<double>& loads, std::size_t nodes) {
   return best;
 }
 
-// A schedule that no single move from its fullest machine improves is at most 2 - 2/(m+1) times
-// the best (Finn and Horowitz 1979), and never below it.
+// A schedule that no single move from its most loaded machine improves is at most 2 - 2/(m+1) times
+// the optimum (Finn and Horowitz 1979), and never below it.
 RC_GTEST_PROP(Planners, GreedyIsWithinApproximationBoundOfOptimum, ()) {
   PlanWorld world;
   const auto nodes = *rc::gen::inRange<std::uint32_t>(2, 5);
@@ -204,7 +205,7 @@ RC_GTEST_PROP(Planners, GreedyIsWithinApproximationBoundOfOptimum, ()) {
 TEST(Planners, ReportReasonAndRejectedTargets) {
   PlanWorld world;
   for (std::uint32_t i = 0; i < 4; ++i) world.nodes.push_back(plan_node(i, 4));
-  // Partition 0 has copies at 0 and 1; node 1 is the least loaded but has a copy.
+  // Partition 0 has replicas at 0 and 1; node 1 is the least loaded but has a replica.
   PlannedPartition hot{.id = PartitionId{0}, .load = 4};
   hot.replicas.push_back(NodeId{0});
   hot.replicas.push_back(NodeId{1});
@@ -215,7 +216,7 @@ TEST(Planners, ReportReasonAndRejectedTargets) {
   other.replicas.push_back(NodeId{3});
   world.partitions = {hot, warm, other};
   const auto moves = planner::threshold.plan(world.input(0.1, 1));
-  // The loads are 12, 4, 8 and 5; to move the second partition as well would make node 1 as full as
+  // The loads are 12, 4, 8 and 5; moving the second partition to node 1 would make it as loaded as
   // node 0 was.
   ASSERT_EQ(moves.size(), 1u);
   EXPECT_EQ(moves[0].reason,

@@ -1,4 +1,4 @@
-// Splits and merges: where the cuts are, what is left alone, and that nothing is lost.
+// Splits and merges: split points, partitions left unchanged, and conservation of bytes and rates.
 #include "models/rebalancing/splits.h"
 
 #include <gtest/gtest.h>
@@ -36,7 +36,7 @@ TEST(Splits, HotPartitionSplitsAtRequestMedian) {
 }
 
 TEST(Splits, PartitionAboveCpuThresholdSplits) {
-  // Both partitions get 1,000 requests a second. Those of the second one take six times as long.
+  // Both partitions get 1,000 requests/s. Those of the second one take six times as long.
   std::vector before{measured(0, 999, 100, 1000), measured(1, UINT64_MAX, 100, 1000)};
   before[0].work = 0.1;
   before[1].work = 0.6;
