@@ -20,23 +20,21 @@ struct BallsInBins {
   bool distinct{true};
 
   void describe(Fields& f) {
-    f.field("bins", bins, "Bins.", {1, 100'000'000});
-    f.field("balls", balls, "Balls, thrown one after the other.", {1, 4'000'000'000});
-    f.field(
-        "choices", choices,
-        "Bins that a ball looks at: it goes to the one with the fewest balls, the first of equals.",
-        {1, 64});
+    f.field("bins", bins, "Number of bins.", {1, 100'000'000});
+    f.field("balls", balls, "Number of balls, placed sequentially.", {1, 4'000'000'000});
+    f.field("choices", choices,
+            "Candidate bins per ball; the ball goes to the least loaded, and ties go to the first.",
+            {1, 64});
     f.field(
         "distinct", distinct,
-        "Whether the bins that a ball looks at are all different; otherwise drawn independently.");
+        "Whether a ball's candidate bins are distinct; otherwise they are drawn independently.");
   }
 };
 std::vector<std::string> objections_of(const BallsInBins& p) {
   if (!p.distinct || p.choices <= p.bins) return {};
-  return {
-      fmt::format("/lab/choices: {} different choices among {} bins; at most {}, or "
-                  "/lab/distinct false",
-                  p.choices, p.bins, p.bins)};
+  return {fmt::format(
+      "/lab/choices: {} distinct choices among {} bins; at most {}, or /lab/distinct false",
+      p.choices, p.bins, p.bins)};
 }
 
 struct BallsAnswer {
@@ -64,33 +62,33 @@ void metrics_of(const BallsAnswer& a, MetricSink& metrics) {
   metrics.integer("min", a.sorted.front(), "Balls in the emptiest bin.");
   metrics.called("the number of balls in the emptiest bin", "", "emptiest bin");
   metrics.more_is_better();
-  metrics.number("mean", a.mean, "Balls over bins.");
+  metrics.number("mean", a.mean, "Mean number of balls per bin.");
   metrics.called("the mean number of balls in a bin", "", "mean bin");
   metrics.number("max_minus_mean", a.sorted.back() - a.mean,
-                 "The fullest bin above the mean: with two choices or more it does not grow with "
-                 "the balls.");
-  metrics.called("how many balls more than the mean the fullest bin has", "",
-                 "fullest over mean by");
-  metrics.number("max_over_mean", a.sorted.back() / a.mean, "The fullest bin over the mean.",
-                 kAtLeastOne);
-  metrics.called("the largest share over the mean", "", "max/mean");
+                 "Maximum minus mean bin load (the gap); with two or more choices it is "
+                 "independent of the number of balls.");
+  metrics.called("the gap between the maximum and mean bin load", "", "max - mean");
+  metrics.number("max_over_mean", a.sorted.back() / a.mean,
+                 "Load imbalance: max/mean balls per bin.", kAtLeastOne);
+  metrics.called("the imbalance (max/mean)", "", "max/mean");
   std::vector<std::vector<double>> by_load;
   for (auto at = a.sorted.begin(); at != a.sorted.end();) {
     const auto next = std::ranges::upper_bound(at, a.sorted.end(), *at);
     by_load.push_back({static_cast<double>(*at), static_cast<double>(next - at)});
     at = next;
   }
-  metrics.rows("bins_by_load", by_load, "How many bins have how many balls: [balls, bins].");
+  metrics.rows("bins_by_load", by_load, "Histogram of bin loads: [balls, bins].");
 }
 
 }  // namespace
 
 constinit const StudyKind balls_in_bins{
     .name = "balls_in_bins",
-    .summary = "how full the fullest bin gets when each ball takes the emptiest of d choices",
+    .summary = "maximum bin load when each ball picks the least loaded of d random bins",
     .theory =
-        "n balls in n bins: one choice ln n / ln ln n, d choices ln ln n / ln d + O(1). With "
-        "two or more the fullest bin stays O(ln ln n) above the mean however many the balls.",
+        "With n balls in n bins, the maximum load is ln n / ln ln n for one choice and ln ln n / "
+        "ln d + O(1) for d choices. With two or more choices it stays O(ln ln n) above the mean "
+        "for any number of balls.",
     .source =
         "Azar, Broder, Karlin and Upfal, Balanced allocations, SIAM J. Comput. 29(1), 1999; "
         "Berenbrink, Czumaj, Steger and Voecking, Balanced allocations: the heavily loaded "

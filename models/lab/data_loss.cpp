@@ -40,37 +40,37 @@ struct DataLoss {
 
 void DataLoss::describe(Fields& f) {
   static constexpr std::array<Option, 3> kSets{
-      {{"random", "the other copies on any nodes"},
-       {"window", "the other copies among the scatter_width nodes that follow the first one's"},
+      {{"random", "secondary replicas on random nodes"},
+       {"window", "secondary replicas among the scatter_width nodes after the primary"},
        {"copysets",
-        "all copies in one of the groups that scatter_width / (replicas - 1) random "
-        "orders of the nodes are cut into"}}};
-  f.field("nodes", nodes, "Nodes.", {2, 1'000'000});
-  f.field("replicas", replicas, "Copies of a chunk.", {2, kMostReplicas});
-  f.field("copies_per_node", copies_per_node, "Copies of chunks that a node holds.",
-          {1, 10'000'000});
-  f.choice("replica_sets", replica_sets, kSets, "Which nodes may hold the copies of one chunk.");
+        "all replicas in one copyset, cut from scatter_width / (replicas - 1) random node "
+        "permutations"}}};
+  f.field("nodes", nodes, "Number of nodes.", {2, 1'000'000});
+  f.field("replicas", replicas, "Replication factor of a chunk.", {2, kMostReplicas});
+  f.field("copies_per_node", copies_per_node, "Chunk replicas per node.", {1, 10'000'000});
+  f.choice("replica_sets", replica_sets, kSets, "How a chunk's replica set is chosen.");
   f.field("scatter_width", scatter_width,
-          "Nodes that share chunks with a node: how many can help to rebuild it.", {1, 1'000'000});
+          "Number of nodes that share chunks with a node, and so can help rebuild it.",
+          {1, 1'000'000});
   f.field("failed_fraction", failed_fraction,
-          "Of the nodes, those that fail at once and lose what they hold.", {0, 1, true});
-  f.field("trials", trials, "Failures that are tried.", {1, 100'000'000});
+          "Fraction of nodes that fail simultaneously and lose their data.", {0, 1, true});
+  f.field("trials", trials, "Number of simulated failure events.", {1, 100'000'000});
   if (replica_sets == ReplicaSets::random) {
-    f.without_effect("scatter_width", "random copies share chunks with all nodes (./replica_sets)");
+    f.without_effect("scatter_width", "random placement scatters over all nodes (./replica_sets)");
   }
 }
 
 std::vector<std::string> objections_of(const DataLoss& p) {
   std::vector<std::string> errors;
   if (p.replicas > p.nodes) {
-    errors.push_back(fmt::format("/lab/replicas: {} copies on {} nodes (/lab/nodes); at most {}",
+    errors.push_back(fmt::format("/lab/replicas: {} replicas on {} nodes (/lab/nodes); at most {}",
                                  p.replicas, p.nodes, p.nodes));
   }
   const std::uint32_t min_width = p.replicas - 1;
   if (p.replica_sets != ReplicaSets::random &&
       (p.scatter_width < min_width || p.scatter_width >= p.nodes)) {
     errors.push_back(fmt::format(
-        "/lab/scatter_width: {} nodes can't hold the other {} copies of a chunk; {} to {}",
+        "/lab/scatter_width: {} nodes can't hold the other {} replicas of a chunk; {} to {}",
         p.scatter_width, min_width, min_width, p.nodes - 1));
   }
   if (p.failed() < 1) {
@@ -215,13 +215,13 @@ LossAnswer answer_to(const DataLoss& p, const StudyInput& input) {
 
 void metrics_of(const LossAnswer& a, MetricSink& metrics) {
   metrics.number("loss_probability", a.probability,
-                 "Trials in which all copies of some chunk failed, over all trials.", kFraction);
+                 "Fraction of trials in which some chunk lost all replicas.", kFraction);
   metrics.called("the probability that data is lost", "", "data lost");
-  metrics.number("loss_probability_error", a.error, "Its standard error.");
+  metrics.number("loss_probability_error", a.error, "Standard error of loss_probability.");
   metrics.number("lost_chunks_mean", a.chunks, "Chunks lost in a trial, on average.");
   metrics.called("the mean number of lost chunks", "", "chunks lost");
   metrics.number("lost_chunks_expected", a.expected_chunks,
-                 "The same in theory, whatever the replica sets: chunks C(f, r) / C(n, r).");
+                 "Expected lost chunks, for any placement scheme: chunks C(f, r) / C(n, r).");
   metrics.called("the expected number of lost chunks", "", "chunks lost in theory");
 }
 
@@ -229,11 +229,11 @@ void metrics_of(const LossAnswer& a, MetricSink& metrics) {
 
 constinit const StudyKind data_loss{
     .name = "data_loss",
-    .summary = "how likely a failure of many nodes at once loses data, by which sets hold copies",
+    .summary = "data loss probability under correlated node failures, by replica placement scheme",
     .theory =
-        "A failure of f of n nodes hits one replica set with probability C(f, r) / C(n, r): what "
-        "is lost on average is the same, but few sets are hit seldom, and then lose much. Random "
-        "copies make as many sets as chunks, copysets n/r · scatter_width/(r - 1).",
+        "A failure of f of n nodes hits one replica set with probability C(f, r) / C(n, r): "
+        "expected loss is the same for all schemes, but fewer sets make losses rarer and larger. "
+        "Random placement has as many sets as chunks, copysets n/r · scatter_width/(r - 1).",
     .source =
         "Cidon et al., Copysets: reducing the frequency of data loss in cloud storage, USENIX ATC "
         "2013, sections 2 to 4",

@@ -16,10 +16,11 @@ namespace shardsim::study {
 namespace {
 
 enum class Requests : std::uint8_t { adversary, zipf };
-constexpr std::array<Option, 2> kRequests{{{"adversary",
-                                            "as many keys as hurt most, all at the same rate, by "
-                                            "one who knows the sizes but not the hash"},
-                                           {"zipf", "all keys, by their popularity"}}};
+constexpr std::array<Option, 2> kRequests{
+    {{"adversary",
+      "the worst-case number of keys at equal rates; the attacker knows the cache and cluster "
+      "sizes but not the hash"},
+     {"zipf", "all keys, with Zipf popularity"}}};
 
 struct FrontCache {
   std::uint32_t nodes{100};
@@ -37,23 +38,21 @@ struct FrontCache {
   void describe(Fields& f);
 };
 void FrontCache::describe(Fields& f) {
-  f.field("nodes", nodes, "Nodes behind the cache; a key is on one of them at random.",
-          {2, 100'000});
-  f.field("keys", keys, "Keys.", {2, 100'000'000});
-  f.field(
-      "cache", cache,
-      "Entries of the cache as a multiple of n ln n, for n nodes. It always holds the keys that "
-      "are asked for most.",
-      {0, 1e4});
-  f.choice("requests", requests, kRequests, "What is asked for.");
-  f.field("zipf", zipf, "zipf: exponent of the popularity.", {0, workloads::Zipf::kMostExponent});
-  f.field("placements", placements, "Placements of the keys that the answer is the mean over.",
+  f.field("nodes", nodes, "Nodes behind the cache; each key is on a random node.", {2, 100'000});
+  f.field("keys", keys, "Number of keys.", {2, 100'000'000});
+  f.field("cache", cache,
+          "Cache size as a multiple of n ln n entries, for n nodes. The cache always holds the "
+          "hottest keys.",
+          {0, 1e4});
+  f.choice("requests", requests, kRequests, "The request pattern.");
+  f.field("zipf", zipf, "zipf: exponent of key popularity.", {0, workloads::Zipf::kMostExponent});
+  f.field("placements", placements, "Number of random key placements to average over.",
           {1, 10'000});
 }
 std::vector<std::string> objections_of(const FrontCache& p) {
   if (p.entries() < p.keys) return {};
   return {
-      fmt::format("/lab/cache: {} n ln n are {} entries, which hold all {} keys (/lab/keys); "
+      fmt::format("/lab/cache: {} n ln n are {} entries, which hold all {} keys (/lab/keys); use "
                   "fewer entries or more keys",
                   p.cache, p.entries(), p.keys)};
 }
@@ -143,26 +142,26 @@ void metrics_of(const FrontCacheAnswer& result, MetricSink& metrics) {
   metrics.integer("entries", result.entries, "Keys that the cache holds.");
   metrics.called("the number of keys that the cache holds", "", "cached keys");
   metrics.number("max_over_fair_share", result.load,
-                 "Requests that reach the busiest node over R/n, R being all requests, those that "
-                 "the cache answers included: a mean over placements.");
-  metrics.called("the busiest node's requests over an even share of all", "", "busiest/even share");
-  metrics.number("hit_fraction", result.hit, "Requests that the cache answers.", kFraction);
-  metrics.called("the share of requests that the cache answers", "", "hits");
+                 "Requests to the most loaded node divided by R/n, where R includes cache hits; "
+                 "mean over placements.");
+  metrics.called("the maximum node load relative to an even share", "", "max/even share");
+  metrics.number("hit_fraction", result.hit, "Cache hit rate.", kFraction);
+  metrics.called("the cache hit rate", "", "hits");
   metrics.more_is_better();
-  metrics.integer("asked_keys", result.asked,
-                  "Different keys that are asked for; of an adversary: as many as load the busiest "
-                  "node most.");
-  metrics.called("the number of different keys that are asked for", "", "asked keys");
+  metrics.integer(
+      "asked_keys", result.asked,
+      "Distinct keys requested; for the adversary, the number that maximizes the peak node load.");
+  metrics.called("the number of distinct keys requested", "", "distinct keys");
 }
 
 }  // namespace
 
 constinit const StudyKind front_cache{
     .name = "front_cache",
-    .summary = "how small a cache in front of n nodes keeps the busiest one from being overloaded",
+    .summary = "how small a front cache can be and still prevent hotspots on n nodes",
     .theory =
-        "O(n log n) entries bound the busiest node's load by a small multiple of R/n whatever is "
-        "asked for and however many keys there are.",
+        "O(n log n) entries bound the maximum node load by a small multiple of R/n, for any "
+        "request pattern and key count.",
     .source =
         "Fan, Lim, Andersen and Kaminsky, Small cache, big effect: provable load balancing "
         "for randomly partitioned cluster services, SoCC 2011",

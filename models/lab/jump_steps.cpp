@@ -17,8 +17,8 @@ struct JumpSteps {
   std::uint32_t buckets{1000};
 
   void describe(Fields& f) {
-    f.field("keys", keys, "Keys, drawn at random.", {1, 1'000'000'000});
-    f.field("buckets", buckets, "Buckets.", {1, 1u << 30});
+    f.field("keys", keys, "Number of random keys.", {1, 1'000'000'000});
+    f.field("buckets", buckets, "Number of buckets.", {1, 1u << 30});
   }
 };
 std::vector<std::string> objections_of(const JumpSteps&) { return {}; }
@@ -44,20 +44,20 @@ JumpStepsAnswer answer_to(const JumpSteps& p, const StudyInput& input) {
 }
 
 void metrics_of(const JumpStepsAnswer& a, MetricSink& metrics) {
-  metrics.number("steps", a.mean, "Turns of the loop for a key, on average.");
-  metrics.called("the mean number of turns for a key", "", "turns");
-  metrics.integer("most_steps", a.max_steps, "For the key that takes most.");
-  metrics.called("the largest number of turns for a key", "", "most turns");
+  metrics.number("steps", a.mean, "Mean loop iterations per key.");
+  metrics.called("the mean number of iterations per key", "", "iterations");
+  metrics.integer("most_steps", a.max_steps, "Maximum loop iterations for any key.");
+  metrics.called("the largest number of iterations per key", "", "max iterations");
 }
 
 }  // namespace
 
 constinit const StudyKind jump_steps{
     .name = "jump_steps",
-    .summary = "how often jump hash jumps before it has a key's bucket",
+    .summary = "loop iterations per lookup in jump consistent hash",
     .theory =
         "A key jumps to bucket b from below with probability 1/(b + 1), so n buckets take H_n = 1 "
-        "+ 1/2 + ... + 1/n turns on average: ln n + 0.58.",
+        "+ 1/2 + ... + 1/n iterations on average: ln n + 0.58.",
     .source =
         "Lamping and Veach, A fast, minimal memory, consistent hash algorithm, arXiv:1406.2294, "
         "2014",

@@ -59,7 +59,7 @@ class FileKeys final : public LabKeys {
     KeyReader reader{path, name, column};
     read(reader);
     if (weights_.empty()) {
-      throw UsageError(fmt::format("{}: there is no key in it; one key a line", name));
+      throw UsageError(fmt::format("{}: the file has no keys; expected one key per line", name));
     }
     if (!(total_ > 0)) throw UsageError(fmt::format("{}: all weights are 0", name));
     read_ = line_of(name, reader.how_read(), counted(lines_, "line"), counted(count(), "key"));

@@ -26,17 +26,16 @@ struct LoadSplits {
 };
 void LoadSplits::describe(Fields& f) {
   f.field("keys", keys,
-          "Keys, in one range at first; popularity has nothing to do with their order.",
+          "Number of keys, initially in one range; popularity is independent of key order.",
           {1, 10'000'000});
-  f.field("zipf", zipf, "Exponent of the keys' popularity; 0 is uniform.",
+  f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
           {0, workloads::Zipf::kMostExponent});
-  f.field("hot_key", hot_key, "Part of the requests that ask for one key; the others as zipf says.",
+  f.field("hot_key", hot_key, "Fraction of requests for one hot key; the rest follow zipf.",
           {0, 1});
-  f.field("rate", rate, "Requests in all.");
-  f.field(
-      "threshold", threshold,
-      "A range with more requests than this splits where it halves them, unless it is one key.");
-  f.field("rounds", rounds, "Rounds of splits at most; in each, every range may split once.",
+  f.field("rate", rate, "Total request rate.");
+  f.field("threshold", threshold,
+          "A range above this request rate splits at its load median, unless it is a single key.");
+  f.field("rounds", rounds, "Maximum number of rounds; each range may split once per round.",
           {1, 1000});
 }
 std::vector<std::string> objections_of(const LoadSplits&) { return {}; }
@@ -112,16 +111,17 @@ void metrics_of(const LoadSplitsAnswer& a, MetricSink& metrics) {
   const std::vector<double>& end = a.rounds.back();
   metrics.integer("rounds", a.rounds.size() - 1, "Rounds in which a range split.");
   metrics.called("the number of rounds in which ranges split");
-  metrics.number("ranges", end.empty() ? 0 : end[1], "Ranges in the end.");
-  metrics.called("the number of ranges in the end");
+  metrics.number("ranges", end.empty() ? 0 : end[1], "Final number of ranges.");
+  metrics.called("the final number of ranges");
   metrics.number("hottest_range_per_s", end.empty() ? 0 : end[2],
                  "Requests per second of the hottest range, in the end.");
   metrics.called("the rate of requests to the hottest range", "", "hottest range");
   metrics.number("hottest_key_per_s", a.hottest_key,
                  "Requests per second of the hottest key: no split gets a range below it.");
   metrics.called("the rate of requests for the hottest key", "", "hottest key");
-  metrics.integer("ranges_above_threshold", a.above, "Ranges that stay too hot, in the end.");
-  metrics.called("the number of ranges that stay too hot", "", "ranges too hot");
+  metrics.integer("ranges_above_threshold", a.above,
+                  "Ranges still above the threshold at the end.");
+  metrics.called("the number of ranges still above the threshold", "", "ranges too hot");
   metrics.rows("by_round", a.rounds,
                "[round, ranges after it, requests per second of the hottest range].");
 }
@@ -130,10 +130,11 @@ void metrics_of(const LoadSplitsAnswer& a, MetricSink& metrics) {
 
 constinit const StudyKind load_splits{
     .name = "load_splits",
-    .summary = "how ranges split by load until none is too hot, and what a hot key does to that",
+    .summary = "load-based range splitting, and why it cannot relieve a single hot key",
     .theory =
-        "Q requests a second over a threshold of T take ceil(log2(Q/T)) rounds where keys are "
-        "asked for alike. A range is never below its hottest key: one hot key gains nothing.",
+        "Q requests/s with a threshold of T take ceil(log2(Q/T)) rounds for uniform keys. A "
+        "range's load never falls below that of its hottest key, so splitting cannot relieve a "
+        "single hot key.",
     .source =
         "CockroachDB documentation up to version 22.2, Load-based splitting; TiKV documentation, "
         "Load base split",

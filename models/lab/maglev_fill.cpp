@@ -18,8 +18,8 @@ struct Permutation {
   std::uint32_t skip{1};
 
   void describe(Fields& f) {
-    f.field("offset", offset, "The slot that the backend asks for first.", {0, 1u << 26});
-    f.field("skip", skip, "How far on it asks next.", {1, 1u << 26});
+    f.field("offset", offset, "First slot in the backend's permutation.", {0, 1u << 26});
+    f.field("skip", skip, "Step size of the backend's permutation.", {1, 1u << 26});
   }
 };
 
@@ -31,9 +31,9 @@ struct MaglevFill {
   void describe(Fields& f);
 };
 void MaglevFill::describe(Fields& f) {
-  f.field("table_size", table_size, "Slots of the table, a prime.", {2, 100'000});
-  f.field("backends", backends, "The backends, with the order in which each asks for slots.");
-  f.field("without", without, "Backends that are gone, by number.", {0, 100'000});
+  f.field("table_size", table_size, "Lookup table size, a prime.", {2, 100'000});
+  f.field("backends", backends, "The backends, each with its slot permutation.");
+  f.field("without", without, "Indices of removed backends.", {0, 100'000});
   if (!is_prime(table_size)) f.objection("table_size", "it is not prime, so walks miss slots");
   for (const Permutation& b : backends) {
     if (b.offset < table_size && b.skip < table_size) continue;
@@ -58,7 +58,7 @@ std::vector<std::uint32_t> present_backends(const MaglevFill& p) {
 
 std::vector<std::string> objections_of(const MaglevFill& p) {
   const std::size_t there = present_backends(p).size();
-  if (there == 0) return {"/lab/backends: none is there; at least one fills the table"};
+  if (there == 0) return {"/lab/backends: no backend is left; at least one is required"};
   if (there <= p.table_size) return {};
   return {fmt::format("/lab/backends: {} are too many for {} slots (/lab/table_size)", there,
                       p.table_size)};
@@ -81,7 +81,7 @@ MaglevFillAnswer answer_to(const MaglevFill& p, const StudyInput&) {
 
 void metrics_of(const MaglevFillAnswer& a, MetricSink& metrics) {
   metrics.list("slots", a.table, "The table's slots, in order.", [&](std::uint32_t backend) {
-    metrics.integer("backend", backend, "The backend that the slot is given to.");
+    metrics.integer("backend", backend, "The backend that owns the slot.");
     metrics.called("the backend of the <index> slot", "", "slot <index>");
   });
 }
@@ -92,8 +92,8 @@ constinit const StudyKind maglev_fill{
     .name = "maglev_fill",
     .summary = "how Maglev's table is filled, slot by slot, and again without some backends",
     .theory =
-        "Backends take turns; each takes the next slot of its own order that is free. Without one "
-        "of them most slots stay as they are, but not all.",
+        "Backends take turns claiming the next free slot in their own permutation. Removing a "
+        "backend leaves most of the other slots unchanged, but not all.",
     .source = "Eisenbud et al. (Maglev), NSDI 2016, section 3.4, table 1",
     .make = &StudyOf<MaglevFill, MaglevFillAnswer>::make};
 

@@ -18,8 +18,8 @@ struct MultiProbeArcs {
   std::uint32_t probes{21};
 
   void describe(Fields& f) {
-    f.field("nodes", nodes, "Nodes, with a point on the ring each.", {1, 1'000'000});
-    f.field("probes", probes, "Places from which a key looks for the nearest point.",
+    f.field("nodes", nodes, "Number of nodes, each with one ring point.", {1, 1'000'000});
+    f.field("probes", probes, "Ring positions probed per key; the point nearest to any probe wins.",
             {1, kMaxProbes});
   }
 };
@@ -39,13 +39,13 @@ MultiProbeArcsAnswer answer_to(const MultiProbeArcs& p, const StudyInput& input)
 }
 
 void metrics_of(const MultiProbeArcsAnswer& a, MetricSink& metrics) {
-  metrics.number("max_over_mean", a.balance.max_over_mean, "The largest share over the mean.",
+  metrics.number("max_over_mean", a.balance.max_over_mean, "Imbalance: max/mean node share.",
                  kAtLeastOne);
-  metrics.called("the largest share over the mean", "", "max/mean");
-  metrics.number("min_over_mean", a.min_over_mean, "The smallest share over the mean.");
-  metrics.called("the smallest share over the mean", "", "min/mean");
+  metrics.called("the imbalance (max/mean)", "", "max/mean");
+  metrics.number("min_over_mean", a.min_over_mean, "Min/mean node share.");
+  metrics.called("the min/mean share", "", "min/mean");
   metrics.more_is_better();
-  metrics.number("cv", a.balance.cv, "Standard deviation over mean.");
+  metrics.number("cv", a.balance.cv, "Coefficient of variation of the node shares.");
   metrics.called("the shares' coefficient of variation", "", "cv");
 }
 
@@ -53,7 +53,7 @@ void metrics_of(const MultiProbeArcsAnswer& a, MetricSink& metrics) {
 
 constinit const StudyKind multi_probe_arcs{
     .name = "multi_probe_arcs",
-    .summary = "the shares of multi-probe hashing, worked out from the arcs between points",
+    .summary = "node shares under multi-probe hashing, computed from arc lengths",
     .theory =
         "With k independent probes a point owns the integral over its arc of k S^(k-1), S the part "
         "of the ring that is farther from its point: at most k/(k-1) of the mean, with a "

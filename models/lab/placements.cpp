@@ -321,7 +321,7 @@ class Placements final : public Study {
                  };
                });
     factories_.resize(chosen_.size());
-    if (chosen_.empty()) f.objection("strategies", "there is none; name at least one");
+    if (chosen_.empty()) f.objection("strategies", "the list is empty; name at least one strategy");
   }
 
   std::vector<std::string> objections() const override {
@@ -522,11 +522,12 @@ std::unique_ptr<Study> make(std::span<const PlacementStrategy* const> strategies
 
 constinit const StudyKind placements{
     .name = "placements",
-    .summary = "where keys go and what moves: strategies side by side, over keys and over tokens",
+    .summary = "compares placement strategies by load balance and data movement",
     .theory =
-        "One more equal node beside n has to get 1/(n+1) of the keys; modulo moves nearly all. Any "
-        "good hash spreads keys evenly; no placement has less than n p_1 / copies on the node of "
-        "the hottest key. Salting splits a hot key into parts and makes a read ask for all.",
+        "Adding one equal node to n must move 1/(n+1) of the keys; modulo moves nearly all. Any "
+        "good hash balances key counts, but the hottest key's node has at least n p_1 / replicas "
+        "times the mean load. Salting splits a hot key, at the cost of reads that fan out to all "
+        "salts.",
     .source = "Karger et al., STOC 1997; Lamping and Veach, 2014",
     .make = &make};
 

@@ -36,16 +36,17 @@ Evenness evenness(std::span<const double> shares, std::span<const double> weight
 namespace {
 
 void describe_percentiles(const Evenness& e, MetricSink& sink) {
-  sink.number("range_over_mean", e.range, "The largest less the smallest, over the mean.");
-  sink.called("the largest share less the smallest, over the mean", "", "max-min/mean");
-  sink.number("p0_5_over_mean", e.low, "0.5th percentile of the nodes over the mean.");
-  sink.called("the 0.5th percentile of the shares over the mean", "", "p0.5/mean");
+  sink.number("range_over_mean", e.range, "(max - min) / mean of the node shares.");
+  sink.called("the range of the shares relative to the mean", "", "max-min/mean");
+  sink.number("p0_5_over_mean", e.low, "0.5th percentile of the node shares, divided by the mean.");
+  sink.called("the 0.5th percentile share relative to the mean", "", "p0.5/mean");
   sink.more_is_better();
-  sink.number("p99_5_over_mean", e.high, "99.5th percentile of the nodes over the mean.");
-  sink.called("the 99.5th percentile of the shares over the mean", "", "p99.5/mean");
+  sink.number("p99_5_over_mean", e.high,
+              "99.5th percentile of the node shares, divided by the mean.");
+  sink.called("the 99.5th percentile share relative to the mean", "", "p99.5/mean");
   sink.number("out_of_balance_fraction", e.out_of_balance,
-              "Nodes that are more than 15% off the mean, of all.", kFraction);
-  sink.called("the part of nodes out of balance", "", "out of balance");
+              "Fraction of nodes more than 15% off the mean.", kFraction);
+  sink.called("the fraction of nodes out of balance", "", "out of balance");
 }
 
 /// Display phrases for a distribution's max_over_mean and cv metrics; may be empty.
@@ -61,13 +62,11 @@ void describe(const ShareDistribution& s, const char* what, const DistributionPh
   const auto [smallest, largest] = std::ranges::minmax_element(s.loads);
   const bool any = !s.loads.empty();
   sink.number("max_over_mean", s.balance.imbalance.max_over_mean,
-              "The most that a node has over the mean, each over its weight; 1 is even.",
-              kAtLeastOne);
+              "Imbalance: max/mean of the weight-normalized node shares; 1 is even.", kAtLeastOne);
   sink.called(phrases.max_over_mean, "", "max/mean");
-  sink.number("best", s.best, "No placement can be below this max_over_mean.", kAtLeastOne);
-  sink.number("chance", s.chance, "The max_over_mean that an ideal hash shows by luck, on average.",
-              kAtLeastOne);
-  sink.number("cv", s.balance.imbalance.cv, "Standard deviation over mean.");
+  sink.number("best", s.best, "Lower bound on max_over_mean for any placement.", kAtLeastOne);
+  sink.number("chance", s.chance, "Expected max_over_mean under a random hash.", kAtLeastOne);
+  sink.number("cv", s.balance.imbalance.cv, "Coefficient of variation of the node shares.");
   sink.called(phrases.cv);
   describe_percentiles(s.balance, sink);
   sink.number("max", any ? *largest : kUnknown, "The largest share of a node.");
@@ -88,13 +87,13 @@ void describe(const ShareDistribution& s, const char* what, const DistributionPh
 void describe_hot_shares(const ShareDistribution& s, MetricSink& sink) {
   const bool listed = s.hot.size() <= kMaxListedNodes;
   sink.numbers("hot_shares", listed ? s.hot : std::vector<double>{},
-               "The part of `shares` that hot keys cause; none above 1,000 nodes.");
+               "The part of `shares` due to hot keys; empty above 1,000 nodes.");
 }
 
 void describe(const Arcs& arcs, MetricSink& sink) {
-  sink.rows("arcs", arcs,
-            "The hash space as a ring, arc by arc: [where it ends as a part of the whole, the node "
-            "that has its first copy]; none where there are more than 200.");
+  sink.rows(
+      "arcs", arcs,
+      "The hash ring by arc: [end as a fraction of the ring, primary node]; empty above 200 arcs.");
 }
 
 /// Display phrases for the metrics of a membership or weight change; may be empty.
@@ -130,52 +129,54 @@ std::vector<std::vector<double>> moved_by_key_range(const MovedReplicas& counted
 
 void describe(const PlacedKey& key, MetricSink& sink) {
   sink.text("name", key.name, "The key.");
-  sink.number(
-      "place", key.place,
-      "Its hash as a part of the ring; its place in the order of keys if the strategy keeps that.",
-      kFraction);
-  sink.integers("nodes", key.nodes, "The nodes that have its copies.");
-  sink.integers("add", key.add, "The same after nodes have joined.");
-  sink.integers("remove", key.remove, "The same after nodes have left.");
+  sink.number("place", key.place,
+              "The key's hash as a fraction of the ring, or its position in key order for ordered "
+              "strategies.",
+              kFraction);
+  sink.integers("nodes", key.nodes, "The key's replica nodes.");
+  sink.integers("add", key.add, "Replica nodes after nodes have joined.");
+  sink.integers("remove", key.remove, "Replica nodes after nodes have left.");
 }
 
 void describe(const PlacementChange& c, const ChangePhrases& phrases, MetricSink& sink) {
   const double moved = ratio_of(c.counted.moved, c.counted.copies);
-  sink.integer("nodes", c.nodes, "Nodes afterwards.");
+  sink.integer("nodes", c.nodes, "Number of nodes after the change.");
   describe(c.arcs, sink);
   sink.number("keys_moved_fraction", moved,
-              "Copies of keys that get to a new node, of all; counted over the keys.", kFraction);
+              "Fraction of key replicas that move to another node, counted over the keys.",
+              kFraction);
   sink.called(phrases.moved, "keys moved");
   sink.number("load_moved_fraction", c.counted.load,
-              "The share of the load that those copies have; copies of a key share alike.",
+              "Load share of the moved replicas; a key's replicas share its load equally.",
               kFraction);
   sink.number("exact_moved_fraction", c.exact.exact ? c.exact.keys_moved_fraction : kUnknown,
-              "The same of all possible keys, worked out from the strategy's own tokens; null "
-              "where it has no intervals.",
+              "Moved fraction of the whole hash space, computed from the strategy's tokens; null "
+              "if it has no hash intervals.",
               kFraction);
-  sink.called(phrases.exact_moved, "", "keys moved, exactly");
-  sink.number("least_fraction", c.least, "What any placement that keeps the shares has to move.",
+  sink.called(phrases.exact_moved, "", "keys moved (exact)");
+  sink.number("least_fraction", c.least,
+              "Lower bound on the moved fraction for any placement with weighted shares.",
               kFraction);
   sink.called("", "least to move");
-  sink.number("max_over_mean", c.max_over_mean,
-              "The most load that a node has afterwards, over the mean, each over its weight; null "
-              "where nothing changes.",
-              kAtLeastOne);
+  sink.number(
+      "max_over_mean", c.max_over_mean,
+      "Weight-normalized load imbalance (max/mean) after the change; null if nothing changes.",
+      kAtLeastOne);
   sink.number("moved_over_least", c.least > 0 ? moved / c.least : kUnknown,
-              "keys_moved_fraction over least_fraction; 1 is minimal.");
-  sink.called(phrases.moved_over_least, "", "moved/least");
+              "keys_moved_fraction / least_fraction; 1 is minimal.");
+  sink.called(phrases.moved_over_least, "", "moved/minimum");
   sink.number("moved_between_survivors_fraction",
               ratio_of(c.counted.between_survivors, c.counted.copies),
-              "What moves between nodes that are there before and after (or keep their weight, "
-              "where weights change): more than had to.",
+              "Fraction of replicas moved between nodes that are members before and after (for "
+              "weight changes: that keep their weight); avoidable movement.",
               kFraction);
-  sink.called(phrases.between_survivors, "", "moved for nothing");
+  sink.called(phrases.between_survivors, "", "excess moved");
   sink.rows("moves", pairwise_moves(c.counted),
-            "What moves, pair by pair: [from this node, to this one, of all copies]; none above 32 "
-            "nodes.");
+            "Movement by node pair: [source, destination, fraction of all replicas]; empty above "
+            "32 nodes.");
   sink.rows("moved_by_place", moved_by_key_range(c.counted),
-            "What moves in each of 256 equal parts of the ring: [of all copies, the part of that "
-            "between survivors]; none where nothing moves.");
+            "Movement in each of 256 equal ring segments: [fraction of all replicas, fraction "
+            "moved between surviving nodes]; empty if nothing moves.");
 }
 
 void describe_new_owners(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
@@ -187,11 +188,12 @@ void describe_new_owners(const std::vector<std::uint64_t>& inherited, MetricSink
     largest = std::max(largest, copies);
     all += copies;
   }
-  sink.integer("heirs", new_owners, "Nodes that get copies from those that left.");
-  sink.called("the number of nodes that get keys of those that leave");
+  sink.integer("heirs", new_owners, "Number of new owners of the removed nodes' replicas.");
+  sink.called("the number of new owners of the removed nodes' keys");
   sink.number("heaviest_heir_fraction", all == 0 ? kUnknown : ratio_of(largest, all),
-              "The most that one of them gets, of what left.", kFraction);
-  sink.called("the most that one heir gets", "", "largest heir");
+              "Largest fraction of the removed nodes' replicas that one new owner receives.",
+              kFraction);
+  sink.called("the largest fraction that one new owner receives", "", "top new owner");
 }
 
 }  // namespace
@@ -200,87 +202,91 @@ void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
   sink.integer("keys", a.keys, "Distinct keys.");
   sink.integer("nodes", a.nodes, "Nodes at the start.");
   sink.integer("hot_key_count", a.hot_keys,
-               "Hot keys: each has at least a fifth of a node's even share, unless `salted_keys` "
-               "says how many.");
+               "Number of hot keys: those with at least a fifth of a node's even load share, "
+               "unless `salted_keys` sets the count.");
   sink.integer("salted_keys", a.salted_keys, "How many of the hottest keys are salted.");
   sink.number("reads_per_read", a.reads_per_read,
-              "Keys that a read asks for, on average: a salted key is asked for under all salts.");
-  sink.list("hot_keys", a.hot, "The ten keys that are asked for most often.", [&](const HotKey& k) {
+              "Mean read amplification: a read of a salted key fans out to all salts.");
+  sink.list("hot_keys", a.hot, "The ten hottest keys.", [&](const HotKey& k) {
     sink.text("name", k.name, "The key.");
-    sink.number("share", k.share, "Its share of the load.", kFraction);
-    sink.number("share_after_salting", k.share / k.salts,
-                "The share of each of its names after salting.", kFraction);
-    sink.integer("reads_after_salting", k.salts, "Names that a read has to ask for.");
+    sink.number("share", k.share, "The key's share of the load.", kFraction);
+    sink.number("share_after_salting", k.share / k.salts, "Load share of each salt of the key.",
+                kFraction);
+    sink.integer("reads_after_salting", k.salts, "Read fan-out after salting.");
   });
-  sink.list("strategies", a.strategies, "What each strategy does.", [&](const StrategyAnswer& s) {
+  sink.list("strategies", a.strategies, "Results by strategy.", [&](const StrategyAnswer& s) {
     sink.members_called("", " with the <index> strategy");
     sink.text("strategy", s.name, "The placement strategy.");
-    sink.text("settings", s.settings, "Its settings that are not the defaults.");
-    sink.object("keys", "How copies of keys are spread.", [&] {
-      describe(s.keys, "Of all copies, by node; above 1,000 quantiles.",
-               {.max_over_mean = "the fullest node over the mean",
+    sink.text("settings", s.settings, "The strategy's non-default settings.");
+    sink.object("keys", "Distribution of key replicas over the nodes.", [&] {
+      describe(s.keys, "Share of all replicas by node; 1,000 quantiles in larger clusters.",
+               {.max_over_mean = "the key imbalance (max/mean)",
                 .cv = "the keys' coefficient of variation"},
                sink);
     });
-    sink.object("load", "How the load is spread; expected, without sampling.", [&] {
-      describe(s.load, "Of the load, by node; above 1,000 quantiles.",
-               {.max_over_mean = "the hottest node over the mean",
+    sink.object("load", "Expected distribution of load over the nodes, without sampling.", [&] {
+      describe(s.load, "Load share by node; 1,000 quantiles in larger clusters.",
+               {.max_over_mean = "the load imbalance (max/mean)",
                 .cv = "the load's coefficient of variation"},
                sink);
       describe_hot_shares(s.load, sink);
     });
-    sink.object("salted_load", "How writes are spread after salting; each goes to one salt.", [&] {
-      describe(s.salted, "Of the load, by node; above 1,000 quantiles.",
-               {.max_over_mean = "the hottest node over the mean once hot keys are salted"}, sink);
-      describe_hot_shares(s.salted, sink);
-    });
-    sink.object("exact_shares", "How all possible keys are spread, worked out from tokens.", [&] {
+    sink.object("salted_load", "Distribution of writes after salting; each write goes to one salt.",
+                [&] {
+                  describe(s.salted, "Load share by node; 1,000 quantiles in larger clusters.",
+                           {.max_over_mean = "the load imbalance (max/mean) after salting"}, sink);
+                  describe_hot_shares(s.salted, sink);
+                });
+    sink.object("exact_shares", "Node shares of the whole hash space, computed from tokens.", [&] {
       const bool known = s.exact.has_value();
       const Evenness e = known ? *s.exact : Evenness{};
       sink.number("max_over_mean", known ? e.imbalance.max_over_mean : kUnknown,
-                  "Null where the strategy has no intervals.", kAtLeastOne);
-      sink.called("the largest share over the mean", "", "max/mean");
-      sink.number("cv", known ? e.imbalance.cv : kUnknown, "Standard deviation over mean.");
+                  "Imbalance (max/mean); null if the strategy has no hash intervals.", kAtLeastOne);
+      sink.called("the imbalance (max/mean)", "", "max/mean");
+      sink.number("cv", known ? e.imbalance.cv : kUnknown,
+                  "Coefficient of variation of the node shares.");
       sink.called("the shares' coefficient of variation");
       describe_percentiles(e, sink);
       sink.number("efficiency", known ? 1 / e.imbalance.max_over_mean : kUnknown,
-                  "Mean over maximum, as Dynamo's paper has it.", kFraction);
-      sink.called("the mean share over the largest");
+                  "Load-balancing efficiency (mean/max), as in the Dynamo paper.", kFraction);
+      sink.called("the load-balancing efficiency (mean/max)");
       sink.more_is_better();
     });
     describe(s.arcs, sink);
-    sink.list("each_key", s.each_key, "Which key is on which node; none above 32 keys.",
+    sink.list("each_key", s.each_key, "Replica nodes of every key; empty above 32 keys.",
               [&](const PlacedKey& key) { describe(key, sink); });
-    sink.number("memory_bytes", s.memory_bytes, "Of the look-up structure.");
-    sink.called("the memory for where keys are");
-    sink.object("add", "What nodes that join make move.", [&] {
+    sink.number("memory_bytes", s.memory_bytes, "Size of the lookup structure.");
+    sink.called("the memory of the lookup structure");
+    sink.object("add", "Data movement when nodes join.", [&] {
       describe(s.add,
-               {.moved = "the part of keys that move when nodes join",
-                .between_survivors = "the part of keys that move between old nodes"},
+               {.moved = "the fraction of keys that move when nodes join",
+                .between_survivors = "the fraction of keys that move between old nodes"},
                sink);
     });
-    sink.object("remove", "What nodes that leave make move.", [&] {
+    sink.object("remove", "Data movement when nodes leave.", [&] {
       describe(s.remove,
-               {.moved = "the part of keys that move when nodes leave",
-                .exact_moved = "the part of keys that move when nodes leave",
-                .moved_over_least = "moved keys over the least possible when nodes leave",
-                .between_survivors = "the part of keys that move between nodes that stay"},
+               {.moved = "the fraction of keys that move when nodes leave",
+                .exact_moved = "the fraction of keys that move when nodes leave",
+                .moved_over_least = "moved keys relative to the minimum when nodes leave",
+                .between_survivors = "the fraction of keys that move between nodes that stay"},
                sink);
       describe_new_owners(s.remove.counted.inherited, sink);
     });
-    sink.object("reweight", "What changed weights make move.", [&] {
+    sink.object("reweight", "Data movement when weights change.", [&] {
       describe(s.reweight,
-               {.moved = "the part of keys that move when weights change",
-                .between_survivors = "the part of keys that move without need"},
+               {.moved = "the fraction of keys that move when weights change",
+                .between_survivors = "the fraction of keys that move unnecessarily"},
                sink);
     });
-    sink.object("from_first", "What moves where it replaces the first strategy.", [&] {
-      sink.number("keys_moved_fraction", ratio_of(s.from_first.moved, s.from_first.copies),
-                  "Copies of keys that are at another node, of all.", kFraction);
-      sink.called("the part of keys that are not at their first node", "keys moved");
-      sink.number("load_moved_fraction", s.from_first.load, "The share of the load that they have.",
-                  kFraction);
-    });
+    sink.object(
+        "from_first", "Data movement when switching from the first strategy to this one.", [&] {
+          sink.number("keys_moved_fraction", ratio_of(s.from_first.moved, s.from_first.copies),
+                      "Fraction of key replicas that move to another node.", kFraction);
+          sink.called("the fraction of keys moved by switching from the first strategy",
+                      "keys moved");
+          sink.number("load_moved_fraction", s.from_first.load, "Load share of the moved replicas.",
+                      kFraction);
+        });
   });
 }
 

@@ -18,10 +18,10 @@ constexpr Range<double> kWeights{0, 1e9, true};
 
 void validate_removals(const PlacementsParameters& p, Fields& f) {
   if (p.leaving() >= p.nodes) {
-    f.objection(p.remove_nodes.empty() ? "remove" : "remove_nodes",
-                fmt::format("{} can't leave where there are {} (./nodes) and one has to stay; at "
-                            "most {}",
-                            p.leaving(), p.nodes, p.nodes - 1));
+    f.objection(
+        p.remove_nodes.empty() ? "remove" : "remove_nodes",
+        fmt::format("can't remove {} of {} nodes (./nodes), since one must remain; at most {}",
+                    p.leaving(), p.nodes, p.nodes - 1));
   }
   for (const std::uint32_t node : p.remove_nodes) {
     if (node >= p.nodes) {
@@ -29,23 +29,24 @@ void validate_removals(const PlacementsParameters& p, Fields& f) {
                                               node, p.nodes - 1));
     }
     if (std::ranges::count(p.remove_nodes, node) > 1) {
-      f.objection("remove_nodes", fmt::format("node {} can leave once", node));
+      f.objection("remove_nodes", fmt::format("node {} is listed more than once", node));
     }
   }
 }
 
 void validate_placements_parameters(const PlacementsParameters& p, Fields& f) {
   if (p.replicas > p.nodes) {
-    f.objection("replicas", fmt::format("{} copies on distinct nodes need as many nodes (./nodes); "
-                                        "at most {}",
-                                        p.replicas, p.nodes));
+    f.objection(
+        "replicas",
+        fmt::format("{} replicas on distinct nodes need as many nodes (./nodes); at most {}",
+                    p.replicas, p.nodes));
   }
   validate_removals(p, f);
   std::uint64_t weighted = 0;
   for (const WeightGroup& g : p.weights) weighted += g.count;
   if (weighted > p.nodes) {
-    f.objection("weights",
-                fmt::format("they are of {} nodes, but there are {} (./nodes)", weighted, p.nodes));
+    f.objection("weights", fmt::format("the weights cover {} nodes, but there are {} (./nodes)",
+                                       weighted, p.nodes));
   }
   for (const NewWeight& n : p.reweight) {
     if (n.node >= p.nodes) {
@@ -53,7 +54,7 @@ void validate_placements_parameters(const PlacementsParameters& p, Fields& f) {
                                           p.nodes - 1));
     }
     if (std::ranges::count(p.reweight, n.node, &NewWeight::node) > 1) {
-      f.objection("reweight", fmt::format("node {} has one new weight", n.node));
+      f.objection("reweight", fmt::format("node {} has more than one new weight", n.node));
     }
   }
 }
@@ -88,72 +89,71 @@ std::vector<std::uint32_t> removed_nodes(const PlacementsParameters& p, std::uin
 }  // namespace
 
 void WeightGroup::describe(Fields& f) {
-  f.field("count", count, "How many nodes.", {1, kMaxLabNodes});
-  f.field("weight", weight, "Their share, relative to that of nodes of weight 1.", kWeights);
+  f.field("count", count, "Number of nodes in the group.", {1, kMaxLabNodes});
+  f.field("weight", weight, "Weight of each node in the group, relative to the default of 1.",
+          kWeights);
 }
 
 void NewWeight::describe(Fields& f) {
-  f.field("node", node, "The node, by number.", {0, kMaxLabNodes - 1});
-  f.field("weight", weight, "Its weight afterwards.", kWeights);
+  f.field("node", node, "Node ID.", {0, kMaxLabNodes - 1});
+  f.field("weight", weight, "The node's new weight.", kWeights);
 }
 
 void PlacementsParameters::describe(Fields& f) {
   static constexpr std::array<Option, 3> kOrders{{{"last", "those that joined last"},
                                                   {"first", "those that joined first"},
-                                                  {"random", "any, drawn by the seed"}}};
+                                                  {"random", "random nodes, chosen by the seed"}}};
   static constexpr std::array<Option, 3> kSpreads{
       {{"node", "any distinct nodes"},
-       {"rack", "distinct racks, as far as there are enough"},
-       {"zone", "distinct zones, as far as there are enough"}}};
+       {"rack", "distinct racks, if there are enough"},
+       {"zone", "distinct zones, if there are enough"}}};
   f.field("keys", keys, "How many keys are generated.", {1, 10'000'000'000});
-  f.field(
-      "key_file", key_file,
-      "A file of keys instead, one a line or in a table, plain or compressed; \"-\" is standard "
-      "input. A key that stands there several times is asked for as often, or as the number beside "
-      "it says.");
-  f.field("key_column", key_column,
-          "Of a table, the column with the keys, if its name is not key.");
-  f.field("zipf", zipf, "Exponent of the generated keys' popularity; 0 makes all alike.", {0, 10});
+  f.field("key_file", key_file,
+          "Reads keys from a file instead: one per line or in a table, plain or compressed; \"-\" "
+          "is standard input. A key's load is its number of occurrences, or the count beside it.");
+  f.field("key_column", key_column, "The key column of a table, if it is not named key.");
+  f.field("zipf", zipf, "Zipf exponent of the generated keys' popularity; 0 is uniform.", {0, 10});
   f.field("nodes", nodes, "Nodes at the start.", {1, kMaxLabNodes});
   f.field("weights", weights, "Weights of the first nodes, group after group; all others have 1.");
-  f.field("replicas", replicas, "Copies of each key, on distinct nodes.",
+  f.field("replicas", replicas, "Replication factor; replicas are on distinct nodes.",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
-  f.choice("spread", spread, kSpreads, "What the copies of a key must not share.");
-  f.field("zones", zones, "Zones, which the nodes fill in turn.", {1, kMaxLabDomains});
-  f.field("racks", racks, "Racks in a zone, which its nodes fill in turn.", {1, kMaxLabDomains});
-  f.field("add", add, "How many nodes join, of weight 1; what moves then.", {0, kMaxLabNodes});
-  f.field("remove", remove, "How many nodes leave instead; what moves then.", {0, kMaxLabNodes});
+  f.choice("spread", spread, kSpreads, "The failure domain that a key's replicas must not share.");
+  f.field("zones", zones, "Number of zones; nodes are assigned round-robin.", {1, kMaxLabDomains});
+  f.field("racks", racks, "Racks per zone; nodes are assigned round-robin.", {1, kMaxLabDomains});
+  f.field("add", add, "Nodes of weight 1 to add when measuring data movement.", {0, kMaxLabNodes});
+  f.field("remove", remove, "Nodes to remove when measuring data movement, separately from add.",
+          {0, kMaxLabNodes});
   f.choice("remove_order", remove_order, kOrders, "Which nodes leave.");
-  f.field("remove_nodes", remove_nodes, "The very nodes that leave, by number.",
-          {0, kMaxLabNodes - 1});
-  f.field("reweight", reweight, "Weights that change instead; what moves then.");
+  f.field("remove_nodes", remove_nodes, "IDs of the nodes to remove.", {0, kMaxLabNodes - 1});
+  f.field("reweight", reweight,
+          "Weight changes to apply when measuring data movement, separately from add and remove.");
   f.field("salt", salt,
-          "Salts of a hot key: it is written under one of so many names, and a read asks all. 1 is "
-          "no salting.",
+          "Salts per hot key: a write goes to one salt, and a read fans out to all. 1 disables "
+          "salting.",
           {1, kMaxLabSalts});
   f.field("salted_keys", salted_keys,
           "How many of the hottest keys are salted; by default those with a share of at least "
           "1 / (5 nodes).",
           {0, 1'000'000});
   validate_placements_parameters(*this, f);
-  if (key_file.empty()) f.without_effect("key_column", "the keys come from no file (./key_file)");
+  if (key_file.empty()) f.without_effect("key_column", "there is no key file (./key_file)");
   if (!key_file.empty()) {
     f.without_effect("keys", "the keys come from a file (./key_file)");
-    f.without_effect("zipf", "the file (./key_file) tells how often each key is asked for");
+    f.without_effect("zipf", "the file (./key_file) gives each key's popularity");
   }
   if (!remove_nodes.empty()) {
     f.without_effect("remove", "the nodes that leave are named (./remove_nodes)");
     f.without_effect("remove_order", "the nodes that leave are named (./remove_nodes)");
   }
   if (spread == Spread::node) {
-    f.without_effect("zones", "copies go to any distinct nodes (./spread)");
-    f.without_effect("racks", "copies go to any distinct nodes (./spread)");
+    f.without_effect("zones", "replicas go to any distinct nodes (./spread)");
+    f.without_effect("racks", "replicas go to any distinct nodes (./spread)");
   }
   if (spread == Spread::zone) {
-    f.without_effect("racks", "copies go to distinct zones, whatever the rack (./spread)");
+    f.without_effect("racks", "replicas go to distinct zones, whatever the rack (./spread)");
   }
   if (replicas == 1) {
-    f.without_effect("spread", "there is one copy of each key (./replicas)");
+    f.without_effect("spread", "there is one replica of each key (./replicas)");
   } else if (zones == 1 && (spread == Spread::zone || racks == 1)) {
     f.without_effect("spread", "all nodes are in one zone (./zones, ./racks)");
   }

@@ -47,13 +47,13 @@ void QuorumStaleness::describe(Fields& f) {
   static constexpr std::array<Option, 4> kLatencies{
       {{"lnkd_ssd", "LinkedIn's Voldemort on SSDs, as fitted by the paper"},
        {"lnkd_disk", "LinkedIn's Voldemort on disks: slow writes"},
-       {"ymmr", "Yammer's Riak: long tails, of writes most of all"},
+       {"ymmr", "Yammer's Riak: long tails, especially for writes"},
        {"custom", "the distributions under write, acknowledge, read and respond"}}};
   static constexpr std::array<Option, 2> kCoordinator{
-      {{"remote", "a node that holds no copy, as in the paper: all messages take their time"},
-       {"replica", "one of the replicas, at random: its own messages take none"}}};
-  f.field("trials", trials, "Writes, each read once.", {1, 100'000'000});
-  f.field("replicas", replicas, "Copies of a record (N).",
+      {{"remote", "a non-replica node, as in the paper: all messages have network delay"},
+       {"replica", "a random replica: its local messages have no delay"}}};
+  f.field("trials", trials, "Number of trials, each one write and one read.", {1, 100'000'000});
+  f.field("replicas", replicas, "Replication factor (N).",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
   f.field("read_quorum", read_quorum, "Replicas that must answer a read (R).",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
@@ -63,9 +63,9 @@ void QuorumStaleness::describe(Fields& f) {
   f.choice("latencies", latencies, kLatencies, "One-way delays of messages.");
   f.only_where(latencies == Latencies::custom, "latencies \"custom\"", [this](Fields& delays) {
     delays.field("write", custom.write, "From a coordinator until a replica has applied a write.");
-    delays.field("acknowledge", custom.acknowledge, "From there back to the coordinator.");
+    delays.field("acknowledge", custom.acknowledge, "From the replica back to the coordinator.");
     delays.field("read", custom.read, "From a coordinator to a replica that is read.");
-    delays.field("respond", custom.respond, "From there back to the coordinator.");
+    delays.field("respond", custom.respond, "From the replica back to the coordinator.");
   });
 }
 
@@ -74,8 +74,8 @@ std::vector<std::string> objections_of(const QuorumStaleness& p) {
   for (const auto& [name, quorum] :
        {std::pair{"read_quorum", p.read_quorum}, std::pair{"write_quorum", p.write_quorum}}) {
     if (quorum <= p.replicas) continue;
-    errors.push_back(fmt::format("/lab/{}: {} of {} replicas can't answer; at most {}", name,
-                                 quorum, p.replicas, p.replicas));
+    errors.push_back(fmt::format("/lab/{}: a quorum of {} exceeds the {} replicas; at most {}",
+                                 name, quorum, p.replicas, p.replicas));
   }
   return errors;
 }
@@ -186,39 +186,45 @@ double empirical_cdf(const std::vector<Duration>& sorted, Duration t) {
 
 void metrics_of(const StalenessAnswer& a, MetricSink& metrics) {
   metrics.object(
-      "consistent", "Chance that a read sees the write, by when it began after its commit.", [&] {
-        metrics.number("at_0", empirical_cdf(a.visible, 0ms), "Immediately.", kFraction);
+      "consistent", "Probability that a read sees the write, by time since the commit.", [&] {
+        metrics.number("at_0", empirical_cdf(a.visible, 0ms), "Immediately after the commit.",
+                       kFraction);
         metrics.called("the share of immediate reads that see the write", "", "seen at once");
         metrics.more_is_better();
-        metrics.number("at_1ms", empirical_cdf(a.visible, 1ms), "1 ms after.", kFraction);
+        metrics.number("at_1ms", empirical_cdf(a.visible, 1ms), "1 ms after the commit.",
+                       kFraction);
         metrics.called("the share of reads that see the write after 1 ms", "", "seen after 1ms");
         metrics.more_is_better();
-        metrics.number("at_5ms", empirical_cdf(a.visible, 5ms), "5 ms after.", kFraction);
+        metrics.number("at_5ms", empirical_cdf(a.visible, 5ms), "5 ms after the commit.",
+                       kFraction);
         metrics.called("the share of reads that see the write after 5 ms", "", "seen after 5ms");
         metrics.more_is_better();
-        metrics.number("at_10ms", empirical_cdf(a.visible, 10ms), "10 ms after.", kFraction);
+        metrics.number("at_10ms", empirical_cdf(a.visible, 10ms), "10 ms after the commit.",
+                       kFraction);
         metrics.called("the share of reads that see the write after 10 ms", "", "seen after 10ms");
         metrics.more_is_better();
-        metrics.number("at_100ms", empirical_cdf(a.visible, 100ms), "100 ms after.", kFraction);
+        metrics.number("at_100ms", empirical_cdf(a.visible, 100ms), "100 ms after the commit.",
+                       kFraction);
         metrics.called("the share of reads that see the write after 100 ms", "",
                        "seen after 100ms");
         metrics.more_is_better();
-        metrics.number("at_1s", empirical_cdf(a.visible, 1s), "1 s after.", kFraction);
+        metrics.number("at_1s", empirical_cdf(a.visible, 1s), "1 s after the commit.", kFraction);
         metrics.called("the share of reads that see the write after 1 s", "", "seen after 1s");
         metrics.more_is_better();
       });
-  metrics.number("t_99_us", percentile_us(a.visible, 0.99), "When 99% of reads see the write.");
-  metrics.called("the time until 99% of reads see the write", "", "99% see it after");
-  metrics.number("t_999_us", percentile_us(a.visible, 0.999), "When 99.9% of reads see it.");
-  metrics.called("the time until 99.9% of reads see the write", "", "99.9% see it after");
-  metrics.number("read_p50_us", percentile_us(a.read, 0.5), "Half of the reads took at most this.");
+  metrics.number("t_99_us", percentile_us(a.visible, 0.99),
+                 "Time after the commit until 99% of reads see the write.");
+  metrics.called("the time until 99% of reads see the write", "", "t-visibility 99%");
+  metrics.number("t_999_us", percentile_us(a.visible, 0.999),
+                 "Time after the commit until 99.9% of reads see the write.");
+  metrics.called("the time until 99.9% of reads see the write", "", "t-visibility 99.9%");
+  metrics.number("read_p50_us", percentile_us(a.read, 0.5), "Median read latency.");
   metrics.called("the p50 latency of reads", "", "read p50");
-  metrics.number("read_p999_us", percentile_us(a.read, 0.999), "99.9% of them did.");
+  metrics.number("read_p999_us", percentile_us(a.read, 0.999), "p99.9 read latency.");
   metrics.called("the p99.9 latency of reads", "", "read p99.9");
-  metrics.number("write_p50_us", percentile_us(a.write, 0.5),
-                 "Half of the writes took at most this.");
+  metrics.number("write_p50_us", percentile_us(a.write, 0.5), "Median write latency.");
   metrics.called("the p50 latency of writes", "", "write p50");
-  metrics.number("write_p999_us", percentile_us(a.write, 0.999), "99.9% of them did.");
+  metrics.number("write_p999_us", percentile_us(a.write, 0.999), "p99.9 write latency.");
   metrics.called("the p99.9 latency of writes", "", "write p99.9");
   // The curve has the same steps as reads_by_age of a simulation, so that both can be compared.
   std::vector<std::vector<double>> curve;
@@ -226,7 +232,8 @@ void metrics_of(const StalenessAnswer& a, MetricSink& metrics) {
     const Duration t = Visibility::first_of(b);
     curve.push_back({microseconds(t), empirical_cdf(a.visible, t)});
   }
-  metrics.rows("consistent_by_t", curve, "[t, chance]: of a read that begins t us after.");
+  metrics.rows("consistent_by_t", curve,
+               "[t, probability that a read starting t us after the commit sees the write].");
 }
 
 }  // namespace
@@ -236,8 +243,8 @@ constinit const StudyKind quorum_staleness{
     .summary = "how soon reads of partial quorums see a write: PBS's WARS model",
     .theory =
         "A read of R replicas misses a write acknowledged by W only if none of the first R that "
-        "answer had applied it when asked: never where R + W > N, at the price of waiting for "
-        "slower replicas.",
+        "answer had applied it when the read arrived: never where R + W > N, at the price of "
+        "waiting for slower replicas.",
     .source =
         "Bailis, Venkataraman, Franklin, Hellerstein and Stoica, Probabilistically bounded "
         "staleness for practical partial quorums, VLDB 2012",

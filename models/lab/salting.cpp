@@ -18,7 +18,7 @@ namespace {
 
 enum class ReplicaChoice : std::uint8_t { random, least_loaded };
 constexpr std::array<Option, 2> kReplicaChoices{
-    {{"random", "one of the replicas by chance"},
+    {{"random", "a random replica"},
      {"least_loaded", "the replica whose node has had the fewest requests"}}};
 
 struct Salting {
@@ -34,20 +34,19 @@ struct Salting {
   void describe(Fields& f);
 };
 void Salting::describe(Fields& f) {
-  f.field("nodes", nodes, "Nodes; a key, or a key with its salt, is on nodes at random.",
+  f.field("nodes", nodes, "Number of nodes; each key or salt is placed on random nodes.",
           {1, 100'000});
-  f.field("keys", keys, "Keys.", {1, 100'000'000});
-  f.field("zipf", zipf, "Exponent of the keys' popularity; 0 is uniform.",
+  f.field("keys", keys, "Number of keys.", {1, 100'000'000});
+  f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
           {0, workloads::Zipf::kMostExponent});
-  f.field(
-      "salted_keys", salted_keys,
-      "How many of the most popular keys are salted: a request for one goes to one of its salts "
-      "by chance, and a read of the whole key asks them all.");
-  f.field("salts", salts, "Salts of a salted key.", {1, 1'000'000});
-  f.field("replicas", replicas, "Nodes that hold a key, or a key with its salt, all different.",
+  f.field("salted_keys", salted_keys,
+          "How many of the most popular keys are salted: a request goes to a random salt, and a "
+          "read of the whole key fans out to all salts.");
+  f.field("salts", salts, "Salts per salted key.", {1, 1'000'000});
+  f.field("replicas", replicas, "Replication factor of each key or salt, on distinct nodes.",
           {1, 8});
   f.choice("ask", ask, kReplicaChoices, "Which replica a request goes to.");
-  f.field("requests", requests, "Requests, one after the other.", {1, 100'000'000'000});
+  f.field("requests", requests, "Number of requests, routed sequentially.", {1, 100'000'000'000});
 }
 std::vector<std::string> objections_of(const Salting& p) {
   std::vector<std::string> errors;
@@ -110,38 +109,36 @@ SaltingAnswer answer_to(const Salting& p, const StudyInput& input) {
 
 void metrics_of(const SaltingAnswer& a, MetricSink& metrics) {
   metrics.number("max_over_mean", a.spread.max_over_mean,
-                 "The busiest node's requests over the mean.", kAtLeastOne);
-  metrics.called("the largest share over the mean", "", "max/mean");
+                 "Load imbalance: max/mean requests per node.", kAtLeastOne);
+  metrics.called("the imbalance (max/mean)", "", "max/mean");
   metrics.number("max_over_mean_floor", a.floor,
-                 "What it is at least, in expectation: the hottest key that is not salted, evenly "
-                 "on its replicas.");
-  metrics.called("the least possible largest share over the mean", "", "max/mean at best");
-  metrics.number("load_cv", a.spread.cv,
-                 "Standard deviation of the nodes' requests over the mean.");
+                 "Lower bound on the expected max_over_mean: the hottest unsalted key, split "
+                 "evenly over its replicas.");
+  metrics.called("the lower bound on imbalance (max/mean)", "", "max/mean bound");
+  metrics.number("load_cv", a.spread.cv, "Coefficient of variation of requests per node.");
   metrics.called("the load's coefficient of variation", "", "load cv");
-  metrics.number("salted_share", a.salted_share, "Part of the requests that ask for salted keys.",
+  metrics.number("salted_share", a.salted_share, "Fraction of requests for salted keys.",
                  kFraction);
   metrics.called("the share of requests for salted keys", "", "salted");
   metrics.number(
       "nodes_of_a_salted_key", a.reached,
-      "Different nodes that hold a part of a salted key, on average: salts may coincide.");
+      "Mean number of distinct nodes that hold a salted key; salts may collide on a node.");
   metrics.called("the number of nodes that hold a salted key", "", "nodes of a salted key");
-  metrics.number("read_fan_out", a.fan_out,
-                 "Places that a read of a whole key asks, on average over requests: all salts of a "
-                 "salted key.");
-  metrics.called("the number of places that a read asks", "", "places of a read");
+  metrics.number(
+      "read_fan_out", a.fan_out,
+      "Mean fan-out of a whole-key read over all requests; a salted key needs all its salts.");
+  metrics.called("the read fan-out", "", "read fan-out");
 }
 
 }  // namespace
 
 constinit const StudyKind salting{
     .name = "salting",
-    .summary =
-        "what splitting hot keys by salts, or reading their replicas, does for the busiest node",
+    .summary = "how salting hot keys or reading from replicas lowers load imbalance",
     .theory =
         "s random salts reach n (1 - (1 - 1/n)^s) nodes and multiply the fan-out of reads by s; "
-        "the "
-        "first key that is not salted bounds the busiest node: n p, or n p / d with d replicas.",
+        "the hottest unsalted key, of share p, bounds max/mean load from below: n p, or n p / d "
+        "with d replicas.",
     .source =
         "Amazon DynamoDB developer guide, Using write sharding to distribute workloads evenly; "
         "Mitzenmacher, The power of two choices in randomized load balancing, TPDS 12(10), "

@@ -18,12 +18,12 @@ namespace {
 enum class InsertOrder : std::uint8_t { uniform, ascending };
 constexpr std::array<Option, 2> kInsertOrders{
     {{"uniform", "keys come in random order"},
-     {"ascending", "each key is above all before it, as times and counters are"}}};
+     {"ascending", "monotonically increasing keys, such as timestamps and counters"}}};
 
 enum class SplitRule : std::uint8_t { fixed, hbase };
 constexpr std::array<Option, 2> kSplitRules{
-    {{"fixed", "every range has the same"},
-     {"hbase", "all have the cube of how many there are times `capacity`, up to `most`"}}};
+    {{"fixed", "a fixed threshold of `capacity` records"},
+     {"hbase", "`capacity` times the cube of the range count, up to `most`"}}};
 
 struct SizeSplits {
   InsertOrder order{InsertOrder::uniform};
@@ -41,13 +41,13 @@ struct SizeSplits {
 
   void describe(Fields& f) {
     f.choice("order", order, kInsertOrders, "The order of inserts.");
-    f.field("records", records, "Records that are inserted, of one size.", {4, 1'000'000'000});
-    f.choice("rule", rule, kSplitRules, "How many records a range has before it splits.");
-    f.field("capacity", capacity, "Records of a full range: one more, and it splits at its median.",
+    f.field("records", records, "Number of equally sized records to insert.", {4, 1'000'000'000});
+    f.choice("rule", rule, kSplitRules, "How the split threshold is computed.");
+    f.field("capacity", capacity,
+            "Split threshold: a range with more records splits at its median key.",
             {1, 10'000'000});
     f.only_where(rule == SplitRule::hbase, "hbase", [&](Fields& inner) {
-      inner.field("most", max_capacity,
-                  "Records of a full range at most, however many ranges there are.",
+      inner.field("most", max_capacity, "Upper limit of the split threshold, in records.",
                   {1, 10'000'000});
     });
   }
@@ -128,30 +128,30 @@ SizeSplitsAnswer answer_to(const SizeSplits& p, const StudyInput& input) {
 }
 
 void metrics_of(const SizeSplitsAnswer& a, MetricSink& metrics) {
-  metrics.integer("ranges", a.ranges, "Ranges in the end.");
-  metrics.called("the number of ranges in the end");
-  metrics.number("fill", a.fill, "Records over what the ranges could hold, in the end.", kFraction);
-  metrics.called("how full the ranges are in the end", "", "filled");
+  metrics.integer("ranges", a.ranges, "Final number of ranges.");
+  metrics.called("the final number of ranges");
+  metrics.number("fill", a.fill, "Final fill factor: records / total range capacity.", kFraction);
+  metrics.called("the final fill factor", "", "filled");
   metrics.more_is_better();
-  metrics.object("fill_over_time", "The same while the records grow to the fourfold.", [&] {
-    metrics.number("mean", a.fill_mean, "Mean over the logarithm of the records.", kFraction);
-    metrics.called("how full the ranges are on average", "", "filled on average");
+  metrics.object("fill_over_time", "Fill factor during the last fourfold growth of the data.", [&] {
+    metrics.number("mean", a.fill_mean, "Mean over the logarithm of the record count.", kFraction);
+    metrics.called("the mean fill factor", "", "mean fill");
     metrics.more_is_better();
     metrics.number("min", a.fill_min, "Just after most ranges split.", kFraction);
-    metrics.called("how full the ranges are at the emptiest moment", "", "filled at least");
+    metrics.called("the minimum fill factor", "", "min fill");
     metrics.more_is_better();
     metrics.number("max", a.fill_max, "Just before most ranges split.", kFraction);
-    metrics.called("how full the ranges are at the fullest moment", "", "filled at most");
+    metrics.called("the maximum fill factor", "", "max fill");
     metrics.more_is_better();
   });
   metrics.number("last_range_writes", a.last_range_writes,
-                 "Part of the writes, meanwhile, that went to the range of the highest keys.",
+                 "Fraction of writes to the last range during the last fourfold growth.",
                  kFraction);
   metrics.called("the share of writes to the range of the highest keys", "",
                  "writes to last range");
-  metrics.list("split_at", a.capacities, "What ranges split above, each figure once, in order.",
+  metrics.list("split_at", a.capacities, "Distinct split thresholds, in chronological order.",
                [&](std::uint64_t records) {
-                 metrics.integer("records", records, "Records of a full range.");
+                 metrics.integer("records", records, "Split threshold, in records.");
                  metrics.called("the <index> size above which ranges split", "",
                                 "split size <index>");
                });
@@ -161,11 +161,11 @@ void metrics_of(const SizeSplitsAnswer& a, MetricSink& metrics) {
 
 constinit const StudyKind size_splits{
     .name = "size_splits",
-    .summary = "how full ranges are that split in halves, and where the writes go",
+    .summary = "fill factor and write hotspots under size-based range splitting",
     .theory =
-        "Random keys: between 1/2 and 1, as all ranges fill alike; ln 2 = 0.69 once they have "
-        "drifted apart, 1/(2 ln 2) = 0.72 over a cycle. Ascending keys: 1/2, all writes on one "
-        "range.",
+        "With random keys the fill factor is between 1/2 and 1, as all ranges fill alike; ln 2 = "
+        "0.69 once they have drifted apart, 1/(2 ln 2) = 0.72 over a cycle. Ascending keys: 1/2, "
+        "all writes on one range.",
     .source =
         "Yao, On random 2-3 trees, Acta Informatica 9, 1978; Chang et al., Bigtable, OSDI 2006",
     .make = &StudyOf<SizeSplits, SizeSplitsAnswer>::make};

@@ -24,8 +24,8 @@ constexpr std::array<Option, 4> kSchemes{
     {{"key_grouping", "each key has one worker, by its hash"},
      {"partial_key_grouping", "each message goes to the less loaded of its key's two workers"},
      {"d_choices",
-      "as partial_key_grouping, but keys of the head have as many workers as they need"},
-     {"w_choices", "as partial_key_grouping, but keys of the head may go to every worker"}}};
+      "as partial_key_grouping, but hot keys (the head) have as many workers as they need"},
+     {"w_choices", "as partial_key_grouping, but hot keys (the head) may go to every worker"}}};
 
 struct StreamPartitioning {
   Scheme scheme{Scheme::partial_key_grouping};
@@ -42,29 +42,28 @@ struct StreamPartitioning {
   void describe(Fields& f);
 };
 void StreamPartitioning::describe(Fields& f) {
-  f.choice("scheme", scheme, kSchemes, "How messages find their workers.");
-  f.field("workers", workers, "Workers, all alike.", {2, 10'000});
-  f.field("keys", keys, "Keys of the stream.", {1, 100'000'000});
-  f.field("zipf", zipf, "Exponent of the keys' popularity; 0 is uniform.",
+  f.choice("scheme", scheme, kSchemes, "How messages are routed to workers.");
+  f.field("workers", workers, "Number of identical workers.", {2, 10'000});
+  f.field("keys", keys, "Number of keys in the stream.", {1, 100'000'000});
+  f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
           {0, workloads::Zipf::kMostExponent});
-  f.field("messages", messages, "Messages, one after the other.", {1, 100'000'000'000});
+  f.field("messages", messages, "Number of messages, routed sequentially.", {1, 100'000'000'000});
   f.field("theta", theta,
-          "Share of the messages from which a key belongs to the head; left out, 1 / (5 workers). "
-          "Shares are the exact ones, where a system would count.",
+          "Minimum message share of a hot (head) key; by default 1 / (5 workers). The study uses "
+          "exact shares, which a real system would estimate.",
           {1e-9, 1});
   f.field("epsilon", epsilon, "d_choices: how far above 1 / workers a worker's share may be.",
           {0, 1});
   f.field("distinct", distinct,
-          "Whether the workers of a key are all different; otherwise its hashes are independent "
-          "and may coincide.");
+          "Whether the workers of a key are distinct; otherwise its hashes are independent and may "
+          "collide.");
 }
 std::vector<std::string> objections_of(const StreamPartitioning& p) {
   constexpr double kMaxStates = 1e9;
   if (p.workers / p.head_threshold() <= kMaxStates) return {};
-  return {
-      fmt::format("/lab/theta: {} lets the head have {:.3g} keys, each with {} workers to "
-                  "remember; at least {:.3g}",
-                  p.head_threshold(), 1 / p.head_threshold(), p.workers, p.workers / kMaxStates)};
+  return {fmt::format(
+      "/lab/theta: {} allows {:.3g} hot keys, each tracking {} workers; at least {:.3g}",
+      p.head_threshold(), 1 / p.head_threshold(), p.workers, p.workers / kMaxStates)};
 }
 
 /// Sends messages to workers, and records which workers have seen which key.
@@ -177,32 +176,34 @@ StreamAnswer answer_to(const StreamPartitioning& p, const StudyInput& input) {
 }
 
 void metrics_of(const StreamAnswer& a, MetricSink& metrics) {
-  metrics.number("max_over_mean", a.max_over_mean, "The busiest worker's messages over the mean.",
+  metrics.number("max_over_mean", a.max_over_mean, "Load imbalance: max/mean messages per worker.",
                  kAtLeastOne);
-  metrics.called("the largest share over the mean", "", "max/mean");
-  metrics.number("max_over_mean_floor", std::max(1.0, a.workers * a.hottest / a.head.choices),
-                 "What it is at least, in expectation: the hottest key evenly on all its workers.");
-  metrics.called("the least possible largest share over the mean", "", "max/mean at best");
+  metrics.called("the imbalance (max/mean)", "", "max/mean");
+  metrics.number(
+      "max_over_mean_floor", std::max(1.0, a.workers * a.hottest / a.head.choices),
+      "Lower bound on the expected max_over_mean: the hottest key, split evenly over its workers.");
+  metrics.called("the lower bound on imbalance (max/mean)", "", "max/mean bound");
   metrics.number("imbalance", (a.max_over_mean - 1) / a.workers,
-                 "I(m): the busiest worker's share of the messages, less 1 / workers.");
-  metrics.number("load_cv", a.cv, "Standard deviation of the workers' messages over the mean.");
+                 "I(m): the largest worker share of the messages, minus 1 / workers.");
+  metrics.number("load_cv", a.cv, "Coefficient of variation of messages per worker.");
   metrics.called("the load's coefficient of variation", "", "load cv");
   metrics.number("hottest_key_share", a.hottest, "The most popular key's share of the messages.",
                  kFraction);
-  metrics.integer(
-      "choices", a.head.choices,
-      "Workers that a key of the head may go to; of every key, where there is no head.");
+  metrics.integer("choices", a.head.choices,
+                  "Candidate workers per hot key; per key for schemes without a head.");
   metrics.called("the number of workers that a hot key may go to", "", "workers of a hot key");
-  metrics.object("head", "Keys whose share is theta or more; none under two of the schemes.", [&] {
-    metrics.integer("keys", a.head.keys, "How many there are.");
-    metrics.number("messages_share", a.head.share, "Their part of all messages.", kFraction);
-  });
-  metrics.object("memory", "What workers keep for the keys that they see.", [&] {
-    metrics.integer("states", a.states, "Pairs of a key and a worker that has seen it.");
-    metrics.integer("keys", a.keys_seen, "Different keys that came.");
+  metrics.object(
+      "head", "Hot keys, whose share is at least theta; only under d_choices and w_choices.", [&] {
+        metrics.integer("keys", a.head.keys, "Number of hot keys.");
+        metrics.number("messages_share", a.head.share, "The hot keys' share of all messages.",
+                       kFraction);
+      });
+  metrics.object("memory", "Per-key state held by the workers.", [&] {
+    metrics.integer("states", a.states, "Number of (key, worker) pairs that hold state.");
+    metrics.integer("keys", a.keys_seen, "Distinct keys seen.");
     metrics.number("states_per_key",
                    static_cast<double>(a.states) / static_cast<double>(a.keys_seen),
-                   "Workers that keep something for a key, on average: 1 under key grouping.");
+                   "Mean number of workers with state for a key: 1 under key grouping.");
   });
 }
 
@@ -210,10 +211,11 @@ void metrics_of(const StreamAnswer& a, MetricSink& metrics) {
 
 constinit const StudyKind stream_partitioning{
     .name = "stream_partitioning",
-    .summary = "how evenly a skewed stream's messages spread over workers that keep state by key",
+    .summary = "load balance of a skewed stream over workers with per-key state",
     .theory =
-        "The busiest worker has n p_1 times the mean or more under key grouping, n p_1 / 2 under "
-        "partial key grouping, which fails from p_1 > 2/n on; D-Choices and W-Choices are even.",
+        "The most loaded worker has n p_1 times the mean or more under key grouping, n p_1 / 2 "
+        "under partial key grouping, which fails from p_1 > 2/n on; D-Choices and W-Choices are "
+        "even.",
     .source =
         "Nasir et al., The power of both choices, ICDE 2015; Nasir et al., When two choices "
         "are not enough, ICDE 2016",

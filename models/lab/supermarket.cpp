@@ -20,12 +20,12 @@ struct Supermarket {
   std::uint64_t requests{5'000'000};
 
   void describe(Fields& f) {
-    f.field("servers", servers, "Servers, each with a queue of its own.", {1, 1'000'000});
+    f.field("servers", servers, "Number of servers, each with its own queue.", {1, 1'000'000});
     f.field("choices", choices,
-            "Servers that a request looks at, drawn independently: it joins the shortest queue.",
+            "Servers sampled independently per request; the request joins the shortest queue.",
             {1, 64});
-    f.field("load", load, "Mean utilisation.", {0, 0.999, true});
-    f.field("requests", requests, "Requests; the first fifth of them is warm-up.",
+    f.field("load", load, "Mean utilization.", {0, 0.999, true});
+    f.field("requests", requests, "Number of requests; the first fifth is warm-up.",
             {100, 1'000'000'000'000});
   }
 };
@@ -115,12 +115,12 @@ MarketAnswer answer_to(const Supermarket& p, const StudyInput& input) {
 }
 void metrics_of(const MarketAnswer& a, MetricSink& metrics) {
   metrics.number("mean_time", a.mean_time,
-                 "Mean time of a request in queue and service, over the mean service time.");
-  metrics.called("the mean time of a request over the time of its service", "",
-                 "time/service time");
-  metrics.number("with_two_fraction", a.with_two,
-                 "Share of the servers that have at least two requests, the one in service too.",
-                 kFraction);
+                 "Mean response time (queueing plus service), divided by the mean service time.");
+  metrics.called("the mean response time relative to the service time", "", "time/service time");
+  metrics.number(
+      "with_two_fraction", a.with_two,
+      "Share of the servers that have at least two requests, including the one in service.",
+      kFraction);
   metrics.called("the share of servers with two requests or more", "", "with two requests");
 }
 
@@ -128,10 +128,11 @@ void metrics_of(const MarketAnswer& a, MetricSink& metrics) {
 
 constinit const StudyKind supermarket{
     .name = "supermarket",
-    .summary = "how long requests take when each joins the shortest of d queues",
+    .summary = "response time when each request joins the shortest of d queues",
     .theory =
-        "Of many servers at load r: the sum over i >= 1 of r^((d^i - d) / (d - 1)) service times; "
-        "1 / (1 - r) with one choice. The second choice gains most of what there is to gain.",
+        "With many servers at utilization r, the mean response time is the sum over i >= 1 of "
+        "r^((d^i - d) / (d - 1)) service times; 1 / (1 - r) with one choice. The second choice "
+        "gives most of the possible improvement.",
     .source =
         "Mitzenmacher, The power of two choices in randomized load balancing, PhD thesis, "
         "Berkeley, 1996; Vvedenskaya, Dobrushin and Karpelevich, 1996",

@@ -12,7 +12,8 @@ namespace shardsim {
 
 AnchorHash::AnchorHash(std::uint32_t working, std::uint32_t capacity)
     : working_(working), working_at_removal_(capacity, 0), order_(capacity) {
-  SHARDSIM_CHECK(working >= 1 && working <= capacity, "1 to all buckets work");
+  SHARDSIM_CHECK(working >= 1 && working <= capacity,
+                 "working bucket count is between 1 and capacity");
   std::iota(order_.begin(), order_.end(), 0u);
   position_ = order_;
   successor_ = order_;
@@ -26,7 +27,7 @@ AnchorHash::AnchorHash(std::uint32_t working, std::uint32_t capacity)
 
 void AnchorHash::remove(std::uint32_t bucket) {
   SHARDSIM_CHECK(working_ > 1 && working_at_removal_[bucket] == 0,
-                 "one of several working buckets goes");
+                 "remove() requires a working bucket that is not the last one");
   removed_.push_back(bucket);
   const std::uint32_t last = order_[--working_];
   order_[position_[bucket]] = last;
@@ -36,7 +37,7 @@ void AnchorHash::remove(std::uint32_t bucket) {
 }
 
 std::uint32_t AnchorHash::add() {
-  SHARDSIM_CHECK(!full(), "a removed bucket comes back");
+  SHARDSIM_CHECK(!full(), "add() requires a removed bucket");
   const std::uint32_t bucket = removed_.back();
   removed_.pop_back();
   position_[order_[working_]] = working_;
@@ -63,8 +64,7 @@ struct AnchorParameters : SpareBuckets {
 
   void describe(Fields& f) {
     f.field("capacity_factor", capacity_factor,
-            "Buckets for each node of the start, rounded up; a node that joins beyond them has all "
-            "keys placed anew.",
+            "Buckets per initial node, rounded up; a join beyond this capacity remaps all keys.",
             {1, 1000});
   }
 };
@@ -73,10 +73,11 @@ struct AnchorParameters : SpareBuckets {
 
 constinit const PlacementStrategy anchor{
     .name = "anchor",
-    .summary = "AnchorHash: even shares, least movement whichever node leaves, constant time",
+    .summary =
+        "AnchorHash: even shares, minimal movement when any node leaves, constant-time lookup",
     .theory =
-        "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, never between "
-        "others. 1 + ln(a/n) draws for a buckets, 16 bytes each; no weights.",
+        "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, none between other "
+        "nodes. 1 + ln(a/n) hashes per lookup with a buckets, 16 bytes each; no weights.",
     .source = "Mendelson et al., AnchorHash, IEEE/ACM ToN 2021",
     .make =
         &PlacementFactoryOf<AnchorParameters, BucketPlacement<AnchorParameters, AnchorHash>>::make};

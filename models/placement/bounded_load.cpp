@@ -102,14 +102,14 @@ struct BoundedLoadParameters {
 
   void describe(Fields& f) {
     f.field("epsilon", epsilon,
-            "A node has at most 1 + epsilon times its share of the partitions' first copies.",
+            "Caps a node's partitions (primary replicas) at 1 + epsilon times its share. Request "
+            "load is not bounded.",
             {0, 1e6});
-    f.field(
-        "virtual_nodes", virtual_nodes,
-        "Points on the ring that a node of weight 1 owns; others in proportion to their weight.",
-        {1, 65536});
-    f.field("partitions", partitions, "Equal parts of the hash space, which are what is bounded.",
-            {1, 1u << 24});
+    f.field("virtual_nodes", virtual_nodes,
+            "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
+            {1, 65536});
+    f.field("partitions", partitions,
+            "Number of equal hash ranges; their count per node is what is bounded.", {1, 1u << 24});
   }
 };
 
@@ -167,10 +167,12 @@ class BoundedLoad final : public EqualPartitions {
 
 constinit const PlacementStrategy bounded_load{
     .name = "bounded_load",
-    .summary = "a ring on which a node takes at most 1 + epsilon times its share",
+    .summary = "a ring that bounds the number of partitions per node, not requests",
     .theory =
-        "Nobody has more than ceil((1 + epsilon) m/n) of m partitions. A join or leave moves "
-        "O(1/epsilon^2) times the least, also between others. Weights scale the bound.",
+        "No node holds more than ceil((1 + epsilon) m/n) of m partitions. This bounds the number "
+        "of partitions per node, not requests: a hot partition still overloads its node. A join or "
+        "leave moves O(1/epsilon^2) times the minimum, some between other nodes. Weights scale the "
+        "bound.",
     .source = "Mirrokni, Thorup and Zadimoghaddam, SODA 2018",
     .make = &PlacementFactoryOf<BoundedLoadParameters, BoundedLoad>::make};
 

@@ -16,7 +16,8 @@ namespace shardsim {
 /// prefix of the longer list.
 inline void draw_choices(const RandomStream& stream, std::uint64_t item, std::uint64_t n,
                          bool distinct, std::span<std::uint32_t> chosen) {
-  SHARDSIM_CHECK(!distinct || chosen.size() <= n, "there are as many to choose from as choices");
+  SHARDSIM_CHECK(!distinct || chosen.size() <= n,
+                 "distinct choices do not outnumber the candidates");
   std::size_t size = 0;
   for (DrawKey key{.request = item}; size < chosen.size(); ++key.entity) {
     const RandomBits bits = stream.bits(key);

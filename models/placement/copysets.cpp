@@ -229,7 +229,7 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
                                              std::uint32_t scatter_width) {
   const auto replicas = static_cast<std::uint32_t>(input.replicas);
   SHARDSIM_CHECK(replicas >= 2 && scatter_width >= min_scatter_width(replicas),
-                 "a copyset has other nodes");
+                 "copysets need at least 2 replicas and the minimum scatter width");
   PlacementInput single = input;
   single.replicas = 1;
   if (input.previous != nullptr) {

@@ -18,8 +18,8 @@ struct DirectoryParameters {
 
   void describe(Fields& f) {
     f.field("partitions", partitions,
-            "Equal parts of the hash space, the same number whatever the cluster's size; a node "
-            "beyond it has no first copies.",
+            "Number of equal hash ranges, independent of cluster size; nodes beyond this count get "
+            "no primary replicas.",
             {1, 1u << 24});
   }
 };
@@ -55,10 +55,10 @@ class Directory final : public EqualPartitions {
 
 constinit const PlacementStrategy directory{
     .name = "directory",
-    .summary = "an explicit map of partitions to nodes: exact shares, and the fewest of them move",
+    .summary = "an explicit partition-to-node map: exact shares, minimal movement",
     .theory =
-        "Nodes hold their share by weight to within one partition. A change moves the fewest "
-        "partitions that bring all to their share. O(1), 4 bytes a copy and partition.",
+        "Every node is within one partition of its weighted share. A membership change moves the "
+        "fewest partitions that restore these shares. O(1) lookup, 4 bytes per partition replica.",
     .source = "Ghemawat et al. (GFS), SOSP 2003; Adya et al. (Slicer), OSDI 2016",
     .make = &PlacementFactoryOf<DirectoryParameters, Directory>::make};
 

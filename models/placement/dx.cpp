@@ -16,20 +16,21 @@ DxHash::DxHash(std::uint32_t working, std::uint32_t capacity)
       count_(working),
       working_((this->capacity() + 63) / 64, 0) {
   SHARDSIM_CHECK(working >= 1 && working <= capacity && capacity <= 1u << 31,
-                 "1 to all buckets work");
+                 "working bucket count is between 1 and capacity");
   for (std::uint32_t b = 0; b < working; ++b) working_[b / 64] |= std::uint64_t{1} << b % 64;
   for (std::uint32_t b = this->capacity(); b-- > working;) removed_.push_back(b);
 }
 
 void DxHash::remove(std::uint32_t bucket) {
-  SHARDSIM_CHECK(count_ > 1 && is_working(bucket), "one of several working buckets goes");
+  SHARDSIM_CHECK(count_ > 1 && is_working(bucket),
+                 "remove() requires a working bucket that is not the last one");
   --count_;
   working_[bucket / 64] &= ~(std::uint64_t{1} << bucket % 64);
   removed_.push_back(bucket);
 }
 
 std::uint32_t DxHash::add() {
-  SHARDSIM_CHECK(!full(), "a removed bucket comes back");
+  SHARDSIM_CHECK(!full(), "add() requires a removed bucket");
   const std::uint32_t bucket = removed_.back();
   removed_.pop_back();
   ++count_;
@@ -58,8 +59,8 @@ struct DxParameters : SpareBuckets {
 
   void describe(Fields& f) {
     f.field("capacity_factor", capacity_factor,
-            "Buckets for each node of the start, rounded up to a power of two in all; a node that "
-            "joins beyond them has all keys placed anew.",
+            "Buckets per initial node, with the total rounded up to a power of two; a join beyond "
+            "this capacity remaps all keys.",
             {1, 1000});
   }
 };
@@ -68,10 +69,11 @@ struct DxParameters : SpareBuckets {
 
 constinit const PlacementStrategy dx{
     .name = "dx",
-    .summary = "DxHash: the first live node of a random sequence; least movement, a bit a node",
+    .summary =
+        "DxHash: first live node in a pseudo-random sequence; minimal movement, 1 bit per bucket",
     .theory =
-        "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, never between "
-        "others. a/n probes on average for a buckets, a bit each; no weights.",
+        "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, none between other "
+        "nodes. a/n probes on average with a buckets, 1 bit each; no weights.",
     .source = "Dong and Wang, DxHash, arXiv 2107.07930, 2021",
     .make = &PlacementFactoryOf<DxParameters, BucketPlacement<DxParameters, DxHash>>::make};
 

@@ -157,7 +157,7 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
     for (std::uint32_t j = 0; j < kMembersPerBatch; ++j) consider(i + j);
   }
   for (; i < members; ++i) consider(i);
-  SHARDSIM_CHECK(best != UINT32_MAX, "someone can be elected");
+  SHARDSIM_CHECK(best != UINT32_MAX, "at least one member is eligible");
   return best;
 }
 

@@ -10,7 +10,7 @@ IntervalTable::IntervalTable(const std::vector<std::uint64_t>& lasts, std::span<
                              std::size_t copies)
     : stride_(2 + copies), copies_(copies), rows_(lasts.size()) {
   SHARDSIM_CHECK(rows_ > 0 && lasts.back() == UINT64_MAX, "intervals cover all values");
-  SHARDSIM_CHECK(nodes.size() == rows_ * copies, "each interval has its copies");
+  SHARDSIM_CHECK(nodes.size() == rows_ * copies, "every interval has a full replica set");
   SHARDSIM_CHECK(rows_ < UINT32_MAX, "rows are numbered by 32 bits");
   words_.resize(rows_ * stride_);
   for (std::size_t row = 0; row < rows_; ++row) {

@@ -61,10 +61,11 @@ class Jump final : public NodePlacement {
 
 constinit const PlacementStrategy jump{
     .name = "jump",
-    .summary = "jump consistent hash: even shares, least movement, only the last node can go",
+    .summary =
+        "jump consistent hash: even shares, minimal movement, only the last node leaves cheaply",
     .theory =
         "Exactly even shares; n to n+1 moves 1/(n+1) of the keys, never between old nodes. "
-        "Removing another node than the last shifts those behind it. O(log n), no memory, no "
+        "Removing any node but the last renumbers the later nodes. O(log n), no memory, no "
         "weights.",
     .source = "Lamping and Veach, A Fast, Minimal Memory, Consistent Hash Algorithm, 2014",
     .make = &PlacementFactoryOf<JumpParameters, Jump>::make};

@@ -103,9 +103,9 @@ class Ketama final : public RingPlacement {
     if (ketama_digests(min_weight, all, members.size()) > 0) return {};
     const double mean = all / static_cast<double>(members.size());
     return fmt::format(
-        "a node of weight {} (/cluster/node/weight, /cluster/classes) gets no point on the ring of "
-        "\"ketama\", where a node of the mean weight {} has 40 times 4; a weight of at least {} "
-        "gives it one, or choose \"ring\" (/store/placement/strategy)",
+        "a node of weight {} (/cluster/node/weight, /cluster/classes) gets no point on the "
+        "\"ketama\" ring, where a node of the mean weight {} has 160; use a weight of at least {}, "
+        "or choose \"ring\" (/store/placement/strategy)",
         min_weight, mean, mean / 40);
   }
 
@@ -137,12 +137,12 @@ std::uint64_t ketama_key_hash(std::string_view name) {
 
 constinit const PlacementStrategy ketama{
     .name = "ketama",
-    .summary = "libmemcached's ketama ring: 160 MD5 points a server",
+    .summary = "libmemcached's ketama ring: 160 MD5 points per server",
     .theory =
         "A node's share varies by sqrt((n-1)/(160n+1)) around 1/n: 7.9% for many nodes. n to n+1 "
         "moves 1/(n+1) of the keys on average, all to the new node if weights are equal, rounding "
-        "aside. Keys of a file or trace lie where libmemcached has them with servers named "
-        "server1, server2, ...; generated keys are spread evenly over the ring.",
+        "aside. Keys from a file or trace map as in libmemcached with servers named server1, "
+        "server2, ...; generated keys are spread evenly over the ring.",
     .source =
         "libmemcached 1.1.4, hosts.cc, after libketama (Jones, Last.fm, 2007); Karger et al., STOC "
         "1997",

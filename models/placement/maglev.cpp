@@ -69,7 +69,7 @@ struct MaglevParameters {
 
   void describe(Fields& f) {
     f.field("table_size", table_size,
-            "Slots of the look-up table: a prime, 100 times the nodes for shares within 1%.",
+            "Lookup table size: a prime; 100 times the node count keeps shares within 1%.",
             {2, 1u << 26});
   }
 };
@@ -97,9 +97,8 @@ class Maglev final : public EqualPartitions {
     if (!too_small && is_prime(p.table_size)) return {};
     auto right = static_cast<std::uint32_t>(std::max<std::size_t>(p.table_size, nodes));
     while (!is_prime(right)) ++right;
-    return fmt::format("a table of {} slots (/store/placement/table_size) {}; {} would do",
-                       p.table_size,
-                       too_small ? fmt::format("has none for some of {} nodes", nodes)
+    return fmt::format("a table of {} slots (/store/placement/table_size) {}; try {}", p.table_size,
+                       too_small ? fmt::format("is too small for {} nodes", nodes)
                                  : std::string{"is not of prime size"},
                        right);
   }
@@ -131,10 +130,11 @@ class Maglev final : public EqualPartitions {
 
 constinit const PlacementStrategy maglev{
     .name = "maglev",
-    .summary = "Maglev hashing: a table of slots that nodes fill in turn; even shares, O(1)",
+    .summary = "Maglev hashing: a lookup table that nodes fill round-robin; even shares, O(1)",
     .theory =
         "Nodes have floor or ceil of M/n of M slots. n to n+1 moves 1/(n+1) of the keys to the new "
-        "node and a few between others: about half a percent at M = 65537. Look-up: one read.",
+        "node and a few between existing nodes: about half a percent at M = 65537. Lookup: one "
+        "read.",
     .source = "Eisenbud et al. (Maglev), NSDI 2016, section 3.4",
     .make = &PlacementFactoryOf<MaglevParameters, Maglev>::make};
 

@@ -17,7 +17,8 @@ constexpr std::size_t kMinRemovedTableSize = 4;
 
 void MementoHash::remove(std::uint32_t bucket) {
   const auto working = size_ - static_cast<std::uint32_t>(removed_.size());
-  SHARDSIM_CHECK(working > 1 && bucket < size_, "one of several working buckets goes");
+  SHARDSIM_CHECK(working > 1 && bucket < size_,
+                 "remove() requires a working bucket that is not the last one");
   if (removed_.empty() && bucket == size_ - 1) {
     --size_;
     return;
@@ -80,11 +81,11 @@ struct MementoParameters {
 
 constinit const PlacementStrategy memento{
     .name = "memento",
-    .summary = "MementoHash: jump hash that any node can leave, remembering those that did",
+    .summary = "MementoHash: jump hash plus a table of removed buckets, so any node can leave",
     .theory =
-        "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, never between "
-        "others. Jump's O(log n), memory only for the nodes that left and nobody replaced; no "
-        "weights.",
+        "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, none between other "
+        "nodes. O(log n) lookup as in jump hash, memory only for removed nodes that were not "
+        "replaced; no weights.",
     .source = "Coluzzi et al., MementoHash, IEEE/ACM ToN 2024",
     .make = &PlacementFactoryOf<MementoParameters,
                                 BucketPlacement<MementoParameters, MementoHash>>::make};

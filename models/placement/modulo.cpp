@@ -64,10 +64,10 @@ class Modulo final : public Placement {
 
 constinit const PlacementStrategy modulo{
     .name = "modulo",
-    .summary = "hash mod n: even, and nearly everything moves when n changes",
+    .summary = "hash mod n: even shares, but nearly all keys move when n changes",
     .theory =
-        "Even shares. From a to b nodes a key stays with probability min(a,b)/lcm(a,b): 10 to "
-        "11 moves 10/11 of the keys where 1/11 would do. O(1), no weights.",
+        "Even shares. From a to b nodes a key stays with probability min(a,b)/lcm(a,b): 10 to 11 "
+        "moves 10/11 of the keys against a minimum of 1/11. O(1), no weights.",
     .source = "Folklore; the baseline of Karger et al., STOC 1997",
     .make = &PlacementFactoryOf<ModuloParameters, Modulo>::make};
 

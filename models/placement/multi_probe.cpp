@@ -20,10 +20,9 @@ struct MultiProbeParameters {
   std::uint32_t points{1};
 
   void describe(Fields& f) {
-    f.field("probes", probes, "Places from which a key looks for the nearest point.",
+    f.field("probes", probes, "Ring positions probed per key; the point nearest to any probe wins.",
             {1, kMaxProbes});
-    f.field("points", points,
-            "Points on the ring that a node of weight 1 has; others in proportion to their weight.",
+    f.field("points", points, "Ring points per node of weight 1; scales with node weight.",
             {1, 4096});
   }
 };
@@ -96,10 +95,11 @@ class MultiProbe final : public NodePlacement {
 
 constinit const PlacementStrategy multi_probe{
     .name = "multi_probe",
-    .summary = "multi-probe consistent hashing: one point a node, 21 probes a key, a flat peak",
+    .summary =
+        "multi-probe consistent hashing: one point per node, 21 probes per key, low peak load",
     .theory =
-        "The hottest node has k/(k-1) times the mean with k probes; shares vary by 1/sqrt(2k-1). "
-        "n to n+1 moves 1/(n+1) of the keys on average, all to the new node. O(n) memory.",
+        "Load imbalance (max/mean) is k/(k-1) with k probes; shares vary by 1/sqrt(2k-1). n to n+1 "
+        "moves 1/(n+1) of the keys on average, all to the new node. O(n) memory.",
     .source = "Appleton and O'Reilly, Multi-probe consistent hashing, arXiv:1505.00062, 2015",
     .make = &PlacementFactoryOf<MultiProbeParameters, MultiProbe>::make};
 

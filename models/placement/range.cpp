@@ -17,8 +17,8 @@ struct RangeParameters {
 
   void describe(Fields& f) {
     f.field("partitions", partitions,
-            "Ranges that the key order is cut into, the same number whatever the cluster's size; a "
-            "node beyond it has no first copies.",
+            "Number of key ranges, independent of cluster size; nodes beyond this count get no "
+            "primary replicas.",
             {1, 1u << 24});
   }
 };
@@ -97,10 +97,10 @@ class KeyRanges final : public Placement {
 
 constinit const PlacementStrategy range{
     .name = "range",
-    .summary = "contiguous ranges of the key order, as many keys in each; scans touch few",
+    .summary = "range partitioning with equal key counts; scans touch few partitions",
     .theory =
-        "Nodes hold their share by weight to within one range, so keys are even but hot "
-        "neighbours stay together. n to n+1 moves 1/(n+1) of the ranges, to the new node.",
+        "Every node is within one range of its weighted share, so keys are balanced, but adjacent "
+        "hot keys share a partition. n to n+1 moves 1/(n+1) of the ranges, to the new node.",
     .source = "Chang et al. (Bigtable), OSDI 2006, section 5.2",
     .make = &PlacementFactoryOf<RangeParameters, KeyRanges>::make};
 

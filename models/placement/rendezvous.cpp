@@ -47,10 +47,10 @@ class Rendezvous final : public NodePlacement {
 
 constinit const PlacementStrategy rendezvous{
     .name = "rendezvous",
-    .summary = "highest random weight: each key ranks all nodes; exact weights, least movement",
+    .summary = "highest random weight: each key ranks all nodes; exact weights, minimal movement",
     .theory =
-        "Shares are weight / all weights, exactly. n to n+1 moves 1/(n+1) of the keys, all to "
-        "the new node; further copies too. O(n) a look-up.",
+        "Shares are weight / total weight, exactly. n to n+1 moves 1/(n+1) of the keys, all to the "
+        "new node; the same holds for secondary replicas. O(n) per lookup.",
     .source = "Thaler and Ravishankar 1998; Schindelhauer and Schomaker 2005 (weights)",
     .make = &PlacementFactoryOf<RendezvousParameters, Rendezvous>::make,
     .compares_all_nodes = true};

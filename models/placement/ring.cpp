@@ -84,23 +84,22 @@ struct RingParameters {
 };
 void RingParameters::describe(Fields& f) {
   static constexpr std::array<Option, 3> kTokens{
-      {{"random", "each node draws its tokens, and the arcs between them are the partitions"},
+      {{"random", "random tokens per node; the arcs between tokens are the partitions"},
        {"random_equal_partitions",
-        "each node draws its tokens, and equal partitions go to those that follow"},
-       {"equal_partitions", "a token for each of the equal partitions, shared out evenly"}}};
+        "random tokens per node; each equal partition goes to the next tokens clockwise"},
+       {"equal_partitions", "one token per equal partition, distributed evenly over the nodes"}}};
   f.choice("tokens", tokens, kTokens,
-           "How the ring is cut and who owns what: Dynamo's strategies 1, 2 and 3.");
+           "How the ring is partitioned and assigned: Dynamo's strategies 1, 2 and 3.");
   f.field("virtual_nodes", virtual_nodes,
-          "Points on the ring that a node of weight 1 owns; others in proportion to their weight.",
+          "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
           {1, 65536});
-  f.field("partitions", partitions,
-          "Equal parts of the hash space, the same number whatever the cluster's size.",
+  f.field("partitions", partitions, "Number of equal hash ranges, independent of cluster size.",
           {1, 1u << 24});
   if (tokens == Tokens::random) {
     f.without_effect("partitions", "with random tokens the arcs are the partitions (./tokens)");
   }
   if (tokens == Tokens::equal_partitions) {
-    f.without_effect("virtual_nodes", "equal partitions are shared out by weight (./tokens)");
+    f.without_effect("virtual_nodes", "equal partitions are assigned by weight (./tokens)");
   }
 }
 
@@ -159,9 +158,9 @@ constinit const PlacementStrategy ring{
     .name = "ring",
     .summary = "consistent hashing: a ring with virtual nodes",
     .theory =
-        "A node's share varies by sqrt((n-1)/(nv+1)) around 1/n, with v virtual nodes. n to "
-        "n+1 moves 1/(n+1) of the keys on average, all to the new node. Weights scale v. Of equal "
-        "partitions every node has its share to within one of them.",
+        "A node's share varies by sqrt((n-1)/(nv+1)) around 1/n, with v virtual nodes. n to n+1 "
+        "moves 1/(n+1) of the keys on average, all to the new node. Weights scale v. With "
+        "equal_partitions, every node is within one partition of its share.",
     .source = "Karger et al., STOC 1997; DeCandia et al. (Dynamo), SOSP 2007",
     .make = &RingFactory::make};
 

@@ -57,13 +57,13 @@ std::optional<std::string> validate_virtual_nodes(std::uint32_t virtual_nodes,
   if (virtual_nodes * min_weight < 0.5) {
     return fmt::format(
         "a node of weight {} (/cluster/node/weight, /cluster/classes) gets none of {} "
-        "virtual_nodes (/store/placement/virtual_nodes); at least {} give it one",
+        "virtual_nodes (/store/placement/virtual_nodes); use at least {}",
         min_weight, virtual_nodes, std::ceil(0.5 / min_weight));
   }
   if (all > kMaxRingTokens) {
     return fmt::format(
-        "a ring of {:.0f} virtual nodes is larger than the {:.0f} that fit; at most {:.0f} "
-        "virtual_nodes for a node (/store/placement/virtual_nodes)",
+        "a ring of {:.0f} virtual nodes exceeds the limit of {:.0f}; use at most {:.0f} "
+        "virtual_nodes per node (/store/placement/virtual_nodes)",
         all, kMaxRingTokens, std::floor(virtual_nodes * (kMaxRingTokens / all)));
   }
   return {};

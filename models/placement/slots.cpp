@@ -50,7 +50,7 @@ std::vector<std::size_t> slot_quotas(std::size_t slots, const std::vector<double
     return std::tuple(!a.keeps_extra_slot, -a.remainder, a.member) <
            std::tuple(!b.keeps_extra_slot, -b.remainder, b.member);
   });
-  SHARDSIM_CHECK(rest <= roundings.size(), "rounding takes less than one from each");
+  SHARDSIM_CHECK(rest <= roundings.size(), "rounding down costs each member less than one slot");
   for (std::size_t i = 0; i < rest; ++i) ++quota[roundings[i].member];
   return quota;
 }
@@ -108,8 +108,7 @@ struct SlotsParameters {
 
   void describe(Fields& f) {
     f.field("slots", slots,
-            "Slots that the hashes are cut into, the same number whatever the cluster's size; at "
-            "least one for each node.",
+            "Number of hash slots, independent of cluster size; at least one per node.",
             {1, 1u << 24});
   }
 };
@@ -144,9 +143,9 @@ class Slots final : public EqualPartitions {
     const double min_weight = std::ranges::min(members, {}, &Member::weight).weight;
     if (p.slots * min_weight / all >= 1) return {};
     return fmt::format(
-        "{} slots (/store/placement/slots) are too few for {} nodes: the share of one of weight {} "
-        "(/cluster/node/weight, /cluster/classes) is less than a slot; at least {:.0f} slots give "
-        "it one",
+        "{} slots (/store/placement/slots) are too few for {} nodes: a node of weight {} "
+        "(/cluster/node/weight, /cluster/classes) would get less than one slot; use at least "
+        "{:.0f} slots",
         p.slots, members.size(), min_weight, std::ceil(all / min_weight));
   }
 
@@ -180,12 +179,12 @@ std::uint64_t redis_key_hash(std::string_view name) {
 
 constinit const PlacementStrategy slots{
     .name = "slots",
-    .summary = "Redis Cluster's slots: a table that moves as few slots as even shares allow",
+    .summary = "Redis Cluster hash slots: even shares with minimal slot migration",
     .theory =
         "Nodes hold floor or ceil of their share of S slots. n to n+1 moves floor(S/(n+1)) slots, "
-        "all to the new node: 6 to 7 moves 2340 of 16384. Look-up: one read. Keys of a file or "
-        "trace have the slots of Redis, where one hash tag is one slot; generated keys are spread "
-        "evenly over all.",
+        "all to the new node: 6 to 7 moves 2340 of 16384. Lookup: one read. Keys from a file or "
+        "trace get their Redis slots, so keys with the same hash tag share a slot; generated keys "
+        "are spread evenly over all slots.",
     .source = "Redis Cluster specification; redis-cli --cluster create",
     .make = &PlacementFactoryOf<SlotsParameters, Slots>::make,
     .hash_of_name = &redis_key_hash};

@@ -12,7 +12,7 @@ std::vector<Member> ordered_members(const PlacementInput& input) {
   SHARDSIM_CHECK(!members.empty(), "a placement has members");
   std::ranges::sort(members, {}, &Member::node);
   for (std::size_t i = 0; i < members.size(); ++i) {
-    SHARDSIM_CHECK(i == 0 || members[i - 1].node < members[i].node, "a node is a member once");
+    SHARDSIM_CHECK(i == 0 || members[i - 1].node < members[i].node, "members are unique");
     SHARDSIM_CHECK(std::isfinite(members[i].weight) && members[i].weight > 0,
                    "weights are positive");
   }
@@ -28,9 +28,9 @@ std::optional<std::string> validate_equal_weights(std::string_view strategy,
                                                   const PlacementInput& input) {
   if (equal_weights(input.membership.members)) return {};
   return fmt::format(
-      "\"{}\" gives every node the same share and can't follow weights; give all nodes one weight "
-      "(/cluster/node/weight, /cluster/classes), or choose a strategy that can, such as \"ring\", "
-      "\"rendezvous\" or \"straw2\"",
+      "\"{}\" does not support node weights; give all nodes the same weight (/cluster/node/weight, "
+      "/cluster/classes), or choose a weighted strategy such as \"ring\", \"rendezvous\" or "
+      "\"straw2\"",
       strategy);
 }
 

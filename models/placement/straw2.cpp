@@ -49,9 +49,9 @@ class Straw2 final : public NodePlacement {
         std::ranges::min(input.membership.members, {}, &Member::weight).weight;
     if (fixed_point(min_weight) > 0) return {};
     return fmt::format(
-        "a node of weight {} (/cluster/node/weight, /cluster/classes) would get nothing: "
-        "\"straw2\" has CRUSH's weights, whole multiples of 1/65536; give all nodes larger ones, "
-        "or choose \"rendezvous\" (/store/placement/strategy)",
+        "a node of weight {} (/cluster/node/weight, /cluster/classes) would get no data: "
+        "\"straw2\" rounds weights down to multiples of 1/65536, as CRUSH does; scale all weights "
+        "up, or choose \"rendezvous\" (/store/placement/strategy)",
         min_weight);
   }
 
@@ -138,11 +138,13 @@ class Straw2 final : public NodePlacement {
 
 constinit const PlacementStrategy straw2{
     .name = "straw2",
-    .summary = "CRUSH with straw2 buckets: keys draw a rack or zone by weight, then a node in it",
+    .summary =
+        "CRUSH with straw2 buckets: each key picks a rack or zone by weight, then a node in it",
     .theory =
-        "First copies follow weights exactly. A heavier rack or zone draws keys to its old nodes, "
-        "too: beside 12 nodes in 4 zones with 3 copies, a 13th gets 6.8% of all copies, but 13.4% "
-        "move, as in Ceph. Over nodes alone first copies are those of rendezvous.",
+        "Primary replicas follow weights exactly. When a rack or zone gains weight, keys also move "
+        "to its existing nodes: with 12 nodes in 4 zones and 3 replicas, a 13th node gets 6.8% of "
+        "all replicas, but 13.4% move, as in Ceph. Without racks or zones, primaries match "
+        "rendezvous hashing.",
     .source = "Weil et al. (CRUSH), SC 2006, section 3.2; straw2: Linux commit 958a27658d94",
     .make = &PlacementFactoryOf<Straw2Parameters, Straw2>::make,
     .compares_all_nodes = true};

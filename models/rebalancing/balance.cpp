@@ -20,7 +20,7 @@ constexpr std::size_t kMaxReportedRefusals = 4;
 std::uint32_t index_of(std::span<const PlannedNode> nodes, NodeId node) {
   const auto at =
       std::ranges::lower_bound(nodes, node, {}, [](const PlannedNode& n) { return n.member.node; });
-  SHARDSIM_CHECK(at != nodes.end() && at->member.node == node, "copies lie on members");
+  SHARDSIM_CHECK(at != nodes.end() && at->member.node == node, "replicas are on member nodes");
   return static_cast<std::uint32_t>(at - nodes.begin());
 }
 

@@ -9,10 +9,10 @@ namespace shardsim::planner {
 
 constinit const PlannerKind minimal{
     .name = "minimal",
-    .summary = "the placement strategy decides, when nodes join or leave, and at no other time",
+    .summary = "moves data only when nodes join or leave, as the placement strategy dictates",
     .theory =
-        "What moves is what the strategy assigns anew: 1/(n+1) of the keys for one more node where "
-        "it hashes consistently. Popularity plays no part.",
+        "Only what the strategy reassigns moves: 1/(n+1) of the keys per added node under "
+        "consistent hashing. Load is ignored.",
     .source = "the strategy's own",
     .plan = nullptr,
     .keeps_threshold = false};
@@ -48,10 +48,10 @@ std::vector<PlannedMove> plan_greedily(const PlannerInput& input) {
 
 constinit const PlannerKind greedy{
     .name = "greedy",
-    .summary = "moves from the most to the least loaded node as long as any move helps",
+    .summary = "moves partitions from the most to the least loaded node while any move helps",
     .theory =
-        "Ends where no single move lessens the highest load: at most 2 - 2/(n+1) times the best "
-        "for n equal nodes. It follows every wobble of the load, so it may move things to and fro.",
+        "Stops when no single move lowers the maximum load: at most 2 - 2/(n+1) times the optimum "
+        "for n equal nodes. It reacts to every load fluctuation, so it may thrash.",
     .source = "Finn and Horowitz, BIT 19, 1979; Schuurman and Vredeveld, INFORMS JoC 19(1), 2007",
     .plan = plan_greedily,
     .keeps_threshold = false};
@@ -99,11 +99,11 @@ std::vector<PlannedMove> plan_by_threshold(const PlannerInput& input) {
 
 constinit const PlannerKind threshold{
     .name = "threshold",
-    .summary = "moves from a node above the band around the mean to one below it; then lets it be",
+    .summary = "moves partitions only when a node's load is outside a band around the mean",
     .theory =
         "A node within mean * (1 +- threshold) is left alone, and a partition that moved stays for "
         "the cool-down. A single partition hotter than a node's share can't be helped by moves.",
-    .source = "as store rebalancers of CockroachDB and hot-region schedulers of TiKV decide",
+    .source = "CockroachDB's store rebalancer; TiKV's hot-region scheduler",
     .plan = plan_by_threshold,
     .keeps_threshold = true};
 

@@ -114,7 +114,7 @@ class Repair {
       best = &n;
       min_cost = cost;
     }
-    SHARDSIM_CHECK(best != nullptr, "fewer copies than nodes leave a node without one");
+    SHARDSIM_CHECK(best != nullptr, "some node has no replica of the partition");
     return *best;
   }
 

@@ -93,12 +93,13 @@ TEST(DataLoss, RefusesContradictorySettings) {
   const auto objections = [](const std::string& p) {
     return study_with(study::data_loss, p)->objections();
   };
-  EXPECT_EQ(objections(R"({"nodes": 2, "replicas": 3, "failed_fraction": 0.5})"),
-            std::vector<std::string>{"/lab/replicas: 3 copies on 2 nodes (/lab/nodes); at most 2"});
+  EXPECT_EQ(
+      objections(R"({"nodes": 2, "replicas": 3, "failed_fraction": 0.5})"),
+      std::vector<std::string>{"/lab/replicas: 3 replicas on 2 nodes (/lab/nodes); at most 2"});
   EXPECT_EQ(objections(R"({"nodes": 10, "replica_sets": "window", "scatter_width": 1,
                            "failed_fraction": 0.5})"),
-            std::vector<std::string>{"/lab/scatter_width: 1 nodes can't hold the other 2 copies of "
-                                     "a chunk; 2 to 9"});
+            std::vector<std::string>{
+                "/lab/scatter_width: 1 nodes can't hold the other 2 replicas of a chunk; 2 to 9"});
   EXPECT_EQ(objections(R"({"nodes": 10, "failed_fraction": 0.01})"),
             std::vector<std::string>{"/lab/failed_fraction: 0.01 of 10 nodes is less than one; at "
                                      "least 0.1"});

@@ -99,7 +99,7 @@ TEST(Placements, CountedMovementMatchesExactHashIntervals) {
     const double peak = s["exact_shares"]["max_over_mean"];
     EXPECT_NEAR(s["keys"]["max_over_mean"], peak, 10 * tolerance(peak / 10, kKeys)) << name;
   }
-  EXPECT_GE(exact, 8U) << "hardly a strategy knows its intervals";
+  EXPECT_GE(exact, 8U) << "too few strategies report hash intervals";
 }
 
 TEST(Placements, ReportNewOwnersAfterRemoval) {
@@ -107,7 +107,8 @@ TEST(Placements, ReportNewOwnersAfterRemoval) {
       "strategies": [{"strategy": "ring", "virtual_nodes": 1}, "rendezvous"]})");
   EXPECT_EQ(m["strategies"][0]["remove"]["heirs"], 1) << "the successor on the ring";
   EXPECT_EQ(m["strategies"][0]["remove"]["heaviest_heir_fraction"], 1);
-  EXPECT_EQ(m["strategies"][1]["remove"]["heirs"], 9) << "all others, in turn next best";
+  EXPECT_EQ(m["strategies"][1]["remove"]["heirs"], 9)
+      << "every other node is second-ranked for some keys";
   // About 2,000 keys go to 9 new owners: a ninth each, within 6 standard errors (p = 2e-8 for all
   // 9).
   EXPECT_NEAR(m["strategies"][1]["remove"]["heaviest_heir_fraction"], 1.0 / 9,
@@ -281,7 +282,7 @@ TEST(Placements, SpreadReplicasOverZonesAndRacks) {
     return share;
   };
   EXPECT_NEAR(share_of_first("zone", 4), 1.0 / 3, 1e-6) << "exactly: nodes 0, 3, 6 and 9";
-  EXPECT_NEAR(share_of_first("rack", 4), 1.0 / 3, 1e-6) << "a rack a zone";
+  EXPECT_NEAR(share_of_first("rack", 4), 1.0 / 3, 1e-6) << "one rack per zone";
   EXPECT_GT(std::abs(share_of_first("node", 4) - 1.0 / 3), 1e-4);
 }
 
@@ -325,7 +326,7 @@ TEST_F(KeyFiles, RepeatedLinesAddToOneKeysLoad) {
   EXPECT_EQ(m["hot_keys"][0]["name"], "a");
   EXPECT_NEAR(m["hot_keys"][0]["share"], 0.6, 1e-6);
   EXPECT_NEAR(m["hot_keys"][2]["share"], 0.2, 1e-6);
-  EXPECT_EQ(m["hot_keys"][1]["name"], "b") << "equals stand as in the file";
+  EXPECT_EQ(m["hot_keys"][1]["name"], "b") << "ties keep file order";
 }
 
 TEST_F(KeyFiles, NegativeNumberIsPartOfKeyNotAHeader) {
@@ -336,7 +337,7 @@ TEST_F(KeyFiles, NegativeNumberIsPartOfKeyNotAHeader) {
 TEST_F(KeyFiles, MayHoldKeysOfAnyBytes) {
   using namespace std::string_literals;
   const auto m = metrics_of("a\0b\na\0c\na\n\xff\xfe\n\xff\xfd\n"s);
-  EXPECT_EQ(m["keys"], 5) << "what stands behind a NUL counts, and so does what is no UTF-8";
+  EXPECT_EQ(m["keys"], 5) << "bytes after a NUL and invalid UTF-8 are significant";
 }
 
 // Redis puts all keys of a tenant into one slot, by the CRC-16 of the tag. The first of three
@@ -364,9 +365,9 @@ TEST_F(KeyFiles, WithoutAKeyAreRefused) {
   for (const char* empty : {"", "\n\n"}) {
     try {
       metrics_of(empty);
-      FAIL() << "it was taken";
+      FAIL() << "an empty key file was accepted";
     } catch (const UsageError& e) {
-      EXPECT_STREQ(e.what(), "keys.txt: there is no key in it; one key a line");
+      EXPECT_STREQ(e.what(), "keys.txt: the file has no keys; expected one key per line");
     }
   }
 }

@@ -126,7 +126,7 @@ TEST_P(PlacementContract, SizeMatchesFactoryPrediction) {
   for (const std::uint32_t nodes : {2U, 20U}) {
     const auto input = cluster_of(nodes, 3, Spread::rack);
     const std::optional<PlacementSize> size = GetParam()->make()->size(input);
-    if (!size) GTEST_SKIP() << "only building it tells";
+    if (!size) GTEST_SKIP() << "the size is known only after building";
     const auto placement = build(input);
     EXPECT_EQ(size->partitions, placement->partitions());
     EXPECT_EQ(size->memory, placement->memory());
@@ -245,8 +245,8 @@ bool may_move_secondaries_between_survivors(std::string_view name) {
 // shares (NSDI 2016, section 3.4).
 TEST_P(PlacementContract, JoinMovesDataOnlyToNewNode) {
   const std::string name{GetParam()->name};
-  if (name == "modulo" || name == "maglev") GTEST_SKIP() << "promises nothing";
-  if (name == "bounded_load") GTEST_SKIP() << "what overflows moves between others";
+  if (name == "modulo" || name == "maglev") GTEST_SKIP() << "no minimal-movement guarantee";
+  if (name == "bounded_load") GTEST_SKIP() << "overflow moves between surviving nodes";
   const auto keys = random_keys(20'000);
   for (const std::size_t replicas : {1u, 3u}) {
     if (replicas > 1 && may_move_secondaries_between_survivors(name)) continue;
@@ -262,9 +262,9 @@ TEST_P(PlacementContract, JoinMovesDataOnlyToNewNode) {
 TEST_P(PlacementContract, LeaveMovesDataOnlyFromLeavingNode) {
   const std::string name{GetParam()->name};
   if (name == "modulo" || name == "jump" || name == "maglev") {
-    GTEST_SKIP() << "promises nothing";
+    GTEST_SKIP() << "no minimal-movement guarantee";
   }
-  if (name == "bounded_load") GTEST_SKIP() << "what overflows moves between others";
+  if (name == "bounded_load") GTEST_SKIP() << "overflow moves between surviving nodes";
   const auto keys = random_keys(20'000);
   for (const std::size_t replicas : {1u, 3u}) {
     // If the primary replica moves to a node that has a secondary replica, that secondary moves

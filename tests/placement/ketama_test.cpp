@@ -121,8 +121,8 @@ TEST(Ketama, RejectsWeightTooLowForOneDigest) {
   input.membership.members[1].weight = 0.01;
   EXPECT_EQ(strategy("ketama")->objection(input),
             "a node of weight 0.01 (/cluster/node/weight, /cluster/classes) gets no point on the "
-            "ring of \"ketama\", where a node of the mean weight 0.505 has 40 times 4; a weight of "
-            "at least 0.012625 gives it one, or choose \"ring\" (/store/placement/strategy)");
+            "\"ketama\" ring, where a node of the mean weight 0.505 has 160; use a weight of at "
+            "least 0.012625, or choose \"ring\" (/store/placement/strategy)");
   input.membership.members[1].weight = 0.0127;
   EXPECT_EQ(strategy("ketama")->objection(input), std::nullopt);
 }

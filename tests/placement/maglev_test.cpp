@@ -90,11 +90,9 @@ TEST(Maglev, MovementIsNearMinimal) {
 
 TEST(Maglev, RefusesTablesThatAreNotPrimeOrTooSmall) {
   EXPECT_EQ(strategy("maglev", "table_size", 65536)->objection(cluster_of(3)),
-            "a table of 65536 slots (/store/placement/table_size) is not of prime size; 65537 "
-            "would do");
+            "a table of 65536 slots (/store/placement/table_size) is not of prime size; try 65537");
   EXPECT_EQ(strategy("maglev", "table_size", 7)->objection(cluster_of(8)),
-            "a table of 7 slots (/store/placement/table_size) has none for some of 8 nodes; 11 "
-            "would do");
+            "a table of 7 slots (/store/placement/table_size) is too small for 8 nodes; try 11");
   EXPECT_EQ(strategy("maglev", "table_size", 7)->objection(cluster_of(7)), std::nullopt);
   EXPECT_EQ(strategy("maglev", "table_size", 2)->objection(cluster_of(2)), std::nullopt);
 }

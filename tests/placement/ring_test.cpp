@@ -82,14 +82,14 @@ TEST(Ring, RejectsWeightTooLowForOneToken) {
   input.membership.members[1].weight = 0.001;
   EXPECT_EQ(strategy("ring")->objection(input),
             "a node of weight 0.001 (/cluster/node/weight, /cluster/classes) gets none of 128 "
-            "virtual_nodes (/store/placement/virtual_nodes); at least 500 give it one");
+            "virtual_nodes (/store/placement/virtual_nodes); use at least 500");
   EXPECT_EQ(strategy("ring", "virtual_nodes", 500)->objection(input), std::nullopt);
 }
 
 TEST(Ring, RejectsTooManyTokens) {
   EXPECT_EQ(strategy("ring", "virtual_nodes", 65536)->objection(cluster_of(2049)),
-            "a ring of 134283264 virtual nodes is larger than the 134217728 that fit; at most "
-            "65504 virtual_nodes for a node (/store/placement/virtual_nodes)");
+            "a ring of 134283264 virtual nodes exceeds the limit of 134217728; use at most 65504 "
+            "virtual_nodes per node (/store/placement/virtual_nodes)");
 }
 
 TEST(PlacementsOfEqualNodes, RejectUnequalWeights) {
@@ -98,9 +98,9 @@ TEST(PlacementsOfEqualNodes, RejectUnequalWeights) {
   for (const char* name : {"modulo", "jump", "anchor", "dx", "memento"}) {
     EXPECT_EQ(strategy(name)->objection(input),
               "\"" + std::string{name} +
-                  "\" gives every node the same share and can't follow weights; give all nodes one "
-                  "weight (/cluster/node/weight, /cluster/classes), or choose a strategy that can, "
-                  "such as \"ring\", \"rendezvous\" or \"straw2\"");
+                  "\" does not support node weights; give all nodes the same weight "
+                  "(/cluster/node/weight, /cluster/classes), or choose a weighted strategy such as "
+                  "\"ring\", \"rendezvous\" or \"straw2\"");
   }
   for (const char* name : {"ring", "rendezvous", "range"}) {
     EXPECT_EQ(strategy(name)->objection(input), std::nullopt);

@@ -122,11 +122,10 @@ TEST(Slots, RebalancingMovesMinimumNumberOfSlots) {
 }
 
 TEST(Slots, RejectTooFewSlotsForTheNodes) {
-  EXPECT_EQ(
-      strategy("slots", "slots", 4)->objection(cluster_of(5)),
-      "4 slots (/store/placement/slots) are too few for 5 nodes: the share of one of weight 1 "
-      "(/cluster/node/weight, /cluster/classes) is less than a slot; at least 5 slots give it "
-      "one");
+  EXPECT_EQ(strategy("slots", "slots", 4)->objection(cluster_of(5)),
+            "4 slots (/store/placement/slots) are too few for 5 nodes: a node of weight 1 "
+            "(/cluster/node/weight, /cluster/classes) would get less than one slot; use at least 5 "
+            "slots");
   EXPECT_EQ(strategy("slots", "slots", 5)->objection(cluster_of(5)), std::nullopt);
 }
 

@@ -210,9 +210,9 @@ TEST(Straw2, RejectsWeightBelowCrushResolution) {
   auto input = cluster_of(2);
   input.membership.members[1].weight = 1e-5;
   EXPECT_EQ(strategy("straw2")->objection(input),
-            "a node of weight 1e-05 (/cluster/node/weight, /cluster/classes) would get nothing: "
-            "\"straw2\" has CRUSH's weights, whole multiples of 1/65536; give all nodes larger "
-            "ones, or choose \"rendezvous\" (/store/placement/strategy)");
+            "a node of weight 1e-05 (/cluster/node/weight, /cluster/classes) would get no data: "
+            "\"straw2\" rounds weights down to multiples of 1/65536, as CRUSH does; scale all "
+            "weights up, or choose \"rendezvous\" (/store/placement/strategy)");
   input.membership.members[1].weight = 2e-5;
   EXPECT_EQ(strategy("straw2")->objection(input), std::nullopt);
 }
