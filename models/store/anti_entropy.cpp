@@ -6,20 +6,18 @@
 namespace shardsim {
 
 namespace {
-// How often a round checks whether exchanges that last longer than the interval are over.
+// Polling interval while a round waits for exchanges that outlast the repair interval.
 constexpr Duration kExchangePollInterval = 100ms;
 constexpr char kDone = 'd';
 constexpr char kAborted = 'g';
-constexpr std::int64_t kTreeHashBytes =
-    16;  // size of a node of the hash tree in a message, in bytes
+constexpr std::int64_t kTreeHashBytes = 16;  // size of one Merkle tree node in a message
 constexpr std::uint64_t kRowsPerHashJob = 1024;
 constexpr std::int64_t kRepairChunkBytes = std::int64_t{64} * 1024;
-// With more keys than these, the share of keys that two nodes have in common is estimated from a
-// sample of this size.
+// Max sample size for estimating the fraction of keys that two nodes have in common.
 constexpr std::size_t kOverlapSampleKeys = 1u << 16;
 
 std::uint64_t leaf_of(const Key& key, std::uint32_t depth) {
-  // Leaves are filled evenly whatever range of hashes two nodes share.
+  // Rehashing fills the leaves evenly, whichever hash ranges the two nodes share.
   return depth == 0 ? 0 : mix64(key.hash, HashStream::tree_leaf) >> (64 - depth);
 }
 }  // namespace
@@ -45,7 +43,7 @@ Process AntiEntropy::run_rounds() {
       if (at > simulation_.now()) co_await simulation_.until(at);
       exchange(pairs_[i]);
     }
-    // The exchanges of a round use shared_ until they end, so it must not change before.
+    // Running exchanges read shared_, so the next round must wait for them.
     if (began + interval > simulation_.now()) co_await simulation_.until(began + interval);
     while (active_exchanges_ > 0) co_await simulation_.delay(kExchangePollInterval);
   }
@@ -106,7 +104,8 @@ Process AntiEntropy::exchange(Pair pair) {
   for (const char hashed : trees.answers()) completed = completed && hashed != kAborted;
   if (completed) {
     const Difference difference = diff_trees(pair);
-    // Hashes to send: the root, and both children of every node on the way to a leaf that differs.
+    // Hashes to send: the root, and both children of each tree node on the path to a differing
+    // leaf.
     const std::uint32_t depth = config_.anti_entropy.depth;
     const std::uint64_t nodes = std::min<std::uint64_t>(
         (std::uint64_t{2} << depth) - 1, 1 + std::uint64_t{2} * depth * difference.leaves);
@@ -174,7 +173,7 @@ Task<bool> AntiEntropy::send(NodeId from, NodeId to, Bytes size) {
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters): exchange() keeps it
 Task<bool> AntiEntropy::repair_rows(NodeId from, NodeId to, const Difference& difference,
                                     Bytes size) {
-  // Sends the versions that the sender has now. What it gets meanwhile is left to another round.
+  // Snapshot the sender's versions. Later writes are left to the next round.
   std::vector<Version> versions;
   versions.reserve(difference.written.size());
   for (const Versions::Index record : difference.written) {

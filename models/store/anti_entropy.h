@@ -8,38 +8,37 @@
 
 namespace shardsim {
 
-/// Anti-entropy with hash trees (Dynamo, SOSP 2007, section 4.7; Cassandra's `repair`). In every
-/// interval, each two nodes that share keys compare their copies of these and update the older
-/// ones.
+/// Anti-entropy repair with Merkle trees (Dynamo, SOSP 2007, section 4.7; Cassandra's `repair`).
+/// Once per interval, every pair of nodes with common keys compares its replicas and updates the
+/// stale ones.
 ///
-/// The simulation charges what an exchange costs. Both nodes scan and hash all rows that they share
-/// (`scan` and `scan_row`), in jobs that are short enough to let other work in between. One sends
-/// the hashes from which the other finds the leaves of the tree that differ. Then both send each
-/// other all rows of those leaves, also rows that were never written (`stream`, in chunks), and the
-/// newer version of each row wins. The simulator finds the leaves that differ from the written keys
-/// alone, so its own time and memory depend on their number, not on the number of all keys.
+/// An exchange is charged as follows. Both nodes scan and hash all shared rows (`scan` and
+/// `scan_row`), in short jobs that interleave with other work. One node sends the tree hashes that
+/// identify the differing leaves. Both nodes then stream all rows of those leaves, including rows
+/// that were never written (`stream`, in chunks), and the newer version of each row wins. The
+/// simulator derives the differing leaves from the written keys alone, so its own time and memory
+/// scale with the written keys, not with the key count.
 ///
-/// An exchange fails where a node is down or a message is lost; the next round tries again. The
-/// next round also finds rows that are written during an exchange.
+/// An exchange fails if a node is down or a message is lost. The next round retries it, and also
+/// covers rows written during an exchange.
 class AntiEntropy final : public ReplicaWork {
  public:
   AntiEntropy(Shards& shards, std::uint64_t seed);
 
-  /// Starts the rounds, where the config has anti-entropy.
+  /// Starts the periodic repair rounds, if anti-entropy is enabled.
   void start();
 
   void report(RepairReport& report) const;
 
  private:
-  /// A written record that two nodes share.
+  /// A written record that is replicated on both nodes of a pair.
   struct SharedRecord {
     std::uint64_t pair{};
     std::uint64_t leaf{};
     Versions::Index record{};
     auto operator<=>(const SharedRecord&) const = default;
   };
-  /// Two nodes that share keys, the number of rows they share, and which entries of shared_ are
-  /// theirs.
+  /// Two nodes with common keys, their shared row count, and their range [first, last) of shared_.
   struct Pair {
     NodeId a{};
     NodeId b{};
@@ -47,7 +46,7 @@ class AntiEntropy final : public ReplicaWork {
     std::size_t first{};
     std::size_t last{};
   };
-  /// The difference that two nodes have found.
+  /// The result of comparing the Merkle trees of two nodes.
   struct Difference {
     std::uint64_t leaves{};
     std::vector<Versions::Index> written{};  ///< all written records in leaves that differ
@@ -69,10 +68,10 @@ class AntiEntropy final : public ReplicaWork {
   }
 
   const RepairConfig& config_;
-  std::map<std::uint64_t, double> overlaps_;  ///< by pair of nodes: share of all keys that both
-                                              ///< have, in the epoch `overlaps_epoch_`
+  /// By node pair: fraction of all keys on both nodes, as of overlaps_epoch_.
+  std::map<std::uint64_t, double> overlaps_;
   std::uint32_t overlaps_epoch_{UINT32_MAX};
-  std::vector<SharedRecord> shared_;  ///< records that the present round compares
+  std::vector<SharedRecord> shared_;  ///< records compared in the current round
   std::vector<Pair> pairs_;
   std::size_t active_exchanges_{};
   std::uint64_t next_request_id_{};

@@ -14,9 +14,9 @@ namespace shardsim {
 
 namespace {
 
-// The largest number of requests whose places are kept between two looks; a power of two.
+// Max requests sampled between two evaluations; a power of two.
 constexpr std::size_t kMaxSampledRequests = 1u << 16;
-// The largest number of keys that are sampled to measure the bytes of ranges.
+// Max keys sampled to estimate partition sizes.
 constexpr std::size_t kMaxSizeSampleKeys = 1u << 18;
 
 SplitRule split_rule_of(const RebalanceConfig& c) {
@@ -33,7 +33,7 @@ SplitRule split_rule_of(const RebalanceConfig& c) {
   return rule;
 }
 
-// Finds the index in `partitions` of each partition number.
+// Maps each partition id to its index in `partitions`.
 std::vector<std::size_t> index_by_partition_id(const std::vector<MeasuredPartition>& partitions) {
   std::vector<std::size_t> rows;
   for (std::size_t row = 0; row < partitions.size(); ++row) {
@@ -117,13 +117,13 @@ PlannedEpoch Balancer::plan_members(const Membership& next) {
   for (std::size_t i = 0; i < after.size(); ++i) {
     after[i].piece.located.replicas = partitions[i].replicas;
   }
-  // The cool-down is ignored here, since a new member has to get its share at once.
+  // Ignore the cool-down, since a new member must get its share of the data immediately.
   for (PlannedPartition& p : partitions) p.cooling = false;
   std::vector<PlannedMove> further = run_planner(partitions, next, 0);
   apply_planned_moves(further, after);
   for (PlannedMove& m : further) moves.push_back(std::move(m));
   PlannedEpoch planned_for = make_epoch(next, before, after, moves);
-  // A copy that moves again because members change does not count as a repeated move.
+  // A move caused by a membership change does not count as a repeated move.
   planned_for.log.repeated = 0;
   for (MoveReason& reason : planned_for.log.reasons) reason.repeated = false;
   return planned_for;
@@ -170,7 +170,7 @@ Balancer::Partitions Balancer::measure_partitions() const {
 void Balancer::measure_bytes(Partitions& partitions) const {
   const double all = table_.keys.count() * static_cast<double>(table_.record_size.count);
   const bool by_hash = !table_.now.placement->keeps_order();
-  constexpr double kGrown = 1.01;  // a sample of fewer records is out of date
+  constexpr double kGrown = 1.01;  // resample once the table has grown by 1%
   if (!by_hash && table_.keys.count() > kGrown * key_count_at_sample_) {
     key_count_at_sample_ = table_.keys.count();
     stored_positions_.clear();
@@ -179,7 +179,8 @@ void Balancer::measure_bytes(Partitions& partitions) const {
     std::ranges::sort(stored_positions_);
   }
   if (by_hash && table_.scheme.composite()) {
-    // Records that share a partition key lie together, so hashes do not tell how many there are.
+    // Records with the same partition key are colocated, so a partition's hash range does not give
+    // its size.
     const std::vector<std::size_t> rows = index_by_partition_id(partitions);
     const std::vector<Key> keys = table_.keys.take(kMaxSizeSampleKeys);
     for (const Key& key : keys) {
@@ -212,8 +213,7 @@ double Balancer::load_of(const MeasuredPartition& p) const {
     case BalanceBy::membership:
       break;
   }
-  // Where partitions are created over time, the oldest have lost their data to the retention time
-  // and need no place.
+  // With time-based partitions, the oldest are empty after retention and add no load.
   return table_.created != nullptr && p.bytes == 0 ? 0 : 1;
 }
 
@@ -271,7 +271,7 @@ PlannedEpoch Balancer::make_epoch(const Membership& members, const Partitions& b
 void Balancer::log_moves(const Partitions& before, const Partitions& after,
                          const std::vector<PlannedMove>& moves, RebalanceOperation& log) {
   std::map<std::pair<PartitionId, NodeId>, const PlannedMove*> why;
-  // If a copy moved several times, the last move counts.
+  // If a replica moved several times, the last move gives the reason.
   for (const PlannedMove& m : moves) why[{m.partition, m.to}] = &m;
   double bytes = 0;
   double load = 0;
@@ -282,7 +282,8 @@ void Balancer::log_moves(const Partitions& before, const Partitions& after,
   }
   const auto share = [](double part, double all) { return all > 0 ? part / all : 0; };
   const Time now = clock();
-  // Walks both maps in ascending order, by intervals that lie in one partition of each.
+  // Walk both partition maps in ascending order, one intersection of an old and a new partition at
+  // a time.
   for (std::size_t b = 0, a = 0; b < before.size() && a < after.size();) {
     const MeasuredPartition& old = before[b];
     const MeasuredPartition& current = after[a];

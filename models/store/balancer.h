@@ -14,14 +14,13 @@
 
 namespace shardsim {
 
-/// Watches a table's partitions and has a planner say what should lie elsewhere.
+/// Monitors the load and size of a table's partitions and plans splits, merges and replica moves.
 ///
-/// At each look, the balancer measures how many requests every partition got since the last look,
-/// and what it stores. Then it splits and merges partitions, asks the planner, and returns the
-/// epoch that results. A partition's load is its number of requests, and is the same for each of
-/// its copies. A node's capacity is its servers times its speed if the planner balances load, else
-/// the node's weight. With the planner `minimal`, the placement strategy plans, and the balancer
-/// never looks.
+/// Each evaluation measures every partition's size and its request rate since the last evaluation,
+/// splits and merges partitions, runs the planner, and returns the resulting epoch. A partition's
+/// load is its request rate, counted in full for each replica. A node's capacity is cores times
+/// speed when balancing by load, and its weight otherwise. With the planner `minimal`, the
+/// placement strategy decides the moves and no evaluation runs.
 class Balancer {
  public:
   explicit Balancer(const TableView& table);
@@ -30,29 +29,28 @@ class Balancer {
 
   /// Whether placements come from a planner rather than from the strategy.
   bool plans() const { return kind_.plan != nullptr; }
-  /// Whether sample() must be called for each request, so that a hot partition can be split where
-  /// half of its requests lie on either side.
+  /// Whether sample() must be called for each request, so that a hot partition can be split at the
+  /// median of its requested keys.
   bool samples() const {
     return plans() && config_.split.on &&
            (rule_.above_rate > 0 || config_.split.above_processor_time > Duration{0});
   }
-  /// Notes a request for `key`, which is in `partition`; `work` is the mean processor time that
-  /// such a request takes a replica. Keeps the places of the last 65,536 requests since the last
-  /// look.
+  /// Records a request for `key` in `partition`; `work` is its mean CPU time on a replica. Retains
+  /// the keys of the last 65,536 requests since the last evaluation.
   void sample(const Key& key, PartitionId partition, Duration work);
 
-  /// Gives the balancer the counters of requests by partition, which only ever grow.
+  /// Attaches the cumulative request counters, indexed by partition.
   void start(const Tally& partition_requests) { requests_ = &partition_requests; }
-  /// Measures all partitions. If the table is `idle`, so that moves can begin, and there is a
-  /// better epoch with the same members, returns that epoch.
+  /// Measures all partitions. Returns a better-balanced epoch with the same members, if there is
+  /// one and the table is `idle` (no migration in progress).
   std::optional<PlannedEpoch> evaluate(bool idle);
-  /// Plans the next epoch, which has these members. Call it only if plans(), or if partitions are
-  /// listed or created over time. Then the planner `minimal` moves only what lies on nodes that
-  /// leave.
+  /// Plans the epoch for a new membership. Requires plans(), or partitions that come from a shard
+  /// list or are created over time; for those, the planner `minimal` moves only the replicas on
+  /// leaving nodes.
   PlannedEpoch plan_members(const Membership& next);
-  /// Adds moves that the placement strategy planned to the history, from which thrash() comes.
+  /// Adds moves planned by the placement strategy to the history behind thrash().
   void record_flows(const std::vector<MoveReason>& flows);
-  /// The share of moves that were undone; see MoveHistory::thrash().
+  /// The fraction of moves that were undone; see MoveHistory::thrash().
   double thrash() const { return history_.thrash(); }
 
   // Compatibility aliases.
@@ -82,21 +80,21 @@ class Balancer {
   SplitRule rule_;
   MoveHistory history_;
   const Tally* requests_{};  ///< requests since the start, by partition
-  /// What `requests_` had at the last look.
+  /// Snapshot of `requests_` at the last evaluation.
   LargeVector<std::uint64_t> requests_before_;
-  /// Indexed by partition: requests a second between the last two looks.
+  /// By partition: requests/s between the last two evaluations.
   std::vector<double> rates_;
-  /// Indexed by partition: processor time of the requests since the last look, and in each second
-  /// between the last two looks, in seconds.
+  /// By partition: CPU time since the last evaluation, and CPU seconds per second between the last
+  /// two evaluations.
   std::vector<Duration> work_since_;
   std::vector<double> work_;
   Time evaluated_at_{};
-  /// The places of the keys that requests asked for since the last look.
+  /// Ring buffer of the hashes (positions, for ranges) of keys requested since the last evaluation.
   std::vector<std::uint64_t> sampled_keys_;
   std::size_t sampled_count_{};
   /// Positions of sampled keys, ascending; empty until ranges are measured.
   mutable std::vector<std::uint64_t> stored_positions_;
-  mutable double key_count_at_sample_{};  ///< how many records there were then
+  mutable double key_count_at_sample_{};  ///< key count when stored_positions_ was sampled
 };
 
 }  // namespace shardsim

@@ -8,19 +8,19 @@
 
 namespace shardsim {
 
-/// Turns numbers that follow each other into numbers that look random.
+/// Hashes sequential numbers to pseudo-random ones.
 constexpr std::uint64_t spread_bits(std::uint64_t z) { return mix64(z, HashStream::scatter); }
 
-/// Makes keys for a table whose records form collections, such as the orders of a customer or the
-/// points of a time window. The records of a collection share a partition key. There are 2^bits
-/// partition keys; at 40 bits hardly any two collections get the same one by chance.
+/// Builds composite keys for a table whose records form collections, such as the orders of a
+/// customer or the points of a time window. A collection is all records with one partition key.
+/// There are 2^bits partition keys; at 40 bits, collisions are negligible.
 class Collections {
  public:
   explicit constexpr Collections(std::uint32_t bits = 40) : bits_(bits) {}
 
   KeyScheme scheme() const { return KeyScheme::in_collections(std::uint64_t{1} << bits_); }
-  /// The key of a record: `record` is its own number, and `common` what its collection has in
-  /// common. Collections lie anywhere in key order.
+  /// The key of record number `record` in the collection identified by `common` (such as a customer
+  /// id). Collections are hashed to pseudo-random positions in key order.
   constexpr Key key(std::uint64_t common, std::uint64_t record) const {
     return in(anywhere(common), record);
   }
@@ -32,25 +32,23 @@ class Collections {
   constexpr std::uint64_t anywhere(std::uint64_t common) const {
     return spread_bits(common) >> (64 - bits_);
   }
-  /// The first collection whose key begins with this salt: each salt has an equal part of the
-  /// order.
+  /// The first collection with this salt prefix. The salts divide the key space equally.
   constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts) const {
     return ((salt << bits_) + salts - 1) / salts;
   }
-  /// A collection whose key begins with a salt, before what its records have in common.
+  /// The collection whose key is a salt prefix followed by the hash of `common`.
   constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
                                  std::uint64_t salts) const {
     return first_of_salt(salt, salts) + anywhere(common) / salts;
   }
-  /// The collection of the time at which a run begins, if keys begin with the time.
+  /// For time-prefixed keys: the collection that corresponds to the start of the run.
   constexpr std::uint64_t opening() const { return std::uint64_t{1} << (bits_ - 1); }
 
  private:
   std::uint32_t bits_;
 };
 
-/// The keys of a table that has one record for each key of a workload, each alone in its
-/// collection.
+/// The keys of a table with one single-record collection per workload key.
 class KeysInCollections final : public Keys {
  public:
   KeysInCollections(const Workload& workload, Collections collections)

@@ -6,7 +6,7 @@ namespace shardsim {
 
 std::uint64_t ConsistencyObserver::session_of(const Request& request,
                                               Versions::Index record) const {
-  // In a closed loop, the upper half of a request's number is its client.
+  // In a closed loop, the upper 32 bits of a request id identify the client.
   const std::uint64_t session =
       sessions_ == Sessions::of_clients ? request.id.value >> 32 : request.zone.value;
   return (session << 32) | record;

@@ -11,42 +11,41 @@
 
 namespace shardsim {
 
-/// Counts how consistent a table's answers were.
+/// Staleness and monotonic-read counters of a table.
 struct ConsistencyCounters {
   std::uint64_t reads{};
-  /// Reads that gave an older version than one that had been acknowledged before they began.
+  /// Reads that returned an older version than one acknowledged before the read began.
   std::uint64_t stale_reads{};
-  Duration
-      staleness{};  ///< how long a newer version had been acknowledged, summed over stale reads
+  Duration staleness{};  ///< time since the newer version was acknowledged, summed over stale reads
   std::uint64_t writes{};                ///< acknowledged writes
-  Visibility visibility{};               ///< how soon reads see an acknowledged write
+  Visibility visibility{};               ///< fraction of reads that see a write, by the write's age
   std::uint64_t session_reads{};         ///< reads of keys that the same session had read before
-  std::uint64_t monotonic_violations{};  ///< session reads that gave an older version than before
+  std::uint64_t monotonic_violations{};  ///< session reads that returned an older version
 };
 
-/// Compares the version that each read gives with what it should give: the newest version that was
-/// acknowledged before the read began, and not an older one than its session had read.
+/// Detects stale and non-monotonic reads. A read should return at least the newest version
+/// acknowledged before it began, and at least the version that its session read last.
 ///
-/// Times are those at the coordinator, as in PBS (Bailis et al., VLDB 2012). For a client, a write
-/// is acknowledged a little later and its read begins a little earlier, so every read that a client
-/// would call stale is counted. An answer counts even when its client has given up.
+/// Times are taken at the coordinator, as in PBS (Bailis et al., VLDB 2012). A client sees the
+/// acknowledgment later and starts its read earlier, so every read that is stale for a client is
+/// counted. A read counts even if its client has timed out.
 class ConsistencyObserver : public CountedByCluster {
  public:
   enum class Sessions : std::uint8_t { none, of_clients, of_zones };
   ConsistencyObserver(Versions& versions, Sessions sessions)
       : versions_(versions), sessions_(sessions) {}
 
-  /// What a read should give that begins now.
+  /// The minimum versions that a read must return, captured when the read begins.
   struct Expected {
     Version acknowledged{};
     Time acknowledged_at{};
     Time began{};
     Version read_before{};  ///< the version that the same session has read before
   };
-  /// `record` is the record of the key that is read; kAbsent if nobody has written the key.
+  /// `record` is the index of the key being read; kAbsent if the key was never written.
   Expected read_begins(const Request& request, Versions::Index record, Time now) const;
-  /// Checks the version that a read `found`. Returns for how long a newer version had been
-  /// acknowledged; 0 where the read was not stale.
+  /// Checks the version that a read `found`. Returns its staleness: the time since a newer version
+  /// was acknowledged, or 0 if the read is not stale.
   Duration read_answers(const Request& request, const Key& key, const Expected& expected,
                         Version found, Time now);
   void write_acknowledged(Versions::Index record, Version version, Time now);
@@ -60,8 +59,8 @@ class ConsistencyObserver : public CountedByCluster {
   Versions& versions_;
   Sessions sessions_;
   ConsistencyCounters counters_{};
-  std::unordered_map<std::uint64_t, Version>
-      read_;  ///< by session and record; never iterated over, since its order is not fixed
+  /// Newest version read, by session and record; never iterated (unspecified order).
+  std::unordered_map<std::uint64_t, Version> read_;
 };
 
 }  // namespace shardsim

@@ -9,14 +9,13 @@ namespace shardsim {
 
 class Table;
 
-/// A record of a table, and the nodes that have it. The client of a request looks them up, and the
-/// coordinator does so again, since they may have changed meanwhile.
+/// A record's key and its current replicas. The client resolves the route, and the coordinator
+/// refreshes it, since the placement may have changed meanwhile.
 struct Route {
-  /// No node is known before look_up().
+  /// The replica set is empty until look_up().
   Route(Table* of, const Key& record) : table(of), key(record) {}
 
-  /// Finds the nodes that have the record now. It costs nothing while the last result is still
-  /// valid.
+  /// Resolves the record's current replicas. A no-op while the last result is still valid.
   void look_up();
   bool leads_to(const Table& other, const Key& record) const {
     return table == &other && key == record;
@@ -24,29 +23,28 @@ struct Route {
 
   Table* table;
   Key key;
-  std::uint32_t epoch{UINT32_MAX};  ///< epoch in which the nodes were looked up
+  std::uint32_t epoch{UINT32_MAX};  ///< placement epoch of the last look_up()
   PartitionId partition{};
-  ReplicaSet replicas{};  ///< in preference order; while the record moves, the nodes that hold it
+  ReplicaSet replicas{};  ///< in preference order; during a migration, the current holders
 };
 
-/// A request at its coordinator, which is the node that its client has sent it to. A system
-/// performs the request by operations on tables, and each operation has its own copy of this
-/// struct. The copy is valid as long as its owner awaits the operation.
+/// A request at its coordinator, the node to which the client sent it. A system executes the
+/// request as table operations, each with its own copy of this struct. The copy is valid while its
+/// owner awaits the operation.
 struct CoordinatedRequest {
   Attempt* attempt{};
-  const Route* route{};  ///< leads to the record that decided which node the client asked
+  const Route* route{};  ///< route of the key by which the client chose the coordinator
   union {
     NodeId coordinator{};
-    NodeId at;  ///< the earlier name
+    NodeId at;  ///< compatibility alias
   };
-  std::uint16_t
-      step{};  ///< number of table operations that the coordinator had begun before this one
+  std::uint16_t step{};  ///< index of this table operation within the request
   /// How many records the operation reads or writes, all of one partition.
   std::uint16_t records{1};
 
   const Request& request() const { return attempt->request; }
   const JobContext& context() const { return attempt->context; }
-  /// Names the random draws of the operation at a replica; see Attempt::draws().
+  /// The key for this operation's random draws at a replica; see Attempt::draws().
   DrawKey draws(std::uint16_t replica = 0) const { return attempt->draws(step, replica); }
   /// Begins the next table operation of the request.
   CoordinatedRequest next_step(std::uint16_t records_of_it = 1) const {
@@ -57,7 +55,7 @@ struct CoordinatedRequest {
   }
 };
 
-/// A write to a table: of a record, or of several records of one partition; see Table::put().
+/// A write of one record, or of several records in one partition; see Table::put().
 struct Write {
   Table* table{};
   Key key{};

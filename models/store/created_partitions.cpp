@@ -9,7 +9,7 @@
 
 namespace shardsim {
 
-/// Looks a partition up in O(log(partitions)).
+/// A growable partition map with O(log partitions) lookup.
 class CreatedPartitions::Map final : public Placement {
  public:
   explicit Map(std::span<const Piece> pieces) {
@@ -83,8 +83,8 @@ std::vector<double> CreatedPartitions::partitions_by_node() const {
 
 ReplicaSet CreatedPartitions::choose_replicas(const std::vector<double>& total_counts,
                                               const std::vector<double>& batch_counts) const {
-  // Elasticsearch's weights of all shards of a node and of those of the same index
-  // (BalancedShardsAllocator.java). So a node that has joined does not get all new ones.
+  // Elasticsearch's balance factors for a node's total shards and its shards of the same index
+  // (BalancedShardsAllocator.java). They keep a new node from receiving all new shards.
   constexpr double kTotalWeight = 0.45;
   constexpr double kBatchWeight = 0.55;
   const auto same_domain = [&](const Member& a, const Member& b) {

@@ -12,20 +12,19 @@
 
 namespace shardsim {
 
-/// Places partitions that are created one after the other, such as those of each day's index. A
-/// partition is placed when it is created: at the nodes that have the fewest then, of all and of
-/// those that are created with it, or the least data for their weight. It stays there unless a
-/// planner moves it, or its node leaves.
+/// Places partitions that are created over time, such as the shards of a daily index. A new
+/// partition goes to the nodes with the fewest partitions (overall and of the same batch), or with
+/// the least data per weight. It stays there unless a planner moves it or its node leaves.
 ///
-/// Each partition has one partition key. It is the interval of hashes that ends with that key's.
+/// Each partition has one partition key and covers the hash interval that ends at that key's hash.
 class CreatedPartitions {
  public:
   CreatedPartitions(const Cluster& cluster, const CreationRule& rule, std::size_t replicas,
                     Spread spread)
       : cluster_(cluster), rule_(rule), replicas_(replicas), spread_(spread) {}
 
-  /// Makes a placement in which partitions lie as in `pieces`, for these members. All placements
-  /// that are in use get the partitions that are created later.
+  /// Builds a placement of `pieces` for these members. Partitions created later are added to every
+  /// placement still in use.
   std::shared_ptr<const Placement> place(std::span<const Placement::Piece> pieces,
                                          const Membership& members);
   /// Creates a partition for each of these partition keys.
@@ -33,9 +32,9 @@ class CreatedPartitions {
 
  private:
   class Map;
-  /// How many partitions with data each node has.
+  /// The number of unexpired partitions on each node.
   std::vector<double> partitions_by_node() const;
-  /// `has_new` counts the partitions that are created together with this one.
+  /// Both counts are partitions by node; `batch_counts` covers the batch being created.
   ReplicaSet choose_replicas(const std::vector<double>& total_counts,
                              const std::vector<double>& batch_counts) const;
 

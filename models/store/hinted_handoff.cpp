@@ -6,10 +6,10 @@
 namespace shardsim {
 
 namespace {
-// A batch is one message and one job of the replica, short enough to let other work in between.
+// A batch is one message and one job on the replica, small enough to interleave with other work.
 constexpr std::size_t kMaxHintsPerBatch = 64;
 constexpr std::int64_t kMaxHintBatchBytes = std::int64_t{64} * 1024;
-// To how many replicas a node hands hints over at once: Cassandra's max_hints_delivery_threads.
+// Concurrent deliveries per node: Cassandra's max_hints_delivery_threads.
 constexpr std::size_t kHintDeliveryThreads = 2;
 }  // namespace
 
@@ -19,7 +19,7 @@ HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
       sloppy_(on_ && shards.config().replication.repair.sloppy_quorum) {
   cluster_.counters().add_since_start([this] { return counters_in(counters_); });
   cluster_.counters().after_warmup([this] {
-    // The hints that wait now still wait during the measurement.
+    // Hints pending at the end of the warm-up carry over into the measurement.
     counters_ = {.hints_waiting = counters_.hints_waiting,
                  .most_hints_waiting = counters_.hints_waiting,
                  .hint_bytes_waiting = counters_.hint_bytes_waiting};
@@ -31,8 +31,8 @@ bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet&
                                   std::size_t n, NodeId& node) const {
   const std::vector<Member>& members = shards_.membership().members;
   const std::size_t count = members.size();
-  // The order consists of random draws; nodes that come again are skipped. Should the draws miss
-  // some nodes, all nodes follow in turn.
+  // Candidates are drawn by hash, skipping repeats. A linear pass follows in case the draws miss
+  // some nodes.
   const std::size_t draws = 4 * count;
   ReplicaSet taken = replicas;
   for (std::size_t i = 0; i < draws + count && taken.size() < kMostReplicas; ++i) {
@@ -205,7 +205,7 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
   }
   if (const bool served = co_await written; !served) co_return Bytes{};
   for (const Hint& hint : batch) {
-    // The key may have moved to other nodes; then the target does not need it.
+    // Skip keys that have moved off the target.
     if (!shards_.route(shards_.versions().key(hint.record)).replicas.contains(target)) continue;
     shards_.versions().apply(hint.record, target, hint.version);
     shards_.work().stored += hint.value;
@@ -213,8 +213,7 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
   hop = network_.send(target, holder, kHeader, bits.b);
   if (const bool arrived = co_await hop; !arrived) co_return Bytes{};
   if (holders_[holder.index()].disk != disk) co_return Bytes{};
-  // The delivered hints are still the first ones: new hints are appended, and nobody else removes
-  // any.
+  // The delivered hints are still at the front of the queue: others only append to it.
   std::deque<Hint>& left = holders_[holder.index()].for_target[target].hints;
   for (const Hint& hint : batch) {
     release_hint(holder, hint);

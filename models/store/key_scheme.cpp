@@ -42,8 +42,8 @@ class CompositePlacement final : public Placement {
   ReplicaSet replicas_of(PartitionId partition) const override {
     return inner_->replicas_of(partition);
   }
-  // The intervals of the inner placement are over hashes of partition keys. They say nothing about
-  // the hashes of whole keys, so there are no pieces.
+  // The inner placement's intervals are over hashes of partition keys, not of whole keys, so a
+  // hashed placement reports no pieces.
   std::vector<Piece> pieces() const override {
     return keeps_order() ? inner_->pieces() : std::vector<Piece>{};
   }
@@ -74,7 +74,7 @@ std::uint64_t KeyScheme::last_of(std::uint64_t collection) const {
 }
 
 Key KeyScheme::partition_key(const Key& key) const {
-  // The hash is scattered, so that neighbouring collections lie anywhere.
+  // Hash the collection index, so that adjacent collections are placed independently.
   const std::uint64_t scattered = mix64(seed_, collection(key.position) + 1);
   return {.hash = (key.position & prefix_mask_) | (scattered & ~prefix_mask_),
           .position = key.position};

@@ -10,28 +10,27 @@
 
 namespace shardsim {
 
-/// How partitions are placed that are created over time; see CreatedPartitions.
+/// Placement rule for partitions that are created over time; see CreatedPartitions.
 struct CreationRule {
-  bool by_weight{};    ///< where the least data is for a node's weight, not the fewest partitions
-  std::size_t kept{};  ///< how many of the newest partitions have data that is still kept
-  std::size_t at_once{1};  ///< how many partitions are created together, such as those of an index
+  bool by_weight{};        ///< balance data per node weight instead of partition counts
+  std::size_t kept{};      ///< number of newest partitions that are within retention
+  std::size_t at_once{1};  ///< partitions created per batch, such as the shards of an index
   /// One record of each partition that exists when the run begins; the oldest partition comes
   /// first.
   std::vector<Key> at_start{};
 };
 
-/// The records that a table has, by number. They take no memory: a key is worked out from its
-/// number.
+/// A table's key set. Keys are computed from their index and take no memory.
 class Keys {
  public:
   virtual ~Keys() = default;
-  /// How many records there are by now. It grows with those that requests insert into `kv_store`;
-  /// in other systems it is that of the beginning.
+  /// The current record count. It grows with inserts in `kv_store` and is constant in other
+  /// systems.
   virtual double count() const = 0;
-  /// The i-th key, i < count(); nullopt where only sorted_positions() are known.
+  /// The i-th key, i < count(); nullopt if only sorted_positions() are known.
   virtual std::optional<Key> key(std::uint64_t i) const = 0;
-  /// A sample of the keys' positions, ascending, by which ranges are cut; empty if positions are
-  /// spread evenly.
+  /// An ascending sample of key positions, used to choose range boundaries; empty if positions are
+  /// uniform.
   virtual std::vector<std::uint64_t> sorted_positions() const { return {}; }
   /// The number of partition keys, if records share them and each has the same number of records;
   /// else 0.
@@ -39,20 +38,19 @@ class Keys {
   /// The number of partitions if EvenPartitions is to place them; 0 if the store's placement
   /// decides where keys are.
   virtual std::uint32_t even_partitions() const { return 0; }
-  /// If partitions are created over time, and placed when they are: by which rule. Else nullopt,
-  /// and the store's placement decides where keys are.
+  /// The placement rule for partitions created over time; nullopt if the store's placement strategy
+  /// applies.
   virtual std::optional<CreationRule> creation() const { return {}; }
 };
 
-/// A table's keys, over which things are counted: all of them if there are few, else a fixed
-/// sample.
+/// A deterministic sample of a table's keys for estimates; all keys if the table is small.
 class KeySample {
  public:
   explicit KeySample(const Keys& keys) : keys_(keys) {}
 
   /// How many keys the table has.
   double count() const { return keys_.count(); }
-  /// Calls f(key) for at most `most` keys, evenly spread over their numbers.
+  /// Calls f(key) for at most `max_keys` keys at evenly spaced indices.
   template <class F>
   void each(std::size_t max_keys, F&& f) const {
     const double all = count();
@@ -66,15 +64,14 @@ class KeySample {
       any = true;
     }
     if (any) return;
-    // The keys of a trace are not known, but a sample of their positions is. Hashes are made up for
-    // them, since hashes are spread evenly anyway.
+    // For a trace, only a sample of key positions is known. Synthesize uniform hashes for it.
     const std::vector<std::uint64_t> positions = keys_.sorted_positions();
     for (std::size_t i = 0; i < positions.size(); ++i) {
       f(Key{.hash = UINT64_MAX / positions.size() * i, .position = positions[i]});
     }
   }
-  /// The keys that each() finds; never empty. If nothing is known about them, as for an index over
-  /// the keys of a trace, they are spread evenly.
+  /// The keys that each() visits; never empty. Falls back to evenly spaced keys if none are known,
+  /// as for an index over the keys of a trace.
   std::vector<Key> take(std::size_t max_keys) const {
     std::vector<Key> keys;
     keys.reserve(static_cast<std::size_t>(std::min(count(), static_cast<double>(max_keys))));
@@ -92,7 +89,7 @@ class KeySample {
   const Keys& keys_;
 };
 
-/// The keys that the workload's requests ask for.
+/// The key set of the workload.
 class KeysOfWorkload final : public Keys {
  public:
   explicit KeysOfWorkload(const Workload& workload) : workload_(workload) {}

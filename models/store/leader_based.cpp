@@ -6,7 +6,7 @@
 namespace shardsim {
 
 namespace {
-// A request fails after this many turns; see serve_at_leader().
+// Max redirects, elections and retries before serve_at_leader() fails a request.
 constexpr std::uint16_t kMaxLeaderTries = 16;
 }  // namespace
 
@@ -20,8 +20,8 @@ LeaderBased::LeaderBased(Shards& shards, std::uint64_t seed)
 }
 
 Located LeaderBased::located(const Route& route) const {
-  // While data moves, a route has the nodes that hold the record now, but the record's group is
-  // still that of the old placement.
+  // During a migration, a route lists the record's current holders, but its group still follows the
+  // old placement.
   if (route.epoch == shards_.epoch() && !shards_.rebalancer().moving()) [[likely]]
     return {route.partition, route.replicas};
   return shards_.placement().locate(route.key);
@@ -33,7 +33,7 @@ ReplicaGroup& LeaderBased::group_of(GroupRef& ref, const Key& key) {
   return leadership_[ref.group];
 }
 
-// Functions that serve requests.
+// Request handling.
 
 std::uint16_t LeaderBased::draw_index(std::uint16_t try_number, const ReplicaSet& members,
                                       NodeId node) {
@@ -171,7 +171,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     const bool committed = co_await wait;
     if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
-    // The new leader or epoch does not have the entry, so it must be written again.
+    // A new leader or epoch dropped the entry, so retry the write.
     if (!committed) continue;
     reply.failure = Failure::none;
     count_write(route.key, size, Version{reply.version});
@@ -233,7 +233,7 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
     const Time answered = simulation_.now();
     const std::uint64_t bits =
         network_chance(request_to_replica(coordinated, size), DrawFor::back).a;
-    // Each write is acknowledged when it is committed, so the answers don't go together.
+    // Each write is acknowledged at its own commit, so these replies are not batched.
     const bool heard = co_await network_.send(to, from, kHeader, bits, &coordinated.context());
     if (!heard) co_return failed(Joined::abandoned);
     reply.parts.network += simulation_.now() - answered;
@@ -292,13 +292,13 @@ Version LeaderBased::readable_version(const Located& where, const Key& key, Node
   const std::uint32_t group = leadership_.find(where);
   if (group == Leadership::kNone) return held;
   const ReplicaGroup& g = leadership_[group];
-  // Followers may have committed an entry before their leader has it on disk. It knows of it,
-  // though.
+  // Followers may commit an entry before the leader has flushed it. The leader can still serve it
+  // from memory.
   const bool knows_all = stores_ && g.members[g.leader] == node && leadership_.has_active_leader(g);
   return g.log.visible(held, knows_all ? g.log.end() : g.log.stored(g.index_of(node)), known);
 }
 
-// Functions that serve reads at followers.
+// Follower reads.
 
 Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route route, Bytes size) {
   leadership_.refresh();
@@ -349,7 +349,7 @@ Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
     leader = g.members[g.leader];
     written = g.heard[g.index_of(node)];
   }
-  // Heartbeats are not simulated. This computes when the last one arrived.
+  // Heartbeats are not simulated as messages; compute when the last one would have arrived.
   const Duration latency =
       cluster_.topology().latency(cluster_[leader].setup().rack, cluster_[node].setup().rack);
   const std::int64_t beat = config_.leader.heartbeat.count();
@@ -374,7 +374,7 @@ bool LeaderBased::is_fresh(const Located& where, NodeId node) const {
   return simulation_.now() - until <= config_.leader.max_staleness;
 }
 
-// Functions for members that lack entries.
+// Catch-up of lagging members.
 
 void LeaderBased::disk_lost(NodeId node) {
   for (const std::uint32_t group : leadership_.lose_disk(node)) mark_lagging(group, node);
@@ -392,11 +392,11 @@ void LeaderBased::on_new_leader(std::uint32_t group) {
   commit({group, leadership_.generation()});
 }
 
-// Functions that count for metrics.
+// Metrics.
 
 void LeaderBased::report(SystemReport& report) const {
   const ElectionCounters c = leadership_.counters();
-  // The balance is NaN where nobody leads, and std::fmax() ignores NaN.
+  // The imbalance is NaN if no group has a leader, and std::fmax() ignores NaN.
   if (!report.leaders) report.leaders = LeaderReport{.max_over_mean = NAN};
   report.leaders->elections += c.elections;
   report.leaders->without_leader += c.without_leader;

@@ -1,4 +1,4 @@
-// The part of LeaderBased that sends missing entries to members of a group that were down.
+// LeaderBased: catch-up of lagging members, and return of leadership to preferred leaders.
 #include <algorithm>
 
 #include "models/store/leader_based.h"
@@ -6,7 +6,7 @@
 namespace shardsim {
 
 namespace {
-// The longest wait between two tries to reach a member that stays silent.
+// Max backoff between attempts to reach an unresponsive member.
 constexpr Duration kMaxCatchUpBackoff{1'000'000'000};
 }  // namespace
 
@@ -129,7 +129,7 @@ Task<bool> LeaderBased::transfer(NodeId from, NodeId to, Bytes size) {
 Task<bool> LeaderBased::apply_missing_entry(GroupRef ref, NodeId node, Version version) {
   ReplicaGroup& g = leadership_[ref.group];
   const std::uint64_t i = g.log.find(version);
-  // A new leader has dropped the entry, so there is nothing to take.
+  // A new leader has truncated the entry, so there is nothing to apply.
   if (i == g.log.end()) co_return true;
   const Versions::Index record = g.log[i].record;
   const Bytes size = g.log[i].size;
@@ -155,11 +155,11 @@ Process LeaderBased::restore_preferred_leaders() {
     const std::uint32_t generation = leadership_.generation();
     const bool moving = shards_.rebalancer().moving();
     bool away = false;
-    bool soon = false;  // whether a first member is up, and only lacks the newest entries
+    bool soon = false;  // a preferred leader is up and only lacks the newest entries
     for (std::uint32_t g = 0; generation == leadership_.generation() && g < leadership_.size();
          ++g) {
       const ReplicaGroup& group = leadership_[g];
-      // If the leader has crashed, the next request elects another one, which may begin this again.
+      // Skip crashed leaders: the next request triggers an election, which may restart this loop.
       const bool gone = cluster_[group.members[group.leader]].life() != group.life;
       if (group.leader == 0 || gone || (!moving && leadership_.restore_preferred_leader(g)))
         continue;

@@ -1,4 +1,4 @@
-// The part of LeaderBased that writes to the log of a group, and commits what its members have.
+// LeaderBased: log append, replication to followers, and commit.
 #include <algorithm>
 
 #include "models/store/leader_based.h"
@@ -8,8 +8,7 @@
 namespace shardsim {
 
 namespace {
-// How long entries stay in the log after their commit. By then, every member has heard of the
-// commit.
+// How long entries stay in the log after commit, so that every member learns of the commit first.
 constexpr Duration kLogRetention{1'000'000'000};
 }  // namespace
 
@@ -20,10 +19,9 @@ Version LeaderBased::append(ReplicaRequest request, const Key& key, std::uint16_
   ReplicaGroup& g = leadership_[ref.group];
   Versions& versions = shards_.versions();
   request.record = versions.find_or_add(key);
-  // The log needs the entry even where the client has given up, so this work has no deadline.
+  // Replication continues even if the client times out, so it has no deadline.
   request.context = {.priority = Priority::write, .traced = request.context.traced};
-  constexpr unsigned kTermShift =
-      34;  // the term is above the number of the write, so writes of a later term are newer
+  constexpr unsigned kTermShift = 34;  // the term fills the high bits, so a later term orders last
   const Version version{(std::uint64_t{g.term} << kTermShift) | ++last_write_};
   SHARDSIM_CHECK(last_write_ >> kTermShift == 0, "leaders write at most 2^34 times in a run");
   SHARDSIM_CHECK(version.value >> Versions::kBits == 0, "a group has at most 2^14 terms");
@@ -89,8 +87,8 @@ Process LeaderBased::forward_entry(ReplicaRequest request, Key key, Version vers
     request.draws = next_background_draws();
     co_await simulation_.delay(config_.leader.heartbeat);
     if (!shards_.rebalancer().moving()) {
-      // The groups of the new epoch find out which nodes have the entry. If it is not committed,
-      // its client's request starts again.
+      // The new epoch's groups recompute which nodes have the entry. If it is uncommitted, the
+      // request is retried.
       leadership_.refresh();
       co_return;
     }
@@ -161,7 +159,7 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
     if (!moves) {
       stored = co_await slot.answer(Bytes{0});
     } else {
-      // The others have been answered by now.
+      // The batch's reply has already left, so acknowledge separately.
       stored = co_await network_.send(request.to, request.from, kHeader, network_chance(request).b,
                                       &request.context);
     }
@@ -198,8 +196,8 @@ void LeaderBased::on_follower_ack(GroupRef ref, NodeId leader, NodeId member, st
   if (ref.generation != leadership_.generation()) return;
   ReplicaGroup& g = leadership_[ref.group];
   if (!leadership_.has_active_leader(g)) {
-    // The leader was down meanwhile and has forgotten who waits for the entry. The next leader
-    // decides about it, as soon as one can be elected.
+    // The leader crashed meanwhile and lost its pending requests. The next leader commits or
+    // truncates the entry.
     mark_lagging(ref.group, member);
     return;
   }

@@ -66,8 +66,7 @@ Task<Reply> Leaderless::get(CoordinatedRequest coordinated, Route route, Bytes s
   co_return reply_to_read(coordinated.request(), route.key, expected, quorum, answered);
 }
 
-// This is a function of its own, since g++ would keep the reply in the frame of the coroutine
-// get().
+// Kept out of get() so that g++ does not store the reply in the coroutine frame.
 Reply Leaderless::reply_to_read(const Request& request, const Key& key,
                                 const ConsistencyObserver::Expected& expected,
                                 const Join<Reply>& quorum, Time answered) {
@@ -100,8 +99,8 @@ ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& 
                                              Join<Reply>& quorum) {
   ReadRepair::Handle repair = repair_.watch(request, key);
   request.context = claiming(request.context);
-  // Asks all replicas, or only as many as the quorum needs. In that case it asks the coordinator,
-  // if it is a replica, and then the others, beginning with a random one.
+  // Read from all replicas or only from a quorum. The coordinator comes first if it is a replica;
+  // the others follow from a random offset.
   const std::size_t n = replicas.size();
   std::size_t left = config_.read_from == ReadFrom::all ? n : need;
   if (choice_.informed() && left < n) {
@@ -109,8 +108,8 @@ ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& 
          choice_.replicas(request.from, request.draws, replicas, left, views_)) {
       request.draws.replica = replica;
       request.to = replicas[replica];
-      // Coordinators prefer nodes that answer fast. A message with many keys takes long at any
-      // node, so its time is not noted.
+      // A multi-key batch is slow on any node, so exclude it from the response times that guide
+      // replica selection.
       if (messages_.collecting()) [[unlikely]] {
         read_replica_batched(request, key, quorum.branch(), repair.another());
       } else {
@@ -192,7 +191,7 @@ Process Leaderless::read_replica_timed(ReplicaRequest request, Key key, Join<Rep
     quorum.answer(reply);
     co_return;
   }
-  // The replica stays silent: the coordinator waits as long as its client does.
+  // The replica is unresponsive: the request stays outstanding until the client's deadline.
   if (how == Joined::abandoned && request.context.deadline > simulation_.now()) {
     co_await simulation_.until(request.context.deadline);
   }
@@ -278,7 +277,7 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
   bool heard = false;
   if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
     heard = co_await forward_write(request, new_owner, version);
-    // The others have been answered by now.
+    // The batch's reply has already left, so acknowledge separately.
     if (heard) {
       heard = co_await network_.send(request.to, request.from, kHeader, network_chance(request).b,
                                      &request.context);
@@ -320,7 +319,7 @@ Process Leaderless::hint_after_timeout(ReplicaRequest request, Version version, 
   const ReplicaSet replicas = shards_.route(key).replicas;
   if (!replicas.contains(target) || !handoff_.makes_hint(target)) co_return;
   if (!handoff_.find_fallback(request.from, key, replicas, 0, request.to)) co_return;
-  request.context = {};  // the client's deadline is over
+  request.context = {};  // the client's deadline has passed
   handoff_.write(request, target, version, {});
 }
 

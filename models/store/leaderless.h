@@ -12,15 +12,15 @@
 
 namespace shardsim {
 
-/// Replication by quorums without leaders (Dynamo, SOSP 2007, section 4.5). Any replica may
-/// coordinate a request. A read takes the newest version of read_quorum answers; a write goes to
-/// all replicas and waits for write_quorum of them. Read repair, hinted handoff and anti-entropy
-/// update replicas that missed writes.
+/// Leaderless quorum replication (Dynamo, SOSP 2007, section 4.5). Any replica may coordinate a
+/// request. A read returns the newest version among read_quorum replies; a write goes to all
+/// replicas and waits for write_quorum acknowledgments. Read repair, hinted handoff and
+/// anti-entropy update replicas that missed writes.
 class Leaderless final : public Replication {
  public:
   Leaderless(Shards& shards, std::uint64_t seed);
 
-  /// Chooses at random one of the key's replicas that are believed to be up.
+  /// Chooses a replica that is not marked down, by `replica_choice` (random by default).
   bool choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const override;
 
   void start() override { anti_entropy_.start(); }
@@ -32,28 +32,26 @@ class Leaderless final : public Replication {
   void report(SystemReport& report) const override;
 
  private:
-  /// The number of nodes that can answer for a key: replicas that are believed to be up, and with
-  /// sloppy quorums also stand-ins for the others.
+  /// The number of nodes that can serve a key: replicas not marked down plus, with sloppy quorums,
+  /// fallback nodes.
   std::size_t reachable(NodeId self, const Key& key, const ReplicaSet& replicas) const;
-  /// Asks the record's replicas for its version. With sloppy quorums, stand-ins answer for replicas
-  /// that are down.
+  /// Sends a read to the record's replicas. With sloppy quorums, fallback nodes replace replicas
+  /// that are marked down.
   ReadRepair::Handle send_reads(const ReplicaRequest& request, const Route& route, std::size_t need,
                                 Join<Reply>& quorum);
   ReadRepair::Handle send_reads_to(ReplicaRequest request, const Key& key,
                                    const ReplicaSet& replicas, std::size_t need,
                                    Join<Reply>& quorum);
-  /// The reply to a read whose quorum had answered at the time `answered`; counts whether it is
-  /// stale.
+  /// Builds the reply to a read that reached its quorum at `answered`, and records its staleness.
   Reply reply_to_read(const Request& request, const Key& key,
                       const ConsistencyObserver::Expected& expected, const Join<Reply>& quorum,
                       Time answered);
   Process read_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                        ReadRepair::Handle repair);
-  /// Does what read_replica() does, in a message that the request's records share.
+  /// read_replica() within a multi-key request, batched into one message per node.
   Process read_replica_batched(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                                ReadRepair::Handle repair);
-  /// Does what read_replica() does, and notes how fast the replica answers, for coordinators that
-  /// choose replicas by their speed.
+  /// read_replica() that also records the replica's response time, for adaptive replica selection.
   Process read_replica_timed(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                              ReadRepair::Handle repair);
   /// Sends a write to all replicas, and hints for those that are down.
@@ -61,21 +59,21 @@ class Leaderless final : public Replication {
                    Join<Reply>& quorum);
   Process write_replica(ReplicaRequest request, Version version, std::uint32_t epoch,
                         Join<Reply>::Branch quorum);
-  /// Does what write_replica() does, in a message that the request's records share.
+  /// write_replica() within a multi-key request, batched into one message per node.
   Process write_replica_batched(ReplicaRequest request, Version version, std::uint32_t epoch,
                                 Join<Reply>::Branch quorum);
-  /// Writes the version at request.to, unless that node no longer owns the key: its coordinator may
-  /// have chosen the replicas in an earlier epoch.
+  /// Applies the write on request.to. Returns false if that node no longer owns the key because the
+  /// coordinator routed it in an earlier epoch.
   bool apply_if_owner(const ReplicaRequest& request, Version version, std::uint32_t epoch);
-  /// Called when a replica will never acknowledge a write. The coordinator finds that out when the
-  /// write times out, and leaves a hint then.
+  /// Called when a replica will never acknowledge a write. The coordinator stores a hint once the
+  /// write timeout expires.
   void on_write_timeout(const ReplicaRequest& request, Version version, Time sent);
   Process hint_after_timeout(ReplicaRequest request, Version version, Time sent);
   void send_hint(ReplicaRequest request, const Route& route, std::size_t down, Version version,
                  Join<Reply>& quorum);
 
-  /// The version of a key that `node` has. `record` may be kAbsent, where nobody had written the
-  /// key when the read began.
+  /// The version of a key on `node`. `record` is kAbsent if the key was unwritten when the read
+  /// began.
   Version version_at(const Key& key, Versions::Index record, NodeId node) const;
 
   const ReplicationConfig& config_;
@@ -84,7 +82,7 @@ class Leaderless final : public Replication {
   HintedHandoff handoff_;
   AntiEntropy anti_entropy_;
   ReplicaChoice choice_;
-  NodeViews views_{};  ///< what each coordinator knows of the replicas
+  NodeViews views_{};  ///< each coordinator's latency and queue estimates for the replicas
   std::uint64_t last_version_{};
 };
 

@@ -80,8 +80,7 @@ bool Leadership::connected(NodeId a, NodeId b) const {
 Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) const {
   const NetworkFaults& faults = cluster_.network().faults();
   const NetworkEnd self{cluster_[members[leader]]};
-  std::array<Time, kMostReplicas>
-      silent{};  // when each of the others fell silent, in ascending order
+  std::array<Time, kMostReplicas> silent{};  // when each other member became unreachable, ascending
   std::size_t others = 0;
   for (std::size_t m = 0; m < members.size(); ++m) {
     if (m == leader) continue;
@@ -129,7 +128,7 @@ Time Leadership::confirm(std::uint32_t group) {
   return g.round_ends;
 }
 
-// Functions that hold elections.
+// Elections.
 
 bool Leadership::begin_election(std::uint32_t group) {
   ReplicaGroup& g = *groups_[group];
@@ -141,7 +140,7 @@ bool Leadership::begin_election(std::uint32_t group) {
         cut_off ? quorum_lost_at(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
   }
   if (!could_elect(g)) {
-    if (cut_off) g.lost_at = kNever;  // the leader may continue when the cut is over
+    if (cut_off) g.lost_at = kNever;  // the leader may resume when the partition heals
     g.hopeless_at = simulation().now();
     return false;
   }
@@ -153,13 +152,12 @@ bool Leadership::begin_election(std::uint32_t group) {
 Process Leadership::elect(std::uint32_t group) {
   const std::uint32_t generation = generation_;
   ElectionState election = initial_election_state(*groups_[group]);
-  // Suspends once, so that the process that began the election is among those that wait for its
-  // end.
+  // Yield once, so that the caller is on the wait list before the election can finish.
   co_await simulation().delay(Duration{0});
   for (;;) {
     if (generation != generation_) co_return;
     ReplicaGroup& g = *groups_[group];
-    if (has_active_leader(g)) break;  // the leader had only been silent, so no election is needed
+    if (has_active_leader(g)) break;  // the leader was only unreachable; no election needed
     if (!could_elect(g)) {
       g.hopeless_at = simulation().now();
       break;
@@ -199,7 +197,7 @@ Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup&
     election.term[m] = election.voted[m] = g.term;
     election.timer[m] = lost + election_timeout(g, m, g.term + 1);
   }
-  // The old leader waits longer than the others, since it has come back only now.
+  // The old leader has just restarted, so its timeout expires after the others'.
   election.timer[g.leader] += config_.leader.election_timeout_max;
   return election;
 }
@@ -219,25 +217,25 @@ bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
   for (std::size_t m = 0; m < n && config_.majority_commits(); ++m) {
     const NodeId node = g.members[m];
     if (m == candidate) continue;
-    // Asking for a vote and answering takes two messages, whose time is computed here.
+    // The vote request and reply are sent for traffic accounting only; their latency is computed
+    // below.
     static_cast<void>(cluster_.network().send(self, node, Bytes{100}, 0));
     if (!connected(self, node)) continue;
     const Duration latency =
         cluster_.topology().latency(cluster_[self].setup().rack, cluster_[node].setup().rack);
     if (election.timer[m] < asked + latency && election.term[m] < term)
-      continue;  // this member becomes a candidate before the request arrives
+      continue;  // this member times out and becomes a candidate first
     if (election.term[m] > term) {
       election.term[candidate] = std::max(election.term[candidate], election.term[m]);
       continue;
     }
     election.term[m] = term;
     static_cast<void>(cluster_.network().send(node, self, Bytes{100}, 0));
-    if ((g.empty >> m & 1u) != 0)
-      continue;  // the member lost its disk, and with it the memory of its votes, so it can't vote
+    if ((g.empty >> m & 1u) != 0) continue;  // the member lost its vote history with its disk
     if (election.voted[m] == term || g.log.stored(m) > g.log.stored(candidate)) continue;
     election.voted[m] = term;
     election.timer[m] = asked + latency + election_timeout(g, m, term + 1);
-    // Inserts the vote so that votes stay in the order of their arrival.
+    // Keep the votes sorted by arrival time.
     std::size_t at = granted++;
     for (; votes[at - 1] > asked + 2 * latency; --at) votes[at] = votes[at - 1];
     votes[at] = asked + 2 * latency;
@@ -296,8 +294,7 @@ void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uin
   g.lost_at = kNever;
   g.hopeless_at = kStart;
   g.electing = false;
-  // Members that the leader reaches have answered it. Of all other members, the leader knows
-  // nothing.
+  // The new leader knows the log positions only of the members that it can reach.
   g.log.forget_acknowledgements();
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     if (connected(g.members[member], g.members[m])) g.log.acknowledge(m, g.log.stored(m));
@@ -335,13 +332,13 @@ void Leadership::resume_waiters(std::uint32_t group) {
   }
 }
 
-// Functions for nodes that lost their disk.
+// Disk loss.
 
 std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
   refresh();
   const Versions& versions = shards_.versions();
-  std::map<std::uint32_t, std::vector<LogEntry>>
-      forgotten;  // by group: entries that the log has forgotten; every group with writes is in it
+  // By group: trimmed entries to restore; has a key for every group with writes.
+  std::map<std::uint32_t, std::vector<LogEntry>> forgotten;
   for (Versions::Index record = 0; record < versions.size(); ++record) {
     const Located where = shards_.placement().locate(versions.key(record));
     if (!where.replicas.contains(node)) continue;
@@ -371,7 +368,7 @@ std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
   return groups;
 }
 
-// Functions that begin a new epoch.
+// Epoch changes.
 
 void Leadership::begin_epoch() {
   epoch_ = shards_.epoch();
@@ -386,8 +383,8 @@ void Leadership::begin_epoch() {
 }
 
 void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& before) {
-  // An entry that is committed, but not on all disks, continues in the record's new group. An entry
-  // that is not committed is undone everywhere, and its request starts again.
+  // Committed entries carry over into each record's new group, since some replicas may still lack
+  // them. Uncommitted entries are rolled back everywhere, and their requests are retried.
   Versions& versions = shards_.versions();
   std::vector<LogEntry> kept;
   std::vector<CommitWait*> dropped;
@@ -424,8 +421,8 @@ void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& 
 }
 
 void Leadership::assign_initial_leader(ReplicaGroup& g) {
-  // Chooses the member that is up and has the most entries. Before the epoch began, it got the
-  // entries that it had lacked.
+  // Choose the live member with the longest log, and treat it as having caught up before the epoch
+  // began.
   std::size_t best = 0;
   for (std::size_t m = 1; m < g.members.size(); ++m) {
     const bool up = cluster_[g.members[m]].up();
@@ -444,7 +441,7 @@ void Leadership::assign_initial_leader(ReplicaGroup& g) {
   }
 }
 
-// Functions that count for metrics.
+// Metrics.
 
 ElectionCounters Leadership::counters() const {
   ElectionCounters c = counters_;
@@ -472,9 +469,9 @@ double Leadership::balance() const {
     all += 1;
     max_led = std::max(max_led, led[node.index()] += 1);
   }
-  // If no group has a leader, there is no balance to compute.
+  // The imbalance is undefined if no group has a leader.
   if (all == 0) return std::numeric_limits<double>::quiet_NaN();
-  // Nodes that are on their way out may still lead, too.
+  // Average over all members plus any leaving nodes that still lead groups.
   for (const Member& m : shards_.membership().members) led[m.node.index()] += 1;
   const auto nodes =
       static_cast<double>(led.size()) - static_cast<double>(std::ranges::count(led, 0.0));

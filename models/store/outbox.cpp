@@ -12,7 +12,7 @@ Outbox::Outbox(Service& service, Duration interval) : service_(service), interva
 Simulation& Outbox::simulation() const { return service_.simulation(); }
 
 Time Outbox::next_poll(NodeId node) const {
-  // Each node reads its outbox at its own time within the interval, not all at once.
+  // Stagger the nodes' polls across the interval.
   const auto interval = static_cast<std::uint64_t>(interval_.count());
   const Duration first{static_cast<std::int64_t>(below(spread_bits(node.value), interval))};
   const auto before = (simulation().now() - kStart + interval_ - first) / interval_;

@@ -12,24 +12,23 @@ namespace shardsim {
 
 class Service;
 
-/// Writes that follow from a record and go to other tables later, such as entries of an index. They
-/// are stored with the record, so no crash loses them. In every interval the node reads them from
-/// there and repeats them until the tables have taken them.
+/// A transactional outbox for asynchronous writes to other tables, such as index entries. The
+/// writes are stored with their source record, so they survive crashes. Each node polls its outbox
+/// once per interval and retries the writes until they succeed.
 class Outbox : public CountedByCluster {
  public:
   Outbox(Service& service, Duration interval);
   Simulation& simulation() const;
 
-  /// Delivers `writes`, one after the other, for a record that `attempt` has just written at
-  /// `node`. Returns how long it took. The outbox changes the attempt; `writes` must outlive the
-  /// task.
+  /// Delivers `writes` sequentially for a record that `attempt` has just written on `node`. Returns
+  /// the delivery lag. Modifies the attempt; `writes` must outlive the task.
   Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes);
 
-  /// Number of records whose writes are not all delivered.
+  /// The number of records with undelivered writes.
   std::uint64_t owed() const { return pending_; }
-  /// How long it took to deliver the writes of the other records.
+  /// The lag of completed deliveries.
   const Histogram& lag() const { return lag_.ended(); }
-  /// The same of all records, of which some may wait forever.
+  /// The lag of all deliveries, with pending ones as censored observations.
   KaplanMeier lag_of_all() const { return lag_.at(simulation().now()); }
 
   // Compatibility aliases.

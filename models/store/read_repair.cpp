@@ -31,7 +31,7 @@ void ReadRepair::Handle::record_answer(NodeId node, Version version) {
 void ReadRepair::Handle::release_reference() {
   Read* read = std::exchange(read_, nullptr);
   if (--read->references > 0) return;
-  // At the end of a run, the store is destroyed before the processes that are left.
+  // At the end of a run, the store is destroyed before the remaining coroutines.
   if (!read->simulation->ending()) read->owner->repair_in_background(*read);
   read->~Read();
   FramePool::release(read);
@@ -49,7 +49,7 @@ bool ReadRepair::Read::differs() const {
 }
 
 ReplicaSet ReadRepair::stale_replicas(const Read& read) const {
-  // Stand-ins need no repair, only replicas do.
+  // Only replicas are repaired, not fallback nodes.
   const ReplicaSet replicas = shards_.route(read.key).replicas;
   ReplicaSet stale;
   for (const Answer& a : read.received()) {

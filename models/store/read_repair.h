@@ -9,21 +9,21 @@
 
 namespace shardsim {
 
-/// Read repair. If the answers of a read's quorum differ, the coordinator writes the newest version
-/// to the replicas that gave an older one, and replies when they have it. So no later read by a
-/// quorum finds an older version. This is Cassandra's `read_repair: BLOCKING`, its default
-/// since 4.0 (cassandra.apache.org/doc/latest/operating/read_repair.html).
+/// Blocking read repair. If the replies of a read quorum differ, the coordinator writes the newest
+/// version to the stale replicas and replies once they acknowledge, which makes quorum reads
+/// monotonic. This is Cassandra's `read_repair: BLOCKING`, its default since 4.0
+/// (cassandra.apache.org/doc/latest/operating/read_repair.html).
 ///
-/// Replicas beyond the quorum are compared when each of them has answered or can't answer any more.
-/// Nobody awaits the writes to these (Dynamo, SOSP 2007, section 5).
+/// Replicas beyond the quorum are compared once all have replied or failed, and are repaired in the
+/// background (Dynamo, SOSP 2007, section 5).
 class ReadRepair final : public ReplicaWork {
   struct Read;
 
  public:
   ReadRepair(Shards& shards, std::uint64_t seed);
 
-  /// A reference to a read that is being observed. Each request to a replica has one; when the last
-  /// reference ends, the answers are compared. A default Handle observes nothing.
+  /// A counted reference to a tracked read. Each replica request holds one; releasing the last one
+  /// compares the replies. A default Handle tracks nothing.
   class Handle {
    public:
     Handle() = default;
@@ -35,13 +35,13 @@ class ReadRepair final : public ReplicaWork {
     }
     /// Makes another reference to the same read.
     Handle another() const;
-    /// Notes the version that `node` gave.
+    /// Records the version that `node` returned.
     void found(NodeId node, Version version) {
       if (read_ != nullptr) [[unlikely]]
         record_answer(node, version);
     }
 
-    /// Whether the answers so far differ.
+    /// Whether the versions returned so far differ.
     bool differs() const { return read_ != nullptr && read_->differs(); }
 
    private:
@@ -52,14 +52,14 @@ class ReadRepair final : public ReplicaWork {
     Read* read_{};
   };
 
-  /// Begins to observe a read, before the coordinator sends its requests; gives an empty Handle
-  /// where read repair is off.
+  /// Starts tracking a read; call it before sending the replica requests. Returns an empty Handle
+  /// if read repair is off.
   Handle watch(const ReplicaRequest& request, const Key& key) {
     return on_ ? begin(request, key) : Handle{};
   }
 
-  /// Writes the newest version to the replicas that gave an older one. Gives false where one of
-  /// them does not acknowledge it.
+  /// Writes the newest version to the stale replicas. Yields false if any of them fails to
+  /// acknowledge.
   Task<bool> repair_stale(const Handle* handle);
 
   std::uint64_t reads_that_differed() const { return reads_that_differed_; }
@@ -83,19 +83,18 @@ class ReadRepair final : public ReplicaWork {
     Key key{};
     std::uint32_t answers{};
     std::array<Answer, kMostReplicas> answer{};
-    bool counted{};  ///< among the reads that differed
+    bool counted{};  ///< already counted in reads_that_differed_
 
     std::span<const Answer> received() const { return {answer.data(), answers}; }
     Version newest() const;
     bool differs() const;
   };
   Handle begin(const ReplicaRequest& request, const Key& key);
-  /// The replicas that gave an older version than others did.
+  /// The replicas that returned an older version than the newest reply.
   ReplicaSet stale_replicas(const Read& read) const;
   void repair_in_background(Read& read);
   void count_mismatch(Read& read);
-  /// Writes the newest version to a replica that gave an older one, and notes in `read` that it has
-  /// it.
+  /// Sends the newest version to one stale replica and marks that replica as current in `read`.
   void repair_replica(Read& read, NodeId replica, Join<char>::Branch written);
   Process write_back(ReplicaRequest request, Key key, Version version, Join<char>::Branch written);
 

@@ -10,25 +10,25 @@
 
 namespace shardsim {
 
-/// What a planner balances between nodes: the number of partitions, when members change; or bytes;
-/// or requests.
+/// What a planner equalizes across nodes: partition counts (on membership changes only), stored
+/// bytes, or request rates.
 enum class BalanceBy : std::uint8_t { membership, storage, load };
 
-/// The limits above which a partition is cut in two. A limit of 0 is not applied.
+/// Thresholds above which a partition is split in two; 0 disables a threshold.
 struct SplitConfig {
   bool on{};
   /// The default of CockroachDB's range_max_bytes.
   Bytes above_bytes{std::int64_t{512} * 1024 * 1024};
-  /// CockroachDB's kv.range_split.load_qps_threshold, which decided up to version 22.2. TiKV has
-  /// 3,000.
+  /// CockroachDB's kv.range_split.load_qps_threshold, its split criterion up to version 22.2. TiKV
+  /// uses 3,000.
   Rate above_rate{2500};
-  /// Processor time a second. Since version 23.1, CockroachDB splits a range above 500 ms
+  /// CPU time per second. Since version 23.1, CockroachDB splits a range above 500 ms
   /// (kv.range_split.load_cpu_threshold; github.com/cockroachdb/cockroach,
-  /// pkg/kv/kvserver/replica_split_load.go). That is the rate above if a request takes 200 us, as a
-  /// read of 1 KiB does by default.
+  /// pkg/kv/kvserver/replica_split_load.go). That equals the default above_rate at 200 us per
+  /// request, the default cost of a 1 KiB read.
   Duration above_processor_time{};
 };
-/// Two neighbouring partitions become one when both are below each limit that is set.
+/// Two adjacent partitions are merged when both are below every nonzero threshold.
 struct MergeConfig {
   bool on{};
   /// The default of CockroachDB's range_min_bytes.
@@ -36,12 +36,13 @@ struct MergeConfig {
   Rate below_rate{0};
 };
 
-/// The `rebalance` settings: what makes data move, which data, and how fast.
+/// The `rebalance` settings: what triggers rebalancing, which planner chooses the moves, and how
+/// fast data is streamed.
 struct RebalanceConfig {
-  Bytes throttle{25'000'000};  ///< bytes a second that each sending node may send
+  Bytes throttle{25'000'000};  ///< max bytes/s per sending node
   Bytes chunk{std::int64_t{64} * 1024};
   std::size_t planner{};                    ///< index into built_in_planners()
-  std::optional<Duration> replace_after{};  ///< none: nodes that stay away are not replaced
+  std::optional<Duration> replace_after{};  ///< nullopt: never replace down nodes
   BalanceBy by{BalanceBy::membership};
   Duration interval{10'000'000'000};
   double threshold{0.1};
@@ -52,7 +53,7 @@ struct RebalanceConfig {
   MergeConfig merge{};
 
   const PlannerKind& planner_kind() const;
-  /// Whether a planner looks at loads and sizes every `interval`.
+  /// Whether the balancer evaluates partition loads and sizes every `interval`.
   bool is_periodic() const { return by != BalanceBy::membership || split.on || merge.on; }
   void describe(Fields& f);
 
@@ -60,7 +61,7 @@ struct RebalanceConfig {
   bool looks() const { return is_periodic(); }
 };
 
-/// Adds an objection to the `store` section for settings that do not work with this placement
+/// Reports an error in the `store` section if the planner is incompatible with the placement
 /// strategy.
 void check_rebalance(const RebalanceConfig& c, const PlacementStrategy& strategy, Fields& f);
 

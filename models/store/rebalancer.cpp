@@ -17,16 +17,15 @@
 namespace shardsim {
 
 namespace {
-// A sender sends a chunk again after this time if the chunk was lost or a node was down.
+// Delay before resending a chunk that was lost or hit a down node.
 constexpr Duration kChunkRetryDelay = 100ms;
-// How many chunks of one sender may be under way. With chunks of 64 KiB, that is enough to send 100
-// MB/s to another region, 35 ms away.
+// Per sender. With 64 KiB chunks, enough for 100 MB/s to another region 35 ms away.
 constexpr std::size_t kMaxChunksInFlight = 64;
 
 std::uint64_t in_kib(Bytes size) { return static_cast<std::uint64_t>((size.count + 1023) / 1024); }
 
-// The nodes that hold a key while it moves. `has_moved(from, to)` says whether keys at this place
-// in the order have moved from one node to the other.
+// The nodes that hold a key during a migration. `has_moved(from, to)` tells whether that flow has
+// cut the key over.
 template <class HasMoved>
 ReplicaSet holders_between(const ReplicaSet& before, const ReplicaSet& after,
                            const HasMoved& has_moved) {
@@ -44,8 +43,8 @@ ReplicaSet holders_between(const ReplicaSet& before, const ReplicaSet& after,
     }
     if (there) holding.push_back(holder);
   }
-  // A node that leaves without handing its copy on serves until the epoch changes. That happens
-  // when fewer nodes remain than there are replicas.
+  // A leaving node without a successor serves until the epoch changes. That happens when fewer
+  // nodes remain than the replication factor.
   for (const NodeId node : before) {
     bool paired = after.contains(node);
     for (const SlotMove& m : transition) paired = paired || m.from == node;
@@ -54,13 +53,13 @@ ReplicaSet holders_between(const ReplicaSet& before, const ReplicaSet& after,
   return holding;
 }
 
-/// Where keys lie after moves that were interrupted: some have moved, the others are where they
-/// were.
+/// The placement after an interrupted migration: migrated keys on their new nodes, the rest on
+/// their old ones.
 class PartlyMoved final : public Placement {
  public:
   using Progress = std::map<std::pair<NodeId, NodeId>, std::uint64_t>;
-  /// `progress` has, for each source and destination, the place in the order before which keys have
-  /// moved; UINT64_MAX where all have.
+  /// `progress` maps (source, destination) to the rank below which keys have moved; UINT64_MAX if
+  /// all have.
   PartlyMoved(std::shared_ptr<const Placement> before, std::shared_ptr<const Placement> after,
               Progress progress)
       : before_(std::move(before)), after_(std::move(after)), progress_(std::move(progress)) {}
@@ -106,8 +105,8 @@ ReplicaSet Rebalancer::holders(const Key& key, const ReplicaSet& before) const {
   const std::uint64_t rank = move_order(key);
   return holders_between(before, next_.placement->locate(key).replicas,
                          [&](NodeId from, NodeId to) {
-                           // If there is no flow, no sampled key goes from this node to that one.
-                           // The few other keys that do are cut over when the epoch changes.
+                           // A node pair with no sampled key has no flow; its few keys are cut over
+                           // at the epoch change.
                            const Flow* flow = flow_of(from, to);
                            return flow != nullptr && precedes(rank, flow->moved);
                          });
@@ -122,7 +121,7 @@ bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId nod
   for (const SlotMove& m : pair_replicas(before, after)) {
     if (m.from != node && !is_dead(m.from)) continue;
     Flow* flow = flow_of(m.from, m.to);
-    if (m.from != node) {  // the source can't pass the write on, so it goes with the chunk
+    if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
       if (flow != nullptr && !precedes(rank, flow->moved)) flow->late.insert({rank, record});
       continue;
     }
@@ -170,7 +169,7 @@ Epoch Rebalancer::finish_epoch() {
     for (const Flow& f : flows_) progress[{f.source, f.destination}] = f.moved;
     epoch.goal = epoch.placement;
     epoch.placement = std::make_shared<PartlyMoved>(table_.now.placement, epoch.goal, progress);
-    // The next operation plans what is left, and counts it.
+    // The next migration plans and counts the remainder.
     log_.back().bytes_planned = log_.back().bytes_moved;
     log_.back().cause += ", interrupted";
   }
@@ -224,7 +223,7 @@ void Rebalancer::collect_written() {
     const std::uint64_t rank = move_order(key);
     for (const SlotMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
       auto [at, fresh] = flow_index_.try_emplace(pair_of(m.from, m.to), flows_.size());
-      if (fresh) {  // no sampled key goes from this node to that one, so there is no flow yet
+      if (fresh) {  // the key sample produced no flow for this node pair
         Flow& flow = flows_.emplace_back();
         flow.source = m.from;
         flow.destination = m.to;
@@ -258,7 +257,7 @@ void Rebalancer::assign_chunks(std::span<const Key> keys) {
       assignments_.push_back({sender, i, upto - assigned, holders});
       assigned = upto;
     };
-    // Rounds the sums of shares, so that each chunk has one sender.
+    // Round the cumulative shares, so that each chunk has exactly one sender.
     for (double sum = 0; share != shares.end() && share->source == flow.source &&
                          share->destination == flow.destination;
          ++share) {
@@ -278,7 +277,7 @@ Duration Rebalancer::chunk_interval(const Flow& flow) const {
 }
 
 Process Rebalancer::run_sender(Join<char>::Branch done) {
-  // One process sends all that is assigned to one node, and then takes the next node.
+  // Each iteration sends all assignments of one sender node.
   while (!interrupted_ && next_assignment_ < assignments_.size()) {
     const std::size_t first = next_assignment_;
     const NodeId sender = assignments_[first].sender;
@@ -304,7 +303,7 @@ Process Rebalancer::run_sender(Join<char>::Branch done) {
       Assignment next = left.front();
       left.pop_front();
       co_await send(&next, &in_flight);
-      if (next.chunks > 0) {  // a node is down, so the others come first
+      if (next.chunks > 0) {  // a node is down: try the other flows first
         left.push_back(next);
         if (++deferred < left.size()) continue;
         co_await simulation().delay(kChunkRetryDelay);
@@ -312,14 +311,14 @@ Process Rebalancer::run_sender(Join<char>::Branch done) {
         continue;
       }
       deferred = 0;
-      // To take all permits is to wait until every chunk has been applied. That is done after the
-      // last flow, and after each one if the number of flows at once is limited.
+      // Taking all permits waits for the chunks in flight. Do so after the last flow, or after
+      // every flow if moves_at_once is set.
       if (!left.empty() && config_.moves_at_once == 0) continue;
       for (std::size_t n = 0; n < kMaxChunksInFlight; ++n) co_await in_flight.take();
       for (std::size_t n = 0; n < kMaxChunksInFlight; ++n) in_flight.give_back();
     }
-    // Moves that were interrupted end first: each of them gives its permit back to `under_way`,
-    // which must not be gone by then.
+    // After an interruption, drain the chunks in flight: they return permits to `in_flight`, which
+    // must still exist.
     for (std::size_t n = 0; interrupted_ && n < kMaxChunksInFlight; ++n) co_await in_flight.take();
     --sending_;
   }
@@ -366,7 +365,7 @@ Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
   Flow& flow = flows_[i];
   const NodeId to = flow.destination;
   if (!can_send(flow, chunk.sender)) co_return false;
-  if (is_dead(chunk.sender)) {  // no node has a copy any more
+  if (is_dead(chunk.sender)) {  // no replica survives
     apply(flow, chunk, {});
     co_return true;
   }
@@ -444,8 +443,8 @@ Version Rebalancer::source_version(const Flow& flow, Versions::Index record) con
 }
 
 Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
-  // The chunk has the versions that the source and the sender hold at this moment. Later writes
-  // reach the destination by must_forward().
+  // Snapshot the versions of the source and the sender. Later writes reach the destination through
+  // must_forward().
   flow.read = std::max(flow.read, chunk.until);
   Contents sent;
   const auto take = [&](auto at, auto end) {
@@ -465,7 +464,7 @@ void Rebalancer::apply(Flow& flow, const Chunk& chunk, const std::vector<SentVer
   SHARDSIM_CHECK(chunk.from >= flow.moved && !flow.ahead.contains(chunk.from),
                  "a chunk is applied once");
   for (const auto& [record, version] : sent) {
-    // If a new leader has withdrawn the write meanwhile, the source is back at the one before.
+    // If a new leader has rolled the write back meanwhile, use the source's current version.
     const Version now = versions_.withdrawn(version) ? source_version(flow, record) : version;
     versions_.apply(record, flow.destination, now);
   }
@@ -479,7 +478,7 @@ void Rebalancer::apply(Flow& flow, const Chunk& chunk, const std::vector<SentVer
     }
   }
   flow.late.erase(late, later);
-  // Requests for a key go to the destination when all chunks up to that of the key are there.
+  // Advance the cut-over point across the contiguous applied chunks.
   flow.ahead.emplace(chunk.from, chunk.until);
   while (!flow.ahead.empty() && flow.ahead.begin()->first == flow.moved) {
     flow.moved = flow.ahead.begin()->second;

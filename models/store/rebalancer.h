@@ -21,38 +21,37 @@
 
 namespace shardsim {
 
-/// Moves a table's records from one epoch to the next while the table serves.
+/// Migrates a table's records from one placement epoch to the next while the table keeps serving.
 ///
-/// What moves is a set of flows: (source, destination, share of the keys). A flow goes through its
-/// keys in the order of move_order(), chunk by chunk. A sender reads a chunk, which is a job on its
-/// servers, and sends it through both interfaces. The destination applies it in a job of its own,
-/// and from that moment on, requests for the chunk's keys go there (the cut-over). So no list of a
-/// billion keys is needed to know who holds one: a key has moved when its place in the order is
-/// below its flow's progress.
+/// A migration is a set of flows: (source, destination, fraction of the keys). A flow streams its
+/// keys in chunks, in ascending rank, where a key's rank is its move_order(). The sender reads a
+/// chunk (a CPU job) and sends it through both network interfaces. The destination applies it in
+/// another job, after which requests for the chunk's keys go there (the cut-over). Ownership thus
+/// needs no per-key state: a key has moved when its rank is below its flow's progress.
 ///
-/// The source gives up its copy, but any node with a copy may be the sender; see choose_senders().
-/// What the source alone has must reach the destination too, or a quorum could miss it. So the
-/// source compares versions with the sender, and sends the records of which it has newer ones.
+/// The source is the node that loses its replica, but any replica may be the sender; see
+/// choose_senders(). Writes that only the source has must also reach the destination, or a quorum
+/// could miss them. So the source compares versions with the sender and sends its newer records
+/// itself.
 ///
-/// A sender begins a chunk whenever its throttle allows, while earlier ones are still under way. A
-/// node works on as many chunks at once as it has servers; further ones wait outside its queue, so
-/// that requests need not wait behind all of them.
+/// A sender pipelines chunks as fast as its throttle allows. A node processes at most one chunk per
+/// core at a time; further chunks wait outside its queue, so that requests do not queue behind
+/// them.
 ///
-/// Each sender starts at a time of its own and with a target of its own. If they kept step, their
-/// chunks would come in bursts, and all would fill one new node before the next.
+/// Senders stagger their start times and first destinations. In lockstep, chunks would arrive in
+/// bursts and fill one new node at a time.
 ///
-/// A write that reaches the source after the key's chunk was read is passed on to the destination
-/// before it is acknowledged. So an acknowledged write is on as many replicas after the cut-over as
-/// before. A crash of the source or the destination stops a flow. It goes on when both nodes are
-/// up, with the chunks that were not applied, since what was applied or acknowledged is on disk.
-/// For any other sender that is down, the source sends.
+/// A write that reaches the source after its key's chunk was read is forwarded to the destination
+/// before it is acknowledged, so the cut-over preserves the write's replica count. A crash of the
+/// source or destination pauses a flow. It resumes with the unapplied chunks once both are up,
+/// since applied chunks and acknowledged writes are durable. If any other sender is down, the
+/// source sends instead.
 ///
-/// A node that is given up is not waited for. Another node with a copy sends in its place, the
-/// newest version that any of them has. If no node has a copy any more, the data is lost, and the
-/// new copy begins empty.
+/// A source that is declared dead is not waited for: another replica sends the newest version among
+/// the survivors. If no replica survives, the data is lost and the new replica starts empty.
 class Rebalancer {
  public:
-  /// At most so many keys are looked up to find the flows of a move.
+  /// Max keys sampled to find the flows of a migration.
   static constexpr std::size_t kKeysCounted = 1u << 18;
 
   Rebalancer(const TableView& table, Versions& versions, TableWork& work, std::uint64_t seed);
@@ -62,22 +61,22 @@ class Rebalancer {
 
   bool moving() const { return next_.placement != nullptr; }
 
-  /// The nodes that hold `key` while records move: the replicas `before` the move, with the
-  /// destination in the place of the source if the key has been cut over.
+  /// The nodes that hold `key` during a migration: the replicas `before` it, with the destination
+  /// replacing the source once the key is cut over.
   ReplicaSet holders(const Key& key, const ReplicaSet& before) const;
 
-  /// Call this when `node` has just applied a write of `key` while records move. It returns true if
-  /// the write must reach another node, `heir`, before it is acknowledged.
+  /// Call after `node` has applied a write of `key` during a migration. Returns true if the write
+  /// must be forwarded to `new_owner` before it is acknowledged.
   bool must_forward(const Key& key, Versions::Index record, NodeId node, NodeId& new_owner);
 
-  /// Works out what must move to reach the next epoch. From then on, moving() is true.
+  /// Computes the flows to the next epoch. Afterwards moving() is true.
   void begin(PlannedEpoch planned);
-  /// Moves the records, and returns the epoch that all of them have reached. After interrupt() some
-  /// keys lie where they were: the epoch that is returned says so, and has a goal.
+  /// Runs the migration and returns the resulting epoch. After interrupt(), that epoch has a partly
+  /// migrated placement, and the target placement as its `goal`.
   Task<Epoch> move();
-  /// Ends the moves as soon as what is under way has arrived.
+  /// Stops the migration once the chunks in flight have finished.
   void interrupt() { interrupted_ = true; }
-  /// Says whether the node is given up: not to be waited for.
+  /// Declares a node dead (`gone`) or alive again. Flows do not wait for a dead source.
   void give_up(NodeId node, bool gone) {
     if (node.index() >= dead_.size()) dead_.resize(node.index() + 1);
     dead_[node.index()] = gone;
@@ -91,34 +90,34 @@ class Rebalancer {
   }
 
  private:
-  /// A record and its place in the order.
+  /// A record's rank in move_order(), and its index.
   using OrderedRecord = std::pair<std::uint64_t, Versions::Index>;
-  /// A record and the version that a chunk has of it.
+  /// A record and its version in a chunk.
   using SentVersion = std::pair<Versions::Index, Version>;
   struct Flow {
     NodeId source{};
     NodeId destination{};
-    double share{};  ///< the share of all keys that the flow moves
-    Bytes chunk{};   ///< the size of a chunk
+    double share{};  ///< fraction of all keys that the flow moves
+    Bytes chunk{};
     std::uint64_t chunks{};
-    std::uint64_t begun{};  ///< chunks that a sender has begun
-    std::uint64_t read{};   ///< keys before this place in the order have been read at the source
-    std::uint64_t moved{};  ///< keys before this place have been applied at the destination
-    /// Chunks that were applied before an earlier one: where each begins and ends.
+    std::uint64_t begun{};  ///< chunks started so far
+    std::uint64_t read{};   ///< keys below this rank have been read at the source
+    std::uint64_t moved{};  ///< keys below this rank have been cut over
+    /// Chunks applied out of order: first rank to end rank.
     std::map<std::uint64_t, std::uint64_t> ahead;
-    /// Records that were written before the move, in their order.
+    /// Records written before the migration, sorted by rank.
     std::vector<OrderedRecord> written;
-    /// Records that were written since the move began, in their order.
+    /// Records written since the migration began, sorted by rank.
     std::set<OrderedRecord> late;
   };
-  /// The keys of a flow from one place in the order up to, and without, another.
+  /// The keys of a flow with a rank in [from, until).
   struct Chunk {
     NodeId sender{};
     std::uint64_t from{};
     std::uint64_t until{};
     ReplicaSet holders{};  ///< nodes that can take over from the sender
   };
-  /// What a chunk has of records that were written.
+  /// The versions of the written records in a chunk.
   struct Contents {
     std::vector<SentVersion> records;
     std::int64_t newer_at_source{};  ///< records of which the source has newer versions
@@ -130,7 +129,7 @@ class Rebalancer {
     std::uint64_t chunks{};
     ReplicaSet holders{};  ///< nodes that can take over from the sender
   };
-  /// As the end of a chunk: after the last place.
+  /// Sentinel chunk end, past the last rank.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
   static bool precedes(std::uint64_t rank, std::uint64_t end) { return rank < end || end == kEnd; }
   static std::uint64_t pair_of(NodeId source, NodeId destination) {
@@ -148,32 +147,33 @@ class Rebalancer {
   std::size_t concurrent_senders() const;
   bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
   bool up(NodeId node) const { return table_.cluster[node].up() && !is_dead(node); }
-  /// Whether chunks of the flow can go now, if `sender` sends them.
+  /// Whether `sender` can send chunks of the flow now.
   bool can_send(const Flow& flow, NodeId sender) const {
     const bool source = is_dead(flow.source) ? up(sender) || is_dead(sender) : up(flow.source);
     return source && up(flow.destination);
   }
-  /// The node that sends now. If the source is given up, any holder that is up takes over from a
-  /// sender that is down; else the source does, later.
+  /// Replaces a down sender with any live replica if the source is dead. Otherwise returns
+  /// `sender`, and the caller falls back to the source.
   NodeId current_sender(const Flow& flow, NodeId sender, const ReplicaSet& holders) const;
-  /// The version that counts as that of the flow's source. For a source that is given up, it is the
-  /// newest one that another node has.
+  /// The record's version at the flow's source or, if the source is dead, the newest version among
+  /// the surviving replicas.
   Version source_version(const Flow& flow, Versions::Index record) const;
   Epoch finish_epoch();
-  /// The time between the beginnings of two chunks of this flow at one sender.
+  /// The throttle's minimum interval between two chunks of this flow at one sender.
   Duration chunk_interval(const Flow& flow) const;
   Process run_sender(Join<char>::Branch done);
-  /// Begins to send the assigned chunks, one after the other; each has a permit until it is
-  /// applied. Leaves chunks over if the source or the destination is down.
+  /// Starts the assigned chunks in order; each holds a permit until it is applied. Returns early if
+  /// the source or the destination is down.
   Task<char> send(Assignment* assigned, Permits* in_flight);
   Process send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight);
   Task<bool> try_chunk(std::size_t flow, Chunk chunk);
-  /// Lets the source send the records of a chunk of which it has newer versions than the sender.
+  /// Sends from the source those records of a chunk for which it has newer versions than the
+  /// sender.
   Task<bool> send_newer_versions(std::size_t flow, NodeId source, std::int64_t records,
                                  std::uint64_t chunk);
   Contents read_chunk(Flow& flow, const Chunk& chunk);
   void apply(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent);
-  /// Lets a server of the node work on a chunk; false where it did not.
+  /// Runs the job that reads or applies a chunk on `node`; false if the job was not served.
   Task<bool> run_chunk_job(NodeId node, Duration demand, Bytes size);
 
   const TableView table_;
@@ -184,14 +184,14 @@ class Rebalancer {
   Epoch next_;  ///< empty while nothing moves
   /// Sorted by source and destination.
   std::vector<Flow> flows_;
-  /// Where in flows_ the flow of a pair of nodes is; never iterated, since its order is arbitrary.
+  /// Index into flows_ by node pair; never iterated (unspecified order).
   std::unordered_map<std::uint64_t, std::size_t> flow_index_;
   std::vector<Assignment> assignments_;    ///< sorted by sender
-  std::size_t next_assignment_{};          ///< the first one of the next sender
-  std::size_t next_sender_{};              ///< how many senders have begun
-  std::size_t sending_{};                  ///< how many senders are sending
-  std::map<NodeId, Time> next_send_time_;  ///< when a node's throttle lets it begin another chunk
-  std::map<NodeId, Permits> chunk_slots_;  ///< for the chunks that a node works on
+  std::size_t next_assignment_{};          ///< first assignment of the next sender
+  std::size_t next_sender_{};              ///< senders started so far
+  std::size_t sending_{};                  ///< senders active now
+  std::map<NodeId, Time> next_send_time_;  ///< earliest start of each node's next chunk
+  std::map<NodeId, Permits> chunk_slots_;  ///< limits concurrent chunk jobs per node
   std::uint64_t chunks_{};
   bool interrupted_{};
   std::vector<bool> dead_;  ///< by node

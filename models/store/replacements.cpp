@@ -34,7 +34,7 @@ void Replacements::on_silence_change(NodeId node) {
 Process Replacements::await_replacement(NodeId node, Time silent_since) {
   const Duration timeout = *config_.rebalance.replace_after;
   co_await simulation().until(silent_since + timeout);
-  // Nobody gives a node up before its silence is noticed, nor while too few others are left.
+  // Retry until the node is marked down and enough other nodes remain.
   while (cluster_.left_at(node) == kNever && silent(node) && !given_up(node) &&
          cluster_.down_since(node) == silent_since) {
     replace_overdue_nodes();

@@ -12,41 +12,42 @@
 
 namespace shardsim {
 
-/// Decides when a table gives up a silent node, so that others make its copies again. The node is
-/// only a member without data from then on. When it is heard again, it joins like a new one.
+/// Declares a node dead ("given up") after it has been unresponsive for `replace_after`, so that
+/// its data is re-replicated on other nodes. The node then owns no data. If it recovers, it rejoins
+/// like a new node.
 ///
-/// No node is given up as long as fewer nodes will be left than a record has copies.
+/// No node is declared dead if fewer nodes than the replication factor would remain.
 class Replacements {
  public:
   struct Table {
-    std::function<void(std::span<const NodeId>)> replace;  ///< called for nodes that are given up
-    std::function<void(NodeId)> take_back;  ///< called for such a node when it is heard again
-    std::function<bool(NodeId)> leaves;     ///< whether a node is about to leave the cluster
+    std::function<void(std::span<const NodeId>)> replace;  ///< called for nodes declared dead
+    std::function<void(NodeId)> take_back;                 ///< called when a dead node recovers
+    std::function<bool(NodeId)> leaves;  ///< whether a node is about to leave the cluster
   };
   Replacements(Cluster& cluster, const StoreConfig& config, Table table);
   Replacements(const Replacements&) = delete;
   Replacements& operator=(const Replacements&) = delete;
   Simulation& simulation() { return cluster_.simulation(); }
 
-  /// Begins to watch the nodes, if the config replaces any.
+  /// Starts monitoring the nodes, if `replace_after` is set.
   void start();
-  /// Whether the node is given up and still silent.
+  /// Whether the node is declared dead and has not recovered.
   bool given_up(NodeId node) const {
     return node.index() < nodes_.size() && nodes_[node.index()].given_up;
   }
-  /// The table calls this when all moves have ended, with the nodes that now have its data.
+  /// Called when a migration completes, with the nodes that now hold the table's data.
   void moved(const Membership& now);
   std::optional<ReplacementReport> report() const;
 
  private:
   struct Absence {
-    Time since{kNever};  ///< since when copies of the node are missing; kNever if none are
+    Time since{kNever};  ///< when the node's replicas became unavailable, or kNever
     bool given_up{};
   };
   void on_silence_change(NodeId node);
   Process await_replacement(NodeId node, Time silent_since);
   bool silent(NodeId node) const { return cluster_.condition(node).silent(); }
-  /// Gives up all nodes whose time is over, if enough others are left.
+  /// Declares all overdue nodes dead, if enough other nodes remain.
   void replace_overdue_nodes();
   void end_absence(Absence& absence);
 
@@ -54,8 +55,8 @@ class Replacements {
   const StoreConfig& config_;
   Table table_;
   std::vector<Absence> nodes_;
-  std::uint32_t absent_{};  ///< nodes whose copies are missing
-  Time at_risk_since_{};    ///< since when there is such a node
+  std::uint32_t absent_{};  ///< nodes whose replicas are unavailable
+  Time at_risk_since_{};    ///< start of the current under-replicated period
   ReplacementReport report_{};
 };
 

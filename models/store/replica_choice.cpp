@@ -68,7 +68,7 @@ bool ReplicaChoice::coordinator(const Attempt& attempt, const ReplicaSet& replic
   const ZoneId zone = attempt.request.zone;
   const Time now = attempt.sent;
   ReplicaSet candidates;
-  NodeId last_resort{kNoNode};  // a node at which the attempt before, or its hedge, has failed
+  NodeId last_resort{kNoNode};  // a node on which the previous attempt or its hedge failed
   for (const NodeId node : replicas) {
     if (!cluster_.believed_up(zone, node)) continue;
     if (node == attempt.avoid && attempt.context.second) continue;

@@ -13,17 +13,17 @@
 
 namespace shardsim {
 
-/// A strategy to choose a replica: of `compared` replicas drawn at random, it takes the one with
-/// the least score, and of equal ones the first drawn. To add a strategy, write its function, and
-/// add a line to the table in replica_choice.cpp.
+/// A replica selection strategy: it draws `compared` replicas at random and takes the lowest score,
+/// the first drawn on a tie. To add a strategy, write its score function and add a row to the table
+/// in replica_choice.cpp.
 struct ReplicaRank {
   std::size_t compared;  ///< number of replicas whose scores are compared
   bool watches;          ///< whether the score uses NodeViews
   double (*score)(const NodeViews::View& seen, Duration latency);
 };
 
-/// Chooses the replica that a client asks, and those that a coordinator asks for a read. It takes
-/// only nodes that are believed to be up. Allocates nothing.
+/// Replica selection: picks the coordinator for a client, and the replicas for a coordinator's
+/// read. Skips nodes that are marked down. Allocates nothing.
 class ReplicaChoice {
  public:
   static std::span<const Option> options();
@@ -36,13 +36,13 @@ class ReplicaChoice {
   /// Whether the strategy compares replicas, rather than choosing at random.
   bool informed() const { return strategy_ != 0; }
 
-  /// Chooses the node that a client asks. The client's circuit breakers must allow the node, and a
-  /// hedge must not go to the node that the first attempt went to. A retry goes to the node that
-  /// has just failed only if there is no other. Returns false if there is no such node.
+  /// Chooses the client's coordinator. Excludes nodes with an open circuit breaker and, for a
+  /// hedge, the node of the first attempt. A retry returns to the node that just failed only as a
+  /// last resort. Returns false if no node is eligible.
   bool coordinator(const Attempt& attempt, const ReplicaSet& replicas, NodeId& chosen) const;
 
-  /// The replicas that a coordinator asks, as indices into `replicas`. The coordinator itself comes
-  /// first where it is a replica. They are fewer than `count` where fewer are believed to be up.
+  /// The replicas that a coordinator reads from, as indices into `replicas`. The coordinator comes
+  /// first if it is a replica. Fewer than `count` if too many are marked down.
   class Indices {
    public:
     void push_back(std::size_t index) { indices_[size_++] = static_cast<std::uint16_t>(index); }

@@ -53,9 +53,8 @@ void ReplicaLog::lose(std::size_t member, std::size_t members, std::vector<LogEn
     entry.held = all;
     entry.committed_at = kStart;
   }
-  // The restored entries are merged with those in the log, since after the start of an epoch the
-  // log also has older ones. Entries that are not committed are newer than all others and keep
-  // their numbers.
+  // Merge rather than prepend: after an epoch change the log may also hold older entries.
+  // Uncommitted entries are the newest and keep their indices.
   base_ -= newest.size();
   std::vector<LogEntry> merged;
   merged.reserve(newest.size() + entries_.size() - head_);

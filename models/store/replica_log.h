@@ -13,9 +13,8 @@
 
 namespace shardsim {
 
-/// Lets a write wait until its log entry is committed: `const bool committed = co_await wait;`.
-/// Gives false where a later leader has dropped the entry. It lives in the frame of the waiting
-/// process.
+/// Awaits the commit of a log entry: `const bool committed = co_await wait;`. Yields false if a
+/// later leader truncates the entry. Lives in the waiting coroutine's frame.
 class CommitWait {
  public:
   CommitWait() = default;
@@ -45,22 +44,21 @@ struct LogEntry {
   Bytes size{};
   Time committed_at{kNever};
   CommitWait* waiting{};
-  std::uint8_t held{};  ///< one bit a member: whether it has the entry on disk
-  std::uint8_t owed{};  ///< one bit a member: whether, as the leader, it must still pass the entry
-                        ///< to the node that its copy is moving to
+  std::uint8_t held{};  ///< bit per member: has the entry on disk
+  /// Bit per member: as leader, must still forward the entry to its migration's destination.
+  std::uint8_t owed{};
 };
 
-/// The log of a group. It forgets entries that all members have on disk, that are committed, and of
-/// whose commit all members have heard.
+/// The replicated log of a group. An entry is trimmed once it is on every member's disk and all
+/// members know that it is committed.
 ///
-/// A member's log is the entries before its first gap, since a follower takes an entry only after
-/// the one before it (Raft, section 5.3). `stored` counts these entries, and `acknowledged` those
-/// of which the leader knows that the member has them. The numbers of entries start at kFirst and
-/// include forgotten ones. Appending and looking up allocate nothing once the log has reached its
-/// length.
+/// A member's log ends at its first gap, since followers accept entries only in order (Raft,
+/// section 5.3). `stored` is the end of that prefix, and `acknowledged` the end known to the
+/// leader. Entry indices start at kFirst and are unaffected by trimming. Appends and lookups
+/// allocate nothing in steady state.
 class ReplicaLog {
  public:
-  /// The number of the first entry. It leaves room for earlier entries that lose() restores.
+  /// The index of the first entry. It leaves room for the trimmed entries that lose() restores.
   static constexpr std::uint64_t kFirst = std::uint64_t{1} << 40;
 
   ReplicaLog() { stored_.fill(kFirst); }
@@ -68,8 +66,7 @@ class ReplicaLog {
   std::uint64_t end() const { return base_ + entries_.size() - head_; }
   LogEntry& operator[](std::uint64_t i) { return entries_[head_ + (i - base_)]; }
   const LogEntry& operator[](std::uint64_t i) const { return entries_[head_ + (i - base_)]; }
-  /// The number of the entry with this version; end() where it was forgotten or dropped. O(log
-  /// length).
+  /// The index of the entry with this version; end() if it was trimmed or truncated. O(log length).
   std::uint64_t find(Version version) const;
 
   std::uint64_t stored(std::size_t member) const { return stored_[member]; }
@@ -77,35 +74,35 @@ class ReplicaLog {
   std::uint64_t committed() const { return committed_; }
 
   void append(const LogEntry& entry);
-  /// Notes that `member` has entry `i` on disk.
+  /// Marks entry `i` as stored on `member`'s disk.
   void hold(std::uint64_t i, std::size_t member);
-  /// The first entry that `member` still has to pass on to the node that its copy is moving to.
+  /// The index of the first entry that `member` has not yet stored, or not yet forwarded to its
+  /// migration's destination.
   std::uint64_t forwarded_until(std::size_t member) const;
-  /// Notes that the leader has heard that `member` has all entries before `upto`.
+  /// Records at the leader that `member` has acknowledged all entries before `upto`.
   void acknowledge(std::size_t member, std::uint64_t upto) {
     acknowledged_[member] = std::max(acknowledged_[member], upto);
   }
-  /// Resets what the leader knows of the members, since there is a new leader.
+  /// Clears all acknowledgments after a leader change.
   void forget_acknowledgements() { acknowledged_.fill(0); }
   /// Commits the first entry that is not committed yet. Returns the write that waits for this
   /// commit, or null.
   CommitWait* commit_next(Time now);
   /// Removes the last entry and returns it.
   LogEntry drop_last();
-  /// Notes that `member`, one of `members`, has lost its disk. The others still have entries that
-  /// this log has forgotten, so those it needs are restored: `newest` is the last such write to
-  /// each record, in ascending order of versions.
+  /// Handles the loss of `member`'s disk by restoring the trimmed entries that it needs for
+  /// catch-up. `newest` has the last trimmed write of each record, in ascending version order;
+  /// `members` is the group size.
   void lose(std::size_t member, std::size_t members, std::vector<LogEntry> newest);
-  /// Forgets entries that are on the disks of all `members`, have been passed on, and were
-  /// committed before `before`.
+  /// Trims entries that are on the disks of all `members`, have been forwarded, and were committed
+  /// before `before`.
   void trim(std::size_t members, Time before);
 
-  /// The newest version of a record that a member may give to a reader. The member has `version` of
-  /// the record on disk, has the entries before `upto`, and knows what was committed by `known`.
+  /// The newest version of a record that a member may return to a reader. The member stores
+  /// `version`, has the entries before `upto`, and knows of all commits up to time `known`.
   Version visible(Version version, std::uint64_t upto, Time known) const;
-  /// The time up to which a member's state is complete, if it has the entries before `upto` and has
-  /// heard all that happened by `heard`. It is earlier than `heard` where the member lacks a
-  /// committed entry.
+  /// The time as of which a member is up to date, given the entries before `upto` and last leader
+  /// contact at `heard`. Earlier than `heard` if the member lacks a committed entry.
   Time fresh_until(std::uint64_t upto, Time heard) const;
 
   // Compatibility aliases.
@@ -113,8 +110,8 @@ class ReplicaLog {
 
  private:
   std::vector<LogEntry> entries_;
-  std::size_t head_{};          ///< index of the first entry in entries_ that is not forgotten
-  std::uint64_t base_{kFirst};  ///< number of the entry at head_
+  std::size_t head_{};          ///< offset of the first untrimmed entry in entries_
+  std::uint64_t base_{kFirst};  ///< log index of the entry at head_
   std::uint64_t committed_{kFirst};
   std::array<std::uint64_t, kMostReplicas> stored_{};
   std::array<std::uint64_t, kMostReplicas> acknowledged_{};

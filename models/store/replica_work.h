@@ -13,8 +13,8 @@
 
 namespace shardsim {
 
-/// The base of everything that sends work to replicas: the table, the sources of random numbers,
-/// and how the time of a request to a replica splits into parts.
+/// Base class of the components that send requests to replicas. Provides the table, the random
+/// streams, service-time draws, and the latency breakdown of replies.
 class ReplicaWork : public CountedByCluster {
  public:
   ReplicaWork(Shards& shards, std::uint64_t seed)
@@ -36,19 +36,18 @@ class ReplicaWork : public CountedByCluster {
  protected:
   ~ReplicaWork() = default;
 
-  /// What a coordinator asks a replica for.
+  /// A request from a coordinator to one replica.
   struct ReplicaRequest {
-    DrawKey draws{};  ///< names the random draws of the request; see draw_for()
+    DrawKey draws{};  ///< key of the request's random draws; see draw_for()
     NodeId from{};    ///< the coordinator
     NodeId to{};      ///< the replica
     JobContext context{};
     Bytes size{};  ///< size of the value, or of each row of a scan
-    /// The record's number; kAbsent if nobody has written it yet.
+    /// The record's index; kAbsent if it has never been written.
     Versions::Index record{Versions::kAbsent};
-    std::uint16_t records{
-        1};  ///< number of records in this message; `size` is the size of all of them together
+    std::uint16_t records{1};  ///< records in this message; `size` is their total
   };
-  /// Makes the request for a replica, which is still to be chosen.
+  /// Builds a replica request; the caller fills in `to`.
   static ReplicaRequest request_to_replica(const CoordinatedRequest& coordinated, Bytes size,
                                            Versions::Index record = Versions::kAbsent) {
     return {.draws = coordinated.draws(),
@@ -59,14 +58,14 @@ class ReplicaWork : public CountedByCluster {
             .record = record,
             .records = coordinated.records};
   }
-  /// The context of a read's job at a replica. If the attempt is one of two hedged ones, the node
-  /// cancels the other one when the job starts.
+  /// The job context for a replica read. For a hedged pair of attempts, the job that starts first
+  /// cancels the other.
   static JobContext claiming(JobContext context) {
     context.claims = context.tie != JobContext::kNoTie;
     return context;
   }
 
-  /// Makes the reply of a replica whose job is over. The time in the network is not known yet.
+  /// Builds a replica's reply from its finished job. The network time is added on arrival.
   static Reply reply_of(const Node::Job& job, Version version = {}) {
     Reply reply{.failure = job.served() ? Failure::none : Failure::rejected};
     reply.parts.queue = job.queued();
@@ -75,20 +74,19 @@ class ReplicaWork : public CountedByCluster {
     reply.waiting = job.waiting();
     return reply;
   }
-  // Nodes may have a log, a memory and a disk (sim/cluster/node_storage.h). These functions say
-  // what a job at a replica needs of them; call one before the job is awaited.
-  /// The job reads the record of `key`, or several that lie together.
+  // These functions add a job's storage I/O if nodes model a log, memory or disk
+  // (sim/cluster/node_storage.h). Call them before awaiting the job.
+  /// Adds the I/O for reading the record of `key`, or several adjacent records.
   void reads(Node::Job& job, const ReplicaRequest& request, const Key& key) {
     if (stores_) [[unlikely]]
       reads_stored(job, request.to, key.hash, request.size);
   }
-  /// The job writes the request's record.
+  /// Adds the I/O for writing the request's record.
   void writes(Node::Job& job, const ReplicaRequest& request) {
     if (stores_) [[unlikely]]
       writes_stored(job, request.to, request.record, request.size);
   }
-  /// The job reads much data, or writes it where it `changes` what the node has, one piece after
-  /// the other.
+  /// Adds sequential bulk I/O: a read, or a write if it `changes` the node's data.
   void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
     if (stores_) [[unlikely]]
       add_stream_io(job, node, size, changes);
@@ -96,16 +94,15 @@ class ReplicaWork : public CountedByCluster {
 
   /// Whether a node has left the cluster, with all its data, while a read waited for its disk.
   bool left_while_reading(NodeId node) const { return stores_ && cluster_.left_at(node) != kNever; }
-  /// Gives a replica's reply to the coordinator at the moment when it arrives. The request was sent
-  /// at `sent`.
+  /// Delivers an arriving replica reply to the quorum, adding the network time since `sent`.
   void answer_coordinator(Reply reply, Time sent, Join<Reply>::Branch& quorum) const {
     if (!reply.good()) return quorum.refuse();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     quorum.answer(reply);
   }
-  /// Makes the coordinator's reply when a quorum has answered: the newest version, the times of the
-  /// first answer, and the wait from there to the last one. All requests must have been sent at the
-  /// same time.
+  /// Merges a quorum's replies: the newest version, the latency breakdown of the first reply, and
+  /// the wait for the last reply as straggler time. All requests must have been sent at the same
+  /// time.
   static Reply joined_reply(const Join<Reply>& quorum) {
     const std::span<const Reply> replies = quorum.answers();
     Reply reply = replies.front();
@@ -113,19 +110,19 @@ class ReplicaWork : public CountedByCluster {
     for (const Reply& other : replies) reply.version = std::max(reply.version, other.version);
     return reply;
   }
-  /// Makes the coordinator's reply when no quorum has answered.
+  /// The coordinator's reply when the quorum was not reached.
   static Reply failed(Joined how) {
     return {.failure = how == Joined::refused ? Failure::rejected : Failure::timeout};
   }
 
-  /// Whether the record is moving from `node` to another node, which must then also get a write
-  /// that `node` has just taken; see Rebalancer::must_forward().
+  /// Whether a write just applied on `node` must be forwarded to the record's `new_owner` during a
+  /// migration; see Rebalancer::must_forward().
   bool find_new_owner(Versions::Index record, NodeId node, NodeId& new_owner) {
     return shards_.rebalancer().moving() &&
            shards_.rebalancer().must_forward(shards_.versions().key(record), record, node,
                                              new_owner);
   }
-  /// Passes a write on from request.to to `heir`. Gives true when `heir` has taken it and
+  /// Forwards a write from request.to to `new_owner`. Yields true if it was acknowledged and
   /// request.to has not crashed meanwhile.
   Task<bool> forward_write(const ReplicaRequest& request, NodeId new_owner, Version version) {
     return forward_write_task(request, new_owner, version);
@@ -146,20 +143,20 @@ class ReplicaWork : public CountedByCluster {
                             DrawFor what = DrawFor::operation) const {
     return network_random_.bits(draw_for(request.draws, what));
   }
-  /// Sends a request to its replica. `back` gets the random bits for the way back, so that the
-  /// replica's frame need not keep more.
+  /// Sends a request to its replica. `back` receives the random bits for the reply message, which
+  /// keeps the caller's coroutine frame small.
   Network::Message send_request(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
     const RandomBits bits = network_chance(request);
     back = bits.b;
     return network_.send(request.from, request.to, size, bits.a, &request.context);
   }
-  /// The time that a replica works for the records of a request: `service` for the first one, and
-  /// what a further one of the same message costs for each other.
+  /// Draws a replica's service time for a request: `service` for the first record, plus the
+  /// marginal cost of each further record in the message.
   Duration work(const Durations& service, const ReplicaRequest& request,
                 DrawFor what = DrawFor::operation) const {
     return work_on(request.records, service, request, what);
   }
-  /// The same for `n` look-ups, rows or KiB. Each of them takes a random time of its own.
+  /// Draws the service time of `n` lookups, rows or KiB, each sampled independently.
   Duration work_on(std::uint64_t n, const Durations& service, const ReplicaRequest& request,
                    DrawFor what = DrawFor::operation) const {
     const std::uint64_t bits = work_chance(request, what);
@@ -178,7 +175,7 @@ class ReplicaWork : public CountedByCluster {
   Network& network_;
   Simulation& simulation_;
   const ServiceConfig& costs_;
-  const bool stores_;  ///< whether nodes have a log, a memory or a disk
+  const bool stores_;  ///< whether nodes model a log, memory or disk
 
   void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size);
   void writes_stored(Node::Job& job, NodeId node, Versions::Index record, Bytes size);
@@ -196,8 +193,8 @@ class ReplicaWork : public CountedByCluster {
 
  private:
   void add_stream_io(Node::Job& job, NodeId node, Bytes size, bool changes);
-  // Only forward_write() may call this coroutine. It takes `request` by value, and another
-  // coroutine that called it would keep room for that copy in its own frame.
+  // Call only through forward_write(). This coroutine takes `request` by value, and a coroutine
+  // that called it directly would reserve room for the copy in its own frame.
   Task<bool> forward_write_task(ReplicaRequest request, NodeId new_owner, Version version);
 
   RandomStream service_;

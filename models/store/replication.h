@@ -10,9 +10,9 @@
 
 namespace shardsim {
 
-/// Keeps the copies of a record equal. This is the part of serving a request that differs between
-/// replication schemes. The coordinator runs get() and put(); whoever awaits them keeps the attempt
-/// alive. `route` says where the record is when they begin.
+/// Interface of a replication scheme (leaderless or leader-based). The coordinator runs get() and
+/// put(); the caller keeps the attempt alive while it awaits them. `route` is the record's replica
+/// set at the start of the operation.
 class Replication : public ReplicaWork {
  public:
   Replication(Shards& shards, std::uint64_t seed);
@@ -21,11 +21,11 @@ class Replication : public ReplicaWork {
   /// Starts background work that does not depend on requests.
   virtual void start() {}
 
-  /// Chooses the coordinator for a client that knows the record's nodes. False where all of them
-  /// are believed to be down.
+  /// Chooses the coordinator for a client that knows the record's replicas. Returns false if all
+  /// are marked down.
   virtual bool choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const = 0;
 
-  /// Chooses the coordinator of a read, for which more nodes may be suitable.
+  /// Chooses the coordinator of a read; schemes with follower reads allow more nodes.
   virtual bool choose_reader(const Attempt& attempt, const Route& route,
                              NodeId& coordinator) const {
     return choose(attempt, route, coordinator);
@@ -34,17 +34,16 @@ class Replication : public ReplicaWork {
   virtual Task<Reply> get(CoordinatedRequest coordinated, Route route, Bytes size) = 0;
   virtual Task<Reply> put(CoordinatedRequest coordinated, Route route, Bytes size) = 0;
 
-  /// The table calls this when a node has lost its disk, with all that it kept for other nodes.
+  /// Called when a node has lost its disk, including its hints.
   virtual void disk_lost(NodeId node) { static_cast<void>(node); }
-  /// For each record, the newest version that nodes keep for replicas that were down; empty where
-  /// the scheme has no such copies.
+  /// By record: the newest version held in hints; empty if the scheme has no hints.
   virtual std::vector<Version> kept_for_others() const { return {}; }
 
   SharedMessages& messages() { return messages_; }
   const ConsistencyCounters& consistency() const { return observer_.counters(); }
-  /// Whether writes still wait for nodes that were down.
+  /// Whether missed writes are still being delivered to recovered nodes.
   virtual bool recovering() const { return false; }
-  /// Adds to a run's result what only this scheme counts.
+  /// Adds the scheme's own counters to the report.
   virtual void report(SystemReport&) const {}
 
  protected:

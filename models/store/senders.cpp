@@ -18,8 +18,8 @@ struct SenderPart {
   ReplicaSet holders{};
 };
 
-/// Lets another holder send a part if it then still has less to send than the present sender.
-/// `to_send` has how much each node has to send.
+/// Reassigns a part to the least loaded live replica, if that replica then still sends less than
+/// the current sender does now. `to_send` is the volume by node.
 bool reassign_to_idler_holder(SenderPart& part, std::vector<double>& to_send,
                               const std::function<bool(NodeId)>& up) {
   NodeId idlest = part.sender;
@@ -33,8 +33,8 @@ bool reassign_to_idler_holder(SenderPart& part, std::vector<double>& to_send,
   return true;
 }
 
-/// Finds another sender for a part whose source is given up: the holder with the least to send, if
-/// possible one that is up.
+/// Reassigns a part whose source is dead to the replica with the least to send, preferring live
+/// ones.
 void replace_sender(SenderPart& part, std::vector<double>& to_send,
                     const std::function<bool(NodeId)>& up,
                     const std::function<bool(NodeId)>& given_up) {
@@ -68,7 +68,7 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
   for (SenderPart& part : parts) {
     if (given_up(part.sender)) replace_sender(part, to_send, up, given_up);
   }
-  // Each hand-over brings two nodes closer together, so a few rounds leave little to gain.
+  // Each reassignment narrows the gap between two nodes, so a few rounds suffice.
   constexpr int kMaxRounds = 16;
   bool changed = true;
   for (int round = 0; changed && round < kMaxRounds; ++round) {

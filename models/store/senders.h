@@ -9,22 +9,21 @@
 
 namespace shardsim {
 
-/// What a node sends of the data that go from a source to a destination.
+/// One sender's share of the flow from a source to a destination.
 struct SenderShare {
   NodeId source{};
   NodeId destination{};
   NodeId sender{};
-  double share{};        ///< the part of what goes from this source to this destination
-  ReplicaSet holders{};  ///< the nodes that have a copy of it, or of the first of its parts
+  double share{};        ///< fraction of the flow
+  ReplicaSet holders{};  ///< replicas of the first key range in this share
 };
 
-/// Decides which nodes send the data that move between two placements. A source gives up its copy,
-/// but every node that has one can send it. So each part of the data (see each_part()) is sent by
-/// that of its holders that has the least to send, as far as this shortens the longest list. Only
-/// nodes that are `up` take over from a source. For a source that is `given_up` another holder
-/// sends in any case, unless all of them are given up.
+/// Chooses the nodes that stream the data between two placements. The source is the node that loses
+/// a replica, but any replica can send. Each key range (see each_part()) is greedily reassigned to
+/// the replica with the least to send, if that evens out the senders. Only nodes that are `up` take
+/// over from a source. A dead (`given_up`) source is always replaced, unless all replicas are dead.
 ///
-/// Returns each source, destination and sender once, in this order.
+/// Returns one entry per (source, destination, sender), sorted in that order.
 std::vector<SenderShare> choose_senders(const Placement& before, const Placement& after,
                                         std::span<const Key> keys,
                                         const std::function<bool(NodeId)>& up,

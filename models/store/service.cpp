@@ -38,7 +38,7 @@ CapacityUnits cost_of(Access a, const Request& r, Bytes read, bool consistent_re
   return {.reads = reads, .writes = writes(a) ? Capacity::write_units(r.value_size) : 0};
 }
 
-/// Adds what a further table has counted.
+/// Adds a secondary table's capacity counters to the total.
 void add(const CapacityCounters& more, CapacityCounters& all) {
   all.read_units += more.read_units;
   all.write_units += more.write_units;
@@ -92,7 +92,7 @@ void Service::set_working_set(const Table& table, double part) {
   working_set_fractions_[static_cast<std::size_t>(at - tables_.begin())] = part;
 }
 
-// Functions that bring a request to its coordinator, and the reply back.
+// The request path from client to coordinator and back.
 
 void Service::prefetch(const Request& request, Soon when) {
   const Route route = home(request);
@@ -126,8 +126,8 @@ NodeId Service::send(const Attempt& attempt, Join<Reply>::Branch client) {
   return coordinator;
 }
 
-// Thousands of this coroutine's frames are alive at once, and g++ keeps every local variable in
-// them. So use as few local variables as possible.
+// Thousands of these coroutine frames are alive at once, and g++ stores every local variable in the
+// frame, so keep locals to a minimum.
 Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
                         Join<Reply>::Branch client) {
   std::uint64_t back{};
@@ -138,7 +138,7 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
   const std::uint32_t life = cluster_[coordinator].life();
   Node::Job routing = cluster_[coordinator].serve(coordination_time(attempt), &attempt.context);
   route.table->prefetch(route.key);
-  // A request without work for the coordinator need not queue.
+  // Skip the queue if coordination takes no CPU time.
   if (routing.service() > 0ns) co_await routing;
   if (routing.silent()) co_return;
   count_routing(route, attempt, routing.service());
@@ -154,12 +154,11 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
       reply.failure = Failure::throttled;
     }
   }
-  // There is no reply where the coordinator has crashed meanwhile, or waits for nodes that will
-  // never answer.
+  // Send no reply if the coordinator has crashed meanwhile or is waiting for unresponsive replicas.
   if (reply.silent() || cluster_[coordinator].life() != life) co_return;
 
   reply.parts.network += arrived - attempt.sent;
-  attempt.sent = simulation().now();  // from here on, this is the time at which the reply was sent
+  attempt.sent = simulation().now();  // now the send time of the reply
   reply.waiting = cluster_[coordinator].queue_length();
   hop = send_reply(coordinator, attempt, reply, back);
   hop.will_wake(client.waiter());
@@ -204,7 +203,7 @@ void Service::count_routing(const Route& route, const Attempt& attempt, Duration
 
 bool Service::admits(const Request& r, const Route& home) {
   if (capacity_ == nullptr) return true;
-  // Each name and each key is admitted by itself; see access_key().
+  // Salted and multi-key requests are admitted per key; see access_key().
   if (r.names > 1 || operations_[r.operation.index()].several) return true;
   const Time now = simulation().now();
   const CapacityUnits cost =
@@ -246,7 +245,7 @@ bool Service::admits(const Request& r, const Key& key) {
       simulation().now());
 }
 
-// Functions that read or write several records at once.
+// Multi-key requests.
 
 Task<Reply> Service::dispatch(const CoordinatedRequest& coordinated) {
   const Request& r = coordinated.request();
@@ -296,7 +295,7 @@ Process Service::access_key(CoordinatedRequest coordinated, Table* table, Key ke
       reply = co_await table->get(coordinated, key, r.value_size);
     }
   }
-  // A failure is reported, too, since the attempt must live until all records have been asked for.
+  // Report failures too: the attempt must stay alive until every key has finished.
   done.answer(reply);
 }
 
@@ -306,7 +305,7 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
   std::int64_t stale = 0;
   Duration staleness{};
   for (const Reply& one : all.answers()) {
-    // Where a node stays silent, the client finds out by its time-out.
+    // A timeout takes precedence over other failures: the client gets no reply at all.
     if (!one.good() && !reply.silent()) reply.failure = one.failure;
     if (!one.good()) continue;
     reply.version = std::max(reply.version, one.version);
@@ -316,7 +315,7 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
     staleness += one.stale;
   }
   if (request.names == 1) return reply;
-  // The store has counted a read for each name. The whole read is stale if one of its parts is.
+  // The store counted one read per salt. Correct that to one read, which is stale if any part is.
   const std::int64_t read = reply.good() ? 1 : 0;
   salted_read_corrections_.reads += read - good;
   salted_read_corrections_.bytes_read += (read - good) * request.value_size.count;
@@ -325,7 +324,7 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
   return reply;
 }
 
-// Functions with which systems combine operations on tables.
+// Helpers for systems that write to several tables.
 
 Task<Reply> Service::put_all(CoordinatedRequest coordinated, std::span<const Write> writes) {
   const std::size_t n = writes.size();
@@ -342,7 +341,7 @@ Task<Reply> Service::put_all(CoordinatedRequest coordinated, std::span<const Wri
 
 Process Service::put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done) {
   const Reply reply = co_await write.table->put(coordinated, write.key, write.size, write.records);
-  // A failure is reported, too, since the attempt must live until all writes have ended.
+  // Report failures too: the attempt must stay alive until every write has finished.
   done.answer(reply);
 }
 
@@ -357,7 +356,7 @@ Attempt Service::follow_up(const Attempt& attempt) {
 
 bool Service::choose_sender(const Attempt& attempt, Route& source, NodeId& from) const {
   source.look_up();
-  // The node may be down although nobody has noticed it yet.
+  // The node may have crashed without being marked down yet.
   return source.table->choose(attempt, source, false, from) && cluster_[from].up();
 }
 
@@ -372,7 +371,7 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
     bool there = write.table->choose(*attempt, route, false, node) &&
                  (source == nullptr ? cluster_[node].up() : choose_sender(*attempt, *source, from));
     if (there && source != nullptr) {
-      // The coordinator works as much for this write as for that of a client.
+      // Coordination costs the same as for a client's write.
       const DrawKey draw = draw_for(attempt->draws(attempt->next_step()), DrawFor::coordination);
       const Duration work = cluster_.config().node.service.coordinate.draw(service_.bits(draw).a);
       there = co_await cluster_.network().send(from, node, kHeader + write.size,
@@ -389,15 +388,15 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
       if (there) co_return tries;
     }
     ++attempt->number;
-    attempt->failed = node;  // the next try goes to another one
-    // Waits longer after each try, since an overloaded store would never recover otherwise.
+    attempt->failed = node;  // retry on another node
+    // Back off exponentially, or an overloaded store would never recover.
     constexpr Duration kMaxBackoff = std::chrono::seconds{10};
     co_await simulation().until(simulation().now() + pause);
     pause = std::max(wait, std::min(2 * pause, kMaxBackoff));
   }
 }
 
-// Functions that follow changes of the cluster's nodes.
+// Startup and membership changes.
 
 void Service::start() {
   if (StorageShared* storage = cluster_.storage()) {
@@ -434,7 +433,7 @@ void Service::disk_lost(NodeId node) {
   for (const auto& table : tables_) table->disk_lost(node);
 }
 
-// Functions that answer questions of clients and metrics.
+// Accessors for clients and metrics.
 
 bool Service::only_reads(OperationId op) const { return !writes(operations_[op.index()].access); }
 
@@ -463,7 +462,7 @@ void Service::report(SystemReport& report) const {
   for (const auto& table : tables_) {
     const std::size_t before = report.rebalances.size();
     table->report(report);
-    // A table reports shares of its own keys; the result needs shares of the keys of all tables.
+    // Rescale fractions of one table's keys to fractions of all tables' keys.
     const double share = table->shards().key_count() / keys;
     for (RebalanceOperation& o : std::span{report.rebalances}.subspan(before)) {
       o.keys_moved_fraction *= share;

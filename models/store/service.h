@@ -18,9 +18,13 @@
 
 namespace shardsim {
 
-/// The base of all systems with tables. It brings a request from its client to a coordinator and
-/// its reply back, through the mitigations, and lets the tables follow changes of the cluster. A
-/// system derives from it, adds its tables, and defines home() and perform().
+/// Base class of all simulated systems that store data in partitioned, replicated tables. It
+/// carries each request from the client through the hot-key mitigations to a coordinator node, and
+/// the reply back, and passes membership changes on to the tables.
+///
+/// A system derives from it, adds its tables, and defines home() and perform(). Each Table combines
+/// Shards (placement and rebalancing) with a Replication scheme (leaderless or leader-based).
+/// Values are not stored: the model tracks versions, sizes and time.
 class Service : public System {
  public:
   /// `operations` are the operations of the system, in the order of OperationId.
@@ -39,46 +43,43 @@ class Service : public System {
   bool moving() const override;
   std::size_t partitions() const override;
   void report(SystemReport& report) const override;
-  /// The copies of the request's record in the first table.
+  /// The replicas of the request's record in the first table.
   std::vector<HeldCopy> copies_of(const Request& request) const override;
 
  protected:
-  /// The record that decides which node a client asks: one of those that hold it becomes the
-  /// request's coordinator.
+  /// The request's routing key: one of this record's replicas becomes the coordinator.
   virtual Route home(const Request& request) = 0;
   /// Performs the request at its coordinator, by operations on the tables.
   virtual Task<Reply> perform(CoordinatedRequest coordinated) = 0;
-  /// Is called when perform() has ended, before the coordinator replies. It takes no simulated
-  /// time.
+  /// Hook called after perform(), before the coordinator replies. Takes no simulated time.
   virtual void performed(const CoordinatedRequest& coordinated, const Reply& reply);
 
-  /// Adds all records that a request writes to `all`, so that it is admitted only if every table
-  /// has the capacity. A system with several tables that allows /store/capacity defines this.
+  /// Appends all records that a request writes to `all`, so that the request is admitted only if
+  /// every table has capacity. Multi-table systems that support /store/capacity must override this.
   virtual void written_by(const Request& request, std::vector<Write>& all) const;
 
   /// Adds a table with the records `keys`, which must live as long as the system. Tables with the
-  /// same placement strategy have equal partition keys on the same nodes. `log`: the lower half of
-  /// a record's hash is its number, and values never change.
+  /// same placement strategy colocate equal partition keys. With `log`, records are immutable and
+  /// the lower 32 bits of a record's hash are its sequence number.
   Table& add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme, bool log = false);
 
-  /// Says which part of a table's data requests read or write. Only that is ever in memory.
+  /// Sets the fraction of a table's data that requests access. Only this working set occupies node
+  /// memory.
   void set_working_set(const Table& table, double part);
 
-  /// Begins all `writes` at once and waits for them. The reply has the times of the slowest, and
-  /// fails where one of them fails. `writes` are read when the task begins.
+  /// Runs all `writes` in parallel. The reply has the slowest write's latency and fails if any
+  /// write fails. `writes` is read when the task starts.
   Task<Reply> put_all(CoordinatedRequest coordinated, std::span<const Write> writes);
-  /// Reads or writes all keys of a request for several, with one message to each node that is
-  /// needed.
+  /// Executes a multi-key get or put, with one message per node involved.
   Task<Reply> all_keys(const CoordinatedRequest& coordinated, Table& table);
-  /// Writes a record for which no client waits, and repeats it until the table has taken it. The
-  /// waits between tries begin at `wait` and double up to ten seconds. Returns the number of tries.
-  /// The attempt must come from follow_up(). With a `source`, a node that holds that record sends
-  /// the write to a coordinator, as a client would; without one, the coordinator itself begins it.
-  /// `source` must outlive the task.
+  /// Writes a record in the background and retries until it succeeds, with exponential backoff from
+  /// `wait` up to 10 s. Returns the number of tries. The attempt must come from follow_up(). With a
+  /// `source`, a replica of that record sends the write to a coordinator, as a client would;
+  /// otherwise the write starts at the coordinator. `source` must outlive the task.
   Task<std::uint32_t> put_with_retries(Attempt* attempt, Write write, Duration wait,
                                        Route* source = nullptr);
-  /// An attempt for work that follows from `attempt` in the background: without a deadline, and
-  /// with no regard to what clients know of the nodes.
+  /// Derives an attempt for background work from `attempt`: no deadline, circuit breakers or nodes
+  /// to avoid.
   static Attempt follow_up(const Attempt& attempt);
 
   Access access_of(const Request& r) const { return operations_[r.operation.index()].access; }
@@ -95,16 +96,16 @@ class Service : public System {
  private:
   friend class Outbox;
 
-  /// Begins to perform a request: as perform() does, or under all names of a salted key.
+  /// Calls perform(), or fans out to all salted variants of the key.
   Task<Reply> dispatch(const CoordinatedRequest& coordinated);
-  /// Reads or writes the records of keys_ at once.
+  /// Reads or writes all of keys_ in parallel.
   Task<Reply> scatter_gather(CoordinatedRequest coordinated, Table* table);
   std::uint32_t count_partitions_touched(const Table& table);
   Process access_key(CoordinatedRequest coordinated, Table* table, Key key,
                      Join<Reply>::Branch done);
   Reply merge_replies(const Request& request, const Join<Reply>& all);
 
-  /// The last step of an attempt's way, after all mitigations.
+  /// The last routing step after the mitigations: sends the attempt to the store.
   class Path final : public RouterStep {
    public:
     explicit Path(Service& service) : service_(service) {}
@@ -118,14 +119,13 @@ class Service : public System {
   };
 
   Process put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done);
-  /// Chooses the node that sends a write which follows from the record `source`; false where there
-  /// is none.
+  /// Chooses a live replica of `source` to send a derived write; false if there is none.
   bool choose_sender(const Attempt& attempt, Route& source, NodeId& from) const;
   NodeId send(const Attempt& attempt, Join<Reply>::Branch client);
-  /// The way of an attempt from its sending to its reply. It waits for the message to the
-  /// coordinator, for the coordinator's queue, for perform(), and for the message back.
+  /// Simulates one attempt end to end: request message, coordinator queue, perform(), and reply
+  /// message.
   Process handle(Attempt attempt, Route route, NodeId coordinator, Join<Reply>::Branch client);
-  // Functions that handle() calls.
+  // Helpers of handle().
 
   Network::Message send_to_coordinator(NodeId coordinator, Attempt& attempt, std::uint64_t& back);
   Network::Message send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
@@ -135,7 +135,7 @@ class Service : public System {
   bool admits(const Request& request, const Route& home);
   bool admits(const Request& request, const Key& key);
   Capacity& capacity_of(const Table* table);
-  /// How much data the nodes have that requests use, for their memories.
+  /// The working set in bytes, by node and in total, for the memory model.
   StorageShared::Data working_set() const;
   void release_node(NodeId node);
 
@@ -144,31 +144,28 @@ class Service : public System {
   std::span<const Operation> operations_;
   std::vector<std::unique_ptr<Table>> tables_;
   std::vector<double> working_set_fractions_;  ///< by table; see set_working_set()
-  std::vector<std::uint32_t>
-      released_by_;  ///< by node: how many tables no longer have data on the node
+  std::vector<std::uint32_t> released_by_;     ///< by node: number of tables that have drained it
   RandomStream service_;
   RandomStream network_random_;
   Path path_{*this};
-  std::vector<Key>
-      keys_;  ///< what scatter_gather() is to ask for; a member so that requests allocate nothing
-  std::vector<PartitionId> partitions_;  ///< the same, for count_partitions_touched()
-  ClientView
-      salted_read_corrections_{};     ///< what clients saw where one read asked for several names
-  NodeId last_coordinator_{kNoNode};  ///< the node to which a mitigation has sent an attempt last
-  std::uint32_t sent_{};  ///< how often mitigations have sent the last attempt, or parts of it
+  std::vector<Key> keys_;                ///< input of scatter_gather(); reused to avoid allocation
+  std::vector<PartitionId> partitions_;  ///< scratch buffer of count_partitions_touched()
+  /// Corrects the read counters, so that a read of several salts counts once.
+  ClientView salted_read_corrections_{};
+  NodeId last_coordinator_{kNoNode};  ///< coordinator of the last attempt sent by a mitigation
+  std::uint32_t sent_{};              ///< sub-attempts that mitigations sent for the last attempt
   Mitigations mitigations_;
-  Capacity* capacity_;  ///< that of the first table; null if none is limited
-  /// As DynamoDB's global indexes, each further table has as much capacity as the first.
+  Capacity* capacity_;  ///< of the first table; null if capacity is unlimited
+  /// Like DynamoDB's global indexes, each secondary table has the same capacity as the first.
   std::vector<std::unique_ptr<Capacity>> secondary_capacity_;
-  std::vector<Write>
-      written_;  ///< what a request writes; a member so that requests allocate nothing
+  std::vector<Write> written_;  ///< output of written_by(); reused to avoid allocation
 };
 
-/// The part of all requests that has one of a system's operations.
+/// The fraction of the workload's requests that use the operation `name`.
 double share_of(const Workload& workload, std::span<const Operation> operations,
                 std::string_view name);
 
-/// What an operation does to records: `Access::read` or the like is enough where the rest is false.
+/// How an operation accesses records. Converts implicitly from `Access`, with all flags false.
 struct RecordUse {
   constexpr RecordUse(Access a, bool key_is_new = false, bool part = false, bool keys = false)
       : access(a), new_key(key_is_new), updates(part), several(keys) {}
@@ -176,23 +173,23 @@ struct RecordUse {
   bool new_key, updates, several;  ///< as in Operation
 };
 
-/// A row of a system's table of operations: what users know of an operation, and the functions of
-/// the system `S` that serve it. `Drawn` is how the system's workload draws a request for it: a
-/// function of its own, where it has one.
+/// A row of a system's operation table: the operation's user-facing description and the member
+/// functions of the system `S` that serve it. `Drawn` is the type of the workload's request
+/// generator for the operation, if there is one.
 template <class S, class Drawn = std::nullptr_t>
 struct OperationOf {
   std::string_view name;
   std::string_view meaning;
   RecordUse use;
   double share{};  ///< see Operation::share
-  /// Finds the record that decides which node the client asks; see Service::home().
+  /// Finds the request's routing key; see Service::home().
   Route (S::*home)(const Request& request);
   /// Performs the request at its coordinator; see Service::perform().
   Task<Reply> (S::*perform)(CoordinatedRequest coordinated);
   Drawn drawn{};
 };
 
-/// What users know of the operations in a system's table, for its SystemKind.
+/// Extracts the user-facing descriptions from a system's operation table, for its SystemKind.
 template <class S, class Drawn, std::size_t N>
 constexpr std::array<Operation, N> public_operations(const OperationOf<S, Drawn> (&table)[N]) {
   std::array<Operation, N> known;
@@ -203,7 +200,7 @@ constexpr std::array<Operation, N> public_operations(const OperationOf<S, Drawn>
   return known;
 }
 
-/// The base of a system `S` whose functions are named in its table of operations, S::kOperations.
+/// A Service that dispatches requests through the operation table S::kOperations.
 template <class S>
 class ServiceByTable : public Service {
  public:

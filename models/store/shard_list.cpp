@@ -27,7 +27,7 @@ namespace {
 using Words = std::vector<std::string>;
 using Names = std::initializer_list<std::string_view>;
 
-/// The rows of a file, whether tabs, commas, bars or blanks part its columns.
+/// A parsed table, whether delimited by tabs, commas, bars or spaces.
 struct Listing {
   Words columns{};
   struct Row {
@@ -36,7 +36,7 @@ struct Listing {
   };
   std::vector<Row> rows{};
 
-  /// The first column whose words are one of these names.
+  /// The first column whose normalized header equals one of `names`, tried in order.
   std::optional<std::size_t> column_named(Names names) const {
     for (const std::string_view name : names) {
       for (std::size_t i = 0; i < columns.size(); ++i) {
@@ -45,7 +45,7 @@ struct Listing {
     }
     return {};
   }
-  /// The first column that has one of these words, and none of the others.
+  /// The first column whose header contains one of `words` and none of `others`.
   std::optional<std::size_t> column_with_word(Names words, Names others = {}) const {
     const auto has = [](const Words& all, Names some) {
       return std::ranges::find_first_of(all, some) != all.end();
@@ -64,8 +64,8 @@ struct Listing {
     return column_named({"replica", "node", "node name", "node id", "server", "host", "node host",
                          "ip", "address", "instance", "broker", "member"});
   }
-  /// Reads a column of sizes or loads, such as 1.2gb, "1,5 GiB" or 1.204.000. Of these only the
-  /// ratios matter, so a unit that all of them share may be any word.
+  /// Parses a column of sizes or loads, such as 1.2gb, "1,5 GiB" or 1.204.000. Only ratios matter,
+  /// so a unit common to all rows may be any word.
   std::vector<double> read_amounts(std::size_t column, const std::string& name) const;
 };
 
@@ -93,7 +93,7 @@ std::vector<double> Listing::read_amounts(std::size_t column, const std::string&
     double& number = all.emplace_back();
     if (text.empty() || text == "NULL") continue;
     NumberColumn::Outcome read = numbers.read(digits(row), number);
-    // Of those with units, each may have its own marks.
+    // Values with units may each use their own decimal and thousands separators.
     if (read == NumberColumn::Outcome::wrong) read = NumberColumn{false}.read(digits(row), number);
     if (read == NumberColumn::Outcome::undecided) {
       throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", name, row.line,
@@ -112,9 +112,9 @@ std::vector<double> Listing::read_amounts(std::size_t column, const std::string&
   return all;
 }
 
-/// Puts each word of a line below the title with which it begins or ends. A copy that is being made
-/// has no size yet, so the words after that would be one column too far to the left. Where a word
-/// stands below no title, all stay in their order.
+/// Assigns each word of a line to the header with which it is left- or right-aligned. An
+/// initializing replica has no size yet, which would otherwise shift the later fields left. Returns
+/// the words unchanged if one aligns with no header.
 Words align_to_headers(std::string_view line, std::string_view titles, const Words& words) {
   const Words columns = split(titles, " \t");
   Words placed(columns.size());
@@ -136,14 +136,14 @@ Words align_to_headers(std::string_view line, std::string_view titles, const Wor
   return placed;
 }
 
-/// Reads columns that are set apart by blanks, as _cat/shards prints them. The request itself may
-/// stand above the titles.
+/// Parses space-aligned columns, as printed by _cat/shards. The request line may precede the
+/// header.
 Listing read_aligned(LineReader& lines) {
   Listing table;
   std::string titles;
   for (TextLine line; lines.next(line);) {
     std::string text{line.text()};
-    // A copy that moves has "node -> address id node" there.
+    // A relocating replica is listed as "node -> address id node"; drop the target.
     if (const std::size_t arrow = text.find(" -> "); arrow != text.npos) {
       std::size_t end = arrow + 3;
       for (int word = 0; word < 3; ++word) {
@@ -181,7 +181,7 @@ Listing read_separated(const std::string& path, const std::string& name) {
   return table;
 }
 
-/// The name with all its numbers in the same length, so that node 10 comes after node 9.
+/// Zero-pads the numbers in a name, so that node 10 sorts after node 9.
 std::string natural_sort_key(const std::string& name) {
   std::string key;
   for (std::size_t i = 0; i < name.size();) {
@@ -195,7 +195,7 @@ std::string natural_sort_key(const std::string& name) {
   return key;
 }
 
-/// Collects the copies of shards, and numbers shards and nodes.
+/// Groups replica rows into shards, and assigns indices to shards and nodes.
 class ShardCollector {
  public:
   explicit ShardCollector(const std::string& name) : name_(name) {}
@@ -217,7 +217,7 @@ class ShardCollector {
   }
 
   ShardList finish(ListedBy product) {
-    std::erase_if(entries_, [](const Entry& e) {  // the last row of a spreadsheet
+    std::erase_if(entries_, [](const Entry& e) {  // a spreadsheet's "total" row
       return e.nodes.empty() && words_in(e.name) == Words{"total"};
     });
     if (entries_.empty()) throw UsageError(fmt::format("{}: there is no shard in it", name_));
@@ -250,7 +250,7 @@ class ShardCollector {
                                                 [](const auto& counted) { return counted.second; });
     list.copies = static_cast<std::uint32_t>(usual->first);
     list.has_loads = load > 0;
-    // An empty shard still has a place of its own, smaller than that of any shard with data.
+    // An empty shard still needs a hash range, so give it a negligible size.
     const double min_size = size > 0 ? size / static_cast<double>(entries_.size()) * 1e-9 : 1;
     for (ShardList::Shard& shard : list.shards) {
       shard.size = std::max(shard.size, min_size);
@@ -299,7 +299,7 @@ ShardList from_table(const Listing& table, const std::string& name) {
     if (fields[*shard].empty()) continue;
     ShardCollector::Entry& entry =
         all.shard((index ? fields[*index] + "/" : std::string{}) + fields[*shard]);
-    // Each copy of a shard has its own size, and its own share of the requests.
+    // A shard's size is that of its largest replica; its load is the sum over its replicas.
     entry.size = std::max(entry.size, sizes[i]);
     entry.load += loads[i];
     const bool primary = role && is_primary(fields[*role]);
@@ -313,8 +313,8 @@ ShardList from_table(const Listing& table, const std::string& name) {
                                                            : ListedBy::others);
 }
 
-/// The words of a reply that redis-cli prints in any of its formats: with or without quotes,
-/// perhaps with types, numbers of list entries (`1)`, or `1#` in RESP3) and arrows, or as JSON.
+/// Tokenizes redis-cli output in any format: quoted or not, with type tags, list numbers (`1)`, or
+/// `1#` in RESP3) and arrows, or as JSON.
 Words tokenize_redis_reply(LineReader& lines) {
   Words words;
   for (TextLine line; lines.next(line);) {
@@ -341,7 +341,7 @@ double slot_count(const std::string& first, const std::string& last) {
   return b - a + 1;
 }
 
-/// Reads the reply to CLUSTER SHARDS: names and values in turn.
+/// Parses the output of CLUSTER SHARDS: alternating field names and values.
 ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
   const Words words = tokenize_redis_reply(lines);
   ShardCollector all{name};
@@ -374,8 +374,8 @@ ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
   return all.finish(ListedBy::redis);
 }
 
-/// Reads the reply to CLUSTER NODES, a node a line: its id, address, flags, its master's id, four
-/// more words, and the slots of a master.
+/// Parses the output of CLUSTER NODES. Each line has a node's id, address, flags, its master's id,
+/// four more fields, and a master's slots.
 ShardList from_cluster_nodes(LineReader& lines, const std::string& name) {
   std::map<std::string, ShardCollector::Entry> masters;
   for (TextLine line; lines.next(line);) {
@@ -388,7 +388,7 @@ ShardList from_cluster_nodes(LineReader& lines, const std::string& name) {
     const std::string node = words[1].substr(0, words[1].find_first_of("@,"));
     ShardCollector::add_node(entry, node, master);
     for (std::size_t i = 8; i < words.size(); ++i) {
-      if (words[i].starts_with('[')) continue;  // a slot that moves is also among the others
+      if (words[i].starts_with('[')) continue;  // a migrating slot is also listed normally
       entry.name += (entry.name.empty() ? "" : ",") + words[i];
       const std::size_t to = words[i].find('-');
       entry.size +=

@@ -16,10 +16,10 @@ namespace shardsim {
 
 namespace {
 
-// The number of nodes that have each record of a log, if the log may forget records; else 0. It may
-// forget them if no record moves, no leader looks up versions by number, and no anti-entropy
-// compares copies. Read repair does not matter, since no read asks for a single event. Nor do
-// hints, since no node is believed to be down in a steady run.
+// The replica count if the table is a log whose records may be pruned; else 0. Pruning requires
+// that no record migrates, no leader looks up versions by index, and anti-entropy is off. Read
+// repair is irrelevant since no read fetches a single event, and so are hints since no node is
+// marked down in a fault-free run.
 std::size_t prunable_log_replicas(const TableSetup& t) {
   const ReplicationConfig& r = t.config.replication;
   const bool forgets = t.steady_log && r.leaderless() && !r.repair.has_anti_entropy &&
@@ -83,7 +83,7 @@ PlacementInput Shards::placement_input(const Membership& membership) const {
 
 std::shared_ptr<const Placement> Shards::build_placement(const PlacementInput& input) const {
   const std::uint32_t even = setup_.keys.even_partitions();
-  // Copysets and planners decide themselves where partitions lie, also those of a log.
+  // Copysets and planners override the even placement of a log's partitions.
   const bool decided =
       config_.replication.in_copysets() || config_.rebalance.planner_kind().plan != nullptr;
   if (even == 0 || decided) return key_scheme_.wrap_placement(config_.place(input));
@@ -161,7 +161,8 @@ std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& do
     needed[node->index()] = 1;
     any = true;
   }
-  // Where the keys of a partition differ in their copies, every node has some of them.
+  // If the placement has no per-partition replica sets, every node holds some keys; check
+  // availability by sampling.
   if (!any && down.size() >= config_.replication.replicas && unavailable_fraction(up) > 0)
     return {};
   std::vector<NodeId> asked;
@@ -179,8 +180,8 @@ bool Shards::scan_parts(NodeId self, const Key& first, const Key& last, std::uin
             now_.membership.members.size()) {
       return scan_collections(self, first, last, rows, parts);
     }
-    // The placement scatters neighbours, so each node that is needed looks for its part of the
-    // rows.
+    // Hash placement scatters adjacent keys, so the rows are divided evenly among all contacted
+    // nodes.
     const std::vector<NodeId>& asked = full_scan(self).asked;
     const std::uint64_t n = asked.size();
     for (std::uint64_t i = 0; i < n; ++i) {
@@ -243,7 +244,7 @@ std::vector<double> Shards::storage_bytes() const {
   const double all = key_count() * static_cast<double>(record_size().count);
   // The number of keys that are placed independently of each other.
   const double placed = key_scheme_.composite() ? setup_.keys.partition_keys() : key_count();
-  const double copies =  // the expected copies of a key at one node
+  const double copies =  // expected replicas of one key per node
       config_.replication.replicas / static_cast<double>(now_.membership.members.size());
   if (hash_shares_suffice(placed, placed * copies) && !now_.placement->keeps_order() &&
       !now_.goal) {
@@ -258,13 +259,13 @@ std::vector<double> Shards::storage_bytes() const {
     if (!pieces.empty()) return bytes;
   }
   std::size_t counted = 0;
-  // A look-up waits for memory, so the look-ups of 16 keys overlap.
+  // Lookups are bound by cache misses, so prefetch 16 keys ahead.
   std::array<Key, 16> next{};
   const auto count = [&](const Key& key) {
     for (const NodeId node : now_.placement->locate(key).replicas) bytes[node.index()] += 1;
   };
-  // With composite keys a smaller sample will do, since records that share a partition key lie
-  // together.
+  // A smaller sample suffices for composite keys, since records with one partition key are
+  // colocated.
   const double max_keys =
       key_scheme_.composite() ? std::min(kMaxCountedKeys, kManyCopies / copies) : kMaxCountedKeys;
   keys_.each(static_cast<std::size_t>(max_keys), [&](const Key& key) {
@@ -291,7 +292,7 @@ std::vector<HeldCopy> Shards::copies_of(const Key& key) const {
 }
 
 std::uint64_t Shards::writes_lost(std::span<const Version> kept_for_others) const {
-  // A log forgets records only in runs in which no node loses anything.
+  // A log is pruned only in runs without data loss.
   if (versions_.forgets()) return 0;
   std::uint64_t lost = 0;
   for (Versions::Index i = 0; i < versions_.size(); ++i) {
@@ -380,7 +381,7 @@ void Shards::replace(std::span<const NodeId> nodes) {
   for (const NodeId node : nodes) rebalancer_.give_up(node, true);
   MemberChange change{.joined = {}, .leaving = {nodes.begin(), nodes.end()}, .replaces = true};
   if (!changing_) return static_cast<void>(change_epochs(plan(change)));
-  // Moves to or from a node that is given up would never end, so all moves are planned anew.
+  // Flows to or from a dead node would never finish, so interrupt the migration and replan.
   if (!queued_changes_.empty() && queued_changes_.front().replaces) {
     std::vector<NodeId>& all = queued_changes_.front().leaving;
     all.insert(all.end(), nodes.begin(), nodes.end());
@@ -404,14 +405,14 @@ PlannedEpoch Shards::plan(const MemberChange& change) {
   }
   std::vector<NodeId> joined = change.joined;
   if (change.replaces && next.members.size() < config_.replication.replicas) {
-    // Too few are left, so those that are about to join do it now.
+    // Fewer nodes than replicas would remain, so apply the queued joins now.
     for (const MemberChange& later : queued_changes_) {
       joined.insert(joined.end(), later.joined.begin(), later.joined.end());
     }
   }
   for (const NodeId node : joined) {
     const bool there = std::ranges::find(next.members, node, &Member::node) != next.members.end();
-    // A node may have been given up, or sent away, since it asked to join.
+    // The node may have been declared dead or removed since its join was queued.
     const bool gone = replacements_.given_up(node) || cluster_.left_at(node) != kNever ||
                       std::ranges::find(leavers_, node) != leavers_.end();
     if (!there && !gone) next.members.push_back(cluster_.member(node));

@@ -24,29 +24,29 @@ namespace shardsim {
 
 class Shards;
 
-/// What a table is built from.
+/// Construction parameters of a table.
 struct TableSetup {
   Cluster& cluster;
   const StoreConfig& config;
   const Keys& keys;
   Bytes record_size{};  ///< mean size of a record
   std::uint64_t seed{};
-  KeyScheme scheme;    ///< which part of a key decides its place
-  bool log{};          ///< whether records are appended rather than written in their place
-  bool closed_loop{};  ///< whether requests come from clients that wait for each answer
-  /// Called for a node that leaves once it has handed over all its records of this table. If this
-  /// is empty, the node leaves the cluster at once.
+  KeyScheme scheme;    ///< which part of a key determines placement
+  bool log{};          ///< whether records are appended rather than updated in place
+  bool closed_loop{};  ///< whether clients wait for each reply before the next request
+  /// Called when a leaving node has been drained of this table's records. If empty, the node leaves
+  /// the cluster at that point.
   std::function<void(NodeId)> let_go{};
-  /// The table is a log in a run without faults, so records may be forgotten; see VersionLog.
+  /// The table is a log in a fault-free run, so replicated records may be pruned; see VersionLog.
   bool steady_log{};
-  /// Another table of the same cluster and config, or null. If both would get the same placement,
-  /// they share one.
+  /// Another table of the same cluster and config, or null. Identical placements are shared with
+  /// it.
   const Shards* like{};
 };
 
-/// Which nodes hold what of a table: its current epoch and the versions of its records. When
-/// members change or the balancer plans other places, the rebalancer moves the records to the next
-/// epoch.
+/// The data distribution of a table: its current placement epoch and the record versions on each
+/// node. When the membership changes or the balancer plans moves, the rebalancer migrates the
+/// records to the next epoch.
 class Shards {
  public:
   explicit Shards(const TableSetup& setup);
@@ -54,9 +54,8 @@ class Shards {
   Shards& operator=(const Shards&) = delete;
   Simulation& simulation() { return cluster_.simulation(); }
 
-  /// Finds the nodes to which a request for the key goes now. While the key moves, these are the
-  /// nodes that hold it. Costs one look-up of the placement, or two while records move. Allocates
-  /// nothing.
+  /// The key's partition and current replicas, taking a migration in progress into account. Costs
+  /// one placement lookup, or two during a migration. Allocates nothing.
   Located route(const Key& key) const {
     const Located located = now_.placement->locate(key);
     if (!rebalancer_.moving()) [[likely]]
@@ -64,26 +63,26 @@ class Shards {
     return {located.partition, rebalancer_.holders(key, located.replicas)};
   }
   std::uint32_t epoch() const { return now_.membership.epoch; }
-  /// The key that decides the record's place: that of its collection, or its own.
+  /// The key by which the record is placed: its partition key if composite, else the key itself.
   Key partition_key(const Key& key) const {
     return key_scheme_.composite() ? key_scheme_.partition_key(key) : key;
   }
 
-  /// Finds the nodes that a scan of [first, last] asks: for each part of the key space that it
-  /// needs, one node that `self` believes to be up, with its share of the rows. Appends them to
-  /// `parts`. If the placement does not keep the order of keys, a node scans all its partitions at
-  /// once, so its parts are merged. A scan of few collections of composite keys asks only the nodes
-  /// of their partitions. Returns false if some keys have no replica that is believed to be up.
+  /// scan_parts() plans a scan of [first, last]: for each key range involved, it appends to `parts`
+  /// one replica that `self` has not marked down, with its share of the rows. Under hash placement,
+  /// the scan is a scatter-gather with one merged part per node, except that a scan of a few
+  /// collections of composite keys contacts only their partitions. Returns false if all replicas of
+  /// some keys are marked down.
   struct ScanPart {
     NodeId node{};
     std::uint32_t rows{};
-    std::uint32_t places{1};  ///< how often the node looks up where rows begin
+    std::uint32_t places{1};  ///< number of seeks on the node
   };
   bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
                   std::vector<ScanPart>& parts) const;
 
   const StoreConfig& config() const { return config_; }
-  /// What work on this table costs a node. A system may change it before the run.
+  /// This table's service times. A system may change them before the run.
   ServiceConfig& costs() { return costs_; }
   Cluster& cluster() { return cluster_; }
   Versions& versions() { return versions_; }
@@ -103,41 +102,40 @@ class Shards {
   double key_count() const { return keys_.count(); }
   bool closed_loop() const { return setup_.closed_loop; }
 
-  /// Whether a node's exact share of the hash space is good enough to tell how many bytes it has.
-  /// That is so if chance changes a node's number of copies by less than half a percent, or if
-  /// there are too many keys to count.
+  /// Whether a node's share of the hash space is an accurate enough estimate of its stored bytes:
+  /// when random variation of its replica count is below 0.5%, or there are too many keys to count.
   static bool hash_shares_suffice(double keys, double replicas_per_node) {
     return replicas_per_node > kManyCopies || keys > kMaxCountedKeys;
   }
   static constexpr double kManyCopies = 1u << 16;
   static constexpr double kMaxCountedKeys = 1u << 20;
 
-  /// The keys over which things are counted: all of them if there are few, else a fixed sample.
+  /// A deterministic sample of at most `max_keys` keys; all keys if the table is small.
   std::vector<Key> key_sample(std::size_t max_keys) const { return keys_.take(max_keys); }
-  /// Bytes stored by each node: by the exact shares of the placement, or counted over all keys, or
-  /// over a sample of up to a million.
+  /// Bytes stored per node: from hash-space shares, or by counting all keys or a sample of up to a
+  /// million.
   std::vector<double> storage_bytes() const;
 
-  /// The version of a record at each node that its requests go to now.
+  /// The record's version on each of its current replicas.
   std::vector<HeldCopy> copies_of(const Key& key) const;
 
-  /// The number of records whose newest acknowledged write is lost: none of the nodes that requests
-  /// go to has that version or a newer one, and no node keeps it as a hint. `kept_for_others` has
-  /// the newest hinted version by record; it may be empty.
+  /// The number of records whose newest acknowledged write is lost: no current replica and no hint
+  /// has that version or a newer one. `kept_for_others` is the newest hinted version by record; it
+  /// may be empty.
   std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const;
 
   /// The fraction of keys of which every replica is down now, measured over a sample if keys are
   /// many.
   double without_replica_fraction() const;
 
-  /// Lets the balancer look for imbalance by the counters `partition_requests`, which only ever
-  /// grow.
+  /// Starts the balancer and dead-node replacement. `partition_requests` is the cumulative request
+  /// count by partition.
   void start(const Tally& partition_requests);
-  /// Begins the moves to a new membership; several changes happen one after the other.
+  /// Starts the migration to a new membership. Concurrent changes are queued and run in order.
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving);
-  /// Creates the partitions that have these records. Only for tables whose keys have a creation().
+  /// Creates the partitions that contain these records. Requires Keys::creation().
   void create_partitions(std::span<const Key> records);
-  /// Whether no records move, and no moves wait for others to end.
+  /// Whether no migration is in progress.
   bool idle() const { return !changing_; }
 
   // Compatibility aliases.
@@ -150,45 +148,43 @@ class Shards {
   struct MemberChange {
     std::vector<NodeId> joined;
     std::vector<NodeId> leaving;
-    bool replaces{};  ///< the leaving nodes are given up, and can't hand anything over
+    bool replaces{};  ///< the leaving nodes are dead and can't stream their data
   };
-  /// Whether a node is leaving, or will when other moves are over.
+  /// Whether a node is leaving now or in a queued change.
   bool is_leaving(NodeId node) const;
-  /// Whether any member stays. Otherwise the change waits until another node has joined: members
-  /// that were to stay may have been given up.
+  /// Whether any member remains after the change. If not (the others may have been declared dead),
+  /// the change waits for a node to join.
   bool keeps_a_member(const MemberChange& change) const;
-  /// Plans the first waiting change that can begin, and takes it out of the list.
+  /// Dequeues and plans the first queued membership change that can start.
   std::optional<PlannedEpoch> plan_next_queued();
   PlacementInput placement_input(const Membership& membership) const;
   std::shared_ptr<const Placement> build_placement(const PlacementInput& input) const;
   bool scan_collections(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
                         std::vector<ScanPart>& parts) const;
-  /// The nodes that a scan of all partitions asks while some nodes are believed to be down.
+  /// The nodes that a full scan contacts, for one set of nodes marked down.
   struct FullScan {
     std::vector<NodeId> down;
-    std::vector<NodeId> asked;  ///< empty if all copies of some keys are down
+    std::vector<NodeId> asked;  ///< empty if some keys have no live replica
   };
   const FullScan& full_scan(NodeId self) const;
   std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down) const;
-  /// The fraction of keys that have no copy at a node for which `up(node)` is true, measured over a
-  /// sample if keys are many.
+  /// The fraction of keys with no replica for which `up(node)` holds; sampled for large tables.
   template <class Up>
   double unavailable_fraction(const Up& up) const;
   std::unique_ptr<CreatedPartitions> make_created_partitions() const;
   std::shared_ptr<const Placement> first_placement(const PlacementInput& input);
   TableView view() const;
   PlannedEpoch plan(const MemberChange& change);
-  /// Moves the table to the epoch `next`, then to the epochs of membership changes that came in the
-  /// meantime.
+  /// Migrates the table to the epoch `next`, then through any membership changes queued meanwhile.
   Process change_epochs(PlannedEpoch next);
-  /// Lets the balancer look once in every interval, and begins at once what it plans.
+  /// Runs the balancer once per interval and starts the planned migration immediately.
   Process balancer_loop();
   void run_balancer();
   void install_epoch(Epoch next);
   void release_node(NodeId node) const;
-  /// Lets others make the copies of these nodes again, before anything else moves.
+  /// Re-replicates the data of these dead nodes, ahead of any other migration.
   void replace(std::span<const NodeId> nodes);
-  /// Lets a node join again that was replaced and now answers: it gets its share of the records.
+  /// Re-adds a replaced node that has recovered; it receives its share of the records.
   void rejoin(NodeId node);
 
   Cluster& cluster_;
@@ -197,20 +193,20 @@ class Shards {
   ServiceConfig costs_;
   KeySample keys_;
   KeyScheme key_scheme_;
-  std::unique_ptr<CreatedPartitions> created_;  ///< null unless they are created over time
+  std::unique_ptr<CreatedPartitions> created_;  ///< null unless partitions are created over time
   Epoch now_;
-  /// The placement's intervals; empty if it does not keep the order of keys.
+  /// The placement's key ranges; empty unless the placement preserves key order.
   std::vector<Placement::Piece> ranges_;
-  /// Scans of all partitions in this epoch, the newest last. Few sets of nodes are down in turn.
+  /// Cache of full-scan plans in this epoch, newest last. Few distinct sets of down nodes occur.
   mutable std::vector<FullScan> full_scans_;
-  mutable std::vector<NodeId> down_;  ///< a buffer of full_scan()
+  mutable std::vector<NodeId> down_;  ///< scratch buffer of full_scan()
   TableWork work_;
   Versions versions_;
   Rebalancer rebalancer_;
   Balancer balancer_;
   Replacements replacements_;
-  std::vector<MemberChange> queued_changes_;  ///< changes that came while records moved
-  std::vector<NodeId> leavers_;               ///< nodes that leave the cluster when all has moved
+  std::vector<MemberChange> queued_changes_;  ///< changes that arrived during a migration
+  std::vector<NodeId> leavers_;               ///< nodes that leave when the migration completes
   bool changing_{};
 };
 

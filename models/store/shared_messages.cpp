@@ -47,7 +47,7 @@ void SharedMessages::send() {
   for (const Message* m = message; m != nullptr; m = m->next)
     open_batches_[m->request.to.index()] = nullptr;
   while (message != nullptr) {
-    // The message lives in the frame of its carrier, which may end when it is resumed.
+    // The message lives in its transmit() frame, which may be destroyed on resume.
     Message* const next = message->next;
     message->transmitter.resume();
     message = next;

@@ -8,17 +8,17 @@
 
 namespace shardsim {
 
-/// Lets the records that a request reads or writes at the same node share a message, which is one
-/// job there. Between collect() and send(), each record takes a place in the message to its node:
+/// Batches the records of a multi-key request into one message, and one job, per node. Between
+/// collect() and send(), each record reserves a slot in the message to its node:
 ///
 ///   SharedMessages::Place place = messages_.place(request, key, costs_.get);
 ///   if (const bool there = co_await place.job(); !there) co_return;
 ///   …                        // what the node does with this record; it must not wait here
 ///   if (const bool heard = co_await place.answer(size); !heard) co_return;
 ///
-/// A process that has to wait before it can answer sends an answer of its own instead. What nodes
-/// send on at once for the records of a message, such as a leader's entries to its followers,
-/// shares messages again.
+/// A coroutine that must wait before replying sends its own reply message instead. Messages that a
+/// node sends immediately while handling a batch, such as a leader's appends to its followers, are
+/// batched again.
 class SharedMessages final : public ReplicaWork {
   struct Message;
 
@@ -27,21 +27,21 @@ class SharedMessages final : public ReplicaWork {
 
   class Slot {
    public:
-    /// Waits for the next event in the life of a message.
+    /// Awaits the batch's next stage: job completion or reply arrival.
     struct Wait {
       Slot& slot;
       bool await_ready() const noexcept { return false; }
       void await_suspend(std::coroutine_handle<> process) const { slot.wait(process); }
       bool await_resume() const { return slot.message_->arrived; }
     };
-    /// Waits until the node has done, or refused, the job; false where it will not answer.
+    /// Waits until the node has served or rejected the job; false if the node will not reply.
     Wait job() { return {*this}; }
-    /// Waits until the answer with `value` is back; false where it is lost.
+    /// Adds `value` bytes to the batch's reply and waits for its arrival; false if it is lost.
     Wait answer(Bytes value) {
       message_->answer += value;
       return {*this};
     }
-    /// How the job went, between job() and the next wait. Its times are those of the whole message.
+    /// The job's outcome, valid from job() until the next wait. Its times cover the whole batch.
     const Reply& reply() const { return message_->reply; }
     /// How many records the message has.
     std::uint16_t records() const { return message_->request.records; }
@@ -60,13 +60,13 @@ class SharedMessages final : public ReplicaWork {
 
   bool collecting() const { return collecting_; }
   void collect() { collecting_ = true; }
-  /// Sends all messages in which a place was taken since collect().
+  /// Sends all batches opened since collect().
   void send();
 
-  /// Takes a place for the record of `key` in the message to request.to. `cost` is that of a record
-  /// that comes alone: costs_.get or costs_.put. With `replicates`, the job is one of
-  /// Node::serve_beyond_queue(), and a write is over when it is in the node's log. Otherwise
-  /// whoever writes sees to that, as a leader does.
+  /// Reserves a slot for `key` in the batch to request.to. `cost` is the single-record service
+  /// time: costs_.get or costs_.put. With `replicates`, the job uses Node::serve_beyond_queue() and
+  /// completes once the write is in the node's log. Otherwise the caller handles durability, as a
+  /// leader does.
   Slot reserve_slot(const ReplicaRequest& request, const Key& key, const Durations& cost,
                     bool replicates = false);
 
@@ -79,16 +79,16 @@ class SharedMessages final : public ReplicaWork {
 
  private:
   struct Message {
-    /// That of the first record, but for `size` and `records`, which are those of all together.
+    /// The first record's request, with `size` and `records` summed over the batch.
     ReplicaRequest request{};
     const Durations* cost{};
     bool replicates{};
     bool arrived{};
     Reply reply{};
-    Bytes answer{};  ///< size of the values that go back
-    Slot* first{};   ///< who waits, in the order in which they came
+    Bytes answer{};  ///< total value bytes in the reply
+    Slot* first{};   ///< waiting slots, in arrival order
     Slot** last{&first};
-    Message* next{};  ///< the next of those that are not sent yet
+    Message* next{};  ///< next unsent batch
     std::coroutine_handle<> transmitter{};
   };
   struct UntilSent {
@@ -99,17 +99,17 @@ class SharedMessages final : public ReplicaWork {
   };
   /// Whether the record may share this message.
   static bool can_share(const Message& m, const ReplicaRequest& request, const Durations& cost);
-  /// Brings a message to its node, and the answer back. It sets `made` before it first waits.
+  /// Delivers a batch to its node, runs the job and returns the reply. Sets `*created` before it
+  /// first suspends.
   Process transmit(Message** created);
   static void resume_waiters(Message& message);
-  /// Says what the message's job needs of the node's log, memory and disk.
+  /// Adds the batch's log, memory and disk I/O to the job.
   void add_storage_demand(const Message& message, Node::Job& job);
 
   bool collecting_{};
   Message* unsent_{};
   Message** last_unsent_{&unsent_};
-  std::vector<Message*>
-      open_batches_;  ///< by node: the last message to it that is not sent yet, or null
+  std::vector<Message*> open_batches_;  ///< by node: its latest unsent batch, or null
 };
 
 }  // namespace shardsim

@@ -162,8 +162,8 @@ void describe_quorums(ReplicationConfig& c, Fields& f) {
   }
 }
 
-/// The number of failure domains of this kind that have a node. Nodes fill zones in turn, and the
-/// racks of a zone in turn.
+/// The number of non-empty failure domains of this kind. Nodes are assigned round-robin to zones,
+/// and to racks within a zone.
 std::uint64_t failure_domain_count(const ClusterConfig& cluster, Spread spread) {
   const TopologyConfig& t = cluster.topology;
   const std::uint64_t zones = std::uint64_t{t.regions} * t.zones;
@@ -171,7 +171,7 @@ std::uint64_t failure_domain_count(const ClusterConfig& cluster, Spread spread) 
   return std::min<std::uint64_t>(cluster.nodes, spread == Spread::zone ? zones : zones * t.racks);
 }
 
-/// The widest kind of failure domain of which there are enough for all copies.
+/// The widest kind of failure domain that can keep all replicas apart.
 Spread widest_spread(const ClusterConfig& cluster, std::uint32_t copies) {
   for (const Spread spread : {Spread::zone, Spread::rack}) {
     if (failure_domain_count(cluster, spread) >= std::min(copies, cluster.nodes)) return spread;
@@ -184,8 +184,8 @@ void describe_spread(ReplicationConfig& c, const ClusterConfig& cluster, Fields&
       {{"node", "replicas on distinct nodes"},
        {"rack", "in distinct racks, as far as there are enough"},
        {"zone", "in distinct zones, as far as there are enough"}}};
-  // The settings are described more than once, e.g. to write the resolved config. Later visits must
-  // keep what the user chose.
+  // This runs more than once, e.g. to write the resolved config. Later passes must keep the user's
+  // value.
   const bool is_default = c.spread == c.usual_spread;
   c.usual_spread = widest_spread(cluster, c.replicas);
   if (is_default) c.spread = c.usual_spread;
@@ -243,7 +243,7 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
 
 namespace {
 
-/// How copies are kept in step in the product that has listed its shards.
+/// The default replication settings of the product that printed the shard list.
 ReplicationConfig product_replication_defaults(const ShardList& list) {
   ReplicationConfig defaults{.replicas = list.copies,
                              .read_quorum = list.copies / 2 + 1,
@@ -251,7 +251,7 @@ ReplicationConfig product_replication_defaults(const ShardList& list) {
   switch (list.product) {
     case ListedBy::others:
       break;
-    case ListedBy::elasticsearch:  // a search asks one copy, and all copies have each write
+    case ListedBy::elasticsearch:  // a search reads one replica; a write goes to all
       defaults.read_quorum = 1;
       defaults.write_quorum = list.copies;
       defaults.read_from = ReadFrom::quorum;
@@ -259,7 +259,7 @@ ReplicationConfig product_replication_defaults(const ShardList& list) {
     case ListedBy::cockroachdb:
       defaults.scheme = ReplicationScheme::raft;
       break;
-    case ListedBy::redis:  // only masters answer, and don't wait for their replicas
+    case ListedBy::redis:  // masters serve all requests and replicate asynchronously
       defaults.scheme = ReplicationScheme::primary_backup;
       defaults.leader.commit = PrimaryCommit::none;
       break;
@@ -283,7 +283,7 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
   f.family("placement", "strategy", strategy_, options_, "How keys are assigned to nodes.",
            [this](std::size_t chosen) -> Fields::Describe {
              strategy_ = chosen;
-             // The factory has the parameters that were read, so a second visit must keep it.
+             // The factory holds the parsed parameters, so a second pass must keep it.
              if (factory_strategy_ != chosen) placement_ = placements_[chosen]->make();
              factory_strategy_ = chosen;
              return [factory = placement_.get()](Fields& inner) { factory->describe(inner); };
@@ -301,11 +301,11 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
                       }
                     });
   if (shards.on && !shards.file.empty() && defaults_path_ != shards.path()) {
-    defaults_path_ = shards.path();  // later visits must keep what the user chose
+    defaults_path_ = shards.path();  // later passes must keep the user's values
     try {
       replication = product_replication_defaults(*listed());
     } catch (const std::runtime_error&) {
-      // objections() says what is wrong with the file
+      // objections() reports the file's error
     }
   }
   describe_key_scheme(key_scheme, f);
@@ -355,7 +355,7 @@ PlacementSize StoreConfig::size(const PlacementInput& input) const {
 
 namespace {
 
-/// The members at the start, with their weights only. Classes of nodes take the last numbers.
+/// The initial members, with only their weights set. Node classes take the highest node ids.
 Membership initial_weights(const ClusterConfig& cluster) {
   Membership m;
   for (std::uint32_t i = 0; i < cluster.nodes; ++i) {

@@ -20,15 +20,15 @@
 
 namespace shardsim {
 
-/// When a primary's write is acknowledged.
+/// Which backups must store a write before the primary acknowledges it.
 enum class PrimaryCommit : std::uint8_t { all, none };
 
-/// Who answers reads under a leader.
+/// How reads are served in leader-based replication.
 enum class LeaderReads : std::uint8_t { leader, follower, read_index };
 
-/// Settings of the schemes with a leader. The defaults are those of Raft (Ongaro and Ousterhout,
-/// USENIX ATC 2014): the time-outs are from section 9.3, and the heartbeat is well below them, as
-/// section 5.6 demands.
+/// Settings of leader-based replication. The defaults follow Raft (Ongaro and Ousterhout, USENIX
+/// ATC 2014): the timeouts are from section 9.3, and the heartbeat is well below them, as section
+/// 5.6 requires.
 struct LeaderConfig {
   PrimaryCommit commit{PrimaryCommit::all};
   Duration election_timeout_min{150'000'000};
@@ -36,25 +36,24 @@ struct LeaderConfig {
   Duration heartbeat{50'000'000};
   LeaderReads reads{LeaderReads::leader};
   Duration max_staleness{200'000'000};
-  std::optional<Duration> return_leaders_every{};  ///< none: leadership stays where it is
+  std::optional<Duration> return_leaders_every{};  ///< nullopt: never restore preferred leaders
 };
 
-/// Describes the settings that `raft` and `primary_backup` share. `copies` is the number of
-/// replicas.
+/// Declares the settings shared by `raft` and `primary_backup`. `copies` is the replication factor.
 void describe_leaders(LeaderConfig& c, std::uint32_t copies, Fields& f);
 
-/// Describes the settings of `primary_backup` alone.
+/// Declares the settings specific to `primary_backup`.
 void describe_primary(LeaderConfig& c, std::uint32_t copies, Fields& f);
 
-/// Settings of anti-entropy: the comparison of replicas by hash trees.
+/// Settings of anti-entropy repair with Merkle trees.
 struct AntiEntropyConfig {
   Duration interval{1h};
   std::uint32_t depth{15};
   void describe(Fields& f);
 };
 
-/// How replicas get the writes that they missed, and whether the consistency of sessions is
-/// observed. All of it is off by default.
+/// Settings of read repair, hinted handoff, anti-entropy and session tracking. All are off by
+/// default.
 struct RepairConfig {
   bool read_repair{};
   bool hinted_handoff{};
@@ -67,19 +66,18 @@ struct RepairConfig {
   bool observe_sessions{};
 };
 
-/// Describes these settings beside those of the replication, not in an object of their own.
-/// `replicas` and `replicas_per_read` decide which of them can have an effect.
+/// Declares the repair settings directly in the `replication` object. `replicas` and
+/// `replicas_per_read` determine which of them have an effect.
 void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t replicas_per_read,
                      Fields& f);
 
-/// Which replicas a read asks: all, of which the first answers count, or only as many as its
-/// quorum.
+/// Which replicas a read contacts: all (the fastest R replies count), or only R of them.
 enum class ReadFrom : std::uint8_t { all, quorum };
 
-/// How copies are kept in step: see Leaderless and LeaderBased.
+/// The replication protocol; see Leaderless and LeaderBased.
 enum class ReplicationScheme : std::uint8_t { leaderless, raft, primary_backup };
 
-/// Which sets of nodes hold the copies of a record.
+/// Whether a record's replica set is unrestricted or must be one of a few copysets.
 enum class ReplicaSets : std::uint8_t { any, copysets };
 
 /// The `replication` settings. The quorums are for leaderless replication (Dynamo, SOSP 2007,
@@ -110,10 +108,11 @@ class StoreConfig {
  public:
   explicit StoreConfig(std::span<const PlacementStrategy* const> placements);
   void describe(Fields& f, const ClusterConfig& cluster);
-  /// Builds the placement for the members in `input`: by the strategy, and in copysets if the
-  /// config says so.
+  /// Builds the strategy's placement for the members in `input`, restricted to copysets if
+  /// configured.
   std::unique_ptr<Placement> place(const PlacementInput& input) const;
-  /// The size of that placement. It is built only if the strategy doesn't know that beforehand.
+  /// The partition count and memory of place(input). Builds the placement only if the strategy
+  /// can't predict them.
   PlacementSize size(const PlacementInput& input) const;
   const PlacementStrategy& strategy() const { return *placements_[strategy_]; }
   KeySchemeConfig key_scheme{};
@@ -126,15 +125,15 @@ class StoreConfig {
   struct ShardsConfig {
     bool on{};
     std::string file{};
-    std::string folder{};  ///< where a relative path starts
+    std::string folder{};  ///< base directory for a relative path
     std::string path() const;
   };
   ShardsConfig shards{};
-  /// The shards with which the run begins, if the config lists them; else null. Throws UsageError
-  /// for faults in the file.
+  /// The initial shard list, or null if the config names none. Throws UsageError for a malformed
+  /// file.
   std::shared_ptr<const ShardList> listed() const;
 
-  /// Sentences that name each setting that can't work with this cluster, and a value that would.
+  /// One error message per setting that is incompatible with this cluster, each with a valid value.
   std::vector<std::string> objections(const ClusterConfig& cluster) const;
   UnmodelledFaults unmodelled() const;
 
@@ -146,7 +145,7 @@ class StoreConfig {
   std::unique_ptr<PlacementFactory> placement_;
   mutable std::shared_ptr<const ShardList> listed_;
   mutable std::string listed_path_;  ///< the path of the file that was read
-  std::string defaults_path_;        ///< the list whose product gave `replication` its defaults
+  std::string defaults_path_;        ///< shard list from which `replication` took its defaults
 };
 
 }  // namespace shardsim

@@ -25,8 +25,8 @@ std::string StoreFactory::store_needs_every_request(bool faults) const {
     return "nodes that stay away are replaced (/store/rebalance/replace_after)";
   }
   const ReplicationConfig& replication = store_.replication;
-  // Without hints a node lacks what it has missed until later requests mend it, and there are fewer
-  // of these in samples. That matters only if reads notice.
+  // Without hints, a recovered node stays stale until later requests repair it, and time sampling
+  // skips many of those requests. That matters only if reads can observe the staleness.
   const RepairConfig& repair = replication.repair;
   const bool reads_notice = repair.read_repair || repair.has_anti_entropy ||
                             replication.read_quorum + replication.write_quorum <= replicas();
@@ -75,7 +75,7 @@ std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
       {"split for heat", {{"/store/mitigations/-", R"({ "kind": "split_for_heat" })"}}},
       {"adaptive capacity", {{"/store/mitigations/-", R"({ "kind": "adaptive_capacity" })"}}},
   };
-  // A key is hot from a twentieth of a node's mean load on. A key with less load makes no node hot.
+  // Treat a key as hot from 5% of a node's mean load; a colder key can't cause a hotspot.
   const double hot = 0.05 / cluster.nodes;
   const auto spread = [&](const char* name, const char* kind, int salts) {
     all.push_back({fmt::format("hot keys {}", name),
@@ -98,15 +98,14 @@ std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
 
 namespace {
 
-// The largest number of partitions that a strategy can be configured to begin with.
+// The highest initial partition count that any strategy accepts.
 constexpr double kMaxInitialPartitions = 1u << 24;
-// Measured: the memory for a partition's counters and metrics, and for what a planner lists at each
-// look.
+// Measured memory per partition for counters and metrics, without and with a planner's working
+// data.
 constexpr double kBytesPerPartition = 50;
 constexpr double kBytesPerPlannedPartition = 500;
 
-/// The weight of a node. Nodes with the highest numbers belong to the classes that the config
-/// lists.
+/// A node's weight. The configured node classes take the highest node ids.
 double weight_of(std::uint32_t node, const ClusterConfig& cluster) {
   std::uint32_t first = cluster.nodes;
   for (auto c = cluster.classes.rbegin(); c != cluster.classes.rend(); ++c) {
@@ -116,8 +115,7 @@ double weight_of(std::uint32_t node, const ClusterConfig& cluster) {
   return cluster.node.weight;
 }
 
-/// What a placement over `nodes` nodes is built from. Their weights are like those of the cluster's
-/// nodes.
+/// Placement input for the cluster scaled to `nodes` nodes, with the same mix of weights.
 PlacementInput scaled_placement_input(std::uint32_t nodes, const StoreConfig& store,
                                       const ClusterConfig& cluster, const Workload& workload,
                                       std::uint64_t seed = 0) {
@@ -139,9 +137,9 @@ PlacementInput scaled_placement_input(std::uint32_t nodes, const StoreConfig& st
   return input;
 }
 
-/// Between how many pairs of nodes data moves when one joins: each of them sends some to the new
-/// node, or each to all others. A small cluster tells which. If even its table takes long to fill,
-/// the second is assumed.
+/// Estimates the number of (source, destination) pairs when a node joins: O(n) if data moves only
+/// to the new node, O(n^2) if it moves between all nodes. A trial on a small cluster decides; if
+/// even that placement is expensive to build, assume O(n^2).
 double estimate_join_flows(const StoreConfig& store, const ClusterConfig& cluster,
                            const Workload& workload) {
   constexpr std::uint32_t kSmall = 16;
@@ -162,8 +160,8 @@ double estimate_join_flows(const StoreConfig& store, const ClusterConfig& cluste
   return flows <= std::size_t{4} * kSmall ? nodes : max_flows;
 }
 
-/// The number of partitions at the end of a run in which each partition above the limit is cut in
-/// two at every look.
+/// The final partition count if every oversized partition is split in two at each balancer
+/// interval.
 double partitions_after_splits(double partitions, double bytes, const RebalanceConfig& c,
                                Duration duration) {
   const auto above = static_cast<double>(c.split.above_bytes.count);
@@ -173,8 +171,8 @@ double partitions_after_splits(double partitions, double bytes, const RebalanceC
   return partitions * std::exp2(std::min(needed, intervals));
 }
 
-/// Refuses a memory that has no room for a single record, or not for all data where there is no
-/// disk.
+/// Rejects node memory that is smaller than one record or, without a disk, smaller than the node's
+/// data.
 void check_memory(const StoreConfig& store, const ClusterConfig& cluster,
                   const Workload& workload) {
   const StorageConfig& storage = cluster.node.storage;
@@ -204,8 +202,8 @@ void check_memory(const StoreConfig& store, const ClusterConfig& cluster,
 SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cluster,
                                const Workload& workload, Duration duration) {
   check_memory(store, cluster, workload);
-  // Estimates the memory by a straight line through the sizes of two small clusters. If the cluster
-  // itself is as small as that, its own size is measured.
+  // Extrapolate linearly from two small clusters, or measure directly if the cluster is itself
+  // small.
   constexpr std::uint32_t kSmall = 16;
   const std::uint32_t nodes = std::min(cluster.nodes, kSmall);
   const PlacementSize small = store.size(scaled_placement_input(nodes, store, cluster, workload));
@@ -240,8 +238,8 @@ SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cl
       {size.partitions > partitions ? "/store/rebalance/split" : "/store/placement",
        readable_count(size.partitions) + " partitions",
        memory + size.partitions * (planned ? kBytesPerPlannedPartition : kBytesPerPartition)});
-  // Between few nodes, and beside very many partitions, moves take next to no memory. With so many
-  // partitions even a small cluster might not fit into it.
+  // Flow state is negligible with few nodes or next to very many partitions. In the latter case,
+  // even the small trial placement might not fit in memory.
   constexpr std::uint32_t kManyNodes = 100;
   constexpr double kManyPartitionsPerNode = 1024;
   if (cluster.nodes > kManyNodes && partitions <= kManyPartitionsPerNode * cluster.nodes &&
@@ -264,7 +262,7 @@ double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& c
   const auto placement =
       KeyScheme{store.key_scheme, workload.key_count()}.wrap_placement(store.place(input));
   std::vector<double> loads(cluster.nodes);
-  // The hottest keys decide which node is the hottest. The others are assumed to be spread evenly.
+  // The hottest keys determine the most loaded node; assume that the rest spread evenly.
   constexpr std::uint64_t kHottestKeys = 1000;
   std::uint64_t key = 0;
   double placed = 0;

@@ -7,17 +7,18 @@
 
 namespace shardsim {
 
-/// SystemFactory::size() of a table. The memory of a large placement is estimated from two small
-/// ones. Throws UsageError where splits would make more partitions than any strategy can have.
+/// SystemFactory::size() for one table. The memory of a large placement is extrapolated from two
+/// small ones. Throws UsageError if splits would exceed the max partition count.
 SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cluster,
                                const Workload& workload, Duration duration);
 
-/// SystemFactory::foreseen_skew() of a table whose keys are the workload's.
+/// Predicts the load imbalance (max/mean) of a table with the workload's keys, for
+/// SystemFactory::foreseen_skew().
 double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& cluster,
                                 const Workload& workload, std::uint64_t seed);
 
-/// The base of the factories of all systems with tables: it reads the `store` section. A system's
-/// factory derives from it and builds the system.
+/// Base class of the factories of all table-based systems. It parses the `store` section; a derived
+/// factory builds the system.
 class StoreFactory : public SystemFactory {
  public:
   explicit StoreFactory(std::span<const PlacementStrategy* const> placements)
@@ -46,7 +47,7 @@ class StoreFactory : public SystemFactory {
     return store_.replication.replicas * store_.mitigations.treatment(share).names;
   }
   const PlacementStrategy& placement() const override { return store_.strategy(); }
-  /// Earlier versions estimated the load from these.
+  /// Unused; kept for compatibility. A pilot run estimates the load.
   std::vector<OperationCost> costs(const ClusterConfig&, const Workload&) const override {
     return {};
   }
@@ -55,25 +56,26 @@ class StoreFactory : public SystemFactory {
                   Duration duration) const override {
     return estimate_store_size(store_, cluster, workload, duration);
   }
-  /// Remedies for all stores (other placements, other reads, mitigations), then those of the
-  /// system.
+  /// Candidate changes for `advise`: those for any store (placement, read routing, mitigations),
+  /// then the system's own.
   std::vector<Remedy> remedies(const ClusterConfig& cluster) const override;
 
  protected:
-  /// Remedies among the settings that only this system has.
+  /// Candidate changes to system-specific settings.
   virtual std::vector<Remedy> own_remedies(const ClusterConfig& cluster) const {
     static_cast<void>(cluster);
     return {};
   }
-  /// The rules of a store alone, to which a system adds its own.
+  /// The store's constraints on time sampling; a system adds its own.
   SampleRules store_rules(bool faults) const {
     return {store_needs_every_request(faults), StoreFactory::effects_last()};
   }
-  /// Why the store needs every request; empty where samples are enough.
+  /// Why every request must be simulated; empty if time sampling is allowed.
   std::string store_needs_every_request(bool faults) const;
-  /// Refuses settings that need to know single keys, for systems whose requests name things that
-  /// records belong to. `system` is the system's name, and `records` names what it keeps, as in
-  /// "orders". Planners and capacity are refused too, unless the system works with them.
+  /// reject_per_key_settings() rejects settings that act on individual keys, for systems whose
+  /// requests address entities with many records. `system` is the system's name, and `records`
+  /// names its records, as in "orders". Planners and capacity limits are rejected too unless
+  /// allowed here.
   struct Allowed {
     bool planners{};
     bool capacity{};

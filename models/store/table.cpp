@@ -18,7 +18,7 @@ Task<Reply> Scans::range(CoordinatedRequest coordinated, Key first, Key last, st
   if (!shards_.scan_parts(coordinated.coordinator, first, last, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
-  // Kept here, since parts_ may belong to another scan after the wait.
+  // Copy the count: another scan may reuse parts_ during the wait.
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
   send_parts(coordinated, row, max_result_rows, answers);
@@ -56,7 +56,8 @@ Task<Reply> Scans::each(CoordinatedRequest coordinated, std::span<const Key> pla
 
 void Scans::send_parts(const CoordinatedRequest& coordinated, Bytes row,
                        std::uint32_t max_result_rows, Join<Reply>& answers) {
-  // A replica finds the rows in memory if this scan, by its first key, has read them lately.
+  // The request's key identifies the scanned rows in a replica's memory, so a repeated scan hits
+  // the cache.
   ReplicaRequest request = request_to_replica(
       coordinated, row, static_cast<Versions::Index>(coordinated.request().key.hash));
   request.context = claiming(request.context);
@@ -83,7 +84,8 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
   const std::uint64_t rows = part.rows;
   const std::uint64_t places = part.places;
   std::uint32_t accesses = 0;
-  // Each place has an equal part of the rows. One that has none is looked up all the same.
+  // Each seek position has an equal share of the rows, and costs a lookup even if that share is
+  // empty.
   for (std::uint64_t i = rows == 0 ? 0 : from * places / rows; i < places; ++i) {
     const auto first = static_cast<std::uint32_t>(rows * i / places);
     const auto end = static_cast<std::uint32_t>(rows * (i + 1) / places);
@@ -124,7 +126,7 @@ Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,
     if (left == 0 || !reply.good()) break;
     demand = Duration{0};
     rows_bits = mix64(rows_bits, 1);
-    // Gives the server to other jobs between two pages.
+    // Yield the core to other jobs between pages.
     co_await simulation_.until(simulation_.now());
   }
   const Bytes found = rows_size(request.size, std::min(part.rows, max_result_rows));
@@ -204,7 +206,8 @@ void Table::report(SystemReport& report) const {
   std::ranges::copy(partition_requests(), std::back_inserter(report.partition_requests));
   std::ranges::copy(shards_.rebalancer().log(), std::back_inserter(report.rebalances));
   if (const std::optional<ReplacementReport> one = shards_.replacements().report()) {
-    // All tables give up the same nodes, but some have all copies again earlier.
+    // All tables replace the same nodes but finish re-replication at different times, so take the
+    // max.
     ReplacementReport& all =
         report.replacement ? *report.replacement : report.replacement.emplace();
     all.nodes = std::max(all.nodes, one->nodes);

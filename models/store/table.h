@@ -13,18 +13,18 @@
 
 namespace shardsim {
 
-/// Scans, which ask many partitions at once. One replica of each partition searches its part of the
-/// rows, and the scan ends with the last answer.
+/// Scatter-gather scans. One replica of each partition scans its share of the rows, and the scan
+/// completes with the slowest reply.
 class Scans final : public ReplicaWork {
  public:
   using ReplicaWork::ReplicaWork;
 
-  /// Scans the partitions that hold rows from `first` to `last`. Each of them sends
-  /// `max_result_rows` rows at most.
+  /// Scans the partitions that hold rows from `first` to `last`. Each returns at most
+  /// `max_result_rows` rows.
   Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
                     Bytes row, std::uint32_t max_result_rows = UINT32_MAX);
-  /// Looks up all these keys, each for an equal part of the rows, with one message for each node.
-  /// `places` are read before the task suspends.
+  /// Seeks to each key in `places` and reads an equal share of the rows there, with one message per
+  /// node. `places` is read before the task suspends.
   Task<Reply> each(CoordinatedRequest coordinated, std::span<const Key> places, std::uint32_t rows,
                    Bytes row);
 
@@ -33,21 +33,21 @@ class Scans final : public ReplicaWork {
                   Join<Reply>& answers);
   Reply merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
                            const Join<Reply>& answers);
-  /// Says what a page of a part needs of the node's memory and disk: the rows `from` to
-  /// `from + page`, in all places that have some of them.
+  /// Adds the memory and disk I/O for rows [from, from + page) of a scan part, with one lookup per
+  /// seek position that the page covers.
   void add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
                    std::uint32_t from, std::uint32_t page);
   Process scan_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t max_result_rows,
                     Join<Reply>::Branch all);
 
-  std::vector<Shards::ScanPart> parts_;  ///< a buffer, kept so that a scan allocates nothing
+  std::vector<Shards::ScanPart> parts_;  ///< reused to avoid allocation
 };
 
 /// A partitioned and replicated table. A system reads and writes its records through tables.
 ///
-/// The operations are tasks that run at the coordinator of a request. Each has its own random
-/// draws, so a system may begin any number of them for a request, one after the other or at once.
-/// Sizes are those of the values that are read or written.
+/// Operations are tasks that run at a request's coordinator. Each has independent random draws, so
+/// a system may start any number per request, sequentially or in parallel. Sizes are those of the
+/// values read or written.
 class Table : public CountedByCluster {
  public:
   explicit Table(const TableSetup& setup);
@@ -73,21 +73,20 @@ class Table : public CountedByCluster {
                         [&] { return costs().mean(costs().put, records) + costs().writing(size); }),
         size);
   }
-  /// From collect() on until send(), the records that a request gets or puts at the same node share
-  /// a message; see SharedMessages.
+  /// Between collect() and send(), gets and puts to the same node are batched into one message; see
+  /// SharedMessages.
   void collect() { replication_->messages().collect(); }
   void send() { replication_->messages().send(); }
 
-  /// Reads `rows` records of size `row` from `first` to `last` in key order. It asks one replica of
-  /// every partition that holds some of them; where the placement scatters neighbours, that means
-  /// all partitions.
+  /// Reads `rows` records of size `row` from `first` to `last` in key order, from one replica of
+  /// each partition in the range. Under hash placement, that is all partitions.
   Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first, const Key& last,
                    std::uint32_t rows, Bytes row) {
     route_and_count(coordinated, first, [&] { return mean_scan_time(rows, row); });
     return scans_.range(coordinated.next_step(), first, last, rows, row);
   }
-  /// Reads rows only from the partitions that have these keys, with a look-up for each key. A key
-  /// may come several times in a row. `places` are read before the task suspends.
+  /// Reads rows only from the partitions of the keys in `places`, with one seek per key.
+  /// Consecutive keys may repeat. `places` is read before the task suspends.
   Task<Reply> scan_each(const CoordinatedRequest& coordinated, std::span<const Key> places,
                         std::uint32_t rows, Bytes row) {
     for (std::size_t i = 0, next = 0; i < places.size(); i = next) {
@@ -98,8 +97,8 @@ class Table : public CountedByCluster {
     }
     return scans_.each(coordinated.next_step(), places, rows, row);
   }
-  /// Reads rows from every partition. Where the nodes add up what they find, each sends
-  /// `max_result_rows` rows at most.
+  /// Scans every partition. For aggregation pushdown, `max_result_rows` limits the rows that each
+  /// node returns.
   Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row,
                        std::uint32_t max_result_rows = UINT32_MAX) {
     return scans_.range(coordinated.next_step(), {.hash = 0, .position = 0},
@@ -113,7 +112,7 @@ class Table : public CountedByCluster {
   }
   /// Prefetches the record of `key`, since an operation on it will begin soon.
   void prefetch(const Key& key) const { shards_.versions().prefetch(key); }
-  /// Where the record of `key` is now.
+  /// The current route of `key`.
   Route route(const Key& key) {
     Route found{this, key};
     found.look_up();
@@ -125,7 +124,7 @@ class Table : public CountedByCluster {
     shards_.change_membership(joined, leaving);
   }
   void disk_lost(NodeId node);
-  /// Adds what this table has counted to the report.
+  /// Adds this table's counters to the report.
   void report(SystemReport& report) const;
 
   Shards& shards() { return shards_; }
@@ -136,9 +135,9 @@ class Table : public CountedByCluster {
   void expect(const Key& key) const { prefetch(key); }
 
  private:
-  /// Finds where the record of an operation is now. It reuses the client's route where that leads
-  /// to the same record, since a look-up takes longer than the comparison.
-  /// `work` gives the mean processor time that the operation takes a replica.
+  /// Resolves an operation's route and counts the request for its partition. Reuses the client's
+  /// route for the same record, which saves a lookup. `work()` returns the operation's mean CPU
+  /// time on a replica.
   template <class Work>
   Route route_and_count(const CoordinatedRequest& coordinated, const Key& key, const Work& work) {
     Route route = coordinated.route->leads_to(*this, key) ? *coordinated.route : Route{this, key};

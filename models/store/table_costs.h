@@ -5,8 +5,8 @@
 
 namespace shardsim {
 
-/// Costs of operations, for programs that still have SystemFactory::costs(). Nobody asks for them:
-/// a pilot run says how busy nodes will be (sim/scenario/pilot.h).
+/// Compatibility stub for programs that override SystemFactory::costs(). The values are unused: a
+/// pilot run estimates node utilization (sim/scenario/pilot.h).
 class TableCosts {
  public:
   TableCosts(const StoreConfig&, const ClusterConfig&, Bytes, bool = false) {}

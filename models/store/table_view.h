@@ -20,15 +20,14 @@
 
 namespace shardsim {
 
-/// The nodes that hold a table, and the placement that says which keys each of them holds. Both
-/// change together, from one epoch to the next.
+/// One version of a table's layout: the member nodes and the placement of keys on them.
 struct Epoch {
   Membership membership{};
   std::shared_ptr<const Placement> placement{};
-  /// The placement to which keys were moving when the moves were interrupted; else null.
+  /// The target placement of an interrupted migration; else null.
   std::shared_ptr<const Placement> goal{};
 
-  /// The placement as the strategy or the planner made it.
+  /// The placement built by the strategy or planner, ignoring an interrupted migration.
   const std::shared_ptr<const Placement>& planned_placement() const {
     return goal ? goal : placement;
   }
@@ -37,37 +36,36 @@ struct Epoch {
   const std::shared_ptr<const Placement>& made() const { return planned_placement(); }
 };
 
-/// The next epoch of a table, and what the report says about the moves to it.
+/// The next epoch of a table, and the log entry for the migration to it.
 struct PlannedEpoch {
   Epoch epoch{};
-  /// What the report says: cause, planner, reasons, moves, splits and merges.
+  /// Cause, planner, reasons, moves, splits and merges, for the report.
   RebalanceOperation log{};
 };
 
-/// What a table's requests and moves have cost its nodes.
+/// Bytes and CPU time spent on a table's requests and migrations.
 struct TableWork {
-  Bytes written{};  ///< values of puts that were acknowledged
-  Bytes stored{};   ///< values that nodes stored: all copies, and records that moved
-  Bytes read{};     ///< values that gets and scans returned
-  /// Values that nodes read for gets and scans, whether they were returned or not.
+  Bytes written{};  ///< value bytes of acknowledged puts
+  Bytes stored{};   ///< bytes stored on all replicas, including migrations
+  Bytes read{};     ///< value bytes returned by gets and scans
+  /// Value bytes that replicas read for gets and scans, whether returned or not.
   Bytes fetched{};
-  /// Server time of moves and scans, which fall on all nodes alike wherever a key lies.
+  /// CPU time of migrations and scans, which does not depend on where a key is placed.
   Duration unplaced{};
   std::uint64_t scan_parts{};  ///< parts of scans that nodes served
-  Duration led{};              ///< server time of reads that only a leader may answer
+  Duration led{};              ///< CPU time of leader-only reads
   std::uint64_t led_reads{};   ///< reads that leaders served
-  /// Server time of coordination: [1] for gets, [0] for other operations.
+  /// CPU time of coordination: [1] for gets, [0] for other operations.
   std::array<Duration, 2> routed{};
 };
 
-/// Counts how often each of many things occurred, by their numbers. To avoid waiting for memory, it
-/// first notes the numbers, and updates the counts for several notes together, or when somebody
-/// reads them.
+/// An array of counters indexed by id. Increments are buffered and applied in batches, or on read,
+/// so that their cache misses overlap.
 class Tally {
  public:
   explicit Tally(std::size_t size) : counts_(size) {}
 
-  /// Counts one occurrence. If `thing` is larger than all numbers before, the table grows.
+  /// Increments the counter `id`, growing the array if needed.
   void add(std::uint32_t id) {
     pending_[pending_count_++] = id;
     if (pending_count_ == pending_.size()) flush();
@@ -77,7 +75,7 @@ class Tally {
     return counts_;
   }
 
-  /// The counts, to be changed for time that the run leaves out.
+  /// Mutable access to the counts, to extrapolate them over time that sampling skips.
   LoadCounters load_counters() {
     flush();
     return std::as_writable_bytes(std::span{counts_});
@@ -97,15 +95,15 @@ class Tally {
   mutable std::size_t pending_count_{};
 };
 
-/// What the balancer and the rebalancer of a table know of it. Only Shards changes the epoch.
+/// The view of a table that its balancer and rebalancer get. Only Shards changes the epoch.
 struct TableView {
   Cluster& cluster;
   const StoreConfig& config;
   const KeySample& keys;
   Bytes record_size{};           ///< mean size of a record
-  KeyScheme scheme;              ///< which part of a key decides its place
+  KeyScheme scheme;              ///< which part of a key determines placement
   CreatedPartitions* created{};  ///< null unless partitions are created over time
-  const Epoch& now;              ///< where the keys lie; during a move, where they lay before it
+  const Epoch& now;              ///< current epoch; during a migration, the old one
 };
 
 }  // namespace shardsim

@@ -52,7 +52,7 @@ void VersionLog::grow_ring() {
 }
 
 bool VersionLog::is_incomplete(const VersionRecord& record) const {
-  if (record.key == Key{}) return false;  // the place is empty
+  if (record.key == Key{}) return false;  // empty slot
   const Version newest = record.acknowledged();
   for (std::size_t i = 0; i < copies_; ++i) {
     if (record.node[i] == kNoNode || record.version(i) != newest) return true;
@@ -94,10 +94,9 @@ void KeyIndex::grow() {
 namespace {
 constexpr std::size_t kMaxWrittenKeys = std::size_t{1} << 31;
 
-/// Makes room for one more record. When a vector grows, it copies everything to new pages, which
-/// the system has to clear first. So a table of medium size gets eight times its room at once;
-/// pages that are never written take no memory. They do count against the process's limit, so
-/// larger tables only double.
+/// Reserves room for one more record. Growing a vector copies it to fresh pages that the kernel
+/// must zero, so medium-sized tables grow 8x at once; untouched pages take no physical memory. They
+/// do count against the process's limit, so large tables only double.
 template <class Records>
 void reserve_for_append(Records& records) {
   constexpr std::size_t kSmall = std::size_t{256} * 1024;

@@ -14,11 +14,11 @@
 
 namespace shardsim {
 
-/// A write's place in the order of all writes: the greater one wins. 0: as loaded at the start.
+/// A write's position in the total order of writes; the highest wins. 0 is the initial data.
 using Version = Id<struct VersionTag, std::uint64_t>;
 
-/// Which version of one written key each node holds, in one cache line. Further holders than fit
-/// are in a list that begins at `more`; see Versions.
+/// The version of one written key on each of its holders, in one cache line. Holders that don't fit
+/// are in an overflow list that starts at `more`; see Versions.
 struct alignas(64) VersionRecord {
   static constexpr std::uint32_t kNone = 0xffffffffu;
   static constexpr std::size_t kHolders = 3;
@@ -41,39 +41,38 @@ struct alignas(64) VersionRecord {
 };
 static_assert(sizeof(VersionRecord) == 64);
 
-/// The records of a log that forgets. A log's records are numbered by the lower half of their
-/// hashes, and their values never change. A record that all its nodes have can be forgotten: it
-/// then reads as if it had been there from the start. So memory depends on the writes that are
-/// under way or have failed, not on all that ever came.
+/// Version records of an append-only table, with pruning. Records are immutable and indexed by the
+/// lower 32 bits of their hash. A record that all its replicas store can be pruned, and then reads
+/// as initial data. So memory scales with the in-flight and failed writes, not with all writes.
 ///
-/// The newest records take turns in a few places. When a place is needed and some node still lacks
-/// its record, the record moves to a map of older ones.
+/// The newest records live in a ring buffer. A record that is not fully replicated when its slot is
+/// reused moves to an overflow map.
 class VersionLog {
  public:
   using Index = std::uint32_t;
 
-  /// `copies`: on how many nodes each record is, at most VersionRecord::kHolders.
+  /// `copies` is the replication factor, at most VersionRecord::kHolders.
   explicit VersionLog(std::size_t copies);
 
   static Index number(const Key& key) { return static_cast<Index>(key.hash); }
-  /// The record of that number; an empty one where it was forgotten or never came.
+  /// Record `i`; an empty record if it was pruned or never written.
   const VersionRecord& operator[](Index i) const {
     const VersionRecord& newest = newest_[i & mask_];
     return number(newest.key) == i ? newest : older(i);
   }
-  /// The record of that number, to be changed; null if it was forgotten or never came.
+  /// Mutable access to record `i`; null if it was pruned or never written.
   VersionRecord* find(Index i);
   void prefetch(Index i) const { prefetch_line(&newest_[i & mask_]); }
 
-  /// Whether a new record would take the place of one that some node lacks.
+  /// Whether adding `key` would evict a record that is not fully replicated.
   bool displaces(const Key& key) const { return is_incomplete(newest_[number(key) & mask_]); }
   Index add(const Key& key);
-  /// Forgets the record if it is an older one that all nodes have.
+  /// Prunes the record if it is in the overflow map and fully replicated.
   void forget_if_complete(Index i, const VersionRecord& record) {
     if (&record != &newest_[i & mask_] && !is_incomplete(record)) older_.erase(i);
   }
 
-  /// One more than the greatest number of a record.
+  /// One past the highest record index.
   std::size_t end() const { return end_; }
   std::size_t bytes() const {
     return newest_.size() * sizeof(VersionRecord) + older_.size() * sizeof(*older_.begin());
@@ -85,17 +84,17 @@ class VersionLog {
   void grow_ring();
 
   std::size_t copies_;
-  Index mask_;  ///< the bits of a record's number that say where in newest_ the record is
+  Index mask_;  ///< maps a record index to its slot in newest_
   LargeVector<VersionRecord> newest_;
   std::unordered_map<Index, VersionRecord> older_;
   std::size_t end_{};
-  /// How many records moved to older_ since the numbers last came round to the first place.
+  /// Records evicted to older_ since the ring last wrapped around.
   std::size_t displaced_{};
 };
 
-/// Finds the numbers of keys by their hashes. It uses open addressing, with no key far from its
-/// place. So the table grows when it is half full if hashes are random, and when it is full if they
-/// follow each other. Takes 12 bytes for each slot.
+/// Maps key hashes to record indices, by open addressing with bounded linear probing. The table
+/// grows at about half load for random hashes, and at full load for sequential ones. 12 bytes per
+/// slot.
 class KeyIndex {
  public:
   static constexpr std::uint32_t kAbsent = 0xffffffffu;
@@ -130,7 +129,7 @@ class KeyIndex {
     bool free() const { return number == kAbsent; }
     std::uint64_t hash() const { return std::uint64_t{high} << 32 | low; }
   };
-  /// Returns false if all slots near the place of `slot` are taken.
+  /// Returns false if no slot is free within kMaxProbes.
   static bool put(const Slot& slot, LargeVector<Slot>& slots);
   void grow();
 
@@ -138,16 +137,16 @@ class KeyIndex {
   LargeVector<Slot> slots_;
 };
 
-/// Which version of each written key each node holds. Keys that were never written take no space:
-/// every node that should have them holds version 0.
+/// Tracks which version of each written key each node holds. Unwritten keys take no space: all
+/// their replicas hold version 0.
 ///
-/// Each written key has one record with the versions of all its holders, since a request touches
-/// them together: that is one cache miss for the index, and one for the record. Records keep their
-/// numbers for good. In a run in which no node loses or hands over anything, a log's records may be
-/// forgotten once all nodes have them: see VersionLog, and prunable_log_replicas() in shards.cpp.
+/// Each written key has one record with the versions on all its holders, since a request accesses
+/// them together: one cache miss for the index and one for the record. Record indices are stable.
+/// In a run without data loss or migration, a log's records may be pruned once fully replicated;
+/// see VersionLog, and prunable_log_replicas() in shards.cpp.
 ///
-/// A write does not wait until its record comes from memory. It is noted first. When 32 notes have
-/// gathered, or when somebody reads, the records of all notes are fetched at once and changed.
+/// Updates are buffered to hide cache misses. After 32 updates, or before a read, their records are
+/// prefetched together and the updates applied.
 class Versions {
  public:
   using Index = std::uint32_t;
@@ -155,11 +154,11 @@ class Versions {
   static constexpr unsigned kBits = 48;
   static constexpr std::size_t kMaxLogReplicas = VersionRecord::kHolders;
 
-  /// `log_copies`: on how many nodes each record of a log is, at most kMaxLogReplicas; 0: this is
-  /// no log, or one that forgets nothing.
+  /// `log_copies` is the replication factor of a prunable log, at most kMaxLogReplicas; 0 disables
+  /// pruning.
   explicit Versions(std::size_t log_copies = 0);
 
-  /// The number of a key's record; kAbsent if the key was never written.
+  /// The index of a key's record; kAbsent if the key was never written.
   Index find(const Key& key) const {
     if (!forgets()) return index_.find(key.hash);
     const Index i = VersionLog::number(key);
@@ -181,7 +180,7 @@ class Versions {
     prefetch_line(&records_[record]);
   }
 
-  /// The version that `node` holds; 0 if it has taken no write of this key.
+  /// The version that `node` holds; 0 if it has applied no write of this key.
   Version held(Index record, NodeId node) const;
   /// Gives the node this version, unless it holds a newer one, or the version was withdrawn.
   /// Versions are below 2^kBits.
@@ -190,13 +189,13 @@ class Versions {
       return;
     buffer_update({record, node, version, {}});
   }
-  /// Sets nodes that hold `version` back to `previous`, since a later leader does not know of the
-  /// write. Messages that are still on their way with the version change nothing any more.
+  /// Rolls back a write that a later leader lacks: holders of `version` revert to `previous`, and
+  /// in-flight messages with that version are ignored.
   void withdraw(Index record, Version version, Version previous);
   bool withdrawn(Version version) const {
     return !withdrawn_.empty() && withdrawn_.contains(version);
   }
-  /// The newest version that a client was told is stored.
+  /// The newest version acknowledged to a client.
   Version acknowledged(Index record) const {
     flush();
     return this->record(record).acknowledged();
@@ -209,16 +208,15 @@ class Versions {
     buffer_update({record, kNoNode, version, now});
   }
 
-  /// Whether this is a log that forgets.
+  /// Whether this is a log that prunes fully replicated records.
   bool forgets() const { return log_.has_value(); }
-  /// One more than the greatest number of a record.
+  /// One past the highest record index.
   std::size_t size() const { return forgets() ? log_->end() : records_.size(); }
   const Key& key(Index record) const { return this->record(record).key; }
-  /// Notes that the node's disk is gone, so that it holds no version of any written key. Version 0
-  /// stands both for what was loaded at the start and for nothing. So the loss of records that were
-  /// never written is not counted: a node that lost them answers 0, like a node that has them.
+  /// Drops all versions on a node that has lost its disk. Version 0 means both initial data and no
+  /// data, so the loss of never-written records is not counted.
   void lose(NodeId node);
-  /// Forgets what nodes other than `keep` hold.
+  /// Drops the record's versions on all nodes except `keep`.
   void keep_only(Index record, std::span<const NodeId> keep);
   /// The memory that all records and indexes take.
   Bytes memory() const;
@@ -227,13 +225,13 @@ class Versions {
   static constexpr std::size_t kMostLogCopies = kMaxLogReplicas;
 
  private:
-  /// A node that holds a key, but finds no room in the key's record.
+  /// An overflow entry for a holder that does not fit in the VersionRecord.
   struct Holder {
     Version version{};
     NodeId node{};
     std::uint32_t next{kAbsent};  ///< the next holder of the same record, in overflow_
   };
-  /// A version that a node took. With kNoNode, a version that was acknowledged to a client.
+  /// A buffered update: a version applied on `node` or, with kNoNode, acknowledged to a client.
   struct Update {
     Index record{};
     NodeId node{};
@@ -254,7 +252,7 @@ class Versions {
   template <class F>
   void each_holder(VersionRecord& record, F&& f) const;
 
-  /// If there is a log, it has the records, and index_ and records_ stay empty.
+  /// If set, holds the records, and index_ and records_ stay empty.
   mutable std::optional<VersionLog> log_;
   KeyIndex index_;
   mutable LargeVector<VersionRecord> records_;

@@ -1,7 +1,6 @@
-// Goal: once every key has been written, no request allocates memory: neither in the clients, the
-// store, the engine nor the metrics. Method: a run with twenty nodes that are as busy as those of
-// thousand_nodes. The test counts calls of operator new between two moments a million requests
-// apart.
+// Goal: once every key has been written, no request allocates memory in the clients, the store, the
+// engine or the metrics. Method: run twenty nodes at the utilization of thousand_nodes, and count
+// calls of operator new over a million requests.
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -15,8 +14,8 @@
 namespace shardsim {
 namespace {
 
-// 40,000 requests a second, half of them puts: after five seconds each of 2,000 keys has been
-// written, except with a probability of 2000 e^-50.
+// 40,000 requests/s, half of them puts: after five seconds each of 2,000 keys has been written,
+// except with a probability of 2000 e^-50.
 constexpr const char* kSteady = R"({
   "name": "steady", "duration": "32s",
   "cluster": { "nodes": 20, "node": { "servers": 4 } },
@@ -30,8 +29,8 @@ constexpr const char* kSteady = R"({
   "clients": { "timeout": "100ms", "retries": 1 }
 })";
 
-// A pause of the nodes before the window lets more requests wait than at any later time, so that
-// there is memory for all.
+// A stall before the measured window drives the queues to their peak, so that all pools are already
+// at full size.
 constexpr const char* kStall =
     R"(events=[{"at": "2s", "slow": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], "factor": 30, "for": "100ms"}])";
 const std::vector<std::string> kPlain{kStall};

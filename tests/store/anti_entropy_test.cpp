@@ -1,7 +1,6 @@
-// Goal: when all faults are over and a round has passed, all replicas of every written key agree.
-// An exchange finds the leaves that differ, and costs what their rows cost. Method: a store of six
-// nodes under load, while nodes crash and come back. For the cost of an exchange, single keys and
-// figures computed by hand.
+// Goal: one round after the last fault, all replicas of every written key agree. An exchange finds
+// the differing Merkle leaves and is charged for their rows. Method: six nodes under load, with
+// crashes and restarts. Exchange costs are checked on single keys against closed-form values.
 #include "models/store/anti_entropy.h"
 
 #include <gtest/gtest.h>
@@ -16,8 +15,7 @@ RepairConfig anti_entropy_every(Duration interval, std::uint32_t depth = 10) {
   return {.has_anti_entropy = true, .anti_entropy = {.interval = interval, .depth = depth}};
 }
 
-/// Lets nodes crash one after the other while clients write. At the end all nodes are up and
-/// clients send nothing.
+/// Crashes and restarts nodes one at a time under write load. Ends with all nodes up and no load.
 void crash_and_heal(SmallStore& store, std::uint64_t seed) {
   store.load_until(kStart + 2s);
   for (std::uint64_t i = 0; i < 5; ++i) {
@@ -55,7 +53,7 @@ TEST(AntiEntropy, ReplicasConvergeWithinOneRoundAfterLastFault) {
   }
 }
 
-/// A store in which one replica has missed a write, after a round in which all pairs agreed.
+/// The bytes exchanged in a round in which exactly one replica has missed one write.
 std::int64_t round_bytes_with_one_stale_key(std::uint32_t depth) {
   SmallStore store{{.repair = anti_entropy_every(10s, depth), .keys = 1024}};
   const NodeId last = store.replicas(kKey)[2];
@@ -75,11 +73,10 @@ std::int64_t round_bytes_with_one_stale_key(std::uint32_t depth) {
 }
 
 TEST(AntiEntropy, SendsRowsOfDifferingMerkleLeaves) {
-  // Fifteen pairs send a root of 16 bytes with a header of 100. For the leaf that differs they send
-  // both children on each level, 32 bytes, and its rows in both directions, 1,024 bytes each. With
-  // a single leaf, these are all rows that a pair shares, some 1024 x 3 / 15, give or take a half,
-  // as rings are uneven. With 1,024 leaves they are less than a row on average, and the written
-  // one.
+  // Fifteen pairs each send a 16-byte root with a 100-byte header. The differing leaf adds both
+  // children on each level (32 bytes) and its rows in both directions (1,024 bytes each). A single
+  // leaf holds all rows of the pair, about 1024 x 3 / 15, +-50% since rings are uneven. With 1,024
+  // leaves, a leaf averages less than one row, so only the written row is sent.
   const std::int64_t roots = 15 * 116;
   EXPECT_EQ(round_bytes_with_one_stale_key(10), roots + 10 * 32 + 2 * 1024);
   const std::int64_t all = round_bytes_with_one_stale_key(0) - roots;
@@ -92,8 +89,8 @@ TEST(AntiEntropy, ChargesBothNodesForScanningSharedRows) {
   std::int64_t busy = 0;
   store.advance(10s - 1ms);
   for (std::uint32_t i = 0; i < 6; ++i) busy += store.cluster()[NodeId{i}].counters().busy_ns;
-  // 3,072 pairs of copies are read at both ends. By default a row of 1 KiB takes 11 us, and a seek
-  // 150 us.
+  // 3,072 replica pairs are read on both nodes. By default a 1 KiB row takes 11 us, and a seek 150
+  // us.
   const ServiceConfig& costs = store.cluster().config().node.service;
   const double rows = 2 * 3072 * seconds(costs.scan_row.mean() + costs.reading(Bytes{1024}));
   const double seeks = 30 * seconds(costs.scan.mean());

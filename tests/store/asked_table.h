@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-/// A table with the workload's keys. The test sends its requests itself.
+/// A table with the workload's keys, driven directly by the test without clients.
 class TestTable {
  public:
   TestTable(Cluster& cluster, const StoreConfig& config, const Workload& workload,
@@ -22,18 +22,18 @@ class TestTable {
   Table* operator->() { return &table_; }
   const Table* operator->() const { return &table_; }
 
-  /// The present route to a record.
+  /// The current route to a record.
   Route route(const Key& key) {
     Route found{&table_, key};
     found.look_up();
     return found;
   }
-  /// Chooses the node that a client would send the attempt to; false where there is none.
+  /// Chooses the coordinator as a client would; false if there is none.
   bool choose(const Attempt& attempt, bool reads, NodeId& coordinator) {
     return table_.choose(attempt, route(attempt.request.key), reads, coordinator);
   }
-  /// Performs the attempt's get or put at `coordinator`. `route` is what the client knew. The
-  /// caller must keep the attempt until the task ends.
+  /// Performs the attempt's get or put at `coordinator`, starting from the client's `route`. The
+  /// attempt must outlive the task.
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters)
   Task<Reply> execute(bool write, NodeId coordinator, Attempt& attempt, Route route) {
     const Request& r = attempt.request;

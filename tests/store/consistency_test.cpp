@@ -1,7 +1,7 @@
-// Goal: the metrics of consistency are right. With strict quorums no read is stale, whichever
-// single node crashes; with partial quorums as many are as theory says. Method: the observer with
-// single calls; whole runs with crashes; runs with the message delays of PBS and nodes that take no
-// time, beside the Monte Carlo study of the same model and a closed form.
+// Goal: the consistency metrics are correct. With strict quorums no read is stale, whichever single
+// node crashes; with partial quorums the stale fraction matches theory. Method: unit tests of the
+// observer; full runs with crashes; runs with the PBS message delays and zero service times,
+// compared with the Monte Carlo study of the same model and with a closed form.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -35,7 +35,7 @@ TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart)
   const Versions::Index record = versions.find_or_add(request_for(1).key);
   observer.write_acknowledged(record, Version{5}, at(10ms));
   const auto expected = observer.read_begins(request_for(1), record, at(12ms));
-  // The read need not give what is acknowledged after it began.
+  // The read need not return a write that is acknowledged after the read began.
   observer.write_acknowledged(record, Version{6}, at(13ms));
   observer.read_answers(request_for(1), request_for(1).key, expected, Version{5}, at(20ms));
   EXPECT_EQ(observer.counters().stale_reads, 0u);
@@ -112,7 +112,7 @@ RunResult run_of(const std::string& text) {
   return run_scenario(config.scenario(0));
 }
 
-/// A run of a minute in which always one of six nodes is down, for three seconds each.
+/// A 50 s run in which one of six nodes at a time crashes for 3 s, every 6 s.
 std::string rolling_crash_config(std::uint32_t read, std::uint32_t write,
                                  const std::string& more = "") {
   std::string events;
@@ -195,16 +195,16 @@ RunResult pbs_run(std::uint32_t read, std::uint32_t write) {
                             kSsd, read, write));
 }
 
-/// The largest distance between the mean of n values in [0, 1] and its expectation p, by
-/// Bernstein's inequality for a probability of 1e-8.
+/// The max deviation of the mean of n values in [0, 1] from its expectation p, by Bernstein's
+/// inequality at a failure probability of 1e-8.
 double bernstein_bound(double p, double n) {
   const double l = std::log(2e8);
   return std::sqrt(2 * p * (1 - p) * l / n) + 2 * l / (3 * n);
 }
 
-/// Compares, by the age of the write, how many reads saw it with the probability chance(t). More
-/// may see it, since some meet another write of the key: there is one every 40 ms, and an operation
-/// waits for another node for some 0.6 ms.
+/// For each write age t, compares the fraction of reads that saw the write with probability(t). The
+/// fraction may be higher because of overlapping writes: a key is written every 40 ms, and an
+/// operation waits about 0.6 ms for another node.
 template <class Probability>
 void expect_agreement(const RunResult& run, double trials, const Probability& probability) {
   constexpr double kOverlappingWrite = 0.6 / 40;
@@ -249,7 +249,8 @@ TEST(Pbs, SimulatedStalenessMatchesMonteCarloStudy) {
 }
 
 TEST(Pbs, SimulatedStalenessMatchesClosedFormForN3R1W1) {
-  // The read asks the node that was written first, or the write has reached the other node.
+  // A read is consistent if it hits the node written first, or if the write has already reached the
+  // node that it hits.
   const auto probability = [](double us) {
     const double pareto = us < 235 ? 0 : 1 - std::pow(235 / us, 10.0);
     const double reached = 0.9122 * pareto + 0.0878 * (1 - std::exp(-us / 602.4096));

@@ -1,6 +1,6 @@
-// Goal: no two jobs or messages of a request share a random draw. Method: all attempts that a
-// request can have, each with table operations, replicas and kinds of work, and the bits drawn for
-// them: a stream is a bijection, so equal bits are the same draw.
+// Goal: no two jobs or messages of a request share a random draw. Method: enumerate all possible
+// attempts with their table operations, replicas and kinds of work, and compare the drawn bits. A
+// stream is a bijection, so equal bits mean the same draw.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Goal: a node keeps what it fetched for the configured time, and loses it in a crash.
+// Goal: a node caches fetched objects for the TTL and loses them in a crash.
 #include "models/store/fetched.h"
 
 #include <gtest/gtest.h>

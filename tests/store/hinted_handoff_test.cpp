@@ -1,7 +1,7 @@
-// Goal: a replica that was down gets the writes that it missed. Stand-ins count towards quorums
-// only where these are sloppy. Hints are throttled, end with their window, and are lost with a
-// disk. Method: a store of six nodes, single operations, and crashes of the replicas of one key.
-// Each test also runs with the setting off.
+// Goal: a recovered replica receives the writes that it missed. Fallback nodes count only toward
+// sloppy quorums. Hints are throttled, stop after the hint window, and are lost with a disk.
+// Method: six nodes, single operations, and crashes of one key's replicas, with the setting on and
+// off.
 #include "models/store/hinted_handoff.h"
 
 #include <gtest/gtest.h>
@@ -105,7 +105,7 @@ TEST(HintedHandoff, HintsAreLostWithHoldersDisk) {
 }
 
 TEST(HintedHandoff, StoresNoNewHintsAfterHintWindow) {
-  // As in Cassandra, where max_hint_window ends the making of hints, and not those that there are.
+  // As in Cassandra, max_hint_window stops new hints but keeps existing ones.
   for (const Duration window : {Duration{5s}, Duration{1h}}) {
     RepairConfig config = hint_config();
     config.hint_window = window;
@@ -140,8 +140,8 @@ TEST(HintedHandoff, HintsSurviveCrashOfTheirHolder) {
 }
 
 TEST(HintedHandoff, DeliveryIsThrottled) {
-  // Some 300 of 400 keys have the node among their three replicas of four nodes, which makes 100
-  // KiB for each stand-in.
+  // With three replicas on four nodes, about 300 of 400 keys include the down node: 100 KiB of
+  // hints per fallback node.
   RepairConfig config = hint_config();
   config.hint_interval = 100ms;
   config.hint_throttle = Bytes{10 * 1024};
@@ -157,8 +157,8 @@ TEST(HintedHandoff, DeliveryIsThrottled) {
     ASSERT_LT(store.simulation().now(), begun + 10min);
     store.advance(100ms);
   }
-  // Cassandra's hinted_handoff_throttle is shared by all nodes that send to one: three nodes
-  // together deliver 10 KiB a second. The pause after a node's last batch doesn't count.
+  // Cassandra's hinted_handoff_throttle is shared by all senders to one replica: three nodes
+  // deliver 10 KiB/s in total. The pause after a node's last batch doesn't count.
   const double all = static_cast<double>(before.hint_bytes_waiting.count) / 10240;
   const double took = seconds(store.simulation().now() - begun);
   EXPECT_GT(took, all - 3 * 66e3 / 10240);
@@ -180,9 +180,8 @@ TEST(HintedHandoff, ThrottleAppliesPerTargetReplica) {
     ASSERT_LT(store.simulation().now(), begun + 10min);
     store.advance(100ms);
   }
-  // Ten of the eleven other nodes have hints for each of the two, so it takes half of the time that
-  // one after the other would, and a tenth more; the fullest stand-in has somewhat more than
-  // others.
+  // Ten of the eleven other nodes hold hints for each replica, so parallel delivery takes half the
+  // sequential time plus 10%, and a little more for the fallback node with the most hints.
   EXPECT_LT(seconds(store.simulation().now() - begun), 0.8 * all);
 }
 
@@ -204,7 +203,7 @@ TEST(StandIns, FallbackNodesAreDeterministicNonReplicasAndEvenlySpread) {
     }
     ++taken[all[3].index()];
   }
-  // Each of 20 nodes stands in for about 50 keys; 4.9 sigma of a binomial are 34.
+  // Each of 20 nodes is the fallback for about 50 keys; 4.9 binomial standard deviations are 34.
   for (const int n : taken) EXPECT_NEAR(n, 50, 34);
 }
 

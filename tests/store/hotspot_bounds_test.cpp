@@ -1,5 +1,5 @@
-// Goal: `best` and `chance` of a run respect what a config demands of copies. Method: closed forms,
-// and pairs of runs whose settings differ but mean the same.
+// Goal: the imbalance baselines `best` (lower bound) and `chance` (random hash) respect the
+// config's replica constraints. Method: closed forms, and pairs of equivalent configs.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -25,8 +25,8 @@ nlohmann::json hotspots(const std::string& cluster, const std::string& replicati
 
 constexpr const char* kEvenKeys = R"("keys": {"count": 100000, "distribution": "uniform"})";
 
-// One of the five nodes is alone in its zone, so it has a copy of every key: a third of all copies,
-// where the mean is a fifth.
+// One of the five nodes is alone in its zone, so it holds a replica of every key: a third of all
+// replicas, against a mean of a fifth.
 TEST(HotspotBounds, AccountForZoneSpreadOverUnequalZones) {
   const auto h = hotspots(R"("nodes": 5)", R"("replicas": 3, "spread": "zone")", kEvenKeys);
   for (const char* load : {"node", "node_requests", "storage"}) {
@@ -39,9 +39,9 @@ TEST(HotspotBounds, AccountForZoneSpreadOverUnequalZones) {
               1e-4);
 }
 
-// Where leaders answer all reads, three copies are as good as one. `chance` is a mean over 500 or
-// more hashes whose results differ by 0.3 at most, so 4.9 standard errors of the difference of two
-// such means are 0.1.
+// If leaders serve all reads, three replicas balance no better than one. `chance` is a mean over
+// 500 or more hashes whose results differ by at most 0.3, so 4.9 standard errors of the difference
+// of two such means are 0.1.
 TEST(HotspotBounds, AccountForLeaderOnlyReads) {
   const char* hot =
       R"("keys": {"count": 100000, "distribution": {"zipf": 0.99}}, "mix": {"get": 1})";
@@ -57,8 +57,8 @@ TEST(HotspotBounds, AccountForLeaderOnlyReads) {
   }
 }
 
-// The hottest of a million keys has a share of 0.0005, a hundred of 200,000 requests. A thousand
-// counters of the hottest keys can't tell that from chance.
+// The hottest of a million keys gets 0.05% of the load, 100 of 200,000 requests. A top-k sketch
+// with 1,000 counters can't distinguish that from noise.
 TEST(HotspotBounds, KeyLowerBoundDoesNotExceedMeasuredImbalance) {
   const ConfigFile file = config_from_text(R"({"duration": "5s", "cluster": {"nodes": 20},
       "workload": {"arrivals": {"rate": "40k/s"},

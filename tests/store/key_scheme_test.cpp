@@ -1,5 +1,5 @@
-// Goal: records with the same partition key are in the same place, and a scan among them asks one
-// node. Method: every key of small tables, and whole runs with scans that stay within a collection.
+// Goal: records with the same partition key are colocated, and a scan within them contacts one
+// node. Method: exhaustive checks on small tables, and full runs with scans inside a collection.
 #include "models/store/key_scheme.h"
 
 #include <gtest/gtest.h>
@@ -56,7 +56,7 @@ TEST(KeyScheme, CompositeKeysColocateEachCollectionAndScatterDifferentOnes) {
   EXPECT_EQ(scheme.unwrap_placement(placement)->partitions(), placement->partitions());
 }
 
-// 2,000 collections and 20 nodes: a collection stays by chance with a probability of 1/20. Six
+// With 2,000 collections on 20 nodes, a collection keeps its node with probability 1/20. Six
 // standard errors are 0.03.
 TEST(KeyScheme, CollectionPlacementDependsOnSeed) {
   const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, 20'000};
@@ -70,7 +70,7 @@ TEST(KeyScheme, CollectionPlacementDependsOnSeed) {
   EXPECT_NEAR(same / 2000.0, 0.05, 0.03);
 }
 
-// Each of 20 ranges has one salt, so nodes are as even as the devices' shares of the salts.
+// Each of 20 ranges has one salt, so the load is as even as the devices' distribution over salts.
 TEST(KeyScheme, SaltPrefixSpreadsWritesEvenlyOverRanges) {
   const auto max_over_mean = [](const std::string& system) {
     const std::string text = R"({ "duration": "2s", "warmup": "500ms", "cluster": { "nodes": 20 },
@@ -83,7 +83,7 @@ TEST(KeyScheme, SaltPrefixSpreadsWritesEvenlyOverRanges) {
     return numbers_of(run_scenario(config.scenario(0)).metrics)
         .at("/metrics/hotspot/node/max_over_mean");
   };
-  // A node has 1,500 writes; six standard deviations of the fullest are 15%.
+  // A node gets 1,500 writes; six standard deviations are 15%.
   for (const char* by : {R"("partition_by": "device")", R"("partition_by": "device_and_window")",
                          R"("partition_by": "window", "fixed_salts": true)"}) {
     const std::string salted = std::string{by} + R"(, "salts": 20 })";
@@ -96,7 +96,7 @@ TEST(KeyScheme, SaltPrefixSpreadsWritesEvenlyOverRanges) {
   EXPECT_LT(max_over_mean(R"("mix": { "place": 1 } }, "system": "orders",
                               "orders": { "partition_by": "time", "time_shards": 20 })"),
             1.17);
-  // Where keys begin with the time, the newest window is one range.
+  // With time-prefixed keys, the newest window falls in a single range.
   EXPECT_GT(max_over_mean(R"("mix": { "write": 1 } }, "system": "time_series",
                               "time_series": { "partition_by": "window" })"),
             15);
@@ -117,7 +117,8 @@ Numbers scan_metrics(const std::string& key_scheme, const std::string& events = 
 
 TEST(KeyScheme, CompositeKeysKeepScansOnFewNodes) {
   EXPECT_EQ(scan_metrics(R"("whole")").at("/metrics/ops/scan/partitions_touched"), 16);
-  // 50 neighbours lie in one collection of 1000 keys; 49 times in 1000 they lie in two.
+  // 50 adjacent keys fit in one collection of 1,000 keys, except that they span two with
+  // probability 0.049.
   const Numbers m = scan_metrics(R"({ "scheme": "composite", "sort_keys": 1000 })");
   // 1600 scans: 5 standard errors of a share of 0.049 are 0.027.
   EXPECT_NEAR(m.at("/metrics/ops/scan/partitions_touched"), 1.049, 0.027);

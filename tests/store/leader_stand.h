@@ -40,7 +40,7 @@ struct LeaderReply {
   Reply reply{};
 };
 
-/// A store with leaders. The test sends every request and sees every reply.
+/// A store with leader-based replication. The test sends every request and sees every reply.
 class LeaderFixture {
  public:
   explicit LeaderFixture(const LeaderSetup& setup)
@@ -107,7 +107,7 @@ class LeaderFixture {
     if (reply.silent() || cluster_->operator[](to).life() != incarnation) co_return;
     (write ? puts : gets).push_back({simulation_.now(), key, reply});
   }
-  /// Sends `rate` requests a second at random times to nodes that are up, until `end`.
+  /// Sends Poisson arrivals at `rate` requests/s to live nodes, until `end`.
   Process load(double rate, double put_share, Time end) {
     const RandomStream random{workload_seed_, Purpose::test};
     for (;; ++sent_) {
@@ -166,7 +166,8 @@ class LeaderFixture {
   std::unique_ptr<TestTable> table_;
 };
 
-/// Lets nodes crash at random times under load. They come back with their disk or without it.
+/// Crashes and restarts nodes at random times under load, with or without disk loss, and asserts
+/// that no write is lost.
 inline void crash_under_load(const LeaderSetup& setup, std::uint64_t i, std::size_t crashes,
                              Disk disk = Disk::kept) {
   SCOPED_TRACE("instant " + std::to_string(i));

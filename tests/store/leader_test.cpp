@@ -1,9 +1,8 @@
-// Goal: replication through leaders does what it promises. It acknowledges writes in the order of
-// the log. It loses no committed write while a majority of disks is left. Elections end within
-// their time-outs, and followers give no reads older than the bound. Asynchronous replication loses
-// the writes that it must lose. Method: a small cluster, single requests, and crashes at many
-// times. Latencies and failover times are compared with closed forms (two-sided bounds of 4.9
-// standard errors: 1e-6).
+// Goal: leader-based replication meets its guarantees. Writes are acknowledged in log order. No
+// committed write is lost while a majority of disks survives. Elections finish within their
+// timeouts, and follower reads meet the staleness bound. Asynchronous replication loses writes on
+// failover. Method: a small cluster, single requests, and crashes at many instants. Latencies and
+// failover times are compared with closed forms (two-sided bounds of 4.9 standard errors: 1e-6).
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -31,15 +30,14 @@ std::size_t inversions(const std::vector<LeaderReply>& answers) {
 }
 
 TEST(Leader, AcknowledgesInLogOrderThoughFollowersAnswerOutOfOrder) {
-  // All writes are to one key, so they share a group, and several are always on their way.
+  // All writes go to one key, so they share a group, and several are always in flight.
   LeaderFixture fixture{
       {.nodes = 5, .replicas = 5, .keys = 1, .jitter = Durations{Distribution::exponential(50e3)}}};
   fixture.load(3000, 1, kStart + 2s);
   fixture.run_until(kStart + 3s);
   ASSERT_EQ(fixture.puts.size(), fixture.sent());
   EXPECT_EQ(inversions(fixture.puts), 0u);
-  // Writes that are acknowledged together with an earlier one, for which they had to wait. Without
-  // the order of the log they would have been acknowledged before it.
+  // Count writes acknowledged at the same instant as their predecessor: log order held them back.
   std::size_t together = 0;
   for (std::size_t i = 1; i < fixture.puts.size(); ++i) {
     together += fixture.puts[i].at == fixture.puts[i - 1].at ? 1 : 0;
@@ -47,7 +45,7 @@ TEST(Leader, AcknowledgesInLogOrderThoughFollowersAnswerOutOfOrder) {
   EXPECT_GT(together, fixture.puts.size() / 20);
 }
 
-/// The mean latency of writes that are sent to the leader one after the other.
+/// Sends `n` non-overlapping writes to the leader and records their latencies.
 Process write_sequentially(LeaderFixture& fixture, std::uint64_t n,
                            std::vector<double>& latencies) {
   const Key key = fixture.key(0);
@@ -116,7 +114,7 @@ Duration failover_time(std::uint64_t seed) {
 
 TEST(Leader, FailoverTimeIsMinimumOfTwoElectionTimeouts) {
   constexpr std::size_t kTrials = 2000;
-  // The messages: votes, perhaps a forward and its reply, and the write at the leader and at a
+  // Message overhead: votes, possibly a forward and its reply, and the write on the leader and a
   // follower.
   constexpr Duration kMessageOverhead = 10us;
   double sum = 0;
@@ -130,9 +128,9 @@ TEST(Leader, FailoverTimeIsMinimumOfTwoElectionTimeouts) {
   }
   const double mean = sum / kTrials;
   const double variance = squares / kTrials - mean * mean;
-  // The least of two uniforms on [0, 1] is 1/3 on average, with a variance of 1/18.
+  // The minimum of two uniforms on [0, 1] has mean 1/3 and variance 1/18.
   EXPECT_NEAR(mean, 0.150 + 0.150 / 3, 4.9 * 0.150 * std::sqrt(1.0 / 18 / kTrials) + 8e-6);
-  // Its kurtosis is 2.4, which gives the standard error of a measured variance.
+  // The minimum's kurtosis is 2.4, which gives the standard error of the sample variance.
   EXPECT_NEAR(variance, 0.150 * 0.150 / 18, 4.9 * std::sqrt(1.4 / kTrials) * 0.150 * 0.150 / 18);
 }
 
@@ -145,12 +143,12 @@ TEST(Leader, RestartedLeaderBecomesFollowerAndLosesUncommittedWrites) {
   ASSERT_EQ(fixture.puts.size(), 1u);
   const std::uint64_t committed = fixture.puts[0].reply.version;
   fixture.send(true, key, 2, first);
-  fixture.run_until(kStart + 1s + 500us);  // written by the leader, on its way to the followers
+  fixture.run_until(kStart + 1s + 500us);  // appended on the leader, in flight to the followers
   Versions& versions = fixture.shards().versions();
   const Versions::Index record = versions.find(key);
   ASSERT_GT(versions.held(record, first), Version{committed});
   fixture.cluster().crash(first);
-  // Messages that are on their way still arrive, so the followers restart and lose them.
+  // In-flight messages still arrive, so crash the followers too to drop them.
   for (const NodeId node : fixture.where(key).replicas) fixture.cluster().crash(node);
   fixture.run_until(kStart + 1100ms);
   for (const NodeId node : fixture.where(key).replicas) {
@@ -287,7 +285,7 @@ TEST(Leader, RestartedFollowerCatchesUpWithoutNewWrites) {
       << "what it missed went over the network";
 }
 
-// Reads that a majority confirms.
+// ReadIndex reads.
 
 TEST(ReadIndex, ConcurrentReadsShareTheNextHeartbeatRound) {
   LeaderFixture fixture{{.reads = LeaderReads::read_index, .latency = 5ms}};
@@ -321,7 +319,7 @@ TEST(ReadIndex, FailsWithoutMajorityWhileLeaseReadSucceeds) {
   }
 }
 
-// Reads at followers.
+// Follower reads.
 
 struct FollowerReads {
   std::size_t reads{};
@@ -345,8 +343,7 @@ FollowerReads read_followers(Duration bound) {
   for (const LeaderReply& get : fixture.gets) {
     if (get.reply.failure != Failure::none) continue;
     std::uint64_t newest{};
-    std::uint64_t due{};  // the read must give this version or a newer one, since it was
-                          // acknowledged long ago
+    std::uint64_t due{};  // newest version acknowledged before the staleness bound
     for (const LeaderReply& put : fixture.puts) {
       if (!(put.key == get.key) || put.reply.failure != Failure::none) continue;
       // A forwarded read shows the state at the time when the reply left the leader.
@@ -372,7 +369,7 @@ TEST(Leader, FollowerReadsMeetStalenessBoundOrAreForwarded) {
   EXPECT_GT(tight.redirects, loose.redirects) << "a tighter bound forwards more";
 }
 
-// Moves.
+// Rebalancing.
 
 void move_under_load(std::uint64_t i, bool join, bool crash) {
   SCOPED_TRACE("move " + std::to_string(i));
@@ -415,7 +412,7 @@ TEST(Leader, CommittedWritesSurviveACrashInAMoveAtAnyOf200Instants) {
   for (std::uint64_t i = 0; i < 200 && !HasFatalFailure(); ++i) move_under_load(i, i % 4 < 2, true);
 }
 
-// Cuts.
+// Network partitions.
 
 std::ptrdiff_t acknowledged(const LeaderFixture& fixture) {
   return std::ranges::count(fixture.puts, Failure::none,
@@ -432,7 +429,7 @@ TEST(CutOffLeader, StepsDownAndTheMajorityElectsAnother) {
 
   fixture.cluster().begin_fault(old, NodeFault::cut_off, FaultId{1});
   fixture.send(true, key, 2,
-               old);  // the old leader takes the write, and no other member ever gets it
+               old);  // accepted by the old leader, never replicated
   fixture.run_until(kStart + 1s + 100ms);
   EXPECT_EQ(fixture.leader(key), old) << "for the least election time-out its lease holds";
   fixture.run_until(kStart + 3s);

@@ -1,5 +1,5 @@
-// Goal: with leaders, no committed write is lost when a member loses its disk. The member gets all
-// data again and has no vote before. Method: a small cluster and single requests.
+// Goal: with leader-based replication, no committed write is lost when a member loses its disk. The
+// member catches up and cannot vote until then. Method: a small cluster and single requests.
 #include <gtest/gtest.h>
 
 #include "tests/store/leader_stand.h"
@@ -65,7 +65,7 @@ TEST(LostDisk, MemberCannotVoteUntilCaughtUp) {
 
   fixture.cluster().restore(NodeId{0});
   EXPECT_EQ(writes(2'000'000), led.size());
-  fixture.run_until(fixture.simulation().now() + 20s);  // node 1 gets all data again
+  fixture.run_until(fixture.simulation().now() + 20s);  // node 1 catches up
   fixture.cluster().crash(NodeId{0});
   EXPECT_EQ(writes(3'000'000), led.size()) << "its vote counts again";
 }

@@ -1,6 +1,6 @@
-// Goal: a replica that missed a write gets it after the next read that asks this replica, however
-// late it answers; but only where read repair is on. Method: a store of six nodes. One replica is
-// down while a key is written; it comes back, and the key is read once.
+// Goal: with read repair on, the next read that contacts a stale replica repairs it, however late
+// the replica replies. Method: six nodes. One replica is down while a key is written; it restarts,
+// and the key is read once.
 #include "models/store/read_repair.h"
 
 #include <gtest/gtest.h>
@@ -40,8 +40,8 @@ TEST(ReadRepair, ReplicaStaysStaleWhenDisabled) {
   EXPECT_EQ(store->report().repair.reads_that_differed, 0u);
 }
 
-/// Leaves a version at one replica that no quorum has acknowledged, and reads the key 20 times from
-/// quorums of two. Returns whether a read found an older version than one before.
+/// Plants an unacknowledged version on one replica and reads the key 20 times with R = 2. Returns
+/// whether any read returned an older version than an earlier read.
 bool violates_monotonic_reads(bool read_repair, std::uint64_t seed) {
   SmallStore store{
       {.read_from = ReadFrom::quorum, .repair = {.read_repair = read_repair}, .seed = seed}};
@@ -61,9 +61,9 @@ bool violates_monotonic_reads(bool read_repair, std::uint64_t seed) {
 }
 
 TEST(ReadRepair, MakesQuorumReadsMonotonic) {
-  // Cassandra calls that monotonic quorum reads. Without repair, a read misses the newest version
-  // where it asks the two other replicas: a third of all reads, so 20 in a row find no older one
-  // after a newer one in less than one case of 100.
+  // Cassandra calls this monotonic quorum reads. Without repair, a third of the reads contact the
+  // two other replicas and miss the newest version, so 20 reads stay monotonic with a probability
+  // below 1%.
   int back = 0;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     EXPECT_FALSE(violates_monotonic_reads(true, seed)) << "seed " << seed;
@@ -81,8 +81,8 @@ TEST(ReadRepair, BlocksReadUntilQuorumIsRepaired) {
     EXPECT_EQ(reply.version, 9u);
     return reply.parts.sum();
   };
-  // The read has the same random draws in both runs. Writing takes 50 us for the KiB, and besides
-  // 250 us on average at each of two replicas: more than 5 ms in one case of 10^8.
+  // Both runs use the same random draws. The repair takes 50 us for the KiB plus a mean of 250 us
+  // on each of two replicas, and exceeds 5 ms with probability 1e-8.
   const Duration more = duration(true) - duration(false);
   EXPECT_GT(more, 50us);
   EXPECT_LT(more, 5ms);
@@ -98,13 +98,13 @@ TEST(ReadRepair, RepairsReplicaThatRepliesAfterQuorum) {
 }
 
 TEST(ReadRepair, DoesNotWaitForUnresponsiveReplica) {
-  // One replica has just crashed, but the coordinator still asks it. Its silence ends the
-  // observation of the read as an answer would.
+  // One replica has crashed but is not marked down yet, so the coordinator still contacts it. Its
+  // failure must release the read as a reply would.
   const auto store = with_a_stale_replica({.read_quorum = 1, .repair = {.read_repair = true}});
   const ReplicaSet replicas = store->replicas(kKey);
   std::uint64_t answered = 0;
   for (int i = 0; i < 20 && answered == 0;
-       ++i) {  // until the replica is not itself the coordinator
+       ++i) {  // retry if the crashed replica was the coordinator
     store->cluster().crash(replicas[0]);
     answered += store->get(kKey).failure == Failure::none ? 1 : 0;
     store->cluster().restore(replicas[0]);

@@ -1,7 +1,7 @@
-// Goal: no acknowledged write is lost when data moves, whichever node crashes meanwhile. Afterwards
-// a read finds the newest acknowledged version of every written key. Method: a cluster under load
-// in which a node joins or leaves. The sender or the receiver of a move crashes at one of many
-// random times and comes back. Then the test reads every written key through the store.
+// Goal: no acknowledged write is lost in a migration, whichever node crashes meanwhile. Afterwards
+// a read returns the newest acknowledged version of every written key. Method: a node joins or
+// leaves a cluster under load. A sender or receiver crashes at one of many random times and
+// restarts. Then the test reads back every written key through the store.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -26,13 +26,13 @@ namespace shardsim {
 namespace {
 
 TEST(SplitConfig, DefaultRateMatchesCockroachDbCpuThreshold) {
-  // kv.range_split.load_cpu_threshold is 500 ms a second since version 23.1.
+  // kv.range_split.load_cpu_threshold is 500 ms of CPU per second since version 23.1.
   const ServiceConfig costs;
   const Duration read = costs.get.mean() + costs.reading(Bytes{1024});
   EXPECT_NEAR(SplitConfig{}.above_rate.per_second * seconds(read), 0.5, 0.001);
 }
 
-/// How often a single range is split that gets 4,000 requests a second of this kind.
+/// The number of splits of a single range that gets 4,000 requests/s of this operation.
 std::uint64_t count_splits(const char* operation, const char* limit) {
   const std::string text = fmt::format(
       R"({{ "system": "kv_store", "duration": "6s", "cluster": {{ "nodes": 3 }},
@@ -52,8 +52,8 @@ std::uint64_t count_splits(const char* operation, const char* limit) {
 }
 
 TEST(SplitConfig, CpuThresholdSplitsWritesMoreOftenThanReads) {
-  // 4,000 reads take 0.8 s of a server in a second, which one split halves to 0.4 s. As many writes
-  // take 1.2 s, so each half is split again. By their number, both are split once.
+  // 4,000 reads/s use 0.8 cores, which one split halves to 0.4. As many writes use 1.2 cores, so
+  // each half is split again. By request rate, both are split once.
   constexpr const char* kTime = R"("above_rate": 0, "above_processor_time": "500ms")";
   EXPECT_EQ(count_splits("get", kTime), 1u);
   EXPECT_EQ(count_splits("put", kTime), 3u);
@@ -69,7 +69,7 @@ struct CountingLog final : RequestLog {
   }
 };
 
-/// A store under load that works like kv_store, but gives a test access to all its parts.
+/// A store under load that works like kv_store but exposes its internals to the test.
 class RebalanceFixture final : public System {
  public:
   struct Setup {
@@ -216,9 +216,8 @@ TEST_P(Moves, ALeaveUnderLoadLosesNoAcknowledgedWrite) {
 }
 
 TEST(Moves, FillNewNodesInParallelAtThrottleRate) {
-  // A chunk of 64 KiB takes a server 1.28 ms, so a new node with two servers takes 102 MB/s. Six
-  // sources send 120 MB/s: too much for one new node, and little more than half of what two new
-  // nodes take.
+  // A 64 KiB chunk takes 1.28 ms of CPU, so a new node with two cores ingests 102 MB/s. Six sources
+  // send 120 MB/s: too much for one new node, and just over half the capacity of two.
   NodeConfig node;
   node.servers = 2;
   node.service.stream = Durations{Distribution::constant(20e3)};
@@ -229,13 +228,13 @@ TEST(Moves, FillNewNodesInParallelAtThrottleRate) {
   fixture.simulation().run_until(kStart + 5s);
   const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
   ASSERT_TRUE(move.finished);
-  // The new nodes get two eighths of three copies of 200,000 KiB.
+  // The new nodes get two eighths of three replicas of 200,000 KiB.
   const double ideal = 2.0 / 8 * 3 * 200'000 * 1024 / 120e6;
   EXPECT_NEAR(seconds(move.end - move.start), ideal, 0.05 * ideal);
 }
 
 TEST(Moves, TakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
-  // A chunk of 64 KiB takes a server 0.32 ms, so each node could send and take 800 MB/s.
+  // A 64 KiB chunk takes 0.32 ms of CPU, so each node could send and receive 800 MB/s.
   NodeConfig node;
   node.service.stream = Durations{Distribution::constant(5e3)};
   for (const std::int64_t throttle : {25'000'000, 100'000'000}) {
@@ -246,15 +245,15 @@ TEST(Moves, TakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
     fixture.simulation().run_until(kStart + 5s);
     const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
     ASSERT_TRUE(move.finished);
-    // Six sources send the new nodes' two eighths of three copies of 400,000 KiB.
+    // Six sources send the new nodes two eighths of three replicas of 400,000 KiB.
     const double ideal = 2.0 / 8 * 3 * 400'000 * 1024 / (6 * static_cast<double>(throttle));
     EXPECT_NEAR(seconds(move.end - move.start), ideal, 0.05 * ideal) << throttle;
   }
 }
 
 TEST(Moves, UseCombinedThrottleOfAllReplicas) {
-  // On a ring of random tokens, the nodes that give copies up do not have equal shares. But each
-  // part of the data lies on three nodes, so that the six can send equally much.
+  // On a ring with random tokens, the sources lose unequal shares. But each range has three
+  // replicas, so the six nodes can share the sending equally.
   RebalanceFixture fixture{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
   fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
                             {});
@@ -276,7 +275,7 @@ TEST(Moves, LeavingNodesDataIsSentByAllReplicas) {
 }
 
 TEST(Moves, DownSourceBlocksOnlyItsOwnFlows) {
-  // What node 0 gives up must wait for it, and nothing else may.
+  // Only flows whose source is node 0 may wait for it.
   RebalanceFixture fixture{{.strategy = "ring"}};
   fixture.cluster().crash(NodeId{0});
   fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
@@ -297,9 +296,9 @@ TEST(Moves, DownSourceBlocksOnlyItsOwnFlows) {
 }
 
 TEST(Moves, PreserveNumberOfUpToDateReplicas) {
-  // While a node is down, writes reach two of three replicas, so each of these two copies counts.
-  // Node 0 misses writes, comes back, and has nothing to give up when node 1 leaves. So it sends
-  // much of the data that it has in common with node 1.
+  // While node 0 is down, writes reach only two of three replicas, so both matter. Node 0 restarts
+  // stale and loses no replica when node 1 leaves, so it becomes the sender for much of the data
+  // that it shares with node 1.
   RebalanceFixture fixture{{.strategy = "ring"}};
   fixture.send_until(kStart + 2s);
   fixture.simulation().run_until(kStart + 500ms);
@@ -334,7 +333,8 @@ TEST(Moves, SendersStartAtStaggeredTimes) {
   EXPECT_NEAR(begun, 30, 4.9 * std::sqrt(60 * 0.5 * 0.5));
 }
 
-/// Lets a node join. At a random time of the move its sender or receiver crashes, and comes back.
+/// Adds a node, then crashes and restarts a sender or the receiver at a random time in the
+/// migration.
 void crash_at_instant(std::uint64_t i) {
   SCOPED_TRACE("instant " + std::to_string(i));
   const RandomBits bits = RandomStream{2024, Purpose::test}.bits({i});
@@ -344,7 +344,7 @@ void crash_at_instant(std::uint64_t i) {
   fixture.simulation().run_until(kStart + 300ms);
   const NodeId joined = fixture.cluster().add_node();
   fixture.change_membership(std::array{joined}, {});
-  // The move takes some 50 to 300 ms. The crash falls into it, at the new node or at an old one.
+  // The migration takes about 50 to 300 ms. The new node or an old one crashes during it.
   fixture.simulation().run_until(kStart + 300ms +
                                  Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
   const NodeId old{static_cast<std::uint32_t>(bits.b >> 1) % 6};
@@ -365,8 +365,8 @@ TEST(MovesSlow, AcknowledgedWritesSurviveACrashOfEitherEndAtAnyOf2000OtherInstan
   for (std::uint64_t i = 200; i < 2200 && !HasFatalFailure(); ++i) crash_at_instant(i);
 }
 
-/// The settings of a planner that reacts to every change of the load, and runs often: copies move
-/// all the time.
+/// Settings for a planner that runs often and reacts to any load change, so replicas move
+/// constantly.
 RebalanceConfig aggressive_rebalancing(BalanceBy by = BalanceBy::load) {
   RebalanceConfig c;
   while (c.planner_kind().name != "greedy") ++c.planner;
@@ -414,7 +414,7 @@ TEST_P(PlannedMoves, FillJoiningNodeAndDrainLeavingNodes) {
   ASSERT_TRUE(fixture.shards().idle());
   const auto& log = fixture.shards().rebalancer().log();
   ASSERT_EQ(log.size(), 2u);
-  // Nodes have equal numbers of partitions, so what must move is known to within one partition a
+  // Nodes have equal partition counts, so the ideal movement is known to within one partition per
   // node.
   EXPECT_NEAR(log[0].keys_moved_fraction, log[0].least_fraction, 0.02);
   EXPECT_NE(fixture.cluster().left_at(NodeId{2}), kNever);
@@ -428,7 +428,7 @@ TEST_P(PlannedMoves, FillJoiningNodeAndDrainLeavingNodes) {
   EXPECT_EQ(fixture.shards().writes_lost(), 0u);
 }
 
-/// Lets copies move by load all the time, while a node crashes at a random time and comes back.
+/// Crashes and restarts a node at a random time during continuous load-based rebalancing.
 void crash_while_balancing(std::uint64_t i) {
   SCOPED_TRACE("instant " + std::to_string(i));
   const RandomBits bits = RandomStream{2025, Purpose::test}.bits({i});

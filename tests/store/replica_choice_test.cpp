@@ -1,6 +1,6 @@
-// Goal: each replica choice does what its name says, and circuit breakers and hedges work through
-// the whole store. No such setting changes the random draws of anything else. Method: runs of a
-// config, each with one setting changed; the recorder aborts a run whose books do not balance.
+// Goal: each replica selection strategy behaves as specified, and circuit breakers and hedged reads
+// work end to end without changing other random draws. Method: runs of one config with one setting
+// changed at a time; the recorder aborts a run whose request counts do not add up.
 #include "models/store/replica_choice.h"
 
 #include <gtest/gtest.h>
@@ -16,8 +16,8 @@
 namespace shardsim {
 namespace {
 
-// The last of nine nodes is ten times slower than the others, so it could serve a fifth of its
-// share.
+// The last of nine nodes is ten times slower than the others, so it can serve only a fifth of its
+// load.
 constexpr const char* kSlowNode = R"({
   "name": "choice", "duration": "6s", "warmup": "2s",
   "cluster": { "nodes": 9, "topology": { "zones": 3, "racks": 1 },
@@ -53,8 +53,8 @@ TEST(ReplicaChoice, LoadAwareStrategiesAvoidSlowNode) {
   }
 }
 
-// One of nine nodes answers nobody in time, and nobody takes it for dead. A third of the retries
-// that went to any replica would meet it again: 600 requests would fail.
+// One of nine nodes always times out but is never marked down. With uniformly random retries, a
+// third would hit it again and 600 requests would fail.
 TEST(ReplicaChoice, RetryAvoidsNodeThatJustFailed) {
   const std::vector<std::string> one_retry{
       "cluster.classes=[]", "events=[{\"at\": \"1s\", \"slow\": [8], \"factor\": 10000}]",
@@ -67,8 +67,8 @@ TEST(ReplicaChoice, RetryAvoidsNodeThatJustFailed) {
 }
 
 TEST(ReplicaChoice, CoordinatorAvoidsSlowReplicaInQuorumReads) {
-  // Clients avoid the slow node as coordinator. But then every second read of its keys would ask it
-  // as the other replica.
+  // Clients avoid the slow node as coordinator, but random choice would still pick it as the second
+  // replica in half the reads of its keys.
   const std::vector<std::string> two{"store.replication.read_quorum=2",
                                      "workload.arrivals.rate=2000"};
   EXPECT_LT(availability(numbers(with_replica_choice("random", two))), 0.9);
@@ -110,7 +110,7 @@ TEST(Hedge, MasksSlowNodeAndCancellationDropsDuplicateWork) {
   EXPECT_GT(with.at("/metrics/clients/hedges_won"), 500);
   EXPECT_EQ(with.at("/metrics/clients/called_off"), 0);
   EXPECT_GT(cancelling.at("/metrics/clients/called_off"), 500);
-  // The jobs of the slow node: without ties it serves all jobs that it ever got.
+  // Without cancellation, the slow node serves every job that it receives.
   EXPECT_GT(cancelling.at("/metrics/clients/jobs_dropped"), 500);
   EXPECT_EQ(with.at("/metrics/clients/jobs_dropped"), 0);
 }

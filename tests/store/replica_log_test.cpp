@@ -1,5 +1,5 @@
-// Goal: the log of a group stores and commits entries in order, and forgets those that nobody
-// needs. Method: a few entries.
+// Goal: a group's log stores and commits entries in order, and trims fully replicated ones. Method:
+// logs of a few entries.
 #include "models/store/replica_log.h"
 
 #include <gtest/gtest.h>

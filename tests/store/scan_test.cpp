@@ -1,6 +1,6 @@
-// Goal: scans avoid nodes that are known to be down, and metrics say what scans and other requests
-// cost. Method: runs with six nodes, two of which are always down; the costs are computed by hand.
-// Which nodes are asked is compared with the copies of all keys, for random nodes that are down.
+// Goal: scans avoid nodes that are marked down, and the cost metrics of scans and other requests
+// are correct. Method: runs with six nodes, some of them down, against closed-form costs. For
+// random sets of down nodes, the scanned nodes are checked against the replicas of all keys.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -52,7 +52,7 @@ TEST(Scans, FailFastWhenSomeKeysHaveNoLiveReplica) {
   EXPECT_GT(m.at("/metrics/requests/failed/unavailable"), 1500);
 }
 
-// Every range has copies in three zones, so any number of nodes of one zone may be down.
+// Every range has replicas in three zones, so any number of nodes in one zone may be down.
 TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
   constexpr Spread kSpreads[] = {Spread::node, Spread::zone};
   std::uint32_t refused = 0;
@@ -75,7 +75,7 @@ TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
     Cluster cluster{simulation, nodes};
     TestTable table{cluster, config, workload, seed};
 
-    // Half of the time the nodes that are down are those of one zone.
+    // Half of the seeds take down exactly one zone.
     std::vector<NodeId> up;
     const std::uint64_t zone = below(random.bits({0}).a, 3);
     for (std::uint32_t i = 0; i < nodes.nodes; ++i) {
@@ -120,7 +120,7 @@ TEST(Scans, SkipNodesWithoutData) {
 }
 
 TEST(Cost, ReportsReadAndWriteAmplification) {
-  // A write goes to three copies, and a read asks all three; a scan reads each row once.
+  // A write goes to three replicas and a read contacts all three; a scan reads each row once.
   const Numbers m = metrics_of("ring", R"({ "get": 0.5, "put": 0.5 })", "");
   EXPECT_NEAR(m.at("/metrics/cost/write_amplification"), 3, 0.02);
   EXPECT_NEAR(m.at("/metrics/cost/read_amplification"), 3, 0.02);

@@ -14,7 +14,7 @@
 
 namespace shardsim {
 
-/// A key for tests in which any key will do.
+/// An arbitrary key for single-key tests.
 inline constexpr std::uint64_t kKey = 7;
 
 /// A leaderless store for tests that send single requests, crash nodes, and look at what each
@@ -62,7 +62,7 @@ class SmallStore final : public System {
   Key key(std::uint64_t i) const { return *workload_.key(i); }
   ReplicaSet replicas(std::uint64_t i) const { return shards().route(key(i)).replicas; }
   void advance(Duration d) { simulation_.run_until(simulation_.now() + d); }
-  /// Crashes a node and waits until all others know it.
+  /// Crashes a node and waits until it is marked down.
   void crash(NodeId node) {
     cluster_->crash(node);
     advance(60ms);
@@ -93,11 +93,11 @@ class SmallStore final : public System {
     return report;
   }
 
-  /// Performs one operation, then waits 200 ms for all that follows from it.
+  /// Performs one operation, then advances 200 ms so that its background work finishes.
   Reply get(std::uint64_t i) { return operate(i, false); }
   Reply put(std::uint64_t i) { return operate(i, true); }
 
-  /// Lets clients send as many puts as gets until `end`.
+  /// Starts a 50/50 get/put load that runs until `end`.
   void load_until(Time end) { clients_->start(end); }
   void start() override {}
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override {

@@ -1,6 +1,5 @@
-// Goal: the bytes of a value take time at network interfaces and at servers, once at each. Method:
-// runs without randomness. The latency of requests that have the cluster for themselves is computed
-// by hand.
+// Goal: a value's size adds transfer time at network interfaces and CPU time on nodes, once each.
+// Method: deterministic runs without queueing, compared with closed-form latencies.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -15,7 +14,7 @@
 namespace shardsim {
 namespace {
 
-/// Interfaces carry 100 MB a second, and a message takes 100 us each way. Scans have 10 rows.
+/// Interfaces run at 100 MB/s, and a message takes 100 us each way. Scans have 10 rows.
 constexpr const char* kDeterministicConfig = R"({
   "name": "sizes", "duration": "20s",
   "cluster": { "nodes": 1, "topology": { "zones": 1, "racks": 1 },
@@ -38,7 +37,7 @@ Scenario scenario(const std::string& operation, int bytes, std::vector<std::stri
 TEST(ValueSize, AddsTransferTimeAndCpuTimeOnceEach) {
   for (const int bytes : {100, 1024, 1'000'000}) {
     const double kib = bytes / 1024.0;
-    // In microseconds: both ways, and the 100 bytes that every message has in addition.
+    // In microseconds: the round trip with a 100-byte header each way, plus coordination.
     const double ways = 2 * (100 + 1) + 10;
     const auto through = [](double payload) { return payload / 100; };
     const auto expect_mean = [&](const char* operation, double expected) {
@@ -61,7 +60,7 @@ TEST(ValueSize, PartialUpdateIsChargedOnlyForWrittenBytes) {
     return numbers_of(run_scenario(e).metrics)
         .at(fmt::format("/metrics/ops/{}/latency_us/mean", operation));
   };
-  // 2,000 bytes travel at 100 bytes a microsecond and are written; all 20,000 are read.
+  // 2,000 bytes are transferred at 100 bytes/us and written; all 20,000 are read.
   const double written = 2 * (100 + 1) + 10 + 20 + 300 + 3 * kKib;
   EXPECT_NEAR(mean("put"), written, 0.05);
   EXPECT_NEAR(mean("read_modify_write"), written + 200 + 7 * kKib, 0.05);

@@ -1,6 +1,5 @@
-// Goal: the table of versions gives the same answers as a plain map of maps, whatever the order of
-// writes, withdrawals and losses. Method: random operations on both, with random hashes and with
-// hashes that follow each other.
+// Goal: Versions matches a reference map of maps for any order of writes, rollbacks and disk
+// losses. Method: random operations on both, with random and with sequential hashes.
 #include "models/store/versions.h"
 
 #include <gtest/gtest.h>
@@ -54,7 +53,7 @@ TEST_P(VersionsOf, RandomOperationsMatchReferenceMap) {
     Draws draws{seed};
     Versions versions;
     std::map<Versions::Index, ReferenceRecord> reference;
-    std::set<Version> withdrawn;  // no node takes these again
+    std::set<Version> withdrawn;  // rolled back; never applied again
     std::uint64_t written = 0;
     for (int step = 0; step < 20'000; ++step) {
       const std::uint64_t number = draws.below(2'000);
@@ -83,7 +82,7 @@ TEST_P(VersionsOf, RandomOperationsMatchReferenceMap) {
         }
       } else if (what < 950 && !p.held.empty()) {
         const Version gone = p.held.begin()->second;
-        if (gone <= Version{1}) continue;  // none came before it
+        if (gone <= Version{1}) continue;  // no previous version to roll back to
         versions.withdraw(record, gone, Version{1});
         withdrawn.insert(gone);
         for (auto& [holder, version] : p.held) version = version == gone ? Version{1} : version;
@@ -112,8 +111,8 @@ TEST(Versions, SequentialKeysUseAtMost77BytesEach) {
   EXPECT_EQ(versions.find({.hash = kKeys - 1, .position = 0}), kKeys - 1);
 }
 
-// More writes are under way at once than the log has places for at first. They end in any order,
-// and some never do.
+// More writes are in flight than the ring initially has slots. They finish in any order, and some
+// never do.
 TEST(Versions, LogPrunesOnlyFullyReplicatedRecords) {
   constexpr std::size_t kCopies = 3;
   std::size_t forgotten = 0;
@@ -157,8 +156,8 @@ TEST(Versions, LogPrunesOnlyFullyReplicatedRecords) {
         }
       }
     }
-    // Where the log differs from the map, it has forgotten the event. It may do so only with events
-    // that every node has.
+    // The log may differ from the reference only by pruning, and may prune only fully replicated
+    // events.
     std::map<Versions::Index, ReferenceRecord> kept;
     for (const auto& [record, p] : reference) {
       if (versions.key(record) != Key{}) {
