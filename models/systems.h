@@ -10,30 +10,31 @@
 namespace shardsim {
 
 /// A Dynamo-like key-value store with one table. Every node can coordinate requests, and clients
-/// know where keys are.
+/// route each request to a replica of its key.
 extern const SystemKind kv_store;
 
 std::unique_ptr<System> make_kv_store(const StoreConfig& store, const SystemInput& input);
 
-/// A time-series database: the points that devices report, partitioned by device, by time, or by
-/// both.
+/// A time-series database. Devices write points, which are partitioned by device, by time window,
+/// or by both.
 extern const SystemKind time_series;
 
-/// The feed of a social network: tweets, and the home timelines of those who follow their authors.
+/// A social network feed: tweets and home timelines, with fan-out on write, on read, or hybrid.
 extern const SystemKind feed;
 
-/// The metadata of videos, which are looked for by id, by creator and by tag.
+/// A video catalog, queried by id, creator and tag through local or global secondary indexes.
 extern const SystemKind video_store;
 
-/// Real-time analytics for many websites: their events are stored in a log, and counted for
-/// dashboards as they come.
+/// Real-time analytics for many websites: events are appended to a partitioned log, and consumers
+/// aggregate them into dashboards.
 extern const SystemKind analytics;
 
-/// The orders of a shop, which are looked for by customer, by id and by time.
+/// The orders of a shop, queried by customer, id and time through local or global secondary
+/// indexes.
 extern const SystemKind orders;
 
-/// The systems that come with the simulator. To add one, make a folder for it beside this file, and
-/// declare and name its SystemKind here.
+/// The built-in systems. To add one, create a folder next to this file, then declare its SystemKind
+/// above and list it here.
 inline std::vector<const SystemKind*> built_in_systems() {
   return {&kv_store, &time_series, &feed, &video_store, &analytics, &orders};
 }

@@ -34,13 +34,13 @@ class EventStream final : public DerivedWorkload {
               const AnalyticsConfig& config)
       : DerivedWorkload(std::move(clients), input, "client"), config_(config) {}
 
-  // Functions that say what a request reads or writes.
+  // Request sizes: the rows that each operation reads or writes.
   void size_event(Request& r) const { r.rows = 1; }
   void size_dashboard(Request& r) const {
     set_rows(r, config_.dashboard_rows, AnalyticsConfig::kCount);
   }
   void size_range(Request& r) const { set_rows(r, config_.range_events, r.value_size); }
-  /// Nodes add up the counts that they hold, and send no rows.
+  /// Nodes aggregate their own counts and return no rows.
   void size_top(Request& r) const { set_rows(r, config_.top_rows, Bytes{0}); }
   void size_batch(Request& r) const { set_rows(r, config_.batch_events, AnalyticsConfig::kCount); }
 
@@ -57,15 +57,15 @@ class EventStream final : public DerivedWorkload {
   AnalyticsConfig config_;
 };
 
-/// By request: to which partition its event was sent, and the event's number. Clients number their
-/// requests, so entries that are looked up one after the other are neighbours in memory.
+/// Maps a request id to the log partition and sequence number of its event. Each client numbers its
+/// requests consecutively, so successive lookups are adjacent in memory.
 class SentEvents {
  public:
   static constexpr std::uint32_t kNoPartition = UINT32_MAX >> 1;
   struct Sent {
     std::uint32_t partition : 31 {kNoPartition};
     std::uint32_t stored : 1 {};  ///< whether the log has the event
-    std::uint32_t number{};       ///< the event's number among all events
+    std::uint32_t number{};       ///< global sequence number of the event
   };
 
   Sent& operator[](RequestId id) {
@@ -87,15 +87,15 @@ class SentEvents {
   std::vector<std::vector<Sent>> clients_;
 };
 
-/// Counts hurt clients. A client is hurt if more than a tenth of its events were not stored in
-/// time.
+/// Tracks which clients miss their ingestion SLO: more than 10% of their events were not stored
+/// within AnalyticsConfig::prompt.
 class ClientSloTracker {
  public:
   void sent(const Key& client) { ++clients_.add(client).sent; }
   void stored_in_time(const Key& client) { ++clients_.add(client).in_time; }
-  /// Prefetches what sent() and stored_soon() will read.
+  /// Prefetches the entry that sent() and stored_in_time() update.
   void prefetch(const Key& client) const { clients_.prefetch(client); }
-  /// The share of hurt clients among those with ten events or more; not a number if there are none.
+  /// The fraction of clients with at least ten events that miss the SLO; NaN if no client has ten.
   double miss_fraction() const {
     double eligible = 0;
     double missed = 0;
@@ -110,13 +110,13 @@ class ClientSloTracker {
  private:
   struct Events {
     std::uint32_t sent{};
-    std::uint32_t in_time{};  ///< how many of the sent events were stored in time
+    std::uint32_t in_time{};  ///< events that were stored in time
   };
   KeyMap<Events> clients_;
 };
 
-/// Keeps events in a partitioned log. Consumers read it, add the events of each client up, and
-/// write the sums to a second table for dashboards.
+/// The analytics system. Events are appended to a partitioned log. One consumer per partition
+/// aggregates them by client and writes the sums to a second table, which dashboards read.
 class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables {
  public:
   static const OperationOf<Analytics, void (EventStream::*)(Request&) const> kOperations[];
@@ -169,7 +169,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   void report(SystemReport& report) const override {
     Service::report(report);
-    // A client's events and its counts are on different nodes, so its popularity decides no node's
+    // A client's events and counts are on different nodes, so key popularity does not predict node
     // load.
     report.diverted = true;
     std::uint64_t max_events = 0;
@@ -190,8 +190,8 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     counts.users = consumer_context_.users.counted();
     counts.users_error = std::abs(counts.users / consumer_context_.users.true_count() - 1);
     const Time now = cluster_.simulation().now();
-    // The last panes have not ended, or are on their way to dashboards. They say nothing of how
-    // soon one is seen.
+    // Leave out the newest panes, which are still open or being written: they carry no information
+    // about freshness.
     constexpr Duration kDeliveryGrace = 10 * PartitionConsumer::kPoll;
     std::vector<Time> unseen;
     for (const PartitionConsumer& c : consumers_) {
@@ -211,16 +211,16 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
  private:
   bool is_event(const Request& r) const { return access_of(r) == Access::write; }
 
-  // Functions that say where requests go.
+  // Request routing.
 
   Route route_event(const Request& r) { return route_to(log_key_of(r)); }
   Route route_dashboard(const Request& r) {
     return {&dashboards_, by_client_.key(r.key.hash, r.key.hash)};
   }
-  /// Every partition is asked, so any node may coordinate the request.
+  /// For scatter-gather requests, which any node may coordinate.
   Route route_to_any_node(const Request& r) { return route_to(log_.key(any_partition(r), 0)); }
 
-  // Functions that write events to the log.
+  // Event ingestion.
 
   Task<Reply> write_event(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
@@ -228,8 +228,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     return events_.put(coordinated, coordinated.route->key, r.value_size);
   }
 
-  /// The record of an event, which stays the same as long as its client sends the event to the same
-  /// partition.
+  /// The log key of a request's event. Retries reuse the key unless they go to another partition.
   Key log_key_of(const Request& request) {
     SentEvents::Sent& sent = sent_[request.id];
     if (sent.partition == SentEvents::kNoPartition) {
@@ -242,7 +241,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   std::uint32_t any_partition(const Request& request) const {
     return static_cast<std::uint32_t>(spread_bits(request.id.value) % log_.count());
   }
-  /// The route of each partition is kept, and looked up again only after a change of the cluster.
+  /// Routes are cached per partition and refreshed only after a cluster change.
   const Route& route_to(const Key& event) {
     Route& route = routes_[LogPartitions::partition_of(event)];
     route.key = event;
@@ -250,26 +249,25 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     return route;
   }
 
-  /// A client that got no answer tries the next partition that its events may go to.
+  /// Redirects a retry to the next of the event's candidate partitions.
   void retry_on_next_partition(const Request& request) {
     const PageEvent event = source_.event_of(request);
     SentEvents::Sent& sent = sent_[request.id];
     if (sent.stored) return;
     const std::uint32_t to = partitioner_.send_again(event, sent.partition);
-    if (to == sent.partition) return;  // the event can't go to another partition
+    if (to == sent.partition) return;  // the event has only one candidate partition
     sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
   }
 
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
     if (!is_event(r) || !written.good()) return;
-    // If the answer is lost, the client sends the event again. The log then has an event with this
-    // id already.
+    // Deduplicate: after a lost reply the client resends an event that the log already has.
     if (SentEvents::Sent& sent = sent_[r.id]; !sent.stored) {
       const PageEvent event = source_.event_of(r);
       const std::uint32_t partition = LogPartitions::partition_of(coordinated.route->key);
-      // The answer may belong to an earlier attempt, which wrote to another partition than the
-      // client's last attempt.
+      // The reply may belong to an earlier attempt, which wrote to a different partition than the
+      // latest one.
       sent = {.partition = partition & SentEvents::kNoPartition,
               .stored = 1,
               .number = LogPartitions::record_of(coordinated.route->key)};
@@ -294,7 +292,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     consumer_context_.log.drop_before(needed);
   }
 
-  // Functions that the consumers of the log's partitions call.
+  // ConsumerTables interface.
 
   const ReplicaSet& replicas(std::uint32_t partition) override {
     return route_to(log_.key(partition, 0)).replicas;
@@ -304,10 +302,10 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     return put_until_taken(attempt, {&dashboards_, by_client_.key(client, record), size}, wait);
   }
 
-  // Functions that read counts and events.
+  // Queries.
 
-  /// Reads a client's counts, one row for each pane. Complete panes never change, so a node that
-  /// has the client's dashboard in its cache reads only the panes that have ended since.
+  /// Reads a client's counts, one row per pane. Closed panes are immutable, so a node that has the
+  /// dashboard cached reads only the newer panes.
   Task<Reply> read_dashboard(CoordinatedRequest coordinated) {
     const Key& client = coordinated.route->key;
     const Time now = simulation().now();
@@ -325,14 +323,14 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     co_return found;
   }
 
-  /// Adds up the counts of all clients.
+  /// Aggregates the counts of all clients by scatter-gather.
   Task<Reply> scan_all_counts(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     return dashboards_.scan_all(coordinated, r.rows, r.value_size);
   }
 
-  /// Counts all events by group. Each node adds up its own events, and sends one sum for each
-  /// group. So does the coordinator: its client gets sums, not the events that nodes have read.
+  /// A group-by over all events. Each node pre-aggregates its events into one sum per group, and
+  /// the coordinator returns only the merged sums to the client.
   Task<Reply> run_batch_job(CoordinatedRequest coordinated) {
     const std::uint32_t rows = coordinated.request().rows;
     const Reply found =
@@ -346,7 +344,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     co_return found;
   }
 
-  /// Reads a client's events of the last `range` of time.
+  /// Reads a client's events of the last AnalyticsConfig::range.
   Task<Reply> scan_time_range(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     if (config_.partition_by == EventsBy::page)
@@ -369,19 +367,17 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   EventSource source_;
   EventPartitioner partitioner_;
   SentEvents sent_;
-  std::uint32_t next_event_number_{};  ///< how many events have got a number
-  std::vector<Route> routes_;          ///< indexed by partition of the log
+  std::uint32_t next_event_number_{};
+  std::vector<Route> routes_;  ///< indexed by partition of the log
   ClientSloTracker client_slo_;
-  /// By node and client: the last pane of the client's dashboard that the node has in its cache, so
-  /// that it fetches only newer ones.
+  /// Per node and client: the newest cached pane of the client's dashboard.
   Fetched dashboard_cache_;
   EventCounts counts_;
   std::vector<std::uint64_t>
       sent_before_;  ///< events sent to each partition before the measurement
-  /// By partition: how many events its consumer had read when the measurement began.
   ConsumerContext consumer_context_;
   std::vector<PartitionConsumer> consumers_;  ///< indexed by partition of the log
-  // These vectors are members so that a request allocates nothing.
+  // Scratch buffers, reused so that requests do not allocate.
   std::vector<std::uint32_t> partitions_;
   std::vector<Key> scan_keys_;
 };
@@ -449,10 +445,9 @@ class AnalyticsFactory final : public StoreFactory {
     SystemSize all = StoreFactory::size(cluster, workload, duration);
     const double rate = workload.mean_rate().per_second * workload.operation_shares().front();
     all.log_records = rate * seconds(duration);
-    // How many bytes it takes to remember to which partition an event went.
+    // Simulator memory to record an event's partition.
     constexpr double kBytesPerEvent = 16;
-    constexpr double kBytesPerPendingEvent =
-        100;  // how many bytes an event takes that is not counted yet
+    constexpr double kBytesPerPendingEvent = 100;  // until the event is aggregated
     all.memory.push_back(
         {.pointer = "/workload/arrivals/rate",
          .what = fmt::format("{} events", readable_count(all.log_records)),

@@ -32,9 +32,9 @@ void AnalyticsConfig::describe_partitions(Fields& f) {
        {"d_choices", "the same, but clients who send much have as many partitions as they need"},
        {"w_choices", "the same, but clients who send much may use every partition"}}};
   f.choice("partition_by", partition_by, kBy, "What decides to which partition an event goes.");
-  // A client who may use every partition has a sum in each of them for each pane, and all of these
-  // are written to one dashboard. So where events choose, the default is few partitions. The
-  // settings are described more than once: later visits keep what the user chose.
+  // A client spread over all partitions produces one sum per partition and pane, all written to the
+  // same dashboard. The least-loaded schemes therefore default to few partitions. describe() runs
+  // more than once; later calls must keep a value that the user set.
   const bool is_default = partitions == default_partitions_;
   default_partitions_ = picks_least_loaded() && nodes_ > 0
                             ? std::clamp(nodes_, 2U, LogPartitions::kMaxPartitions)
@@ -203,7 +203,7 @@ std::vector<Remedy> AnalyticsConfig::remedies(const ClusterConfig& cluster) {
                    {"/analytics/heavy_share", fmt::format("{:.2g}", heavy)}}};
   };
   const std::uint32_t spread = std::clamp(cluster.nodes, 2U, 64U);
-  // A client is heavy if it sends more than a fifth of a node's average share of the events.
+  // A client is heavy if it sends more than a fifth of a node's fair share of the events.
   const double heavy = std::clamp(0.2 / cluster.nodes, 1e-4, 1.0);
   return {
       salted(4, 0),

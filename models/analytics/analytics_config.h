@@ -12,7 +12,12 @@
 
 namespace shardsim {
 
-/// The property of an event that decides to which partition it goes.
+// Settings of the analytics system, which models a streaming pipeline in the style of Kafka and
+// Flink. Clients (websites) append events to a partitioned log. One consumer per partition sums the
+// events by client and event-time window, and writes each closed window to a dashboard table. A
+// pane is the interval by which windows slide. A heavy client sends a large share of all events.
+
+/// The partitioning scheme of the event log.
 enum class EventsBy : std::uint8_t {
   client,
   page,
@@ -23,26 +28,26 @@ enum class EventsBy : std::uint8_t {
   w_choices,
 };
 
-/// What decides on which nodes the partitions of the log lie.
+/// How log partitions are assigned to nodes.
 enum class LogPlacement : std::uint8_t {
-  even,   ///< every node has as many as any other, to within one
+  even,   ///< the same number per node, to within one
   store,  ///< the store's placement
 };
 
-/// How events reach their client's dashboard.
+/// How events are aggregated into dashboard counts.
 enum class Counting : std::uint8_t {
   each_event,  ///< each event causes one write
-  combined,    ///< each partition causes one write for each pane, with the sum of its events
+  combined,    ///< pre-aggregated: one write per partition, client and pane
 };
 
-/// How the different users of a client's events are counted.
+/// How distinct users are counted.
 enum class Distinct : std::uint8_t {
   none,
   exact,   ///< the ids of all users are kept
   sketch,  ///< a HyperLogLog estimates the number of users
 };
 
-/// How many whole intervals of `length` fit into `time`, rounded down: -1 for a time just below 0.
+/// Floor division of `time` by `length`: -1 for a time just below 0.
 constexpr std::int64_t intervals(Duration time, Duration length) {
   const std::int64_t t = time.count();
   const std::int64_t l = length.count();
@@ -84,35 +89,34 @@ struct AnalyticsConfig {
   static constexpr Bytes kCount{16};  ///< size of a key with its count
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
   static constexpr std::int64_t kMaxPanes = 1'000;
-  /// The highest quantile that 1,000 events can give.
+  /// The highest quantile that can be estimated from 1,000 events.
   static constexpr double kMaxComplete = 0.999;
 
   bool by_time() const {
     return partition_by == EventsBy::time || partition_by == EventsBy::client_and_time;
   }
-  /// Whether an event goes to the one of its client's partitions that has received the fewest
-  /// events.
+  /// Whether an event goes to the least loaded of its client's candidate partitions.
   bool picks_least_loaded() const { return partition_by >= EventsBy::partial_key_grouping; }
-  /// Whether clients who send much are spread over more partitions than others.
+  /// Whether heavy clients are detected and spread over more partitions than the others.
   bool detects_heavy_clients() const {
     return picks_least_loaded() ? partition_by != EventsBy::partial_key_grouping
                                 : heavy_share > 0 && salts > 1;
   }
-  /// A client that sends at least this share of all events is spread over more partitions.
+  /// The share of all events from which a client counts as heavy.
   double heavy_threshold() const {
     return heavy_share > 0 ? heavy_share : 1.0 / (5.0 * partitions);
   }
-  /// How many panes a window has.
+  /// Panes per window.
   std::uint32_t panes() const {
     return counting == Counting::combined && window ? static_cast<std::uint32_t>(*window / pane)
                                                     : 1;
   }
-  /// Notes the number of nodes, on which a default depends. Call it before describe().
+  /// Records the node count, on which the default of `partitions` depends. Call before describe().
   void set_cluster(const ClusterConfig& cluster) { nodes_ = cluster.nodes; }
   void describe(Fields& f);
-  /// Says which settings contradict each other or have no effect.
+  /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
-  /// Settings that may help against large clients.
+  /// Candidate mitigations for heavy clients.
   static std::vector<Remedy> remedies(const ClusterConfig& cluster);
 
   // Compatibility aliases.
@@ -134,7 +138,7 @@ struct AnalyticsConfig {
   void check_window(Objections& problems) const;
 
   std::uint32_t nodes_{};
-  std::uint32_t default_partitions_{kDefaultPartitions};  ///< the default that was chosen last
+  std::uint32_t default_partitions_{kDefaultPartitions};  ///< the last computed default
 };
 
 }  // namespace shardsim

@@ -26,12 +26,12 @@ void HyperLogLog::merge(const HyperLogLog& other) {
 
 double HyperLogLog::estimate() const {
   constexpr std::size_t kMaxRank = 64 - kBits + 1;
-  std::array<double, kMaxRank + 1> histogram{};  // how many registers have each value
+  std::array<double, kMaxRank + 1> histogram{};  // registers per value
   for (const std::uint8_t r : registers_) ++histogram[r];
   constexpr double kRegisterCount = kRegisters;
 
-  // Computes Ertl's functions tau, from the registers that are full, and sigma, from those that are
-  // empty. Both are series, which are summed until the sum no longer changes.
+  // Ertl's functions tau (of the saturated registers) and sigma (of the zero registers). Both
+  // series are summed until they converge.
   double z = 0;
   if (double x = 1 - histogram[kMaxRank] / kRegisterCount; x > 0 && x < 1) {
     double y = 1;
@@ -73,8 +73,7 @@ void DistinctUsers::add(std::uint32_t partition, std::uint64_t event) {
 
 Bytes DistinctUsers::size(const AnalyticsConfig& config, std::uint64_t events) {
   if (config.distinct == Distinct::none) return Bytes{0};
-  // Each event comes from any of the users with the same chance. This is the expected number of
-  // different users among the events.
+  // The expected number of distinct users, given that each event has a uniformly random user.
   const auto users = static_cast<double>(config.users);
   const double seen = users * (1 - portable::exp(-static_cast<double>(events) / users));
   if (config.distinct == Distinct::exact)

@@ -10,8 +10,7 @@
 
 namespace shardsim {
 
-/// What the analytics system has counted since its measurement began. describe_counts() says what
-/// each figure means.
+/// Counters of the analytics system since the end of the warm-up. describe_counts() documents each.
 struct EventCounts {
   std::uint64_t events{};
   std::uint64_t shown{};
@@ -20,7 +19,7 @@ struct EventCounts {
   std::uint64_t writes{};
   Bytes written{};
   Bytes shuffled{};
-  Bytes held{};  ///< the largest size that the sums in the memory of all consumers had together
+  Bytes held{};  ///< peak total size of all consumers' in-memory sums
   double users{NAN};
   double users_error{NAN};
   std::uint64_t heavy_clients{};
@@ -30,8 +29,8 @@ struct EventCounts {
   std::uint64_t moves{};
   std::uint64_t read_again{};
   Lag lag{};
-  Histogram freshness{};                 ///< of panes that dashboards show
-  std::vector<OpenTimes::Age> unseen{};  ///< the ages of the other panes, in ascending order
+  Histogram freshness{};                 ///< of published panes
+  std::vector<OpenTimes::Age> unseen{};  ///< ages of unpublished panes, ascending
 };
 
 /// The metrics of the `analytics` system.

@@ -25,8 +25,8 @@ PageEvent EventSource::event_of(const Request& r) const {
   return e;
 }
 
-/// Draws a page by Zipf's law with exponent 1, in steps: the first page has as many events as the
-/// next two together, as the next four, and so on.
+/// Draws a page from a stepwise Zipf distribution with exponent 1: the first page has as many
+/// events as the next two together, as the next four, and so on.
 std::uint64_t EventSource::draw_page(const Request& r) const {
   if (r.detail() != r.key) return r.detail().hash;  // a trace names the page
   const auto steps = static_cast<std::uint64_t>(std::bit_width(config_.pages));
@@ -34,7 +34,7 @@ std::uint64_t EventSource::draw_page(const Request& r) const {
     const RandomBits bits = stream_.bits({.request = r.id.value, .entity = attempt});
     const std::uint64_t first = std::uint64_t{1} << below(bits.a, steps);
     const std::uint64_t page = first + below(bits.b, first);
-    // Draws again if there is no such page, since the last step may have fewer pages.
+    // Rejection sampling: the last step may be incomplete.
     if (page <= config_.pages) return page;
   }
 }
@@ -43,8 +43,8 @@ namespace {
 
 constexpr Duration kHeavyClientInterval = std::chrono::seconds{1};
 
-// With so many counters, the count of a client is wrong by at most an eighth of the count that
-// makes a client heavy.
+// With this many counters, the Space-Saving error is at most an eighth of the heavy-client
+// threshold.
 std::size_t heavy_sketch_counters(const AnalyticsConfig& c) {
   return c.detects_heavy_clients() ? static_cast<std::size_t>(8 / c.heavy_threshold()) + 1 : 1;
 }

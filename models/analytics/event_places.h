@@ -14,10 +14,9 @@
 
 namespace shardsim {
 
-/// The partitions of a log, as partition keys of a table. Placements order partition keys by hash
-/// or by position. In both orders, partition p of n lies in the p-th of n equal parts. So a
-/// placement that cuts its order evenly gives each node the same number of partitions, as logs do
-/// themselves.
+/// Maps log partitions to partition keys of a table. Placements order partition keys by hash or by
+/// position; in both orders, partition p of n lies in the p-th of n equal ranges. A placement with
+/// equal ranges therefore gives each node the same number of partitions, as real logs do.
 class LogPartitions {
  public:
   static constexpr std::uint32_t kMaxPartitions = 4096;
@@ -26,10 +25,10 @@ class LogPartitions {
       : count_(count), positions_per_partition_(UINT64_MAX / count) {}
 
   std::uint32_t count() const { return count_; }
-  // With two bits more than kMost needs, a hash stays in the middle half of its part.
+  // With two bits more than kMaxPartitions needs, a hash stays in the middle half of its range.
   KeyScheme scheme() const { return KeyScheme::in_parts(std::uint64_t{1} << kBits, 14); }
-  /// The key of a partition's record with this number. Each partition has records of its own.
-  /// Versions keeps records with successive numbers beside each other in memory.
+  /// The key of a record in a partition. Versions stores records with consecutive numbers
+  /// adjacently in memory.
   Key key(std::uint32_t partition, std::uint32_t record) const {
     return {.hash = std::uint64_t{partition} << kBits | record,
             .position = partition * positions_per_partition_ + positions_per_partition_ / 2};
@@ -45,11 +44,10 @@ class LogPartitions {
  private:
   static constexpr std::uint32_t kBits = 40;
   std::uint32_t count_;
-  std::uint64_t positions_per_partition_;  ///< how many positions a partition has
+  std::uint64_t positions_per_partition_;
 };
 
-/// What the log has when a run begins: one record for each key of the workload, in the partition
-/// that the key's hash chooses.
+/// The initial contents of the log: one record per workload key, partitioned by the key's hash.
 class KeysInLog final : public Keys {
  public:
   KeysInLog(const Workload& workload, const LogPartitions& log, bool even)
@@ -69,12 +67,12 @@ class KeysInLog final : public Keys {
   bool even_;
 };
 
-/// An event on a client's web page. The same request always has the same event.
+/// An event on a client's web page; a deterministic function of the request.
 struct PageEvent {
   Key client{};
   std::uint64_t id{};
-  std::uint64_t page{};  ///< the page's number, from 1; 0 if events are not partitioned by page
-  Time time{};           ///< when the event happened; late events are sent some time after that
+  std::uint64_t page{};  ///< 1-based; 0 unless events are partitioned by page
+  Time time{};           ///< event time; earlier than the send time for late events
 };
 
 /// Draws the event of each request.
@@ -91,36 +89,35 @@ class EventSource {
   RandomStream stream_;
 };
 
-/// The number of partitions over which the events of each large client are spread. `shares` has
-/// what part of all events each of these clients sends, the largest first.
+/// The number of partitions over which each heavy client is spread. `shares` holds the heavy
+/// clients' shares of all events, in descending order.
 std::uint32_t heavy_client_partition_count(const AnalyticsConfig& config,
                                            const std::vector<double>& shares);
 
-/// Decides to which partition of the log each event goes, and knows where a client's events can be.
+/// Assigns events to log partitions, and lists the partitions that a client's queries must read.
 ///
-/// Events with the same client, page or bucket of time (by `partition_by`) go to the same
-/// partition, which their hash draws, or are spread over several different ones. Under
-/// partial_key_grouping, d_choices and w_choices an event goes to the one of its client's
-/// partitions that has received the fewest events. Clients who send much are found by a
-/// Space-Saving sketch of each second's events. Once found, they stay spread, since readers must
-/// find all of their events. Source: Nasir et al., "The power of both choices", ICDE 2015, and
-/// "When two choices are not enough", ICDE 2016.
+/// Events with the same client, page or time bucket (see `partition_by`) hash to one partition, or
+/// to several distinct ones if salted. Under partial_key_grouping, d_choices and w_choices an event
+/// goes to the least loaded of its client's candidate partitions. A Space-Saving sketch over each
+/// second's events detects heavy clients. A detected client stays spread, because queries must find
+/// all of its events. Source: Nasir et al., "The power of both choices", ICDE 2015, and "When two
+/// choices are not enough", ICDE 2016.
 class EventPartitioner {
  public:
   EventPartitioner(const AnalyticsConfig& config, std::uint64_t seed);
 
   /// Returns the partition for a new event. `now` never decreases from call to call.
   std::uint32_t send(const PageEvent& event, Time now);
-  /// Returns the next partition for an event that got no answer from partition `from`.
+  /// Returns the partition for the retry of an event that partition `from` did not acknowledge.
   std::uint32_t send_again(const PageEvent& event, std::uint32_t from);
-  /// Appends to `into` the partitions that may have events of this event's client between `from`
-  /// and `to`. A partition appears once for each bucket of time that it may have events of.
+  /// Appends to `into` the partitions that may hold events of this event's client between `from`
+  /// and `to`. A partition appears once per time bucket.
   void client_partitions(const PageEvent& event, Time from, Time to,
                          std::vector<std::uint32_t>& into);
 
   /// How many events were sent to each partition so far.
   const std::vector<std::uint64_t>& sent() const { return sent_; }
-  /// How many clients are spread over more partitions than others.
+  /// The number of heavy clients detected so far.
   std::uint64_t heavy_clients() const { return heavy_.size(); }
 
   // Compatibility aliases.
@@ -130,8 +127,8 @@ class EventPartitioner {
 
  private:
   std::int64_t bucket(Time time) const;
-  /// The first `n` partitions for events that belong together with `event`, in this bucket of time.
-  /// The span is valid until the next call.
+  /// The first `n` candidate partitions of `event` in this time bucket. The span is valid until the
+  /// next call.
   std::span<const std::uint32_t> candidate_partitions(const PageEvent& event, std::int64_t bucket,
                                                       std::uint32_t n);
   std::uint32_t partition_count(const Key& client) const;
@@ -139,12 +136,12 @@ class EventPartitioner {
 
   const AnalyticsConfig& config_;
   RandomStream draws_;
-  std::vector<std::uint64_t> sent_;   ///< by partition: how many events were sent to it
+  std::vector<std::uint64_t> sent_;   ///< events sent, per partition
   std::vector<std::uint32_t> all_;    ///< the numbers of all partitions
-  std::vector<std::uint32_t> drawn_;  ///< the result of the last call of partitions()
-  HeavyHitters clients_;              ///< how many events each client has sent in this second
-  Time next_detection_;  ///< when this second is over; then the heavy clients are looked for
-  KeyMap<std::uint32_t> heavy_;  ///< by heavy client: the most partitions that it was spread over
+  std::vector<std::uint32_t> drawn_;  ///< buffer of candidate_partitions()
+  HeavyHitters clients_;              ///< events per client in the current second
+  Time next_detection_;               ///< when find_heavy_clients() runs next
+  KeyMap<std::uint32_t> heavy_;       ///< per heavy client: its largest partition count so far
   std::vector<HeavyHitters::Hitter> heaviest_;
   std::vector<double> shares_;
 };

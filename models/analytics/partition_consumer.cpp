@@ -20,11 +20,11 @@ void PartitionConsumer::append(const LoggedEvent& event) {
   wake();
 }
 
-// Functions that start the process that polls the log.
+// The polling process.
 
 void PartitionConsumer::wake() {
-  // Starts a new process if there is none, or if the node of the process is down or paused: that
-  // process finds out that it has lost the partition when it goes on.
+  // Start a process if none runs, or if the current one is stuck on a crashed or paused node. The
+  // stuck process notices that it was superseded when its job returns.
   if (process_ == 0 || (aggregating_ && !node_is_alive())) poll();
 }
 
@@ -57,7 +57,7 @@ Process PartitionConsumer::poll() {
         update_memory_use();
       }
       write_complete_sums();
-      // Only after a full batch does it read on at once; fewer events are cheaper together, later.
+      // Poll again at once only after a full batch; otherwise waiting amortizes the per-poll cost.
       if (sums_.unread() < kMaxPollRecords) break;
     }
   } while (sums_.unread() > 0 || next_window_close() <= simulation().now() + kPoll);
@@ -66,10 +66,10 @@ Process PartitionConsumer::poll() {
     wake_at(next_window_close() - kPoll);
 }
 
-// Functions that decide on which node the consumer runs.
+// Assignment of the consumer to a node.
 
-// A silent node keeps its partitions until its session has timed out. If it is back earlier, it
-// goes on with them, as a member of a Kafka group does that has a `group.instance.id`.
+// An unresponsive node keeps its partitions until its session times out. If it recovers sooner, it
+// resumes them, like a static member of a Kafka consumer group (`group.instance.id`).
 NodeId PartitionConsumer::assigned_node() const {
   const ReplicaSet& replicas = shared_.tables.replicas(partition_);
   const Cluster& cluster = shared_.cluster;
@@ -85,8 +85,8 @@ bool PartitionConsumer::node_is_alive() const {
          shared_.cluster[node_].life() == incarnation_;
 }
 
-// Like in Kafka Streams, a node that takes a partition over has nothing but the log, whether the
-// old node crashed or gave the partition away.
+// As in Kafka Streams, the new owner rebuilds its state from the log, whether the old owner crashed
+// or handed the partition over.
 bool PartitionConsumer::update_owner() {
   const Cluster& cluster = shared_.cluster;
   const NodeId node = assigned_node();
@@ -103,10 +103,10 @@ bool PartitionConsumer::update_owner() {
   return cluster[node].up();
 }
 
-// Functions that add events up.
+// Aggregation.
 
-/// The time that a node works to add up `events` events. It looks up once for all of them, reads
-/// each event once, and adds it to each of its windows.
+/// The service time to aggregate `events` events: one lookup per batch, one read per event, and one
+/// update per event and window.
 Duration PartitionConsumer::draw_batch_cost(std::uint64_t events) {
   const ServiceConfig& costs = shared_.cluster.config().node.service;
   const RandomBits bits =
@@ -137,13 +137,13 @@ void PartitionConsumer::update_memory_use() {
   shared_.counts.held = std::max(shared_.counts.held, shared_.held);
 }
 
-// Functions that write sums to dashboards.
+// Publishing sums to dashboards.
 
 Time PartitionConsumer::next_window_close() const {
   return due_.empty() ? kNever : due_.top().ends + shared_.wait_for_late();
 }
 
-/// Fetches the top of the heap, and the place behind its end, where the next entry will go.
+/// Prefetches the top of the heap and the slot where the next entry will go.
 void PartitionConsumer::prefetch_due() const {
   if (due_.empty()) return;
   prefetch_line(&due_.top());
@@ -161,8 +161,8 @@ void PartitionConsumer::write_complete_sums() {
   }
 }
 
-/// If the node is lost before it knows that the dashboard has the sum, its successor writes the sum
-/// again, in place of the first.
+/// Writes a sum to its dashboard. If the node fails before the acknowledgment, the new owner writes
+/// the sum again, overwriting the first write.
 Process PartitionConsumer::write_sum(std::uint64_t number) {
   const std::uint32_t moves = moves_;
   const WindowSum& sum = sums_.sum(number);
@@ -185,12 +185,12 @@ Process PartitionConsumer::write_sum(std::uint64_t number) {
   }
 }
 
-/// Notes that a dashboard now shows `fresh` of the events that are new in a sum.
+/// Updates the metrics once the dashboard shows `fresh` of a sum's fresh events (see PartialSum).
 void PartitionConsumer::record_published(WindowSum& sum, std::uint32_t fresh) {
   EventCounts& counts = shared_.counts;
   ++counts.writes;
   if (sum.late && sum.shown == 0) counts.late += fresh;
-  // A late event is old already: it says nothing of how soon the others are seen.
+  // Exclude late events from freshness: they are already old on arrival.
   if (!sum.late && fresh > 0 && sum.shown == 0) {
     counts.freshness.add(simulation().now() - sum.first);
   }

@@ -15,13 +15,13 @@
 
 namespace shardsim {
 
-/// The tables of the analytics system, as its consumers use them.
+/// The interface through which consumers access the log and the dashboard table.
 class ConsumerTables {
  public:
-  /// The nodes that hold a partition of the log now.
+  /// The current replicas of a log partition.
   virtual const ReplicaSet& replicas(std::uint32_t partition) = 0;
-  /// Writes a sum to a client's dashboard under the number `record`, and tries again after `wait`
-  /// until the table has it.
+  /// Writes a sum to record `record` of a client's dashboard, retrying after `wait` until it
+  /// succeeds.
   virtual Task<std::uint32_t> write_sum(Attempt* attempt, std::uint64_t client,
                                         std::uint64_t record, Bytes size, Duration wait) = 0;
 
@@ -45,7 +45,7 @@ class MeanSize {
   std::int64_t count_{};
 };
 
-/// What the consumers of all partitions share.
+/// State shared by the consumers of all partitions.
 struct ConsumerContext {
   ConsumerContext(const AnalyticsConfig& c, Cluster& nodes, ConsumerTables& system_tables,
                   EventCounts& counters, Bytes size_of_event, std::uint64_t seed)
@@ -65,19 +65,19 @@ struct ConsumerContext {
   Bytes event_size;  ///< mean size of a stored event
   RandomStream service;
   DistinctUsers users;
-  RecentQuantile lateness;  ///< time from an event until the log had it
+  RecentQuantile lateness;  ///< delay from event time to the log append
   EventLog log;
   PartialSums partial_sums;
   MeanSize written_sums;
   Bytes held{};  ///< size of all sums that consumers have in memory
 
-  /// How long consumers wait for events that happened before the last one that they read.
+  /// The allowed lateness: how far the watermark trails the log.
   Duration wait_for_late() const {
     if (config.counting == Counting::each_event) return Duration{0};
     return config.complete > 0 ? lateness.value().value_or(config.wait_for_late)
                                : config.wait_for_late;
   }
-  /// How long a consumer works for an event if it reads as many at once as it may.
+  /// A consumer's mean service time per event, with full poll batches.
   Duration cost_per_event() const;
   /// The size of a sum of `events` events.
   Bytes sum_size(std::uint64_t events) const {
@@ -88,19 +88,18 @@ struct ConsumerContext {
   Duration work_of_an_event() const { return cost_per_event(); }
 };
 
-/// Reads one partition of the log, adds its events up, and writes the sums to dashboards when they
-/// are complete. This is work of the first node that holds the partition and has not been silent
-/// for `session_timeout`; the sums are in that node's memory alone.
+/// Consumes one log partition: aggregates its events and writes each closed window's sum to a
+/// dashboard. The consumer runs on the partition's first replica that has not been unresponsive for
+/// `session_timeout`, and its sums exist only in that node's memory.
 ///
-///   state       becomes     when
-///   idle        polling     an event is stored, or a sum will be complete within 10 ms
-///   polling     adding up   there are unread events: up to 500 of them are a job of the node
-///   adding up   polling     the job is done, or the node has refused or lost it
-///   polling     idle        all events are read, and no sum will be complete within 10 ms
+///   state        becomes      when
+///   idle         polling      an event is stored, or a sum will be due within 10 ms
+///   polling      aggregating  there are unread events: up to 500 become one job on the node
+///   aggregating  polling      the job completes, or the node rejects or loses it
+///   polling      idle         all events are read, and no sum will be due within 10 ms
 ///
-/// Whenever the consumer leaves the state idle, it starts a process, which has a number. If a node
-/// crashes or pauses while it adds up, the next event starts another process, and the old one ends
-/// when its job returns.
+/// Each transition out of idle starts a numbered process. If the node crashes or pauses during
+/// aggregation, the next event starts a new process, and the old one exits when its job returns.
 class alignas(64) PartitionConsumer {
  public:
   PartitionConsumer(ConsumerContext& shared, std::uint32_t partition)
@@ -114,13 +113,13 @@ class alignas(64) PartitionConsumer {
   static constexpr std::uint64_t kMaxPollRecords =
       500;  ///< the default of Kafka's max.poll.records
 
-  /// Call this when the log has a new event of this partition.
+  /// Hands the consumer an event that was just appended to its partition.
   void append(const LoggedEvent& event);
-  /// The first event in the log that this consumer may have to read again.
+  /// The oldest log offset that this consumer may have to replay.
   std::uint64_t first_needed() const { return sums_.needed(); }
   /// How many events the consumer has read so far.
   std::uint64_t events_read() const { return events_read_; }
-  /// See PartitionSums::unseen().
+  /// See PartitionSums::unpublished_panes().
   void unpublished_panes(Time ended, std::vector<Time>& first_events) const {
     sums_.unpublished_panes(ended, first_events);
   }
@@ -130,7 +129,7 @@ class alignas(64) PartitionConsumer {
   void unseen(Time ended, std::vector<Time>& times) const { unpublished_panes(ended, times); }
 
  private:
-  /// A sum that no dashboard has yet.
+  /// A sum that has not been written to its dashboard yet.
   struct Due {
     Time ends{};  ///< the end of its window
     std::uint64_t sum{};
@@ -138,19 +137,19 @@ class alignas(64) PartitionConsumer {
       return ends != other.ends ? ends > other.ends : sum > other.sum;
     }
   };
-  /// Sums by the end of their windows, the earliest on top.
+  /// Min-heap of sums by window end.
   using DueSums =
       boost::heap::d_ary_heap<Due, boost::heap::arity<4>, boost::heap::compare<std::greater<Due>>>;
 
-  /// Starts to poll, unless a process does already.
+  /// Starts a polling process unless a live one exists.
   void wake();
   Process wake_at(Time at);
   Process poll();
 
   NodeId assigned_node() const;
   bool node_is_alive() const;
-  /// Hands the partition over if another node is now in charge of it, or if its node has crashed
-  /// since. Returns whether a node can read it now.
+  /// Discards the state and changes the owner if the partition was reassigned or its node has
+  /// crashed. Returns whether the owner is up.
   bool update_owner();
 
   Duration draw_batch_cost(std::uint64_t events);
@@ -166,16 +165,16 @@ class alignas(64) PartitionConsumer {
 
   std::uint32_t process_{};    ///< the number of the process that polls; 0 while idle
   std::uint32_t processes_{};  ///< how many processes have started
-  std::uint32_t batches_{};    ///< how often the consumer has begun to add events up
-  bool aggregating_{};         ///< whether the process waits until its node has added events up
+  std::uint32_t batches_{};    ///< poll batches started
+  bool aggregating_{};         ///< whether the process is waiting for an aggregation job
   PartitionSums sums_;
   DueSums due_;
   Time wake_time_{kNever};  ///< when wake_at() will wake the consumer
   ConsumerContext& shared_;
   std::uint32_t partition_;
   NodeId node_{kNoNode};
-  std::uint32_t incarnation_{};  ///< life() of the node when it took the partition over
-  /// How often the partition was taken over, by another node or by the same one after a crash.
+  std::uint32_t incarnation_{};  ///< the node's incarnation when it became the owner
+  /// Number of ownership changes, including restarts on the same node after a crash.
   std::uint32_t moves_{};
   Bytes held_{};  ///< size of the sums in the node's memory
   std::uint64_t events_read_{};

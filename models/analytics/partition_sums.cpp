@@ -56,7 +56,7 @@ void PartitionSums::read_next(Duration wait) {
     const bool single_event = late || !combined;
     const std::uint64_t name = sum_id(single_event ? ~at : first.client, first.number + i);
     PartialSum* added = partial_sums_->find(key(name));
-    if (added == nullptr && replayed) continue;  // the dashboard has this sum already
+    if (added == nullptr && replayed) continue;  // already published
     if (added == nullptr) {
       added = &partial_sums_->add(key(name));
       added->sum =
@@ -90,7 +90,7 @@ std::uint64_t PartitionSums::discard_state() {
 
 void PartitionSums::unpublished_panes(Time ended, std::vector<Time>& first_events) const {
   const bool combined = config_->counting == Counting::combined;
-  std::unordered_set<std::uint64_t> known;  // names of sums
+  std::unordered_set<std::uint64_t> known;  // sum ids
   for (std::uint64_t at = first_; at != kNone;) {
     const LoggedEvent& event = (*log_)[at];
     const Window window = window_of(event);

@@ -15,8 +15,8 @@
 
 namespace shardsim {
 
-/// A queue whose entries keep their numbers: queue[n] is the n-th entry that was pushed, from 0,
-/// until that entry is dropped. Allocates nothing in the steady state.
+/// A FIFO queue with stable indexes: queue[n] is the n-th entry ever pushed (from 0), until it is
+/// dropped. Does not allocate in the steady state.
 template <class T>
 class NumberedQueue {
  public:
@@ -26,7 +26,7 @@ class NumberedQueue {
   T& operator[](std::uint64_t n) { return entries_[index_of(n)]; }
   const T& operator[](std::uint64_t n) const { return entries_[index_of(n)]; }
   T& front() { return (*this)[begin()]; }
-  /// Whether the next push() allocates. The caller should drop what it no longer needs before that.
+  /// Whether the next push() allocates. Callers should drop unneeded entries first.
   bool full() const { return entries_.size() == entries_.capacity(); }
 
   std::uint64_t push(T entry) {
@@ -39,8 +39,8 @@ class NumberedQueue {
     const std::uint64_t kept = std::clamp(n, begin(), end());
     first_ += static_cast<std::size_t>(kept - dropped_);
     dropped_ = kept;
-    // Dropped entries are erased only once they fill half of the memory, so that each entry moves
-    // at most once on average.
+    // Compact only when half of the vector is dropped entries, so each entry moves at most once on
+    // average.
     if (2 * first_ < entries_.size()) return;
     entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(first_));
     first_ = 0;
@@ -61,51 +61,50 @@ class NumberedQueue {
 struct LoggedEvent {
   std::uint64_t client{};  ///< the hash of the client's key
   std::uint64_t id{};
-  Time time{};  ///< when the event happened
+  Time time{};  ///< event time
   Time stored{};
-  std::uint32_t missed{};  ///< how many of the event's windows were complete when it was read
-  /// How far behind in the log the next event of the same partition is; 0: there is none yet.
+  std::uint32_t missed{};  ///< number of its windows that were closed when it was read
+  /// Distance in the log to the next event of the same partition; 0 if there is none yet.
   std::uint32_t after{};
 };
 
-/// The events of all partitions in one queue, in the order in which they were stored, so that the
-/// newest ones are beside each other in memory. Events are dropped from the front: while a
-/// partition has no consumer, everything since its first unread event is kept.
+/// The events of all partitions in append order, in one queue so that the newest are adjacent in
+/// memory. Events are dropped only from the front, so a partition without a consumer retains
+/// everything since its first unread event.
 using EventLog = NumberedQueue<LoggedEvent>;
 
 /// The sum of a client's events in one window, or of one event that came too late for its window.
 struct WindowSum {
-  std::uint64_t name{};    ///< a hash that no other sum of the partition has
+  std::uint64_t name{};    ///< hash that identifies the sum within its partition
   std::uint64_t client{};  ///< the hash of the client's key
   Time ends{};             ///< the end of the window
-  std::uint64_t from{};    ///< the number, in the log, of the sum's first event
-  Time first{};            ///< when the sum's first fresh event happened; see PartialSum
-  std::uint32_t shown{};   ///< how many of the sum's fresh events the dashboard has
+  std::uint64_t from{};    ///< log offset of the sum's first event
+  Time first{};            ///< event time of the first fresh event; see PartialSum
+  std::uint32_t shown{};   ///< fresh events that the dashboard shows
   bool late{};             ///< whether the sum is a single event that came too late
-  bool written{};          ///< whether the dashboard has the sum, and the consumer knows that
+  bool written{};          ///< whether the dashboard write was acknowledged
 };
 
-/// What a consumer has added to a sum so far. Each event looks up a partial sum, so these are kept
-/// small, apart from WindowSum.
+/// The running totals of a sum. Every event looks one up, so they are kept small and separate from
+/// WindowSum.
 struct PartialSum {
   std::uint32_t sum{};     ///< the number of the sum; see PartitionSums::sum()
   std::uint32_t events{};  ///< how many events were added so far
-  std::uint32_t
-      fresh{};  ///< events that are in no window that ends earlier: each event is fresh once
+  std::uint32_t fresh{};   ///< events whose earliest window is this one
 };
-/// The partial sums of all partitions that are not written yet. Their keys are made of their names.
+/// The unwritten partial sums of all partitions, keyed by sum id and partition.
 using PartialSums = KeyMap<PartialSum>;
 
-/// The sums of one partition's events by client and window, and the part of the log that is needed
-/// to add them up again: everything from the first event whose sum is not written. Each event
-/// counts once in each of its windows, however often the consumer is lost: events that are read
-/// again are added to the same sums, and a dashboard has one count for each sum.
+/// The aggregation state of one partition: sums by client and window, and the log suffix needed to
+/// rebuild them, which starts at the first event of an unwritten sum. Counting is exactly-once per
+/// window despite consumer failures: replayed events go into the same sums, and a dashboard stores
+/// one count per sum.
 ///
-/// A window is one or several panes long, and one ends with each pane. All clients' panes end
-/// together, unless they are staggered, as in Flink (WindowStagger.ALIGNED in
+/// A window spans one or more panes, and a window ends with every pane. Panes are aligned across
+/// clients unless staggered, as in Flink (WindowStagger.ALIGNED in
 /// https://github.com/apache/flink/blob/0a113a98/flink-streaming-java/src/main/java/org/apache/flink/streaming/api/windowing/assigners/WindowStagger.java).
-/// A window is complete when the watermark passes its end (Akidau et al., MillWheel, VLDB 2013).
-/// The watermark never goes back; an event that happened before it is a sum of its own.
+/// A window closes when the watermark passes its end (Akidau et al., MillWheel, VLDB 2013). The
+/// watermark is monotonic; an event that misses its window becomes a sum of its own.
 class PartitionSums {
  public:
   PartitionSums(const AnalyticsConfig& config, std::uint32_t partition, EventLog& log,
@@ -115,31 +114,29 @@ class PartitionSums {
         partition_salt_(spread_bits(partition)),
         config_(&config) {}
 
-  /// Adds an event to the log. Events come in the order of `stored`.
+  /// Appends an event to the log. Events must arrive in order of `stored`.
   void append(const LoggedEvent& event);
-  /// The number of the first event in the log that this partition still needs; kNone: it needs
-  /// none.
+  /// The oldest log offset that this partition still needs, or kNone.
   std::uint64_t needed() const { return first_; }
   static constexpr std::uint64_t kNone = UINT64_MAX;
 
-  /// How many events are still to be read, including those that must be read again.
+  /// The number of unread events, including those to be replayed.
   std::uint64_t unread() const { return unread_; }
-  /// Whether the next event is one that a lost consumer had already read.
+  /// Whether the consumer is replaying events after losing its state.
   bool recovering() const { return next_ < read_; }
   const LoggedEvent& next() const { return (*log_)[next_]; }
 
-  /// Fetches what read_next() will need for the next `events` events.
+  /// Prefetches what read_next() needs for the next `events` events.
   void prefetch(std::uint64_t events) const;
-  /// Adds the next event to its sums, and moves the watermark to `wait` before it was stored.
+  /// Adds the next event to its sums and advances the watermark to its append time minus `wait`.
   void read_next(Duration wait);
-  /// Notes that the consumer is lost with all that it had added up. Returns how many events must be
-  /// read again.
+  /// Discards the in-memory totals after a consumer failure and rewinds the log. Returns the number
+  /// of events to replay.
   std::uint64_t discard_state();
 
-  /// Finds the panes that ended before `ended` and of which no dashboard shows anything, whether
-  /// their events have been read or not, and adds the time of each one's first event to
-  /// `first_events`. Events that come too late are left out. Takes time in proportion to the events
-  /// that are still needed.
+  /// Appends to `first_events` the first event time of each pane that ended before `ended` and is
+  /// on no dashboard yet, whether or not its events have been read. Ignores late events. Linear in
+  /// the number of retained events.
   void unpublished_panes(Time ended, std::vector<Time>& first_events) const;
 
   /// How many sums the consumer has in its memory, and how many events are in them.
@@ -158,12 +155,12 @@ class PartitionSums {
     SHARDSIM_CHECK(added != nullptr, "a sum is kept until it is written");
     return *added;
   }
-  /// Prefetches a sum, or its partial sum.
+  /// Prefetch a sum's WindowSum or PartialSum.
   void prefetch_sum(std::uint64_t number) const { prefetch_line(&sums_[number]); }
   void prefetch_partial_sum(std::uint64_t number) const {
     partial_sums_->prefetch(key(sums_[number].name));
   }
-  /// Notes that the consumer knows that the dashboard has this sum, which is then no longer needed.
+  /// Marks a sum as acknowledged by the dashboard and releases its state.
   void written(std::uint64_t number);
 
   // Compatibility aliases.
@@ -173,31 +170,31 @@ class PartitionSums {
 
  private:
   Key key(std::uint64_t name) const { return {.hash = name ^ partition_salt_, .position = 0}; }
-  /// The first window that an event is in.
+  /// The earliest window that contains an event.
   struct Window {
     std::uint64_t client{};
     std::int64_t number{};
     Time ends{};
   };
   Window window_of(const LoggedEvent& event) const;
-  /// The name of a sum in a window. `whose` stands for a client, or for a single event that came
-  /// too late.
+  /// The id of a sum in a window. `owner` identifies a client, or a single event that is written
+  /// separately.
   static std::uint64_t sum_id(std::uint64_t owner, std::int64_t window) {
     return spread_bits(owner ^ spread_bits(static_cast<std::uint64_t>(window)));
   }
 
-  // Members that each event needs come first, in one cache line.
+  // The members that every event touches come first, in one cache line.
   EventLog* log_;
   PartialSums* partial_sums_;
   std::uint64_t partition_salt_;
-  // The members below are numbers of events in the log.
+  // Log offsets.
   std::uint64_t last_{kNone};   ///< the newest event
   std::uint64_t next_{kNone};   ///< the next event to be read; kNone: all events have been read
   std::uint64_t first_{kNone};  ///< the first event that is still needed; see needed()
   std::uint64_t unread_{};
   const AnalyticsConfig* config_;
-  NumberedQueue<WindowSum> sums_;  ///< all sums from the first one on that is not written yet
-  std::uint64_t read_{};           ///< all events before this number have been read once
+  NumberedQueue<WindowSum> sums_;  ///< starts at the oldest unwritten sum
+  std::uint64_t read_{};           ///< high-water mark of the offsets read
   std::uint64_t held_sums_{};
   std::uint64_t held_events_{};
   Time watermark_{Time::min()};

@@ -54,8 +54,8 @@ void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std
       continue;
     }
     parts_[kept] = part;
-    // A partition's home timelines are written under one key. If survey() found a key for the
-    // partition, all posts use that one, since a record of it may be there already.
+    // All timelines of a partition are written under one representative key. Prefer the key from
+    // sample_partitions(), whose record may already exist.
     const AudiencePart& known = partitions_[part.partition.index()];
     if (known.followers > 0) parts_[kept].key = known.key;
     ++kept;
@@ -113,8 +113,8 @@ FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const
 
   const double reads = share_of(workload, feed.operations, "home");
   const double posts = share_of(workload, feed.operations, "post");
-  // A reader may read exactly as often as required. Then the last bit must not decide, since it
-  // differs between compilers.
+  // Tolerance for a read rate exactly at the threshold, where the last bit differs between
+  // compilers.
   constexpr double kRoundingSlack = 1 + 1e-9;
   double end = 0;
   for (const PopularityGroup& g : workload.popularity().groups) {
@@ -123,7 +123,7 @@ FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const
                        .reads = g.share_each * reads * kRoundingSlack,
                        .min_reads = g.share_each * posts * config.reads_per_post});
   }
-  // The last group has the users of the graph whom the workload does not know.
+  // A final group for graph users who do not occur in the workload.
   groups_.push_back({.end = UINT64_MAX, .reads = 0, .min_reads = 0});
 }
 

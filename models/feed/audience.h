@@ -32,8 +32,8 @@ class UserKeys final : public Keys {
   std::uint64_t identity_;
 };
 
-/// Decides where tweets are kept, and lists the tweets from before the run: a page for each user. A
-/// place is a partition key: the tweets of a place are together.
+/// Maps tweets to partition keys (by author, tweet id or time), and enumerates the initial tweets:
+/// one page per user.
 class TweetLayout final : public Keys {
  public:
   TweetLayout(const FeedConfig& config, const UserKeys& users) : config_(config), users_(users) {}
@@ -42,12 +42,12 @@ class TweetLayout final : public Keys {
   Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
     return key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
-  /// The i-th tweet on the page of a user's last tweets.
+  /// The id of the i-th tweet on the page of an author's latest tweets.
   std::uint64_t recent(std::uint64_t author, std::uint64_t i) const {
     return spread_bits(users_.of(author).hash + i % config_.page);
   }
-  /// common() gives the number of the place that has a tweet. in_place() gives some key of that
-  /// place, by which its nodes are found.
+  /// partition_key() returns the id of a tweet's partition key. any_key_in() returns a record key
+  /// with that partition key, for routing.
   std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
     return partition_key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
@@ -82,7 +82,7 @@ class TweetLayout final : public Keys {
   Key in_place(std::uint64_t id) const { return any_key_in(id); }
 
  private:
-  /// Where tweets are stored by time, those that were posted before the run lie in so many buckets.
+  /// With partitioning by time, the initial tweets span this many time buckets.
   static constexpr std::int64_t kBuckets = 1000;
 
   Key key(std::uint64_t author, std::uint64_t tweet, std::int64_t bucket) const {
@@ -105,25 +105,25 @@ class TweetLayout final : public Keys {
 struct AudiencePart {
   PartitionId partition{};
   std::uint64_t followers{};
-  Key key{};  ///< one of the partition's timelines, which stands for all of them when data moves
+  Key key{};  ///< representative timeline key, for routing during rebalancing
 };
 
-/// Tells which partitions hold the home timelines of a user's followers. Few followers are looked
-/// up one by one, so that no partition gets a message in vain. Of many followers, each partition is
-/// taken to have its share of all users: a post to 10^8 followers then takes time by partitions,
-/// not by followers. Allocates only after a change of membership.
+/// Groups an author's followers by the partition of their home timelines. Small audiences are
+/// located exactly, so no partition gets a needless message. Large ones are apportioned by each
+/// partition's share of all users, so a post to 10^8 followers costs O(partitions) rather than
+/// O(followers). Allocates only after a membership change.
 class Audience {
  public:
-  /// `most_followed`: see FeedConfig.
+  /// `max_followed` is FeedConfig::most_followed.
   Audience(const SocialGraph& graph, const UserKeys& users, const Shards& timelines,
            std::uint32_t max_followed)
       : graph_(graph), users_(users), timelines_(timelines), max_followed_(max_followed) {}
 
-  /// The partitions of those of a user's first `followers` followers who get his post with this
-  /// number. The caller gives the vector back with take_back(), for the next call.
+  /// Groups by partition those of the user's first `followers` followers who receive post number
+  /// `post`. Return the vector with recycle() so that it can be reused.
   std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
   void recycle(std::vector<AudiencePart> parts) { spare_.push_back(std::move(parts)); }
-  /// Prefetches what the look-up of the last of these parts will read.
+  /// Prefetches the placement entries for the last two parts.
   void prefetch_last(std::span<const AudiencePart> parts) const;
 
   // Compatibility aliases.
@@ -131,9 +131,8 @@ class Audience {
   void fetch_last_of(std::span<const AudiencePart> parts) const { prefetch_last(parts); }
 
  private:
-  /// Up to this mean number of followers in a partition, each follower is looked up. With more
-  /// followers, the chance that a partition has none of them is at most e^-16: one of 10^7
-  /// partitions.
+  /// Up to this mean number of followers per partition, followers are located exactly. Above it, a
+  /// partition has no follower with probability at most e^-16, about 10^-7.
   static constexpr std::uint64_t kMaxExactFollowersPerPartition = 16;
 
   void locate_followers(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
@@ -146,32 +145,29 @@ class Audience {
   const Shards& timelines_;
   std::uint32_t max_followed_;
   std::vector<AudiencePart> parts_;  ///< the result that of() is building
-  /// Vectors that callers gave back, which of() uses again.
+  /// Recycled result vectors.
   std::vector<std::vector<AudiencePart>> spare_;
-  std::vector<AudiencePart> partitions_;  ///< by partition: how many sampled users it has
+  std::vector<AudiencePart> partitions_;  ///< sampled users per partition
   std::uint64_t sampled_{};               ///< how many users were sampled
-  std::uint32_t epoch_{UINT32_MAX};  ///< the epoch of the placement that partitions_ was made for
+  std::uint32_t epoch_{UINT32_MAX};       ///< placement epoch of partitions_
 };
 
-/// Decides whose posts are written to whose home timelines. All other posts are gathered when a
-/// timeline is read.
+/// Decides for each author and reader between fan-out on write (push) and fan-out on read (pull).
 ///
-/// Users are numbered by their activity, the most active first. So under every strategy an author's
-/// posts are written to his followers below some number, and a reader's timeline has the posts of
-/// the authors from some other number on. Each question is thus about one number, and takes O(log
-/// n) for n different activities. Inactive readers come last, and have no home timeline.
+/// Users are numbered by activity, the most active first. Under every strategy, an author's posts
+/// are pushed to the followers below some user number, and a reader's timeline holds the posts of
+/// the authors from some user number on. Each query returns that cutoff, in O(log n) for n distinct
+/// activity levels. Inactive readers come last and have no materialized timeline.
 class FanOutRule {
  public:
-  /// For FanOut::rates the workload must know how often each user is active.
+  /// FanOut::rates requires a workload that knows each user's request rate.
   FanOutRule(const FeedConfig& config, const SocialGraph& graph, const Workload& workload);
 
-  /// How many users, from the first one on, may have an author's posts in their timelines: the
-  /// posts are written to those of them who follow him.
+  /// An author's posts are pushed to the followers whose user number is below this limit.
   std::uint64_t push_reader_limit(std::uint64_t author) const;
-  /// The first author whose posts are written to this reader's timeline. The posts of all authors
-  /// with higher numbers are written there too.
+  /// Posts are pushed to this reader's timeline by the authors from this user number on.
   std::uint64_t first_pushed_author(std::uint64_t reader) const;
-  /// How many users, from the first one on, have a home timeline.
+  /// Users below this number have a materialized home timeline.
   std::uint64_t active() const { return active_; }
 
   // Compatibility aliases.
@@ -182,8 +178,8 @@ class FanOutRule {
   /// Users with the same activity.
   struct Group {
     std::uint64_t end{};  ///< the first user of the next group
-    double reads{};       ///< how often each user reads his timeline, relative to all requests
-    /// Followers who read at least this often get the posts of these users in their timelines.
+    double reads{};       ///< each user's timeline reads, as a share of all requests
+    /// The minimum read rate of the followers to whom these users' posts are pushed.
     double min_reads{};
   };
   template <class Before>
@@ -192,9 +188,9 @@ class FanOutRule {
 
   std::uint64_t users_;
   std::uint64_t active_;
-  /// How many authors, from the first one on, have posts that are written to no timeline.
+  /// Posts of authors below this number are always pulled, never pushed.
   std::uint64_t pulled_authors_{};
-  /// The most active users first; empty unless FanOut::rates decides.
+  /// Most active first; empty unless the strategy is FanOut::rates.
   std::vector<Group> groups_{};
 };
 

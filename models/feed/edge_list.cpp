@@ -24,15 +24,15 @@ namespace shardsim {
 
 namespace {
 
-/// An edge as one number, which sorts faster than a pair: the follower is in the upper half, the
-/// user whom he follows in the lower half.
+/// Packs an edge into one word, which sorts faster than a pair: the follower in the high 32 bits,
+/// the followee in the low 32 bits.
 std::uint64_t edge(std::uint64_t follower, std::uint32_t followed) {
   return follower << 32 | followed;
 }
 std::uint32_t edge_high(std::uint64_t edge) { return static_cast<std::uint32_t>(edge >> 32); }
 std::uint32_t edge_low(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
 
-/// Calls `work(0)` and `work(1)`, at the same time where there are two cores.
+/// Calls `work(0)` and `work(1)`, in parallel if two cores are available.
 template <class Work>
 void run_halves_in_parallel(const Work& work) {
   std::atomic<std::size_t> next{0};
@@ -41,10 +41,9 @@ void run_halves_in_parallel(const Work& work) {
   });
 }
 
-/// A graph from a file. One array has the edges in both directions, since there may be 10^8 of
-/// them. The lower halves of its words are the users whom each user follows, grouped by follower;
-/// the upper halves are the followers of each user, grouped by the user whom they follow. Each
-/// group is sorted.
+/// A graph read from a file. It may have 10^8 edges, so one array holds both adjacency lists: the
+/// low halves of its words are the followees grouped by follower, and the high halves are the
+/// followers grouped by followee. Each group is sorted.
 class EdgeList final : public SocialGraph {
  public:
   EdgeList(std::vector<std::uint64_t> edges, NameNumbers names)
@@ -55,7 +54,7 @@ class EdgeList final : public SocialGraph {
     follows_.resize(users() + 1);
     for (const std::uint64_t e : edges_) ++follows_[edge_high(e) + 1];
     std::partial_sum(follows_.begin(), follows_.end(), follows_.begin());
-    // The most followed come first, so half of the edges lead to a few of them.
+    // Split the users so that each thread gets half of the edges; the most followed come first.
     const auto half = static_cast<std::uint32_t>(
         std::ranges::lower_bound(followers_, edges_.size() / 2) - followers_.begin());
     run_halves_in_parallel([&](std::size_t second) {
@@ -101,9 +100,8 @@ class EdgeList final : public SocialGraph {
     return second == 0 ? std::span{edges_}.first(middle) : std::span{edges_}.subspan(middle);
   }
 
-  /// Numbers users by how many followers they have, and sorts the edges. Returns false if some
-  /// edges were there twice: they are gone now, so the order may have changed, and must be found
-  /// again.
+  /// Renumbers users by descending follower count and sorts the edges. Returns false if duplicate
+  /// edges were removed: the counts have changed then, so the caller must repeat the call.
   bool sort_by_followers() {
     std::array<std::vector<std::uint32_t>, 2> counted;
     run_halves_in_parallel([&](std::size_t half) {
@@ -113,8 +111,8 @@ class EdgeList final : public SocialGraph {
     std::vector<std::uint32_t> numbers = std::move(counted[0]);
     std::ranges::transform(numbers, counted[1], numbers.begin(), std::plus{});
     std::vector<std::uint32_t>{}.swap(counted[1]);
-    // `next` is indexed by number of followers. It first has how many users have that many
-    // followers, and then the number of the first of these users.
+    // Counting sort. `next` is indexed by follower count; it holds first a histogram, then the next
+    // user number for that count.
     std::vector<std::uint32_t> next(std::ranges::max(numbers) + 1);
     for (const std::uint32_t followers : numbers) ++next[followers];
     std::exclusive_scan(next.rbegin(), next.rend(), next.rbegin(), 0u);
@@ -140,7 +138,7 @@ class EdgeList final : public SocialGraph {
     return true;
   }
 
-  /// Sorts the edges of the first and of the last half of the users at the same time.
+  /// Partitions the edges at the median user number and sorts both parts in parallel.
   void sort_edges() {
     const auto middle = std::partition(edges_.begin(), edges_.end(), [this](std::uint64_t e) {
       return edge_high(e) < names_.size() / 2;
@@ -151,15 +149,15 @@ class EdgeList final : public SocialGraph {
     });
   }
 
-  /// Writes the followers of the users from `first` up to `last` into the upper halves, while
-  /// another thread does so for the other users. followers_ has where each user's next follower
-  /// goes, so in the end it has where the group of the next user begins.
+  /// Fills the high halves with the followers of users [first, last), while another thread does the
+  /// same for the other users. followers_ serves as each user's write cursor, so afterward it holds
+  /// the start of the next user's group.
   void fill_follower_lists(std::uint32_t first, std::uint32_t last) {
     // Builtins, because libc++ has no std::atomic_ref before version 19.
     const auto load = [&](std::size_t i) { return __atomic_load_n(&edges_[i], __ATOMIC_RELAXED); };
     std::array<std::uint64_t, 64> chunk;
     std::size_t n = 0;
-    // Cache misses take most of the time, so 64 edges are fetched together.
+    // Cache misses dominate, so edges are prefetched in batches of 64.
     const auto write = [&] {
       const auto now = std::span{chunk}.first(std::exchange(n, 0));
       for (const std::uint64_t e : now) __builtin_prefetch(&followers_[edge_low(e)], 1);
@@ -182,15 +180,15 @@ class EdgeList final : public SocialGraph {
 
   NameNumbers names_;
   std::vector<std::uint64_t> edges_;
-  /// By user: where the group of those whom he follows begins; then the end of the last group.
+  /// Offsets of each user's followees in edges_, plus an end offset.
   std::vector<std::uint32_t> follows_;
-  /// By user: where the group of his followers begins; then the end of the last group.
+  /// Offsets of each user's followers in edges_, plus an end offset.
   std::vector<std::uint32_t> followers_;
   std::string read_;
 };
 
-/// Numbers the users of an edge list by their names. Most lists name users by small numbers, which
-/// are looked up in a plain table: hashing 10^8 names would take half a minute.
+/// Assigns user numbers to the names in an edge list. Most lists use small integers as names, which
+/// index a plain table: hashing 10^8 names would take half a minute.
 class UserNames {
  public:
   /// A name that is a small number, or the hash of any other name.
@@ -210,8 +208,8 @@ class UserNames {
     if (value >= kSmall || (text[0] == '0' && text.size() > 1)) return {hash_of_name(text)};
     return {value, true};
   }
-  /// Cache misses take most of the time: call fetch() for some names, then fetch_more() for all of
-  /// them, then add() for all of them.
+  /// Cache misses dominate, so process names in batches: prefetch_slot() for each, then
+  /// prefetch_entry() for each, then add() for each.
   void prefetch_slot(Name n) {
     if (!n.small) {
       numbers_.fetch(n.value);
@@ -235,31 +233,31 @@ class UserNames {
   }
 
  private:
-  /// Names below this number are looked up in a table, which then takes 128 MiB.
+  /// Numeric names below this limit index a table of at most 128 MiB.
   static constexpr std::uint64_t kSmall = std::uint64_t{1} << 25;
   static constexpr std::uint32_t kNone = UINT32_MAX;
   NameHash hash_of_name_;
   NameNumbers numbers_;
-  std::vector<std::uint32_t> small_;  ///< by the name's value: the user's number
+  std::vector<std::uint32_t> small_;  ///< user number by numeric name
 };
 
-/// Some edges of the file, by the names of their users.
+/// A chunk of edges whose users are not numbered yet.
 struct NamedEdges {
   std::vector<std::pair<UserNames::Name, UserNames::Name>> edges{};
   std::uint64_t bytes{};  ///< how many bytes of text the edges took in the file
 };
 
-/// Collects the edges of the file, by the numbers of their users.
+/// Numbers the users of each chunk and collects the packed edges.
 class NumberedEdges {
  public:
   /// `bytes` is the size of the file.
   NumberedEdges(std::uint64_t bytes, NameHash hash_of_name) : bytes_(bytes), names_(hash_of_name) {}
 
   void add(const NamedEdges& more) {
-    // Reserve memory for all edges, if later lines are as long as these: a vector that grows needs
-    // twice as much.
+    // Extrapolate the edge count from the first chunk: a growing vector would need twice the
+    // memory.
     if (edges_.empty()) edges_.reserve(bytes_ / (more.bytes / more.edges.size()) * 5 / 4);
-    // Cache misses take most of the time, so a few edges are numbered together.
+    // Cache misses dominate, so edges are numbered in batches.
     constexpr std::size_t kPrefetchBatch = 64;
     for (std::size_t i = 0; i < more.edges.size(); i += kPrefetchBatch) {
       add_batch(std::span{more.edges}.subspan(i, std::min(kPrefetchBatch, more.edges.size() - i)));
@@ -291,11 +289,11 @@ class NumberedEdges {
   std::vector<std::uint64_t> edges_;
 };
 
-/// How many edges are read at once, while the ones before are numbered. So many take much longer
-/// than the millisecond in which a thread starts.
+/// Chunk size of the read-ahead; large enough to amortize the millisecond that a thread takes to
+/// start.
 constexpr std::size_t kEdgesPerChunk = std::size_t{1} << 18;
 
-/// Reads the next edges of the file into `some`; none at its end.
+/// Reads the next chunk of edges; `chunk` is empty at the end of the file.
 void read_edge_chunk(EdgeReader& reader, NameHash hash_of_name, NamedEdges& chunk) {
   chunk.edges.clear();
   chunk.bytes = 0;
@@ -307,7 +305,7 @@ void read_edge_chunk(EdgeReader& reader, NameHash hash_of_name, NamedEdges& chun
   }
 }
 
-/// Reads all edges. While some are numbered, another thread reads the next ones.
+/// Reads all edges. A second thread parses the next chunk while the current one is numbered.
 void read_all_edges(EdgeReader& reader, NameHash hash_of_name, NumberedEdges& edges) {
   NamedEdges chunk;
   NamedEdges next;
@@ -338,7 +336,7 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
 
 std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path, const std::string& name,
                                                   NameHash hash_of_name, EdgeOrder order) {
-  // All runs of a sweep, and the check before them, use the same graph, so the last one is kept.
+  // Cache the last graph: the config check and all runs of a sweep use the same one.
   static std::mutex one_at_a_time;
   static struct {
     std::string text{};  ///< the hash of the file's text

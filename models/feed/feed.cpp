@@ -25,8 +25,8 @@ namespace shardsim {
 
 namespace {
 
-/// Keeps tweets, home timelines, and who follows whom in a table each. Posts are written to
-/// timelines or gathered from tweets, as FanOutRule decides.
+/// The feed system, with one table each for tweets, home timelines and follow edges. FanOutRule
+/// decides whether a post is pushed to timelines or pulled when a timeline is read.
 class Feed final : public ServiceByTable<Feed> {
  public:
   static const OperationOf<Feed> kOperations[];
@@ -50,22 +50,21 @@ class Feed final : public ServiceByTable<Feed> {
     counts_.add_to(cluster_.counters());
     if (watched_) counts_.watch(graph_.followers(*watched_), graph_.followed(*watched_));
     use_part(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
-    // Of the copies of a tweet, only the first is read for timelines.
+    // Timeline reads use only the first replica of a tweet.
     use_part(tweets_, 1 / static_cast<double>(store.replication.replicas));
   }
 
   void report(SystemReport& report) const override {
     Service::report(report);
-    report.diverted =
-        true;  // a request's key is a user, and most of its work is at other users' nodes
+    report.diverted = true;  // most of a request's work is at other users' nodes
   }
   void describe_metrics(MetricSink& sink) const override {
     counts_.describe(sink, cluster_.simulation().now());
   }
 
  private:
-  // Functions that say where requests go: to the nodes that hold what they ask for, unless nodes
-  // have a cache or must ask all others anyway.
+  // Request routing: to a replica of the requested data, or to any node if nodes cache tweets or
+  // the request is a scatter-gather.
 
   Route route_post(const Request& r) { return {&tweets_, new_tweet_key(r)}; }
   Route route_to_timeline(const Request& r) {
@@ -81,9 +80,9 @@ class Feed final : public ServiceByTable<Feed> {
   }
   Route route_to_any_node(const Request& r) { return {&timelines_, users_.of(r.id.value)}; }
 
-  // Functions that say which users a request is about.
+  // The users and tweets that a request refers to.
 
-  /// A random user whom the request's user follows; himself if he follows nobody. Users with many
+  /// A random followee of the request's user, or that user if there is none. Users with many
   /// followers are chosen most often.
   std::uint64_t random_followee(const Request& r) const {
     const std::uint64_t user = FeedStream::user(r);
@@ -98,7 +97,7 @@ class Feed final : public ServiceByTable<Feed> {
     return layout_.key(user, layout_.recent(user, 0), r.intended_start);
   }
 
-  // Functions that write posts and bring them to home timelines.
+  // Writes and fan-out.
 
   Task<Reply> post(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
@@ -107,8 +106,7 @@ class Feed final : public ServiceByTable<Feed> {
     Reply written = co_await tweets_.put(coordinated, tweet, r.value_size);
     if (!written.good()) co_return written;
     std::uint64_t& known = posted_.add(tweet);
-    // If the answer is lost, the client posts the same tweet again. By then the tweet is already on
-    // its way to followers.
+    // Deduplicate: after a lost reply the client resends a tweet whose fan-out has already started.
     const bool duplicate = known > 0;
     const std::uint64_t number = duplicate ? known : posted_.size();
     known = number;
@@ -121,18 +119,18 @@ class Feed final : public ServiceByTable<Feed> {
     co_return written;
   }
 
-  /// A post on its way to home timelines.
+  /// The state of one post's fan-out.
   struct PostToDeliver {
     Attempt attempt{};
-    Route tweet;  ///< the nodes that hold it send the messages
+    Route tweet;  ///< its replicas send the fan-out messages
     Delivery delivery{};
-    std::vector<AudiencePart> remaining{};  ///< followers to whom no message has gone yet
+    std::vector<AudiencePart> remaining{};  ///< followers not yet sent to
   };
 
-  /// Writes a post to the home timelines of its author's first `readers` followers. The messages
-  /// leave from the nodes that hold the tweet.
+  /// Pushes a post to the home timelines of its author's first `readers` followers. The tweet's
+  /// replicas send the messages.
   Process fan_out(Attempt attempt, std::uint64_t number, std::uint64_t readers) {
-    // First the author gets his answer, then the fan-out begins.
+    // Yield, so that the author gets the reply before the fan-out starts.
     co_await simulation().until(simulation().now());
     const std::uint64_t author = FeedStream::user(attempt.request);
     PostToDeliver post{.attempt = follow_up(attempt),
@@ -144,7 +142,7 @@ class Feed final : public ServiceByTable<Feed> {
       streams += (part.followers - 1) / config_.batch + 1;
       post.delivery.followers += part.followers;
     }
-    if (streams == 0) co_return;  // all followers follow too many others
+    if (streams == 0) co_return;  // the `most_followed` cap dropped every follower
     counts_.begin(post.delivery);
     streams = std::min(streams, kMaxInFlightPerPost);
     Join<char> all{simulation(), streams};
@@ -157,8 +155,8 @@ class Feed final : public ServiceByTable<Feed> {
     delivered = std::max(delivered, number);
   }
 
-  /// One of the streams of messages that bring a post to timelines. Each message leaves when the
-  /// one before it was acknowledged. After 32,000 messages of a post their random draws repeat.
+  /// One of a post's parallel delivery streams, with one message in flight at a time. The random
+  /// draws repeat after 32,000 messages per post.
   Process deliver_stream(PostToDeliver* post, Join<char>::Branch done) {
     while (!post->remaining.empty()) {
       AudiencePart& to = post->remaining.back();
@@ -175,8 +173,8 @@ class Feed final : public ServiceByTable<Feed> {
 
   /// The numbers of an author's last posts.
   struct Newest {
-    std::uint64_t stored{};     ///< the last post that the table of tweets has
-    std::uint64_t delivered{};  ///< the last post that the timelines of all followers have
+    std::uint64_t stored{};     ///< newest post in the tweet table
+    std::uint64_t delivered{};  ///< newest post whose fan-out is complete
   };
   Newest newest(std::uint64_t author) const {
     const Newest* known = newest_.find(users_.of(author));
@@ -184,14 +182,14 @@ class Feed final : public ServiceByTable<Feed> {
   }
 
   Task<Reply> follow(CoordinatedRequest coordinated) { return change_edge(coordinated, false); }
-  /// Also removes the posts of the user who is no longer followed from the reader's home timeline,
-  /// if they were written there.
+  /// Removes the edge, and also the followee's posts from the home timeline if they were pushed
+  /// there.
   Task<Reply> unfollow(CoordinatedRequest coordinated) {
     const std::uint64_t user = FeedStream::user(coordinated.request());
     return change_edge(coordinated,
                        random_followee(coordinated.request()) >= rule_.first_pushed_author(user));
   }
-  /// Writes the records of both users.
+  /// Writes a follow edge at both users, and optionally updates the follower's timeline.
   Task<Reply> change_edge(CoordinatedRequest coordinated, bool purge_timeline) {
     const Request& r = coordinated.request();
     const std::uint64_t user = FeedStream::user(r);
@@ -202,10 +200,10 @@ class Feed final : public ServiceByTable<Feed> {
     co_return co_await put_all(coordinated, std::span{writes}.first(purge_timeline ? 3 : 2));
   }
 
-  // Functions that read timelines.
+  // Timeline reads.
 
-  /// Reads a home timeline. Its record names the tweets that were written to it. These tweets, and
-  /// the last pages of authors whose posts are not written to timelines, are then fetched together.
+  /// Reads a home timeline in two steps: first its record, which lists the pushed tweet ids; then,
+  /// together, those tweets and the latest pages of the pulled authors.
   Task<Reply> read_home(CoordinatedRequest coordinated) {
     const std::uint64_t reader = FeedStream::user(coordinated.request());
     Reply timeline{.failure = Failure::none, .partitions_touched = 0};
@@ -224,9 +222,9 @@ class Feed final : public ServiceByTable<Feed> {
     co_return page;
   }
 
-  /// Calls `part` for all that a page of a home timeline needs: `part(author, tweet)` for each
-  /// tweet that the timeline names, taken in turn from the authors whom the reader follows, and
-  /// `part(author, kLastPage)` for each author whose posts are gathered.
+  /// Enumerates what one page of a home timeline needs: `part(author, tweet)` for each pushed
+  /// tweet, taken round-robin from the reader's followees, and `part(author, kLastPage)` for each
+  /// pulled author.
   template <class Part>
   void for_each_home_item(std::uint64_t reader, const Part& part) const {
     const std::uint64_t all = graph_.followed(reader);
@@ -240,8 +238,8 @@ class Feed final : public ServiceByTable<Feed> {
       if (author >= written) part(author, layout_.recent(author, reader + i));
     }
   }
-  /// Lists what fetch() must read for a home timeline. Returns the number of the newest post that
-  /// the reader will see.
+  /// Prepares fetch_tweets() for a home timeline. Returns the number of the newest post that the
+  /// reader will see.
   std::uint64_t plan_home_fetch(std::uint64_t reader, NodeId at) {
     std::uint64_t last = 0;
     const std::uint64_t written = rule_.first_pushed_author(reader);
@@ -284,19 +282,19 @@ class Feed final : public ServiceByTable<Feed> {
     co_return found;
   }
 
-  // Functions by which a coordinator fetches tweets from other nodes.
+  // Fetching tweets, with an optional cache at the coordinator.
 
   void reset_fetch() {
     fetch_partition_keys_.clear();
     rows_ = 0;
     scatter_gather_ = false;
   }
-  /// The name of a tweet, or of an author's last page, in the cache of a node.
+  /// The cache key of a tweet, or of an author's latest page.
   std::uint64_t cache_key(std::uint64_t author, std::uint64_t tweet) const {
     return tweet == kLastPage ? users_.of(author).hash : tweet;
   }
-  /// Adds a tweet, or an author's last page, to what fetch() reads, unless the node has it in its
-  /// cache. Returns the number of the newest post of a page, 0 for a tweet.
+  /// Adds a tweet or an author's latest page to the next fetch_tweets(), unless the node has it
+  /// cached. Returns the number of the page's newest post, or 0 for a tweet.
   std::uint64_t add_to_fetch(NodeId at, std::uint64_t author, std::uint64_t tweet) {
     const Time now = simulation().now();
     const std::uint64_t* cached = cache_.find(at, cache_key(author, tweet), now);
@@ -325,18 +323,17 @@ class Feed final : public ServiceByTable<Feed> {
     fetch_keys_.clear();
     for (std::size_t i = 0; i < fetch_partition_keys_.size(); ++i) {
       distinct_keys += i == 0 || fetch_partition_keys_[i] != fetch_partition_keys_[i - 1] ? 1 : 0;
-      fetch_keys_.push_back(
-          layout_.any_key_in(fetch_partition_keys_[i]));  // a place may be asked for several tweets
+      fetch_keys_.push_back(layout_.any_key_in(fetch_partition_keys_[i]));  // one lookup per tweet
     }
     Reply found = co_await tweets_.scan_each(coordinated, fetch_keys_, rows_, size);
     found.partitions_touched = distinct_keys;
     co_return found;
   }
 
-  /// Given in place of a tweet, this stands for the last page of its author.
+  /// Sentinel tweet id that means the author's latest page.
   static constexpr std::uint64_t kLastPage = 0;
-  /// The most messages of one post that are on their way at the same time. Without a limit, a post
-  /// to millions of followers would keep all other posts waiting.
+  /// Limit on concurrent fan-out messages per post. Without it, a post to millions of followers
+  /// would starve all other posts.
   static constexpr std::size_t kMaxInFlightPerPost = 256;
   static constexpr Duration kRetryDelay = 10ms;
 
@@ -351,14 +348,14 @@ class Feed final : public ServiceByTable<Feed> {
   Table& follows_;
   Audience audience_;
   Fetched cache_;
-  KeyMap<std::uint64_t> posted_;  ///< by acknowledged tweet: its number, from 1
+  KeyMap<std::uint64_t> posted_;  ///< 1-based post number of each acknowledged tweet
   KeyMap<Newest> newest_;         ///< indexed by author
   FeedCounts counts_;
-  // What fetch() is to read. These are members so that a request allocates nothing.
-  std::vector<std::uint64_t> fetch_partition_keys_;  ///< the numbers of the places to read from
+  // The plan of the next fetch_tweets(), reused so that requests do not allocate.
+  std::vector<std::uint64_t> fetch_partition_keys_;
   std::vector<Key> fetch_keys_;
   std::uint32_t rows_{};
-  bool scatter_gather_{};  ///< whether fetch() asks all partitions, not only the places in asked_
+  bool scatter_gather_{};  ///< whether to read all partitions instead of the listed keys
 };
 
 constexpr OperationOf<Feed> Feed::kOperations[] = {
@@ -418,8 +415,7 @@ class FeedFactory final : public StoreFactory {
   }
   SampleRules sample_rules(bool faults) const override {
     SampleRules rules = store_rules(faults);
-    // Posts are on their way to timelines for about as long, unless an author has millions of
-    // followers.
+    // Typical duration of a fan-out, unless the author has millions of followers.
     const Duration delivery = config_.fan_out == FanOut::read ? 0ms : 200ms;
     rules.effects_last = std::max(config_.cache, delivery);
     if (config_.watch.on) rules.needs_all = "a single post is measured (/feed/watch)";
@@ -459,7 +455,7 @@ class FeedFactory final : public StoreFactory {
       return drawn_graph;
     }
     std::shared_ptr<const SocialGraph> graph = graph_in_file(input.hash_of_name);
-    // This checks drawn users only, since a trace names its users.
+    // Only generated users are checked; a trace names its own.
     if (drawn.key(0) && users > static_cast<double>(graph->users())) {
       throw UsageError(
           "/workload/keys/count",

@@ -10,21 +10,27 @@
 
 namespace shardsim {
 
-/// The property of a tweet that decides where it is kept.
+// Settings of the feed system, which models Twitter-style home timelines. Users post tweets and
+// read the posts of their followees. A post is either pushed to each follower's materialized
+// timeline (fan-out on write) or pulled from the tweet table when a timeline is read (fan-out on
+// read); hybrid strategies decide by follower count or by read and post rates. The follower graph
+// is a synthetic power law or an edge list from a file.
+
+/// The partition key of the tweet table.
 enum class TweetsBy : std::uint8_t { user, tweet, time };
 
-/// Who does the work for home timelines: a post writes to them, a read gathers them, or each does a
-/// part of it.
+/// The fan-out strategy: on write, on read, or a mix decided by follower count (hybrid) or by read
+/// and post rates (rates).
 enum class FanOut : std::uint8_t { write, read, hybrid, rates };
 
-/// Which of the two users comes first in a line of a graph's file.
+/// The column order of an edge list file.
 enum class EdgeOrder : std::uint8_t { follower_first, followed_first };
 
-/// How many followers users have, unless a graph says who follows whom.
+/// The synthetic follower distribution, used unless a graph file is given.
 struct FollowersConfig {
   double exponent{2.276};
-  double most{0.2};  ///< the share of all users who follow the most followed one
-  double mean{0};    ///< of all users; 0: it follows from `most`
+  double most{0.2};  ///< followers of the top user, as a share of all users
+  double mean{0};    ///< mean follower count; 0: derived from `most`
 };
 
 /// The `feed` section of a config.
@@ -45,11 +51,11 @@ struct FeedConfig {
     std::string file{};
     EdgeOrder order{EdgeOrder::follower_first};
   } graph{};
-  /// One user, who posts at a given time, and whose posts are measured apart.
+  /// A watched user, who posts at a given time and whose delivery lag is reported separately.
   struct Watch {
     bool on{};
     std::uint64_t rank{1};  ///< by followers: 1 is the most followed
-    std::string name{};     ///< in the graph's file; empty: the rank decides
+    std::string name{};     ///< name in the graph file; empty: use `rank`
     Duration posts_at{1'000'000'000};
   } watch{};
 
@@ -60,9 +66,9 @@ struct FeedConfig {
   static constexpr std::uint64_t kTimelineLength = 800;
 
   void describe(Fields& f);
-  /// Says which settings have no effect.
+  /// Reports settings without effect.
   void check(Objections& problems) const;
-  /// Settings that may help against celebrities and users who read much.
+  /// Candidate mitigations for celebrities and heavy readers.
   static std::vector<Remedy> remedies();
 
   // Compatibility aliases.

@@ -39,8 +39,8 @@ void FeedCounts::describe(MetricSink& sink, Time now) const {
   const KaplanMeier half = lag_to_half_.at(now);
   const KaplanMeier most = lag_to_99_percent_.at(now);
   const KaplanMeier all = lag_to_all_.at(now);
-  // No post reaches all followers before it reaches half of them, though estimates of the two may
-  // say so.
+  // Force the lags to be monotonic in the share of followers reached; the separate Kaplan-Meier
+  // estimates need not be.
   const auto to_half = [&](double q) { return half.percentile(q); };
   const auto to_most = [&](double q) { return std::max(to_half(q), most.percentile(q)); };
   const auto to_all = [&](double q) { return std::max(to_most(q), all.percentile(q)); };

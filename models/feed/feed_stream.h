@@ -13,9 +13,8 @@
 
 namespace shardsim {
 
-/// Turns requests whose keys are users into requests of the feed. Users are numbered, the most
-/// active first. A request's detail has a random number for its tweet, and the number of its
-/// user.
+/// Turns requests whose keys are users into feed requests. Users are numbered, the most active
+/// first. Request::detail() holds a random tweet id and the user number.
 class FeedStream final : public DerivedWorkload {
  public:
   /// `watched`: the number of the user of FeedConfig::watch, if there is one.
@@ -56,19 +55,18 @@ class FeedStream final : public DerivedWorkload {
 
  private:
   std::uint64_t user_number(const Key& user) const {
-    // A user of a trace who is not in the graph gets a number behind all others, and has no
-    // followers.
+    // A trace user who is not in the graph gets a number beyond its range, and has no followers.
     if (by_name_) return graph_->named(user.hash).value_or(graph_->users() + (user.hash >> 1));
-    // If the activity of users changes over time, there is no rank: the user's hash draws a number.
+    // If popularity changes over time, users have no rank; derive the number from the user's hash.
     return last_rank().value_or(below(spread_bits(user.hash), graph_->users()));
   }
 
   std::span<const Operation> operations_;
   std::uint32_t page_;
   std::shared_ptr<const SocialGraph> graph_;
-  bool by_name_;  ///< whether a trace and a graph's file name the same users
+  bool by_name_;  ///< whether trace keys are looked up by name in the graph file
   std::optional<std::uint64_t> watched_;
-  Time watched_post_time_;  ///< the next post from then on is the watched user's
+  Time watched_post_time_;  ///< the first post from this time on is the watched user's
 };
 
 }  // namespace shardsim

@@ -19,8 +19,8 @@ class PowerLaw final : public SocialGraph {
       : users_(users),
         power_(-1 / (config.exponent - 1)),
         max_followers_(config.most * static_cast<double>(users)) {
-    // The step from one user to the next is the golden section of the circle, so that users with
-    // successive numbers are far apart in it.
+    // Place users on the circle with a golden-ratio stride, so that consecutive user numbers are
+    // far apart.
     step_ =
         std::max<std::uint64_t>(static_cast<std::uint64_t>(0.618 * static_cast<double>(users)), 1);
     while (std::gcd(step_, users_) != 1) ++step_;
@@ -32,7 +32,7 @@ class PowerLaw final : public SocialGraph {
       build_groups();
       return;
     }
-    // The more followers the first user has, the more have all together.
+    // Bisect for the requested mean: the edge count grows with the top user's follower count.
     double low = 0;
     double high = static_cast<double>(users);
     for (int i = 0; i < 50; ++i) {
@@ -74,8 +74,8 @@ class PowerLaw final : public SocialGraph {
   /// Users who have the same number of followers.
   struct Group {
     std::uint64_t first{};
-    std::uint64_t followers{};  ///< how many followers each of these users has
-    std::uint64_t before{};     ///< how many followers all users before this group have together
+    std::uint64_t followers{};  ///< follower count of each user in the group
+    std::uint64_t before{};     ///< total followers of all earlier groups
   };
 
   void build_groups() {
@@ -95,19 +95,18 @@ class PowerLaw final : public SocialGraph {
   std::uint64_t mul_mod(std::uint64_t a, std::uint64_t b) const {
     return static_cast<std::uint64_t>(static_cast<Wide>(a) * b % users_);
   }
-  /// Counts positions below `limit` among n positions in the circle. The first is `from`, and each
-  /// next one is `back_` further.
+  /// Counts how many of n positions on the circle are below `limit`. The positions start at `from`
+  /// and advance by `inverse_step_`.
   std::uint64_t count_positions_below(std::uint64_t n, std::uint64_t from,
                                       std::uint64_t limit) const {
-    // rounds() counts how often the positions go around the circle. If all positions are moved down
-    // by `limit`, exactly those below `limit` go around once less, so the difference is their
-    // number.
+    // floor_sum() counts wraparounds. Shifting all positions down by `limit` removes one wraparound
+    // from exactly those below `limit`, so the difference is their count.
     return static_cast<std::uint64_t>(floor_sum(n, from + users_) -
                                       floor_sum(n, from + users_ - limit));
   }
-  /// The sum of (i * back_ + from) / users_ over i < n, each rounded down. Like Euclid's algorithm,
-  /// it swaps the axes and counts the points below a line along the other one (Graham, Knuth and
-  /// Patashnik, Concrete Mathematics, 3.5).
+  /// The sum of floor((i * inverse_step_ + from) / users_) over i < n. Counts the lattice points
+  /// below a line by swapping the axes, like Euclid's algorithm (Graham, Knuth and Patashnik,
+  /// Concrete Mathematics, 3.5).
   Wide floor_sum(std::uint64_t n, std::uint64_t from) const {
     Wide sum = 0;
     Wide count = n;
@@ -126,8 +125,8 @@ class PowerLaw final : public SocialGraph {
     return sum;
   }
   std::uint64_t followers_at_rank(std::uint64_t user) const {
-    // If the result is a whole number, the last bit of pow() must not decide the rounding: it
-    // differs between processors.
+    // Tolerance for results that are exact integers, since the last bit of pow() differs between
+    // processors.
     constexpr double kRoundingSlack = 1 + 1e-12;
     return static_cast<std::uint64_t>(
         max_followers_ * std::pow(static_cast<double>(user + 1), power_) * kRoundingSlack);

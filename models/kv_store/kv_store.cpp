@@ -80,8 +80,8 @@ constexpr OperationOf<KvStore> KvStore::kOperations[] = {
 };
 constexpr auto kKvStoreOperations = known_of(KvStore::kOperations);
 
-/// The requests of a cluster whose shards are listed: each shard has its share of the requests, and
-/// of the keys, but at least one. Within a shard all keys are equally popular.
+/// The workload for an imported shard list. Each shard gets its listed share of the requests and of
+/// the keys (at least one key). Keys within a shard are equally popular.
 class ListedKeys final : public DerivedWorkload {
  public:
   ListedKeys(std::unique_ptr<Workload> drawn, const WorkloadInput& input,
@@ -111,8 +111,8 @@ class ListedKeys final : public DerivedWorkload {
   const Popularity& popularity() const override { return popularity_; }
   std::optional<std::uint64_t> last_rank() const override { return {}; }
   std::optional<Key> key(std::uint64_t i) const override {
-    // Keys are spread evenly over their shard's hashes, with a random part so that no two look
-    // alike.
+    // Space keys evenly over the shard's hash range, with random jitter so that they form no
+    // pattern.
     const auto at = std::ranges::upper_bound(ends_, i) - ends_.begin();
     const std::size_t shard = std::min(static_cast<std::size_t>(at), ends_.size() - 1);
     const auto [first, end] = key_range_of(shard);
@@ -144,7 +144,7 @@ class ListedKeys final : public DerivedWorkload {
     return static_cast<std::size_t>(std::ranges::lower_bound(last_hashes_, hash) -
                                     last_hashes_.begin());
   }
-  /// The numbers of a shard's keys: from the first up to, and without, the second.
+  /// The half-open range of a shard's key numbers.
   std::pair<std::uint64_t, std::uint64_t> key_range_of(std::size_t shard) const {
     return {shard == 0 ? 0 : ends_[shard - 1], ends_[shard]};
   }
@@ -153,8 +153,8 @@ class ListedKeys final : public DerivedWorkload {
   FileRead read_;
   std::vector<std::uint64_t> last_hashes_;
   std::uint64_t keys_;
-  std::vector<std::uint64_t> ends_;  ///< how many keys each shard and all before it have
-  std::vector<double> loads_;        ///< of each shard and all before it
+  std::vector<std::uint64_t> ends_;  ///< cumulative key count by shard
+  std::vector<double> loads_;        ///< cumulative load by shard
   Popularity popularity_{};
   RandomStream shard_;
 };

@@ -21,7 +21,7 @@ std::vector<std::uint64_t> PastOrders::sorted_positions() const {
   if (layout_.by() == OrdersBy::time) return positions_by_time();
   const bool by_time =
       layout_.by() == OrdersBy::order && config_.order_ids == OrderIds::time_ordered;
-  // The customers of a trace have no numbers. Their orders are spread evenly like all others.
+  // Trace customers cannot be enumerated, so assume that their orders are spread evenly.
   if (!by_time && customers_.key(0)) return {};
   constexpr std::uint64_t kSample = 65'536;
   const std::uint64_t first = by_time ? Order::kOpening - Order::kPast : 0;

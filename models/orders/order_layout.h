@@ -10,14 +10,14 @@
 
 namespace shardsim {
 
-/// An order as a request names it: the request's key is the customer, and its detail has the
+/// An order as encoded in a request: the key is the customer, and Request::detail() holds the
 /// order's id and time.
 struct Order {
   Key customer{};
   std::uint64_t id{};    ///< a random number
   std::uint64_t time{};  ///< when the order was placed, in ns; runs begin at kOpening
 
-  /// When runs begin: half of the largest number, so that orders can be older.
+  /// The order timestamp at which a run starts; large enough to leave room for older orders.
   static constexpr std::uint64_t kOpening = std::uint64_t{1} << 62;
   /// The age of the oldest orders when a run begins: 30 days, in ns.
   static constexpr std::uint64_t kPast = std::uint64_t{30} * 24 * 3600 * 1'000'000'000;
@@ -35,8 +35,8 @@ struct Order {
   }
 };
 
-/// How a table arranges orders: which of them share a partition key. Each order has an entry in
-/// each table, under its id.
+/// Maps orders to the keys of a table partitioned by customer, order id or time. Each order has one
+/// entry in each table, under its id.
 class OrderLayout {
  public:
   OrderLayout(const OrdersConfig& config, OrdersBy by) : config_(&config), by_(by) {}
@@ -45,8 +45,8 @@ class OrderLayout {
   KeyScheme scheme() const {
     return by_ == OrdersBy::order ? KeyScheme::whole_keys() : collections().scheme();
   }
-  /// The key of an order's entry. If the orders of a customer or a time are spread over several
-  /// places, `part` is the number of this order's place.
+  /// The key of an order's entry. `part` is the order's salt, if its customer or time bucket is
+  /// spread over several partition keys.
   Key key(const Order& o, std::uint32_t part) const {
     if (by_ == OrdersBy::order) {
       const bool by_time = config_->order_ids == OrderIds::time_ordered;
@@ -55,7 +55,7 @@ class OrderLayout {
     if (by_ == OrdersBy::customer) {
       return collections().key(spread_bits(o.customer.hash) + part, o.id);
     }
-    // The number of the place comes first in the key, then the time.
+    // The salt precedes the time in the key.
     const auto bucket = static_cast<std::uint64_t>(config_->time_bucket.count());
     const std::uint64_t since = o.time / bucket - (Order::kOpening - Order::kPast) / bucket;
     return collections().in(collections().first_of_salt(part, config_->time_shards) + since, o.id);
@@ -68,7 +68,7 @@ class OrderLayout {
   OrdersBy by_;
 };
 
-/// The keys of the orders that customers placed before the run, as one of the tables orders them.
+/// The initial contents of one table: the orders placed before the run.
 class PastOrders final : public Keys {
  public:
   PastOrders(const Workload& customers, const OrdersConfig& config, OrderLayout layout)
@@ -97,7 +97,7 @@ class PastOrders final : public Keys {
   std::vector<std::uint64_t> positions_by_time() const;
 
   const Workload& customers_;
-  std::uint64_t orders_per_customer_;  ///< how many orders each customer had placed
+  std::uint64_t orders_per_customer_;
   const OrdersConfig& config_;
   OrderLayout layout_;
 };

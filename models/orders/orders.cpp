@@ -33,7 +33,7 @@ class OrderStream final : public DerivedWorkload {
   std::string_view needs_every_request() const override;
   std::optional<std::uint64_t> last_rank() const override;
 
-  // Functions that say which order, or how many, a request asks for.
+  // Per operation: choose the target order or the number of rows.
   void draw_new_order(Request& request, RandomBits bits);
   void draw_existing_order(Request& request, RandomBits bits);
   void size_customer_list(Request& request, RandomBits bits);
@@ -50,27 +50,26 @@ class OrderStream final : public DerivedWorkload {
   OrdersConfig config_;
   Duration run_;
   RandomStream stream_;
-  RequestId next_request_{UINT64_MAX};  ///< the request that will probably come next
-  RandomBits next_bits_{};              ///< the random bits of that request
-  KeyMap<std::uint32_t> placed_by_;     ///< by customer: how many orders were placed in this run
-  std::uint64_t all_placed_{};          ///< by all customers together
+  RequestId next_request_{UINT64_MAX};  ///< predicted id of the next request
+  RandomBits next_bits_{};              ///< random bits drawn ahead for that request
+  KeyMap<std::uint32_t> placed_by_;     ///< orders placed in this run, per customer
+  std::uint64_t all_placed_{};          ///< orders placed in this run
   std::vector<Order> placed_;           ///< the last recent_orders orders, as a ring buffer
   std::size_t next_{};   ///< the oldest entry of that ring, which is overwritten next
   bool own_customer_{};  ///< whether the last request is about the customer drawn for it
 };
 
-/// What the orders system has counted since its measurement began. describe_counts() says what each
-/// figure means.
+/// Counters of the orders system since the end of the warm-up. describe_counts() documents each.
 struct OrderCounts {
   std::uint64_t placed{};
   std::uint64_t half_written{};
   std::uint64_t in_doubt{};
-  Duration longest_doubt{};  ///< kForever if an order is in doubt for longer than all others were
+  Duration longest_doubt{};  ///< kForever if the longest in-doubt period is still open
   std::uint64_t waited{};
   std::uint64_t split{};
 };
 
-/// What indexes lack at the end of a run.
+/// The index backlog at the end of a run.
 struct OrderBacklog {
   std::uint64_t in_outbox{};      ///< how many orders have writes that wait in the outbox
   std::uint64_t without_entry{};  ///< how many acknowledged orders are missing in an index
@@ -104,9 +103,9 @@ void describe_counts(const OrderCounts& c, const OrderBacklog& b, const KaplanMe
 constexpr std::array<OrdersBy, 3> kOrderPartitionings{OrdersBy::customer, OrdersBy::order,
                                                       OrdersBy::time};
 
-/// Keeps orders in one table, and in a second and a third one that are partitioned by another
-/// property if there are global indexes. A request asks the table that has its orders together; if
-/// there is none, it asks every partition.
+/// The orders system: a primary table and up to two global secondary indexes, each partitioned by
+/// customer, order id or time. A query uses the table partitioned by its property, or falls back to
+/// scatter-gather.
 class Orders final : public ServiceByTable<Orders> {
  public:
   static const OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> kOperations[];
@@ -130,7 +129,7 @@ class Orders final : public ServiceByTable<Orders> {
 
   void report(SystemReport& report) const override {
     Service::report(report);
-    report.diverted = true;  // only some requests go to the place that their customer decides
+    report.diverted = true;  // not all requests are routed by their customer
   }
   void describe_metrics(MetricSink& sink) const override {
     OrderCounts counts = counts_;
@@ -158,12 +157,12 @@ class Orders final : public ServiceByTable<Orders> {
   }
 
  private:
-  /// A table that has every order, in one of the three arrangements.
+  /// The primary table or a global index. Each holds every order.
   struct OrderTable {
     OrderLayout layout;
     std::unique_ptr<PastOrders> past;  ///< the orders that the table has when the run begins
     Table* table{};
-    /// Whether the table is written from the outbox, after the client has its answer.
+    /// Whether the table is updated asynchronously from the outbox.
     bool later{};
   };
 
@@ -174,9 +173,9 @@ class Orders final : public ServiceByTable<Orders> {
     tables_.push_back({layout, std::move(past), &table, later});
   }
 
-  // Functions that find out where orders are.
+  // Keys and routing.
 
-  /// The table that has the orders of a customer, or of a time, together; null if there is none.
+  /// The table partitioned by `by`, or null.
   const OrderTable* table_by(OrdersBy by) const {
     const auto it =
         std::ranges::find_if(tables_, [&](const OrderTable& t) { return t.layout.by() == by; });
@@ -186,14 +185,13 @@ class Orders final : public ServiceByTable<Orders> {
   const OrderTable* table_for_ids() const {
     return config_.order_ids == OrderIds::with_shard ? tables_.data() : table_by(OrdersBy::order);
   }
-  /// Over how many places the orders of this order's customer, or of its time, are spread now.
+  /// The current number of partition keys for this order's customer or time bucket.
   std::uint32_t salt_count(OrdersBy by, const Order& order) const {
     if (by == OrdersBy::time) return config_.time_shards;
     if (by == OrdersBy::order || split_since_.find(order.customer) == nullptr) return 1;
     return config_.split.into;
   }
-  /// The key of an order in a table. Orders from before their customer was split stay in the first
-  /// place.
+  /// The key of an order in a table. Orders placed before their customer was split keep salt 0.
   Key key(const OrderLayout& layout, const Order& order) const {
     const std::uint32_t n = salt_count(layout.by(), order);
     if (n == 1) return layout.key(order, 0);
@@ -204,7 +202,7 @@ class Orders final : public ServiceByTable<Orders> {
   Route route_to_order(const OrderTable& t, const Order& order) const {
     return {t.table, key(t.layout, order)};
   }
-  /// Without a table every partition is asked, so any node may coordinate the request.
+  /// If `t` is null, the request is a scatter-gather, which any node may coordinate.
   Route route_to_order_or_any_node(const OrderTable* t, const Order& order) const {
     return t == nullptr ? Route{tables_[0].table, {order.id, spread_bits(order.id)}}
                         : route_to_order(*t, order);
@@ -238,14 +236,14 @@ class Orders final : public ServiceByTable<Orders> {
     return n;
   }
 
-  // Functions that read orders.
+  // Reads.
 
   std::uint32_t rows(const Request& r) const { return r.rows * config_.records(); }
   Bytes row_size(const Request& r) const {
     return Bytes{std::max<std::int64_t>(r.value_size.count / config_.records(), 1)};
   }
 
-  // Orders are hardly ever in doubt. While none is, this function needs no coroutine of its own.
+  // Fast path: orders are rarely in doubt, and while none is, no extra coroutine is needed.
   Task<Reply> find(CoordinatedRequest coordinated) {
     return in_doubt_ > 0 ? find_after_in_doubt_wait(coordinated) : look_up(coordinated);
   }
@@ -273,7 +271,7 @@ class Orders final : public ServiceByTable<Orders> {
   Task<Reply> list_by_time(CoordinatedRequest coordinated) {
     return list(coordinated, OrdersBy::time);
   }
-  /// Reads the orders of the request's customer, or of its time.
+  /// Lists the orders of the request's customer or time bucket.
   Task<Reply> list(CoordinatedRequest coordinated, OrdersBy by) {
     const Request& r = coordinated.request();
     const Order order = Order::of(r);
@@ -293,7 +291,7 @@ class Orders final : public ServiceByTable<Orders> {
     co_return found;
   }
 
-  // Functions that write orders.
+  // Writes.
 
   Task<Reply> place_order(CoordinatedRequest coordinated) {
     const Order order = Order::of(coordinated.request());
@@ -304,7 +302,7 @@ class Orders final : public ServiceByTable<Orders> {
   void split_if_large(const Key& customer) {
     const Time now = simulation().now();
     if (!splits_.count(customer, now) || split_since_.find(customer) != nullptr) return;
-    // HotKeys has the largest customers first. Only those among the first `customers` are split.
+    // HotKeys sorts the largest customers first. Only the top `split.customers` are split.
     const auto rank = std::ranges::find(splits_.keys(), customer) - splits_.keys().begin();
     if (rank >= config_.split.customers || counts_.split >= config_.split.customers) return;
     split_since_.add(customer) = Order::time_of(now);
@@ -316,26 +314,26 @@ class Orders final : public ServiceByTable<Orders> {
     if (!found.good()) co_return found;
     const Reply written = co_await write(coordinated, Order::of(coordinated.request()));
     Reply both = written.after(found);
-    // The partition of the order itself counts once.
+    // Count the order's own partition only once.
     both.partitions_touched += found.partitions_touched - 1;
     co_return both;
   }
 
-  /// Call this when all tables that the client waits for have the order. Starts to write the other
-  /// tables.
+  /// Called once all synchronous tables have the order. Starts the asynchronous index writes and
+  /// counts a new order.
   void on_order_written(const CoordinatedRequest& coordinated, const Order& order) {
     if (config_.tables() > config_.synchronous_tables())
       write_async_indexes(*coordinated.attempt, coordinated.coordinator, order);
-    if (access_of(coordinated.request()) != Access::write) return;  // it only changes an order
-    // If the answer is lost, the client places the same order again, under the same id.
+    if (access_of(coordinated.request()) != Access::write) return;  // an update
+    // Deduplicate: after a lost reply the client places the same order id again.
     if (const Key id{order.id, 0}; placed_.find(id) == nullptr) {
       placed_.add(id);
       ++counts_.placed;
     }
   }
 
-  /// Writes an order to all tables that must have it before the client is answered, one after the
-  /// other. With two phases, these writes count only once they are committed.
+  /// Writes an order to each synchronous table in sequence. Under two-phase commit the writes take
+  /// effect only after commit().
   Task<Reply> write(CoordinatedRequest coordinated, Order order) {
     const Bytes size = coordinated.request().value_size;
     const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
@@ -360,11 +358,11 @@ class Orders final : public ServiceByTable<Orders> {
     co_return all;
   }
 
-  /// Two-phase commit (Gray, Notes on data base operating systems, 1978), in the five steps of
-  /// Vitess (commit2PC in go/vt/vtgate/tx_conn.go), whose client waits for all of them. The first
-  /// table writes down who takes part. The others prepare: they write the order to a log, from
-  /// which they could do it again. The first one commits, which is the decision. The others commit,
-  /// and the first one writes down that all is over.
+  /// Two-phase commit (Gray, Notes on data base operating systems, 1978) in the five steps of
+  /// Vitess (commit2PC in go/vt/vtgate/tx_conn.go), whose client waits for all five: the primary
+  /// table records the participants; the indexes prepare by writing a redo record; the primary
+  /// table commits, which is the decision; the indexes commit; the primary table records
+  /// completion.
   Task<Reply> commit(CoordinatedRequest coordinated, Order order) {
     const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
     const Reply begun = co_await write_commit_record(coordinated, order);
@@ -381,8 +379,8 @@ class Orders final : public ServiceByTable<Orders> {
       co_return prepared;  // the coordinator has crashed, so its client gets no answer
     }
     if (prepared.silent()) co_return prepared;
-    // If a table could not prepare, the second round tells all of them to abort. Tables that miss
-    // the decision do not change it.
+    // The second round is an abort if any table failed to prepare. A participant that misses the
+    // decision does not change it.
     Reply decided =
         (co_await write_to_participants(coordinated, order, kDecision, 1)).after(prepared);
     if (!decided.silent()) decided.failure = prepared.failure;
@@ -390,12 +388,12 @@ class Orders final : public ServiceByTable<Orders> {
     on_order_written(coordinated, order);
     co_return decided.after(co_await write_commit_record(coordinated, order));
   }
-  /// Writes beside the order how far its commit is: begun, decided or done. A coordinator that
-  /// comes back after a crash reads there how to go on.
+  /// Writes the transaction state (begun, decided or done) next to the order, for the coordinator's
+  /// crash recovery.
   Task<Reply> write_commit_record(const CoordinatedRequest& coordinated, const Order& order) {
     return tables_[0].table->put(coordinated, key(tables_[0].layout, order), kDecision);
   }
-  /// Writes to all tables of a commit but the first, at once.
+  /// Writes in parallel to all participants except the primary table.
   Task<Reply> write_to_participants(CoordinatedRequest coordinated, Order order, Bytes size,
                                     std::uint16_t records) {
     std::array<Write, kOrderPartitionings.size()> writes;
@@ -406,8 +404,8 @@ class Orders final : public ServiceByTable<Orders> {
     co_return co_await put_all(coordinated, std::span{writes}.first(n));
   }
 
-  /// Keeps an order in doubt until its coordinator is back and has read its log. A coordinator that
-  /// leaves the cluster comes back before, since it has to hand its data over.
+  /// Keeps an order in doubt until its coordinator has restarted and read its log. A coordinator
+  /// that leaves the cluster has restarted before, since it must hand over its data.
   Process hold_in_doubt(Order order, NodeId coordinator) {
     const Time since = simulation().now();
     const std::array<Key, 3> waited_for{{{order.id, 0}, order.customer, kAnyOrder}};
@@ -423,8 +421,8 @@ class Orders final : public ServiceByTable<Orders> {
     --in_doubt_;
     in_doubt_time_.end(since, simulation().now());
   }
-  /// Waits while an order that is asked for is in doubt, at most until the client's deadline.
-  /// Returns how long that took.
+  /// Blocks while an order that matches `wanted` is in doubt, at most until the client's deadline.
+  /// Returns the time waited.
   Task<Duration> wait_for_decision(CoordinatedRequest coordinated, Key wanted) {
     const Time from = simulation().now();
     if (in_doubt_keys_.find(wanted) == nullptr) co_return 0ns;
@@ -436,7 +434,7 @@ class Orders final : public ServiceByTable<Orders> {
     co_return simulation().now() - from;
   }
 
-  /// Writes an order from the outbox to the indexes that get it after the answer.
+  /// Delivers an order through the outbox to the asynchronous indexes.
   Process write_async_indexes(Attempt attempt, NodeId node, Order order) {
     std::array<Write, kOrderPartitionings.size()> writes;
     std::size_t n = 0;
@@ -449,16 +447,15 @@ class Orders final : public ServiceByTable<Orders> {
 
   static constexpr Key kAnyOrder{.hash = 0, .position = 0};
   static constexpr Bytes kDecision{100};  ///< size of a commit or abort message
-  static constexpr Duration kDecisionPollInterval =
-      10ms;  ///< how often waiting requests look for the decision
+  static constexpr Duration kDecisionPollInterval = 10ms;
 
   const OrdersConfig& config_;
-  /// The first one is partitioned by `partition_by`; the others are global indexes.
+  /// The primary table, partitioned by `partition_by`, followed by the global indexes.
   std::vector<OrderTable> tables_;
   KeyMap<char> placed_;                  ///< ids of acknowledged orders
   HotKeys splits_;                       ///< counts how many orders each customer places
-  KeyMap<std::uint64_t> split_since_;    ///< by split customer: the time of the split, as in Order
-  KeyMap<std::uint32_t> in_doubt_keys_;  ///< orders in doubt, by id, by customer, and all together
+  KeyMap<std::uint64_t> split_since_;    ///< split time per customer, in units of Order::time
+  KeyMap<std::uint32_t> in_doubt_keys_;  ///< in-doubt counts by order id, customer and kAnyOrder
   std::uint32_t in_doubt_{};             ///< how many orders are in doubt
   Lag in_doubt_time_;                    ///< how long orders are in doubt
   Outbox outbox_;
@@ -493,7 +490,7 @@ OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInpu
 RandomBits OrderStream::draw_bits(RequestId request) {
   const RandomBits bits =
       request == next_request_ ? next_bits_ : stream_.bits({.request = request.value});
-  // The next request will probably ask for an order that is in no cache yet: fetch it now.
+  // Prefetch the order that the next request will probably need; it is likely a CPU cache miss.
   next_request_ = RequestId{request.value + 1};
   next_bits_ = stream_.bits({.request = next_request_.value});
   const std::uint64_t which = below(next_bits_.b, config_.recent_orders);
@@ -519,8 +516,8 @@ void OrderStream::draw_new_order(Request& request, RandomBits) {
   }
 }
 
-/// Asks for one of the last recent_orders that were placed in this run or, while there are fewer,
-/// sometimes for an order that the customer had before the run.
+/// Targets one of the last `recent_orders` orders of this run. Until that many have been placed,
+/// some requests target an order from before the run.
 void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
   const std::uint64_t which = below(bits.b, config_.recent_orders);
   own_customer_ = which >= placed_.size();
@@ -530,7 +527,7 @@ void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
   request.detail() = {.hash = order.id, .position = order.time};
 }
 
-// No list is longer than there are orders.
+// Row counts are capped by the number of existing orders.
 
 void OrderStream::size_customer_list(Request& request, RandomBits) {
   const std::uint32_t* placed = placed_by_.find(request.key);

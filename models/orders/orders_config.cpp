@@ -139,7 +139,7 @@ std::vector<Remedy> OrdersConfig::remedies(const ClusterConfig& cluster) {
   return {
       {"large customers in 16 places",
        {{"/orders/split",
-         // Customers with more than a fifth of a node's average share of the orders.
+         // Split customers with more than a fifth of a node's fair share of the orders.
          fmt::format(R"({{ "customers": 100, "into": 16, "share": {:.2g} }})",
                      std::max(0.2 / cluster.nodes, 1e-4))}}},
       {"orders by customer", {{"/orders/partition_by", R"("customer")"}}},

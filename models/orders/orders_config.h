@@ -10,15 +10,21 @@
 
 namespace shardsim {
 
-/// The property of an order that decides where it is kept.
+// Settings of the orders system, which models a shop's order database. The primary table is
+// partitioned by customer, order id or time. A query by another property uses either local indexes
+// (scatter-gather) or a global secondary index, which is updated synchronously, optionally with
+// two-phase commit, or asynchronously through an outbox. Large customers and time buckets can be
+// salted.
+
+/// The partition key of an orders table.
 enum class OrdersBy : std::uint8_t { customer, order, time };
 
-/// How orders are found by a property that does not decide where they are kept.
+/// The kind of secondary index on a property other than the partition key.
 enum class OrderIndex : std::uint8_t {
-  local,  ///< each partition has an index of its own orders, so every partition is asked
-  /// A second table is partitioned by this property, and written before the client is answered.
+  local,  ///< each partition indexes its own orders; queries scatter-gather
+  /// An index table partitioned by this property, updated synchronously.
   global,
-  later,  ///< like global, but the second table is written from an outbox after the answer
+  later,  ///< like global, but updated asynchronously from an outbox
 };
 
 enum class OrderIds : std::uint8_t { random, time_ordered, with_shard };
@@ -51,26 +57,26 @@ struct OrdersConfig {
   std::uint32_t range_orders{100};
   std::uint32_t batch_orders{10'000};
 
-  /// The most places that the orders of a customer or a time can be spread over.
+  /// Limit on the partition keys per customer or time bucket.
   static constexpr std::uint32_t kMaxSalts = 64;
 
   OrderIndex index(OrdersBy by) const;
-  /// How many tables have each order: its own and the global indexes.
+  /// The number of tables: the primary table plus the global indexes.
   std::uint32_t tables() const;
-  /// How many of the tables are written before the client is answered.
+  /// The number of tables that are written before the client gets its reply.
   std::uint32_t synchronous_tables() const;
-  /// How many records an order has: its head and its lines.
+  /// Records per order: the header plus the line items.
   std::uint16_t records() const { return static_cast<std::uint16_t>(lines + 1); }
-  /// How many bits a partition key has: there are 2^place_bits() partition keys.
+  /// The width of a partition key in bits.
   std::uint32_t partition_key_bits() const {
     return order_ids == OrderIds::with_shard ? shard_bits : 40;
   }
   void describe(Fields& f);
-  /// Says which settings contradict each other or have no effect.
+  /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
-  /// Settings that may help against hot customers and times.
+  /// Candidate mitigations for hot customers and hot time buckets.
   static std::vector<Remedy> remedies(const ClusterConfig& cluster);
-  /// Settings that can't work with this cluster.
+  /// Error messages for settings that are incompatible with this cluster.
   std::vector<std::string> objections(const ClusterConfig& cluster) const;
 
   // Compatibility aliases.

@@ -12,14 +12,14 @@
 
 namespace shardsim {
 
-/// Decides where points are kept. A place is a partition key: the points of a place are together.
-/// Each place has a number, which follows from the device, the window of time and the salt.
+/// Maps points to partition keys. The id of a partition key is derived from the device, the time
+/// window and the salt.
 class PointLayout {
  public:
   explicit PointLayout(const TimeSeriesConfig& config) : config_(config) {}
 
-  /// The number of a device's window `at` after the start of the run. The run begins within window
-  /// 0; earlier windows are negative.
+  /// The index of a device's window at time `at` from the start of the run. The run starts within
+  /// window 0; earlier windows are negative.
   std::int64_t window(const Key& device, Duration at) const {
     const std::int64_t length = config_.window.count();
     const std::int64_t since = (at + window_offset(device)).count();
@@ -29,9 +29,9 @@ class PointLayout {
   Duration end(const Key& device, std::int64_t window) const {
     return (window + 1) * config_.window - window_offset(device);
   }
-  /// The number of the place of a device's points. If windows are shared by all devices, the device
-  /// decides which of the window's places it is; else each write has a salt that decides it, which
-  /// comes first in the key, before the device and the window.
+  /// The partition key id of a device's points. With partitioning by window, the device's hash
+  /// selects the salt. Otherwise each write brings its own salt, which precedes the device and the
+  /// window in the key.
   std::uint64_t partition_key(const Key& device, std::int64_t window, std::uint64_t salt) const {
     if (shared_by_devices()) {
       return window_partition_key(
@@ -41,8 +41,7 @@ class PointLayout {
         collections_.salted(device.hash, salt % config_.salts, config_.salts);
     return first + (config_.by_window() ? static_cast<std::uint64_t>(window) : 0);
   }
-  /// The record that has a device's points of a window (or all of its points) in one of their
-  /// places.
+  /// The key of the record that holds a device's points for one window (or all time) and salt.
   Key key(const Key& device, std::int64_t window, std::uint64_t salt) const {
     const std::uint64_t number = partition_key(device, window, salt);
     const std::uint64_t block = config_.salt_precedes_time()
@@ -50,17 +49,17 @@ class PointLayout {
                                     : number;
     return collections_.in(number, spread_bits(device.hash ^ spread_bits(block)));
   }
-  /// Some record of a place, to find the nodes that hold the place.
+  /// An arbitrary record key with this partition key, for routing.
   Key any_record(std::uint64_t partition_key_id) const {
     return collections_.in(partition_key_id, partition_key_id);
   }
-  /// The number of a place of a window that all devices share.
+  /// The partition key id of a window and salt, with partitioning by window.
   std::uint64_t window_partition_key(std::int64_t window, std::uint32_t salt) const {
     if (config_.salt_precedes_time()) return collections_.first_of_salt(salt, config_.salts);
     return collections_.opening() + static_cast<std::uint64_t>(window) * config_.salts + salt;
   }
   bool shared_by_devices() const { return config_.partition_by == PointsBy::window; }
-  /// How many places have points of a device, in one window or at all.
+  /// The number of partition keys per device and window.
   std::uint32_t partition_keys_per_device() const {
     return shared_by_devices() ? 1 : config_.salts;
   }
@@ -76,7 +75,7 @@ class PointLayout {
   std::uint32_t places_of_device() const { return partition_keys_per_device(); }
 
  private:
-  /// How long ago a device's window 0 began when the run begins.
+  /// How far into its window 0 a device is when the run starts.
   Duration window_offset(const Key& device) const {
     const auto length = static_cast<std::uint64_t>(config_.window.count());
     return Duration{static_cast<std::int64_t>(config_.staggered ? spread_bits(device.hash) % length
@@ -87,8 +86,7 @@ class PointLayout {
   Collections collections_;
 };
 
-/// What was written before the run: a record for each device, or for each device and window within
-/// the retention.
+/// The initial contents of the table: one record per device, or per device and retained window.
 class PointsAtStart final : public Keys {
  public:
   PointsAtStart(const Workload& devices, const TimeSeriesConfig& config, const PointLayout& layout)
@@ -103,7 +101,7 @@ class PointsAtStart final : public Keys {
     if (!device) return {};
     return layout_.key(*device, newest_ - static_cast<std::int64_t>(i % windows_), i);
   }
-  // If keys begin with the time, all windows lie side by side in the middle of the key order.
+  // If keys start with the time, all windows are adjacent in the middle of the key order.
   std::vector<std::uint64_t> sorted_positions() const override {
     if (!layout_.shared_by_devices() || config_.salt_precedes_time()) return {};
     constexpr std::uint64_t kMaxSamples = 65'536;
@@ -129,7 +127,7 @@ class PointsAtStart final : public Keys {
     return rule;
   }
   std::int64_t newest_window() const { return newest_; }
-  /// Begins the next window, and drops the oldest one. Returns a record of each new place.
+  /// Opens the next window and drops the oldest. Returns one record key per new partition key.
   std::vector<Key> open_window() { return records_in(++newest_); }
   double partition_keys() const override { return layout_.shared_by_devices() ? 0 : count(); }
   /// The mean size of a record on disk.
@@ -150,7 +148,7 @@ class PointsAtStart final : public Keys {
   const PointLayout& layout_;
   const TimeSeriesConfig& config_;
   std::uint64_t windows_;
-  std::int64_t newest_{};  ///< the newest window; it stays 0 unless windows are created over time
+  std::int64_t newest_{};  ///< stays 0 unless windows are created during the run
 };
 
 // Compatibility aliases.

@@ -18,8 +18,8 @@ namespace shardsim {
 
 namespace {
 
-/// Turns requests whose keys are devices into requests for points. A write has all points that its
-/// device sends in one message.
+/// Turns requests whose keys are devices into time-series requests. A write carries a batch of
+/// points from one device.
 class PointStream final : public DerivedWorkload {
  public:
   PointStream(std::unique_ptr<Workload> devices, const WorkloadInput& input,
@@ -29,7 +29,7 @@ class PointStream final : public DerivedWorkload {
   /// How many bytes of a device's points a request reads or writes, on average.
   double mean_bytes_accessed() const;
 
-  // Functions that say what a request reads.
+  // Request sizes: the rows that each operation reads.
   void size_write(Request&) const {}
   void size_last(Request& r) const { set_rows(r, 1); }
   void size_recent(Request& r) const {
@@ -42,7 +42,7 @@ class PointStream final : public DerivedWorkload {
   void size_history(Request& r) const { set_rows(r, points_in(config_.history)); }
   void size_all_devices(Request& r) const {
     set_rows(r, key_count() * points_in(config_.across));
-    r.value_size = Bytes{0};  // each node adds up the points that it holds, and sends no rows
+    r.value_size = Bytes{0};  // nodes aggregate locally and return no rows
   }
 
  protected:
@@ -61,13 +61,13 @@ class PointStream final : public DerivedWorkload {
   TimeSeriesConfig config_;
 };
 
-/// What the time-series system has counted since its measurement began.
+/// Counters of the time-series system since the end of the warm-up.
 struct PointCounts {
   std::uint64_t points{};    ///< points in acknowledged writes
-  std::uint64_t refused{};   ///< late points that nodes refused
-  std::uint64_t late{};      ///< how many of the written points came late
-  std::uint64_t too_late{};  ///< how many of the late points came after their block was sealed
-  std::uint64_t windows{};   ///< how often a device wrote for the first time in a window
+  std::uint64_t refused{};   ///< late points that were rejected
+  std::uint64_t late{};      ///< written points that arrived late
+  std::uint64_t too_late{};  ///< late points that arrived after their block was sealed
+  std::uint64_t windows{};   ///< first writes of a device in a window
 };
 
 /// The metrics of the `time_series` system.
@@ -84,7 +84,7 @@ void describe_counts(const PointCounts& c, const PointMaintenance::Counts& maint
   PointMaintenance::describe(maintenance, sink);
 }
 
-/// Keeps the points that devices measure in one table, which nodes maintain as well (see Upkeep).
+/// The time-series system: one table of points, with background work by PointMaintenance.
 class TimeSeries final : public ServiceByTable<TimeSeries> {
  public:
   static const OperationOf<TimeSeries, void (PointStream::*)(Request&) const> kOperations[];
@@ -102,7 +102,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     // `first_write: n` is charged as n records, each at the full price of a put.
     ServiceConfig& costs = points_.shards().costs();
     costs.multi_put = costs.put;
-    // Of its points, each device's last ones are in use.
+    // The working set is each device's most recent points.
     const double used = dynamic_cast<const PointStream&>(input.workload).mean_bytes_accessed();
     const double stored = points_at_start_.count() / input.workload.key_count() *
                           static_cast<double>(points_.shards().record_size().count);
@@ -121,7 +121,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   }
   void report(SystemReport& report) const override {
     Service::report(report);
-    // With windows or salts a device has several places, so its popularity decides no node's load.
+    // With windows or salts a device has several partition keys, so key popularity does not predict
+    // node load.
     report.diverted = config_.by_window() || config_.salts > 1;
   }
   void describe_metrics(MetricSink& sink) const override {
@@ -137,28 +138,28 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     return {&points_, record_of(request)};
   }
 
-  /// The name of the block that has a place's points of a window.
+  /// The id of the block that holds a record's points of one window.
   static std::uint64_t block_id(const Key& partition_key, std::int64_t window) {
     return spread_bits(partition_key.hash + spread_bits(static_cast<std::uint64_t>(window)));
   }
 
   /// When a request is sent, counted from the start of the run.
   static Duration send_time(const Request& r) { return r.intended_start - kStart; }
-  /// When the points of a write were measured. For a read, when its newest point was.
+  /// The timestamp of a write's points, or of the newest point that a read requests.
   Duration measurement_time(const Request& r) const {
     if (config_.late_share == 0 || access_of(r) != Access::write) return send_time(r);
     const RandomBits bits = lateness_.bits({.request = r.id.value});
     if (unit(bits.a) >= config_.late_share) return send_time(r);
     return send_time(r) - config_.late_by.draw(bits.b);
   }
-  /// A random number that decides to which of its device's places a write goes.
+  /// A random salt that selects one of the device's partition keys for a write.
   static std::uint64_t salt(const Request& r) { return spread_bits(r.id.value); }
   Key record_of(const Request& r) const {
     return layout_.key(r.key, config_.by_window() ? layout_.window(r.key, measurement_time(r)) : 0,
                        salt(r));
   }
 
-  /// Creates the places of windows that have begun since the last request.
+  /// Creates the partitions of the windows that have opened since the last request.
   void create_windows(const Request& r) {
     const std::int64_t now = layout_.window(r.key, send_time(r));
     while (points_at_start_.newest_window() < now) {
@@ -173,9 +174,10 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   Task<Reply> write(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     const Key& record_key = coordinated.route->key;
-    // The client learns that there is nothing to send again, so the request has not failed.
+    // A rejection is a definitive reply that needs no retry, so the request does not count as
+    // failed.
     if (rejects_as_late(r)) return points_.get(coordinated, record_key, Bytes{0});
-    // In windows that were open when the run began, each device has written before.
+    // Every device has already written to the windows that were open when the run started.
     const bool first =
         config_.by_window() &&
         layout_.window(r.key, measurement_time(r)) > layout_.window(r.key, Duration{0}) &&
@@ -221,8 +223,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   Task<Reply> read_history(CoordinatedRequest coordinated) {
     return read_devices(coordinated, 1, config_.within_retention(config_.history));
   }
-  /// Reads the points of the last `time` of several devices: the request's own, and others that are
-  /// on the same dashboard.
+  /// Reads the last `time` of `devices` devices: the request's own, and the others on its
+  /// dashboard.
   Task<Reply> read_devices(CoordinatedRequest coordinated, std::uint32_t devices, Duration time) {
     const Request& r = coordinated.request();
     scan_partition_keys_.clear();
@@ -239,7 +241,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
               maintenance_.has_unmerged_points(block_id(layout_.key(device, w, s), w));
           if (unmerged)
             scan_partition_keys_.push_back(
-                scan_partition_keys_.back());  // the node looks up the late points too
+                scan_partition_keys_.back());  // extra lookup for the unmerged points
         }
       }
     }
@@ -261,7 +263,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     }
     return scan_partition_keys(coordinated);
   }
-  /// Looks up points once for each entry of asked_. Several devices may be in one place.
+  /// Performs one lookup per entry of scan_partition_keys_, which may contain duplicates.
   Task<Reply> scan_partition_keys(CoordinatedRequest coordinated) {
     std::ranges::sort(scan_partition_keys_);
     scan_keys_.clear();
@@ -283,8 +285,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   PointMaintenance maintenance_;
   RandomStream lateness_;
   PointCounts counts_;
-  // These vectors are members so that a read allocates nothing.
-  std::vector<std::uint64_t> scan_partition_keys_;  ///< the place of each look-up of a read
+  // Scratch buffers, reused so that reads do not allocate.
+  std::vector<std::uint64_t> scan_partition_keys_;  ///< one entry per lookup
   std::vector<Key> scan_keys_;
 };
 
@@ -314,8 +316,7 @@ double PointStream::mean_bytes_accessed() const {
     Request r{.value_size = mean_value_size()};
     const auto drawn = TimeSeries::kOperations[i].drawn;
     (this->*drawn)(r);
-    if (drawn == &PointStream::size_all_devices)
-      continue;  // reads so much that nothing of it stays
+    if (drawn == &PointStream::size_all_devices) continue;  // too large to stay cached
     bytes += shares[i] * r.rows * static_cast<double>(r.value_size.count);
     devices += shares[i] * (drawn == &PointStream::size_dashboard ? config_.dashboard_devices : 1);
   }

@@ -76,8 +76,8 @@ constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
 
 }  // namespace
 
-// The preset comes first, since it sets the defaults of the keys that follow. When a resolved
-// config is written, describe() runs again: the preset is unchanged then, and sets nothing.
+// The preset must come first, since it sets the defaults of the other settings. describe() runs
+// again when a resolved config is written; an unchanged preset is not reapplied then.
 void TimeSeriesConfig::describe(Fields& f) {
   const std::size_t before = preset;
   f.choice("preset", preset, points_preset_options(),
@@ -250,7 +250,7 @@ void TimeSeriesConfig::check(Objections& problems) const {
         "shorter than a window, so every window is dropped before it is full; at least "
         "./window");
   }
-  // Either all devices share the places of a window, or each device has places of its own.
+  // A window's partition keys are either shared by all devices or separate per device.
   const bool shared = partition_by == PointsBy::window;
   const bool windows = by_window() || (late_share > 0 && blocks);
   const auto check_fan_out = [&](const char* field, Duration time, std::int64_t keys_per_window) {
@@ -277,7 +277,7 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
                                text_of(merge_after), text_of(duration)),
                    "less than /duration"});
   }
-  // How much nodes have stored matters only if they write it again or move it.
+  // The stored volume matters only if data is rewritten or rebalanced.
   const double sent = workload.mean_rate().per_second * workload.operation_shares().front();
   if (!(sent > 0) || !(merges || !sealed() || data_moves)) return all;
   const double stored = workload.key_count() / seconds(interval);

@@ -15,10 +15,15 @@
 
 namespace shardsim {
 
-/// The property of a point that decides where it is kept.
+// Settings of the time-series system. Devices write batches of points, which are partitioned by
+// device, by time window or by both, optionally with salts. Queries read the last point, recent or
+// long ranges of a device, dashboards of many devices, or aggregates over all devices. Background
+// work merges late points into sealed blocks, computes roll-ups and enforces retention.
+
+/// The partition key of the points table.
 enum class PointsBy : std::uint8_t { device, window, device_and_window };
 
-/// Where the places of a new window are created.
+/// How the partitions of a new window are assigned to nodes.
 enum class NewWindows : std::uint8_t { hashed, fewest_partitions, least_data };
 
 /// The `time_series` section of a config.
@@ -33,7 +38,7 @@ struct TimeSeriesConfig {
   std::uint32_t first_write{1};
   Duration interval{std::chrono::seconds{15}};
   std::vector<std::string> roll_ups{};
-  std::vector<Duration> rolled_up_to{};  ///< the durations that `roll_ups` names
+  std::vector<Duration> rolled_up_to{};  ///< `roll_ups`, parsed
   Duration resolution{std::chrono::hours{1}};
   Duration recent{std::chrono::minutes{5}};
   std::uint32_t dashboard_devices{100};
@@ -51,45 +56,45 @@ struct TimeSeriesConfig {
 
   /// The size of a point in a message: a time and a value.
   static constexpr Bytes kPoint{16};
-  /// The most places that one request may ask.
+  /// Limit on the partition keys that one query may read.
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
 
-  /// The part of the time `asked` for which points are still kept.
+  /// Clamps a query range to the retention period.
   Duration within_retention(Duration asked) const { return std::min(asked, retention); }
   bool by_window() const { return partition_by != PointsBy::device; }
-  /// Whether a salt has the same place in every window.
+  /// Whether a salt maps to the same partition key in every window.
   bool salt_precedes_time() const {
     return fixed_salts && salts > 1 && partition_by == PointsBy::window;
   }
-  /// How many windows have points that are kept.
+  /// The number of windows within the retention period.
   std::int64_t windows_kept() const { return std::max<std::int64_t>(retention / window, 1); }
-  /// Whether the points of a window are a block, which is sealed when the window is over, and
-  /// dropped as a whole when it is too old.
+  /// Whether points are stored in per-window blocks, which are sealed when the window ends and
+  /// dropped whole when they expire.
   bool sealed() const { return by_window() || blocks; }
-  /// The size on disk of what a device writes in `time`, at least one write of the size `write`.
+  /// The disk size of a device's data for `time`, given the size of one write; at least one write.
   Bytes stored(Bytes write, Duration time) const;
-  /// The size on disk of a device's block at one of its places.
+  /// The disk size of a device's block under one partition key.
   Bytes block(Bytes write) const;
   /// The resolution of the points that `history` and `across` read.
   Duration query_resolution() const;
-  /// How many points a node reads and writes for each point that it rolls up. Each coarser roll-up
-  /// is made of the next finer one.
+  /// Points read and written per raw point that is rolled up. Each roll-up is computed from the
+  /// next finer one.
   struct RollUp {
     double read{};
     double written{};
   };
   RollUp roll_up() const;
-  /// How many points a device has in `time` with one point in each `every`; at least one.
+  /// The number of points in `time` at one point per `every`; at least one.
   static std::uint32_t points(Duration time, Duration every) {
     return static_cast<std::uint32_t>(std::clamp<std::int64_t>(time / every, 1, 1'000'000'000));
   }
   void describe(Fields& f);
-  /// Says which settings contradict each other or have no effect.
+  /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
-  /// Says which settings make the cost of stored points wrong in a run; see
+  /// Warns about settings that make the simulated cost of stored data unrealistic; see
   /// SystemFactory::warnings().
   std::vector<Problem> warnings(const Workload& workload, Duration duration, bool data_moves) const;
-  /// Settings that may help against busy devices and the newest window.
+  /// Candidate mitigations for hot devices and the hot newest window.
   static std::vector<Remedy> remedies();
 
   // Compatibility aliases.
@@ -105,14 +110,14 @@ struct TimeSeriesConfig {
   void report_unused_settings(Objections& problems) const;
 };
 
-/// How a known time-series database arranges its points by default.
+/// The default partitioning of a real time-series database.
 struct PointsPreset {
   Option system;
   void (*apply)(TimeSeriesConfig&);  ///< sets the defaults of the database
 };
 std::span<const PointsPreset> points_presets();
 
-/// The words of the setting `preset`: "none", then the names of points_presets().
+/// The values of the setting `preset`: "none", then the names of points_presets().
 std::span<const Option> points_preset_options();
 
 }  // namespace shardsim

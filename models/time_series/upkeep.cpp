@@ -11,14 +11,14 @@ namespace shardsim {
 
 namespace {
 constexpr Duration kMaintenanceRetryDelay = std::chrono::milliseconds{100};
-/// Background work frees its core after this time, so that requests get their turn.
+/// Background work yields its core after this time slice, so that requests are not starved.
 constexpr Duration kMaxMaintenanceSlice = std::chrono::milliseconds{10};
 }  // namespace
 
 Duration PointMaintenance::rewrite_cost(const ServiceConfig& service,
                                         const TimeSeriesConfig& config, Bytes size) {
   if (service.read_kib > Duration{0}) return service.reading(size) + service.writing(size);
-  // Where the size of what is read costs nothing, as in compressed blocks, each point does.
+  // If reads have no per-byte cost, as with compressed blocks, charge per point instead.
   const double points = static_cast<double>(size.count) * config.compression /
                         static_cast<double>(TimeSeriesConfig::kPoint.count);
   const double reading = points * static_cast<double>(service.scan_row.mean().count());
@@ -61,7 +61,7 @@ Process PointMaintenance::merge_at(NodeId node) {
   for (Bytes left = block_; left > Bytes{0};) {
     const Bytes part = std::min(left, slice_bytes_);
     const bool done = co_await rewrite(node, part);
-    // A node that has crashed gives the merge up; one whose queue is full tries again later.
+    // Abandon the merge after a crash; retry later if the node's queue was full.
     if (points_.shards().cluster()[node].life() != incarnation) co_return;
     if (done) left = left - part;
     if (!done) co_await simulation().delay(kMaintenanceRetryDelay);
@@ -87,7 +87,7 @@ Process PointMaintenance::roll_up_at(NodeId node, std::uint64_t points) {
   const auto rows = static_cast<std::uint64_t>(all * config_.roll_up().read + 0.5);
   const Duration needed =
       roll_up_cost(service, config_, all, service.scan_row.draw_sum(rows, bits.a));
-  // If the node is down, it rolls its points up when it is back.
+  // If the node is down, retry until it recovers.
   while (cluster.left_at(node) == kNever) {
     Node::Job job = cluster[node].serve(needed);
     if (const bool served = co_await job; served) {
@@ -112,11 +112,11 @@ Duration PointMaintenance::roll_up_cost(const ServiceConfig& service,
 
 Process PointMaintenance::purge(NodeId node, std::uint32_t part, std::uint32_t parts) {
   const Cluster& cluster = points_.shards().cluster();
-  // Nodes, and the parts of a node, begin at different times.
+  // Stagger the start times of nodes and of a node's parts.
   const std::uint64_t begins = below(spread_bits(node.value * std::uint64_t{parts} + part),
                                      static_cast<std::uint64_t>(kMaintenanceRetryDelay.count()));
   co_await simulation().delay(Duration{static_cast<std::int64_t>(begins)});
-  // At any time some points are too old, so the work never pauses.
+  // Points expire continuously, so the purge never ends.
   Time due = simulation().now();
   while (cluster.left_at(node) == kNever) {
     const double slices = stored_bytes(node) / static_cast<double>(slice_bytes_.count) / parts;

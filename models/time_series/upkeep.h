@@ -13,9 +13,9 @@
 
 namespace shardsim {
 
-/// The background work of nodes on the points that they hold: they merge late points into sealed
-/// blocks, roll points up, and delete old ones. This work competes with requests for the nodes'
-/// cores; a turn of it takes one core for a few milliseconds.
+/// Background maintenance of time-series data: merging late points into sealed blocks (compaction),
+/// computing roll-ups, and purging expired points (retention). The work competes with requests for
+/// CPU; each time slice occupies one core for a few milliseconds.
 class PointMaintenance : public CountedByCluster {
  public:
   /// `write` is the mean size of a device's write.
@@ -29,23 +29,22 @@ class PointMaintenance : public CountedByCluster {
   }
   Simulation& simulation() { return points_.shards().cluster().simulation(); }
 
-  /// The server time to read `size` bytes of stored points and to write them again.
+  /// The CPU time to read and rewrite `size` bytes of stored points.
   static Duration rewrite_cost(const ServiceConfig& service, const TimeSeriesConfig& config,
                                Bytes size);
 
-  /// The server time to roll up `points` points to all resolutions. `rows` is the part of it that
-  /// does not depend on the size of the points that are read.
+  /// The CPU time to roll up `points` points to all resolutions. `rows` is the per-row read cost,
+  /// to which the per-byte costs are added.
   static Duration roll_up_cost(const ServiceConfig& service, const TimeSeriesConfig& config,
                                double points, Duration rows);
 
-  /// Starts the work at these nodes that no request causes: deleting old points.
+  /// Starts the retention purge on these nodes, unless points are stored in blocks.
   void start(std::span<const NodeId> nodes);
-  /// Call this when a late point has come at `place`, for the sealed block with this name. After
-  /// `merge_after`, all nodes that hold the block write it again, with all points that have come by
-  /// then.
+  /// Reports a late point for a sealed block of `record`. After `merge_after`, every replica
+  /// rewrites the block once, with all late points received by then.
   void merge(const Key& record, std::uint64_t block);
-  /// Call this when these nodes have stored new points. Each node rolls its points up when it has
-  /// enough of them for a turn.
+  /// Reports that these nodes have stored new points. A node rolls them up once it has enough for
+  /// one time slice.
   void roll_up(const ReplicaSet& nodes, std::uint64_t points);
   /// Whether a block has late points that are not merged into it yet.
   bool has_unmerged_points(std::uint64_t block) const {
@@ -54,14 +53,14 @@ class PointMaintenance : public CountedByCluster {
   bool any_unmerged_points() const { return unmerged_.size() > 0; }
 
   struct Counts {
-    std::uint64_t merges{};  ///< sealed blocks that were written again
-    Bytes rewritten{};       ///< bytes written again, to merge late points and to delete old ones
-    Duration work{};         ///< server time for this rewriting
-    Duration behind{};       ///< the longest delay with which old points were deleted
-    std::uint64_t rolled_up{};  ///< points that were rolled up, each copy counted
-    Duration rolling_up{};      ///< server time for rolling up
+    std::uint64_t merges{};     ///< sealed blocks rewritten
+    Bytes rewritten{};          ///< bytes rewritten by merges and purges
+    Duration work{};            ///< CPU time of the rewrites
+    Duration behind{};          ///< maximum lag of the purge behind its schedule
+    std::uint64_t rolled_up{};  ///< points rolled up, counted per replica
+    Duration rolling_up{};      ///< CPU time of the roll-ups
   };
-  /// What was done since the measurement began.
+  /// Counters since the end of the warm-up.
   const Counts& counts() const { return counts_; }
   static void describe(const Counts& counts, MetricSink& sink);
 
@@ -72,18 +71,18 @@ class PointMaintenance : public CountedByCluster {
   bool any_beside() const { return any_unmerged_points(); }
 
  private:
-  /// How many bytes a node rewrites in one turn.
+  /// The bytes that a node rewrites in one time slice.
   static Bytes bytes_per_slice(const ServiceConfig& service, const TimeSeriesConfig& config);
-  static constexpr std::uint64_t kPointsPerSlice =
-      2500;  ///< points that a node rolls up in one turn
+  static constexpr std::uint64_t kPointsPerSlice = 2500;  ///< roll-up batch size
 
   Process merge_later(Key record, std::uint64_t block);
   Process merge_at(NodeId node);
   Process roll_up_at(NodeId node, std::uint64_t points);
-  /// Rewrites one part of a node's points again and again, to delete old ones. A node has as many
-  /// parts as cores, so that all of them can work at the same time.
+  /// Continuously rewrites one part of a node's data to drop expired points. A node has one part
+  /// per core, and the parts run in parallel.
   Process purge(NodeId node, std::uint32_t part, std::uint32_t parts);
-  /// Rewrites `size` bytes, at most a turn. Returns false if the node is down or its queue is full.
+  /// Rewrites `size` bytes, at most one time slice's worth. Returns false if the node is down or
+  /// its queue is full.
   Task<bool> rewrite(NodeId node, Bytes size);
   /// How many bytes a node stores under the present placement.
   double stored_bytes(NodeId node);
@@ -93,10 +92,10 @@ class PointMaintenance : public CountedByCluster {
   Bytes block_;
   Bytes slice_bytes_;
   RandomStream service_;
-  std::uint64_t roll_ups_{};               ///< turns of rolling up that have begun
-  KeyMap<char> unmerged_;                  ///< by name: blocks with late points that are not merged
-  std::vector<std::uint64_t> to_roll_up_;  ///< by node: points that wait to be rolled up
-  std::vector<double> stored_;             ///< by node: how many bytes it stores
+  std::uint64_t roll_ups_{};               ///< roll-up jobs started
+  KeyMap<char> unmerged_;                  ///< ids of blocks with unmerged late points
+  std::vector<std::uint64_t> to_roll_up_;  ///< per node: points awaiting roll-up
+  std::vector<double> stored_;             ///< stored bytes per node
   /// The epoch of the placement for which stored_ was computed.
   std::uint32_t stored_epoch_{UINT32_MAX};
   Counts counts_;

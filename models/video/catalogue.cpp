@@ -23,7 +23,7 @@ WeightedNumbers::WeightedNumbers(std::vector<std::uint64_t> weights)
 }
 
 WeightedNumbers WeightedNumbers::zipf(std::uint32_t count, double exponent) {
-  // Weights are whole numbers, since the last bit of pow() differs between processors.
+  // Use integer weights, since the last bit of pow() differs between processors.
   constexpr double kFirst = 0x1p40;
   std::vector<std::uint64_t> weights(count);
   for (std::uint32_t n = 0; n < count; ++n) {
@@ -44,7 +44,7 @@ Catalogue::Catalogue(const VideoConfig& config, VideoList videos)
       videos_(static_cast<double>(videos.size())),
       mean_tags_(static_cast<double>(videos.all_tags()) / videos_),
       creators_(videos.by_creator()),
-      // If no video has a tag, requests ask for one that has no videos.
+      // If no video has a tag, tag queries use a single placeholder tag.
       tags_(videos.by_tag().empty() ? std::vector<std::uint64_t>{1} : videos.by_tag()),
       list_(std::move(videos)) {}
 
@@ -58,7 +58,7 @@ VideoGroup Catalogue::by_creator(const Video& video) const {
 }
 
 VideoGroup Catalogue::by_tag(std::uint32_t tag) const {
-  // Tags are numbered from here on, above the numbers of creators.
+  // Offset that keeps tag ids distinct from creator ids.
   constexpr std::uint64_t kFirstTagId = std::uint64_t{1} << 32;
   const double share = tags_.share(tag);
   return {.id = spread_bits(kFirstTagId + tag),
@@ -104,15 +104,14 @@ Catalogue::Tags Catalogue::first_tags(const Key& video, std::uint32_t n) const {
 
 void Catalogue::add_tag(Tags& to, std::uint64_t bits) const {
   std::uint32_t tag = tags_.draw(spread_bits(bits));
-  // If the video has this tag already, it gets the next one in frequency.
+  // On a duplicate, take the next most frequent tag.
   while (to.has(tag)) tag = tag + 1 < tags_.size() ? tag + 1 : 0;
   to.all[to.n++] = tag;
 }
 
 std::pair<std::uint64_t, std::uint64_t> Catalogue::tagged(std::uint64_t i) const {
   if (list_) return list_->tagged(i);
-  // The first pairs are all videos with their first tags; then come all videos with their second
-  // tags.
+  // Enumerate all videos with their first tag, then all with their second tag, and so on.
   const auto videos = static_cast<std::uint64_t>(videos_);
   return {i % videos, i / videos};
 }
@@ -136,9 +135,8 @@ Listing Catalogue::list_of_tag(const Request& request) const {
   return draw_page({.order = VideosBy::tag, .group = by_tag(requested_tag(request))}, request);
 }
 
-// If there is no index by both, the table by creator or by tag is read that has fewer videos to
-// look through. If there is neither, each partition has local indexes of both, and reads only the
-// videos that are in both.
+// Without a composite index, scan the creator's or the tag's global list, whichever is shorter.
+// Without either, each partition intersects its local indexes and reads only the matches.
 Listing Catalogue::list_of_creator_and_tag(const Request& request) const {
   const Video video = Video::of(request);
   const std::uint32_t tag = requested_tag(request);

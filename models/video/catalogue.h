@@ -14,11 +14,11 @@
 
 namespace shardsim {
 
-/// Draws numbers from 0 on, each in proportion to its weight. Takes 12 to 16 bytes for each number;
-/// a draw reads about two entries, however many numbers there are.
+/// A discrete distribution over 0..n-1 with given weights, sampled by inversion with a guide table.
+/// Takes 12 to 16 bytes per number; a draw reads about two entries regardless of n.
 class WeightedNumbers {
  public:
-  /// The first weight is above 0, and the sum of all is below 2^64.
+  /// The first weight must be positive, and the sum must be below 2^64.
   explicit WeightedNumbers(std::vector<std::uint64_t> weights);
   /// Zipf's law: number n of `count` has the weight (n + 1)^-exponent.
   static WeightedNumbers zipf(std::uint32_t count, double exponent);
@@ -35,8 +35,8 @@ class WeightedNumbers {
   }
 
  private:
-  std::vector<std::uint64_t> cumulative_;  ///< by number: the largest random bits that draw it
-  std::vector<std::uint32_t> guide_;  ///< by the first random bits: the first number to look at
+  std::vector<std::uint64_t> cumulative_;  ///< CDF scaled to 2^64, inclusive
+  std::vector<std::uint32_t> guide_;       ///< start of the search, indexed by the top random bits
   int shift_;
 };
 
@@ -48,14 +48,14 @@ struct Video {
   static Video of(const Request& r) { return {.key = r.key, .rising = r.detail().hash != 0}; }
 };
 
-/// The videos of a creator, or of a tag. They lie together in a table that is partitioned by
-/// creator or by tag.
+/// The videos of one creator or tag, which share a partition key (or several, if salted) in a table
+/// partitioned by that property.
 struct VideoGroup {
   std::uint64_t id{};
-  std::uint32_t places{1};  ///< over how many partition keys the videos are spread
-  double videos{};          ///< about how many videos there are
+  std::uint32_t places{1};  ///< number of partition keys (salts)
+  double videos{};          ///< expected number of videos
 
-  /// Some record of a place, to find the nodes that hold the place.
+  /// An arbitrary record key with the i-th partition key, for routing.
   Key any_record(std::uint32_t i) const { return key(i, id + i); }
   Key record(const Key& video) const {
     return key(video.hash % places, spread_bits(video.hash ^ id));
@@ -68,26 +68,25 @@ struct VideoGroup {
   Key place(std::uint32_t i) const { return any_record(i); }
 };
 
-/// A page of a list of videos, and what a request reads for it.
+/// The query plan for one page of a video list.
 struct Listing {
-  VideosBy order{};    ///< which table is read; if no table has this order, every partition is read
-  VideoGroup group{};  ///< the creator or tag whose videos are looked through
-  double shown{1};     ///< the share of the group's videos that belong to the list
+  VideosBy order{};       ///< table to read; scatter-gather if no table is partitioned this way
+  VideoGroup group{};     ///< the creator or tag whose videos are scanned
+  double shown{1};        ///< selectivity: share of the scanned videos that match
   std::uint32_t page{1};  ///< the page's number, from 1
 
-  /// How many entries one place, or one partition, reads for the page: at most
-  /// VideoConfig::kMostRead.
+  /// Entries that one partition reads for the page; at most VideoConfig::kMaxRowsRead.
   double rows_each(const VideoConfig& config) const;
-  /// How many entries `places` places read together: no more than there are.
+  /// Entries that `places` partitions read in total, capped by the entries that exist.
   std::uint32_t rows(const VideoConfig& config, double places) const;
 };
 
-/// Knows who made a video, and which tags it has. Both are computed from the video's key and never
-/// stored, or come from the user's list. Creators and tags are numbers from 0.
+/// The creator and tags of each video, either derived from the video's key without being stored, or
+/// read from the user's catalog file. Creators and tags are numbered from 0.
 class Catalogue {
  public:
   struct Tags {
-    std::array<std::uint32_t, VideoConfig::kMaxTags> all{};  ///< the tags, which are all different
+    std::array<std::uint32_t, VideoConfig::kMaxTags> all{};  ///< distinct tags
     std::uint32_t n{};
 
     std::uint32_t operator[](std::uint32_t i) const { return all[i]; }
@@ -106,23 +105,23 @@ class Catalogue {
   /// The tags of a video after its last edit, whose number is `edit`; 0: it was never edited. An
   /// edit replaces the last tag.
   Tags tags(const Key& video, std::uint64_t edit = 0) const;
-  /// One of a video's tags before any edit. If the video has none, a tag of other videos.
+  /// One of a video's original tags, or a random tag if the video has none.
   std::uint32_t tag(const Key& video, std::uint64_t which) const;
 
-  // What a request reads that lists videos: those of the creator of its key, of a tag that its
-  // client has seen there, or of both.
+  // Query plans for listing videos by the creator of the request's video, by one of that video's
+  // tags, or by both.
   Listing list_of_creator(const Request& request) const;
   Listing list_of_tag(const Request& request) const;
   Listing list_of_creator_and_tag(const Request& request) const;
 
-  /// How many pairs of a video and one of its tags there are.
+  /// The mean number of tags per video; all_tags() is the number of (video, tag) pairs.
   double mean_tags() const { return mean_tags_; }
   double all_tags() const { return videos_ * mean_tags_; }
   double videos() const { return videos_; }
-  /// The i-th pair of a video and one of its tags: the video's number, and which of its tags it is.
-  /// The first n pairs are a fair sample for any n.
+  /// The i-th (video, tag) pair, as the video's number and the tag's index within the video. The
+  /// first n pairs are a fair sample for any n.
   std::pair<std::uint64_t, std::uint64_t> tagged(std::uint64_t i) const;
-  /// The user's list; null if videos are drawn.
+  /// The user's catalog file; null if videos are generated.
   const VideoList* list() const { return list_ ? &*list_ : nullptr; }
 
   // Compatibility aliases.

@@ -24,15 +24,15 @@ namespace shardsim {
 
 namespace {
 
-/// What the video system has counted since its measurement began.
+/// Counters of the video system since the end of the warm-up.
 struct VideoCounts {
   std::uint64_t views{};       ///< views that were added to counters
   std::uint64_t views_lost{};  ///< views that a crash lost before they were written
-  std::uint64_t cached{};      ///< how often a node had the asked top list in its memory
+  std::uint64_t cached{};      ///< top lists served from a node's cache
 };
 
-/// The metrics of the `video` system. `in_outbox` is how many changes wait in the outbox, `lag` how
-/// long changes take until all indexes have them.
+/// The metrics of the `video` system. `in_outbox` is the outbox backlog, and `lag` the time until a
+/// change has reached all indexes.
 void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexFaults& faults,
                      const KaplanMeier& lag, MetricSink& sink) {
   sink.integer("views_counted", c.views, "Views that the counters have.");
@@ -50,7 +50,7 @@ void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexF
                sink, "all indexes have a change");
 }
 
-/// The videos from before the run, in a table that is partitioned by `by`.
+/// The initial contents of a table partitioned by `by`.
 class VideosAtStart final : public Keys {
  public:
   VideosAtStart(const Workload& videos, const Catalogue& catalogue, VideosBy by)
@@ -80,9 +80,8 @@ class VideosAtStart final : public Keys {
   VideosBy by_;
 };
 
-/// Keeps videos in one table, their counters of views in a second one, and index entries in tables
-/// that are partitioned by another property, if there are global indexes. A request for a list asks
-/// the table that has its videos together; if there is none, it asks every partition.
+/// The video system: a primary table, a table of view counters, and one table per global secondary
+/// index. A list query uses the table partitioned by its property, or falls back to scatter-gather.
 class Videos final : public ServiceByTable<Videos> {
  public:
   static const OperationOf<Videos, void (VideoStream::*)(Request&) const> kOperations[];
@@ -91,14 +90,14 @@ class Videos final : public ServiceByTable<Videos> {
 
   void report(SystemReport& report) const override;
   void describe_metrics(MetricSink& sink) const override;
-  /// The copies of the video itself, not of its index entries.
+  /// The replicas of the video record, excluding its index entries.
   std::vector<HeldCopy> copies_of(const Request& request) const override;
 
  protected:
   void written_by(const Request& request, std::vector<Write>& all) const override;
 
  private:
-  // Functions that say where requests go.
+  // Request routing.
   Route route_to_any_node(const Request& r);
   Route route_to_video(const Request& r) { return {videos_, video_key(Video::of(r))}; }
   Route route_by_id(const Request& r);
@@ -113,8 +112,8 @@ class Videos final : public ServiceByTable<Videos> {
     return route_list(r, catalogue_.list_of_creator_and_tag(r));
   }
 
-  /// The key for something that a node has in its memory. After a crash the node gets other keys,
-  /// so that what it had before is lost.
+  /// The key of an item in a node's volatile memory. It includes the node's incarnation, so a crash
+  /// invalidates all of the node's items.
   Key node_local_key(NodeId node, std::uint64_t what) const;
 
   Key video_key(const Video& video) const;
@@ -148,10 +147,10 @@ class Videos final : public ServiceByTable<Videos> {
     return config_.view_batch > Duration{0} ? add_to_batch(coordinated)
                                             : write(coordinated, view_write(coordinated.request()));
   }
-  /// `edit` is the number of the edit that causes the write; 0: no edit does.
+  /// `edit` is the number of the edit that causes the write, or 0 for an upload or a view.
   Task<Reply> write(CoordinatedRequest coordinated, Write first, std::uint64_t edit = 0);
   Process write_via_outbox(Attempt attempt, NodeId node, EntryWrites change);
-  /// The writes that a counted view causes in top lists.
+  /// The index writes that update top-list rankings after a view.
   VideoIndexes::Due ranking_updates(const Request& r) const;
   Task<Reply> add_to_batch(CoordinatedRequest coordinated);
   Process write_batch(Attempt attempt, NodeId node);
@@ -163,10 +162,9 @@ class Videos final : public ServiceByTable<Videos> {
   Table* videos_{};
   Table* counters_{};
   Outbox outbox_;
-  KeyMap<std::uint64_t> batches_;  ///< by node and video: views that the node has not written yet
-  KeyMap<Time>
-      top_list_expiry_;  ///< by node, tag and page: until when the node's top list is valid
-  /// The places that a list reads from; a member so that requests allocate nothing.
+  KeyMap<std::uint64_t> batches_;  ///< buffered views per node and video
+  KeyMap<Time> top_list_expiry_;   ///< per node, tag and page
+  /// Scratch buffer, reused so that requests do not allocate.
   std::vector<Key> scan_keys_;
   VideoCounts counts_;
 };
@@ -194,7 +192,7 @@ Videos::Videos(const StoreConfig& store, const VideoConfig& config, const System
 
 void Videos::report(SystemReport& report) const {
   Service::report(report);
-  report.diverted = true;  // only some requests go to the nodes that hold their video
+  report.diverted = true;  // not all requests are routed by their video
 }
 
 void Videos::describe_metrics(MetricSink& sink) const {
@@ -205,7 +203,7 @@ std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
   return videos_->shards().copies_of(video_key(Video::of(request)));
 }
 
-// Functions that say where records are kept.
+// Keys and routing.
 
 Key Videos::video_key(const Video& video) const {
   if (config_.partition_by == VideosBy::video) return video.key;
@@ -270,12 +268,12 @@ Route Videos::route_list(const Request& r, const Listing& list) {
 
 Route Videos::route_tag_list(const Request& r) {
   const Listing list = catalogue_.list_of_tag(r);
-  // If nodes remember top lists, the requests for a tag go to the same nodes.
+  // With top-list caching, route all requests for a tag to the same nodes.
   const bool cached = indexes_.table_by(list.order) == nullptr && config_.top_refresh > Duration{0};
   return cached ? Route{videos_, list.group.any_record(0)} : route_list(r, list);
 }
 
-// Functions that read videos and lists.
+// Reads.
 
 Task<Reply> Videos::find(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
@@ -298,8 +296,8 @@ Task<Reply> Videos::find_via_lookup_table(CoordinatedRequest coordinated) {
   co_return both;
 }
 
-/// Reads a page of a list from all places that have some of its videos. The top n videos of all are
-/// among the top n of each place, so each place reads n entries, or all that it has.
+/// Reads one page of a list from every partition that holds part of it. The global top n are among
+/// each partition's top n, so each partition reads up to n entries.
 Task<Reply> Videos::list(CoordinatedRequest coordinated, const Listing& list) {
   Table* const index = indexes_.table_by(list.order);
   if (index == nullptr) {
@@ -320,7 +318,7 @@ Task<Reply> Videos::cached_top_list(CoordinatedRequest coordinated, Listing list
       ++counts_.cached;
       co_return Reply{};
     }
-    // This request reads the list again. Until it has, others get the old one.
+    // This request refreshes the cached list; meanwhile others get the stale one.
     *expiry = simulation().now() + config_.top_refresh;
   }
   const Reply found = co_await list(coordinated, listing);
@@ -337,7 +335,7 @@ Task<Reply> Videos::sum_of_views(CoordinatedRequest coordinated) {
                               VideoConfig::kCounter);
 }
 
-// Functions that write videos and views.
+// Writes.
 
 Task<Reply> Videos::edit(CoordinatedRequest coordinated) {
   const Reply found = co_await find(coordinated);
@@ -349,9 +347,8 @@ Task<Reply> Videos::edit(CoordinatedRequest coordinated) {
   co_return both;
 }
 
-/// Writes a video or a view, then the index entries that must be written before the client is
-/// answered. Entries that a crash or a failure leaves unwritten come from the outbox, as do those
-/// of indexes that are written later.
+/// Writes a video or a view, then the synchronous index entries. The outbox delivers the
+/// asynchronous entries, and any synchronous ones that a crash or failure left unwritten.
 Task<Reply> Videos::write(CoordinatedRequest coordinated, Write first, std::uint64_t edit) {
   const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
   Reply done = co_await first.table->put(coordinated, first.key, first.size);
@@ -407,8 +404,8 @@ Process Videos::write_batch(Attempt attempt, NodeId node) {
 VideoIndexes::Due Videos::ranking_updates(const Request& r) const {
   if (!config_.rank_by_views) return {};
   if (config_.has_table_by(VideosBy::tag)) return indexes_.viewed(r);
-  // Top lists come from each partition's local index, which needs the views where the video is. If
-  // its counters are elsewhere, the sum is written to the video too.
+  // Local tag indexes need the view count on the video's partition. If the counters are elsewhere,
+  // the count is also written to the video record.
   VideoIndexes::Due due;
   if (!config_.counter_is_colocated()) {
     due.now.add(videos_, video_key(Video::of(r)), VideoConfig::kEntry);
@@ -478,7 +475,7 @@ class VideoFactory final : public StoreFactory {
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
     SystemSize all = StoreFactory::size(cluster, workload, duration);
-    double tables = 2;  // there is a table of videos and one of their counters
+    double tables = 2;  // videos and view counters
     for (const VideosBy by : VideoConfig::kOrders) tables += config_.indexed(by) ? 1 : 0;
     all.partitions *= tables;
     all.keys_looked_up *= tables;

@@ -11,25 +11,30 @@
 
 namespace shardsim {
 
-/// The property of a video that decides where it, or its entry in an index, is kept. Whole videos
-/// are kept by one of the first three.
+// Settings of the video system, which models the metadata store of a video site. The primary table
+// is partitioned by video id, creator or tag. A query by another property uses either local indexes
+// (scatter-gather) or a global secondary index, which is updated synchronously or through an
+// outbox. The model also covers sharded and batched view counters, cached top lists and pagination.
+
+/// The partition key of the primary table or of an index. The primary table uses one of the first
+/// three.
 enum class VideosBy : std::uint8_t { video, creator, tag, creator_and_tag };
 
 /// How a video is found by its id if videos are partitioned by creator or tag.
 enum class VideoLookup : std::uint8_t { local, lookup, in_id };
 
-/// How videos are found by creator or tag if they are not partitioned by it.
+/// The kind of secondary index on a property other than the partition key.
 enum class VideoIndex : std::uint8_t {
-  local,  ///< each partition has an index of its own videos, so every partition is asked
-  /// An index table is partitioned by this property, and written before the client is answered.
+  local,  ///< each partition indexes its own videos; queries scatter-gather
+  /// An index table partitioned by this property, updated synchronously.
   global,
-  later,  ///< like global, but the index table is written from an outbox after the answer
+  later,  ///< like global, but updated asynchronously from an outbox
 };
 
-/// What is read for the second and later pages of a list.
+/// The pagination method of lists.
 enum class Paging : std::uint8_t {
-  cursor,  ///< only the page itself: the request names the last video of the page before
-  offset,  ///< all pages up to this one
+  cursor,  ///< reads one page, starting after the previous page's last video
+  offset,  ///< reads all pages up to the requested one
 };
 
 /// The `video` section of a config.
@@ -54,7 +59,7 @@ struct VideoConfig {
   std::uint32_t counter_shards{1};
   Duration view_batch{0};
   bool rank_by_views{};
-  /// The file with the user's own videos, and the names of its columns.
+  /// The user's catalog file and its column names.
   struct Listed {
     bool on{};
     std::string file{};
@@ -65,13 +70,13 @@ struct VideoConfig {
 
     void describe(Fields& f);
   } catalogue{};
-  /// A creator whom nobody knew becomes popular.
+  /// A previously unknown creator who goes viral.
   struct Rising {
     bool on{};
-    Duration at{0};                 ///< when the creator begins to become popular
-    Duration over{10'000'000'000};  ///< how long that takes
-    double share{0.3};              ///< the creator's share of all requests, in the end
-    std::uint32_t videos{100};      ///< how many videos of the creator people watch
+    Duration at{0};                 ///< start of the ramp-up
+    Duration over{10'000'000'000};  ///< duration of the ramp-up
+    double share{0.3};              ///< the creator's final share of the requests
+    std::uint32_t videos{100};      ///< number of the creator's videos that are requested
   } rising{};
 
   static constexpr std::array<VideosBy, 4> kOrders{VideosBy::video, VideosBy::creator,
@@ -81,25 +86,25 @@ struct VideoConfig {
   /// The size of a video's entry in an index and in a list: its id, title and views.
   static constexpr Bytes kEntry{100};
   static constexpr Bytes kCounter{16};
-  /// The most entries that a place reads for a list.
+  /// Limit on the entries that one partition reads for a list.
   static constexpr double kMaxRowsRead = 10'000;
-  /// A tag with more than this share of all tags on videos is spread over `tag_salts` places.
+  /// A tag with more than this share of all tag uses is spread over `tag_salts` partition keys.
   static constexpr double kHotTagShare = 0.01;
 
-  /// Whether a table is partitioned by this property: the videos' own, or an index.
+  /// Whether the primary table or a global index is partitioned by this property.
   bool has_table_by(VideosBy by) const;
   /// Whether an index table is partitioned by this property.
   bool indexed(VideosBy by) const { return by != partition_by && has_table_by(by); }
-  /// Whether that index is written after the client has its answer.
+  /// Whether the index on this property is updated asynchronously.
   bool later(VideosBy by) const { return by != partition_by && index(by) == VideoIndex::later; }
   /// Whether a video has one counter, on the same nodes as the video.
   bool counter_is_colocated() const {
     return partition_by == VideosBy::video && counter_shards == 1;
   }
   void describe(Fields& f);
-  /// Says which settings contradict each other or have no effect.
+  /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
-  /// Settings that may help against popular tags, creators and videos.
+  /// Candidate mitigations for hot tags, creators and videos.
   static std::vector<Remedy> remedies();
 
   // Compatibility aliases.
@@ -111,7 +116,7 @@ struct VideoConfig {
   bool counted_in_place() const { return counter_is_colocated(); }
 
  private:
-  /// The index in this order, which is not VideosBy::video.
+  /// The kind of index on `by`, which must not be VideosBy::video.
   VideoIndex index(VideosBy by) const;
   void describe_partitioning(Fields& f);
   void describe_lists(Fields& f);

@@ -80,8 +80,8 @@ void VideoIndexes::change_tags(const Request& request, const Changed& was, const
   }
   for (const VideosBy by : kByTags) {
     if (!config_.has_table_by(by)) continue;
-    // A copy has the whole video, so each edit writes all copies. An entry changes only with its
-    // tag.
+    // With partitioning by tag, each tag holds a full copy of the video, so an edit rewrites all
+    // copies. An index entry changes only with its tag.
     const bool copies = config_.partition_by == by;
     const bool all = copies || (is.uploaded && !was.uploaded);
     const std::uint32_t from = all ? first_entry(by) : replaced ? last : last + 1;
@@ -105,7 +105,7 @@ void VideoIndexes::written(const EntryWrites& change) {
 
 IndexFaults VideoIndexes::faults() const {
   IndexFaults faults;
-  std::uint64_t expected_entries = 0;  // how many entries exist that should exist
+  std::uint64_t expected_entries = 0;  // existing entries that belong in an index
   videos_.each([&](std::uint64_t hash, const Changed& video) {
     const Key key{.hash = hash, .position = 0};
     bool missing = false;

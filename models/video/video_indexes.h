@@ -14,10 +14,9 @@ namespace shardsim {
 
 /// The writes to index entries that one change of a video causes.
 struct EntryWrites {
-  /// Version of the changed video: of two writes to the same entry, the newer one counts.
+  /// Version of the changed video; the last writer wins on each entry.
   Version by{};
-  /// How many writes, from the first one on, delete their entries. The others create or update
-  /// theirs.
+  /// The first `deletions` writes delete their entries; the rest insert or update.
   std::uint32_t deletions{};
   std::uint32_t n{};  ///< how many writes there are
   std::array<Write, 2 * VideoConfig::kMaxTags + 4> writes{};
@@ -26,15 +25,14 @@ struct EntryWrites {
   std::span<const Write> all() const { return std::span{writes}.first(n); }
 };
 
-/// How the indexes differ from the videos.
+/// Inconsistencies between the indexes and the primary table.
 struct IndexFaults {
   std::uint64_t missing{};    ///< videos without one of their entries
   std::uint64_t left_over{};  ///< entries under tags that their video no longer has
 };
 
-/// Knows which entries a video has in index tables, and which of them are written, for all videos
-/// that were uploaded or edited in this run. Videos that were never changed have all their entries,
-/// and take no memory here.
+/// Tracks the expected and the written index entries of every video uploaded or edited in this run.
+/// Unchanged videos are assumed to be fully indexed and take no memory.
 class VideoIndexes {
  public:
   VideoIndexes(const VideoConfig& config, const Catalogue& catalogue)
@@ -43,21 +41,20 @@ class VideoIndexes {
   Table*& table_by(VideosBy order) { return tables_[static_cast<std::size_t>(order)]; }
   Table* table_by(VideosBy order) const { return tables_[static_cast<std::size_t>(order)]; }
 
-  /// The entries that indexes have to write before the client is answered, and those that they
-  /// write later.
+  /// Pending index writes: synchronous (`now`) and asynchronous (`later`).
   struct Due {
     EntryWrites now{};
     EntryWrites later{};
   };
-  /// Call this when a request has written its video, by the edit with this number, or by an upload
-  /// if the number is 0.
+  /// Records a write of the request's video and returns the index writes that it causes. `edit` is
+  /// the edit's number, or 0 for an upload.
   Due changed(const Request& request, Version version, std::uint64_t edit);
-  /// Call this when a request has counted a view, which moves the video in the top lists of all its
-  /// tags. The writes have no version, since they neither create nor delete an entry.
+  /// Returns the writes that re-rank a viewed video under each of its tags. They have no version,
+  /// since they neither create nor delete an entry.
   Due viewed(const Request& request) const;
-  /// Adds the entries that an upload writes, or an edit, which replaces the last tag.
+  /// Appends to `all` the index writes of an upload, or of an edit, which replaces the last tag.
   void entries_of(const Request& request, bool edit, std::vector<Write>& all) const;
-  /// Notes that the indexes have written all entries of a change.
+  /// Records that all index writes of a change have completed.
   void written(const EntryWrites& change);
   IndexFaults faults() const;
 
@@ -76,13 +73,13 @@ class VideoIndexes {
   /// An entry that was written in this run.
   struct Entry {
     Version by{};   ///< the version of the video that wrote it last
-    bool exists{};  ///< whether the entry exists: it may have been deleted
+    bool exists{};  ///< false if deleted
   };
-  /// The orders in which a video has an entry for each of its tags.
+  /// The indexes in which a video has one entry per tag.
   static constexpr std::array kByTags{VideosBy::tag, VideosBy::creator_and_tag};
 
-  /// The first tag whose entry is apart from the video. If videos are partitioned by tag, the copy
-  /// under the first tag is the video itself.
+  /// The index of the first tag that has a separate entry. With partitioning by tag, the copy under
+  /// tag 0 is the primary record.
   std::uint32_t first_entry(VideosBy by) const { return by == config_.partition_by ? 1 : 0; }
   Key entry(VideosBy by, const Video& video, std::uint32_t tag) const;
   void change_tags(const Request& request, const Changed& was, const Changed& is, Due& due) const;

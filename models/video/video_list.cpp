@@ -17,12 +17,12 @@ namespace shardsim {
 
 namespace {
 
-/// Names are numbered together, since cache misses take most of the time.
+/// Cache misses dominate, so names are numbered in batches.
 constexpr std::size_t kNamesPerBatch = 64;
 constexpr std::size_t kRowsBeforeReserve = 65'536;
 
-/// Numbers names, by their hashes, in the order in which they first come, and counts how often each
-/// comes. Adds the numbers to `numbers`.
+/// Assigns ids to name hashes in order of first appearance, appends the ids to `numbers`, and
+/// counts each name's occurrences. Clears `hashes`.
 void assign_name_ids(std::vector<std::uint64_t>& hashes, NameNumbers& names,
                      std::vector<std::uint64_t>& occurrences, LargeVector<std::uint32_t>& numbers) {
   for (const std::uint64_t hash : hashes) names.fetch(hash);
@@ -55,7 +55,7 @@ std::string_view without_brackets(std::string_view text) {
   return list ? text.substr(1, text.size() - 2) : text;
 }
 
-/// The first kMostTags different tags in a text like "cats|music".
+/// The first kMaxTags distinct tags in a text like "cats|music".
 std::vector<std::string_view> tags_in(std::string_view text, char separator) {
   std::vector<std::string_view> all;
   text = without_brackets(text);
@@ -75,7 +75,7 @@ struct Row {
   std::uint64_t views{};
 };
 
-/// Reads the rows of a catalogue. The texts of a row are valid until the next one is read.
+/// Reads the rows of a catalog file. A row's string views are valid until the next row is read.
 class Rows {
  public:
   Rows(const std::string& path, const VideoConfig::Listed& config)
@@ -109,7 +109,7 @@ class Rows {
   [[noreturn]] void fail(const std::string& what) const {
     throw UsageError(fmt::format("{}:{}: {}", config_.file, table_.line(), what));
   }
-  /// What stands between tags: bars, or semicolons or commas where no row has a bar.
+  /// Detects the tag separator: '|', or ';' or ',' if no row contains '|'.
   char tag_separator() const {
     bool semicolon = false;
     bool comma = false;
@@ -122,7 +122,7 @@ class Rows {
   }
   std::string layout() const { return table_.layout(); }
   std::uint64_t line() const { return table_.line(); }
-  /// How many rows the file may have, if the others are as long as the first ones.
+  /// Extrapolates the file's row count from the length of the first `rows` rows.
   std::uint64_t estimated_rows(std::uint64_t rows) const {
     return std::min(table_.text().bytes().plain_size() / (bytes_ / rows), std::uint64_t{1} << 28);
   }
@@ -131,7 +131,7 @@ class Rows {
   const VideoConfig::Listed& config_;
   TableReader table_;
   NumberColumn views_;
-  std::uint64_t bytes_{};  ///< about as many as the rows had so far
+  std::uint64_t bytes_{};  ///< approximate size of the rows read so far
 };
 
 }  // namespace
@@ -178,7 +178,7 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
     if (all_tags > UINT32_MAX) rows.fail("there are more than 2^32 tags");
     if (read.size() == kNamesPerBatch) number_all();
     if (videos_.size() == kRowsBeforeReserve) {
-      // Take the memory for all videos at once.
+      // Reserve memory for the estimated number of videos.
       const std::uint64_t all = rows.estimated_rows(kRowsBeforeReserve);
       videos_.reserve(all);
       numbers_.reserve(all);
@@ -212,7 +212,7 @@ void VideoList::sort_by_views() {
   LargeVector<std::uint32_t> tags;
   tags.reserve(tags_.size());
   for (std::size_t i = 0; i < order.size(); ++i) {
-    // Cache misses take most of the time.
+    // Cache misses dominate, so prefetch ahead.
     constexpr std::size_t kAhead = 16;
     if (i + 2 * kAhead < order.size()) prefetch_line(&videos_[order[i + 2 * kAhead]]);
     if (i + kAhead < order.size()) prefetch_line(this->tags(order[i + kAhead]).data());

@@ -14,34 +14,33 @@
 
 namespace shardsim {
 
-/// The user's own videos from a file, sorted by views, the most viewed first. Creators and tags are
-/// numbered in the order in which the file names them. Takes about 40 bytes for each video, its
-/// name, and 4 bytes for each of its tags.
+/// A video catalog read from the user's file, sorted by descending views. Creators and tags are
+/// numbered in order of first appearance. Takes about 40 bytes per video, plus its name and 4 bytes
+/// per tag.
 class VideoList {
  public:
-  /// Reads the file at `path`. Messages call it `config.file`. Throws UsageError if the file or one
-  /// of its lines can't be read.
+  /// Reads the file at `path`; `config.file` is its name in messages. Throws UsageError if the file
+  /// is unreadable or malformed.
   VideoList(const std::string& path, const VideoConfig::Listed& config, NameHash hash_of_name);
 
   std::size_t size() const { return videos_.size(); }
-  /// How the file was read, for people.
+  /// A human-readable summary of how the file was parsed.
   const std::string& how_read() const { return read_; }
   Key key(std::size_t i) const;
   std::string_view name(std::size_t i) const { return names_[i]; }
   std::uint64_t views(std::size_t i) const { return videos_[i].views; }
   std::uint32_t creator(std::size_t i) const { return videos_[i].creator; }
-  /// The tags of a video: at most VideoConfig::kMostTags, all different.
+  /// The distinct tags of a video; at most VideoConfig::kMaxTags.
   std::span<const std::uint32_t> tags(std::size_t i) const {
     const std::size_t first = videos_[i].first_tag;
     const std::size_t end = i + 1 < size() ? videos_[i + 1].first_tag : tags_.size();
     return std::span{tags_}.subspan(first, end - first);
   }
-  /// The number of a video in the list. For a video that is not in the list, the number of some
-  /// other one, always the same.
+  /// The index of a video in the list. An unknown video maps deterministically to a listed one.
   std::size_t number(const Key& video) const;
 
   std::size_t all_tags() const { return tags_.size(); }
-  /// The i-th tag of all: the number of the video that has it, and which of the video's tags it is.
+  /// The i-th (video, tag) pair, as the video's index and the tag's index within the video.
   std::pair<std::size_t, std::size_t> tagged(std::size_t i) const;
 
   /// How many videos each creator has, and how many each tag has.
@@ -51,10 +50,10 @@ class VideoList {
  private:
   struct VideoRecord {
     std::uint64_t views{};
-    std::uint32_t first_tag{};  ///< where its tags begin in tags_; they end where the next begin
+    std::uint32_t first_tag{};  ///< offset of the video's tags in tags_
     std::uint32_t creator{};
   };
-  /// Puts the most viewed videos first. Equals stand as in the file.
+  /// Stable sort by descending views.
   void sort_by_views();
 
   LargeVector<VideoRecord> videos_;

@@ -70,7 +70,7 @@ void VideoStream::shape(Request& request) {
   const bool uploads = operations_[request.operation.index()].new_key;
   ask_(*this, request);
   if (views_) choose_by_views(request, uploads);
-  // The key of the drawn video depends on the seed, so this chance does too.
+  // The drawn video's key depends on the seed, so this hash does too.
   const std::uint64_t hash = spread_bits(request.key.hash ^ spread_bits(request.id.value));
   last_was_rising_ = !uploads && unit(hash) < rising_share(request.intended_start - kStart);
   request.detail() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};

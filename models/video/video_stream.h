@@ -11,15 +11,15 @@
 
 namespace shardsim {
 
-/// Turns requests whose keys are videos into requests of the video system. With the user's own
-/// list, videos are drawn in proportion to their views. A request that lists a creator or a tag has
-/// a video of it as its key. From some moment on, a growing share of the requests is for the rising
-/// creator's videos, if there is one.
+/// Turns requests whose keys are videos into requests of the video system. With a catalog file,
+/// videos are drawn in proportion to their views. The key of a list request is a video of the
+/// listed creator or tag. If a rising creator is configured, a growing share of the requests is
+/// redirected to that creator's videos.
 class VideoStream final : public DerivedWorkload {
  public:
-  /// Calls the one of the functions below that the request's operation names.
+  /// Dispatches to the request-size function of the request's operation.
   using Ask = void (*)(const VideoStream& stream, Request& request);
-  /// `list` has the user's own videos, if there are any.
+  /// `list` is the user's catalog, if there is one.
   VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& input,
               const VideoConfig& config, std::optional<VideoList> list, Ask ask);
 
@@ -47,7 +47,7 @@ class VideoStream final : public DerivedWorkload {
     }
     return files;
   }
-  // Functions that say how many records a request reads or writes, and of which size.
+  // Request sizes: the number and size of the records that an operation reads or writes.
   void video(Request& r) const { r.rows = 1; }
   void counter(Request& r) const {
     r.rows = 1;
@@ -73,7 +73,7 @@ class VideoStream final : public DerivedWorkload {
   Ask ask_;
   VideoConfig config_;
   Catalogue catalogue_;
-  /// Draws listed videos by their views; empty if the workload draws videos.
+  /// Draws catalog videos by their views; empty if the underlying workload chooses the videos.
   std::optional<WeightedNumbers> views_;
   Popularity popularity_;  ///< the popularity of the listed videos
   RandomStream stream_;

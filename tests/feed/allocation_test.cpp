@@ -1,5 +1,5 @@
-// Goal: neither reads nor the delivery of posts to timelines allocate memory. Method: as for the
-// store, in a part of a run in which no hash table doubles: between 600 and 780 posts.
+// Goal: neither reads nor fan-out allocate. Method: count allocations in a part of a run in which
+// no hash table grows: between 600 and 780 posts.
 #include <gtest/gtest.h>
 
 #include "sim/tools/config/config_file.h"

@@ -1,5 +1,5 @@
-// Goal: every follower sees each post under every fan-out, whatever crashes meanwhile. Method:
-// whole runs over a small graph, by their results and by the posts that each reader saw.
+// Goal: every follower sees each post under every fan-out strategy, despite crashes. Method: full
+// runs over a small graph, checking the metrics and the posts that each reader saw.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -39,8 +39,8 @@ std::uint64_t seeded_draw(std::uint64_t seed, std::uint64_t i, std::uint64_t n) 
   return below(stream.bits({.request = i}).a, n);
 }
 
-/// A hundred users who follow each other, the first users more often than the last. One of them
-/// posts or reads each second.
+/// Writes a graph of 100 users, skewed toward following the first ones, and a trace with one post
+/// or timeline read per second.
 class SmallWorld {
  public:
   SmallWorld() {
@@ -72,7 +72,7 @@ class SmallWorld {
   }
   std::map<std::uint64_t, std::set<std::uint64_t>> followers;
   std::vector<std::uint64_t> authors;  ///< by post
-  /// By read of a home timeline: the newest post that it must show.
+  /// For each timeline read, the newest post that it must show.
   std::vector<std::uint64_t> shown;
   std::map<std::uint64_t, std::uint64_t> newest;
 };
@@ -106,13 +106,13 @@ TEST(Feed, MostFollowedSettingCapsWritesToOneTimeline) {
                             R"("duration": "4s", "cluster": { "nodes": 4 },
       "workload": { "arrivals": { "rate": "1k/s" }, "mix": { "post": 1 },
                     "keys": { "distribution": "uniform" } })")["feed"];
-  // He gets a tenth of some 4,000 posts. Five standard errors are 0.024, with a false alarm in 6e-7
-  // of all runs.
+  // The reader gets a tenth of about 4,000 posts. The tolerance of 0.024 is five standard errors
+  // (false failure rate 6e-7).
   EXPECT_NEAR(m["deliveries"].get<double>() / m["posts"].get<double>(), 0.1, 0.024);
 }
 
-// Of a million users who post alike, the most followed would not post by himself. His 200,000
-// followers are 50,000 entries of 1 us for each of four nodes with one server.
+// With a million equally active users, the most followed would not post without `watch`. The
+// 200,000 followers mean 50,000 timeline writes of 1 us on each of four single-core nodes.
 TEST(Feed, ReportsDeliveryLagOfWatchedUser) {
   const auto watched = [](const std::string& feed) {
     return metrics_of(feed, R"("duration": "2s", "cluster": { "nodes": 4, "node": { "servers": 1,
@@ -162,8 +162,8 @@ TEST(Feed, TimelinesAreIdenticalUnderEveryFanOutStrategy) {
   }
 }
 
-/// Compares what each read of a home timeline showed with the newest post of all whom the reader
-/// follows. Nobody reads while a post is on its way.
+/// Checks that each timeline read shows the newest post of the reader's followees. Assumes that no
+/// read overlaps a fan-out.
 class TimelineChecker final : public RunObserver {
  public:
   explicit TimelineChecker(const SocialGraph& graph) : graph_(graph) {}
@@ -201,8 +201,7 @@ TEST(Feed, RateBasedFanOutShowsNewestPost) {
       graph->users());
   const std::string file = R"("graph": { "file": "graph.csv" }, "fan_out": )";
   std::uint64_t all = UINT64_MAX;
-  // From all followers to none: the more reads for each post are required, the fewer timelines are
-  // written.
+  // From full push to full pull: a higher reads_per_post threshold means fewer timeline writes.
   for (const char* fan_out : {R"("write")", R"("rates", "reads_per_post": 0.5)", R"("rates")",
                               R"("rates", "reads_per_post": 5)", R"("read")"}) {
     SCOPED_TRACE(fan_out);
@@ -240,7 +239,7 @@ TEST(Feed, FanOutSendsOneMessagePerPartition) {
   const Json m = metrics_of(R"("graph": { "file": "graph.csv" })", kSmallWorld);
   const Json singly = metrics_of(R"("graph": { "file": "graph.csv" }, "batch": 1)", kSmallWorld);
 
-  // The partitions of timelines, from the placement strategy itself.
+  // Compute the timeline partitions independently, from the placement strategy.
   PlacementInput input;
   input.replicas = 3;
   for (std::uint32_t i = 0; i < 7; ++i) {
@@ -295,7 +294,7 @@ TEST(Feed, DeliveriesEqualFollowerCountsInPowerLawGraph) {
   EXPECT_EQ(m["feed"]["backlog"], 0);
 }
 
-/// How many partitions an operation asks on 10 nodes.
+/// Expected partitions touched per operation on 10 nodes.
 struct FeedFanOut {
   const char* name;
   const char* feed;
@@ -328,8 +327,8 @@ TEST_P(TweetLayouts, TouchExpectedNumberOfPartitions) {
   EXPECT_EQ(m["requests"]["failed"]["total"], 0);
 }
 
-/// A burst of posts by users with five followers each, while nodes crash, join and leave, and
-/// messages get lost. After it the cluster has time to recover.
+/// Runs a burst of posts by users with five followers each, while nodes crash, join and leave and
+/// messages are lost, followed by time to recover.
 Json run_feed_with_faults(std::uint64_t seed, const std::string& feed) {
   std::uint64_t n = 0;
   const auto below = [&](std::uint64_t limit) { return seeded_draw(seed, n++, limit); };
@@ -373,7 +372,7 @@ TEST(Feed, AcknowledgedPostsReachAllFollowersDespiteFaults) {
     EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
     EXPECT_EQ(m["feed"]["backlog"], 0);
     EXPECT_EQ(m["feed"]["deliveries"], 5 * m["feed"]["posts"].get<std::uint64_t>());
-    // Each post counts once, though clients post again if an answer is lost.
+    // Each post counts once, although clients retry after a lost reply.
     EXPECT_GE(m["feed"]["posts"], m["ops"]["post"]["completed"]);
     EXPECT_LE(m["feed"]["posts"], m["ops"]["post"]["offered"]);
     posts += m["feed"]["posts"].get<std::uint64_t>();

@@ -1,5 +1,5 @@
-// Goal: a graph has the same edges from both sides, and as many as the power law or the file says.
-// Method: all edges of small graphs are listed from either side.
+// Goal: a graph's follower and followee lists describe the same edges, and match the power law or
+// the file. Method: enumerate all edges of small graphs in both directions.
 #include "models/feed/social_graph.h"
 
 #include <gtest/gtest.h>
@@ -38,8 +38,8 @@ Edges edges_from_follower_lists(const SocialGraph& graph) {
   return edges;
 }
 
-/// The first user for whom followers_among() differs from a count, for any number of users; nullopt
-/// if it is right for all.
+/// The first user for whom followers_among() differs from a brute-force count; graph.users() if
+/// there is none.
 std::uint64_t first_miscounted_user(const SocialGraph& graph) {
   for (std::uint64_t user = 0; user < graph.users(); ++user) {
     std::vector<std::uint64_t> before(graph.users() + 1);
@@ -54,8 +54,9 @@ std::uint64_t first_miscounted_user(const SocialGraph& graph) {
   return graph.users();
 }
 
-// 400 million tweets a day by 150 million users reached 345,000 timelines a second in 2012: 75 each
-// (Kleppmann, Designing data-intensive applications, chapter 1). The number grows with the users.
+// In 2012, 400 million tweets per day from 150 million users caused 345,000 timeline writes per
+// second: 75 per tweet (Kleppmann, Designing data-intensive applications, chapter 1). The fan-out
+// grows with the user count.
 TEST(SocialGraph, DefaultFanOutPerPostMatchesTwitter) {
   const auto graph = make_power_law({}, 2'000'000);
   double posts = 0;

@@ -1,5 +1,5 @@
-// Goal: requests for orders allocate no memory, unless they place new orders. Method: as for the
-// store, in a run that only reads and changes 2,000 orders.
+// Goal: order requests do not allocate, unless they place new orders. Method: count allocations in
+// a run that only reads and updates 2,000 orders.
 #include <gtest/gtest.h>
 
 #include "sim/tools/config/config_file.h"

@@ -1,5 +1,6 @@
-// Goal: orders are in the partitions that their key decides, and are found there. Once the outbox
-// is empty, all indexes have them, whatever crashed meanwhile. Method: the results of whole runs.
+// Goal: orders are stored in, and read from, the partitions of their key. Once the outbox has
+// drained, every index has every acknowledged order, despite crashes. Method: check the metrics of
+// full runs.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -30,7 +31,7 @@ Json metrics_of(const std::string& orders, const std::string& rest) {
 constexpr const char* kLightLoad = R"("duration": "1s", "cluster": { "nodes": 10 },
   "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10k" } })";
 
-/// How many partitions an operation asks: 1, the 4 places of a bucket of time, or all 10 nodes.
+/// Expected partitions touched per operation: 1, the 4 shards of a time bucket, or all 10 nodes.
 struct OrderFanOut {
   const char* name;
   const char* orders;
@@ -88,8 +89,7 @@ TEST(Orders, ReplayedCsvTraceReachesAllIndexes) {
   EXPECT_LT(m["orders"]["index_lag_us"]["max"], 200'000);
 }
 
-/// A burst of orders, while nodes crash, are cut off, join and leave. After it the cluster has time
-/// to recover.
+/// Runs a burst of orders while random nodes crash, join and leave, followed by time to recover.
 class RandomFaultRun {
  public:
   explicit RandomFaultRun(std::uint64_t seed) : seed_(seed) {}
@@ -141,7 +141,7 @@ TEST(Orders, AcknowledgedOrdersReachAllIndexesDespiteFaults) {
     EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
     EXPECT_EQ(m["orders"]["index_backlog"], 0);
     EXPECT_EQ(m["orders"]["without_entry"], 0);
-    // Each order counts once, though clients place it again if an answer is lost.
+    // Each order counts once, although clients retry after a lost reply.
     EXPECT_GE(m["orders"]["placed"], m["ops"]["place"]["completed"]);
     EXPECT_LE(m["orders"]["placed"], m["ops"]["place"]["offered"]);
     placed += m["orders"]["placed"].get<std::uint64_t>();
@@ -163,10 +163,10 @@ TEST(Orders, StayInDoubtUntilCoordinatorRecovers) {
             3);  // at most three crashes in a row, each up to a second
 }
 
-// After the order is written to both tables, a client waits for five more writes, one after the
-// other: the first table notes who takes part, the other prepares, the first decides, the other
-// commits, and the first notes the end. The coordinator has the first table, so its writes cost
-// 142 us and 117 us for a flush, and no message.
+// After writing both tables, two-phase commit adds five sequential writes: the primary table
+// records the participants, the index prepares, the primary decides, the index commits, and the
+// primary records completion. The primary table is local to the coordinator, so each of its writes
+// costs 142 us plus a 117 us flush, and no message.
 TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
   const auto mean = [](const std::string& orders) {
     return metrics_of(orders, R"("duration": "10s", "cluster": { "nodes": 8,
@@ -182,7 +182,7 @@ TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
   EXPECT_NEAR(phases, two + 3 * (142 + 117) + 2 * (two - one), 0.05 * phases);
 }
 
-// A partition gives 1,000 write units a second, and all entries of the index have one customer.
+// A partition provides 1,000 write units per second, and all index entries have the same customer.
 TEST(Orders, HotIndexPartitionLimitsWriteThroughput) {
   for (const char* index : {"global", "later"}) {
     const Json m = metrics_of(fmt::format(R"("partition_by": "order", "by_customer": "{}")", index),
@@ -202,19 +202,19 @@ TEST(Orders, LineItemsShareOneMessageButCostOneRecordEach) {
     "workload": { "arrivals": { "rate": "1k/s" }, "mix": { "place": 1 } })";
   const Json alone = metrics_of(R"("lines": 0)", places);
   const Json lines = metrics_of(R"("lines": 4)", places);
-  // Orders that are on their way at the end are the only difference.
+  // The only difference is the orders still in flight at the end.
   EXPECT_NEAR(lines["network"]["messages"].get<double>(),
               alone["network"]["messages"].get<double>(), 10);
   EXPECT_EQ(lines["orders"]["placed"], alone["orders"]["placed"]);
-  // An order with a head and four lines is five records. The cost of its bytes and of the
-  // coordinator stays the same.
+  // A header and four line items are five records. The per-byte and coordinator costs stay the
+  // same.
   const double work = lines["hotspot"]["node"]["mean"].get<double>() /
                       alone["hotspot"]["node"]["mean"].get<double>();
   EXPECT_GT(work, 4.3);
   EXPECT_LT(work, 5);
 }
 
-// The workload's own requests say who places how many orders.
+// The expected list lengths are counted from the generated requests.
 TEST(Orders, ListLengthIsCappedByExistingOrders) {
   const Scenario e = config_from_text(R"({ "system": "orders",
       "orders": { "past_orders": 3, "range_orders": 100, "batch_orders": "10M" },

@@ -1,6 +1,5 @@
-// Goal: events are in the partitions that their key decides, and each event is counted once on its
-// client's dashboard, whatever happens. Method: the results of whole runs are compared with closed
-// forms.
+// Goal: events go to the partitions of their key, and each is counted exactly once on its client's
+// dashboard, despite faults. Method: compare the metrics of full runs with closed forms.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -17,8 +16,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-/// How many partitions a request asks for a client's events of 12 hours. There are 10 nodes, and a
-/// bucket of time is an hour.
+/// Expected partitions touched by a 12-hour range query, with 10 nodes and one-hour buckets.
 struct RangeFanOut {
   const char* name;
   const char* events;
@@ -63,9 +61,9 @@ TEST(Analytics, WritesOneSumPerClientPaneAndPartition) {
   const Json whole = counted(R"("pane": "100ms")");
   const Json spread = counted(R"("pane": "100ms", "salts": 4)");
   const Json each = counted(R"("counting": "each_event")");
-  // A second has ten panes, one of which may be cut in two by its ends. Each pane has 400 events of
-  // three clients, so each of a client's four partitions has some in every whole pane. Events that
-  // are on their way when their pane is written come late.
+  // One second spans ten or eleven panes. A full pane has 400 events from three clients, so each of
+  // a client's four partitions gets some. Events still in flight when their pane is written count
+  // as late.
   const auto sums = [](const Json& a) {
     return a["count_writes"].get<std::uint64_t>() - a["late"].get<std::uint64_t>();
   };
@@ -119,8 +117,8 @@ TEST(Analytics, DistinctUserCountSurvivesReplayAfterCrash) {
   const Json exact = users("exact");
   const Json sketch = users("sketch");
   EXPECT_GT(sketch["consumers"]["read_again"], 0);
-  // Of n events, each is of any user. So e^(-n / 20,000) of the 20,000 users have none; the
-  // standard deviation is below 60.
+  // Each of the n events has a uniformly random user, so a share of e^(-n / 20,000) of the 20,000
+  // users has no event. The standard deviation is below 60.
   const double none = std::exp(-exact["events"].get<double>() / 20'000);
   EXPECT_NEAR(exact["distinct_users"].get<double>(), 20'000 * (1 - none), 400);
   // Six standard deviations.
@@ -143,8 +141,8 @@ TEST(Analytics, BatchShufflesOneSumPerGroupAndNode) {
   EXPECT_EQ(shuffled("\"1G\""), 60'000 * 16);
 }
 
-// The client has a sum in each partition for each pane, and all of them go to one dashboard. So
-// there must not be many partitions.
+// The heavy client produces one sum per partition and pane, all written to one dashboard, so the
+// default partition count must be small.
 TEST(Analytics, WChoicesBalancesHeavyClientWithoutFailures) {
   const Json m = metrics_of("analytics", R"("partition_by": "w_choices")",
                             R"("duration": "3s", "cluster": { "nodes": 12 },
@@ -155,8 +153,8 @@ TEST(Analytics, WChoicesBalancesHeavyClientWithoutFailures) {
   EXPECT_LT(m["hotspot"]["node"]["max_over_mean"], 1.2);
 }
 
-// Of 12 nodes with four servers, each client with an event in a pane costs 3 writes of 250 us. So
-// the panes of a thousand clients that end together keep all servers busy for up to 16 ms.
+// Each client with an event in a pane costs 3 writes of 250 us. With aligned panes, 1,000 clients
+// saturate 12 nodes of four cores for up to 16 ms.
 TEST(Analytics, StaggeredPanesAvoidWriteBursts) {
   const auto slowest = [](const char* staggered) {
     return metrics_of("analytics", staggered,
@@ -194,13 +192,11 @@ TEST(Analytics, CachedDashboardReadsOnlyNewPanes) {
                                                                            .get<double>();
   };
   EXPECT_EQ(partitions("0s"), 1);
-  // There are some 100 requests a second, and each of three nodes reads the dashboard once in that
-  // time.
+  // Of about 100 dashboard requests per second, only one per node (three in all) misses the cache.
   EXPECT_NEAR(partitions("1min"), 0.03, 0.01);
 }
 
-/// One client sends 90% of the events to 16 partitions: the events of the busiest one over the
-/// mean.
+/// The partition imbalance (max/mean) over 16 partitions when one client sends 90% of the events.
 double partition_imbalance(const char* by) {
   return metrics_of("analytics", fmt::format(R"("partitions": 16, {})", by),
                     R"("duration": "14s", "warmup": "10s", "cluster": { "nodes": 8 },
@@ -218,17 +214,16 @@ TEST(Analytics, ImbalanceWithOneLargeClientMatchesEachScheme) {
   EXPECT_NEAR(partition_imbalance(R"("partition_by": "client", "salts": 4)"), 4 * 0.9 + 0.1, 0.3);
   // The events of other clients avoid the two partitions that the large client fills.
   EXPECT_NEAR(partition_imbalance(R"("partition_by": "partial_key_grouping")"), 8 * 0.9, 0.3);
-  // When the large client is found, its two partitions get no more events until all others have as
-  // many. That happens during the warm-up.
+  // Once the heavy client is detected, its first two partitions get no events until the others
+  // catch up. That happens during the warm-up.
   EXPECT_NEAR(partition_imbalance(R"("partition_by": "d_choices")"), 1, 0.05);
   EXPECT_NEAR(partition_imbalance(R"("partition_by": "w_choices")"), 1, 0.05);
 }
 
 TEST(Analytics, FreshnessIsUnbiasedByPartialLastPane) {
-  // Hardly a client has two events in a pane, so the time from an event until the end of its pane
-  // is spread evenly up to a second, and half of them take 0.5 s or more. Then a dashboard is
-  // written within 30 ms. The median of 9,000 events has a standard error of 5 ms, so each of three
-  // runs is 25 ms off once in a million.
+  // Almost no client has two events in a pane, so the time from an event to the end of its pane is
+  // uniform up to 1 s, with median 0.5 s. The dashboard write adds at most 30 ms. The median of
+  // 9,000 events has a standard error of 5 ms, so the 25 ms tolerance fails once in a million runs.
   for (const char* duration : {"10s", "10100ms", "10500ms"}) {
     const Json m = metrics_of("analytics", "",
                               fmt::format(R"("duration": "{}", "warmup": "1s",
@@ -311,7 +306,7 @@ TEST(Analytics, ReassignsPartitionsAfterSessionTimeout) {
                .get<double>() /
            1e6;
   };
-  // The first of the events that wait comes within some tenths of a second.
+  // The first delayed event arrives within a few tenths of a second of the crash.
   EXPECT_NEAR(longest_lag("55s"), 45, 0.7);
   EXPECT_NEAR(longest_lag("20s"), 20, 0.7);
   EXPECT_NEAR(longest_lag("20s", R"("partitions": 64, "session_timeout": "6s")"), 6, 0.7);
@@ -361,7 +356,8 @@ TEST_P(AnalyticsRefuses, InvalidSettingWithReason) {
             fmt::format("shardsim: error: c.json:2: /analytics/{}\n", GetParam().message));
 }
 
-/// Clients with at least one event in a second, if `rate` events are spread by Zipf's law.
+/// The expected number of clients with at least one event per second, at `rate` Zipf-distributed
+/// events per second.
 double clients_with_events(double clients, double exponent, double rate) {
   double all = 0;
   for (int i = 1; i <= clients; ++i) all += std::pow(i, -exponent);
@@ -371,12 +367,12 @@ double clients_with_events(double clients, double exponent, double rate) {
 }
 
 TEST(Analytics, AlignedPaneWritesDetermineEventP99) {
-  // Each second ends with one count for each client with events, written to three of twelve nodes
-  // with four servers each. An event that comes x ms later finds these writes in front of it, less
-  // x ms; what came in between takes up a part of that time. So the slowest 1% of all events are
-  // those that come in the first 10 ms.
+  // Every second ends with a burst: one count per active client, written to three of twelve
+  // four-core nodes. An event that arrives x ms later queues behind the burst, minus x ms, plus the
+  // events that arrived in between. The slowest 1% of events are therefore those of the first 10
+  // ms.
   constexpr double kServers = 12 * 4;
-  constexpr double kRate = 5;  // events a ms
+  constexpr double kRate = 5;  // events per ms
   const ServiceConfig costs;
   const auto ms = [](Duration d) { return 1e3 * seconds(d); };
   const double count = 3 * ms(costs.put.mean() + costs.writing(AnalyticsConfig::kCount));

@@ -1,6 +1,6 @@
-// Goal: a comparison says how many requests a second each design carries, whatever the rate of its
-// config. Method: nodes, network interfaces and consumers whose capacity follows from their costs;
-// the search of `capacity` on ready configs.
+// Goal: a comparison reports each design's max throughput, independent of the configured arrival
+// rate. Method: nodes, network interfaces and consumers whose capacity follows from their costs;
+// the `capacity` search on built-in scenarios.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -37,7 +37,8 @@ Numbers run_of(const std::string& config) {
       run_scenario(config_from_text(config, "c.json", {}, built_in()).scenario(0)).metrics);
 }
 
-/// What the point carries, as a comparison finds it out after the point's own run.
+/// The max throughput as a comparison determines it: from the run itself, or else by probing other
+/// rates.
 double max_throughput_of(const std::string& config) {
   const ConfigFile file = config_from_text(config, "c.json", {}, built_in());
   const Numbers run = run_of(config);
@@ -45,8 +46,8 @@ double max_throughput_of(const std::string& config) {
   return std::isnan(own) ? find_carried(LoadDial{file, 0}, run) : own;
 }
 
-// The rate and the busy time come from the same requests, so their ratio varies only by those that
-// are in service when the measurement begins or ends.
+// Throughput and utilization are measured on the same requests, so their ratio varies only by those
+// in service at the start or end of the measurement.
 TEST(Carried, MaxThroughputIsLimitedByMostLoadedNode) {
   for (const char* rate : {"300/s", "700/s"}) {
     EXPECT_NEAR(run_of(one_node(at_rate(rate))).at(kCarried), 1000, 1) << rate;
@@ -57,7 +58,7 @@ TEST(Carried, MaxThroughputIsLimitedByMostLoadedNode) {
   }
 }
 
-// The node is away for half of the time, and what it serves in the other half counts.
+// The node is down for half of the run; only its throughput in the other half counts.
 TEST(Carried, MaxThroughputExcludesNodeDowntime) {
   const std::string crash = R"(, "events": [ { "at": "1s", "crash": [0], "for": "20s" } ])";
   EXPECT_NEAR(max_throughput_of(one_node(at_rate("500/s"), crash)), 1000, 3);
@@ -91,8 +92,8 @@ TEST(Carried, NetworkInterfaceLimitsThroughputInBothDirections) {
   }
 }
 
-// All events are of one client, and each takes its consumer 1 ms. The node has 64 servers, but a
-// consumer uses one at a time.
+// All events come from one client, and each costs its consumer 1 ms. The node has 64 cores, but a
+// consumer is single-threaded.
 TEST(Carried, LogConsumerLimitsThroughput) {
   const Numbers run = run_of(fmt::format(
       R"({{ "system": "analytics", "duration": "20s", "analytics": {{ "partitions": 2 }},

@@ -1,5 +1,5 @@
-// Goal: a database sets what work costs, a config's own costs win, and wrong ones are refused.
-// Method: configs are read, and nothing runs.
+// Goal: a database preset sets service times, explicit settings override them, and invalid ones are
+// rejected. Method: parse configs without running them.
 #include "sim/cluster/databases.h"
 
 #include <fmt/format.h>

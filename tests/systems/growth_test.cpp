@@ -1,7 +1,6 @@
-// Clusters that change: nodes that are replaced, leaders that return, windows that are created
-// where there is room, nodes that become larger, tables that grow, and clusters that a file lists.
-// Method: whole runs are compared with what one can work out by hand. All runs have seed 1, so no
-// test fails by chance.
+// Goal: changing clusters behave as calculated: node replacement, leader rebalancing, placement of
+// new windows, resized nodes, growing tables and imported shard lists. Method: compare full runs
+// with analytical values. All runs use seed 1, so the tests are deterministic.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -24,10 +23,10 @@ Json run(const std::string& text, const std::string& folder = "") {
   return Json::parse(run_scenario(file.scenario(0)).metrics);
 }
 
-// 60,000 keys of 1 KiB in 3 copies on 6 nodes: a node has 30.7 MB. There are two nodes in each of
-// three zones, and a copy of each record in every zone. So the other node of the lost one's zone
-// takes all of it, and the four nodes of the other zones send it, at 6 MB/s each: 1.28 s. The
-// planner `threshold` moves nothing else.
+// 60,000 keys of 1 KiB with 3 replicas on 6 nodes: 30.7 MB per node. Each of three zones has two
+// nodes and one replica of every record. The surviving node in the failed node's zone therefore
+// takes over all of its data, streamed by the four nodes of the other zones at 6 MB/s each: 1.28 s.
+// The `threshold` planner moves nothing else.
 std::string replacement_config(const std::string& events,
                                const std::string& planner = R"("threshold", "threshold": 0.5)") {
   return R"({ "system": "kv_store", "duration": "12s", "cluster": { "nodes": 6 },
@@ -59,7 +58,7 @@ TEST(Replacement, CompletesDespiteSecondNodeFailure) {
   EXPECT_EQ(m["replacement"]["nodes"], 2);
   for (const Json& move : m["rebalance"]["operations"]) EXPECT_TRUE(move["finished"]);
   EXPECT_EQ(m["faults"]["keys_without_replica_fraction"], 0);
-  // Four nodes are left, with three copies of everything.
+  // Four nodes remain, and every record has three replicas again.
   EXPECT_LT(m["replacement"]["at_risk_s"].get<double>(), 8);
 }
 
@@ -113,14 +112,14 @@ TEST(NewWindows, FewestPartitionsRuleOverloadsNewNodes) {
   const auto imbalance_of = [](const Json& m) {
     return m["hotspot"]["node_requests"]["max_over_mean"].get<double>();
   };
-  // The 50 copies of the window go to 5 of 25 nodes, 10 to each: 5 times the mean, but for the
-  // devices that each shard has by chance.
+  // The window's 50 replicas go to 5 of 25 nodes, 10 each: 5 times the mean, up to random variation
+  // in the devices per shard.
   EXPECT_NEAR(imbalance_of(run_with_added_nodes("fewest_partitions", "minimal")), 5, 0.4);
-  // If only five windows are kept, an old node has 12.5 copies, which weigh as much as 5.6 new ones
-  // (0.45 of each). So a new node gets 6 or 7, where the mean is 2.
+  // With only five retained windows, an old node has 12.5 replicas, which weigh as much as 5.6 new
+  // ones (0.45 each). A new node thus gets 6 or 7, against a mean of 2.
   EXPECT_NEAR(imbalance_of(run_with_added_nodes("fewest_partitions", "minimal", "25s")), 3.25, 0.6);
-  // With a planner that fills the new nodes first, each node has 2 copies: as much as all others,
-  // but for the 800 devices and 700 requests of each by chance (5%).
+  // With a planner that fills the new nodes first, every node gets 2 replicas. The load is even up
+  // to the random variation of 800 devices and 700 requests per node (5%).
   EXPECT_LT(imbalance_of(run_with_added_nodes("fewest_partitions", "greedy")), 1.3);
 }
 
@@ -312,7 +311,8 @@ TEST_F(ListedShards, UseReadRoutingOfSourceDatabase) {
                        folder_);
     return m["hotspot"]["node_requests"]["max_over_mean"].get<double>();
   };
-  // Masters alone answer; of Elasticsearch any copy does, and each node has both shards.
+  // Redis reads go to masters only. Elasticsearch reads go to any replica, and each node has both
+  // shards.
   EXPECT_NEAR(node_requests("a1 10.0.0.1:6379@1 master - 0 0 1 connected 0-12287\n"
                             "b2 10.0.0.2:6379@1 master - 0 0 2 connected 12288-16383\n"),
               1.5, 0.05);
@@ -330,7 +330,7 @@ TEST_F(ListedShards, DetermineStorageAndLoadPerNode) {
     "workload": { "arrivals": { "rate": 2000 }, "keys": { "count": 6000 } } })",
                      folder_);
   EXPECT_NEAR(m["hotspot"]["storage"]["max_over_mean"].get<double>(), 1.5, 0.01);
-  // 10,000 requests, so the share is off by 0.0046 on average.
+  // With 10,000 requests, the share has a standard error of 0.0046.
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.1, 0.06);
 }
 
@@ -423,15 +423,15 @@ std::string growing_table_config(const std::string& placement, const std::string
          events + "] }";
 }
 
-// After 8 s there are 26,000 records, of which a fifth moves to the fifth node. Chance changes that
-// by 1.3% (a standard deviation), and the number of inserts by 0.4%.
+// After 8 s there are 26,000 records, of which a fifth moves to the fifth node. The standard
+// deviation is 1.3% from hashing and 0.4% from the number of inserts.
 TEST(GrowingTable, RebalancingMovesInsertedRecordsToo) {
   const Json m = run(growing_table_config("jump", R"({ "at": "8s", "add_nodes": 1 })"));
   EXPECT_NEAR(m["rebalance"]["moved_bytes"].get<double>(), 26'000 * 1024 / 5.0, 3e5);
 }
 
-// New records lie behind all others, so the node with the last range has 2,500 + 20,000 of them,
-// and the mean is 7,500.
+// New keys sort after all others, so the node with the last range has 2,500 + 20,000 records,
+// against a mean of 7,500.
 TEST(GrowingTable, InsertsAccumulateInLastRange) {
   const Json m = run(growing_table_config("range", ""));
   EXPECT_NEAR(m["hotspot"]["storage"]["max_over_mean"].get<double>(), 3, 0.03);

@@ -1,6 +1,5 @@
-// Goal: a sketch estimates how many different values were added, however often, and to whichever of
-// the merged sketches. Method: estimates for known sets are compared with the error that the paper
-// gives.
+// Goal: a sketch estimates the number of distinct values, regardless of duplicates and merges.
+// Method: compare estimates for known sets with the published standard error.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -21,8 +20,7 @@ TEST(HyperLogLog, ErrorMatchesTheoryAtAllCardinalities) {
   EXPECT_EQ(HyperLogLog{}.estimate(), 0);
   double squares = 0;
   int sets = 0;
-  // Among them are about 2.5 and 5 times as many values as registers, where earlier estimators were
-  // biased.
+  // Includes about 2.5 and 5 values per register, where older estimators are biased.
   for (const std::uint64_t count : {100U, 1'000U, 5'000U, 10'000U, 20'000U, 100'000U, 1'000'000U}) {
     for (std::uint64_t set = 0; set < 10; ++set) {
       const auto n = static_cast<double>(count);

@@ -1,6 +1,5 @@
-// Goal: nodes begin with the records in memory that days of requests would have left there. Method:
-// the reads that need the disk at the beginning are compared with those after minutes of the same
-// requests.
+// Goal: nodes start with a warm cache, as after days of requests. Method: compare the cache miss
+// rate at the start with the rate after minutes of the same workload.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

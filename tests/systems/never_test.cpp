@@ -1,7 +1,7 @@
-// Goal: no time metric hides what never came. Where nodes are lost for good, a percentile is
-// infinite if more than its share had not ended when the run did; without a loss all of them are
-// finite. Method: whole runs of every system without each half of its six nodes; what never ended
-// is counted from other metrics than the times.
+// Goal: latency and lag percentiles do not hide unfinished work. After permanent node failures, the
+// q-th percentile is infinite if more than 1 - q of the work never finished; without failures all
+// percentiles are finite. Method: run every system with each subset of three of its six nodes
+// crashed, and count the unfinished work from other metrics.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -28,7 +28,7 @@ using Json = nlohmann::json;
 constexpr double kRunS = 5;
 constexpr double kIntervalS = 0.05;
 
-/// Runs a system from which the nodes in `lost` are missing after a second.
+/// Runs a system in which the nodes in the bit mask `lost` crash permanently after one second.
 Json run_with_lost_nodes(std::uint32_t lost, const std::string& system, const std::string& own,
                          const std::string& mix) {
   std::string nodes;
@@ -51,14 +51,13 @@ Json run_with_lost_nodes(std::uint32_t lost, const std::string& system, const st
 constexpr std::pair<const char*, double> kPercentiles[] = {
     {"p50", 0.5}, {"p90", 0.9}, {"p99", 0.99}, {"p999", 0.999}, {"p9999", 0.9999}, {"max", 1}};
 
-/// Checks everywhere in the metrics that a percentile is infinite exactly where more than its share
-/// never ended.
+/// Checks recursively that each percentile q is infinite exactly if never_fraction exceeds 1 - q.
 void expect_percentiles_match_never_fraction(const Json& metrics) {
   if (!metrics.is_structured()) return;
   if (metrics.is_object() && metrics.contains("never_fraction")) {
     const Json& never = metrics["never_fraction"];
     for (const auto& [name, q] : kPercentiles) {
-      // Results have six digits, so a share may be equal to the percentile's by rounding.
+      // Results have six digits, so never_fraction may round to exactly 1 - q.
       if (!never.is_number() || !metrics.contains(name)) continue;
       if (std::abs(never.get<double>() - (1 - q)) < 1e-5 && q < 1) continue;
       EXPECT_EQ(metrics[name] == "Infinity", never > 1 - q) << name << " in " << metrics;
@@ -67,7 +66,7 @@ void expect_percentiles_match_never_fraction(const Json& metrics) {
   for (const Json& member : metrics) expect_percentiles_match_never_fraction(member);
 }
 
-/// Checks an object with percentiles of `all` times, of which at least `never` did not end.
+/// Checks the percentiles of `all` durations, of which at least `never` did not finish.
 void expect_infinite_percentiles(const Json& times, double never, double all) {
   for (const auto& [name, q] : kPercentiles) {
     if (!times.contains(name) || never <= (1 - q) * all) continue;
@@ -75,8 +74,8 @@ void expect_infinite_percentiles(const Json& times, double never, double all) {
   }
 }
 
-/// Of the requests without an answer, those that began earlier before the end than the longest
-/// answer took: each of them has waited for longer than any other.
+/// Counts failed requests, plus in-flight requests that have already waited longer than the slowest
+/// completed one.
 double never_answered(const Json& m, const std::string& operation) {
   const Json& op = m["ops"][operation];
   const Json& longest = op["latency_us"]["completed"]["max"];
@@ -94,7 +93,7 @@ struct TimedSystem {
   const char* system;
   const char* own;
   const char* mix;
-  // Pointers to the percentiles of a lag, to how many had not ended, and to how many there were.
+  // JSON pointers to a lag's percentiles, its unfinished count and its total count.
   const char* lag;
   const char* open;
   const char* all;
@@ -135,8 +134,8 @@ TEST_P(TimesOfSystems, PercentileIsInfiniteIfTooManyNeverFinish) {
     if (*s.lag == '\0') continue;
     const Json& lag = m[Json::json_pointer{s.lag}];
     const double all = m[Json::json_pointer{s.all}].get<double>();
-    // What arrives does so within 1.5 s, since lost nodes are found out after one. Most begin
-    // before the loss, so that the last 1.5 s have no more than their share.
+    // Work that finishes does so within 1.5 s, since failed nodes are marked down after 1 s. Most
+    // work starts before the failure, so the last 1.5 s have at most their proportional share.
     const double never = m[Json::json_pointer{s.open}].get<double>() - 1.5 / kRunS * all;
     expect_infinite_percentiles(lag, never, all);
     infinite += lag["p99"] == "Infinity" ? 1 : 0;
@@ -149,7 +148,8 @@ TEST_P(TimesOfSystems, PercentileIsInfiniteIfTooManyNeverFinish) {
 double number_of(const Json& value) { return value == "Infinity" ? INFINITY : value.get<double>(); }
 
 TEST(TimesOfSystems, EveryPercentileHasANeverFraction) {
-  // Times of what completed by their very names, and of the part of a run around a move.
+  // Exempt: metrics that by definition cover only completed work, or only the period around a
+  // rebalancing.
   const std::vector<std::string> others{"/completed/", "/service_time_us/"};
   std::set<std::string> names;
   for (const SystemKind* system : built_in().systems) {

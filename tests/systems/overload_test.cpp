@@ -1,6 +1,6 @@
-// Goal: soon after an overload ends, a system serves everything again that clients ask for, however
-// it keeps copies in step. Method: clients of three nodes offer nearly twice what these can write,
-// then little more than a third of that. All requests are writes, since only these are replicated.
+// Goal: every system recovers soon after an overload, under every replication scheme. Method:
+// clients offer nearly twice the write capacity of three nodes, then just over a third of it. All
+// requests are writes, since only writes are replicated.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -30,9 +30,9 @@ INSTANTIATE_TEST_SUITE_P(
                                R"({ "servers": 1, "database": "cassandra" })"},
                         Writes{"feed", R"("feed": { "fan_out": "read" },)", "post"},
                         Writes{"video", "", "upload"}, Writes{"time_series", "", "write"},
-                        // Nearly every event is also a count that is written to a dashboard, and
-                        // all counts of a second are written at once. Nodes of half the size would
-                        // refuse events at the end of every second, without any overload.
+                        // Nearly every event also causes a dashboard write, and those come in one
+                        // burst per second. Nodes of half this size would reject events during
+                        // every burst, even without overload.
                         Writes{"analytics", "", "event", R"({ "servers": 2, "queue": 2000,
                                     "service": { "put": { "exponential": "250us" } } })"}),
         testing::Values("leaderless", "raft", "primary_backup")),
@@ -42,8 +42,8 @@ INSTANTIATE_TEST_SUITE_P(
 
 TEST_P(OverloadOfWrites, RecoversWithinThreeSeconds) {
   const auto& [writes, scheme] = GetParam();
-  // A write takes 20 us at its coordinator and 300 us at each of three nodes with one server, so
-  // they can do 3,260 a second. Clients offer 6,000 a second for 5 s, and then 1,200.
+  // A write takes 20 us at its coordinator and 300 us at each of three single-core nodes, so max
+  // throughput is 3,260 ops/s. Clients offer 6,000 ops/s for 5 s, then 1,200.
   constexpr double kMean = (5 * 6000 + 100 * 1200) / 105.0;
   const auto requests = [&, &store = writes](const char* times) {
     const std::string text = fmt::format(
@@ -61,7 +61,7 @@ TEST_P(OverloadOfWrites, RecoversWithinThreeSeconds) {
   EXPECT_GT(during["failed"]["total"], 5 * 1000) << "the nodes are overloaded";
   const nlohmann::json after = requests(R"("duration": "12s", "warmup": "8s")");
   EXPECT_EQ(after["failed"]["total"], 0);
-  // A write takes some milliseconds, so a few are still on their way at the end.
+  // A write takes a few milliseconds, so some are still in flight at the end.
   const double answered = after["completed"].get<double>() / after["offered"].get<double>();
   EXPECT_GT(answered, 0.99);
 }

@@ -1,7 +1,6 @@
-// Goal: each event counts once in each of its windows, however often its consumer is lost, and
-// whatever was written to dashboards by then. Method: random streams with late events, lost
-// consumers, and writes that a consumer does not hear of, are compared with sums over the whole
-// stream.
+// Goal: each event counts exactly once in each of its windows, despite consumer failures at any
+// point. Method: random streams with late events, consumer failures and lost acknowledgments are
+// compared with sums over the whole stream.
 #include "models/analytics/partition_sums.h"
 
 #include <gtest/gtest.h>
@@ -29,7 +28,7 @@ class Stream {
   std::uint64_t next_{};
 };
 
-/// A partition, its consumer, and the dashboards that its sums come to.
+/// A log partition with a minimal consumer and its dashboards.
 class ConsumedPartition {
  public:
   ConsumedPartition(const AnalyticsConfig& config, Duration wait)
@@ -43,8 +42,7 @@ class ConsumedPartition {
       for (std::uint64_t sum = begun; sum < sums_.next_sum_number(); ++sum) open_.insert(sum);
     }
   }
-  /// Writes the complete sums. For one in four the consumer does not hear that the dashboard has
-  /// it.
+  /// Writes the sums of closed windows. One in four acknowledgments is lost.
   void write(Time now, Stream& draws) {
     const Time until = sums_.unread() > 0 ? sums_.next().stored : now;
     const Time before = sums_.watermark();

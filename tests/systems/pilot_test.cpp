@@ -1,7 +1,7 @@
-// Goal: what a pilot run says of the load is what a whole run finds. Method: random clusters of
-// every system get a random part of the load that a pilot run says they carry, from a third to
-// twice as much. Then the whole run shows how busy its nodes were. The same clusters show that no
-// placement is more even than `best` says.
+// Goal: a pilot run predicts the utilization of a full run. Method: random clusters of every system
+// run at 0.3 to 2 times the max throughput that a pilot run predicts, and the measured utilization
+// is compared with the prediction. The same clusters show that no placement beats the lower bound
+// on imbalance (`best`).
 #include "sim/scenario/pilot.h"
 
 #include <fmt/format.h>
@@ -101,7 +101,7 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
       const Pilot pilot = run_pilot(e, *workload_of(e));
       const double max_utilization =
           numbers_of(run_scenario(e, {.chance = false}).metrics).at("/metrics/hotspot/node/max");
-      // Between these, chance decides whether a queue fills.
+      // Between these utilizations, saturation depends on random variation.
       if (pilot.most_busy() < 0.85) {
         EXPECT_NEAR(max_utilization / pilot.most_busy(), 1, 0.15);
         EXPECT_FALSE(warns_of_overload(e));
@@ -115,9 +115,9 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
 
 TEST(PilotSlow, PredictsMaxNodeUtilization) { expect_pilot_predicts_utilization(1, 7); }
 
-// `best` is of the expected popularity. The busiest of 30 nodes has 2,000 of the copies of 20,000
-// requests at least, which chance changes by 2.2% as a standard deviation. Requests that
-// take many events are fewer, but ask many nodes each.
+// The lower bound `best` uses expected key popularity. The most loaded of 30 nodes serves at least
+// 2,000 replica requests out of 20,000 client requests, with a standard deviation of 2.2%. Runs
+// with expensive requests have fewer of them, but each fans out to many nodes.
 TEST(BestSlow, LowerBoundNeverExceedsMeasuredImbalance) {
   int compared = 0;
   for (std::uint64_t seed = 1; seed < 5; ++seed) {

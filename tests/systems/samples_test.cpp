@@ -1,9 +1,8 @@
-// Goal: a run that leaves out time finds what the whole run finds, and says how far it may be off.
-// Method: configs of ten minutes run once in samples and once completely. Medians, 99th
-// percentiles, busy time, moved data and failures must agree within 5%, and 4 of the 5 figures of a
-// case must lie within their stated intervals. False alarms: an error of 5% is over three standard
-// errors of each figure, and of five intervals of 95% two or more miss in one of 44 cases; seeds
-// are fixed.
+// Goal: a sampled run agrees with the full run and reports valid confidence intervals. Method:
+// ten-minute scenarios run once sampled and once in full. Median, p99, utilization, data moved and
+// failures must agree within 5%, and 4 of these 5 estimates must lie within their intervals. False
+// failures: 5% is over three standard errors of each estimate, and two or more of five 95%
+// intervals miss in one of 44 cases; seeds are fixed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -91,8 +90,8 @@ const Case kCases[] = {
     {"ShortPeak", R"(CLUSTER, "workload": {"keys": {"distribution": "uniform", "count": "100k"},
           "mix": {"get": 1}, "arrivals": {"rate": [["0s", "1500/s"], ["4min", "3600/s"],
                                                    ["250s", "1500/s"]]}})",
-     // Ten seconds decide the p99, which differs by 4% between two runs (as a standard deviation).
-     // The mean of eight is off by 5% once in 2,000 times.
+     // The p99 depends on ten seconds, and has a standard deviation of 4% between two runs. The
+     // mean of eight runs is off by 5% once in 2,000 times.
      "\"9M\"", 8},
     {"Overload", R"(CLUSTER, "workload": {"keys": {"distribution": "uniform"},
           "arrivals": {"rate": [["0s", "2k/s"], ["4min", "9k/s"], ["270s", "2k/s"]]}})"},
@@ -102,7 +101,7 @@ struct Outcome {
   Json metrics;
   Json sampling;
   std::uint64_t events{};
-  std::string bytes;  ///< of both, as they are written
+  std::string bytes;  ///< serialized metrics and sampling
 };
 
 Outcome run(const Case& c, const std::string& detail, int seed, const char* duration = "10min") {
@@ -125,7 +124,7 @@ constexpr const char* kComparedMetrics[] = {"/requests/latency_us/p50", "/reques
 
 struct Agreement {
   int estimates{};
-  int in_interval{};  ///< how many lay within their intervals
+  int in_interval{};  ///< estimates within their confidence intervals
 };
 
 /// Results have "inf" for a percentile that too few requests reach.
@@ -133,8 +132,7 @@ double number(const Json& value) {
   return value.is_number() ? value.get<double>() : std::numeric_limits<double>::infinity();
 }
 
-/// Compares the figures of runs in samples with those of whole runs, on average over the case's
-/// seeds.
+/// Compares the metrics of sampled and full runs, averaged over the case's seeds.
 void compare_with_full_run(const Case& c, const std::string& detail, Agreement& all) {
   std::map<std::string, double> full_run_sum;
   std::map<std::string, double> found;
@@ -162,7 +160,7 @@ void compare_with_full_run(const Case& c, const std::string& detail, Agreement& 
     }
   }
   for (const char* metric_path : kComparedMetrics) {
-    // A few failures are a matter of chance.
+    // Small failure counts are dominated by noise.
     if (std::string_view{metric_path}.ends_with("failed/total") && full_run_sum[metric_path] < 1000)
       continue;
     const double off = full_run_sum[metric_path] == found[metric_path]
@@ -221,7 +219,7 @@ TEST(Samples, LongRunIsSampledUnlessItNeedsEveryRequest) {
   EXPECT_TRUE(whole.samples.empty());
   EXPECT_NE(whole.why_whole.find("requests come in bursts"), std::string::npos) << whole.why_whole;
   EXPECT_TRUE(plan_of(fmt::format(R"("detail": "all", {})", day).c_str()).samples.empty());
-  // Only a number that the user has set ends a run.
+  // Only an explicit event budget can make a run fail.
   EXPECT_FALSE(plan_of(day).may_fail);
   EXPECT_TRUE(plan_of(fmt::format(R"("detail": "900M", {})", day).c_str()).may_fail);
 }
@@ -264,8 +262,9 @@ TEST(Samples, AreRejectedWhereSamplingWouldBiasResults) {
   EXPECT_NE(rejection_message(disk, "\"1M\"").find("an empty memory"), std::string::npos);
 }
 
-// A get takes a copy in each of three zones 500 us, and its coordinator 50 us. One zone has but two
-// of the eight nodes, so each of these does 1 / (500 us / 2 + 50 us / 8) = 3,902 gets a second.
+// A get costs 500 us at one replica in each of three zones, and 50 us at its coordinator. One zone
+// has only two of the eight nodes, which limits throughput to 1 / (500 us / 2 + 50 us / 8) = 3,902
+// gets/s.
 constexpr const char* kEvening = R"(CLUSTER, "workload": {"keys": {"distribution": "uniform"},
     "mix": {"get": 1}, "arrivals": {"rate": [["0s", "2k/s"], ["4min", "8k/s"], ["9min", "2k/s"]]}})";
 
@@ -291,8 +290,8 @@ TEST(Samples, AreRejectedForNodeReplacementAndNewWindows) {
             std::string::npos);
 }
 
-// A system as programs of earlier versions define it: each rule has its own function, and the
-// system hands out its counters.
+// A system written against the legacy API: one virtual function per sampling rule, and
+// load_counters() to expose its counters.
 std::uint64_t served = 0;
 
 class LegacyApiSystem final : public Service {

@@ -1,7 +1,7 @@
-// Goal: requests for several keys send one message to each node that is needed, cost what the
-// config says for a message and for a record, and promise what requests for one key do. Method: the
-// busy time of all nodes is compared with the expected number of messages; runs in which nodes
-// fail and join count what was lost or old.
+// Goal: multi-key requests send one message per node, cost the configured time per message and per
+// record, and give the same guarantees as single-key requests. Method: compare the total CPU time
+// with the expected number of messages; count lost writes and stale reads while nodes fail and
+// join.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -17,8 +17,8 @@
 namespace shardsim {
 namespace {
 
-constexpr double kFirstRecordCost = 100e-6;  ///< what a message costs with its first record
-constexpr double kExtraRecordCost = 10e-6;   ///< what each further record costs
+constexpr double kFirstRecordCost = 100e-6;  ///< seconds for a message's first record
+constexpr double kExtraRecordCost = 10e-6;   ///< seconds per additional record
 constexpr double kRate = 500;
 
 Numbers metrics_in(const std::string& text) {
@@ -32,11 +32,11 @@ struct MultiKeyCase {
   double replicas;
   const char* store;     ///< members of `store`, besides the replicas
   const char* workload;  ///< members of `workload`
-  double keys;           ///< records that a request reads or writes, of one copy
-  double messages;       ///< how many messages that takes
+  double keys;           ///< records per request and replica
+  double messages;       ///< expected messages per request
 };
 
-/// The expected number of nodes that are asked if each of `keys` keys is on `copies` of `nodes`.
+/// The expected number of nodes contacted if each of `keys` keys is on `replicas` of `nodes` nodes.
 double expected_nodes_contacted(double nodes, double keys, double replicas = 1) {
   return nodes * (1 - std::pow(1 - replicas / nodes, keys));
 }
@@ -81,8 +81,8 @@ TEST_P(SeveralKeys, SendOneMessagePerNode) {
   const double records = s.keys * (std::string_view{s.name}.starts_with("Puts") ? s.replicas : 1);
   const double work = s.messages * kFirstRecordCost + (records - s.messages) * kExtraRecordCost;
   const double busy = m.at("/metrics/hotspot/node/mean") * s.nodes * 8 / kRate;
-  // The number of nodes that one request asks has a standard deviation below 1.6. Over 4,000
-  // requests, 4.9 of these are 0.13 messages of 90 us, less than 1% of the work.
+  // The number of nodes per request has a standard deviation below 1.6. Over 4,000 requests, 4.9
+  // standard errors are 0.13 messages of 90 us, less than 1% of the work.
   EXPECT_NEAR(busy / work, 1, 0.01);
   EXPECT_EQ(m.at("/metrics/requests/failed/total"), 0);
 }
@@ -111,8 +111,8 @@ TEST(SeveralKeysStored, MissCachePerRecordAndFlushPerMessage) {
   EXPECT_EQ(writes.at("/metrics/storage/flushes"), 400 * 3);
 }
 
-/// The metrics of one node whose disk does one access a millisecond, and whose memory has next to
-/// nothing of its data.
+/// Runs one node whose disk serves one access per millisecond and whose memory caches almost none
+/// of its data.
 Numbers run_disk_bound(const char* system, const char* store, const char* workload) {
   return metrics_in(fmt::format(
       R"({{ "seed": 1, "duration": "21s", "warmup": "1s", "system": {},
@@ -123,8 +123,8 @@ Numbers run_disk_bound(const char* system, const char* store, const char* worklo
       system, store, workload));
 }
 
-// A dashboard shows 20 points of each of its devices, which lie in as many places, whatever decides
-// about the node.
+// A dashboard reads 20 points per device, and each device's points are a separate disk access under
+// every partitioning.
 TEST(ScansStored, DashboardTakesOneDiskAccessPerDevice) {
   for (const char* by : {"device", "window", "device_and_window"}) {
     const std::string system = fmt::format(
@@ -180,7 +180,8 @@ TEST(SeveralKeysInTrouble, NoLostWritesOrStaleReadsUnderFaults) {
 }
 
 TEST(SeveralKeysAllocate, NothingOnceEveryKeyIsWritten) {
-  // 60,000 records are written before the window: each of 1,000 keys, but for 1,000 e^-60.
+  // 60,000 records are written before the measured span, so each of the 1,000 keys is written,
+  // except with probability 1,000 e^-60.
   const ConfigFile config = config_from_text(
       R"({ "duration": "9s", "cluster": { "nodes": 10 },
            "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": 1000, "distribution": "uniform" },

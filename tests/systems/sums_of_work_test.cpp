@@ -1,6 +1,6 @@
-// Goal: a request that needs n look-ups, records or rows takes the sum of n random times, not n
-// times one. Method: one node with a server for each request does nothing else, and its times are
-// exponential. Then latencies are a gamma of shape n, whose quantiles are known.
+// Goal: a request with n lookups, records or rows takes the sum of n independent service times, not
+// n times one draw. Method: one node with enough cores to avoid queueing, and exponential service
+// times. Latency is then gamma-distributed with shape n, with known quantiles.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -19,8 +19,8 @@ struct Work {
   const char* name;
   const char* operation;
   const char* settings;  ///< members of the config
-  const char* service;   ///< which work takes time
-  int n;                 ///< how much of it a request needs
+  const char* service;   ///< the only nonzero service time
+  int n;                 ///< draws of that service time per request
 };
 class SumsOfWork : public testing::TestWithParam<Work> {};
 INSTANTIATE_TEST_SUITE_P(
@@ -67,8 +67,8 @@ TEST_P(SumsOfWork, LatencyIsSumOfIndependentServiceTimes) {
   const nlohmann::json& latency = metrics["ops"][work.operation]["latency_us"];
   const boost::math::gamma_distribution<> law{static_cast<double>(work.n), 100.0};
   for (const auto& [name, q] : {std::pair{"p50", 0.5}, std::pair{"p99", 0.99}}) {
-    // Of some 20,000 latencies, a share q is below the quantile, give or take 4.9 standard
-    // deviations: more in one run of 10^6. The histogram is precise to 0.8%.
+    // Of about 20,000 latencies, a share q is below the quantile, within 4.9 standard deviations
+    // (false failure rate 1e-6). The histogram is accurate to 0.8%.
     const double off = 4.9 * std::sqrt(q * (1 - q) / 19'000);
     EXPECT_GT(latency[name].get<double>(), 0.992 * boost::math::quantile(law, q - off)) << name;
     EXPECT_LT(latency[name].get<double>(), 1.008 * boost::math::quantile(law, q + off)) << name;

@@ -11,8 +11,8 @@
 
 namespace shardsim {
 
-/// The metrics of one run of a system. `own` and `rest` are the members of its own section, and of
-/// the rest of the config, without braces.
+/// Runs a system once and returns its metrics. `own` holds the JSON members of the system's config
+/// section and `rest` the other top-level members, both without braces.
 inline nlohmann::json metrics_of(const std::string& system, const std::string& own,
                                  const std::string& rest) {
   const std::string text =

@@ -1,6 +1,5 @@
-// Goal: points are in the partitions that their key decides, and each query asks only the
-// partitions that can have them. Method: the results of whole runs are compared with what one can
-// count by hand.
+// Goal: points go to the partitions of their key, and each query touches only the partitions that
+// can hold its points. Method: compare the metrics of full runs with analytical values.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -19,7 +18,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-/// How many partitions an operation asks on 10 nodes.
+/// Expected partitions touched per operation on 10 nodes.
 struct PointFanOut {
   const char* name;
   const char* points;
@@ -59,7 +58,7 @@ TEST_P(PointLayouts, TouchExpectedNumberOfPartitions) {
   EXPECT_EQ(touched("write"), 1);
   EXPECT_EQ(touched("last"), expected.last);
   EXPECT_EQ(touched("recent"), expected.recent);
-  // 50 devices use all four places of a window, but for one case in 400,000.
+  // 50 devices cover all four salts of a window, except with probability 1 in 400,000.
   EXPECT_EQ(touched("dashboard"), expected.dashboard);
   EXPECT_EQ(touched("history"), expected.history);
   EXPECT_EQ(touched("across"), expected.across);
@@ -73,7 +72,7 @@ TEST(TimeSeries, PartitioningByWindowSendsAllWritesToOneReplicaSet) {
                             R"("duration": "2s", "warmup": "100ms",
       "cluster": { "nodes": 12, "node": { "service": { "coordinate": "0s", "put": "200us" } } },
       "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "write": 1 } })");
-  // Three of twelve nodes hold the window's copies, and nine have nothing to do.
+  // Three of twelve nodes hold the window's replicas; the other nine are idle.
   EXPECT_NEAR(m["hotspot"]["node"]["max_over_mean"].get<double>(), 12 / 3, 0.01);
 }
 
@@ -109,7 +108,7 @@ TEST(TimeSeries, ReplaysCsvTrace) {
   EXPECT_EQ(m["hotspot"]["key"]["hottest"].size(), 7);
 }
 
-/// The counts of a run in which each write has 10 points.
+/// The time_series metrics of a run with 10 points per write.
 Json late_points(const char* points) {
   return metrics_of("time_series", points,
                     R"("duration": "5s", "cluster": { "nodes": 6 },
@@ -118,8 +117,8 @@ Json late_points(const char* points) {
                     "mix": { "write": 1 } })")["time_series"];
 }
 
-// Checks how many of n writes are late, each with probability p: within five standard deviations,
-// which 6 in 10^7 runs exceed.
+// Checks that the late writes (10 points each) are binomial(writes, p) within five standard
+// deviations (false failure rate 6e-7).
 void expect_binomial(const Json& points, double writes, double p) {
   EXPECT_NEAR(points.get<double>() / 10, writes * p, 5 * std::sqrt(writes * p * (1 - p)));
 }
@@ -144,7 +143,7 @@ TEST(TimeSeries, CountsPointsThatArriveAfterBlockIsSealed) {
          "late_share": 0.2, "late_by": { "exponential": "1h" }, "wait_for_late": "1h")");
   expect_binomial(patient["too_late_points"], all, 0.2 * too_late * std::exp(-1));
 
-  // Without blocks, late points are simply written beside the others.
+  // Without blocks, late points are ordinary writes.
   const Json open =
       late_points(R"("partition_by": "device", "blocks": false, "purge_every": "3650d",
                                    "late_share": 0.2, "late_by": { "exponential": "1h" })");
@@ -154,8 +153,8 @@ TEST(TimeSeries, CountsPointsThatArriveAfterBlockIsSealed) {
 }
 
 TEST(TimeSeries, MergesLatePointsInOneRewritePerReplica) {
-  // All points are of one device and a day late, so they are for one block in one place. It is
-  // written again every 200 ms, from the first write on, which comes after some 10 ms.
+  // All points come from one device and are a day late, so they fall into one block. It is
+  // rewritten every 200 ms, starting from the first write after about 10 ms.
   const Json m = metrics_of(
       "time_series",
       R"("partition_by": "device_and_window", "window": "2h", "late_share": 1, "late_by": "24h",
@@ -179,9 +178,8 @@ TEST(TimeSeries, RetentionWithoutBlocksRewritesAllData) {
                             R"("duration": "10s", "warmup": "2s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "100/s" }, "keys": { "count": "10k" },
                     "value_size": "1600B", "mix": { "write": 1 } })");
-  // Each device has 5,760 writes of 160 bytes in three copies. All devices have 27.6 GB, of
-  // which 7.7 MB are rewritten each second. Each of the 24 cores may be one turn of 64 KiB ahead or
-  // behind.
+  // Each device has 5,760 writes of 160 bytes on three replicas: 27.6 GB in total, of which 7.7 MB
+  // are rewritten per second. Each of the 24 cores may be one 64 KiB slice ahead or behind.
   const double bytes = 1e4 * 5760 * 160 * 3 / 3600 * 8;
   EXPECT_NEAR(m["time_series"]["rewritten_bytes"].get<double>(), bytes, 24 * 65'536);
   // Reading a point of 1.6 bytes takes 12 ns, as in a query, and writing a KiB 50 us. The result
@@ -198,7 +196,8 @@ TEST(TimeSeries, RollsUpPointsOnEveryReplica) {
                     "keys": { "count": "10k", "distribution": "uniform" }, "value_size": "1600B",
                     "mix": { "write": 1 } })");
   const Json& points = m["time_series"];
-  // At the end, up to 2,500 points wait at each of 6 nodes, and up to four turns are under way.
+  // At the end, up to 2,500 points are pending at each of 6 nodes, and up to four roll-up jobs are
+  // running.
   const double copies = 3 * points["points_written"].get<double>();
   EXPECT_NEAR(points["rolled_up_points"].get<double>(), copies, 6 * 5 * 2600);
   // The two roll-ups have one in 4 and one in 20 of the points. Each point is read once, and each
@@ -303,7 +302,7 @@ TEST(TimeSeries, WarnsAboutUnrealisticMaintenanceCost) {
           .find("/time_series/interval: nodes store as much as if 750k devices wrote every 15s: "
                 "50.0k writes a second, but clients send 5.00k a second; 150s goes with that rate"),
       std::string::npos);
-  // Without late points nobody reads or writes again what is stored.
+  // Without late points, stored data is never rewritten, so its volume does not matter.
   EXPECT_EQ(warnings_for("0s", "750000", "0").find("/time_series/interval"), std::string::npos);
 }
 

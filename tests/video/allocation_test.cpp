@@ -1,5 +1,5 @@
-// Goal: requests for videos allocate no memory, unless they create new index entries. Method: as
-// for the store, in a run that only reads and changes 200 videos with 12 tags.
+// Goal: video requests do not allocate, unless they create new index entries. Method: count
+// allocations in a run that only reads and edits 200 videos with 12 tags.
 #include <gtest/gtest.h>
 
 #include "sim/tools/config/config_file.h"

@@ -1,6 +1,5 @@
-// Goal: a list reads the videos that it shows, and those that it must look through to find them,
-// but no others. Method: the videos of a small catalogue are counted one by one; later pages are
-// compared with a closed form.
+// Goal: a list query reads only the videos that it returns or must scan to find them. Method: count
+// the videos of a small catalog by brute force; compare later pages with a closed form.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -49,9 +48,9 @@ TEST(Listing, CreatorAndTagQueryScansTheSmallerIndex) {
     const Listing list = catalogue.list_of_creator_and_tag(request);
     orders.insert(list.order);
     EXPECT_EQ(list.group.videos, std::min(creator.videos, catalogue.by_tag(tag).videos));
-    // With fifty comparisons, 5.6 standard errors give a false alarm in 1e-6 of all runs.
+    // With 50 comparisons, a tolerance of 5.6 standard errors gives a false failure rate of 1e-6.
     EXPECT_NEAR(list.group.videos * list.shown, both, 5.6 * std::sqrt(both));
-    // Thirty videos are shown, and only this share of those that are read belongs to the list.
+    // A page has 30 videos, and only the share `shown` of the scanned rows matches.
     EXPECT_NEAR(list.rows(config, 1), std::min(30 / list.shown, list.group.videos), 1);
   }
   EXPECT_EQ(orders, (std::set{VideosBy::creator, VideosBy::tag}));
@@ -86,7 +85,7 @@ TEST(Listing, CursorReadsOnePageAndOffsetReadsAllEarlierPages) {
   double share = 1;
   for (std::size_t page = 0; page < 8; ++page) {
     share /= 2;
-    // With eight comparisons, 5.3 standard errors give a false alarm in 1e-6 of all runs.
+    // With 8 comparisons, a tolerance of 5.3 standard errors gives a false failure rate of 1e-6.
     EXPECT_NEAR(readers[page], kLists * share, 5.3 * std::sqrt(kLists * share * (1 - share)));
   }
   // Readers see 1 / (1 - 0.5) pages on average, with a variance of 2.

@@ -1,6 +1,6 @@
-// Goal: the user's own videos are those of the file, and are asked for in proportion to their
-// views. An error names the line that can't be read, and says what would be right. Method: small
-// files; a video's share of the requests is compared with its share of the views.
+// Goal: a catalog file is parsed correctly, and its videos are requested in proportion to their
+// views. Errors give the line number and a hint. Method: small files; compare a video's share of
+// the requests with its share of the views.
 #include "models/video/video_list.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
-// Goal: requests ask only the partitions that can have an answer. Once the outbox is empty, the
-// indexes have each video under its present tags and no others, and counters have each view,
-// whatever crashed meanwhile. Method: the results of whole runs are compared with closed forms.
+// Goal: requests touch only the partitions that can hold a result. Once the outbox has drained, the
+// indexes list each video under exactly its current tags and the counters include every view,
+// despite crashes. Method: compare the metrics of full runs with closed forms.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -23,9 +23,9 @@ Json metrics_of(const std::string& video, const std::string& rest) {
   return shardsim::metrics_of("video", video, rest);
 }
 
-/// How many partitions each operation asks on ten nodes. Videos have ten tags. Since all tags are
-/// equally frequent, an edit hardly ever draws the tag that it replaces; and there are so many
-/// videos that hardly ever two requests change the same one at once.
+/// Expected partitions touched per operation on ten nodes, with ten tags per video. Tags are
+/// uniform, so an edit almost never redraws the tag that it replaces, and with this many videos
+/// concurrent edits of one video are rare.
 struct VideoFanOut {
   const char* name;
   const char* video;
@@ -80,7 +80,7 @@ TEST_P(VideoPlaces, TouchExpectedNumberOfPartitions) {
   EXPECT_EQ(touched("tag"), GetParam().tag);
   EXPECT_EQ(touched("creator_tag"), GetParam().both);
   EXPECT_EQ(m["requests"]["failed"]["total"], 0);
-  // Two steps that follow each other take the sum of their times.
+  // The latency breakdown of sequential steps sums to the total latency.
   double parts = 0;
   for (const Json& part : m["requests"]["latency_parts_us"]["all"]) parts += part.get<double>();
   const double latency = m["requests"]["latency_us"]["completed"]["mean"];
@@ -100,7 +100,7 @@ TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
     const double lists = m["ops"]["tag"]["completed"].get<double>();
     const double measured = m["hotspot"]["node_requests"]["mean"].get<double>() * 25;
     const bool local = std::string{index} == "local";
-    // Requests that are on their way at the end are the only difference.
+    // The only difference is the requests still in flight at the end.
     EXPECT_NEAR(measured, local ? 25 * lists + uploads : lists + 11 * uploads, 300);
     return measured;
   };
@@ -108,8 +108,8 @@ TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
   EXPECT_GT(jobs("local", 0.5), jobs("global", 0.5));
 }
 
-// If each partition is slow once in a hundred times, 1 - 0.99^n of the lists that ask n partitions
-// are slow. Here slow lists fail, and nothing else does.
+// If a partition is slow with probability 1%, a scatter-gather over n partitions is slow with
+// probability 1 - 0.99^n. Here slow requests time out, and nothing else fails.
 TEST(Video, ScatterGatherStragglerRateMatchesClosedForm) {
   for (const int n : {10, 69, 300}) {
     const Json m = metrics_of(R"("by_tag": "local")", fmt::format(R"("duration": "20s",
@@ -122,14 +122,14 @@ TEST(Video, ScatterGatherStragglerRateMatchesClosedForm) {
     const double all = m["ops"]["tag"]["offered"].get<double>();
     const double slow = m["ops"]["tag"]["failed"]["total"].get<double>() / all;
     const double expected = 1 - std::pow(0.99, n);
-    // The tolerance is 4.9 standard errors, and the requests of the last 50 ms of 20 s, which have
-    // not ended.
+    // The tolerance is 4.9 standard errors, plus the requests of the last 50 ms of 20 s, which are
+    // still in flight.
     EXPECT_NEAR(slow, expected, 4.9 * std::sqrt(expected * (1 - expected) / all) + 0.0025) << n;
   }
 }
 
-/// A burst of changes, while nodes crash, are cut off, join and leave. After it the cluster has
-/// time to recover.
+/// Runs a burst of writes while nodes crash, are partitioned off, join and leave, followed by time
+/// to recover.
 Json run_video_with_faults(const std::string& video, std::uint64_t seed) {
   const RandomStream stream{seed, Purpose::test};
   std::uint64_t drawn = 0;
@@ -169,7 +169,7 @@ TEST(Video, IndexesConvergeToCurrentTagsDespiteFaults) {
   std::uint64_t views_lost = 0;
   constexpr std::uint64_t kRuns = kSanitized ? 8 : 48;
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {
-    // There are so few tags that videos get back some that they had before.
+    // With so few tags, edits often restore a tag that the video had before.
     const std::string video =
         kinds[seed % kinds.size()] + R"(, "tags": 12, "tags_per_video": 4, "counter_shards": 2)";
     const Json m = run_video_with_faults(video, seed);
@@ -178,7 +178,7 @@ TEST(Video, IndexesConvergeToCurrentTagsDespiteFaults) {
     EXPECT_EQ(m["video"]["index_backlog"], 0);
     EXPECT_EQ(m["video"]["without_entry"], 0);
     EXPECT_EQ(m["video"]["left_over_entries"], 0);
-    // If an answer is lost, the client sends the view again, and it counts twice.
+    // After a lost reply the client resends the view, which then counts twice.
     const std::uint64_t lost = m["video"]["views_lost"].get<std::uint64_t>();
     EXPECT_GE(m["video"]["views_counted"].get<std::uint64_t>() + lost,
               m["ops"]["view"]["completed"].get<std::uint64_t>());
@@ -201,12 +201,11 @@ TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
   EXPECT_EQ(each["video"]["views_counted"], each["ops"]["view"]["completed"]);
   EXPECT_EQ(added["video"]["views_counted"], added["ops"]["view"]["completed"]);
   EXPECT_EQ(added["video"]["views_lost"], 0);
-  // Each of ten nodes writes to each of five counters at most three times, in three copies.
+  // Each of ten nodes writes each of five counters at most three times, to three replicas.
   EXPECT_LE(added["hotspot"]["node_requests"]["mean"].get<double>() * 10, 10 * 5 * 3 * 3);
 }
 
-// The entries under a video's ten tags are written for each view, or once for all views that a node
-// adds up.
+// The entries under a video's ten tags are written once per view, or once per batch of views.
 TEST(Video, ViewUpdatesRankingUnderEveryTag) {
   const auto run = [](const char* video) {
     return metrics_of(video, R"("duration": "4s", "cluster": { "nodes": 10 },
@@ -225,20 +224,20 @@ TEST(Video, ViewUpdatesRankingUnderEveryTag) {
     EXPECT_DOUBLE_EQ(jobs(each), 11 * views) << index;
     EXPECT_EQ(each["video"]["index_backlog"], 0);
   }
-  // Each of ten nodes adds up the views of five videos, and writes at most four sums a second for
-  // each.
+  // Each of ten nodes batches the views of five videos, and flushes each at most four times per
+  // second.
   const Json added = run(R"("by_tag": "global", "rank_by_views": true, "view_batch": "300ms")");
   EXPECT_LE(jobs(added), 10 * 5 * 4 * 11);
   EXPECT_GT(jobs(added), 5 * 11);
-  // Local indexes need the views where the video is. If its counters are elsewhere, that is a
-  // second write.
+  // Local indexes need the view count on the video's partition; a counter elsewhere costs a second
+  // write.
   EXPECT_DOUBLE_EQ(jobs(run(R"("rank_by_views": true)")), jobs(run("")));
   EXPECT_DOUBLE_EQ(jobs(run(R"("rank_by_views": true, "partition_by": "creator")")),
                    2 * jobs(run("")));
 }
 
-// A crash loses at most the views of the last view_batch. Of 2,000 views a second, each of ten
-// nodes has 40 in that time; the tolerance is 6 standard errors more.
+// A crash loses at most the views of one view_batch interval. At 2,000 views/s, each of ten nodes
+// buffers 40; the tolerance adds 6 standard errors.
 TEST(Video, CrashLosesAtMostOneBatchOfViews) {
   std::string crashes;
   constexpr int kCrashes = 8;
