@@ -108,7 +108,8 @@ ReplicaSet CreatedPartitions::choose_replicas(const std::vector<double>& total_c
       best = &m;
       min_cost = cost;
     }
-    SHARDSIM_CHECK(best != nullptr, "fewer copies than nodes leave a node without one");
+    SHARDSIM_CHECK(best != nullptr,
+                   "a node without a replica exists while there are fewer replicas than nodes");
     others.push_back(*best);
     chosen.push_back(best->node);
   }

@@ -10,14 +10,15 @@ namespace shardsim {
 
 void describe_key_scheme(KeySchemeConfig& c, Fields& f) {
   static constexpr std::array<Option, 2> kSchemes{
-      {{"whole", "the whole key decides: each record is placed for itself"},
-       {"composite", "a partition key decides, a sort key orders the records that share it"}}};
-  f.family("key_scheme", "scheme", c.scheme, kSchemes, "What of a key decides its place.",
+      {{"whole", "each record is placed independently by its whole key"},
+       {"composite", "records are placed by partition key and ordered by sort key"}}};
+  f.family("key_scheme", "scheme", c.scheme, kSchemes,
+           "Which part of a key determines its placement.",
            [&c](std::size_t chosen) -> Fields::Describe {
              if (chosen == 0) return [](Fields&) {};
              return [&c](Fields& inner) {
                inner.field("sort_keys", c.sort_keys,
-                           "Records that share a partition key: neighbours in key order.",
+                           "Records per partition key; they are adjacent in key order.",
                            {1, 1'000'000'000});
              };
            });

@@ -137,7 +137,8 @@ bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId nod
 }
 
 void Rebalancer::begin(PlannedEpoch planned) {
-  SHARDSIM_CHECK(!moving() && flows_.empty(), "a move begins when the last one has ended");
+  SHARDSIM_CHECK(!moving() && flows_.empty(),
+                 "a migration starts only after the previous one has ended");
   interrupted_ = false;
   next_ = std::move(planned.epoch);
   RebalanceOperation& log = log_.emplace_back(std::move(planned.log));
@@ -162,7 +163,7 @@ Task<Epoch> Rebalancer::move() {
 Epoch Rebalancer::finish_epoch() {
   Epoch epoch = std::exchange(next_, {});
   const bool all = std::ranges::all_of(flows_, [](const Flow& f) { return f.moved == kEnd; });
-  SHARDSIM_CHECK(all || interrupted_, "only an interruption leaves keys where they were");
+  SHARDSIM_CHECK(all || interrupted_, "only an interrupted migration leaves keys unmoved");
   SHARDSIM_CHECK(sending_ == 0, "all chunks have arrived");
   if (!all) {
     PartlyMoved::Progress progress;

@@ -22,11 +22,11 @@ double c3_score(const View& seen, Duration) {
 
 constexpr std::size_t kAll = kMostReplicas;
 constexpr std::array<Option, 5> kOptions{{
-    {"random", "any of them"},
-    {"nearest", "least latency by the topology; of equally near ones any"},
-    {"two_choices", "of two at random the one with fewer requests outstanding (Mitzenmacher 1996)"},
-    {"least_outstanding", "the one with the fewest requests outstanding"},
-    {"c3", "by response times, and queue and service times that answers report (C3, NSDI 2015)"},
+    {"random", "a random replica"},
+    {"nearest", "the lowest network latency by topology; ties are broken at random"},
+    {"two_choices", "power of two choices: fewer outstanding requests wins (Mitzenmacher 1996)"},
+    {"least_outstanding", "the replica with the fewest outstanding requests"},
+    {"c3", "adaptive, by response time, queue length and service time (C3, NSDI 2015)"},
 }};
 constexpr std::array<ReplicaRank, kOptions.size()> kRanks{{
     {1, false, constant_score},

@@ -101,7 +101,7 @@ std::vector<double> Listing::read_amounts(std::size_t column, const std::string&
                                    numbers.both_readings(digits(row)), NumberColumn::kClear));
     }
     if (read == NumberColumn::Outcome::wrong || number < 0) {
-      throw UsageError(fmt::format("{}:{}: {} \"{}\" is no size or number, such as 1.2gb or 350",
+      throw UsageError(fmt::format("{}:{}: {} \"{}\" is not a size or number, such as 1.2gb or 350",
                                    name, row.line, columns[column], shown_field(text)));
     }
     const Words unit = words_in(std::string_view{text}.substr(text.find_last_of("0123456789") + 1));
@@ -220,7 +220,7 @@ class ShardCollector {
     std::erase_if(entries_, [](const Entry& e) {  // a spreadsheet's "total" row
       return e.nodes.empty() && words_in(e.name) == Words{"total"};
     });
-    if (entries_.empty()) throw UsageError(fmt::format("{}: there is no shard in it", name_));
+    if (entries_.empty()) throw UsageError(fmt::format("{}: the file lists no shards", name_));
     ShardList list{.product = product};
     std::map<std::string, std::string> names;
     for (const Entry& e : entries_) {
@@ -236,7 +236,7 @@ class ShardCollector {
     std::map<std::size_t, std::size_t> replica_count_frequency;
     for (const Entry& e : entries_) {
       if (e.nodes.empty()) {
-        throw UsageError(fmt::format("{}: shard {} is at no node; leave out shards without a copy",
+        throw UsageError(fmt::format("{}: shard {} is on no node; remove shards without a replica",
                                      name_, e.name));
       }
       size += e.size;
@@ -275,8 +275,8 @@ ShardList from_table(const Listing& table, const std::string& name) {
   const auto node = table.node();
   if (!shard || !node) {
     throw UsageError(
-        fmt::format("{}: no column names {}; a header with shard and node, as "
-                    "_cat/shards?v prints it, not {}",
+        fmt::format("{}: no column names {}; expected a header with shard and node, as "
+                    "_cat/shards?v prints it, but found {}",
                     name, shard ? "the nodes" : "the shards", fmt::join(table.columns, ", ")));
   }
   const auto index = table.column_named({"index"});
@@ -439,10 +439,11 @@ std::vector<std::uint64_t> ShardList::last_hashes() const {
 
 std::string ShardList::summary() const {
   return fmt::format(
-      "{} with {}, on {}: node 0 is {}, node {} is {}, and any further ones are empty{}",
-      counted(shards.size(), "shard"), copies == 1 ? "1 copy" : fmt::format("{} copies", copies),
-      counted(nodes.size(), "node"), nodes.front(), nodes.size() - 1, nodes.back(),
-      has_loads ? "" : "; without loads, requests are as the sizes");
+      "{} with {}, on {}: node 0 is {}, node {} is {}, and any further nodes are empty{}",
+      counted(shards.size(), "shard"),
+      copies == 1 ? "1 replica" : fmt::format("{} replicas", copies), counted(nodes.size(), "node"),
+      nodes.front(), nodes.size() - 1, nodes.back(),
+      has_loads ? "" : "; no loads are listed, so load is proportional to size");
 }
 
 std::vector<Placement::Piece> pieces_of(const ShardList& list, const Membership& members,

@@ -14,25 +14,26 @@ namespace shardsim {
 
 void describe_leaders(LeaderConfig& c, std::uint32_t copies, Fields& f) {
   static constexpr std::array<Option, 3> kReads{
-      {{"leader", "the leader alone, under its lease: never stale, one node's load"},
-       {"follower", "any replica that is fresh enough; others forward to the leader"},
-       {"read_index",
-        "the leader, when a majority has confirmed that it still leads, as in etcd"}}};
+      {{"leader", "lease reads on the leader: never stale, but one node takes all the load"},
+       {"follower", "any replica within max_staleness; others forward to the leader"},
+       {"read_index", "the leader, after a majority confirms its leadership, as in etcd"}}};
   f.field("election_timeout_min", c.election_timeout_min,
-          "A follower that hears nothing from its leader for a random time between this …",
+          "Lower bound of the randomized election timeout: how long a follower waits without "
+          "leader contact before it starts an election.",
           {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.field("election_timeout_max", c.election_timeout_max, "… and this asks for votes.",
+  f.field("election_timeout_max", c.election_timeout_max,
+          "Upper bound of the randomized election timeout.",
           {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.field("heartbeat", c.heartbeat,
-          "How often a leader is heard that has nothing to write, and tries a silent follower.",
-          {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.choice("reads", c.reads, kReads, "Who answers reads.");
-  f.field("max_staleness", c.max_staleness,
-          "How old the state may be that a follower answers from.",
+  f.field(
+      "heartbeat", c.heartbeat,
+      "Heartbeat interval of an idle leader, and its retry interval for an unresponsive follower.",
+      {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  f.choice("reads", c.reads, kReads, "Which replicas serve reads.");
+  f.field("max_staleness", c.max_staleness, "Max staleness of a follower read.",
           {Duration{1'000'000}, Duration{3'600'000'000'000}});
   f.field("return_leaders_every", c.return_leaders_every,
-          "How often leaders hand over to the first node of their group, if that is up and has all "
-          "entries. Left out: never, so a node that was down leads nothing. Kafka: 5min.",
+          "How often leadership returns to each group's preferred (first) replica, if that is up "
+          "and caught up. Unset: never, so a restarted node leads nothing. Kafka: 5min.",
           {Duration{1'000'000}, Duration::max()});
   if (c.election_timeout_max < c.election_timeout_min) {
     f.objection("election_timeout_max",
@@ -41,91 +42,89 @@ void describe_leaders(LeaderConfig& c, std::uint32_t copies, Fields& f) {
                             c.election_timeout_min.count() / 1'000'000));
   }
   if (c.heartbeat >= c.election_timeout_min) {
-    f.objection(
-        "heartbeat",
-        fmt::format("followers would ask for votes between two heartbeats {} ms apart; "
-                    "below the election_timeout_min of {} ms",
-                    c.heartbeat.count() / 1'000'000, c.election_timeout_min.count() / 1'000'000));
+    f.objection("heartbeat", fmt::format("followers would start elections between heartbeats {} ms "
+                                         "apart; use less than the election_timeout_min of {} ms",
+                                         c.heartbeat.count() / 1'000'000,
+                                         c.election_timeout_min.count() / 1'000'000));
   }
   if (copies == 1) {
-    f.without_effect("reads", "there is one copy of each record (./replicas)");
-    f.without_effect("return_leaders_every", "there is one copy of each record (./replicas)");
+    f.without_effect("reads", "the replication factor is 1 (./replicas)");
+    f.without_effect("return_leaders_every", "the replication factor is 1 (./replicas)");
   }
   if (c.reads != LeaderReads::follower || copies == 1) {
-    f.without_effect("max_staleness", "only followers' reads are stale (./reads)");
+    f.without_effect("max_staleness", "only follower reads can be stale (./reads)");
   } else if (c.max_staleness <= c.heartbeat) {
     f.objection("max_staleness",
-                fmt::format("a follower hears from an idle leader every {} ms (./heartbeat), so "
-                            "it would forward nearly all reads; more than that",
+                fmt::format("an idle leader sends a heartbeat only every {} ms (./heartbeat), so "
+                            "followers would forward nearly all reads; use more than that",
                             c.heartbeat.count() / 1'000'000));
   }
 }
 
 void describe_primary(LeaderConfig& c, std::uint32_t copies, Fields& f) {
   static constexpr std::array<Option, 2> kCommits{
-      {{"all", "when all backups that are not taken for dead have it: synchronous"},
-       {"none", "when the primary has it: asynchronous; a failover can lose it"}}};
+      {{"all", "synchronous: when all backups that are not marked down have stored it"},
+       {"none", "asynchronous: when the primary has stored it; a failover can lose it"}}};
   f.choice("commit", c.commit, kCommits, "When a write is acknowledged.");
   if (c.reads == LeaderReads::read_index) {
-    f.objection("reads", "no majority confirms a primary; \"leader\", or the scheme \"raft\"");
+    f.objection("reads",
+                "read_index needs a majority, which primary_backup lacks; use \"leader\", or the "
+                "scheme \"raft\"");
   }
   if (copies == 1) f.without_effect("commit", "there is no backup (./replicas)");
 }
 
 void AntiEntropyConfig::describe(Fields& f) {
   f.field("interval", interval,
-          "From the beginning of one round to the next; in a round each pair of replicas compares "
-          "the keys that both hold, the pairs spread evenly over it.",
+          "Time between the starts of repair rounds. In a round, each pair of nodes compares its "
+          "shared keys; the pairs are spread evenly over the interval.",
           {Duration{1ms}, Duration::max()});
   f.field("depth", depth,
-          "Of the hash trees: they have 2^depth leaves, and where a leaf differs all its rows are "
-          "sent.",
+          "Merkle tree depth: a tree has 2^depth leaves, and all rows of a differing leaf are "
+          "streamed.",
           {0, 24});
 }
 
 void describe_repair(RepairConfig& c, std::uint32_t replicas, std::uint32_t replicas_per_read,
                      Fields& f) {
-  f.field(
-      "read_repair", c.read_repair,
-      "If the answers of a read's quorum differ, the read waits until all these replicas have the "
-      "newest version. Replicas that answer later get it too, but the read does not wait for "
-      "them.");
-  f.field(
-      "hinted_handoff", c.hinted_handoff,
-      "A write to a replica that is believed to be down is kept by another node, as a hint, and "
-      "handed over when the replica is back.");
+  f.field("read_repair", c.read_repair,
+          "If the replies of a read quorum differ, the read blocks until the stale replicas are "
+          "repaired. Replicas that reply after the quorum are repaired in the background.");
+  f.field("hinted_handoff", c.hinted_handoff,
+          "Another node stores writes for a replica that is marked down, as hints, and delivers "
+          "them when the replica recovers.");
   f.only_where(c.hinted_handoff, "hinted_handoff", [&c](Fields& hints) {
     hints.field("sloppy_quorum", c.sloppy_quorum,
-                "The nodes that keep hints count towards the quorums of reads and writes. Then R + "
-                "W > N promises nothing while replicas are down.");
+                "Nodes that store hints count toward read and write quorums. R + W > N then no "
+                "longer guarantees fresh reads while replicas are down.");
     hints.field("hint_window", c.hint_window,
-                "When a replica has been down for so long, no more hints are made for it.",
+                "No new hints are stored for a replica that has been down for this long.",
                 {Duration{1ms}, Duration::max()});
     if (c.sloppy_quorum) {
-      hints.without_effect("hint_window",
-                           "writes of a sloppy quorum need the stand-ins (./sloppy_quorum)");
+      hints.without_effect("hint_window", "a sloppy quorum always stores hints (./sloppy_quorum)");
     }
     hints.field("hint_throttle", c.hint_throttle,
-                "Bytes a second that all nodes together hand over to a replica at most.",
+                "Max bytes per second of hints delivered to one replica, by all nodes together.",
                 {Bytes{1}, Bytes{INT64_MAX}});
     hints.field("hint_interval", c.hint_interval,
-                "How often a node that keeps hints looks whether their replicas are back.",
+                "How often a node with hints checks whether their replicas have recovered.",
                 {Duration{1ms}, Duration::max()});
   });
-  f.optional_object("anti_entropy", c.has_anti_entropy,
-                    "Replicas compare what they hold by hash trees and mend what differs.",
-                    [&c](Fields& inner) { inner.add(c.anti_entropy); });
+  f.optional_object(
+      "anti_entropy", c.has_anti_entropy,
+      "Periodic repair: replicas compare Merkle trees and stream the rows that differ.",
+      [&c](Fields& inner) { inner.add(c.anti_entropy); });
   f.field("observe_sessions", c.observe_sessions,
-          "Count reads that went back in time: older than what their session had read before. A "
-          "session is a client of a closed loop; in an open loop, the clients of a zone together. "
-          "Takes some 50 bytes of memory for each written key that a session reads.");
+          "Count monotonic-read violations: reads that return an older version than their session "
+          "has already read. A session is one client in a closed loop, or all clients of a zone in "
+          "an open loop. Uses about 50 bytes of memory per written key that a session reads.");
   if (replicas == 1) {
-    f.without_effect("read_repair", "there is one copy of each record (./replicas)");
-    f.without_effect("anti_entropy", "there is one copy of each record (./replicas)");
+    f.without_effect("read_repair", "the replication factor is 1 (./replicas)");
+    f.without_effect("anti_entropy", "the replication factor is 1 (./replicas)");
   } else if (replicas_per_read == 1) {
-    f.without_effect("read_repair",
-                     "a read asks one replica and has nothing to compare its answer with (./"
-                     "read_quorum, ./read_from)");
+    f.without_effect(
+        "read_repair",
+        "a read contacts one replica, so there is nothing to compare (./read_quorum, ./read_from)");
   }
 }
 
@@ -133,16 +132,17 @@ namespace {
 
 void describe_quorums(ReplicationConfig& c, Fields& f) {
   static constexpr std::array<Option, 2> kReadFrom{
-      {{"all", "ask every replica and take the first read_quorum answers"},
-       {"quorum", "ask read_quorum replicas, the coordinator first and others at random"}}};
+      {{"all", "contact every replica and use the first read_quorum replies"},
+       {"quorum",
+        "contact only read_quorum replicas: the coordinator, then others by replica_choice"}}};
   f.field("read_quorum", c.read_quorum, "Replicas that must answer a read (R).",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
   f.field("write_quorum", c.write_quorum, "Replicas that must acknowledge a write (W).",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
-  f.choice("read_from", c.read_from, kReadFrom, "Which replicas a read asks.");
+  f.choice("read_from", c.read_from, kReadFrom, "Which replicas a read contacts.");
   f.choice("replica_choice", c.replica_choice, ReplicaChoice::options(),
-           "Which replica a client asks, and which others its coordinator asks where read_from is "
-           "\"quorum\".");
+           "Replica selection: how a client picks its coordinator and, if read_from is \"quorum\", "
+           "how the coordinator picks the other replicas.");
   describe_repair(c.repair, c.replicas,
                   c.read_from == ReadFrom::all ? c.replicas : std::min(c.read_quorum, c.replicas),
                   f);
@@ -155,10 +155,10 @@ void describe_quorums(ReplicationConfig& c, Fields& f) {
     }
   }
   if (c.replicas == 1) {
-    f.without_effect("replica_choice", "there is one copy of each record (./replicas)");
-    f.without_effect("read_from", "there is one copy of each record (./replicas)");
+    f.without_effect("replica_choice", "the replication factor is 1 (./replicas)");
+    f.without_effect("read_from", "the replication factor is 1 (./replicas)");
   } else if (c.read_quorum == c.replicas) {
-    f.without_effect("read_from", "the read_quorum takes all replicas anyway");
+    f.without_effect("read_from", "read_quorum already requires all replicas");
   }
 }
 
@@ -190,11 +190,11 @@ void describe_spread(ReplicationConfig& c, const ClusterConfig& cluster, Fields&
   c.usual_spread = widest_spread(cluster, c.replicas);
   if (is_default) c.spread = c.usual_spread;
   f.choice("spread", c.spread, kSpread,
-           "Failure domains that copies of a record do not share; where there are fewer than "
-           "copies, they hold as many as each other, to within one. By default the widest of which "
-           "there are enough for all copies.");
+           "The failure domain across which a record's replicas are spread. With fewer domains "
+           "than replicas, their replica counts differ by at most one. Default: the widest kind "
+           "with enough domains for all replicas.");
   if (c.replicas == 1) {
-    f.without_effect("spread", "there is one copy of each record (./replicas)");
+    f.without_effect("spread", "the replication factor is 1 (./replicas)");
   } else if (c.spread != Spread::node && failure_domain_count(cluster, c.spread) == 1) {
     f.without_effect("spread", fmt::format("all nodes are in one {} (/cluster/topology)",
                                            c.spread == Spread::zone ? "zone" : "rack"));
@@ -205,21 +205,23 @@ void describe_spread(ReplicationConfig& c, const ClusterConfig& cluster, Fields&
 
 void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fields& f) {
   static constexpr std::array<Option, 3> kSchemes{
-      {{"leaderless", "any replica takes reads and writes; quorums make them overlap"},
+      {{"leaderless", "any replica coordinates reads and writes, with quorums as in Dynamo"},
        {"raft", "an elected leader orders writes; a majority commits them"},
-       {"primary_backup", "a primary orders writes; all backups have them, or none yet"}}};
+       {"primary_backup",
+        "a primary orders writes and replicates them synchronously or asynchronously"}}};
   static constexpr std::array<Option, 2> kSets{
-      {{"any", "as the placement strategy and the spread give them"},
-       {"copysets", "one of few sets that each node belongs to"}}};
-  f.choice("scheme", c.scheme, kSchemes, "How copies are kept in step.");
-  f.field("replicas", c.replicas, "Copies of each record (N).",
+      {{"any", "any set that the placement strategy and the spread produce"},
+       {"copysets", "only a few fixed sets per node"}}};
+  f.choice("scheme", c.scheme, kSchemes, "The replication protocol.");
+  f.field("replicas", c.replicas, "Replication factor (N): replicas of each record.",
           {1, static_cast<std::uint32_t>(kMostReplicas)});
   f.only_where(c.leaderless(), "leaderless", [&](Fields& own) { describe_quorums(c, own); });
   describe_spread(c, cluster, f);
-  f.choice("replica_sets", c.replica_sets, kSets, "Which nodes may hold copies of one record.");
+  f.choice("replica_sets", c.replica_sets, kSets,
+           "Which sets of nodes may hold the replicas of a record.");
   f.field("scatter_width", c.scatter_width,
-          "Nodes that share records with a node: few lose data seldom when many fail at once, many "
-          "rebuild a node fast.",
+          "Number of nodes with which each node shares data. Lower values make data loss in "
+          "correlated failures less likely; higher values rebuild a node faster.",
           {2, 1'000'000});
   if (c.replica_sets != ReplicaSets::copysets) {
     f.without_effect("scatter_width", "only copysets limit it (./replica_sets)");
@@ -234,10 +236,11 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
                [&](Fields& own) { describe_primary(c.leader, c.replicas, own); });
   if (c.majority_commits() && c.replicas == 2) {
     f.objection("replicas",
-                "a majority of 2 is 2, so raft stops as soon as either is down; 1, or 3 or more");
+                "a majority of 2 is 2, so raft stops as soon as either replica is down; use 1, or "
+                "3 or more");
   }
   if (c.replicas == 1) {
-    f.without_effect("replica_sets", "there is one copy of each record (./replicas)");
+    f.without_effect("replica_sets", "the replication factor is 1 (./replicas)");
   }
 }
 
@@ -288,18 +291,18 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
              factory_strategy_ = chosen;
              return [factory = placement_.get()](Fields& inner) { factory->describe(inner); };
            });
-  f.optional_object("shards", shards.on, "An existing cluster with which the run begins.",
-                    [this](Fields& inner) {
-                      inner.field("file", shards.file,
-                                  "Its shards with their nodes, and their sizes and loads if there "
-                                  "are any: what _cat/shards?v, SHOW RANGES or CLUSTER SHARDS "
-                                  "print, or a CSV file. Nodes get numbers in the order of their "
-                                  "names, and events may have either. The product decides the "
-                                  "defaults of /store/replication.");
-                      if (shards.file.empty()) {
-                        inner.objection("file", "no file is named; such as \"shards.csv\"");
-                      }
-                    });
+  f.optional_object(
+      "shards", shards.on, "Start from the shard layout of an existing cluster.",
+      [this](Fields& inner) {
+        inner.field("file", shards.file,
+                    "File that lists the shards with their nodes and, optionally, sizes and loads: "
+                    "the output of _cat/shards?v, SHOW RANGES or CLUSTER SHARDS, or a CSV file. "
+                    "Nodes are numbered in name order, and events may use the name or the number. "
+                    "The product sets the defaults of /store/replication.");
+        if (shards.file.empty()) {
+          inner.objection("file", "no file is named; give one, such as \"shards.csv\"");
+        }
+      });
   if (shards.on && !shards.file.empty() && defaults_path_ != shards.path()) {
     defaults_path_ = shards.path();  // later passes must keep the user's values
     try {
@@ -310,33 +313,36 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
   }
   describe_key_scheme(key_scheme, f);
   if (key_scheme.composite() && strategy().name == "range") {
-    f.without_effect("key_scheme", "ranges keep neighbours together anyway (./placement/strategy)");
+    f.without_effect("key_scheme",
+                     "range partitioning already colocates adjacent keys (./placement/strategy)");
   }
-  f.object("replication", "How many copies there are and how they agree.",
+  f.object("replication", "Replication factor, protocol and consistency.",
            [&](Fields& inner) { describe_replication(replication, cluster, inner); });
   f.field("scan_page", scan_page,
-          "Rows of a scan that a node reads in one go; then what waits has its turn.",
+          "Page size of a scan, in rows; a node serves other queued work between pages.",
           {1, 1'000'000'000});
-  f.field("rebalance", rebalance, "How data moves, when and why.");
+  f.field("rebalance", rebalance, "When and how data is rebalanced between nodes.");
   if (shards.on) {
-    f.without_effect("placement", "shards lie as the file says (./shards), and planners move them");
+    f.without_effect("placement",
+                     "the shard list sets the placement (./shards), and only planners change it");
     if (key_scheme.composite()) {
-      f.objection("key_scheme", "listed shards (./shards) have whole keys; \"whole\"");
+      f.objection("key_scheme", "a shard list (./shards) requires whole keys; use \"whole\"");
     }
     if (replication.in_copysets()) {
-      f.objection("replication/replica_sets", "listed shards (./shards) lie on any nodes; \"any\"");
+      f.objection("replication/replica_sets",
+                  "a shard list (./shards) can't be restricted to copysets; use \"any\"");
     }
   } else {
     check_rebalance(rebalance, strategy(), f);
   }
   if (replication.in_copysets() && rebalance.planner_kind().plan != nullptr) {
-    f.objection("replication/replica_sets",
-                "a planner (./rebalance/planner) puts copies on any nodes; with \"copysets\" take "
-                "\"minimal\"");
+    f.objection(
+        "replication/replica_sets",
+        "a planner (./rebalance/planner) ignores copysets; with \"copysets\" use \"minimal\"");
   }
   if (key_scheme.composite() && rebalance.planner_kind().plan != nullptr) {
     f.objection("rebalance/planner",
-                "planners move whole keys; with composite ones (./key_scheme) take \"minimal\"");
+                "planners don't support composite keys (./key_scheme); use \"minimal\"");
   }
   f.add(mitigations);
 }
@@ -394,8 +400,8 @@ std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) c
   }
   if (cluster.autoscaling.on && cluster.autoscaling.min_nodes < replication.replicas) {
     problems.push_back(
-        fmt::format("/cluster/autoscaling/min_nodes: {} nodes can't hold {} copies of each record "
-                    "(/store/replication/replicas); at least {}",
+        fmt::format("/cluster/autoscaling/min_nodes: {} nodes can't hold {} replicas of each "
+                    "record (/store/replication/replicas); at least {}",
                     cluster.autoscaling.min_nodes, replication.replicas, replication.replicas));
   }
   if (const std::shared_ptr<const ShardList> list = listed()) {
@@ -410,25 +416,25 @@ std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) c
       problems.push_back(
           fmt::format("/store/replication/replicas: most shards have {} in the file "
                       "(/store/shards), not {}; {}",
-                      list->copies == 1 ? "1 copy" : fmt::format("{} copies", list->copies),
+                      list->copies == 1 ? "1 replica" : fmt::format("{} replicas", list->copies),
                       replication.replicas, list->copies));
     }
   }
   if (const std::optional<Duration>& after = rebalance.replace_after) {
     if (replication.replicas == 1) {
       problems.push_back(
-          "/store/rebalance/replace_after: there is one copy of each record, and nothing to make a "
-          "lost one from (/store/replication/replicas); at least 2");
+          "/store/rebalance/replace_after: the replication factor is 1, so a lost replica can't be "
+          "rebuilt (/store/replication/replicas); at least 2");
     } else if (cluster.nodes <= replication.replicas) {
       problems.push_back(fmt::format(
-          "/store/rebalance/replace_after: {} {} a copy of each record, and no other is there to "
-          "take the place of one (/cluster/nodes); at least {}",
+          "/store/rebalance/replace_after: {} {} a replica of every record, so no spare node can "
+          "replace one (/cluster/nodes); at least {}",
           cluster.nodes, cluster.nodes == 1 ? "node has" : "nodes have", replication.replicas + 1));
     }
     if (cluster.detector == DetectorKind::timeout && *after < cluster.failure_detection) {
       problems.push_back(
-          fmt::format("/store/rebalance/replace_after: by {} nobody has noticed that a node is "
-                      "silent (/cluster/failure_detection); at least {}",
+          fmt::format("/store/rebalance/replace_after: after {} an unresponsive node is not yet "
+                      "marked down (/cluster/failure_detection); at least {}",
                       text_of(*after), text_of(cluster.failure_detection)));
     }
   }
@@ -456,8 +462,8 @@ UnmodelledFaults StoreConfig::unmodelled() const {
   UnmodelledFaults no;
   if (replication.scheme == ReplicationScheme::primary_backup) {
     no.cuts =
-        "a primary and its backups have no majority that says which side goes on; crash or "
-        "pause nodes instead, or take the scheme \"raft\" (/store/replication/scheme)";
+        "primary_backup has no majority to decide which side of a network partition continues; "
+        "crash or pause nodes instead, or use the scheme \"raft\" (/store/replication/scheme)";
   }
   return no;
 }

@@ -15,14 +15,15 @@ namespace shardsim {
 
 std::string StoreFactory::store_needs_every_request(bool faults) const {
   if (!store_.mitigations.effects_last()) {
-    return "a measure against hot keys learns from all of them (/store/mitigations)";
+    return "a hot-key mitigation adapts to every request (/store/mitigations)";
   }
-  if (store_.mitigations.limits_capacity()) return "capacity has a memory (/store/capacity)";
+  if (store_.mitigations.limits_capacity())
+    return "capacity limits depend on earlier requests (/store/capacity)";
   if (store_.rebalance.is_periodic()) {
-    return "what moves, splits or merges depends on them (/store/rebalance)";
+    return "the measured load triggers moves, splits or merges (/store/rebalance)";
   }
   if (faults && store_.rebalance.replace_after) {
-    return "nodes that stay away are replaced (/store/rebalance/replace_after)";
+    return "down nodes are replaced (/store/rebalance/replace_after)";
   }
   const ReplicationConfig& replication = store_.replication;
   // Without hints, a recovered node stays stale until later requests repair it, and time sampling
@@ -31,46 +32,49 @@ std::string StoreFactory::store_needs_every_request(bool faults) const {
   const bool reads_notice = repair.read_repair || repair.has_anti_entropy ||
                             replication.read_quorum + replication.write_quorum <= replicas();
   if (faults && replication.leaderless() && !repair.hinted_handoff && reads_notice) {
-    return "later requests mend what a node has missed (/store/replication/hinted_handoff)";
+    return "later requests repair the writes that a node missed "
+           "(/store/replication/hinted_handoff)";
   }
   return {};
 }
 
 void StoreFactory::reject_per_key_settings(Fields& f, std::string_view system,
                                            std::string_view records, Allowed allowed) const {
-  f.without_effect("key_scheme",
-                   fmt::format("{} have their own (/{}/partition_by)", records, system));
+  f.without_effect("key_scheme", fmt::format("{} have their own partition key (/{}/partition_by)",
+                                             records, system));
   if (!allowed.planners && store_.rebalance.planner_kind().plan != nullptr) {
     f.objection(
         "rebalance/planner",
-        fmt::format("planners move whole keys, and {} share theirs; take \"minimal\"", records));
+        fmt::format("planners don't support the composite keys of {}; use \"minimal\"", records));
   }
   if (store_.shards.on) {
-    f.objection("shards",
-                fmt::format("shards can be listed for \"system\": \"kv_store\" alone, not for {}",
-                            records));
+    f.objection(
+        "shards",
+        fmt::format("a shard list works only with \"system\": \"kv_store\", not with {}", records));
   }
   if (store_.mitigations.any()) {
-    f.objection("mitigations",
-                fmt::format("they know keys, not {}; \"system\": \"kv_store\" has them", records));
+    f.objection(
+        "mitigations",
+        fmt::format(
+            "mitigations act on keys, not on {}; only \"system\": \"kv_store\" supports them",
+            records));
   }
   if (store_.mitigations.limits_capacity() && !allowed.capacity) {
-    f.objection("capacity", fmt::format("it knows keys, not {}; \"system\": \"kv_store\", "
-                                        "\"orders\" and \"video\" have it",
+    f.objection("capacity", fmt::format("capacity limits act on keys, not on {}; only \"system\": "
+                                        "\"kv_store\", \"orders\" and \"video\" support them",
                                         records));
   }
 }
 
 std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
   std::vector<Remedy> all{
-      {"reads ask a quorum alone", {{"/store/replication/read_from", R"("quorum")"}}},
-      {"the copy with the least to do",
-       {{"/store/replication/replica_choice", R"("least_outstanding")"}}},
+      {"read from a quorum only", {{"/store/replication/read_from", R"("quorum")"}}},
+      {"least-loaded replica", {{"/store/replication/replica_choice", R"("least_outstanding")"}}},
       {"rendezvous hashing", {{"/store/placement", R"({ "strategy": "rendezvous" })"}}},
       {"bounded loads", {{"/store/placement", R"({ "strategy": "bounded_load" })"}}},
       {"front cache",
        {{"/store/mitigations/-", R"({ "kind": "front_cache", "entries": 1000, "ttl": "1s" })"}},
-       "a value may be a second old"},
+       "reads may be up to 1s stale"},
       {"coalescing", {{"/store/mitigations/-", R"({ "kind": "coalescing" })"}}},
       {"split for heat", {{"/store/mitigations/-", R"({ "kind": "split_for_heat" })"}}},
       {"adaptive capacity", {{"/store/mitigations/-", R"({ "kind": "adaptive_capacity" })"}}},
@@ -83,8 +87,8 @@ std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
                      fmt::format(R"({{ "kind": "{}", "salts": {}, "hot": {{ "share": {:.2g} }} }})",
                                  kind, salts, hot)}}});
   };
-  spread("in 4 copies", "key_copies", 4);
-  spread("in 16 copies", "key_copies", 16);
+  spread("with 4 replicas", "key_copies", 4);
+  spread("with 16 replicas", "key_copies", 16);
   spread("with 4 salts", "salting", 4);
   std::ranges::move(own_remedies(cluster), std::back_inserter(all));
   for (Remedy& r : all) {
@@ -184,16 +188,14 @@ void check_memory(const StoreConfig& store, const ClusterConfig& cluster,
   if (memory < record) {
     throw UsageError(
         "/cluster/node/memory",
-        fmt::format("{} are less than one record of {} (/workload/value_size); a node "
-                    "has {} of them",
+        fmt::format("{} is less than one record of {} (/workload/value_size); each node stores {}",
                     readable_bytes(memory), readable_bytes(record), readable_bytes(data)));
   }
   if (!storage.has_disk && memory < data) {
-    throw UsageError(
-        "/cluster/node/memory",
-        fmt::format("it has room for {}, and a node has {}", readable_bytes(memory),
-                    readable_bytes(data)),
-        "say how long reading the rest takes (/cluster/node/disk), or take more /cluster/nodes");
+    throw UsageError("/cluster/node/memory",
+                     fmt::format("memory holds {}, but each node stores {}", readable_bytes(memory),
+                                 readable_bytes(data)),
+                     "add a disk for the rest (/cluster/node/disk), or use more /cluster/nodes");
   }
 }
 
@@ -248,7 +250,7 @@ SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cl
   }
   const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
   size.memory.push_back({"/store/mitigations",
-                         fmt::format("what is kept for each of {} client zones", zones),
+                         fmt::format("mitigation state for each of {} client zones", zones),
                          store.mitigations.memory(zones, keys)});
   return size;
 }

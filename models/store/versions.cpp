@@ -191,8 +191,8 @@ Version Versions::held(Index index, NodeId node) const {
 }
 
 void Versions::withdraw(Index index, Version version, Version previous) {
-  SHARDSIM_CHECK(!forgets(), "a log that forgets loses nothing");
-  SHARDSIM_CHECK(previous < version, "a withdrawn write gives way to an earlier one");
+  SHARDSIM_CHECK(!forgets(), "a pruned log never loses or rolls back a write");
+  SHARDSIM_CHECK(previous < version, "a rollback restores an earlier version");
   flush();
   withdrawn_.insert(version);
   each_holder(records_[index], [&](NodeId, Version& held) {
@@ -201,7 +201,7 @@ void Versions::withdraw(Index index, Version version, Version previous) {
 }
 
 void Versions::keep_only(Index index, std::span<const NodeId> keep) {
-  SHARDSIM_CHECK(!forgets(), "a log that forgets loses nothing");
+  SHARDSIM_CHECK(!forgets(), "a pruned log never loses or rolls back a write");
   flush();
   VersionRecord& record = records_[index];
   std::vector<Holder> kept;

@@ -52,7 +52,7 @@ TEST_P(Allocation, SteadyStateRequestsDoNotAllocate) {
       kSteady, "steady", ConfigOverrides{.set = GetParam(), .seed = {}}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 31s);
   EXPECT_GE(counted.requests, 1'000'000u);
-  EXPECT_GT(counted.before, 1'000u) << "the counter counts";
+  EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
 }
 

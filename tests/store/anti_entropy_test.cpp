@@ -46,9 +46,9 @@ TEST(AntiEntropy, ReplicasConvergeWithinOneRoundAfterLastFault) {
     const RepairReport r = store.report().repair;
     EXPECT_GT(r.keys_mended, 10u);
     EXPECT_GE(r.leaves_differed, 10u);
-    EXPECT_EQ(r.exchanges_skipped, skipped) << "none since all are up";
+    EXPECT_EQ(r.exchanges_skipped, skipped) << "no exchange is skipped once all nodes are up";
     store.advance(10s);
-    EXPECT_EQ(store.report().repair.keys_mended, r.keys_mended) << "there is nothing left to mend";
+    EXPECT_EQ(store.report().repair.keys_mended, r.keys_mended) << "nothing is left to repair";
     EXPECT_EQ(store.report().repair.leaves_differed, r.leaves_differed);
   }
 }
@@ -66,7 +66,7 @@ std::int64_t round_bytes_with_one_stale_key(std::uint32_t depth) {
   store.advance(10s);
   const RepairReport after = store.report().repair;
   EXPECT_EQ(store.held(kKey, last), Version{1});
-  EXPECT_EQ(after.keys_mended, 1u) << "by the first of the two that have it";
+  EXPECT_EQ(after.keys_mended, 1u) << "repaired once, by the first up-to-date replica";
   EXPECT_EQ(after.leaves_differed, 1u);
   EXPECT_EQ(after.exchanges - before.exchanges, 15u) << "all pairs of six nodes share keys";
   return after.exchange_bytes.count - before.exchange_bytes.count;

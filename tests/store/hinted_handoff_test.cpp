@@ -24,7 +24,7 @@ TEST(HintedHandoff, DeliversMissedWritesToRecoveredReplica) {
     store.crash(last);
     EXPECT_EQ(store.put(kKey).failure, Failure::none);
     store.advance(5s);
-    EXPECT_EQ(store.report().repair.hints_waiting, on ? 1u : 0u) << "it is down still";
+    EXPECT_EQ(store.report().repair.hints_waiting, on ? 1u : 0u) << "the replica is still down";
     store.cluster().restore(last);
     EXPECT_EQ(store.held(kKey, last), Version{});
     store.advance(2s);
@@ -76,11 +76,11 @@ TEST(HintedHandoff, SloppyQuorumServesKeyWithAllReplicasDown) {
     const Reply read = store.get(kKey);
     EXPECT_EQ(read.failure, sloppy ? Failure::none : Failure::unavailable);
     if (!sloppy) continue;
-    EXPECT_EQ(read.version, 1u) << "the stand-ins have it";
-    EXPECT_EQ(store.report().acknowledged_writes_lost, 0u) << "kept for its replicas";
+    EXPECT_EQ(read.version, 1u) << "the fallback nodes have the write";
+    EXPECT_EQ(store.report().acknowledged_writes_lost, 0u) << "the write survives as hints";
     for (const NodeId node : replicas) store.cluster().restore(node);
     EXPECT_EQ(store.get(kKey).version, 0u) << "a sloppy quorum breaks R + W > N";
-    EXPECT_EQ(store.report().stale_reads, 1u) << "and the run says so";
+    EXPECT_EQ(store.report().stale_reads, 1u) << "the stale read is counted";
     store.advance(3s);
     EXPECT_EQ(store.get(kKey).version, 1u);
     for (const NodeId node : replicas) EXPECT_EQ(store.held(kKey, node), Version{1});
@@ -131,7 +131,7 @@ TEST(HintedHandoff, HintsSurviveCrashOfTheirHolder) {
   for (std::uint32_t i = 0; i < store.cluster().size(); ++i) store.cluster().crash(NodeId{i});
   store.cluster().restore(last);
   store.advance(5s);
-  EXPECT_EQ(store.held(kKey, last), Version{}) << "nobody is there to hand it over";
+  EXPECT_EQ(store.held(kKey, last), Version{}) << "the hint's holder is down";
   for (std::uint32_t i = 0; i < store.cluster().size(); ++i) {
     if (NodeId{i} != last) store.cluster().restore(NodeId{i});
   }
@@ -212,7 +212,8 @@ TEST(StandIns, WriteFailsWithTooFewFallbackNodes) {
   const ReplicaSet replicas = store.replicas(kKey);
   for (const NodeId node : replicas) store.cluster().crash(node);
   store.advance(60ms);
-  EXPECT_EQ(store.put(kKey).failure, Failure::unavailable) << "one node can't be two of three";
+  EXPECT_EQ(store.put(kKey).failure, Failure::unavailable)
+      << "one fallback node is too few for W = 2";
 }
 
 }  // namespace

@@ -86,7 +86,7 @@ class LeaderFixture {
   Located where(const Key& k) const { return shards().placement().locate(k); }
   NodeId leader(const Key& k) const {
     NodeId node;
-    EXPECT_TRUE(leadership().leader(where(k), node)) << "nobody is in office";
+    EXPECT_TRUE(leadership().leader(where(k), node)) << "the group has no leader";
     return node;
   }
 

@@ -178,7 +178,8 @@ TEST(Leader, GroupIsUnavailableUntilMajorityReturns) {
   ASSERT_EQ(fixture.puts.size(), 1u);
   EXPECT_EQ(fixture.puts[0].reply.failure, Failure::unavailable);
   ASSERT_EQ(fixture.gets.size(), 1u);
-  EXPECT_EQ(fixture.gets[0].reply.failure, Failure::unavailable) << "its lease is over";
+  EXPECT_EQ(fixture.gets[0].reply.failure, Failure::unavailable)
+      << "the leader's lease has expired";
   fixture.cluster().restore(members[2]);
   fixture.send(true, key, 3, members[0]);
   fixture.run_until(kStart + 3s);
@@ -189,7 +190,7 @@ TEST(Leader, GroupIsUnavailableUntilMajorityReturns) {
 TEST(Leader, LeadershipDoesNotReturnToRestartedNode) {
   LeaderFixture fixture{{.nodes = 6, .keys = 2000}};
   const double at_first = fixture.leadership().balance();
-  EXPECT_LT(at_first, 1.5) << "as even as the placement's first copies";
+  EXPECT_LT(at_first, 1.5) << "leaders are as even as the placement's first replicas";
   fixture.load(2000, 0.5, kStart + 4s);
   fixture.run_until(kStart + 1s);
   fixture.cluster().crash(NodeId{0});
@@ -202,7 +203,7 @@ TEST(Leader, LeadershipDoesNotReturnToRestartedNode) {
     const bool someone = fixture.leadership().leader(fixture.where(fixture.key(i)), node);
     led += someone && node == NodeId{0} ? 1 : 0;
   }
-  EXPECT_EQ(led, 0u) << "no office came back";
+  EXPECT_EQ(led, 0u) << "the restarted node leads no group";
   EXPECT_GT(fixture.leadership().balance(), at_first);
   EXPECT_GT(fixture.report().elections, 50u);
   EXPECT_GT(fixture.report().without_leader, 150ms * fixture.report().elections);
@@ -282,7 +283,7 @@ TEST(Leader, RestartedFollowerCatchesUpWithoutNewWrites) {
   EXPECT_EQ(missing, 0u);
   EXPECT_GE(static_cast<std::uint64_t>(fixture.cluster().network().counters().bytes) - bytes,
             fixture.puts.size() * 1000)
-      << "what it missed went over the network";
+      << "the missed writes were sent over the network";
 }
 
 // ReadIndex reads.
@@ -431,18 +432,18 @@ TEST(CutOffLeader, StepsDownAndTheMajorityElectsAnother) {
   fixture.send(true, key, 2,
                old);  // accepted by the old leader, never replicated
   fixture.run_until(kStart + 1s + 100ms);
-  EXPECT_EQ(fixture.leader(key), old) << "for the least election time-out its lease holds";
+  EXPECT_EQ(fixture.leader(key), old) << "the lease holds for the minimum election timeout";
   fixture.run_until(kStart + 3s);
   const NodeId next = fixture.leader(key);
   EXPECT_NE(next, old);
-  EXPECT_EQ(acknowledged(fixture), 1) << "what no majority has is not acknowledged";
+  EXPECT_EQ(acknowledged(fixture), 1) << "a write without a majority is not acknowledged";
   fixture.send(true, key, 3, next);
   fixture.run_until(kStart + 4s);
   ASSERT_EQ(acknowledged(fixture), 2);
 
   fixture.cluster().end_fault(old, FaultId{1});
   fixture.run_until(kStart + 6s);
-  EXPECT_EQ(fixture.leader(key), next) << "an office does not move back";
+  EXPECT_EQ(fixture.leader(key), next) << "leadership does not move back";
   EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
   EXPECT_EQ(fixture.report().dropped_writes, 0u);
 }

@@ -140,7 +140,7 @@ TEST(ReadRepair, RepairsOnlyKeysThatAreRead) {
   }
   EXPECT_GT(repaired, 10u);
   EXPECT_EQ(store.report().repair.read_repairs, repaired);
-  EXPECT_GT(store.divergent_keys(), 10u) << "those that nobody read";
+  EXPECT_GT(store.divergent_keys(), 10u) << "unread keys stay stale";
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ TEST(ReplicaLog, StoresAndCommitsInOrderAndTrimsReplicatedEntries) {
   EXPECT_EQ(log.visible(Version{2}, first + 1, kStart + 9s), Version{1}) << "stored only";
   EXPECT_EQ(log.fresh_until(first + 3, kStart + 9s), kStart + 9s);
   EXPECT_EQ(log.fresh_until(first + 1, kStart + 9s), kStart + 2s)
-      << "lacks what was committed then";
+      << "the member lacks the entry committed at 2 s";
 
   log.trim(2, kStart + 9s);
   EXPECT_EQ(log.begin(), first + 2);
@@ -55,15 +55,16 @@ TEST(ReplicaLog, RestoresTrimmedEntriesAfterDiskLoss) {
 
   log.lose(1, 3, {{.version = Version{2}, .record = 0}, {.version = Version{3}, .record = 1}});
   EXPECT_EQ(log.begin(), end - 2);
-  EXPECT_EQ(log.find(Version{4}), end) << "the others keep their numbers";
+  EXPECT_EQ(log.find(Version{4}), end) << "untrimmed entries keep their indices";
   EXPECT_EQ(log.stored(1), end - 2);
   EXPECT_EQ(log.stored(0), end);
   EXPECT_EQ(log.committed(), end);
-  EXPECT_EQ(log.fresh_until(log.stored(1), kStart + 9s), kStart) << "it may answer nobody";
+  EXPECT_EQ(log.fresh_until(log.stored(1), kStart + 9s), kStart)
+      << "the member is too stale to serve reads";
   log.hold(end - 2, 1);
   log.hold(end - 1, 1);
   log.trim(3, kStart + 9s);
-  EXPECT_EQ(log.begin(), end) << "forgotten again";
+  EXPECT_EQ(log.begin(), end) << "the restored entries are trimmed again";
 }
 
 }  // namespace
