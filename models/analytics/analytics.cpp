@@ -383,15 +383,15 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 };
 
 constexpr OperationOf<Analytics, void (EventStream::*)(Request&) const> Analytics::kOperations[] = {
-    {"event", "write what happened on a client's page", Access::write, 0.95,
+    {"event", "append a page event of a client to the log", Access::write, 0.95,
      &Analytics::route_event, &Analytics::write_event, &EventStream::size_event},
-    {"dashboard", "read a client's counts", Access::scan, 0.04, &Analytics::route_dashboard,
-     &Analytics::read_dashboard, &EventStream::size_dashboard},
-    {"range", "read a client's events of a time", Access::scan, 0.01, &Analytics::route_to_any_node,
-     &Analytics::scan_time_range, &EventStream::size_range},
-    {"top", "add up the counts of all clients", Access::scan, 0, &Analytics::route_to_any_node,
-     &Analytics::scan_all_counts, &EventStream::size_top},
-    {"batch", "add up the events of all clients, as a nightly job does", Access::scan, 0,
+    {"dashboard", "read a client's aggregated counts", Access::scan, 0.04,
+     &Analytics::route_dashboard, &Analytics::read_dashboard, &EventStream::size_dashboard},
+    {"range", "read a client's raw events in a time range", Access::scan, 0.01,
+     &Analytics::route_to_any_node, &Analytics::scan_time_range, &EventStream::size_range},
+    {"top", "aggregate the counts of all clients (scatter-gather)", Access::scan, 0,
+     &Analytics::route_to_any_node, &Analytics::scan_all_counts, &EventStream::size_top},
+    {"batch", "aggregate the raw events of all clients, like a nightly batch job", Access::scan, 0,
      &Analytics::route_to_any_node, &Analytics::run_batch_job, &EventStream::size_batch},
 };
 constexpr auto kAnalyticsOperations = known_of(Analytics::kOperations);
@@ -432,10 +432,10 @@ class AnalyticsFactory final : public StoreFactory {
     }
     if (config_.counting == Counting::combined) rules.rhythm = config_.pane;
     if (config_.distinct != Distinct::none) {
-      rules.needs_all = "users are counted over the whole time (/analytics/distinct)";
+      rules.needs_all = "distinct users are counted over the whole run (/analytics/distinct)";
     }
     if (faults) {
-      rules.needs_all = "what a node has counted is lost when it crashes (/events, /faults)";
+      rules.needs_all = "consumers lose their state in a crash (/events, /faults)";
     }
     return rules;
   }
@@ -456,7 +456,7 @@ class AnalyticsFactory final : public StoreFactory {
     if (config_.cache > Duration{0}) {
       all.memory.push_back(
           {.pointer = "/cluster/nodes",
-           .what = fmt::format("what {} nodes keep (/analytics/cache)", cluster.nodes),
+           .what = fmt::format("caches of {} nodes (/analytics/cache)", cluster.nodes),
            .bytes = cluster.nodes * static_cast<double>(Fetched::kMemory)});
     }
     if (config_.distinct == Distinct::sketch) {
@@ -477,11 +477,11 @@ class AnalyticsFactory final : public StoreFactory {
 
 const SystemKind analytics{
     .name = "analytics",
-    .summary = "Real-time analytics: events of many clients, counted for dashboards as they come",
+    .summary = "Real-time analytics: a partitioned event log, aggregated into dashboards",
     .theory =
-        "One client with most of the traffic is one place's load, unless it is spread; then who "
-        "reads it asks several places, or these send on what they have added up: a sum for each "
-        "pane costs the same however many events it has.",
+        "A client with most of the traffic makes a hot partition unless its events are salted. "
+        "Queries then fan out to several partitions, or these pre-aggregate: one sum per pane "
+        "costs the same for any number of events.",
     .source =
         "Nasir et al., When two choices are not enough, ICDE 2016; Akidau et al., The dataflow "
         "model, VLDB 2015; Yang et al., Druid, SIGMOD 2014",

@@ -24,14 +24,15 @@ void AnalyticsConfig::describe(Fields& f) {
 
 void AnalyticsConfig::describe_partitions(Fields& f) {
   static constexpr std::array<Option, 7> kBy{
-      {{"client", "all events of a client are together"},
-       {"page", "all events of a page are together, whoever it belongs to"},
-       {"time", "all events of a bucket of time are together"},
-       {"client_and_time", "each client's events of a bucket of time are together"},
-       {"partial_key_grouping", "an event goes to the less loaded of its client's two partitions"},
-       {"d_choices", "the same, but clients who send much have as many partitions as they need"},
-       {"w_choices", "the same, but clients who send much may use every partition"}}};
-  f.choice("partition_by", partition_by, kBy, "What decides to which partition an event goes.");
+      {{"client", "hash of the client"},
+       {"page", "hash of the page, regardless of the client"},
+       {"time", "hash of the time bucket"},
+       {"client_and_time", "hash of the client and the time bucket"},
+       {"partial_key_grouping", "the less loaded of the client's two candidate partitions"},
+       {"d_choices",
+        "like partial_key_grouping, but heavy clients get as many candidates as needed"},
+       {"w_choices", "like partial_key_grouping, but heavy clients may use every partition"}}};
+  f.choice("partition_by", partition_by, kBy, "Partitioning scheme of the event log.");
   // A client spread over all partitions produces one sum per partition and pane, all written to the
   // same dashboard. The least-loaded schemes therefore default to few partitions. describe() runs
   // more than once; later calls must keep a value that the user set.
@@ -41,110 +42,115 @@ void AnalyticsConfig::describe_partitions(Fields& f) {
                             : kDefaultPartitions;
   if (is_default) partitions = default_partitions_;
   f.field("partitions", partitions,
-          "Partitions of the log that events are written to. With partial_key_grouping, d_choices "
-          "and w_choices the default is the number of nodes.",
+          "Number of log partitions. With partial_key_grouping, d_choices and w_choices the "
+          "default is the number of nodes.",
           {2, LogPartitions::kMaxPartitions});
   static constexpr std::array<Option, 2> kPlacements{
-      {{"even", "every node has as many first copies as any other, to within one, as in Kafka"},
+      {{"even", "every node has the same number of first replicas, to within one, as in Kafka"},
        {"store", "the store's placement decides, as for any other table"}}};
   f.choice("log_placement", log_placement, kPlacements,
-           "On which nodes the partitions of the log lie.");
-  f.field("bucket", bucket, "How long a bucket of time is.", kAnalyticsDurationRange);
+           "How log partitions are assigned to nodes.");
+  f.field("bucket", bucket, "Length of a time bucket.", kAnalyticsDurationRange);
+  f.field("salts", salts,
+          "Number of partitions per partition key, chosen by its hash; queries read all of them. "
+          "With partitioning by client this is shuffle sharding: few clients share all their "
+          "partitions, and a retry goes to the next one.",
+          {1, LogPartitions::kMaxPartitions});
   f.field(
-      "salts", salts,
-      "Over how many partitions, drawn by its hash, what belongs together is spread; who reads it "
-      "asks all of them. Of clients: shuffle sharding, since few share all of theirs, and an event "
-      "that is sent again goes to the next.",
-      {1, LogPartitions::kMaxPartitions});
-  f.field("heavy_share", heavy_share,
-          "Only clients who send more than this share of a second's events are spread; 0: all are, "
-          "or under d_choices and w_choices those with a fifth of a partition's share.",
-          {0, 1});
+      "heavy_share", heavy_share,
+      "Salt only heavy clients, which send more than this share of a second's events. 0: salt all "
+      "clients; under d_choices and w_choices, use a threshold of a fifth of a partition's share.",
+      {0, 1});
 }
 
 void AnalyticsConfig::describe_counting(Fields& f) {
   static constexpr std::array<Option, 2> kCounting{
-      {{"each_event", "every event is added to its client's counts by a write of its own"},
-       {"combined", "a partition's events of a client and pane are added up first"}}};
-  f.choice("counting", counting, kCounting, "How events reach their client's dashboard.");
-  f.field("pane", pane, "A dashboard shows the events up to the last pane of this length.",
+      {{"each_event", "one dashboard write per event"},
+       {"combined", "pre-aggregate: one write per partition, client and pane"}}};
+  f.choice("counting", counting, kCounting, "How events are aggregated into dashboard counts.");
+  f.field("pane", pane,
+          "Aggregation interval; a dashboard shows events up to the last closed pane.",
           {Duration{1'000'000}, std::chrono::hours{24}});
   f.field("staggered", staggered,
-          "Each client's panes end at a time of its own. Otherwise all end together, as in Flink, "
-          "Druid and ClickHouse, and all counts are written at once.");
-  f.field(
-      "window", window,
-      "How long back a dashboard counts: windows slide by a pane, and an event is added to each "
-      "that it is in. Left out, a pane.",
-      {Duration{1'000'000}, std::chrono::hours{24}});
+          "Give each client's panes their own offset. Otherwise all panes end together, as in "
+          "Flink, Druid and ClickHouse, and all counts are written in one burst.");
+  f.field("window", window,
+          "Length of the sliding window, which advances by one pane; an event is added to every "
+          "window that contains it. Default: one pane (tumbling windows).",
+          {Duration{1'000'000}, std::chrono::hours{24}});
   f.field("wait_for_late", wait_for_late,
-          "How long a pane waits for late events before it is written; what comes later is written "
-          "for itself.",
+          "Allowed lateness: how long a pane stays open for late events. Later events are written "
+          "individually.",
           {Duration{0}, std::chrono::hours{24}});
   f.field("complete", complete,
-          "Instead of a fixed time, a pane waits as long as this part of the last 1000 events "
-          "took to come; 0: wait_for_late.",
+          "Adaptive allowed lateness: this quantile of the delays of the last 1000 events. 0: use "
+          "wait_for_late.",
           {0, 1});
   f.field("session_timeout", session_timeout,
-          "How long a node that counts events may be silent before another one takes over what it "
-          "reads.",
+          "How long a consumer's node may be unresponsive before its partitions are reassigned.",
           kAnalyticsDurationRange);
 }
 
 void AnalyticsConfig::describe_events(Fields& f) {
   static constexpr std::array<Option, 3> kDistinct{
-      {{"none", "nobody counts them"},
-       {"exact", "each sum has the set of its users"},
-       {"sketch", "each sum has a HyperLogLog of at most 3 KiB, which is 1.6% off on average"}}};
-  f.field("late_share", late_share, "Of the events, those that come late.", {0, 1});
-  f.field("late_by", late_by, "Late events come up to twice as late, evenly spread.",
+      {{"none", "distinct users are not counted"},
+       {"exact", "each sum carries the exact set of its users"},
+       {"sketch",
+        "each sum carries a HyperLogLog of at most 3 KiB, with a standard error of 1.6%"}}};
+  f.field("late_share", late_share, "Fraction of events that arrive late.", {0, 1});
+  f.field("late_by", late_by,
+          "Mean delay of late events; delays are uniform up to twice this value.",
           kAnalyticsDurationRange);
   f.field("prompt", prompt,
-          "How soon after a client means to send it an event must be stored; a client is hurt if "
-          "more than a tenth of its events are not.",
+          "Ingestion SLO: an event should be stored within this time of its intended send time. A "
+          "client misses the SLO if more than 10% of its events are not.",
           kAnalyticsDurationRange);
   f.choice("distinct", distinct, kDistinct,
-           "How the different users of a client's events are counted, which sums of events can't "
-           "tell.");
-  f.field("users", users, "Users whom events are of, each as often as the others.",
+           "How distinct users per client are counted; event counts alone cannot give this.");
+  f.field("users", users, "Number of users; each event has a uniformly random user.",
           {1, 1'000'000'000});
-  f.field("pages", pages, "Pages that events are about, in steps of two by Zipf's law.",
+  f.field("pages", pages,
+          "Number of pages. Page popularity follows Zipf's law, in power-of-two steps.",
           {1, 1'000'000'000});
 }
 
 void AnalyticsConfig::describe_queries(Fields& f) {
-  f.field("dashboard_rows", dashboard_rows, "Counts that a dashboard shows.", {1, 1'000'000});
+  f.field("dashboard_rows", dashboard_rows, "Rows that a `dashboard` query reads.", {1, 1'000'000});
   f.field("cache", cache,
-          "How long nodes keep the dashboards that they were asked for, 8,192 of them each; they "
-          "read only the panes that have come since. 0: not at all.");
-  f.field("range", range, "The time that range asks for, up to now.", kAnalyticsDurationRange);
-  f.field("range_events", range_events, "Events of a client that range finds.", {1, 100'000'000});
-  f.field("top_rows", top_rows, "Counts of all clients that top looks through.", {1, 100'000'000});
-  f.field("batch_events", batch_events, "Events of all clients that batch reads.",
+          "TTL of each node's dashboard cache (8,192 entries); a hit reads only the newer panes. "
+          "0: no cache.");
+  f.field("range", range, "Time span of a `range` query, ending now.", kAnalyticsDurationRange);
+  f.field("range_events", range_events, "Events that a `range` query returns.", {1, 100'000'000});
+  f.field("top_rows", top_rows, "Rows that a `top` query scans, over all clients.",
+          {1, 100'000'000});
+  f.field("batch_events", batch_events, "Events that a `batch` query scans, over all clients.",
           {1, 1'000'000'000});
   f.field("batch_groups", batch_groups,
-          "Groups that batch counts by: nodes send the sums of those that they have, at most one "
-          "for each event. 1G: they don't add up first.",
+          "Number of groups in a `batch` query's group-by. Each node sends one sum per group, at "
+          "most one per event. 1G: no pre-aggregation.",
           {1, 1'000'000'000});
 }
 
 void AnalyticsConfig::report_unused_settings(Objections& problems) const {
-  if (!by_time()) problems.without_effect("bucket", "events are not kept by time (./partition_by)");
+  if (!by_time())
+    problems.without_effect("bucket", "events are not partitioned by time (./partition_by)");
   if (picks_least_loaded())
-    problems.without_effect("salts", "events have choices of their own (./partition_by)");
+    problems.without_effect("salts",
+                            "this scheme picks its own candidate partitions (./partition_by)");
   if (!detects_heavy_clients() && (picks_least_loaded() || salts == 1)) {
-    problems.without_effect("heavy_share", "clients are all alike (./partition_by, ./salts)");
+    problems.without_effect("heavy_share",
+                            "heavy clients get no special treatment (./partition_by, ./salts)");
   }
   if (counting == Counting::each_event) {
     for (const char* field : {"pane", "staggered", "window", "wait_for_late", "complete"}) {
-      problems.without_effect(field, "every event is written at once (./counting)");
+      problems.without_effect(field, "events are not pre-aggregated (./counting)");
     }
   }
   if (complete > 0) {
-    problems.without_effect("wait_for_late", "the events say how long to wait (./complete)");
+    problems.without_effect("wait_for_late", "the allowed lateness is adaptive (./complete)");
   }
   if (distinct == Distinct::none)
-    problems.without_effect("users", "nobody counts them (./distinct)");
+    problems.without_effect("users", "distinct users are not counted (./distinct)");
   if (late_share == 0) problems.without_effect("late_by", "no event is late (./late_share)");
 }
 
@@ -152,35 +158,34 @@ void AnalyticsConfig::check(Objections& problems) const {
   report_unused_settings(problems);
   if (!picks_least_loaded() && salts > partitions) {
     problems.objection(
-        "salts",
-        fmt::format("more than there are partitions; at most {} (./partitions)", partitions));
+        "salts", fmt::format("more salts than partitions; at most {} (./partitions)", partitions));
   }
   if (heavy_share > 0 && heavy_share < 1e-4) {
-    problems.objection("heavy_share", "too small a share to be found; 0, or at least 0.0001");
+    problems.objection("heavy_share", "too small a share to detect; 0, or at least 0.0001");
   }
   if (heavy_share > 0 && (partition_by == EventsBy::page || partition_by == EventsBy::time)) {
     problems.objection("heavy_share",
-                       "a partition has the events of many clients, so none can be spread "
-                       "alone; 0, or partition_by \"client\"");
+                       "this scheme does not partition by client, so it cannot salt single "
+                       "clients; 0, or partition_by \"client\"");
   }
   if (counting == Counting::combined && window) check_window(problems);
   if (complete > kMaxComplete) {
     problems.objection(
         "complete",
-        fmt::format("waits until all events have come, which nobody ever knows, so no pane "
-                    "would be written; at most {}",
-                    kMaxComplete));
+        fmt::format(
+            "the watermark would wait for all events, so no pane would ever be written; at most {}",
+            kMaxComplete));
   }
   if (distinct != Distinct::none && counting == Counting::each_event) {
-    problems.objection("distinct",
-                       "what each event adds has no sum to stand in; \"none\", or counting "
-                       "\"combined\"");
+    problems.objection(
+        "distinct",
+        "counting distinct users requires pre-aggregation; \"none\", or counting \"combined\"");
   }
   if (const std::int64_t spread = (range / bucket + 1) * salts;
       by_time() && spread > kMaxPartitionsPerQuery) {
-    problems.objection("range",
-                       fmt::format("asks {} places at once (./bucket, ./salts); at most {}", spread,
-                                   kMaxPartitionsPerQuery));
+    problems.objection(
+        "range", fmt::format("a query would read {} partitions (./bucket, ./salts); at most {}",
+                             spread, kMaxPartitionsPerQuery));
   }
 }
 
@@ -189,16 +194,17 @@ void AnalyticsConfig::check_window(Objections& problems) const {
     problems.objection("window",
                        fmt::format("not a whole number of panes of {} (./pane)", text_of(pane)));
   } else if (*window / pane > kMaxPanes) {
-    problems.objection("window",
-                       fmt::format("{} panes long (./pane); at most {}, since each event is "
-                                   "added to as many windows",
-                                   *window / pane, kMaxPanes));
+    problems.objection(
+        "window",
+        fmt::format(
+            "{} panes long (./pane); at most {}, since each event is added to that many windows",
+            *window / pane, kMaxPanes));
   }
 }
 
 std::vector<Remedy> AnalyticsConfig::remedies(const ClusterConfig& cluster) {
   const auto salted = [](std::uint32_t spread, double heavy) {
-    return Remedy{fmt::format("{} in {} places", heavy > 0 ? "large clients" : "all", spread),
+    return Remedy{fmt::format("salt {} {} ways", heavy > 0 ? "heavy clients" : "all keys", spread),
                   {{"/analytics/salts", fmt::format("{}", spread)},
                    {"/analytics/heavy_share", fmt::format("{:.2g}", heavy)}}};
   };
@@ -209,9 +215,9 @@ std::vector<Remedy> AnalyticsConfig::remedies(const ClusterConfig& cluster) {
       salted(4, 0),
       salted(spread, 0),
       salted(spread, heavy),
-      {"counts added up first",
+      {"pre-aggregation",
        {{"/analytics/counting", R"("combined")"}},
-       "a dashboard may be a pane behind"},
+       "dashboards may lag by one pane"},
       {"staggered panes", {{"/analytics/staggered", "true"}}},
       {"events by client", {{"/analytics/partition_by", R"("client")"}}},
       {"events by page", {{"/analytics/partition_by", R"("page")"}}},

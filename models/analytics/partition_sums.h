@@ -48,7 +48,7 @@ class NumberedQueue {
 
  private:
   std::size_t index_of(std::uint64_t n) const {
-    SHARDSIM_CHECK(n >= begin() && n < end(), "an entry is kept while it is needed");
+    SHARDSIM_CHECK(n >= begin() && n < end(), "a queue entry is not accessed after it is dropped");
     return first_ + static_cast<std::size_t>(n - dropped_);
   }
 

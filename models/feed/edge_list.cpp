@@ -326,7 +326,8 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
   NumberedEdges edges{reader.file_size(), hash_of_name};
   read_all_edges(reader, hash_of_name, edges);
   auto graph = std::move(edges).graph();
-  if (!graph) throw UsageError(fmt::format("{}: has no edge; a line such as \"ann bob\"", name));
+  if (!graph)
+    throw UsageError(fmt::format("{}: has no edges; expected lines such as \"ann bob\"", name));
   graph->set_how_read(line_of(name, reader.how_read(), counted(graph->edges(), "edge"),
                               counted(graph->users(), "user")));
   return graph;

@@ -359,17 +359,17 @@ class Feed final : public ServiceByTable<Feed> {
 };
 
 constexpr OperationOf<Feed> Feed::kOperations[] = {
-    {"post", "write a tweet, which its author's followers see soon after", Access::write, 0.02,
+    {"post", "write a tweet and fan it out to the author's followers", Access::write, 0.02,
      &Feed::route_post, &Feed::post},
-    {"home", "read the newest tweets of all whom a user follows", Access::scan, 0.90,
+    {"home", "read a home timeline: the newest tweets of all followees", Access::scan, 0.90,
      &Feed::route_to_timeline, &Feed::read_home},
-    {"user", "read the newest tweets of one whom a user follows", Access::scan, 0.06,
-     &Feed::route_user_page, &Feed::read_user},
-    {"tweet", "read a user's last tweet, as who was sent a link to it", Access::read, 0.015,
+    {"user", "read the newest tweets of one followee", Access::scan, 0.06, &Feed::route_user_page,
+     &Feed::read_user},
+    {"tweet", "read a user's latest tweet, as through a shared link", Access::read, 0.015,
      &Feed::route_tweet, &Feed::read_tweet},
-    {"follow", "write who follows whom, at both; the graph stays as it is", Access::write, 0.005,
-     &Feed::route_to_timeline, &Feed::follow},
-    {"unfollow", "take back who follows whom, at both, and what his timeline has of the other",
+    {"follow", "write a follow edge at both users; the simulated graph does not change",
+     Access::write, 0.005, &Feed::route_to_timeline, &Feed::follow},
+    {"unfollow", "delete a follow edge at both users, and the followee's posts from the timeline",
      Access::write, 0, &Feed::route_to_timeline, &Feed::unfollow},
 };
 constexpr auto kFeedOperations = known_of(Feed::kOperations);
@@ -401,10 +401,9 @@ class FeedFactory final : public StoreFactory {
     if (config_.fan_out == FanOut::rates &&
         (drawn->popularity().groups.empty() || (config_.graph.on && !drawn->key(0)))) {
       throw UsageError("/feed/fan_out",
-                       "\"rates\" has to know how often each user reads and posts, and this "
-                       "workload doesn't say it beforehand",
-                       "\"hybrid\", or users that are drawn from one "
-                       "distribution (/workload/keys)");
+                       "\"rates\" needs each user's read and post rates, which this workload does "
+                       "not provide in advance",
+                       "\"hybrid\", or users drawn from one distribution (/workload/keys)");
     }
     const std::optional<std::uint64_t> watched = watched_user(*graph, *drawn, input);
     return std::make_unique<FeedStream>(std::move(drawn), input, config_, std::move(graph),
@@ -423,7 +422,7 @@ class FeedFactory final : public StoreFactory {
   }
   std::vector<DoubtfulSetting> doubts(const Workload&, Duration duration, bool) const override {
     if (!config_.watch.on || config_.watch.posts_at < duration) return {};
-    return {{"/feed/watch/posts_at", "the run has ended by then; before /duration"}};
+    return {{"/feed/watch/posts_at", "the run ends before this time; less than /duration"}};
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override;
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
@@ -448,8 +447,8 @@ class FeedFactory final : public StoreFactory {
       if (mean < 0.99 * config_.followers.mean) {
         throw UsageError(
             "/feed/followers/mean",
-            fmt::format("{:.0f} users (/workload/keys/count) have {:.3g} followers on "
-                        "average at most, with this exponent (/feed/followers/exponent)",
+            fmt::format("{:.0f} users (/workload/keys/count) allow a mean of at most {:.3g} "
+                        "followers with this exponent (/feed/followers/exponent)",
                         users, mean));
       }
       return drawn_graph;
@@ -469,7 +468,8 @@ class FeedFactory final : public StoreFactory {
     const FeedConfig::Watch& watch = config_.watch;
     if (!watch.on) return {};
     if (share_of(drawn, input.operations, "post") == 0) {
-      throw UsageError("/feed/watch: nobody posts; give \"post\" a share (/workload/mix)");
+      throw UsageError(
+          "/feed/watch: the workload has no posts; give \"post\" a share (/workload/mix)");
     }
     if (watch.name.empty()) {
       if (watch.rank <= graph.users()) return watch.rank - 1;
@@ -478,7 +478,7 @@ class FeedFactory final : public StoreFactory {
     }
     if (const auto user = graph.named(input.hash_of_name(watch.name))) return user;
     throw UsageError(
-        fmt::format("/feed/watch/name: {} has no user \"{}\"; a name as it stands there",
+        fmt::format("/feed/watch/name: {} has no user \"{}\"; use a name from that file",
                     config_.graph.file, watch.name));
   }
 
@@ -495,11 +495,11 @@ std::vector<std::string> FeedFactory::objections(const ClusterConfig& cluster) c
   }
   input.replicas = replicas();
   if (store_.place(input)->replicas_of(PartitionId{0}).empty()) {
-    all.push_back(fmt::format(
-        "/store/placement/strategy: \"{}\" has the copies of a partition's timelines on different "
-        "nodes, so no message can bring a post to all of them; \"modulo\" or \"ring\", or one copy "
-        "(/store/replication/replicas)",
-        placement().name));
+    all.push_back(
+        fmt::format("/store/placement/strategy: \"{}\" gives the timelines of one partition "
+                    "different replica sets, so fan-out cannot batch them in one message; "
+                    "\"modulo\" or \"ring\", or one replica (/store/replication/replicas)",
+                    placement().name));
   }
   return all;
 }
@@ -513,7 +513,7 @@ SystemSize FeedFactory::size(const ClusterConfig& cluster, const Workload& workl
   for (MemoryUse& use : all.memory) use.bytes *= kTables;
   if (config_.cache > Duration{0}) {
     all.memory.push_back({.pointer = "/cluster/nodes",
-                          .what = fmt::format("what {} nodes keep (/feed/cache)", cluster.nodes),
+                          .what = fmt::format("caches of {} nodes (/feed/cache)", cluster.nodes),
                           .bytes = cluster.nodes * static_cast<double>(Fetched::kMemory)});
   }
   return all;
@@ -523,11 +523,11 @@ SystemSize FeedFactory::size(const ClusterConfig& cluster, const Workload& workl
 
 const SystemKind feed{
     .name = "feed",
-    .summary = "Feed of a social network: tweets, and home timelines of who follows their authors",
+    .summary = "Social network feed: tweets and home timelines, fan-out on write or on read",
     .theory =
-        "A post of someone with f followers is f writes, or none and then a question at each read "
-        "of theirs. Writes are cheaper where reads are many; those of the most followed come all "
-        "at once.",
+        "A post by a user with f followers costs f writes (fan-out on write), or an extra lookup "
+        "in every timeline read of those followers (fan-out on read). Fan-out on write is cheaper "
+        "when reads dominate, but a celebrity's post causes a burst of writes.",
     .source =
         "Silberstein et al., Feeding frenzy: selectively materializing users' event feeds, SIGMOD "
         "2010; Krikorian, Timelines at scale, QCon 2012",

@@ -48,53 +48,53 @@ void FeedCounts::describe(MetricSink& sink, Time now) const {
   sink.more_is_better();
   sink.number("followers_per_post",
               posts_ > 0 ? static_cast<double>(followers_) / static_cast<double>(posts_) : kUnknown,
-              "How many followers the author of a post has, on average over posts. At Twitter "
-              "it was 75 in 2012.");
-  sink.integer("deliveries", deliveries_, "Home timelines that posts were written to.");
-  sink.called("the number of timelines that posts are written to");
+              "Mean follower count of a post's author. At Twitter it was 75 in 2012.");
+  sink.integer("deliveries", deliveries_, "Timeline writes caused by fan-out.");
+  sink.called("the number of timeline writes");
   sink.more_is_better();
-  sink.integer("messages", messages_, "Messages that brought them there, each to one partition.");
-  sink.called("the number of messages that bring posts to timelines");
-  sink.integer("backlog", backlog_, "Timelines that posts are on their way to at the end.");
-  sink.integer("most_backlog", max_backlog_, "The most of these at any time.");
-  sink.object("delivery_lag_us",
-              "From a post's acknowledgement until its author's followers have it in their home "
-              "timelines, of posts that are written to these.",
-              [&] {
-                sink.members_called("delivery lag");
-                sink.number("to_half_p50", microseconds(to_half(0.5)),
-                            "To half of them, of half of the posts.", kLatency);
-                sink.called("the p50 time until half of the followers have a post");
-                sink.number("to_half_p99", microseconds(to_half(0.99)),
-                            "To half of them, of 99% of the posts.", kLatency);
-                sink.called("the p99 time until half of the followers have a post");
-                sink.number("to_most_p50", microseconds(to_most(0.5)),
-                            "To 99% of them, of half of the posts.", kLatency);
-                sink.called("the p50 time until 99% of the followers have a post");
-                sink.number("to_most_p99", microseconds(to_most(0.99)),
-                            "To 99% of them, of 99% of the posts.", kLatency);
-                sink.called("the p99 time until 99% of the followers have a post");
-                sink.number("to_all_p50", microseconds(to_all(0.5)),
-                            "To all of them, of half of the posts.", kLatency);
-                sink.called("the p50 time until all followers have a post");
-                sink.number("to_all_p99", microseconds(to_all(0.99)),
-                            "To all of them, of 99% of the posts.", kLatency);
-                sink.called("the p99 time until all followers have a post");
-                sink.number("to_all_max", microseconds(to_all(1)), "To all of them, of all posts.",
-                            kLatency);
-                sink.called("the longest time until all followers have a post");
-                sink.number("never_fraction", all.never(),
-                            "The part of the posts that never reach all of them.", kFraction);
-              });
-  sink.object("watched", "Of the user of /feed/watch; unknown without one.", [&] {
-    sink.number("followers", watched_followers_, "How many users follow him.");
+  sink.integer("messages", messages_, "Fan-out messages, each to one partition.");
+  sink.called("the number of fan-out messages");
+  sink.integer("backlog", backlog_, "Timeline writes still pending at the end of the run.");
+  sink.integer("most_backlog", max_backlog_, "Peak number of pending timeline writes.");
+  sink.object(
+      "delivery_lag_us",
+      "Time from a post's acknowledgment until it is in the followers' home timelines. Covers "
+      "fan-out on write only.",
+      [&] {
+        sink.members_called("delivery lag");
+        sink.number("to_half_p50", microseconds(to_half(0.5)),
+                    "Median over posts of the time to reach 50% of the followers.", kLatency);
+        sink.called("the p50 time until half of the followers have a post");
+        sink.number("to_half_p99", microseconds(to_half(0.99)),
+                    "p99 over posts of the time to reach 50% of the followers.", kLatency);
+        sink.called("the p99 time until half of the followers have a post");
+        sink.number("to_most_p50", microseconds(to_most(0.5)),
+                    "Median over posts of the time to reach 99% of the followers.", kLatency);
+        sink.called("the p50 time until 99% of the followers have a post");
+        sink.number("to_most_p99", microseconds(to_most(0.99)),
+                    "p99 over posts of the time to reach 99% of the followers.", kLatency);
+        sink.called("the p99 time until 99% of the followers have a post");
+        sink.number("to_all_p50", microseconds(to_all(0.5)),
+                    "Median over posts of the time to reach all followers.", kLatency);
+        sink.called("the p50 time until all followers have a post");
+        sink.number("to_all_p99", microseconds(to_all(0.99)),
+                    "p99 over posts of the time to reach all followers.", kLatency);
+        sink.called("the p99 time until all followers have a post");
+        sink.number("to_all_max", microseconds(to_all(1)),
+                    "Maximum over posts of the time to reach all followers.", kLatency);
+        sink.called("the longest time until all followers have a post");
+        sink.number("never_fraction", all.never(),
+                    "Fraction of posts that never reach all followers.", kFraction);
+      });
+  sink.object("watched", "Metrics of the user selected by /feed/watch; unknown without one.", [&] {
+    sink.number("followers", watched_followers_, "The watched user's follower count.");
     sink.called("the number of followers of the watched user");
-    sink.number("follows", watched_follows_, "How many users he follows.");
+    sink.number("follows", watched_follows_, "The watched user's followee count.");
     sink.called("the number of users whom the watched user follows");
     sink.number("to_all_us", microseconds(watched_.at(now).longest()),
-                "From the acknowledgement of a post of his until all his followers have it in "
-                "their home timelines; the longest, if he posts several times. Unknown if his "
-                "posts are gathered.",
+                "Time from the acknowledgment of the watched user's post until it is in all "
+                "followers' home timelines; the maximum if there are several posts. Unknown if "
+                "this user's posts use fan-out on read.",
                 kLatency);
     sink.called("the time until all followers have the watched user's post");
   });

@@ -69,7 +69,7 @@ constexpr OperationOf<KvStore> KvStore::kOperations[] = {
     {"put", "write one record by its key", kUpdate, 0.05, &KvStore::route_to_key, &KvStore::put},
     {"insert", "write a record under a new key (workload.keys.new_keys)", kInsert, 0,
      &KvStore::route_to_key, &KvStore::put},
-    {"scan", "read records from a key on, in key order", Access::scan, 0, &KvStore::route_to_key,
+    {"scan", "read a range of records in key order", Access::scan, 0, &KvStore::route_to_key,
      &KvStore::scan},
     {"read_modify_write", "read one record, then write it", kReadAndUpdate, 0,
      &KvStore::route_to_key, &KvStore::read_modify_write},
@@ -175,8 +175,8 @@ class KvStoreFactory final : public StoreFactory {
     if (list == nullptr) return drawn;
     if (!drawn->key(0)) {
       throw UsageError("/store/shards",
-                       "a trace has keys of its own, which are not those of the listed shards",
-                       "requests that are drawn (/workload/arrivals)");
+                       "a trace has its own keys, which do not map to the listed shards",
+                       "use generated requests (/workload/arrivals)");
     }
     FileRead read{"/store/shards/file", line_of(store_.shards.file, list->summary())};
     return std::make_unique<ListedKeys>(std::move(drawn), input, std::move(list), std::move(read));
@@ -195,8 +195,9 @@ const SystemKind kv_store{
     .name = "kv_store",
     .summary = "Dynamo-like key-value store: get, put, range scan; quorums or leaders",
     .theory =
-        "With R + W > N a read meets the newest acknowledged write. A key's load falls on its "
-        "N replicas alone, so past N / p1 nodes the hottest key bounds the balance.",
+        "With R + W > N a read overlaps the newest acknowledged write. A key's load falls only on "
+        "its N replicas, so beyond N / p1 nodes (p1: the hottest key's share) that key limits load "
+        "balance.",
     .source = "DeCandia et al., Dynamo: Amazon's highly available key-value store, SOSP 2007",
     .operations = kKvStoreOperations,
     .make = &StoreFactory::make<KvStoreFactory>,

@@ -81,22 +81,23 @@ void describe_counts(const OrderCounts& c, const OrderBacklog& b, const KaplanMe
   sink.integer("placed", c.placed, "Orders that were placed and acknowledged.");
   sink.more_is_better();
   sink.integer("half_written", c.half_written,
-               "Orders whose coordinator crashed, or was refused, after some of their tables were "
-               "written and before the others were: an index lacks them.");
+               "Orders written to only some of their tables, because the coordinator crashed or a "
+               "write was rejected; an index is missing them.");
   sink.called("the number of orders that are half written", "", "half-written orders");
   sink.integer("in_doubt", c.in_doubt,
-               "Orders whose coordinator crashed while their tables prepared them: neither there "
-               "nor not until it is back.");
+               "Orders in doubt: the coordinator crashed during the prepare phase, so they are "
+               "neither committed nor aborted until it recovers.");
   sink.called("the number of orders in doubt", "", "orders in doubt");
   sink.number("longest_doubt_s", c.longest_doubt == kForever ? kInfinite : seconds(c.longest_doubt),
-              "How long that lasted at most.", kLatency);
-  sink.integer("waited_for_doubt", c.waited, "Reads that met such an order and waited.");
-  sink.integer("split_customers", c.split, "Customers whose new orders go to several places.");
-  sink.integer("index_backlog", b.in_outbox, "Writes that wait in the outbox at the end.");
+              "Longest time that an order was in doubt.", kLatency);
+  sink.integer("waited_for_doubt", c.waited, "Reads that blocked on an in-doubt order.");
+  sink.integer("split_customers", c.split,
+               "Customers whose new orders are split over several partition keys.");
+  sink.integer("index_backlog", b.in_outbox, "Writes pending in the outbox at the end of the run.");
   sink.integer("without_entry", b.without_entry,
-               "Acknowledged orders that an index lacks at the end: it has them later.");
+               "Acknowledged orders not yet in every index at the end of the run.");
   describe_lag("index_lag_us", lag,
-               "From an order's acknowledgement until all its indexes have it.", sink,
+               "Time from an order's acknowledgment until all indexes have it.", sink,
                "all indexes have an order");
 }
 
@@ -467,13 +468,13 @@ constexpr OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> Order
      &Orders::place_order, &OrderStream::draw_new_order},
     {"get", "read one order by its id", Access::read, 0.31, &Orders::route_by_id, &Orders::find,
      &OrderStream::draw_existing_order},
-    {"list", "read a customer's last orders", Access::scan, 0.25, &Orders::route_by_customer,
+    {"list", "list a customer's latest orders", Access::scan, 0.25, &Orders::route_by_customer,
      &Orders::list_by_customer, &OrderStream::size_customer_list},
-    {"update", "read one order by its id, write its next state", Access::read_and_write, 0.22,
+    {"update", "read one order by its id, then write its new status", Access::read_and_write, 0.22,
      &Orders::route_by_id, &Orders::update, &OrderStream::draw_existing_order},
-    {"range", "read all customers' orders of a time", Access::scan, 0.02, &Orders::route_by_time,
-     &Orders::list_by_time, &OrderStream::size_range_query},
-    {"batch", "read many orders of a time, as a nightly job does", Access::scan, 0,
+    {"range", "read the orders of all customers in a time range", Access::scan, 0.02,
+     &Orders::route_by_time, &Orders::list_by_time, &OrderStream::size_range_query},
+    {"batch", "read a large time range of orders, like a nightly batch job", Access::scan, 0,
      &Orders::route_by_time, &Orders::list_by_time, &OrderStream::size_batch_query},
 };
 constexpr auto kOrdersOperations = known_of(Orders::kOperations);
@@ -582,13 +583,13 @@ class OrdersFactory final : public StoreFactory {
     SampleRules rules = store_rules(faults);
     rules.effects_last = config_.outbox_interval;
     if (config_.split.on) {
-      rules.needs_all = "large customers are found by their orders (/orders/split)";
+      rules.needs_all = "large customers are detected from their orders (/orders/split)";
     }
     if (config_.partition_by == OrdersBy::time ||
         config_.index(OrdersBy::time) != OrderIndex::local) {
-      rules.needs_all = "requests ask for the orders of the last minutes, by time (/orders)";
+      rules.needs_all = "queries by time read the orders of the last minutes (/orders)";
     }
-    if (faults) rules.needs_all = "it is not known which orders a fault hurts (/events, /faults)";
+    if (faults) rules.needs_all = "a fault may affect any order (/events, /faults)";
     return rules;
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override {
@@ -623,11 +624,11 @@ class OrdersFactory final : public StoreFactory {
 
 const SystemKind orders{
     .name = "orders",
-    .summary = "Orders of a shop: by customer, by id and by time; indexes, commits, an outbox",
+    .summary = "Shop orders by customer, id and time: secondary indexes, 2PC, outbox",
     .theory =
-        "What orders are partitioned by is found in one place, and all else in every partition or "
-        "through an index that each write pays for. By time, all new orders meet in one place; by "
-        "customer, those of the largest.",
+        "A query by the partition key reads one partition; any other query needs scatter-gather, "
+        "or a global index that every write pays for. Partitioning by time sends all new orders to "
+        "one hot partition; partitioning by customer makes the largest customers hot.",
     .source =
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; Gray, Notes "
         "on data base operating systems, 1978",

@@ -75,12 +75,12 @@ void describe_counts(const PointCounts& c, const PointMaintenance::Counts& maint
                      MetricSink& sink) {
   sink.integer("points_written", c.points, "Points whose writes were acknowledged.");
   sink.more_is_better();
-  sink.integer("refused_points", c.refused, "Points that nodes refused, since they came late.");
-  sink.integer("late_points", c.late, "Of the written points, those that came late.");
+  sink.integer("refused_points", c.refused, "Points rejected because they arrived late.");
+  sink.integer("late_points", c.late, "Written points that arrived late.");
   sink.integer("too_late_points", c.too_late,
-               "Of these, those whose window's block was sealed when they came.");
+               "Late points that arrived after their block was sealed.");
   sink.integer("windows_begun", c.windows,
-               "First writes of a device in a window, where points are partitioned by windows.");
+               "First writes of a device in a window, if points are partitioned by window.");
   PointMaintenance::describe(maintenance, sink);
 }
 
@@ -292,17 +292,17 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
 
 constexpr OperationOf<TimeSeries, void (PointStream::*)(Request&) const> TimeSeries::kOperations[] =
     {
-        {"write", "write the points that a device has measured", Access::write, 0.95,
+        {"write", "write a batch of points from one device", Access::write, 0.95,
          &TimeSeries::route_to_record, &TimeSeries::write, &PointStream::size_write},
         {"last", "read a device's last point", Access::read, 0.02, &TimeSeries::route_to_record,
          &TimeSeries::read_last_point, &PointStream::size_last},
-        {"recent", "read a device's last minutes", Access::scan, 0.02, &TimeSeries::route_to_record,
-         &TimeSeries::read_recent, &PointStream::size_recent},
-        {"dashboard", "read the last minutes of many devices", Access::scan, 0.01,
+        {"recent", "read a device's recent points", Access::scan, 0.02,
+         &TimeSeries::route_to_record, &TimeSeries::read_recent, &PointStream::size_recent},
+        {"dashboard", "read the recent points of many devices", Access::scan, 0.01,
          &TimeSeries::route_to_record, &TimeSeries::read_dashboard, &PointStream::size_dashboard},
-        {"history", "read a device's last weeks", Access::scan, 0, &TimeSeries::route_to_record,
-         &TimeSeries::read_history, &PointStream::size_history},
-        {"across", "add up the last days of all devices", Access::scan, 0,
+        {"history", "read a long time range of one device", Access::scan, 0,
+         &TimeSeries::route_to_record, &TimeSeries::read_history, &PointStream::size_history},
+        {"across", "aggregate a time range over all devices", Access::scan, 0,
          &TimeSeries::route_to_record, &TimeSeries::aggregate_all_devices,
          &PointStream::size_all_devices},
 };
@@ -336,10 +336,12 @@ class TimeSeriesFactory final : public StoreFactory {
     refuse_what_knows_keys(f, "time_series", "points", {.planners = true});
     if (config_.new_windows == NewWindows::hashed) return;
     static constexpr const char* kWhy =
-        "new windows are created where there is room (/time_series/new_windows)";
+        "new windows are placed on the emptiest nodes (/time_series/new_windows)";
     if (store_.rebalance.split.on || store_.rebalance.merge.on) {
-      f.objection(store_.rebalance.split.on ? "rebalance/split" : "rebalance/merge",
-                  fmt::format("{}, as many as /time_series/salts says; leave it out", kWhy));
+      f.objection(
+          store_.rebalance.split.on ? "rebalance/split" : "rebalance/merge",
+          fmt::format("{}, with a fixed number of partitions (/time_series/salts); leave it out",
+                      kWhy));
     }
     if (store_.replication.in_copysets()) {
       f.objection("replication/replica_sets", fmt::format("{}; \"any\"", kWhy));
@@ -360,7 +362,7 @@ class TimeSeriesFactory final : public StoreFactory {
   SampleRules sample_rules(bool faults) const override {
     SampleRules rules = store_rules(faults);
     if (!config_.sealed()) {
-      rules.needs_all = "old points are deleted all the time (/time_series/blocks)";
+      rules.needs_all = "expired points are purged continuously (/time_series/blocks)";
     }
     if (config_.late_share > 0) {
       rules.needs_all = "late points are merged later (/time_series/late_share)";
@@ -383,11 +385,12 @@ class TimeSeriesFactory final : public StoreFactory {
 
 const SystemKind time_series{
     .name = "time_series",
-    .summary = "Time-series database: points by device, by window of time, or by both",
+    .summary = "Time-series database, partitioned by device, by time window, or by both",
     .theory =
-        "Everyone writes to the newest window: kept by time alone, it is one place. By device, "
-        "writes are even as long as devices are; a long history is in one place then, and in as "
-        "many as it has windows where these count too.",
+        "All writes go to the newest window, so partitioning by time alone creates one hot "
+        "partition. Partitioning by device balances writes if devices are equally active, and "
+        "keeps a device's history in one partition. With device and window, a history query reads "
+        "one partition per window.",
     .source =
         "Pelkonen et al., Gorilla: a fast, scalable, in-memory time series database, VLDB 2015; "
         "the key designs of OpenTSDB, TimescaleDB and Mimir",

@@ -15,7 +15,7 @@ namespace {
 using std::chrono::hours;
 
 constexpr std::array<PointsPreset, 5> kPointsPresets{{
-    {{"influxdb", "InfluxDB's shard groups: a day's points, by device over all nodes"},
+    {{"influxdb", "InfluxDB's shard groups: one-day windows, hashed by device over all nodes"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device_and_window;
        c.window = hours{24};
@@ -23,15 +23,15 @@ constexpr std::array<PointsPreset, 5> kPointsPresets{{
     // github.com/timescale/timescaledb/releases/tag/2.13.0: the last version with multi-node
     // support.
     {{"timescaledb",
-      "distributed tables of TimescaleDB up to 2.13: a week's points, by device over all nodes; "
-      "later versions keep a table on one node"},
+      "distributed tables of TimescaleDB up to 2.13: one-week windows, hashed by device over all "
+      "nodes; later versions keep a table on one node"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device_and_window;
        c.window = hours{24 * 7};
      }},
     // grafana.com/docs/mimir/latest/configure/configure-out-of-order-samples-ingestion/: off by
     // default (out_of_order_time_window: 0s).
-    {{"mimir", "Grafana Mimir's ring: by device, in blocks of 2 h; late points are refused"},
+    {{"mimir", "Grafana Mimir's ring: by device, in blocks of 2 h; late points are rejected"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device;
        c.window = hours{2};
@@ -41,15 +41,16 @@ constexpr std::array<PointsPreset, 5> kPointsPresets{{
     // is one, then metric, hour and tags. The salt is a hash of metric and tags; its width is 0 by
     // default (tsd.storage.salt.width).
     {{"opentsdb",
-      "OpenTSDB's rows of a metric: an hour's points of all devices; with salts, these come first"},
+      "OpenTSDB's row keys: one-hour windows shared by all devices; a salt, if any, precedes the "
+      "time"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::window;
        c.window = hours{1};
        c.fixed_salts = true;
      }},
     {{"bigtable",
-      "Bigtable's rows of a device and a reversed time: by device, rewritten once a week to be rid "
-      "of old points"},
+      "Bigtable row keys of device and reversed timestamp: by device, with a weekly rewrite that "
+      "drops expired points"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device;
        c.blocks = false;
@@ -58,8 +59,7 @@ constexpr std::array<PointsPreset, 5> kPointsPresets{{
 }};
 
 constexpr auto kPointsPresetOptions = [] {
-  std::array<Option, kPointsPresets.size() + 1> all{
-      {{"none", "no preset: all as the other keys say"}}};
+  std::array<Option, kPointsPresets.size() + 1> all{{{"none", "no preset"}}};
   for (std::size_t i = 0; i < kPointsPresets.size(); ++i) all[i + 1] = kPointsPresets[i].system;
   return all;
 }();
@@ -80,8 +80,9 @@ constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
 // again when a resolved config is written; an unchanged preset is not reapplied then.
 void TimeSeriesConfig::describe(Fields& f) {
   const std::size_t before = preset;
-  f.choice("preset", preset, points_preset_options(),
-           "What a known system does with its defaults; keys beside it replace what it sets.");
+  f.choice(
+      "preset", preset, points_preset_options(),
+      "Defaults of a real time-series database; other settings in this section override them.");
   if (preset != before && preset != 0) points_presets()[preset - 1].apply(*this);
   describe_partitioning(f);
   describe_queries(f);
@@ -89,82 +90,80 @@ void TimeSeriesConfig::describe(Fields& f) {
 }
 
 void TimeSeriesConfig::describe_partitioning(Fields& f) {
-  static constexpr std::array<Option, 3> kBy{
-      {{"device", "all points of a device are together"},
-       {"window", "all points of a window of time are together"},
-       {"device_and_window", "each device's points of a window are together"}}};
-  f.choice("partition_by", partition_by, kBy, "What decides where a point is kept.");
-  f.field("window", window, "How long a window of time is.", kTimeSeriesDurationRange);
+  static constexpr std::array<Option, 3> kBy{{{"device", "by device (series)"},
+                                              {"window", "by time window"},
+                                              {"device_and_window", "by device and time window"}}};
+  f.choice("partition_by", partition_by, kBy, "Partition key of the points table.");
+  f.field("window", window, "Length of a time window.", kTimeSeriesDurationRange);
   f.field("staggered", staggered,
-          "Each device's windows begin at a time of its own, not all at once.");
+          "Give each device's windows their own offset, so that they do not all start at once.");
   f.field("salts", salts,
-          "Over how many places what belongs together is spread: a window's devices, or the writes "
-          "of a device, which has to be read in all of them then.",
+          "Number of salts per partition key. Salts spread a window's devices, or a device's "
+          "writes; reads of that device then fan out to all salts.",
           {1, 1'000});
   f.field("fixed_salts", fixed_salts,
-          "A salt has the same place in all windows, as if it came before the time in a key. "
-          "Otherwise each window has places of its own.");
+          "Put the salt before the time in the key, so that a salt keeps its partition in all "
+          "windows. Otherwise each window has its own partitions.");
   static constexpr std::array<Option, 3> kNew{
-      {{"hashed", "where the placement strategy has them"},
-       {"fewest_partitions", "at the nodes with the fewest, as the shards of a new index"},
-       {"least_data", "at the nodes with the least data for their weight"}}};
+      {{"hashed", "by the placement strategy"},
+       {"fewest_partitions",
+        "on the nodes with the fewest partitions, like the shards of a new index"},
+       {"least_data", "on the nodes with the least data relative to their weight"}}};
   f.choice("new_windows", new_windows, kNew,
-           "Where the places of a new window are created. What is not hashed stays there, unless a "
-           "planner moves it (/store/rebalance).");
-  f.field(
-      "first_write", first_write,
-      "A device's first write in a window costs as much as so many others: it opens a block and "
-      "an entry in the index.",
-      {1, 10'000});
+           "Where the partitions of a new window are created. Unless hashed, they stay there until "
+           "a planner moves them (/store/rebalance).");
+  f.field("first_write", first_write,
+          "Cost of a device's first write in a window, in ordinary writes: it creates a block and "
+          "an index entry.",
+          {1, 10'000});
 }
 
 void TimeSeriesConfig::describe_queries(Fields& f) {
-  f.field("interval", interval, "How often a device measures: what queries of raw points find.",
+  f.field("interval", interval,
+          "Sampling interval of a device, which determines the rows in a query of raw points.",
           kTimeSeriesDurationRange);
   f.field("roll_ups", roll_ups,
-          "To what nodes roll points up as they come, from fine to coarse, as in [\"5m\", \"1h\"]. "
-          "Each rolls up its own copies. Where the list is empty others have done it, at no cost.");
+          "Roll-up resolutions computed at ingestion, from fine to coarse, as in [\"5m\", \"1h\"]. "
+          "Every replica computes its own. Empty: roll-ups are assumed to exist at no cost.");
   parse_roll_ups(f);
   f.field("resolution", resolution,
-          "history and across do with one point in this time. Of ./roll_ups they read the "
-          "coarsest that has it, or else raw points.",
+          "Resolution that `history` and `across` queries need. They read the coarsest of "
+          "./roll_ups that is fine enough, or else raw points.",
           kTimeSeriesDurationRange);
-  f.field("recent", recent, "The time that recent and dashboard ask for, up to now.",
+  f.field("recent", recent, "Time span of `recent` and `dashboard` queries, ending now.",
           kTimeSeriesDurationRange);
   f.field("dashboard_devices", dashboard_devices, "Devices on a dashboard.", {1, 10'000});
-  f.field("history", history,
-          "The time that history asks for, up to now; there is no more than ./retention.",
+  f.field("history", history, "Time span of a `history` query, ending now; capped by ./retention.",
           kTimeSeriesDurationRange);
-  f.field("across", across, "The same of across.", kTimeSeriesDurationRange);
+  f.field("across", across, "Time span of an `across` query, ending now; capped by ./retention.",
+          kTimeSeriesDurationRange);
 }
 
 void TimeSeriesConfig::describe_maintenance(Fields& f) {
-  f.field("retention", retention,
-          "How long points are kept: what nodes store when the run begins, and what moves.",
-          kTimeSeriesDurationRange);
-  f.field("compression", compression,
-          "How much smaller points are where they are stored. Gorilla packs 16 bytes into 1.37.",
-          {1, 1000});
   f.field(
-      "blocks", blocks,
-      "Whether a device's points are kept in blocks of one window each, which are dropped whole "
-      "when they are older than ./retention. Where windows decide about places they always are.");
+      "retention", retention,
+      "Retention period, which determines the initial data size and the data moved by rebalancing.",
+      kTimeSeriesDurationRange);
+  f.field("compression", compression,
+          "Compression ratio of stored points. Gorilla packs 16 bytes into 1.37.", {1, 1000});
+  f.field("blocks", blocks,
+          "Store a device's points in one block per window, dropped whole after ./retention. "
+          "Always true if points are partitioned by window.");
   f.field("purge_every", purge_every,
-          "Without ./blocks, how often nodes write anew all that they store, to be rid of points "
-          "that are older than ./retention.",
+          "Without ./blocks, how often nodes rewrite all their data to drop points older than "
+          "./retention.",
           {std::chrono::minutes{1}, std::chrono::hours{24 * 3650}});
-  f.field("late_share", late_share, "Of the writes, those that come late.", {0, 1});
-  f.field("late_by", late_by, "How late they come: from measuring to sending.");
+  f.field("late_share", late_share, "Fraction of writes that arrive late (out of order).", {0, 1});
+  f.field("late_by", late_by, "Delay of late writes, from measurement to sending.");
   f.field("refuse_late", refuse_late,
-          "Nodes refuse points that come late: they look up the device's newest point and write "
-          "nothing.");
+          "Reject late points: nodes look up the device's newest point and write nothing.");
   f.field("wait_for_late", wait_for_late,
-          "How long a window's block still takes late points after the window's end. Then it is "
-          "sealed, and each node has to write it again to take more.",
+          "How long after its window ends a block still accepts late points. It is then sealed, "
+          "and every replica must rewrite it to add more.",
           {Duration{0}, std::chrono::hours{24 * 365}});
   f.field("merge_after", merge_after,
-          "How long points that are too late for their block are kept beside it, to be merged into "
-          "it together with others. Who reads them meanwhile looks in both.",
+          "How long late points for a sealed block are buffered before they are merged into it in "
+          "one rewrite. Until then, reads look up both.",
           {Duration{0}, std::chrono::hours{24 * 365}});
 }
 
@@ -176,11 +175,13 @@ void TimeSeriesConfig::parse_roll_ups(Fields& f) {
     if (!every.value) {
       f.objection(field, every.wrong.text());
     } else if (*every.value <= interval) {
-      f.objection(field, fmt::format("no coarser than the data, which has a point every {}; more "
-                                     "than ./interval",
-                                     text_of(interval)));
+      f.objection(
+          field,
+          fmt::format(
+              "not coarser than the raw data, which has a point every {}; more than ./interval",
+              text_of(interval)));
     } else if (!rolled_up_to.empty() && *every.value <= rolled_up_to.back()) {
-      f.objection(field, "no coarser than the one before; from fine to coarse");
+      f.objection(field, "not coarser than the previous roll-up; list them from fine to coarse");
     } else {
       rolled_up_to.push_back(*every.value);
     }
@@ -197,14 +198,15 @@ void TimeSeriesConfig::report_unused_settings(Objections& problems) const {
       problems.without_effect("staggered", why);
     }
   } else {
-    problems.without_effect("blocks", "a place has the points of one window (./partition_by)");
+    problems.without_effect("blocks", "partitioning by window always uses blocks (./partition_by)");
   }
   if (partition_by != PointsBy::window || salts == 1) {
-    problems.without_effect("fixed_salts",
-                            "only the salts of shared windows can stay (./partition_by, ./salts)");
+    problems.without_effect(
+        "fixed_salts",
+        "it applies only to salted partitioning by window (./partition_by, ./salts)");
   }
   if (partition_by == PointsBy::window) {
-    problems.without_effect("staggered", "a window is one for all devices (./partition_by)");
+    problems.without_effect("staggered", "all devices share each window (./partition_by)");
   }
   if (sealed()) {
     problems.without_effect("purge_every", "old points are dropped with their block (./blocks)");
@@ -215,7 +217,7 @@ void TimeSeriesConfig::report_unused_settings(Objections& problems) const {
   }
   if (!late || refuse_late || !sealed()) {
     const char* why = !late         ? "no point is late (./late_share)"
-                      : refuse_late ? "late points are refused (./refuse_late)"
+                      : refuse_late ? "late points are rejected (./refuse_late)"
                                     : "there are no blocks to be sealed (./blocks)";
     problems.without_effect("wait_for_late", why);
     problems.without_effect("merge_after", why);
@@ -226,15 +228,14 @@ void TimeSeriesConfig::check(Objections& problems) const {
   report_unused_settings(problems);
   if (new_windows != NewWindows::hashed) {
     if (partition_by != PointsBy::window || salt_precedes_time()) {
-      problems.objection(
-          "new_windows",
-          "only windows that all devices share, with places of their own, are created "
-          "over time; \"hashed\", or ./partition_by \"window\" without ./fixed_salts");
+      problems.objection("new_windows",
+                         "this requires partitions that are created per window and shared by all "
+                         "devices; \"hashed\", or ./partition_by \"window\" without ./fixed_salts");
     } else if (windows_kept() * salts > kMaxPartitionsPerQuery) {
       problems.objection(
           "new_windows",
-          fmt::format("{} windows are kept (./retention, ./window) in {} places each "
-                      "(./salts), which are too many to list; at most {} together",
+          fmt::format("{} retained windows (./retention, ./window) with {} partitions each "
+                      "(./salts) are too many to track; at most {} partitions in total",
                       windows_kept(), salts, kMaxPartitionsPerQuery));
     }
   }
@@ -256,8 +257,9 @@ void TimeSeriesConfig::check(Objections& problems) const {
   const auto check_fan_out = [&](const char* field, Duration time, std::int64_t keys_per_window) {
     const std::int64_t all = (windows ? time / window + 1 : 1) * keys_per_window;
     if (all <= kMaxPartitionsPerQuery) return;
-    problems.objection(field, fmt::format("asks {} places at once (./window, ./salts); at most {}",
-                                          all, kMaxPartitionsPerQuery));
+    problems.objection(
+        field, fmt::format("a query would read {} partitions (./window, ./salts); at most {}", all,
+                           kMaxPartitionsPerQuery));
   };
   check_fan_out("history", within_retention(history), shared ? 1 : salts);
   check_fan_out(
@@ -282,14 +284,12 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   if (!(sent > 0) || !(merges || !sealed() || data_moves)) return all;
   const double stored = workload.key_count() / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
-    all.push_back(
-        {Problem::Kind::warning, "/time_series/interval",
-         fmt::format(
-             "nodes store as much as if {} devices wrote every {}: {} writes a second, but clients "
-             "send {} a second",
-             readable_count(workload.key_count()), text_of(interval), readable_count(stored),
-             readable_count(sent)),
-         fmt::format("{:.3g}s goes with that rate", workload.key_count() / sent)});
+    all.push_back({Problem::Kind::warning, "/time_series/interval",
+                   fmt::format("the stored data assumes {} devices that write every {}, or {} "
+                               "writes/s, but clients send {} writes/s",
+                               readable_count(workload.key_count()), text_of(interval),
+                               readable_count(stored), readable_count(sent)),
+                   fmt::format("{:.3g}s matches that rate", workload.key_count() / sent)});
   }
   return all;
 }

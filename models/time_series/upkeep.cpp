@@ -157,15 +157,15 @@ double PointMaintenance::stored_bytes(NodeId node) {
 
 void PointMaintenance::describe(const Counts& c, MetricSink& sink) {
   sink.integer("blocks_merged", c.merges,
-               "Sealed blocks that were written again at each of their nodes, with late points.");
+               "Sealed blocks rewritten on all replicas to merge late points.");
   sink.integer("rewritten_bytes", static_cast<std::uint64_t>(c.rewritten.count),
-               "Stored bytes that nodes wrote again, for late points or to be rid of old ones.");
+               "Bytes rewritten to merge late points or purge expired ones.");
   sink.called("the data that is rewritten", "", "data rewritten");
-  sink.number("rewriting_s", seconds(c.work), "Server time that this took, at all nodes.");
+  sink.number("rewriting_s", seconds(c.work), "CPU time of rewrites, over all nodes.");
   sink.number("purge_behind_s", seconds(c.behind),
-              "How far a node was behind with getting rid of old points, at most.");
-  sink.integer("rolled_up_points", c.rolled_up, "Points that nodes rolled up, each copy counted.");
-  sink.number("rolling_up_s", seconds(c.rolling_up), "Server time that this took, at all nodes.");
+              "Maximum lag of a node's retention purge behind its schedule.");
+  sink.integer("rolled_up_points", c.rolled_up, "Points rolled up, counted once per replica.");
+  sink.number("rolling_up_s", seconds(c.rolling_up), "CPU time of roll-ups, over all nodes.");
 }
 
 }  // namespace shardsim

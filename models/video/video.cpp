@@ -35,19 +35,19 @@ struct VideoCounts {
 /// change has reached all indexes.
 void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexFaults& faults,
                      const KaplanMeier& lag, MetricSink& sink) {
-  sink.integer("views_counted", c.views, "Views that the counters have.");
+  sink.integer("views_counted", c.views, "Views written to the counters.");
   sink.more_is_better();
-  sink.integer("views_lost", c.views_lost,
-               "Views that a node had added up, and not written yet, when it crashed.");
-  sink.integer("remembered_lists", c.cached,
-               "Top lists that a node answered without asking (top_refresh).");
-  sink.integer("index_backlog", in_outbox, "Changes that wait in the outbox at the end.");
+  sink.integer("views_lost", c.views_lost, "Buffered views lost in a crash.");
+  sink.integer("remembered_lists", c.cached, "Top lists served from a node's cache (top_refresh).");
+  sink.integer("index_backlog", in_outbox, "Changes pending in the outbox at the end of the run.");
   sink.integer("without_entry", faults.missing,
-               "Videos that an index lacks at the end: it has them later.");
+               "Videos not yet in every index at the end of the run.");
   sink.integer("left_over_entries", faults.left_over,
-               "Entries at the end of videos that don't have that tag any more: they go later.");
-  describe_lag("index_lag_us", lag, "From a change's acknowledgement until all indexes have it.",
-               sink, "all indexes have a change");
+               "Stale index entries at the end of the run: the video no longer has the tag, and "
+               "the deletion is pending.");
+  describe_lag("index_lag_us", lag,
+               "Time from a change's acknowledgment until all indexes have it.", sink,
+               "all indexes have a change");
 }
 
 /// The initial contents of a table partitioned by `by`.
@@ -416,7 +416,7 @@ VideoIndexes::Due Videos::ranking_updates(const Request& r) const {
 constexpr RecordUse kUpload{Access::write, true};
 
 constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOperations[] = {
-    {"get", "read what is known of a video, by its id", Access::read, 0.82, &Videos::route_by_id,
+    {"get", "read a video's metadata by its id", Access::read, 0.82, &Videos::route_by_id,
      &Videos::find, &VideoStream::video},
     {"upload", "write a new video", kUpload, 0.02, &Videos::route_to_video, &Videos::upload,
      &VideoStream::video},
@@ -424,9 +424,9 @@ constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOp
      &Videos::route_by_id, &Videos::edit, &VideoStream::video},
     {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view, &Videos::view,
      &VideoStream::counter},
-    {"views", "read how often a video was viewed", Access::scan, 0, &Videos::route_to_counter,
+    {"views", "read a video's view count", Access::scan, 0, &Videos::route_to_counter,
      &Videos::sum_of_views, &VideoStream::counters},
-    {"creator", "list a creator's last videos", Access::scan, 0.06, &Videos::route_creator_list,
+    {"creator", "list a creator's latest videos", Access::scan, 0.06, &Videos::route_creator_list,
      &Videos::videos_of_creator, &VideoStream::page},
     {"tag", "list the top videos of a tag", Access::scan, 0.05, &Videos::route_tag_list,
      &Videos::top_videos, &VideoStream::page},
@@ -465,7 +465,7 @@ class VideoFactory final : public StoreFactory {
     rules.effects_last =
         std::max({config_.outbox_interval, config_.view_batch, config_.top_refresh});
     if (config_.rising.on) rules.needs_all = "a creator becomes popular (/video/rising)";
-    if (faults) rules.needs_all = "it is not known which videos a fault hurts (/events, /faults)";
+    if (faults) rules.needs_all = "a fault may affect any video (/events, /faults)";
     return rules;
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
@@ -515,11 +515,11 @@ VideoList VideoFactory::read_list(const Workload& drawn, NameHash hash_of_name) 
 
 const SystemKind video_store{
     .name = "video",
-    .summary = "Metadata of videos: by id, by creator and by tag; indexes, counters, top lists",
+    .summary = "Video catalog by id, creator and tag: secondary indexes, counters, top lists",
     .theory =
-        "Of P partitions a local index asks P for each query and one for each write; a global one "
-        "asks one, and one more for each of t tags that is written. It asks less as soon as there "
-        "are more than t / (P - 1) queries a write.",
+        "With P partitions, a local index touches P per query and one per write. A global index "
+        "touches one per query, and one more per write for each of t tags. The global index is "
+        "cheaper above t / (P - 1) queries per write.",
     .source =
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; the indexes "
         "of "

@@ -80,7 +80,7 @@ class Rows {
  public:
   Rows(const std::string& path, const VideoConfig::Listed& config)
       : config_(config),
-        table_(path, config.file, "catalogue",
+        table_(path, config.file, "catalog",
                {config.video, config.creator, config.tags, config.views}) {}
 
   bool next(Row& row) {
@@ -98,10 +98,8 @@ class Rows {
     double views = 0;
     const auto outcome = table_.read_field(views_, table_.place(3), views);
     if (outcome != NumberColumn::Outcome::number || views < 0 || views > kMaxViews) {
-      fail(
-          fmt::format("column \"{}\": \"{}\" is no number of views; a whole number from 0 to "
-                      "2^40",
-                      config_.views, shown_field(trimmed_field(fields[table_.place(3)]))));
+      fail(fmt::format("column \"{}\": \"{}\" is not a view count; a whole number from 0 to 2^40",
+                       config_.views, shown_field(trimmed_field(fields[table_.place(3)]))));
     }
     row.views = static_cast<std::uint64_t>(views);
     return true;
@@ -159,8 +157,8 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
     for (std::size_t i = 0; i < read.size(); ++i) {
       videos_[first + i].creator = creator_numbers[i];
       if (numbers_.add(read[i].hash) == first + i) continue;
-      throw UsageError(fmt::format("{}:{}: \"{}\" has an earlier row too; one row a video",
-                                   config.file, read[i].line, shown_field(name(first + i))));
+      throw UsageError(fmt::format("{}:{}: duplicate video \"{}\"; one row per video", config.file,
+                                   read[i].line, shown_field(name(first + i))));
     }
     read.clear();
     creator_numbers.clear();
@@ -187,7 +185,7 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
     }
   }
   number_all();
-  if (videos_.empty()) throw UsageError(fmt::format("{}: there is no video in it", config.file));
+  if (videos_.empty()) throw UsageError(fmt::format("{}: the file has no videos", config.file));
   read_ = line_of(config.file, rows.layout(), counted(videos_.size(), "video"),
                   separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
   sort_by_views();

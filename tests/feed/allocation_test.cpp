@@ -23,7 +23,7 @@ TEST(FeedAllocation, NoAllocationsInSteadyState) {
                                              "steady", {}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 6500ms);
   EXPECT_GE(counted.requests, 16'000u);
-  EXPECT_GT(counted.before, 1'000u) << "the counter counts";
+  EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
 }
 

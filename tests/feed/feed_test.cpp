@@ -430,11 +430,10 @@ INSTANTIATE_TEST_SUITE_P(
         BadFeedConfig{
             "NoName", R"("feed": { "graph": {} })",
             "shardsim: error: c.json:1: /feed/graph/file: name the file that has the graph\n"},
-        BadFeedConfig{
-            "UnknownWatchedName",
-            R"("feed": { "graph": { "file": "g.txt" }, "watch": { "name": "cid" } })",
-            "shardsim: error: c.json:1: /feed/watch/name: g.txt has no user \"cid\"; a name as "
-            "it stands there\n"},
+        BadFeedConfig{"UnknownWatchedName",
+                      R"("feed": { "graph": { "file": "g.txt" }, "watch": { "name": "cid" } })",
+                      "shardsim: error: c.json:1: /feed/watch/name: g.txt has no user \"cid\"; use "
+                      "a name from that file\n"},
         BadFeedConfig{
             "WatchedRankTooHigh",
             R"("feed": { "graph": { "file": "g.txt" }, "watch": { "rank": 3 } })",
@@ -443,23 +442,22 @@ INSTANTIATE_TEST_SUITE_P(
             "FollowerShareAboveOne", R"("feed": { "followers": { "most": 1.5 } })",
             "shardsim: error: c.json:1: /feed/followers/most: 1.5 is out of range; above 0 and "
             "at most 1\n"},
-        BadFeedConfig{
-            "RatesUnknown",
-            R"("feed": { "fan_out": "rates", "graph": { "file": "g.txt" } },
+        BadFeedConfig{"RatesUnknown",
+                      R"("feed": { "fan_out": "rates", "graph": { "file": "g.txt" } },
                    "workload": { "trace": { "file": "t.csv",
                                             "columns": { "time": "time", "key": "user" } } })",
-            "shardsim: error: c.json:1: /feed/fan_out: \"rates\" has to know how often each user "
-            "reads and posts, and this workload doesn't say it beforehand; \"hybrid\", or users "
-            "that are drawn from one distribution (/workload/keys)\n"},
+                      "shardsim: error: c.json:1: /feed/fan_out: \"rates\" needs each user's read "
+                      "and post rates, which this workload does not provide in advance; "
+                      "\"hybrid\", or users drawn from one distribution (/workload/keys)\n"},
         BadFeedConfig{"NegativeRate", R"("feed": { "fan_out": "rates", "reads_per_post": -1 })",
                       "shardsim: error: c.json:1: /feed/reads_per_post: -1 is out of range; 0 to "
                       "1000000\n"},
         BadFeedConfig{
             "ReplicaSetsDifferWithinPartition",
             R"("store": { "placement": { "strategy": "jump" } })",
-            "shardsim: error: c.json:1: /store/placement/strategy: \"jump\" has the copies of a "
-            "partition's timelines on different nodes, so no message can bring a post to all of "
-            "them; \"modulo\" or \"ring\", or one copy (/store/replication/replicas)\n"}),
+            "shardsim: error: c.json:1: /store/placement/strategy: \"jump\" gives the timelines of "
+            "one partition different replica sets, so fan-out cannot batch them in one message; "
+            "\"modulo\" or \"ring\", or one replica (/store/replication/replicas)\n"}),
     [](const auto& i) { return i.param.name; });
 
 TEST_P(FeedConfigs, AreRejectedWithHint) {

@@ -196,7 +196,7 @@ INSTANTIATE_TEST_SUITE_P(
                     BadEdgeList{"ThreeWords", "ann,bob\nbob,ann\nann,bob,7\nann,cid\n",
                                 "g.txt:3: \"ann,bob,7\" is no edge; two users, as in \"ann bob\""},
                     BadEdgeList{"Nothing", "# nobody\n",
-                                "g.txt: has no edge; a line such as \"ann bob\""}),
+                                "g.txt: has no edges; expected lines such as \"ann bob\""}),
     [](const auto& i) { return i.param.name; });
 
 TEST_P(EdgeLists, AreRejectedWithLineNumber) {

@@ -148,7 +148,7 @@ TEST(Orders, AcknowledgedOrdersReachAllIndexesDespiteFaults) {
     half_written += m["orders"]["half_written"].get<std::uint64_t>();
   }
   EXPECT_GT(placed, 800 * kRuns);
-  EXPECT_GT(half_written, 0u) << "no crash came at a bad time";
+  EXPECT_GT(half_written, 0u) << "no crash interrupted a write";
 }
 
 TEST(Orders, StayInDoubtUntilCoordinatorRecovers) {

@@ -276,8 +276,8 @@ TEST(Analytics, CountsExactlyOnceDespiteCrashesAndRetries) {
     again += m["ops"]["event"]["attempts"] > 1.01 ? 1 : 0;
     read_again += m["analytics"]["consumers"]["read_again"].get<std::uint64_t>();
   }
-  EXPECT_GT(again, 5u) << "nobody asked again";
-  EXPECT_GT(read_again, 20u) << "no consumer lost anything";
+  EXPECT_GT(again, 5u) << "no client retried";
+  EXPECT_GT(read_again, 20u) << "no consumer replayed events";
 }
 
 TEST(Analytics, ReassignsPartitionsOfPausedNode) {
@@ -321,30 +321,26 @@ class AnalyticsRefuses : public testing::TestWithParam<BadAnalyticsConfig> {};
 INSTANTIATE_TEST_SUITE_P(
     Every, AnalyticsRefuses,
     testing::Values(
-        BadAnalyticsConfig{
-            "RangeFanOutTooLarge", R"("partition_by": "time", "bucket": "500ms", "range": "24h")",
-            "range: asks 172801 places at once (/analytics/bucket, /analytics/salts); at most "
-            "100000"},
+        BadAnalyticsConfig{"RangeFanOutTooLarge",
+                           R"("partition_by": "time", "bucket": "500ms", "range": "24h")",
+                           "range: a query would read 172801 partitions (/analytics/bucket, "
+                           "/analytics/salts); at most 100000"},
         BadAnalyticsConfig{"APaneOfZero", R"("pane": "0s")",
                            "pane: \"0s\" is out of range; 1ms to 1d"},
         BadAnalyticsConfig{"WindowNotAMultipleOfPane", R"("pane": "2s", "window": "5s")",
                            "window: not a whole number of panes of 2s (/analytics/pane)"},
-        BadAnalyticsConfig{
-            "TooManyWindowsForAnEvent", R"("pane": "1ms", "window": "1h")",
-            "window: 3600000 panes long (/analytics/pane); at most 1000, since each event is "
-            "added to as many windows"},
-        BadAnalyticsConfig{
-            "AWatermarkThatNeverPasses", R"("complete": 1)",
-            "complete: waits until all events have come, which nobody ever knows, so no pane "
-            "would be written; at most 0.999"},
-        BadAnalyticsConfig{
-            "DistinctUsersWithoutPreAggregation",
-            R"("counting": "each_event", "distinct": "exact")",
-            "distinct: what each event adds has no sum to stand in; \"none\", or counting "
-            "\"combined\""},
-        BadAnalyticsConfig{
-            "MoreSaltsThanPartitions", R"("partitions": 4, "salts": 5)",
-            "salts: more than there are partitions; at most 4 (/analytics/partitions)"}),
+        BadAnalyticsConfig{"TooManyWindowsForAnEvent", R"("pane": "1ms", "window": "1h")",
+                           "window: 3600000 panes long (/analytics/pane); at most 1000, since each "
+                           "event is added to that many windows"},
+        BadAnalyticsConfig{"AWatermarkThatNeverPasses", R"("complete": 1)",
+                           "complete: the watermark would wait for all events, so no pane would "
+                           "ever be written; at most 0.999"},
+        BadAnalyticsConfig{"DistinctUsersWithoutPreAggregation",
+                           R"("counting": "each_event", "distinct": "exact")",
+                           "distinct: counting distinct users requires pre-aggregation; \"none\", "
+                           "or counting \"combined\""},
+        BadAnalyticsConfig{"MoreSaltsThanPartitions", R"("partitions": 4, "salts": 5)",
+                           "salts: more salts than partitions; at most 4 (/analytics/partitions)"}),
     [](const auto& i) { return i.param.name; });
 
 TEST_P(AnalyticsRefuses, InvalidSettingWithReason) {

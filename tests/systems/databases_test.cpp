@@ -67,7 +67,7 @@ TEST(CostsOfAMessage, BatchedDefaultsNeverExceedSingleRecordCosts) {
   EXPECT_EQ(quick.multi_get.mean(), 2us);
   EXPECT_EQ(quick.multi_put.mean(), 1us);
   EXPECT_EQ(quick.multi_scan.mean(), 3us);
-  EXPECT_EQ(quick.append.mean(), 1us) << "who has measured only writes has measured appends";
+  EXPECT_EQ(quick.append.mean(), 1us) << "append defaults to at most the cost of a put";
   const ServiceConfig own =
       costs_in(R"("service": { "get": "2us", "multi_get": "5us", "put": "1ms", "append": "4us" })");
   EXPECT_EQ(own.multi_get.mean(), 5us);

@@ -406,7 +406,7 @@ const BadConfig kBadGrowth[] = {
      {R"x(c.json:1: /events/0/resize: nothing of the nodes changes; set servers, speed or weight)x"}},
     {"places of devices are not created", R"x({"system": "time_series",
  "time_series": {"partition_by": "device", "new_windows": "fewest_partitions"}})x",
-     {R"x(c.json:2: /time_series/new_windows: only windows that all devices share, with places of their own, are created over time; "hashed", or /time_series/partition_by "window" without /time_series/fixed_salts)x"}},
+     {R"x(c.json:2: /time_series/new_windows: this requires partitions that are created per window and shared by all devices; "hashed", or /time_series/partition_by "window" without /time_series/fixed_salts)x"}},
 };
 // clang-format on
 INSTANTIATE_TEST_SUITE_P(Every, BadGrowth, testing::ValuesIn(kBadGrowth), name_of_config);

@@ -299,8 +299,8 @@ TEST(TimeSeries, WarnsAboutUnrealisticMaintenanceCost) {
       std::string::npos);
   EXPECT_NE(
       warnings_for("5s", "750000", "0.1")
-          .find("/time_series/interval: nodes store as much as if 750k devices wrote every 15s: "
-                "50.0k writes a second, but clients send 5.00k a second; 150s goes with that rate"),
+          .find("/time_series/interval: the stored data assumes 750k devices that write every 15s, "
+                "or 50.0k writes/s, but clients send 5.00k writes/s; 150s matches that rate"),
       std::string::npos);
   // Without late points, stored data is never rewritten, so its volume does not matter.
   EXPECT_EQ(warnings_for("0s", "750000", "0").find("/time_series/interval"), std::string::npos);
@@ -327,13 +327,14 @@ INSTANTIATE_TEST_SUITE_P(
                   "/time_series/resolution: finer than the data, which has a point every 60s; at "
                   "least /time_series/interval\n"},
         BadPoints{"RollUpEqualToInterval", R"("interval": "1m", "roll_ups": ["1m", "1h"])",
-                  "/time_series/roll_ups/0: no coarser than the data, which has a point every 60s; "
-                  "more than /time_series/interval\n"},
+                  "/time_series/roll_ups/0: not coarser than the raw data, which has a point every "
+                  "60s; more than /time_series/interval\n"},
         BadPoints{"RollUpsInDescendingOrder", R"("roll_ups": ["1h", "5m"])",
-                  "/time_series/roll_ups/1: no coarser than the one before; from fine to coarse\n"},
+                  "/time_series/roll_ups/1: not coarser than the previous roll-up; list them from "
+                  "fine to coarse\n"},
         BadPoints{"QueryFanOutTooLarge", R"("partition_by": "window", "window": "10s")",
-                  "/time_series/history: asks 259201 places at once (/time_series/window, "
-                  "/time_series/salts); at most 100000\n"}),
+                  "/time_series/history: a query would read 259201 partitions "
+                  "(/time_series/window, /time_series/salts); at most 100000\n"}),
     [](const auto& i) { return i.param.name; });
 
 TEST_P(WrongTimeSeries, AreRejectedWithHint) {

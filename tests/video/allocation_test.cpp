@@ -25,7 +25,7 @@ TEST(VideoAllocation, NoAllocationsOnceAllIndexEntriesExist) {
                                              "steady", {}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 6s, 16s);
   EXPECT_GE(counted.requests, 190'000u);
-  EXPECT_GT(counted.before, 1'000u) << "the counter counts";
+  EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";
   EXPECT_EQ(counted.between, 0u);
 }
 

@@ -86,10 +86,10 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         BadList{"NoName", nullptr, "", "name the file that has the videos"},
         BadList{"NoFile", nullptr, R"("file": "none.csv")", "none.csv: there is no such file"},
-        BadList{"Nothing", "", "", "v.csv: the catalogue is empty: not even a header"},
-        BadList{"OnlyAHeader", "video,creator,tags,views\n", "", "v.csv: there is no video in it"},
+        BadList{"Nothing", "", "", "v.csv: the catalog is empty: not even a header"},
+        BadList{"OnlyAHeader", "video,creator,tags,views\n", "", "v.csv: the file has no videos"},
         BadList{"NoColumn", "id,creator,tags,views\na,b,c,1\n", "",
-                "v.csv:1: there is no column \"video\" in the catalogue's header; it has id, "
+                "v.csv:1: there is no column \"video\" in the catalog's header; it has id, "
                 "creator, tags, views"},
         BadList{"FewColumns", "video,creator,tags,views\na,b,c\n", "",
                 "v.csv:2: the row has 3 columns, the header 4"},
@@ -100,10 +100,10 @@ INSTANTIATE_TEST_SUITE_P(
         BadList{"NoCreator", "video,creator,tags,views\na,,c,1\n", "",
                 "v.csv:2: column \"creator\" is empty"},
         BadList{"Views", "video,creator,tags,views\na,b,c,many\n", "",
-                "v.csv:2: column \"views\": \"many\" is no number of views; a whole number from 0 "
-                "to 2^40"},
+                "v.csv:2: column \"views\": \"many\" is not a view count; a whole number from 0 to "
+                "2^40"},
         BadList{"Twice", "video,creator,tags,views\na,b,c,1\nb,b,c,1\na,b,c,1\n", "",
-                "v.csv:4: \"a\" has an earlier row too; one row a video"},
+                "v.csv:4: duplicate video \"a\"; one row per video"},
         BadList{"NoTags", "video,creator,tags,views\na,b,,1\n", "",
                 "v.csv: no video has a tag, but clients list the videos of a tag "
                 "(/workload/mix/tag); fill the column \"tags\""}),

@@ -188,7 +188,7 @@ TEST(Video, IndexesConvergeToCurrentTagsDespiteFaults) {
   }
   EXPECT_GT(edits, 400 * kRuns);
   EXPECT_GT(late, kRuns / 2);
-  EXPECT_GT(views_lost, 0u) << "no crash came at a bad time";
+  EXPECT_GT(views_lost, 0u) << "no crash hit buffered views";
 }
 
 TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
@@ -286,15 +286,14 @@ TEST(Video, ReportsInvalidAndUnusedSettings) {
        "error: c.json:2: /video/by_video: there is no \"global\"; one of \"local\", \"lookup\", "
        "\"in_id\"; did you mean \"local\"?"},
       {R"("tag_salts": 4)",
-       "warning: c.json:2: /video/tag_salts: it changes nothing here: nothing is kept by tag "
-       "(/video/partition_by, /video/by_tag)"},
+       "warning: c.json:2: /video/tag_salts: it changes nothing here: no table is partitioned by "
+       "tag (/video/partition_by, /video/by_tag)"},
       {R"("paging": "offset")",
-       "warning: c.json:2: /video/paging: it changes nothing here: nobody asks for a second page "
+       "warning: c.json:2: /video/paging: it changes nothing here: no request reads a second page "
        "(/video/next_page)"},
       {R"("rank_by_views": true)",
-       "warning: c.json:2: /video/rank_by_views: it changes nothing here: a video's views are "
-       "where "
-       "it is, and so is its partition's own index by tag"},
+       "warning: c.json:2: /video/rank_by_views: it changes nothing here: the view counter and the "
+       "local tag index are on the video's own partition"},
       {R"("next_page": 1)", "error: c.json:2: /video/next_page: 1 is out of range; 0 to 0.99"},
       {R"("partition_by": "tag", "by_tag": "global")",
        "warning: c.json:2: /video/by_tag: it changes nothing here: videos are partitioned by tag "
