@@ -69,10 +69,10 @@ struct AnalyticsConfig {
   bool staggered{};
   std::optional<Duration> window;
   Duration wait_for_late{0};
-  double complete{0};
+  double complete{0};  ///< quantile of event delays that sets the allowed lateness; 0: off
   double late_share{0};
   Duration late_by{std::chrono::seconds{1}};
-  Duration prompt{std::chrono::seconds{1}};
+  Duration prompt{std::chrono::seconds{1}};  ///< ingestion SLO
   /// The default of Kafka's `session.timeout.ms` (kafka.apache.org/documentation/#consumerconfigs).
   Duration session_timeout{std::chrono::seconds{45}};
   Distinct distinct{Distinct::none};

@@ -23,11 +23,11 @@ struct EventCounts {
   double users{NAN};
   double users_error{NAN};
   std::uint64_t heavy_clients{};
-  double busiest_partition{NAN};
-  double clients_hurt{NAN};
-  std::uint64_t most_unread{};
-  std::uint64_t moves{};
-  std::uint64_t read_again{};
+  double busiest_partition{NAN};  ///< partition imbalance (max/mean)
+  double clients_hurt{NAN};       ///< fraction of clients that miss the ingestion SLO
+  std::uint64_t most_unread{};    ///< peak backlog of one partition
+  std::uint64_t moves{};          ///< partition reassignments
+  std::uint64_t read_again{};     ///< events replayed
   Lag lag{};
   Histogram freshness{};                 ///< of published panes
   std::vector<OpenTimes::Age> unseen{};  ///< ages of unpublished panes, ascending

@@ -44,7 +44,7 @@ struct FeedConfig {
   std::uint32_t batch{4'000};
   Duration cache{0};
   std::uint32_t page{20};
-  std::uint32_t most_followed{0};
+  std::uint32_t most_followed{0};  ///< followee count above which timelines are lossy; 0: off
   FollowersConfig followers{};
   struct Graph {
     bool on{};
