@@ -53,20 +53,23 @@ target_compile_options(
 # Boost 1.74 otherwise uses std::unary_function, which libc++ has removed.
 target_compile_definitions(shardsim_flags INTERFACE $<$<CXX_COMPILER_ID:Clang,AppleClang>:BOOST_NO_CXX98_FUNCTION_BASE>)
 
+target_compile_definitions(shardsim_flags INTERFACE SHARDSIM_OWN_BUILD) # see sim/scenario/registries.h
+
 # The library: every source but those of the command. Adding a file needs no edit here.
 file(GLOB_RECURSE sources RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS sim/*.cpp models/*.cpp
      workloads/*.cpp)
 list(REMOVE_ITEM sources sim/main.cpp)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 
-# No simulated request passes through these folders, which have half of the code. At -O1 they compile in
-# two thirds of the time.
-set(tool_folders "^sim/(config|scenario|tools)/")
+# No simulated request passes through these two targets, which have half of the code. At -O1 they compile
+# in two thirds of the time. Their objects are part of the one library that users link.
+set(setup_sources ${sources})
 set(tool_sources ${sources})
-list(FILTER tool_sources INCLUDE REGEX ${tool_folders})
-list(FILTER sources EXCLUDE REGEX ${tool_folders})
+list(FILTER setup_sources INCLUDE REGEX "^sim/(config|scenario)/")
+list(FILTER tool_sources INCLUDE REGEX "^sim/tools/")
+list(REMOVE_ITEM sources ${setup_sources} ${tool_sources})
+add_library(shardsim_setup OBJECT ${setup_sources})
 add_library(shardsim_tools OBJECT ${tool_sources})
-target_compile_options(shardsim_tools PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
 
 # The command finds its files at these paths only; see sim/tools/config/program_files.h.
 include(GNUInstallDirs)
@@ -84,15 +87,16 @@ if(NOT SHARDSIM_INSTALL AND NOT APPLE)
 endif()
 include(cmake/embed.cmake)
 set(generated ${PROJECT_BINARY_DIR}/embedded_files.cpp ${commit_source})
-add_library(shardsim STATIC ${sources} $<TARGET_OBJECTS:shardsim_tools> ${generated}
-                            ${PROJECT_BINARY_DIR}/build_paths.cpp)
+add_library(shardsim STATIC ${sources} $<TARGET_OBJECTS:shardsim_setup> $<TARGET_OBJECTS:shardsim_tools>
+                            ${generated} ${PROJECT_BINARY_DIR}/build_paths.cpp)
 add_library(shardsim::shardsim ALIAS shardsim)
-# Without a target of their own, these files would wait for shardsim_tools, and all others for them.
+# Without a target of their own, these files would wait for those objects, and all others for them.
 add_custom_target(shardsim_generated DEPENDS ${generated})
 add_dependencies(shardsim shardsim_generated)
 compile_in_parts(shardsim "${sources}" "workloads=workloads|sim/records" sim=sim
                  "store=models/(store|mitigations|rebalancing)" "placement=models/(placement|lab)" systems=models)
-compile_in_parts(shardsim_tools "${tool_sources}" cli=sim/tools/cli tools=sim/tools config=sim)
+compile_in_parts(shardsim_setup "${setup_sources}" setup=sim)
+compile_in_parts(shardsim_tools "${tool_sources}" "cli=sim/tools/(cli|compare|fit|help|report)" tools=sim/tools)
 target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # A header compiles alone: its source includes it first (a test sees to that), or it is in the set
@@ -117,15 +121,18 @@ target_link_libraries(
           $<BUILD_INTERFACE:CLI11::CLI11> PkgConfig::zstd PkgConfig::xxhash
           ZLIB::ZLIB)
 get_target_property(libraries shardsim LINK_LIBRARIES)
-target_link_libraries(shardsim_tools PRIVATE ${libraries})
-target_include_directories(shardsim_tools PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_features(shardsim_tools PRIVATE cxx_std_20)
-set_target_properties(shardsim_tools PROPERTIES CXX_EXTENSIONS OFF)
+foreach(target shardsim_setup shardsim_tools)
+  target_link_libraries(${target} PRIVATE ${libraries})
+  target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_features(${target} PRIVATE cxx_std_20)
+  target_compile_options(${target} PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
+  set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
+endforeach()
 
 # With a sanitizer, the headers of the standard library are a seventh of what a unit takes to compile.
 # The other builds do without: there, a missing #include is noticed.
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
-  foreach(target shardsim shardsim_tools)
+  foreach(target shardsim shardsim_setup shardsim_tools)
     target_precompile_headers(
       ${target}
       PRIVATE

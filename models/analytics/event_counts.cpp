@@ -11,6 +11,7 @@ void describe_counts(const EventCounts& c, MetricSink& sink, Time now) {
   sink.more_is_better();
   sink.integer("waiting", c.waiting,
                "Events stored but not yet on a dashboard at the end of the run.");
+  sink.background(Background::backlog, "events not on a dashboard");
   sink.integer("late", c.late, "Events that arrived after their pane was written.");
   sink.called("the number of late events", "", "late events");
   sink.integer("count_writes", c.writes, "Writes of counts to dashboards.");
@@ -46,7 +47,7 @@ void describe_counts(const EventCounts& c, MetricSink& sink, Time now) {
                  "Peak total size of the consumers' aggregation state.");
     describe_lag("lag_us", c.lag.at(now),
                  "Consumer lag: time from an event's append until it is aggregated.", sink,
-                 "an event is aggregated");
+                 "an event is aggregated", "p99 consumer lag");
   });
   describe_lag("freshness_us", KaplanMeier{c.freshness, c.unseen},
                "Time from a pane's first event until the client's dashboard shows it. Excludes "

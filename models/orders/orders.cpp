@@ -94,11 +94,12 @@ void describe_counts(const OrderCounts& c, const OrderBacklog& b, const KaplanMe
   sink.integer("split_customers", c.split,
                "Customers whose new orders are split over several partition keys.");
   sink.integer("index_backlog", b.in_outbox, "Writes pending in the outbox at the end of the run.");
+  sink.background(Background::backlog, "index backlog");
   sink.integer("without_entry", b.without_entry,
                "Acknowledged orders not yet in every index at the end of the run.");
   describe_lag("index_lag_us", lag,
                "Time from an order's acknowledgment until all indexes have it.", sink,
-               "all indexes have an order");
+               "all indexes have an order", "p99 index lag");
 }
 
 constexpr std::array<OrdersBy, 3> kOrderPartitionings{OrdersBy::customer, OrdersBy::order,

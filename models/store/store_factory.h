@@ -42,6 +42,7 @@ class StoreFactory : public SystemFactory {
     return store_.mitigations.effects_last().value_or(Duration{0});
   }
   UnmodelledFaults unmodelled() const override { return store_.unmodelled(); }
+  bool has_planner() const override { return store_.rebalance.is_periodic(); }
   std::size_t replicas() const override { return store_.replication.replicas; }
   double copies_of_key(double share) const override {
     return store_.replication.replicas * store_.mitigations.treatment(share).names;

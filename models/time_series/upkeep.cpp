@@ -164,6 +164,7 @@ void PointMaintenance::describe(const Counts& c, MetricSink& sink) {
   sink.number("rewriting_s", seconds(c.work), "CPU time of rewrites, over all nodes.");
   sink.number("purge_behind_s", seconds(c.behind),
               "Maximum lag of a node's retention purge behind its schedule.");
+  sink.background(Background::lag, "retention lag");
   sink.integer("rolled_up_points", c.rolled_up, "Points rolled up, counted once per replica.");
   sink.number("rolling_up_s", seconds(c.rolling_up), "CPU time of roll-ups, over all nodes.");
 }

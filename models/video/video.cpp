@@ -40,6 +40,7 @@ void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexF
   sink.integer("views_lost", c.views_lost, "Buffered views lost in a crash.");
   sink.integer("remembered_lists", c.cached, "Top lists served from a node's cache (top_refresh).");
   sink.integer("index_backlog", in_outbox, "Changes pending in the outbox at the end of the run.");
+  sink.background(Background::backlog, "index backlog");
   sink.integer("without_entry", faults.missing,
                "Videos not yet in every index at the end of the run.");
   sink.integer("left_over_entries", faults.left_over,
@@ -47,7 +48,7 @@ void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexF
                "the deletion is pending.");
   describe_lag("index_lag_us", lag,
                "Time from a change's acknowledgment until all indexes have it.", sink,
-               "all indexes have a change");
+               "all indexes have a change", "p99 index lag");
 }
 
 /// The initial contents of a table partitioned by `by`.

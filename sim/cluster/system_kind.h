@@ -152,6 +152,8 @@ class SystemFactory {
   virtual Duration effects_last() const { return Duration{0}; }
   virtual Duration rhythm() const { return Duration{0}; }
   virtual std::size_t replicas() const = 0;
+  /// Whether a planner may move, split or merge partitions without a change of membership.
+  virtual bool has_planner() const { return false; }
   /// How many nodes serve a key that receives this share of all requests. May exceed the cluster
   /// size, and is infinite if something other than nodes, such as a cache, can answer.
   virtual double copies_of_key(double share) const {

@@ -164,6 +164,38 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
   return n;
 }
 
+/// CPU utilization without the nodes that are down at the end of the run, or that joined and still
+/// wait for their data.
+void describe_serving_nodes(const MetricsInput& input, const NodeLoads& nodes, MetricSink& sink) {
+  Time filling_since = kNever;
+  for (const RebalanceOperation& o : input.system.rebalances) {
+    if (!o.finished) filling_since = std::min(filling_since, o.start);
+  }
+  std::vector<bool> left_out(nodes.busy_s.size());
+  for (const NodeId node : input.faults.down_at_end) left_out[node.value] = true;
+  std::vector<double> busy_s;
+  std::vector<double> capacity_s;
+  for (std::uint32_t i = 0; i < left_out.size(); ++i) {
+    const Time joined = input.recorder->node(NodeId{i}).joined;
+    if (left_out[i] || (joined > kStart && joined >= filling_since)) continue;
+    busy_s.push_back(nodes.busy_s[i]);
+    capacity_s.push_back(nodes.capacity_s[i]);
+  }
+  sink.object_if(busy_s.size() < left_out.size() && !busy_s.empty(), "serving_nodes",
+                 "CPU utilization without the nodes that are down at the end of the run or joined "
+                 "and still wait for their data. Missing if there are no such nodes.",
+                 [&] {
+                   const Imbalance serving = imbalance(busy_s, capacity_s);
+                   sink.members_called("serving nodes");
+                   sink.integer("count", busy_s.size(), "Nodes that are counted.");
+                   sink.number("mean", serving.mean, "Their mean CPU utilization.", kFraction);
+                   sink.called("the mean CPU utilization of the serving nodes");
+                   sink.number("max_over_mean", serving.max_over_mean,
+                               "Their load imbalance (max/mean).", kAtLeastOne);
+                   sink.called("the load imbalance of the serving nodes");
+                 });
+}
+
 /// The highest utilization of any log consumer; NaN if the system has no log.
 double max_consumer_utilization(const MetricsInput& input) {
   const std::optional<Duration> work = input.system.busiest_consumer;
@@ -371,6 +403,8 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
     sink.called("the saturated time in node-seconds", "", "time saturated");
   });
 
+  describe_serving_nodes(input, nodes, sink);
+
   const double consumer = max_consumer_utilization(input);
   sink.number("interface_max", nodes.max_interface_utilization,
               "Utilization of the most loaded network interface, in its busier direction.",
@@ -389,7 +423,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
               "Max throughput: the saturation point, in requests/s. Extrapolated from the "
               "utilization of the bottleneck node, network interface, disk or consumer. Null if "
               "that utilization is below 20% or above 80%, more than 0.1% of requests failed, the "
-              "cluster changed, or clients are closed-loop.");
+              "config has events, faults or a planner, or clients are closed-loop.");
   sink.called("the max throughput", "carries", "max throughput");
   sink.more_is_better();
 

@@ -35,6 +35,13 @@ inline constexpr Range<double> kAtLeastOne{.least = 1};
 /// The range of latencies, which are infinite for requests that never got a response.
 inline constexpr Range<double> kLatency{.most = std::numeric_limits<double>::infinity()};
 
+/// How a metric measures work that follows a request's reply.
+enum class Background : std::uint8_t {
+  none,
+  backlog,  ///< a count of work that is pending at the end of the run; rankings compare it
+  lag,      ///< a time until such work is done
+};
+
 /// A visitor for the metrics of a result. describe_metrics() emits each metric once, with its value
 /// and description; different sinks produce the result JSON, its schema, the list of metric names
 /// or a CSV row.
@@ -74,6 +81,12 @@ class MetricSink {
   /// Displays the last emitted metric as a percentage even though it may exceed 100%, as a relative
   /// error may. Metrics with the range kFraction are always displayed as percentages.
   virtual void in_percent() {}
+  /// Declares the last emitted metric as a measure of background work. Summaries show it under
+  /// `label`, which also becomes its heading.
+  virtual void background(Background kind, std::string_view label) {
+    static_cast<void>(kind);
+    static_cast<void>(label);
+  }
   /// Sets labels for the metrics emitted later in the current object. `title` is the prefix of
   /// default titles ("node" in "node gini"), and `phrase` is the suffix of all phrases (" with the
   /// <index> strategy").

@@ -80,6 +80,10 @@ class NamesSink final : public MetricSink {
   void called(std::string_view phrase, std::string_view title, std::string_view heading) override;
   void more_is_better() override { names_.back().more_is_better = true; }
   void in_percent() override { names_.back().in_percent = true; }
+  void background(Background kind, std::string_view label) override {
+    names_.back().background = kind;
+    names_.back().heading = label;
+  }
   void members_called(std::string_view title, std::string_view phrase) override;
 
  private:

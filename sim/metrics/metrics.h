@@ -34,6 +34,7 @@ struct FaultsInput {
   IncidentTally incidents{};
   DetectionTally detection{};
   std::uint64_t nodes_down_at_end{};
+  std::vector<NodeId> down_at_end{};  ///< these nodes
 };
 
 /// Input for the storage metrics: write-ahead logs, memory and disks.
@@ -53,7 +54,7 @@ struct MetricsInput {
   std::vector<Member> nodes{};
   NetworkCounters network{};
   Bandwidth bandwidth{};  ///< of each node's network interface; 0: unlimited
-  bool steady{true};      ///< see Scenario::steady()
+  bool steady{true};      ///< see Scenario::stationary()
   bool has_rate{true};    ///< false for closed-loop clients, which have no offered rate
   FaultsInput faults{};
   std::optional<StorageInput> storage{};  ///< none: nodes have no log, disk or background work

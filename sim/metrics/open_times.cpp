@@ -149,7 +149,7 @@ double KaplanMeier::mean_ns() const {
 }
 
 void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until) {
+                  MetricSink& sink, std::string_view until, std::string_view background) {
   const auto called = [&](const char* which) {
     if (!until.empty()) sink.called(fmt::format("the {} time until {}", which, until));
   };
@@ -159,6 +159,7 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
     called("p50");
     sink.number("p99", microseconds(lag.percentile(0.99)), "p99 lag.", kLatency);
     called("p99");
+    if (!background.empty()) sink.background(Background::lag, background);
     sink.number("max", microseconds(lag.longest()), "Maximum lag.", kLatency);
     called("longest");
     sink.number("never_fraction", lag.never_fraction(),
@@ -168,8 +169,8 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
 }
 
 void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until) {
-  describe_lag(name, KaplanMeier{lag, {}}, meaning, sink, until);
+                  MetricSink& sink, std::string_view until, std::string_view background) {
+  describe_lag(name, KaplanMeier{lag, {}}, meaning, sink, until, background);
 }
 
 }  // namespace shardsim

@@ -116,11 +116,12 @@ class Lag {
 /// end in "_us". The values are unknown if there was no such work. A percentile is infinite if too
 /// much work was unfinished at the end of the run. `until` completes the phrase "the p99 time until
 /// …", e.g. "all indexes have a change".
+/// With a `background` label, summaries show the p99; see MetricSink::background().
 void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until = {});
+                  MetricSink& sink, std::string_view until = {}, std::string_view background = {});
 /// Overload for work that has all completed.
 void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until = {});
+                  MetricSink& sink, std::string_view until = {}, std::string_view background = {});
 
 // Compatibility aliases.
 using OpenTimes = InFlightStarts;

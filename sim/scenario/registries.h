@@ -7,9 +7,14 @@
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
-#include "sim/metrics/metrics_json.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/scenario/file_facts.h"
 #include "sim/scenario/study.h"
+
+// Released programs got the metrics and cluster headers through this one.
+#ifndef SHARDSIM_OWN_BUILD
+#include <sim/metrics/metrics_json.h>
+#endif
 
 namespace shardsim {
 

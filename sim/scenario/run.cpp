@@ -213,7 +213,7 @@ class Run {
     input.autoscaling = autoscaler_.tally();
     input.network = cluster_.network().counters();
     input.bandwidth = scenario_.cluster.network.bandwidth;
-    input.steady = scenario_.steady();
+    input.steady = scenario_.stationary();
     input.has_rate = workload_->closed_loop_clients() == 0;
     input.clients = clients_.counters().since(clients_before_);
     input.system.wants_storage = options_.stored;
@@ -262,8 +262,9 @@ class Run {
                       .detection = cluster_.detection()};
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       const bool member = cluster_.left_at(NodeId{i}) == kNever;
-      input.nodes_down_at_end += member && !cluster_[NodeId{i}].up() ? 1 : 0;
+      if (member && !cluster_[NodeId{i}].up()) input.down_at_end.push_back(NodeId{i});
     }
+    input.nodes_down_at_end = input.down_at_end.size();
     return input;
   }
 

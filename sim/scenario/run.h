@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/metrics/metrics_json.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/scenario/scenario.h"
 
 namespace shardsim {

@@ -66,6 +66,8 @@ class Scenario {
 
   /// Whether the cluster stays the same during the run: no node fails, joins or leaves.
   bool steady() const { return events.empty() && faults.empty() && !cluster.autoscaling.on; }
+  /// Whether no data moves either, so that utilization is proportional to the offered rate.
+  bool stationary() const { return steady() && !store().has_planner(); }
 
   /// The study, if the system is "lab", and null otherwise. With a study, system() and store() must
   /// not be called.

@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <vector>
 
-#include "sim/metrics/metrics_json.h"
+#include "sim/metrics/metric_names.h"
 
 namespace shardsim {
 
