@@ -67,7 +67,8 @@ class Generated final : public Workload {
   std::vector<FileRead> files_read() const override {
     const RateSteps& rate = config_.arrivals.steps;
     if (rate.file.empty()) return {};
-    return {{"/workload/arrivals/rate", line_of(rate.file, counted(rate.steps.size(), "step"))}};
+    return {{"/workload/arrivals/rate",
+             file_read_summary(rate.file, counted(rate.steps.size(), "step"))}};
   }
 
  private:

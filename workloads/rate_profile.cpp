@@ -283,7 +283,7 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
 
 std::vector<RateStep> read_rate_steps(const std::string& path, const std::string& name) {
   TableReader table{path, name, "table of rates", {"time", "rate"}};
-  TimeColumn times{unit_in_name(table.columns()[table.place(0)])};
+  TimeColumn times{unit_in_name(table.columns()[table.column_index(0)])};
   NumberColumn rates{false};
   std::vector<RateStep> steps;
   Duration first{};
@@ -292,35 +292,36 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
       throw UsageError(fmt::format("{}:{}: {}", name, table.line(), what));
     };
     if (found == TableReader::Found::bad_row) fail(table.problem());
-    const std::string time{trimmed_field(table.fields()[table.place(0)])};
-    const std::string rate{trimmed_field(table.fields()[table.place(1)])};
+    const std::string time{trimmed_field(table.fields()[table.column_index(0)])};
+    const std::string rate{trimmed_field(table.fields()[table.column_index(1)])};
     std::int64_t ns = 0;
-    if (table.read_field(times, table.place(0), ns) != TimeColumn::Outcome::time) {
+    if (table.read_field(times, table.column_index(0), ns) != TimeColumn::Outcome::time) {
       const Parsed<Duration> span = parse_duration(JsonValue::of_string(time));
       const std::optional<DateText> clock = parse_date("1970-01-01 " + time);  // 09:00
       if (!span.value && !clock) {
         fail(fmt::format("\"{}\" is not a time, such as 2024-03-01 10:00, 09:00, 3600 or 1h",
-                         shown_field(time)));
+                         field_excerpt(time)));
       }
       ns = span.value ? span.value->count() : clock->of_day_ns;
     }
     const Duration at{ns};
     double per_second = 0;
-    if (table.read_field(rates, table.place(1), per_second) != NumberColumn::Outcome::number) {
+    if (table.read_field(rates, table.column_index(1), per_second) !=
+        NumberColumn::Outcome::number) {
       const Parsed<Rate> with_unit = parse_rate(JsonValue::of_string(rate));
       if (!with_unit.value) fail(with_unit.wrong.text());
       per_second = with_unit.value->per_second;
     }
     if (!(per_second >= 0 && per_second <= 1e12)) {
-      fail(fmt::format("the rate {} is out of range; 0/s to 1T/s", shown_field(rate)));
+      fail(fmt::format("the rate {} is out of range; 0/s to 1T/s", field_excerpt(rate)));
     }
     if (steps.empty()) first = at;
     if (!steps.empty() && at - first <= steps.back().at) {
-      fail(fmt::format("{} is not later than the previous row's time", shown_field(time)));
+      fail(fmt::format("{} is not later than the previous row's time", field_excerpt(time)));
     }
     steps.push_back({at - first, Rate{per_second}});
   }
-  if (const std::string wrong = objection_to(steps); !wrong.empty()) {
+  if (const std::string wrong = validate_rate_steps(steps); !wrong.empty()) {
     throw UsageError(fmt::format("{}: {}", name, wrong));
   }
   return steps;

@@ -122,7 +122,7 @@ std::string Replay::describe_replayed_part() const {
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
   return fmt::format("; the run replays its {}, {}", which,
                      reader_.has_dates()
-                         ? shown_span(from_ns_, end)
+                         ? format_utc_range(from_ns_, end)
                          : fmt::format("{:.6g} to {:.6g} s", static_cast<double>(from_ns_) * 1e-9,
                                        static_cast<double>(end) * 1e-9));
 }
@@ -144,16 +144,16 @@ std::vector<FileRead> Replay::files_read() const {
   const double first_s = static_cast<double>(s.first_ns) * 1e-9;
   const double last_s = static_cast<double>(s.last_ns) * 1e-9;
   return {{"/workload/trace/file",
-           line_of(config_.trace.file, reader_.layout(), counted(s.rows, "row"),
-                   dates ? shown_span(s.first_ns, s.last_ns) + " UTC"
-                         : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
-                   reader_.merged_rows() > 0
-                       ? fmt::format("{} merged by \"{}\"",
-                                     counted(reader_.merged_rows(), "more line item"),
-                                     config_.trace.columns.order_id)
-                       : "",
-                   sorted_ ? "sorted by time" : "",
-                   s.bad_rows > 0 ? counted(s.bad_rows, "row") + " left out" : "") +
+           file_read_summary(config_.trace.file, reader_.layout(), counted(s.rows, "row"),
+                             dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
+                                   : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
+                             reader_.merged_rows() > 0
+                                 ? fmt::format("{} merged by \"{}\"",
+                                               counted(reader_.merged_rows(), "more line item"),
+                                               config_.trace.columns.order_id)
+                                 : "",
+                             sorted_ ? "sorted by time" : "",
+                             s.bad_rows > 0 ? counted(s.bad_rows, "row") + " left out" : "") +
                describe_replayed_part()}};
 }
 

@@ -104,11 +104,11 @@ void TraceReader::open() {
   }
   const auto column_index = [&](const std::string& column) -> std::optional<std::size_t> {
     if (column.empty()) return {};
-    if (table_) return table_->place(next++);
-    const std::size_t found = place_of_column(log_columns, column, config_.file);
+    if (table_) return table_->column_index(next++);
+    const std::size_t found = find_column_index(log_columns, column, config_.file);
     if (found == log_columns.size()) {
       throw UsageError(fmt::format("{}: there is no column \"{}\" in a web log; it has {}",
-                                   config_.file, shown_field(column),
+                                   config_.file, field_excerpt(column),
                                    fmt::join(log_columns, ", ")));
     }
     return found;
@@ -243,7 +243,7 @@ bool TraceReader::parse_time_field(std::int64_t& ns) {
       return reject_field(
           columns_.time,
           fmt::format("\"{}\" is not a time; expected a time like 05/Jan/2024:10:00:00 +0000",
-                      shown_field(text)));
+                      field_excerpt(text)));
     }
     const bool late = *time < last_time_ns_ && last_time_ns_ - *time <= kMaxWebLogDelayNs;
     ns = late && in_order_ ? last_time_ns_ : *time;
@@ -255,7 +255,7 @@ bool TraceReader::parse_time_field(std::int64_t& ns) {
           columns_.time,
           fmt::format("\"{}\" is not a time; expected a date like 2024-03-01 10:00:00 or a "
                       "non-negative number of {}",
-                      shown_field(text), kUnitNames[static_cast<std::size_t>(times_.unit())]));
+                      field_excerpt(text), kUnitNames[static_cast<std::size_t>(times_.unit())]));
     }
   }
   return true;
@@ -266,9 +266,9 @@ bool TraceReader::parse_size_field(double& size) {
   const auto outcome =
       table_ ? table_->read_field(sizes_, *columns_.value_size, size) : sizes_.read(text, size);
   return (outcome == NumberColumn::Outcome::number && size >= 0 && size <= kMaxTraceValueBytes) ||
-         reject_field(
-             *columns_.value_size,
-             fmt::format("\"{}\" is not a size; expected bytes from 0 to 2^40", shown_field(text)));
+         reject_field(*columns_.value_size,
+                      fmt::format("\"{}\" is not a size; expected bytes from 0 to 2^40",
+                                  field_excerpt(text)));
 }
 
 bool TraceReader::parse_row(TraceRow& row) {
@@ -283,7 +283,7 @@ bool TraceReader::parse_row(TraceRow& row) {
     if (word == operation_aliases_.end()) {
       return reject_field(*columns_.operation,
                           fmt::format("\"{}\" is not an operation; the system has {}",
-                                      shown_field(text), operation_names_));
+                                      field_excerpt(text), operation_names_));
     }
     row.operation = word->operation;
   }

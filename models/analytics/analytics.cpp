@@ -10,11 +10,11 @@
 #include "models/analytics/analytics_config.h"
 #include "models/analytics/distinct_users.h"
 #include "models/analytics/event_counts.h"
-#include "models/analytics/event_places.h"
+#include "models/analytics/event_partitioner.h"
 #include "models/analytics/partition_consumer.h"
 #include "models/mitigations/key_map.h"
 #include "models/store/collections.h"
-#include "models/store/fetched.h"
+#include "models/store/node_fetch_cache.h"
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
 #include "models/systems.h"
@@ -149,9 +149,9 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     });
   }
 
-  void prefetch(const Request& request, Soon when) override {
+  void prefetch(const Request& request, PrefetchStage when) override {
     if (is_event(request)) {
-      if (when == Soon::after_next) client_slo_.prefetch(request.key);
+      if (when == PrefetchStage::after_next) client_slo_.prefetch(request.key);
     } else {
       Service::prefetch(request, when);
     }
@@ -299,7 +299,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
   Task<std::uint32_t> write_sum(Attempt* attempt, std::uint64_t client, std::uint64_t record,
                                 Bytes size, Duration wait) override {
-    return put_until_taken(attempt, {&dashboards_, by_client_.key(client, record), size}, wait);
+    return put_with_retries(attempt, {&dashboards_, by_client_.key(client, record), size}, wait);
   }
 
   // Queries.
@@ -371,7 +371,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   std::vector<Route> routes_;  ///< indexed by partition of the log
   ClientSloTracker client_slo_;
   /// Per node and client: the newest cached pane of the client's dashboard.
-  Fetched dashboard_cache_;
+  NodeFetchCache dashboard_cache_;
   EventCounts counts_;
   std::vector<std::uint64_t>
       sent_before_;  ///< events sent to each partition before the measurement
@@ -394,7 +394,7 @@ constexpr OperationOf<Analytics, void (EventStream::*)(Request&) const> Analytic
     {"batch", "aggregate the raw events of all clients, like a nightly batch job", Access::scan, 0,
      &Analytics::route_to_any_node, &Analytics::run_batch_job, &EventStream::size_batch},
 };
-constexpr auto kAnalyticsOperations = known_of(Analytics::kOperations);
+constexpr auto kAnalyticsOperations = public_operations(Analytics::kOperations);
 
 void EventStream::size_request(OperationId operation, Request& request) const {
   (this->*Analytics::kOperations[operation.index()].drawn)(request);
@@ -406,11 +406,11 @@ class AnalyticsFactory final : public StoreFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override {
     StoreFactory::describe(f, cluster);
-    refuse_what_knows_keys(f, "analytics", "events", {});
+    reject_per_key_settings(f, "analytics", "events", {});
   }
   void set_cluster(const ClusterConfig& cluster) override { config_.set_cluster(cluster); }
   void describe_own(Fields& f) override { f.add(config_); }
-  std::vector<Remedy> own_remedies(const ClusterConfig& cluster) const override {
+  std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
     return AnalyticsConfig::remedies(cluster);
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
@@ -457,7 +457,7 @@ class AnalyticsFactory final : public StoreFactory {
       all.memory.push_back(
           {.pointer = "/cluster/nodes",
            .what = fmt::format("caches of {} nodes (/analytics/cache)", cluster.nodes),
-           .bytes = cluster.nodes * static_cast<double>(Fetched::kMemory)});
+           .bytes = cluster.nodes * static_cast<double>(NodeFetchCache::kMemory)});
     }
     if (config_.distinct == Distinct::sketch) {
       all.memory.push_back(

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "models/analytics/event_places.h"
+#include "models/analytics/event_partitioner.h"
 #include "sim/config/quantities.h"
 
 namespace shardsim {
@@ -202,11 +202,12 @@ void AnalyticsConfig::check_window(Objections& problems) const {
   }
 }
 
-std::vector<Remedy> AnalyticsConfig::remedies(const ClusterConfig& cluster) {
+std::vector<CandidateChange> AnalyticsConfig::remedies(const ClusterConfig& cluster) {
   const auto salted = [](std::uint32_t spread, double heavy) {
-    return Remedy{fmt::format("salt {} {} ways", heavy > 0 ? "heavy clients" : "all keys", spread),
-                  {{"/analytics/salts", fmt::format("{}", spread)},
-                   {"/analytics/heavy_share", fmt::format("{:.2g}", heavy)}}};
+    return CandidateChange{
+        fmt::format("salt {} {} ways", heavy > 0 ? "heavy clients" : "all keys", spread),
+        {{"/analytics/salts", fmt::format("{}", spread)},
+         {"/analytics/heavy_share", fmt::format("{:.2g}", heavy)}}};
   };
   const std::uint32_t spread = std::clamp(cluster.nodes, 2U, 64U);
   // A client is heavy if it sends more than a fifth of a node's fair share of the events.

@@ -117,7 +117,7 @@ struct AnalyticsConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for heavy clients.
-  static std::vector<Remedy> remedies(const ClusterConfig& cluster);
+  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster);
 
   // Compatibility aliases.
   static constexpr auto kUsualPartitions = kDefaultPartitions;

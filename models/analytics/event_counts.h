@@ -29,8 +29,8 @@ struct EventCounts {
   std::uint64_t moves{};          ///< partition reassignments
   std::uint64_t read_again{};     ///< events replayed
   Lag lag{};
-  Histogram freshness{};                 ///< of published panes
-  std::vector<OpenTimes::Age> unseen{};  ///< ages of unpublished panes, ascending
+  Histogram freshness{};                      ///< of published panes
+  std::vector<InFlightStarts::Age> unseen{};  ///< ages of unpublished panes, ascending
 };
 
 /// The metrics of the `analytics` system.

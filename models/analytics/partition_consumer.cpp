@@ -75,14 +75,15 @@ NodeId PartitionConsumer::assigned_node() const {
   const Cluster& cluster = shared_.cluster;
   const Time oldest = simulation().now() - shared_.config.session_timeout;
   const NodeId* in_session = std::ranges::find_if(replicas, [&](NodeId n) {
-    return cluster.all_heard() || !cluster.condition(n).silent() || cluster.down_since(n) > oldest;
+    return cluster.all_reachable() || !cluster.condition(n).silent() ||
+           cluster.down_since(n) > oldest;
   });
   return in_session == replicas.end() ? kNoNode : *in_session;
 }
 
 bool PartitionConsumer::node_is_alive() const {
   return node_ != kNoNode && shared_.cluster[node_].up() &&
-         shared_.cluster[node_].life() == incarnation_;
+         shared_.cluster[node_].incarnation() == incarnation_;
 }
 
 // As in Kafka Streams, the new owner rebuilds its state from the log, whether the old owner crashed
@@ -91,7 +92,7 @@ bool PartitionConsumer::update_owner() {
   const Cluster& cluster = shared_.cluster;
   const NodeId node = assigned_node();
   if (node == kNoNode) return false;
-  if (node == node_ && cluster[node].life() == incarnation_) return cluster[node].up();
+  if (node == node_ && cluster[node].incarnation() == incarnation_) return cluster[node].up();
   if (node_ != kNoNode) {
     ++moves_;
     ++shared_.counts.moves;
@@ -99,7 +100,7 @@ bool PartitionConsumer::update_owner() {
     update_memory_use();
   }
   node_ = node;
-  incarnation_ = cluster[node].life();
+  incarnation_ = cluster[node].incarnation();
   return cluster[node].up();
 }
 

@@ -66,8 +66,8 @@ void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std
 void Audience::prefetch_last(std::span<const AudiencePart> parts) const {
   const Placement& placement = timelines_.placement();
   const std::size_t n = parts.size();
-  if (n > 0) placement.prefetch(parts[n - 1].key, Soon::next);
-  if (n > 1) placement.prefetch(parts[n - 2].key, Soon::after_next);
+  if (n > 0) placement.prefetch(parts[n - 1].key, PrefetchStage::next);
+  if (n > 1) placement.prefetch(parts[n - 2].key, PrefetchStage::after_next);
 }
 
 void Audience::apportion_followers(std::uint64_t followers) {

@@ -36,7 +36,7 @@ std::uint32_t edge_low(std::uint64_t edge) { return static_cast<std::uint32_t>(e
 template <class Work>
 void run_halves_in_parallel(const Work& work) {
   std::atomic<std::size_t> next{0};
-  on_threads(std::min<std::size_t>(2, useful_threads(0)), [&](std::size_t) {
+  on_threads(std::min<std::size_t>(2, effective_thread_count(0)), [&](std::size_t) {
     for (std::size_t half = next++; half < 2; half = next++) work(half);
   });
 }
@@ -212,14 +212,14 @@ class UserNames {
   /// prefetch_entry() for each, then add() for each.
   void prefetch_slot(Name n) {
     if (!n.small) {
-      numbers_.fetch(n.value);
+      numbers_.prefetch_slot(n.value);
       return;
     }
     if (n.value >= small_.size()) small_.resize(n.value + 1, kNone);
     __builtin_prefetch(&small_[n.value]);
   }
   void prefetch_entry(Name n) const {
-    if (!n.small) numbers_.fetch_more(n.value);
+    if (!n.small) numbers_.prefetch_hash(n.value);
   }
   std::uint32_t add(Name n) {
     if (!n.small) return numbers_.add(n.value);
@@ -328,8 +328,8 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
   auto graph = std::move(edges).graph();
   if (!graph)
     throw UsageError(fmt::format("{}: has no edges; expected lines such as \"ann bob\"", name));
-  graph->set_how_read(line_of(name, reader.how_read(), counted(graph->edges(), "edge"),
-                              counted(graph->users(), "user")));
+  graph->set_how_read(file_read_summary(name, reader.how_read(), counted(graph->edges(), "edge"),
+                                        counted(graph->users(), "user")));
   return graph;
 }
 

@@ -12,7 +12,7 @@
 #include "models/feed/feed_counts.h"
 #include "models/feed/feed_stream.h"
 #include "models/mitigations/key_map.h"
-#include "models/store/fetched.h"
+#include "models/store/node_fetch_cache.h"
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
 #include "models/systems.h"
@@ -49,9 +49,9 @@ class Feed final : public ServiceByTable<Feed> {
         cache_(config.cache, cluster_) {
     counts_.add_to(cluster_.counters());
     if (watched_) counts_.watch(graph_.followers(*watched_), graph_.followed(*watched_));
-    use_part(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
+    set_working_set(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
     // Timeline reads use only the first replica of a tweet.
-    use_part(tweets_, 1 / static_cast<double>(store.replication.replicas));
+    set_working_set(tweets_, 1 / static_cast<double>(store.replication.replicas));
   }
 
   void report(SystemReport& report) const override {
@@ -165,7 +165,7 @@ class Feed final : public ServiceByTable<Feed> {
       to.followers -= n;
       if (to.followers == 0) post->remaining.pop_back();
       audience_.prefetch_last(post->remaining);
-      co_await put_until_taken(&post->attempt, write, kRetryDelay, &post->tweet);
+      co_await put_with_retries(&post->attempt, write, kRetryDelay, &post->tweet);
       counts_.reach(post->delivery, n, simulation().now());
     }
     done.answer(0);
@@ -347,7 +347,7 @@ class Feed final : public ServiceByTable<Feed> {
   Table& timelines_;
   Table& follows_;
   Audience audience_;
-  Fetched cache_;
+  NodeFetchCache cache_;
   KeyMap<std::uint64_t> posted_;  ///< 1-based post number of each acknowledged tweet
   KeyMap<Newest> newest_;         ///< indexed by author
   FeedCounts counts_;
@@ -372,7 +372,7 @@ constexpr OperationOf<Feed> Feed::kOperations[] = {
     {"unfollow", "delete a follow edge at both users, and the followee's posts from the timeline",
      Access::write, 0, &Feed::route_to_timeline, &Feed::unfollow},
 };
-constexpr auto kFeedOperations = known_of(Feed::kOperations);
+constexpr auto kFeedOperations = public_operations(Feed::kOperations);
 
 class FeedFactory final : public StoreFactory {
  public:
@@ -380,10 +380,10 @@ class FeedFactory final : public StoreFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override {
     StoreFactory::describe(f, cluster);
-    refuse_what_knows_keys(f, "feed", "tweets", {});
+    reject_per_key_settings(f, "feed", "tweets", {});
   }
   void describe_own(Fields& f) override { f.add(config_); }
-  std::vector<Remedy> own_remedies(const ClusterConfig&) const override {
+  std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return FeedConfig::remedies();
   }
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
@@ -514,7 +514,7 @@ SystemSize FeedFactory::size(const ClusterConfig& cluster, const Workload& workl
   if (config_.cache > Duration{0}) {
     all.memory.push_back({.pointer = "/cluster/nodes",
                           .what = fmt::format("caches of {} nodes (/feed/cache)", cluster.nodes),
-                          .bytes = cluster.nodes * static_cast<double>(Fetched::kMemory)});
+                          .bytes = cluster.nodes * static_cast<double>(NodeFetchCache::kMemory)});
   }
   return all;
 }

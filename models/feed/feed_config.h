@@ -69,7 +69,7 @@ struct FeedConfig {
   /// Reports settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for celebrities and heavy readers.
-  static std::vector<Remedy> remedies();
+  static std::vector<CandidateChange> remedies();
 
   // Compatibility aliases.
   static constexpr auto kKept = kTimelineLength;

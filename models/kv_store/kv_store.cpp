@@ -78,7 +78,7 @@ constexpr OperationOf<KvStore> KvStore::kOperations[] = {
     {"multi_put", "write the records of several keys (workload.multi_keys)", kMultiKeyUpdate, 0,
      &KvStore::route_to_key, &KvStore::multi_key},
 };
-constexpr auto kKvStoreOperations = known_of(KvStore::kOperations);
+constexpr auto kKvStoreOperations = public_operations(KvStore::kOperations);
 
 /// The workload for an imported shard list. Each shard gets its listed share of the requests and of
 /// the keys (at least one key). Keys within a shard are equally popular.
@@ -178,14 +178,14 @@ class KvStoreFactory final : public StoreFactory {
                        "a trace has its own keys, which do not map to the listed shards",
                        "use generated requests (/workload/arrivals)");
     }
-    FileRead read{"/store/shards/file", line_of(store_.shards.file, list->summary())};
+    FileRead read{"/store/shards/file", file_read_summary(store_.shards.file, list->summary())};
     return std::make_unique<ListedKeys>(std::move(drawn), input, std::move(list), std::move(read));
   }
   SampleRules sample_rules(bool faults) const override { return store_rules(faults); }
   double foreseen_skew(const ClusterConfig& cluster, const Workload& workload,
                        std::uint64_t seed) const override {
     const bool unknown = store_.mitigations.any() || store_.shards.on;
-    return unknown ? NAN : skew_of(store_, cluster, workload, seed);
+    return unknown ? NAN : estimate_store_imbalance(store_, cluster, workload, seed);
   }
 };
 

@@ -46,7 +46,7 @@ void DataLoss::describe(Fields& f) {
         "all replicas in one copyset, cut from scatter_width / (replicas - 1) random node "
         "permutations"}}};
   f.field("nodes", nodes, "Number of nodes.", {2, 1'000'000});
-  f.field("replicas", replicas, "Replication factor of a chunk.", {2, kMostReplicas});
+  f.field("replicas", replicas, "Replication factor of a chunk.", {2, kMaxReplicas});
   f.field("copies_per_node", copies_per_node, "Chunk replicas per node.", {1, 10'000'000});
   f.choice("replica_sets", replica_sets, kSets, "How a chunk's replica set is chosen.");
   f.field("scatter_width", scatter_width,

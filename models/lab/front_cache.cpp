@@ -45,7 +45,7 @@ void FrontCache::describe(Fields& f) {
           "hottest keys.",
           {0, 1e4});
   f.choice("requests", requests, kRequests, "The request pattern.");
-  f.field("zipf", zipf, "zipf: exponent of key popularity.", {0, workloads::Zipf::kMostExponent});
+  f.field("zipf", zipf, "zipf: exponent of key popularity.", {0, workloads::Zipf::kMaxExponent});
   f.field("placements", placements, "Number of random key placements to average over.",
           {1, 10'000});
 }

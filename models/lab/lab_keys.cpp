@@ -29,11 +29,11 @@ class GeneratedKeys final : public LabKeys {
       : space_(count, workloads::Locality::scattered, seed), zipf_(count, exponent) {
     const auto keys = static_cast<double>(count);
     const double total = workloads::harmonic(0, keys, exponent);
-    popularity_ = workloads::grouped(keys, [=](double from, double to) {
+    popularity_ = workloads::group_by_rank(keys, [=](double from, double to) {
       return workloads::harmonic(from, to, exponent) / total;
     });
   }
-  std::uint64_t count() const override { return space_.room(); }
+  std::uint64_t count() const override { return space_.capacity(); }
   void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
       keys[i] = space_.key(space_.number(first + i));
@@ -62,7 +62,8 @@ class FileKeys final : public LabKeys {
       throw UsageError(fmt::format("{}: the file has no keys; expected one key per line", name));
     }
     if (!(total_ > 0)) throw UsageError(fmt::format("{}: all weights are 0", name));
-    read_ = line_of(name, reader.how_read(), counted(lines_, "line"), counted(count(), "key"));
+    read_ = file_read_summary(name, reader.how_read(), counted(lines_, "line"),
+                              counted(count(), "key"));
     sort_by_weight();
     compute_popularity();
   }
@@ -117,8 +118,8 @@ class FileKeys final : public LabKeys {
         text += key;
       }
       const auto read = std::span{batch}.first(n);
-      for (const Line& line : read) numbers_.fetch(line.hash);
-      for (const Line& line : read) numbers_.fetch_more(line.hash);
+      for (const Line& line : read) numbers_.prefetch_slot(line.hash);
+      for (const Line& line : read) numbers_.prefetch_hash(line.hash);
       std::size_t at = 0;
       for (const Line& line : read) {
         total_ += line.weight;

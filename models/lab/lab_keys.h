@@ -44,8 +44,8 @@ std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, st
 /// or for as many as the number beside its key says. Keys with equal shares keep the order of the
 /// file. A key's hash is xxhash_of_name() until rehash(); its position is made of the eight bytes
 /// after the prefix that all keys share. Takes some 40 bytes for each key, and its name. Throws
-/// RunError if the file can't be read or has no key. `column` names the column of a table that has
-/// the keys; if it is empty, the column is detected from the header.
+/// RunError if the file can't be read, and UsageError if it has no keys. `column` names the key
+/// column of a table; if it is empty, the column is detected from the header.
 std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& name,
                                        const std::string& column = "");
 /// Like read_key_file(), but caches the last result until the file's content or `column` changes.

@@ -29,7 +29,7 @@ void LoadSplits::describe(Fields& f) {
           "Number of keys, initially in one range; popularity is independent of key order.",
           {1, 10'000'000});
   f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
-          {0, workloads::Zipf::kMostExponent});
+          {0, workloads::Zipf::kMaxExponent});
   f.field("hot_key", hot_key, "Fraction of requests for one hot key; the rest follow zipf.",
           {0, 1});
   f.field("rate", rate, "Total request rate.");

@@ -13,7 +13,7 @@
 #include "models/lab/studies.h"
 #include "models/placement/movement.h"
 #include "sim/config/explain.h"
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
 #include "sim/records/input_file.h"
 
@@ -466,7 +466,7 @@ SharedSetup Placements::setup(const LabKeys& keys, std::uint64_t seed) const {
   s.shares.resize(s.hottest.size());
   keys.fill(0, s.hottest, s.shares);
 
-  CopyRules rules{.copies = p.replicas};
+  ReplicaConstraints rules{.copies = p.replicas};
   for (const Member& m : s.start.members) {
     s.weights.push_back(m.weight);
     if (p.spread == Spread::node) continue;
@@ -474,10 +474,10 @@ SharedSetup Placements::setup(const LabKeys& keys, std::uint64_t seed) const {
   }
   const auto baselines = [&](const Popularity& popularity) {
     return ShareDistribution{
-        .best = best_max_over_mean(popularity, s.weights, rules),
-        .chance = chance_max_over_mean(popularity, s.weights, rules, seed).mean};
+        .best = imbalance_lower_bound(popularity, s.weights, rules),
+        .chance = random_hash_imbalance(popularity, s.weights, rules, seed).mean};
   };
-  s.key_baselines = baselines(even_popularity(static_cast<double>(keys.count())));
+  s.key_baselines = baselines(uniform_key_popularity(static_cast<double>(keys.count())));
   s.load_baselines = baselines(keys.popularity());
   s.salted_baselines = s.salted_keys == 0
                            ? s.load_baselines

@@ -116,7 +116,7 @@ void PlacementsParameters::describe(Fields& f) {
   f.field("nodes", nodes, "Nodes at the start.", {1, kMaxLabNodes});
   f.field("weights", weights, "Weights of the first nodes, group after group; all others have 1.");
   f.field("replicas", replicas, "Replication factor; replicas are on distinct nodes.",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.choice("spread", spread, kSpreads, "The failure domain that a key's replicas must not share.");
   f.field("zones", zones, "Number of zones; nodes are assigned round-robin.", {1, kMaxLabDomains});
   f.field("racks", racks, "Racks per zone; nodes are assigned round-robin.", {1, kMaxLabDomains});

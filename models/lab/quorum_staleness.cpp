@@ -54,11 +54,11 @@ void QuorumStaleness::describe(Fields& f) {
        {"replica", "a random replica: its local messages have no delay"}}};
   f.field("trials", trials, "Number of trials, each one write and one read.", {1, 100'000'000});
   f.field("replicas", replicas, "Replication factor (N).",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.field("read_quorum", read_quorum, "Replicas that must answer a read (R).",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.field("write_quorum", write_quorum, "Replicas that must acknowledge a write (W).",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.choice("coordinator", coordinator, kCoordinator, "Who coordinates reads and writes.");
   f.choice("latencies", latencies, kLatencies, "One-way delays of messages.");
   f.only_where(latencies == Latencies::custom, "latencies \"custom\"", [this](Fields& delays) {

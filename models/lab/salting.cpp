@@ -38,7 +38,7 @@ void Salting::describe(Fields& f) {
           {1, 100'000});
   f.field("keys", keys, "Number of keys.", {1, 100'000'000});
   f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
-          {0, workloads::Zipf::kMostExponent});
+          {0, workloads::Zipf::kMaxExponent});
   f.field("salted_keys", salted_keys,
           "How many of the most popular keys are salted: a request goes to a random salt, and a "
           "read of the whole key fans out to all salts.");

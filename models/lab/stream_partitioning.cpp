@@ -46,7 +46,7 @@ void StreamPartitioning::describe(Fields& f) {
   f.field("workers", workers, "Number of identical workers.", {2, 10'000});
   f.field("keys", keys, "Number of keys in the stream.", {1, 100'000'000});
   f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
-          {0, workloads::Zipf::kMostExponent});
+          {0, workloads::Zipf::kMaxExponent});
   f.field("messages", messages, "Number of messages, routed sequentially.", {1, 100'000'000'000});
   f.field("theta", theta,
           "Minimum message share of a hot (head) key; by default 1 / (5 workers). The study uses "

@@ -23,7 +23,7 @@ Key Salted::name(const Key& key, std::uint32_t i, std::uint32_t salts) {
 Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t i) const {
   Attempt other = attempt;
   other.request.key = name(attempt.request.key, i, settings_.salts);
-  static_assert(kMaxSalts <= Attempt::kMostParts);
+  static_assert(kMaxSalts <= Attempt::kMaxParts);
   other.part = static_cast<std::uint8_t>(i);
   return other;
 }

@@ -338,14 +338,14 @@ class Orders final : public ServiceByTable<Orders> {
   /// effect only after commit().
   Task<Reply> write(CoordinatedRequest coordinated, Order order) {
     const Bytes size = coordinated.request().value_size;
-    const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
+    const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
     Reply all;
     std::uint32_t done = 0;
     for (const OrderTable& t : tables_) {
       if (t.later) continue;
       const Reply one =
           co_await t.table->put(coordinated, key(t.layout, order), size, config_.records());
-      const bool crashed = cluster_[coordinated.coordinator].life() != incarnation;
+      const bool crashed = cluster_[coordinated.coordinator].incarnation() != incarnation;
       all = done == 0 ? one : one.after(all);
       done += one.good() ? 1 : 0;
       if (!one.good() || crashed) break;
@@ -353,7 +353,7 @@ class Orders final : public ServiceByTable<Orders> {
     if (config_.commit == OrderCommit::one_by_one) {
       if (done > 0 && done < config_.synchronous_tables()) ++counts_.half_written;
       if (all.good()) on_order_written(coordinated, order);
-    } else if (all.good() && cluster_[coordinated.coordinator].life() == incarnation) {
+    } else if (all.good() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
       all = (co_await commit(coordinated, order)).after(all);
     }
     all.partitions_touched = std::max(done, 1u);
@@ -366,15 +366,16 @@ class Orders final : public ServiceByTable<Orders> {
   /// table commits, which is the decision; the indexes commit; the primary table records
   /// completion.
   Task<Reply> commit(CoordinatedRequest coordinated, Order order) {
-    const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
+    const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
     const Reply begun = co_await write_commit_record(coordinated, order);
-    if (!begun.good() || cluster_[coordinated.coordinator].life() != incarnation) co_return begun;
+    if (!begun.good() || cluster_[coordinated.coordinator].incarnation() != incarnation)
+      co_return begun;
     Reply prepared = (co_await write_to_participants(
                           coordinated, order, coordinated.request().value_size, config_.records()))
                          .after(begun);
     if (prepared.good())
       prepared = (co_await write_commit_record(coordinated, order)).after(prepared);
-    if (cluster_[coordinated.coordinator].life() != incarnation) {
+    if (cluster_[coordinated.coordinator].incarnation() != incarnation) {
       ++counts_.in_doubt;
       hold_in_doubt(order, coordinated.coordinator);
       if (prepared.good()) on_order_written(coordinated, order);
@@ -478,7 +479,7 @@ constexpr OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> Order
     {"batch", "read a large time range of orders, like a nightly batch job", Access::scan, 0,
      &Orders::route_by_time, &Orders::list_by_time, &OrderStream::size_batch_query},
 };
-constexpr auto kOrdersOperations = known_of(Orders::kOperations);
+constexpr auto kOrdersOperations = public_operations(Orders::kOperations);
 
 OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInput& input,
                          const OrdersConfig& config)
@@ -567,10 +568,10 @@ class OrdersFactory final : public StoreFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override {
     StoreFactory::describe(f, cluster);
-    refuse_what_knows_keys(f, "orders", "orders", {.capacity = true});
+    reject_per_key_settings(f, "orders", "orders", {.capacity = true});
   }
   void describe_own(Fields& f) override { f.add(config_); }
-  std::vector<Remedy> own_remedies(const ClusterConfig& cluster) const override {
+  std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
     return OrdersConfig::remedies(cluster);
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,

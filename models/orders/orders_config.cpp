@@ -139,7 +139,7 @@ std::vector<std::string> OrdersConfig::objections(const ClusterConfig& cluster) 
       std::bit_width(cluster.nodes - 1))};
 }
 
-std::vector<Remedy> OrdersConfig::remedies(const ClusterConfig& cluster) {
+std::vector<CandidateChange> OrdersConfig::remedies(const ClusterConfig& cluster) {
   const char* late = "the index may lag by 100ms";
   return {
       {"split large customers 16 ways",

@@ -75,7 +75,7 @@ struct OrdersConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for hot customers and hot time buckets.
-  static std::vector<Remedy> remedies(const ClusterConfig& cluster);
+  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster);
   /// Error messages for settings that are incompatible with this cluster.
   std::vector<std::string> objections(const ClusterConfig& cluster) const;
 

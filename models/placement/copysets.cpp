@@ -135,7 +135,7 @@ class Copysets final : public Placement {
   Located locate(const Key& key) const override {
     return with_copyset(primary_placement_->locate(key), key.hash);
   }
-  void prefetch(const Key& key, Soon when) const override {
+  void prefetch(const Key& key, PrefetchStage when) const override {
     primary_placement_->prefetch(key, when);
   }
   std::size_t partitions() const override { return primary_placement_->partitions(); }

@@ -2,10 +2,10 @@
 #include <memory>
 #include <vector>
 
-#include "models/placement/election.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/config/fields.h"
 

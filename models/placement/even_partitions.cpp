@@ -1,7 +1,7 @@
 #include "models/placement/even_partitions.h"
 
-#include "models/placement/election.h"
 #include "models/placement/range_assignment.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/engine/random.h"
 

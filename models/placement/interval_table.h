@@ -41,8 +41,8 @@ class IntervalTable {
     return row;
   }
   /// Prefetches the memory that find() will read: first the index, then the rows.
-  void prefetch(std::uint64_t value, Soon when) const {
-    if (when == Soon::after_next) return prefetch_line(&first_[value >> shift_]);
+  void prefetch(std::uint64_t value, PrefetchStage when) const {
+    if (when == PrefetchStage::after_next) return prefetch_line(&first_[value >> shift_]);
     const std::uint32_t* row = &words_[first_[value >> shift_] * stride_];
     prefetch_line(row);
     prefetch_line(row + 2 * stride_);

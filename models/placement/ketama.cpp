@@ -130,7 +130,7 @@ class Ketama final : public RingPlacement {
 };
 
 std::uint64_t ketama_key_hash(std::string_view name) {
-  return hash_below_place(ketama_hash(name), 32, name);
+  return hash_with_prefix(ketama_hash(name), 32, name);
 }
 
 }  // namespace

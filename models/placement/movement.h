@@ -20,11 +20,11 @@ struct ReplicaMove {
   bool copy{};  ///< true: the source keeps its replica, so the key gains one
 };
 
-/// The replicas of one key that move between two epochs. At most kMostReplicas of them.
+/// The replicas of one key that move between two epochs. At most kMaxReplicas of them.
 class Transition {
  public:
   constexpr void push_back(const ReplicaMove& move) {
-    SHARDSIM_CHECK(size_ < kMostReplicas, "a key has at most kMostReplicas copies to move");
+    SHARDSIM_CHECK(size_ < kMaxReplicas, "a key has at most kMaxReplicas replicas to move");
     moves_[size_++] = move;
   }
   constexpr std::size_t size() const { return size_; }
@@ -34,7 +34,7 @@ class Transition {
   constexpr const ReplicaMove* end() const { return moves_.data() + size_; }
 
  private:
-  std::array<ReplicaMove, kMostReplicas> moves_{};
+  std::array<ReplicaMove, kMaxReplicas> moves_{};
   std::size_t size_{};
 };
 

@@ -28,7 +28,7 @@ class PartitionMap final : public Placement {
     const std::size_t row = rows_.find(keeps_order_ ? key.position : key.hash);
     return {partition_ids_[row], rows_.replicas(row)};
   }
-  void prefetch(const Key& key, Soon when) const override {
+  void prefetch(const Key& key, PrefetchStage when) const override {
     rows_.prefetch(keeps_order_ ? key.position : key.hash, when);
   }
   std::size_t partitions() const override { return row_of_.size(); }

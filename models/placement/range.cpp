@@ -1,10 +1,10 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/placement/election.h"
 #include "models/placement/interval_table.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/config/fields.h"
 

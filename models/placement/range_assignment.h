@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/placement/election.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
 

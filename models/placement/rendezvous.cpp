@@ -1,8 +1,8 @@
 #include <vector>
 
-#include "models/placement/election.h"
 #include "models/placement/node_placement.h"
 #include "models/placement/registry.h"
+#include "models/placement/rendezvous_hash.h"
 #include "sim/config/fields.h"
 
 namespace shardsim::placement {

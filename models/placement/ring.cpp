@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "models/placement/election.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/ring_placement.h"
 #include "models/placement/spread.h"
 #include "sim/config/fields.h"

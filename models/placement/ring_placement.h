@@ -49,7 +49,9 @@ class RingPlacement : public Placement {
     const std::size_t row = arcs_.find(key.hash);
     return {partition_of(row), arcs_.replicas(row)};
   }
-  void prefetch(const Key& key, Soon when) const override { arcs_.prefetch(key.hash, when); }
+  void prefetch(const Key& key, PrefetchStage when) const override {
+    arcs_.prefetch(key.hash, when);
+  }
   std::size_t partitions() const override { return tokens_; }
   ReplicaSet replicas_of(PartitionId partition) const override {
     return arcs_.replicas(partition.index());

@@ -8,10 +8,10 @@
 #include <tuple>
 #include <vector>
 
-#include "models/placement/election.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
@@ -172,7 +172,7 @@ class Slots final : public EqualPartitions {
 };
 
 std::uint64_t redis_key_hash(std::string_view name) {
-  return hash_below_place(redis_slot(name), 14, name);
+  return hash_with_prefix(redis_slot(name), 14, name);
 }
 
 }  // namespace

@@ -35,8 +35,8 @@ std::optional<std::string> validate_equal_weights(std::string_view strategy,
 }
 
 SpreadRule::SpreadRule(const std::vector<Member>& members, std::size_t replicas, Spread spread)
-    : copies_(std::min({replicas, members.size(), kMostReplicas})) {
-  SHARDSIM_CHECK(replicas >= 1 && replicas <= kMostReplicas, "1 to kMostReplicas replicas");
+    : copies_(std::min({replicas, members.size(), kMaxReplicas})) {
+  SHARDSIM_CHECK(replicas >= 1 && replicas <= kMaxReplicas, "1 to kMaxReplicas replicas");
   std::vector<std::uint32_t> names;
   names.reserve(members.size());
   for (const Member& m : members) {

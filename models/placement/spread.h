@@ -87,8 +87,8 @@ class SpreadRule {
     }
 
     const SpreadRule* rule_;
-    std::array<std::uint32_t, kMostReplicas> members_{};
-    std::array<std::uint32_t, kMostReplicas> domains_{};
+    std::array<std::uint32_t, kMaxReplicas> members_{};
+    std::array<std::uint32_t, kMaxReplicas> domains_{};
     std::size_t size_{};
     std::size_t round_{};  // the current round, from 0
   };
@@ -115,7 +115,7 @@ class SpreadRule {
   std::size_t domains_{};
   LargeVector<std::uint32_t> domain_;  ///< the failure domain of each member, numbered from 0
   /// Indexed by round: how many replicas can be placed by the end of that round.
-  std::array<std::size_t, kMostReplicas> reachable_{};
+  std::array<std::size_t, kMaxReplicas> reachable_{};
 };
 
 /// Rehashes a key to draw a candidate node for a secondary replica; `attempt` >= 1 numbers the

@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
-#include "models/placement/election.h"
 #include "models/placement/node_placement.h"
 #include "models/placement/registry.h"
+#include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/config/fields.h"
 

@@ -83,7 +83,7 @@ std::optional<PlannedEpoch> Balancer::evaluate(bool idle) {
   if (!idle || (no_load && !resizes)) return {};
   std::ranges::sort(sampled);
   const Partitions before = measure_partitions();
-  Resized resized{.partitions = before};
+  ResizeResult resized{.partitions = before};
   if (resizes) {
     resized = resize_partitions(before, rule_, sampled, stored_positions_);
   }
@@ -289,7 +289,7 @@ void Balancer::log_moves(const Partitions& before, const Partitions& after,
     const MeasuredPartition& current = after[a];
     const MeasuredPartition& part = old.bytes < current.bytes ? old : current;
     const PartitionId id = current.piece.located.partition;
-    for (const SlotMove& m :
+    for (const ReplicaMove& m :
          pair_replicas(old.piece.located.replicas, current.piece.located.replicas)) {
       MoveReason& reason = log.reasons.emplace_back();
       reason = {.source = m.from, .destination = m.to, .fraction = share(part.bytes, bytes)};

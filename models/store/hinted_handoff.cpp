@@ -35,7 +35,7 @@ bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet&
   // some nodes.
   const std::size_t draws = 4 * count;
   ReplicaSet taken = replicas;
-  for (std::size_t i = 0; i < draws + count && taken.size() < kMostReplicas; ++i) {
+  for (std::size_t i = 0; i < draws + count && taken.size() < kMaxReplicas; ++i) {
     const std::size_t at =
         i < draws ? below(mix64(key.hash, HashStream::stand_in, i), count) : i - draws;
     const NodeId candidate = members[at].node;
@@ -165,7 +165,7 @@ Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
       const std::size_t others = std::max<std::size_t>(shards_.membership().members.size(), 2) - 1;
       const double pace = static_cast<double>(sent.count) * static_cast<double>(others) /
                           static_cast<double>(config.hint_throttle.count);
-      const Time paced = began + Duration{rounded_at_most(pace * 1e9, Durations::kLongest.count())};
+      const Time paced = began + Duration{round_capped(pace * 1e9, Durations::kLongest.count())};
       if (paced > simulation_.now()) co_await simulation_.until(paced);
     }
     threads.give_back();

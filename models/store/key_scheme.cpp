@@ -35,7 +35,7 @@ class CompositePlacement final : public Placement {
   Located locate(const Key& key) const override {
     return inner_->locate(scheme_.partition_key(key));
   }
-  void prefetch(const Key& key, Soon when) const override {
+  void prefetch(const Key& key, PrefetchStage when) const override {
     inner_->prefetch(scheme_.partition_key(key), when);
   }
   std::size_t partitions() const override { return inner_->partitions(); }

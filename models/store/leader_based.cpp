@@ -38,7 +38,7 @@ ReplicaGroup& LeaderBased::group_of(GroupRef& ref, const Key& key) {
 std::uint16_t LeaderBased::draw_index(std::uint16_t try_number, const ReplicaSet& members,
                                       NodeId node) {
   const auto index = std::ranges::find(members, node) - members.begin();
-  return static_cast<std::uint16_t>(try_number * kMostReplicas + static_cast<std::size_t>(index));
+  return static_cast<std::uint16_t>(try_number * kMaxReplicas + static_cast<std::size_t>(index));
 }
 
 bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const {
@@ -109,9 +109,9 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     NodeId leader;
     if (!leadership_.leader(where, leader)) {
       const std::uint32_t group = leadership_.find_or_add(where);
-      const std::uint32_t incarnation = cluster_[here].life();
+      const std::uint32_t incarnation = cluster_[here].incarnation();
       if (const bool has_leader = co_await leadership_.elected(group); !has_leader) break;
-      if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
+      if (cluster_[here].incarnation() != incarnation) co_return failed(Joined::abandoned);
       reply.parts.queue += simulation_.now() - since;
       continue;
     }
@@ -133,9 +133,9 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     if (!write && config_.leader.reads == LeaderReads::read_index) {
       const Time confirmed = leadership_.confirm(leadership_.find_or_add(where));
       if (confirmed == kNever) break;
-      const std::uint32_t incarnation = cluster_[here].life();
+      const std::uint32_t incarnation = cluster_[here].incarnation();
       co_await simulation_.until(confirmed);
-      if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
+      if (cluster_[here].incarnation() != incarnation) co_return failed(Joined::abandoned);
       reply.parts.straggler += simulation_.now() - since;
     }
     cluster_[here].count_request();
@@ -165,11 +165,11 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       break;
     }
     since = simulation_.now();
-    const std::uint32_t incarnation = cluster_[here].life();
+    const std::uint32_t incarnation = cluster_[here].incarnation();
     CommitWait wait;
     reply.version = append(request, route.key, try_number, where, wait).value;
     const bool committed = co_await wait;
-    if (cluster_[here].life() != incarnation) co_return failed(Joined::abandoned);
+    if (cluster_[here].incarnation() != incarnation) co_return failed(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
     // A new leader or epoch dropped the entry, so retry the write.
     if (!committed) continue;
@@ -220,14 +220,14 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
   const bool serves = reply.good() && (follows ? is_fresh(where, to)
                                                : leadership_.leader(where, leader) && leader == to);
   if (serves && write) {
-    const std::uint32_t incarnation = cluster_[to].life();
+    const std::uint32_t incarnation = cluster_[to].incarnation();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     const Time since = simulation_.now();
     request.from = to;
     CommitWait wait;
     reply.version = append(request, route.key, 0, where, wait).value;
     const bool committed = co_await wait;
-    if (cluster_[to].life() != incarnation) co_return failed(Joined::abandoned);
+    if (cluster_[to].incarnation() != incarnation) co_return failed(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
     if (committed) count_write(route.key, size, Version{reply.version});
     const Time answered = simulation_.now();
@@ -357,8 +357,8 @@ Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   Time last = now - latency;
   if (!in_office) last = std::min(last, cluster_.down_since(leader));
   if (cluster_.network().cut()) {
-    last = std::min(last, cluster_.network().faults().silent_since(NetworkEnd{cluster_[leader]},
-                                                                   NetworkEnd{cluster_[node]}));
+    last = std::min(last, cluster_.network().faults().silent_since(
+                              NetworkEndpoint{cluster_[leader]}, NetworkEndpoint{cluster_[node]}));
   }
   const std::int64_t since = std::max<std::int64_t>((last - kStart).count() - phase, 0);
   return std::max(written, kStart + Duration{since / beat * beat + (since > 0 ? phase : 0)});

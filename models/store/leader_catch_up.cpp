@@ -160,7 +160,7 @@ Process LeaderBased::restore_preferred_leaders() {
          ++g) {
       const ReplicaGroup& group = leadership_[g];
       // Skip crashed leaders: the next request triggers an election, which may restart this loop.
-      const bool gone = cluster_[group.members[group.leader]].life() != group.life;
+      const bool gone = cluster_[group.members[group.leader]].incarnation() != group.life;
       if (group.leader == 0 || gone || (!moving && leadership_.restore_preferred_leader(g)))
         continue;
       away = true;

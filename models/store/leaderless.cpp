@@ -26,7 +26,7 @@ bool Leaderless::choose(const Attempt& attempt, const Route& route, NodeId& coor
   if (up == 0) {
     return handoff_.sloppy() && handoff_.find_fallback(client, route.key, replicas, 0, coordinator);
   }
-  if (choice_.informed() || attempt.picky())
+  if (choice_.informed() || attempt.has_node_restrictions())
     return choice_.coordinator(attempt, replicas, coordinator);
   const RandomBits bits = route_.bits(draw_for(attempt.draws(), DrawFor::choice));
   std::size_t skip = below(bits.a, up);
@@ -311,9 +311,10 @@ void Leaderless::on_write_timeout(const ReplicaRequest& request, Version version
 }
 
 Process Leaderless::hint_after_timeout(ReplicaRequest request, Version version, Time sent) {
-  const std::uint32_t incarnation = cluster_[request.from].life();
+  const std::uint32_t incarnation = cluster_[request.from].incarnation();
   co_await simulation_.until(std::max(simulation_.now(), sent + kWriteTimeout));
-  if (!cluster_[request.from].up() || cluster_[request.from].life() != incarnation) co_return;
+  if (!cluster_[request.from].up() || cluster_[request.from].incarnation() != incarnation)
+    co_return;
   const NodeId target = request.to;
   const Key key = shards_.versions().key(request.record);
   const ReplicaSet replicas = shards_.route(key).replicas;

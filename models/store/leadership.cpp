@@ -64,7 +64,7 @@ bool Leadership::leader(const Located& where, NodeId& node) const {
     return has_active_leader(g);
   }
   node = where.replicas[0];
-  return cluster_[node].up() && cluster_[node].life() == incarnation_at_epoch_start(node) &&
+  return cluster_[node].up() && cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
          !steps_down(where.replicas, 0);
 }
 
@@ -72,20 +72,20 @@ bool Leadership::connected(NodeId a, NodeId b) const {
   if (!cluster_[a].up() || !cluster_[b].up()) return false;
   if (a == b || !cluster_.network().cut()) return true;
   const NetworkFaults& faults = cluster_.network().faults();
-  const NetworkEnd one{cluster_[a]};
-  const NetworkEnd other{cluster_[b]};
+  const NetworkEndpoint one{cluster_[a]};
+  const NetworkEndpoint other{cluster_[b]};
   return !faults.cut_between(one, other) && !faults.cut_between(other, one);
 }
 
 Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) const {
   const NetworkFaults& faults = cluster_.network().faults();
-  const NetworkEnd self{cluster_[members[leader]]};
-  std::array<Time, kMostReplicas> silent{};  // when each other member became unreachable, ascending
+  const NetworkEndpoint self{cluster_[members[leader]]};
+  std::array<Time, kMaxReplicas> silent{};  // when each other member became unreachable, ascending
   std::size_t others = 0;
   for (std::size_t m = 0; m < members.size(); ++m) {
     if (m == leader) continue;
     const Node& node = cluster_[members[m]];
-    const NetworkEnd end{node};
+    const NetworkEndpoint end{node};
     Time since = std::min(faults.silent_since(self, end), faults.silent_since(end, self));
     if (!node.up()) since = std::min(since, cluster_.down_since(members[m]));
     std::size_t at = others++;
@@ -111,7 +111,7 @@ Time Leadership::confirm(std::uint32_t group) {
   const Time now = cluster_.simulation().now();
   if (now < g.round_begins) return g.round_ends;
   const NodeId self = g.members[g.leader];
-  std::array<Duration, kMostReplicas> latencies{};
+  std::array<Duration, kMaxReplicas> latencies{};
   latencies.fill(Duration::max());
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const NodeId node = g.members[m];
@@ -134,7 +134,7 @@ bool Leadership::begin_election(std::uint32_t group) {
   ReplicaGroup& g = *groups_[group];
   if (g.electing) return true;
   const Node& leader = cluster_[g.members[g.leader]];
-  const bool cut_off = leader.up() && leader.life() == g.life;
+  const bool cut_off = leader.up() && leader.incarnation() == g.life;
   if (g.lost_at == kNever) {
     g.lost_at =
         cut_off ? quorum_lost_at(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
@@ -162,12 +162,11 @@ Process Leadership::elect(std::uint32_t group) {
       g.hopeless_at = simulation().now();
       break;
     }
-    std::size_t candidate = kMostReplicas;
+    std::size_t candidate = kMaxReplicas;
     for (std::size_t m = 0; m < g.members.size(); ++m) {
       if (!cluster_[g.members[m]].up()) continue;
       if (!config_.majority_commits() && !may_lead(g, m)) continue;
-      if (candidate == kMostReplicas || election.timer[m] < election.timer[candidate])
-        candidate = m;
+      if (candidate == kMaxReplicas || election.timer[m] < election.timer[candidate]) candidate = m;
     }
     if (election.timer[candidate] > simulation().now()) {
       co_await simulation().until(election.timer[candidate]);
@@ -175,13 +174,13 @@ Process Leadership::elect(std::uint32_t group) {
     }
     Time won_at{};
     if (!request_votes(g, election, candidate, won_at)) continue;
-    const std::uint32_t incarnation = cluster_[g.members[candidate]].life();
+    const std::uint32_t incarnation = cluster_[g.members[candidate]].incarnation();
     if (won_at > simulation().now()) {
       co_await simulation().until(won_at);
       if (generation != generation_) co_return;
     }
     const Node& winner = cluster_[groups_[group]->members[candidate]];
-    if (!winner.up() || winner.life() != incarnation) continue;
+    if (!winner.up() || winner.incarnation() != incarnation) continue;
     become_leader(group, candidate, election.term[candidate], won_at);
     co_return;
   }
@@ -211,7 +210,7 @@ bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
   const std::uint32_t term = ++election.term[candidate];
   election.voted[candidate] = term;
   election.timer[candidate] = asked + election_timeout(g, candidate, term + 1);
-  std::array<Time, kMostReplicas> votes{};
+  std::array<Time, kMaxReplicas> votes{};
   std::size_t granted = 0;
   votes[granted++] = asked;
   for (std::size_t m = 0; m < n && config_.majority_commits(); ++m) {
@@ -288,7 +287,7 @@ void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uin
   ++counters_.elections;
   add_leaderless_time(g.lost_at, at, counters_);
   g.leader = static_cast<std::uint8_t>(member);
-  g.life = cluster_[g.members[member]].life();
+  g.life = cluster_[g.members[member]].incarnation();
   g.term = term;
   g.out = static_cast<std::uint8_t>(g.out & ~(1u << member));
   g.lost_at = kNever;
@@ -375,7 +374,7 @@ void Leadership::begin_epoch() {
   ++generation_;
   epoch_incarnations_.clear();
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-    epoch_incarnations_.push_back(cluster_[NodeId{i}].life());
+    epoch_incarnations_.push_back(cluster_[NodeId{i}].incarnation());
   }
   for (const auto& g : groups_) first_term_ = std::max(first_term_, g->term + 1);
   index_.clear();
@@ -435,7 +434,7 @@ void Leadership::assign_initial_leader(ReplicaGroup& g) {
   }
   while (g.log.committed() < g.log.end()) g.log.commit_next(simulation().now());
   g.leader = g.known = static_cast<std::uint8_t>(best);
-  g.life = cluster_[g.members[best]].life();
+  g.life = cluster_[g.members[best]].incarnation();
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     if (cluster_[g.members[m]].up()) g.log.acknowledge(m, g.log.stored(m));
   }

@@ -41,7 +41,7 @@ struct ReplicaGroup {
   /// Last time that no member could win an election; initially the start of the run.
   Time hopeless_at{};
   /// By member: send time of the last append received from the leader.
-  std::array<Time, kMostReplicas> heard{};
+  std::array<Time, kMaxReplicas> heard{};
   /// The latest heartbeat round for ReadIndex reads; see Leadership::confirm().
   Time round_begins{};
   Time round_ends{};
@@ -98,7 +98,7 @@ class Leadership : public CountedByCluster {
   bool leader(const Located& where, NodeId& node) const;
   bool has_active_leader(const ReplicaGroup& g) const {
     const Node& node = cluster_[g.members[g.leader]];
-    return node.up() && node.life() == g.life && !steps_down(g.members, g.leader);
+    return node.up() && node.incarnation() == g.life && !steps_down(g.members, g.leader);
   }
   /// The number of members that are up, or went down recently enough to still count toward the
   /// leader's lease.
@@ -159,9 +159,9 @@ class Leadership : public CountedByCluster {
   };
   /// By member: its election deadline, its current term, and the last term in which it voted.
   struct ElectionState {
-    std::array<Time, kMostReplicas> timer{};
-    std::array<std::uint32_t, kMostReplicas> term{};
-    std::array<std::uint32_t, kMostReplicas> voted{};
+    std::array<Time, kMaxReplicas> timer{};
+    std::array<std::uint32_t, kMaxReplicas> term{};
+    std::array<std::uint32_t, kMaxReplicas> voted{};
   };
 
   /// Whether both nodes are up and messages pass in both directions.

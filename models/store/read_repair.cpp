@@ -15,7 +15,7 @@ ReadRepair::Handle ReadRepair::begin(const ReplicaRequest& request, const Key& k
   return Handle{new (memory) Read{.owner = this,
                                   .simulation = &simulation_,
                                   .request = request,
-                                  .incarnation = cluster_[request.from].life(),
+                                  .incarnation = cluster_[request.from].incarnation(),
                                   .key = key}};
 }
 
@@ -25,7 +25,7 @@ ReadRepair::Handle ReadRepair::Handle::another() const {
 }
 
 void ReadRepair::Handle::record_answer(NodeId node, Version version) {
-  if (read_->answers < kMostReplicas) read_->answer[read_->answers++] = {node, version};
+  if (read_->answers < kMaxReplicas) read_->answer[read_->answers++] = {node, version};
 }
 
 void ReadRepair::Handle::release_reference() {
@@ -70,7 +70,8 @@ Task<bool> ReadRepair::repair_stale(const Handle* handle) {
 
 void ReadRepair::repair_in_background(Read& read) {
   const NodeId self = read.request.from;
-  if (!cluster_[self].up() || cluster_[self].life() != read.incarnation || !read.differs()) return;
+  if (!cluster_[self].up() || cluster_[self].incarnation() != read.incarnation || !read.differs())
+    return;
   count_mismatch(read);
   for (const NodeId replica : stale_replicas(read)) repair_replica(read, replica, {});
 }

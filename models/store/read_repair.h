@@ -82,7 +82,7 @@ class ReadRepair final : public ReplicaWork {
     std::uint32_t references{1};
     Key key{};
     std::uint32_t answers{};
-    std::array<Answer, kMostReplicas> answer{};
+    std::array<Answer, kMaxReplicas> answer{};
     bool counted{};  ///< already counted in reads_that_differed_
 
     std::span<const Answer> received() const { return {answer.data(), answers}; }

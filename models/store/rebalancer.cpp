@@ -34,7 +34,7 @@ ReplicaSet holders_between(const ReplicaSet& before, const ReplicaSet& after,
   for (const NodeId node : after) {
     NodeId holder = node;
     bool there = true;
-    for (const SlotMove& m : transition) {
+    for (const ReplicaMove& m : transition) {
       if (m.to != node) continue;
       if (has_moved(m.from, m.to)) break;
       holder = m.from;
@@ -47,7 +47,7 @@ ReplicaSet holders_between(const ReplicaSet& before, const ReplicaSet& after,
   // nodes remain than the replication factor.
   for (const NodeId node : before) {
     bool paired = after.contains(node);
-    for (const SlotMove& m : transition) paired = paired || m.from == node;
+    for (const ReplicaMove& m : transition) paired = paired || m.from == node;
     if (!paired) holding.push_back(node);
   }
   return holding;
@@ -118,7 +118,7 @@ bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId nod
   const ReplicaSet after = next_.placement->locate(key).replicas;
   const std::uint64_t rank = move_order(key);
   bool found = false;
-  for (const SlotMove& m : pair_replicas(before, after)) {
+  for (const ReplicaMove& m : pair_replicas(before, after)) {
     if (m.from != node && !is_dead(m.from)) continue;
     Flow* flow = flow_of(m.from, m.to);
     if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
@@ -209,8 +209,8 @@ void Rebalancer::begin_flows(RebalanceOperation& log, std::span<const Key> keys)
     log.reasons = std::move(reasons);
   }
   log.keys_moved_fraction = m.keys_moved_fraction;
-  log.least_fraction =
-      least_fraction(table_.now.membership, next_.membership, table_.config.replication.replicas);
+  log.least_fraction = min_moved_fraction(table_.now.membership, next_.membership,
+                                          table_.config.replication.replicas);
   log.keys = m.keys_moved_fraction * table_.keys.count() * m.copies;
   log.bytes_planned =
       Bytes{static_cast<std::int64_t>(log.keys * static_cast<double>(table_.record_size.count))};
@@ -222,7 +222,7 @@ void Rebalancer::collect_written() {
     const ReplicaSet before = table_.now.placement->locate(key).replicas;
     versions_.keep_only(i, {before.begin(), before.end()});
     const std::uint64_t rank = move_order(key);
-    for (const SlotMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
+    for (const ReplicaMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
       auto [at, fresh] = flow_index_.try_emplace(pair_of(m.from, m.to), flows_.size());
       if (fresh) {  // the key sample produced no flow for this node pair
         Flow& flow = flows_.emplace_back();
@@ -370,7 +370,7 @@ Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
     apply(flow, chunk, {});
     co_return true;
   }
-  const std::uint32_t incarnation = cluster[to].life();
+  const std::uint32_t incarnation = cluster[to].incarnation();
   const std::uint64_t number = chunks_++;
   const RandomBits bits = random_.bits({.request = number});
   const RandomBits at_target = random_.bits({.request = number, .replica = 1});
@@ -394,7 +394,7 @@ Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
   if (const bool taken = co_await run_chunk_job(to, each.draw_sum(kib, at_target.b), flow.chunk);
       !taken)
     co_return false;
-  if (cluster[to].life() != incarnation) co_return false;
+  if (cluster[to].incarnation() != incarnation) co_return false;
   apply(flow, chunk, sent.records);
   co_return true;
 }

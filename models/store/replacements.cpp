@@ -10,7 +10,7 @@ Replacements::Replacements(Cluster& cluster, const StoreConfig& config, Table ta
 
 void Replacements::start() {
   if (!config_.rebalance.replace_after) return;
-  cluster_.watch_silence([this](NodeId node) { on_silence_change(node); });
+  cluster_.on_liveness_change([this](NodeId node) { on_silence_change(node); });
 }
 
 void Replacements::on_silence_change(NodeId node) {

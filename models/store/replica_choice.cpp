@@ -20,7 +20,7 @@ double c3_score(const View& seen, Duration) {
   return seen.response_ns - seen.service_ns + queue * queue * queue * seen.service_ns;
 }
 
-constexpr std::size_t kAll = kMostReplicas;
+constexpr std::size_t kAll = kMaxReplicas;
 constexpr std::array<Option, 5> kOptions{{
     {"random", "a random replica"},
     {"nearest", "the lowest network latency by topology; ties are broken at random"},

@@ -51,7 +51,7 @@ class ReplicaChoice {
     std::size_t size() const { return size_; }
 
    private:
-    std::array<std::uint16_t, kMostReplicas> indices_{};
+    std::array<std::uint16_t, kMaxReplicas> indices_{};
     std::size_t size_{};
   };
   Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas, std::size_t count,

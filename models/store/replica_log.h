@@ -113,8 +113,8 @@ class ReplicaLog {
   std::size_t head_{};          ///< offset of the first untrimmed entry in entries_
   std::uint64_t base_{kFirst};  ///< log index of the entry at head_
   std::uint64_t committed_{kFirst};
-  std::array<std::uint64_t, kMostReplicas> stored_{};
-  std::array<std::uint64_t, kMostReplicas> acknowledged_{};
+  std::array<std::uint64_t, kMaxReplicas> stored_{};
+  std::array<std::uint64_t, kMaxReplicas> acknowledged_{};
 };
 
 }  // namespace shardsim

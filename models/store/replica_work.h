@@ -132,7 +132,7 @@ class ReplicaWork : public CountedByCluster {
   /// be up.
   template <class Observer>
   std::size_t believed_up(Observer by, const ReplicaSet& replicas) const {
-    if (cluster_.all_heard()) [[likely]]
+    if (cluster_.all_reachable()) [[likely]]
       return replicas.size();
     std::size_t up = 0;
     for (const NodeId node : replicas) up += cluster_.believed_up(by, node) ? 1 : 0;

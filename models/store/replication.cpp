@@ -42,7 +42,7 @@ void ReplicaWork::add_stream_io(Node::Job& job, NodeId node, Bytes size, bool ch
 Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_owner,
                                            Version version) {
   const RandomBits bits = network_chance(request, DrawFor::pass_on);
-  const std::uint32_t incarnation = cluster_[request.to].life();
+  const std::uint32_t incarnation = cluster_[request.to].incarnation();
   if (const bool ok = co_await network_.send(request.to, new_owner, kHeader + request.size, bits.a,
                                              &request.context);
       !ok)
@@ -58,7 +58,7 @@ Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_ow
           co_await network_.send(new_owner, request.to, kHeader, bits.b, &request.context);
       !ok)
     co_return false;
-  co_return cluster_[request.to].life() == incarnation;
+  co_return cluster_[request.to].incarnation() == incarnation;
 }
 
 }  // namespace shardsim

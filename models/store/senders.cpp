@@ -56,8 +56,8 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
                                         const std::function<bool(NodeId)>& given_up) {
   std::vector<SenderPart> parts;
   std::vector<double> to_send;
-  each_part(before, after, keys, [&](const MovedPart& p) {
-    for (const SlotMove& m : pair_replicas(p.before, p.after)) {
+  for_each_moved_part(before, after, keys, [&](const MovedPart& p) {
+    for (const ReplicaMove& m : pair_replicas(p.before, p.after)) {
       parts.push_back({m.from, m.to, m.from, static_cast<double>(p.amount), p.before});
       for (const NodeId node : p.before) {
         if (node.index() >= to_send.size()) to_send.resize(node.index() + 1);

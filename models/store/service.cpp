@@ -94,7 +94,7 @@ void Service::set_working_set(const Table& table, double part) {
 
 // The request path from client to coordinator and back.
 
-void Service::prefetch(const Request& request, Soon when) {
+void Service::prefetch(const Request& request, PrefetchStage when) {
   const Route route = home(request);
   route.table->shards().placement().prefetch(route.key, when);
 }
@@ -135,7 +135,7 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
   if (const bool there = co_await hop; !there) co_return;
 
   const Time arrived = simulation().now();
-  const std::uint32_t life = cluster_[coordinator].life();
+  const std::uint32_t incarnation = cluster_[coordinator].incarnation();
   Node::Job routing = cluster_[coordinator].serve(coordination_time(attempt), &attempt.context);
   route.table->prefetch(route.key);
   // Skip the queue if coordination takes no CPU time.
@@ -155,7 +155,7 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
     }
   }
   // Send no reply if the coordinator has crashed meanwhile or is waiting for unresponsive replicas.
-  if (reply.silent() || cluster_[coordinator].life() != life) co_return;
+  if (reply.silent() || cluster_[coordinator].incarnation() != incarnation) co_return;
 
   reply.parts.network += arrived - attempt.sent;
   attempt.sent = simulation().now();  // now the send time of the reply
@@ -400,8 +400,8 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
 
 void Service::start() {
   if (StorageShared* storage = cluster_.storage()) {
-    storage->know(input_.workload.popularity(), input_.workload.key_count(),
-                  [this] { return working_set(); });
+    storage->set_dataset(input_.workload.popularity(), input_.workload.key_count(),
+                         [this] { return working_set(); });
   }
   for (const auto& table : tables_) table->start();
 }

@@ -33,7 +33,7 @@ class Service : public System {
 
   Simulation& simulation() { return cluster_.simulation(); }
   void start() override;
-  void prefetch(const Request& request, Soon when) override;
+  void prefetch(const Request& request, PrefetchStage when) override;
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override;
   bool only_reads(OperationId op) const override;
   bool watches_nodes() const override;

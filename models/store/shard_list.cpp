@@ -17,7 +17,7 @@
 #include "sim/records/line_reader.h"
 #include "sim/records/names.h"
 #include "sim/records/number_column.h"
-#include "sim/records/table_look.h"
+#include "sim/records/table_preview.h"
 #include "sim/records/table_reader.h"
 
 namespace shardsim {
@@ -97,12 +97,12 @@ std::vector<double> Listing::read_amounts(std::size_t column, const std::string&
     if (read == NumberColumn::Outcome::wrong) read = NumberColumn{false}.read(digits(row), number);
     if (read == NumberColumn::Outcome::undecided) {
       throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", name, row.line,
-                                   columns[column], shown_field(text),
+                                   columns[column], field_excerpt(text),
                                    numbers.both_readings(digits(row)), NumberColumn::kClear));
     }
     if (read == NumberColumn::Outcome::wrong || number < 0) {
       throw UsageError(fmt::format("{}:{}: {} \"{}\" is not a size or number, such as 1.2gb or 350",
-                                   name, row.line, columns[column], shown_field(text)));
+                                   name, row.line, columns[column], field_excerpt(text)));
     }
     const Words unit = words_in(std::string_view{text}.substr(text.find_last_of("0123456789") + 1));
     static constexpr std::string_view kUnits{"kmgtp"};
@@ -417,7 +417,7 @@ ShardList read_shard_list(const std::string& path, const std::string& name) {
   if (first.find("slots") != first.npos && first.find("node ") == first.npos) {
     return from_cluster_shards(lines, name);
   }
-  const TableLook look = look_at_table(lines);
+  const TablePreview look = preview_table(lines);
   const bool aligned = look.separator == ' ' || look.columns.size() < 2;
   return from_table(aligned ? read_aligned(lines) : read_separated(path, name), name);
 }
@@ -454,7 +454,7 @@ std::vector<Placement::Piece> pieces_of(const ShardList& list, const Membership&
     p.id = PartitionId{static_cast<std::uint32_t>(partitions.size() - 1)};
     p.load = shard.size;
     for (const std::uint32_t node : shard.nodes) {
-      if (p.replicas.size() < kMostReplicas) p.replicas.push_back(NodeId{node});
+      if (p.replicas.size() < kMaxReplicas) p.replicas.push_back(NodeId{node});
     }
   }
   std::vector<PlannedNode> nodes;

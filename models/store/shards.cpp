@@ -42,7 +42,7 @@ Shards::Shards(const TableSetup& setup)
     : cluster_(setup.cluster),
       config_(setup.config),
       setup_(setup),
-      costs_(setup.log ? setup.cluster.config().node.service.of_log()
+      costs_(setup.log ? setup.cluster.config().node.service.for_append_log()
                        : setup.cluster.config().node.service),
       keys_(setup.keys),
       key_scheme_(setup.scheme.reseeded(setup.seed)),
@@ -136,7 +136,7 @@ void Shards::install_epoch(Epoch next) {
 
 const Shards::FullScan& Shards::full_scan(NodeId self) const {
   down_.clear();
-  if (!cluster_.all_heard()) {
+  if (!cluster_.all_reachable()) {
     for (const Member& m : now_.membership.members) {
       if (!cluster_.believed_up(self, m.node)) down_.push_back(m.node);
     }
@@ -272,8 +272,8 @@ std::vector<double> Shards::storage_bytes() const {
     Key& slot = next[counted % next.size()];
     if (counted >= next.size()) count(slot);
     slot = key;
-    now_.placement->prefetch(key, Soon::after_next);
-    now_.placement->prefetch(next[(counted + next.size() / 2) % next.size()], Soon::next);
+    now_.placement->prefetch(key, PrefetchStage::after_next);
+    now_.placement->prefetch(next[(counted + next.size() / 2) % next.size()], PrefetchStage::next);
     ++counted;
   });
   for (std::size_t i = 0; i < std::min(counted, next.size()); ++i) count(next[i]);

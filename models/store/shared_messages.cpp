@@ -74,7 +74,7 @@ void SharedMessages::add_storage_demand(const Message& message, Node::Job& job) 
       storage.write(job, p->record_, p->size_);
     }
   }
-  job.accesses(std::min(accesses, Node::Job::kMostAccesses));
+  job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
 }
 
 Process SharedMessages::transmit(Message** created) {

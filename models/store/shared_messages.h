@@ -11,10 +11,10 @@ namespace shardsim {
 /// Batches the records of a multi-key request into one message, and one job, per node. Between
 /// collect() and send(), each record reserves a slot in the message to its node:
 ///
-///   SharedMessages::Place place = messages_.place(request, key, costs_.get);
-///   if (const bool there = co_await place.job(); !there) co_return;
+///   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
+///   if (const bool there = co_await slot.job(); !there) co_return;
 ///   …                        // what the node does with this record; it must not wait here
-///   if (const bool heard = co_await place.answer(size); !heard) co_return;
+///   if (const bool heard = co_await slot.answer(size); !heard) co_return;
 ///
 /// A coroutine that must wait before replying sends its own reply message instead. Messages that a
 /// node sends immediately while handling a batch, such as a leader's appends to its followers, are

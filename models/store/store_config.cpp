@@ -136,9 +136,9 @@ void describe_quorums(ReplicationConfig& c, Fields& f) {
        {"quorum",
         "contact only read_quorum replicas: the coordinator, then others by replica_choice"}}};
   f.field("read_quorum", c.read_quorum, "Replicas that must answer a read (R).",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.field("write_quorum", c.write_quorum, "Replicas that must acknowledge a write (W).",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.choice("read_from", c.read_from, kReadFrom, "Which replicas a read contacts.");
   f.choice("replica_choice", c.replica_choice, ReplicaChoice::options(),
            "Replica selection: how a client picks its coordinator and, if read_from is \"quorum\", "
@@ -214,7 +214,7 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
        {"copysets", "only a few fixed sets per node"}}};
   f.choice("scheme", c.scheme, kSchemes, "The replication protocol.");
   f.field("replicas", c.replicas, "Replication factor (N): replicas of each record.",
-          {1, static_cast<std::uint32_t>(kMostReplicas)});
+          {1, static_cast<std::uint32_t>(kMaxReplicas)});
   f.only_where(c.leaderless(), "leaderless", [&](Fields& own) { describe_quorums(c, own); });
   describe_spread(c, cluster, f);
   f.choice("replica_sets", c.replica_sets, kSets,
@@ -225,10 +225,10 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
           {2, 1'000'000});
   if (c.replica_sets != ReplicaSets::copysets) {
     f.without_effect("scatter_width", "only copysets limit it (./replica_sets)");
-  } else if (c.replicas > 1 && c.scatter_width < least_scatter_width(c.replicas)) {
+  } else if (c.replicas > 1 && c.scatter_width < min_scatter_width(c.replicas)) {
     f.objection("scatter_width",
                 fmt::format("{} nodes are too few for copysets of {} (./replicas); at least {}",
-                            c.scatter_width, c.replicas, least_scatter_width(c.replicas)));
+                            c.scatter_width, c.replicas, min_scatter_width(c.replicas)));
   }
   f.only_where(!c.leaderless(), "raft and primary_backup",
                [&](Fields& own) { describe_leaders(c.leader, c.replicas, own); });

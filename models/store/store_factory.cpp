@@ -66,8 +66,8 @@ void StoreFactory::reject_per_key_settings(Fields& f, std::string_view system,
   }
 }
 
-std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
-  std::vector<Remedy> all{
+std::vector<CandidateChange> StoreFactory::remedies(const ClusterConfig& cluster) const {
+  std::vector<CandidateChange> all{
       {"read from a quorum only", {{"/store/replication/read_from", R"("quorum")"}}},
       {"least-loaded replica", {{"/store/replication/replica_choice", R"("least_outstanding")"}}},
       {"rendezvous hashing", {{"/store/placement", R"({ "strategy": "rendezvous" })"}}},
@@ -91,7 +91,7 @@ std::vector<Remedy> StoreFactory::remedies(const ClusterConfig& cluster) const {
   spread("with 16 replicas", "key_copies", 16);
   spread("with 4 salts", "salting", 4);
   std::ranges::move(own_remedies(cluster), std::back_inserter(all));
-  for (Remedy& r : all) {
+  for (CandidateChange& r : all) {
     const std::string& setting = r.settings.front().first;
     if (setting == "/store/placement" || setting.ends_with("/partition_by")) {
       r.price = "nearly all data has to move once";

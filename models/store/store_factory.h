@@ -59,11 +59,11 @@ class StoreFactory : public SystemFactory {
   }
   /// Candidate changes for `advise`: those for any store (placement, read routing, mitigations),
   /// then the system's own.
-  std::vector<Remedy> remedies(const ClusterConfig& cluster) const override;
+  std::vector<CandidateChange> remedies(const ClusterConfig& cluster) const override;
 
  protected:
   /// Candidate changes to system-specific settings.
-  virtual std::vector<Remedy> own_remedies(const ClusterConfig& cluster) const {
+  virtual std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const {
     static_cast<void>(cluster);
     return {};
   }

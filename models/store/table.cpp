@@ -98,7 +98,7 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
                                 rows_size(request.size, std::min(end, until) - begin),
                                 rows_size(request.size, begin - first));
   }
-  job.accesses(std::min(accesses, Node::Job::kMostAccesses));
+  job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
 }
 
 Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,

@@ -8,9 +8,9 @@
 #include "models/store/service.h"
 #include "models/store/store_factory.h"
 #include "models/systems.h"
-#include "models/time_series/point_places.h"
+#include "models/time_series/maintenance.h"
+#include "models/time_series/point_layout.h"
 #include "models/time_series/time_series_config.h"
-#include "models/time_series/upkeep.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
 
@@ -106,7 +106,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     const double used = dynamic_cast<const PointStream&>(input.workload).mean_bytes_accessed();
     const double stored = points_at_start_.count() / input.workload.key_count() *
                           static_cast<double>(points_.shards().record_size().count);
-    use_part(points_, std::min(used / stored, 1.0));
+    set_working_set(points_, std::min(used / stored, 1.0));
   }
 
   void start() override {
@@ -306,7 +306,7 @@ constexpr OperationOf<TimeSeries, void (PointStream::*)(Request&) const> TimeSer
          &TimeSeries::route_to_record, &TimeSeries::aggregate_all_devices,
          &PointStream::size_all_devices},
 };
-constexpr auto kTimeSeriesOperations = known_of(TimeSeries::kOperations);
+constexpr auto kTimeSeriesOperations = public_operations(TimeSeries::kOperations);
 
 double PointStream::mean_bytes_accessed() const {
   const std::vector<double> shares = operation_shares();
@@ -333,7 +333,7 @@ class TimeSeriesFactory final : public StoreFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override {
     StoreFactory::describe(f, cluster);
-    refuse_what_knows_keys(f, "time_series", "points", {.planners = true});
+    reject_per_key_settings(f, "time_series", "points", {.planners = true});
     if (config_.new_windows == NewWindows::hashed) return;
     static constexpr const char* kWhy =
         "new windows are placed on the emptiest nodes (/time_series/new_windows)";
@@ -348,7 +348,7 @@ class TimeSeriesFactory final : public StoreFactory {
     }
   }
   void describe_own(Fields& f) override { f.add(config_); }
-  std::vector<Remedy> own_remedies(const ClusterConfig&) const override {
+  std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return TimeSeriesConfig::remedies();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,

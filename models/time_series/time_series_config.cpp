@@ -325,7 +325,7 @@ TimeSeriesConfig::RollUp TimeSeriesConfig::roll_up() const {
   return all;
 }
 
-std::vector<Remedy> TimeSeriesConfig::remedies() {
+std::vector<CandidateChange> TimeSeriesConfig::remedies() {
   return {
       {"4 salts", {{"/time_series/salts", "4"}}},
       {"16 salts", {{"/time_series/salts", "16"}}},

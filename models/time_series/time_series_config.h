@@ -95,7 +95,7 @@ struct TimeSeriesConfig {
   /// SystemFactory::warnings().
   std::vector<Problem> warnings(const Workload& workload, Duration duration, bool data_moves) const;
   /// Candidate mitigations for hot devices and the hot newest window.
-  static std::vector<Remedy> remedies();
+  static std::vector<CandidateChange> remedies();
 
   // Compatibility aliases.
   static constexpr auto kMostPlaces = kMaxPartitionsPerQuery;

@@ -238,7 +238,8 @@ Write Videos::video_write(const Request& r) const {
 }
 
 Key Videos::node_local_key(NodeId node, std::uint64_t what) const {
-  const std::uint64_t incarnation = (std::uint64_t{cluster_[node].life()} << 32) | node.value;
+  const std::uint64_t incarnation =
+      (std::uint64_t{cluster_[node].incarnation()} << 32) | node.value;
   return {.hash = what ^ spread_bits(incarnation), .position = 0};
 }
 
@@ -351,7 +352,7 @@ Task<Reply> Videos::edit(CoordinatedRequest coordinated) {
 /// Writes a video or a view, then the synchronous index entries. The outbox delivers the
 /// asynchronous entries, and any synchronous ones that a crash or failure left unwritten.
 Task<Reply> Videos::write(CoordinatedRequest coordinated, Write first, std::uint64_t edit) {
-  const std::uint32_t incarnation = cluster_[coordinated.coordinator].life();
+  const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
   Reply done = co_await first.table->put(coordinated, first.key, first.size);
   if (!done.good()) co_return done;
   const bool view = first.table == counters_;
@@ -361,7 +362,7 @@ Task<Reply> Videos::write(CoordinatedRequest coordinated, Write first, std::uint
            : indexes_.changed(coordinated.request(), Version{done.version}, edit);
   if (due.now.n > 0) {
     const Reply indexed = co_await put_all(coordinated, due.now.all());
-    if (indexed.good() && cluster_[coordinated.coordinator].life() == incarnation) {
+    if (indexed.good() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
       indexes_.written(due.now);
     } else {
       write_via_outbox(*coordinated.attempt, coordinated.coordinator, due.now);
@@ -395,7 +396,7 @@ Process Videos::write_batch(Attempt attempt, NodeId node) {
     counts_.views_lost += views;
     co_return;
   }
-  co_await put_until_taken(&attempt, view_write(attempt.request), config_.view_batch);
+  co_await put_with_retries(&attempt, view_write(attempt.request), config_.view_batch);
   counts_.views += views;
   const VideoIndexes::Due due = ranking_updates(attempt.request);
   const EntryWrites& moved = due.now.n > 0 ? due.now : due.later;
@@ -434,7 +435,7 @@ constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOp
     {"creator_tag", "list a creator's videos that have a tag", Access::scan, 0,
      &Videos::route_creator_tag_list, &Videos::videos_of_creator_and_tag, &VideoStream::page},
 };
-constexpr auto kVideoOperations = known_of(Videos::kOperations);
+constexpr auto kVideoOperations = public_operations(Videos::kOperations);
 
 class VideoFactory final : public StoreFactory {
  public:
@@ -442,14 +443,14 @@ class VideoFactory final : public StoreFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override {
     StoreFactory::describe(f, cluster);
-    refuse_what_knows_keys(f, "video", "videos", {.capacity = true});
+    reject_per_key_settings(f, "video", "videos", {.capacity = true});
   }
   void describe_own(Fields& f) override { f.add(config_); }
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
     return config_.catalogue.on ? hash_of_file(path(), config_.catalogue.file) : std::string{};
   }
-  std::vector<Remedy> own_remedies(const ClusterConfig&) const override {
+  std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return VideoConfig::remedies();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,

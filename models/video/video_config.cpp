@@ -156,7 +156,7 @@ void VideoConfig::check(Objections& problems) const {
                                  tags_per_video, tags));
 }
 
-std::vector<Remedy> VideoConfig::remedies() {
+std::vector<CandidateChange> VideoConfig::remedies() {
   const char* late = "the index may lag by 100ms";
   return {
       {"salt hot tags 16 ways", {{"/video/tag_salts", "16"}}},

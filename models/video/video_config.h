@@ -105,7 +105,7 @@ struct VideoConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for hot tags, creators and videos.
-  static std::vector<Remedy> remedies();
+  static std::vector<CandidateChange> remedies();
 
   // Compatibility aliases.
   static constexpr auto kMostTags = kMaxTags;

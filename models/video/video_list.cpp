@@ -25,8 +25,8 @@ constexpr std::size_t kRowsBeforeReserve = 65'536;
 /// counts each name's occurrences. Clears `hashes`.
 void assign_name_ids(std::vector<std::uint64_t>& hashes, NameNumbers& names,
                      std::vector<std::uint64_t>& occurrences, LargeVector<std::uint32_t>& numbers) {
-  for (const std::uint64_t hash : hashes) names.fetch(hash);
-  for (const std::uint64_t hash : hashes) names.fetch_more(hash);
+  for (const std::uint64_t hash : hashes) names.prefetch_slot(hash);
+  for (const std::uint64_t hash : hashes) names.prefetch_hash(hash);
   const std::size_t first = numbers.size();
   for (const std::uint64_t hash : hashes) {
     const std::uint32_t number = names.add(hash);
@@ -89,17 +89,18 @@ class Rows {
     if (found == TableReader::Found::bad_row) fail(table_.problem());
     const auto fields = table_.fields();
     bytes_ += static_cast<std::uint64_t>(fields.back().data() - fields[0].data()) + 1;
-    row.video = trimmed_field(fields[table_.place(0)]);
-    row.creator = trimmed_field(fields[table_.place(1)]);
-    row.tags = fields[table_.place(2)];
+    row.video = trimmed_field(fields[table_.column_index(0)]);
+    row.creator = trimmed_field(fields[table_.column_index(1)]);
+    row.tags = fields[table_.column_index(2)];
     if (row.video.empty()) fail(fmt::format("column \"{}\" is empty", config_.video));
     if (row.creator.empty()) fail(fmt::format("column \"{}\" is empty", config_.creator));
     constexpr double kMaxViews = 0x1p40;
     double views = 0;
-    const auto outcome = table_.read_field(views_, table_.place(3), views);
+    const auto outcome = table_.read_field(views_, table_.column_index(3), views);
     if (outcome != NumberColumn::Outcome::number || views < 0 || views > kMaxViews) {
       fail(fmt::format("column \"{}\": \"{}\" is not a view count; a whole number from 0 to 2^40",
-                       config_.views, shown_field(trimmed_field(fields[table_.place(3)]))));
+                       config_.views,
+                       field_excerpt(trimmed_field(fields[table_.column_index(3)]))));
     }
     row.views = static_cast<std::uint64_t>(views);
     return true;
@@ -111,7 +112,7 @@ class Rows {
   char tag_separator() const {
     bool semicolon = false;
     bool comma = false;
-    const bool bar = table_.ask_column(table_.place(2), [&](std::string_view tags) {
+    const bool bar = table_.scan_column(table_.column_index(2), [&](std::string_view tags) {
       semicolon = semicolon || tags.find(';') != tags.npos;
       comma = comma || tags.find(',') != tags.npos;
       return tags.find('|') == tags.npos;
@@ -151,14 +152,14 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
   const auto number_all = [&] {
     assign_name_ids(creator_hashes, creators, by_creator_, creator_numbers);
     assign_name_ids(tag_hashes, tags, by_tag_, tags_);
-    for (const Read& r : read) numbers_.fetch(r.hash);
-    for (const Read& r : read) numbers_.fetch_more(r.hash);
+    for (const Read& r : read) numbers_.prefetch_slot(r.hash);
+    for (const Read& r : read) numbers_.prefetch_hash(r.hash);
     const std::size_t first = videos_.size() - read.size();
     for (std::size_t i = 0; i < read.size(); ++i) {
       videos_[first + i].creator = creator_numbers[i];
       if (numbers_.add(read[i].hash) == first + i) continue;
       throw UsageError(fmt::format("{}:{}: duplicate video \"{}\"; one row per video", config.file,
-                                   read[i].line, shown_field(name(first + i))));
+                                   read[i].line, field_excerpt(name(first + i))));
     }
     read.clear();
     creator_numbers.clear();
@@ -186,8 +187,8 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
   }
   number_all();
   if (videos_.empty()) throw UsageError(fmt::format("{}: the file has no videos", config.file));
-  read_ = line_of(config.file, rows.layout(), counted(videos_.size(), "video"),
-                  separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
+  read_ = file_read_summary(config.file, rows.layout(), counted(videos_.size(), "video"),
+                            separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
   sort_by_views();
 }
 

@@ -19,12 +19,12 @@ foreach(source
         sim/config/explain
         sim/config/json_file sim/config/json_value sim/config/nearest sim/config/outline
         sim/config/quantities sim/config/rate_steps_text sim/config/reader sim/config/renamed
-        sim/config/signposts
+        sim/config/setting_hints
         sim/engine/error sim/engine/random sim/engine/rate_steps
-        sim/metrics/best sim/metrics/load
+        sim/metrics/imbalance_baselines sim/metrics/load
         sim/metrics/metric_sinks
         sim/records/date_text sim/records/file_read sim/records/key_reader sim/records/line_reader
-        sim/records/number_column sim/records/record_reader sim/records/table_look
+        sim/records/number_column sim/records/record_reader sim/records/table_preview
         sim/records/table_reader sim/records/time_column
         workloads/key_sketch workloads/key_space workloads/popularity
         workloads/zipf)

@@ -13,7 +13,7 @@
 #include "sim/engine/check.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/threads.h"
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/metric_sink.h"
 
 /// Throws the text as an error of JavaScript. The module is of no use after that.
@@ -27,8 +27,9 @@ void* allocate_large(std::size_t bytes) { return ::operator new(bytes); }
 void free_large(void* memory, std::size_t) noexcept { ::operator delete(memory); }
 
 /// The ideal hash is simulated for longer than all else takes, and the page doesn't show it.
-Chance chance_max_over_mean(const Popularity&, std::span<const double>, const CopyRules&,
-                            std::uint64_t, std::span<const double>) {
+RandomHashImbalance random_hash_imbalance(const Popularity&, std::span<const double>,
+                                          const ReplicaConstraints&, std::uint64_t,
+                                          std::span<const double>) {
   return {.mean = kUnknown};
 }
 

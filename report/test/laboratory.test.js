@@ -71,7 +71,7 @@ test('people’s own keys are read alike, with weights and without', () => {
 });
 
 test('a setting that can’t be is refused in the words of the command', () => {
-  assert.throws(() => module.run({ nodes: 2, replicas: 3 }), /3 copies on distinct nodes need as many nodes/);
+  assert.throws(() => module.run({ nodes: 2, replicas: 3 }), /3 replicas on distinct nodes need as many nodes/);
 });
 
 async function open({ width = 1280, without = false } = {}) {

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "sim/cluster/databases.h"
-#include "sim/cluster/places.h"
+#include "sim/cluster/failure_domains.h"
 
 namespace shardsim {
 

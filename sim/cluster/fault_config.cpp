@@ -7,7 +7,7 @@
 #include <charconv>
 #include <string_view>
 
-#include "sim/cluster/places.h"
+#include "sim/cluster/failure_domains.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/cluster/failure_domains.h"
 #include "sim/cluster/node.h"
-#include "sim/cluster/places.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {

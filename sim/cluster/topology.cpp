@@ -6,7 +6,7 @@
 #include <boost/graph/adjacency_list.hpp>
 #include <boost/graph/dijkstra_shortest_paths.hpp>
 
-#include "sim/cluster/places.h"
+#include "sim/cluster/failure_domains.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

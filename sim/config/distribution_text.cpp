@@ -107,8 +107,8 @@ struct TwoParameterKind {
 constexpr double kNoUpperLimit = std::numeric_limits<double>::infinity();
 constexpr std::array<TwoParameterKind, 4> kTwoParameterKinds{
     {{"lognormal", "mean", "cv", 0, kNoUpperLimit, &Distribution::lognormal},
-     {"gamma", "mean", "cv", 0, Distribution::kMostCv, &Distribution::gamma},
-     {"weibull", "mean", "shape", Distribution::kLeastShape, kNoUpperLimit, &Distribution::weibull},
+     {"gamma", "mean", "cv", 0, Distribution::kMaxCv, &Distribution::gamma},
+     {"weibull", "mean", "shape", Distribution::kMinShape, kNoUpperLimit, &Distribution::weibull},
      {"pareto", "least", "shape", 0, kNoUpperLimit, &Distribution::pareto}}};
 
 Parsed<Distribution> parse_two_parameter_distribution(const TwoParameterKind& kind,

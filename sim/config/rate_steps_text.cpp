@@ -44,7 +44,7 @@ Parsed<RateSteps> parse_rate_steps(const JsonValue& v) {
     }
     all.steps.push_back({*at.value, *rate.value});
   }
-  if (std::string wrong = objection_to(all.steps); !wrong.empty()) {
+  if (std::string wrong = validate_rate_steps(all.steps); !wrong.empty()) {
     return {.wrong = {.what = std::move(wrong)}};
   }
   return {.value = std::move(all)};

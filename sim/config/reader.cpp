@@ -622,8 +622,8 @@ ReadReport read_fields(const JsonValue& root, const std::string& file,
   Reader reader{root, "", context};
   describe(reader);
   reader.finish();
-  report.errors = each_once(std::move(report.errors));
-  report.without_effect = each_once(std::move(report.without_effect));
+  report.errors = unique_problems(std::move(report.errors));
+  report.without_effect = unique_problems(std::move(report.without_effect));
   return report;
 }
 

@@ -5,7 +5,7 @@
 
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
-#include "sim/config/signposts.h"
+#include "sim/config/setting_hints.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "sim/metrics/best.h"
 #include "sim/metrics/describe_metrics.h"
+#include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
 #include "sim/metrics/metric_sink.h"
 

@@ -9,7 +9,7 @@
 
 #include "sim/records/line_reader.h"
 #include "sim/records/record_reader.h"
-#include "sim/records/table_look.h"
+#include "sim/records/table_preview.h"
 
 namespace shardsim {
 

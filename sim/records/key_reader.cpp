@@ -11,7 +11,7 @@
 #include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
 #include "sim/records/record_reader.h"
-#include "sim/records/table_look.h"
+#include "sim/records/table_preview.h"
 
 namespace shardsim {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/records/line_reader.h"
-#include "sim/records/table_look.h"
+#include "sim/records/table_preview.h"
 #include "sim/records/table_reader.h"
 
 namespace shardsim {

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "sim/engine/units.h"
-#include "sim/scenario/busy_times.h"
+#include "sim/scenario/overload_predictor.h"
 
 namespace shardsim {
 

@@ -149,7 +149,7 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& cho
       ids.push_back(r.request.id);
     }
   };
-  const std::size_t room = SpanLog::kMostRequests - chosen.drawn().size();
+  const std::size_t room = SpanLog::kMaxRequests - chosen.drawn().size();
   add(chosen.slowest().first(std::min(chosen.slowest().size(), room)), true);
   add(chosen.drawn(), false);
   Tracer tracer{trace.requests, ids, scenario.duration};

@@ -168,7 +168,7 @@ Task<bool> Sampler::simulate(PlannedSample planned, Duration lead) {
 }
 
 void Sampler::snapshot_counts() {
-  Samples::Look& look = sample_.looks.emplace_back();
+  Samples::Snapshot& look = sample_.looks.emplace_back();
   for (std::size_t i = 0; i < parts_.recorder.operations(); ++i) {
     look.push_back(
         Samples::counts_of(parts_.recorder.operation(OperationId{static_cast<std::uint8_t>(i)})));
@@ -189,7 +189,7 @@ void Sampler::send_until(Time end) {
     sent_.push_back({now, end});
   }
   if (StorageShared* storage = parts_.cluster.storage()) {
-    storage->go_on_with_merges(parts_.simulation);
+    storage->resume_compaction(parts_.simulation);
   }
   parts_.workload.skip_to(now);
   parts_.clients.start(end);
@@ -358,8 +358,8 @@ std::vector<LoadCounters> Sampler::node_counters() {
 }
 
 void Sampler::extrapolate_counters() {
-  load_.go_on(counters(), skipped_load_factor());
-  node_load_.go_on(node_counters(), skipped_load_factor() * work_correction_);
+  load_.extrapolate(counters(), skipped_load_factor());
+  node_load_.extrapolate(node_counters(), skipped_load_factor() * work_correction_);
 }
 
 NodeWork::Busy Sampler::member_busy_ns() const {
@@ -403,7 +403,7 @@ void Sampler::measurement_begins() {
 void Sampler::take_sample() {
   if (state_ != State::draining) return;
   enter(State::resting);
-  if (StorageShared* storage = parts_.cluster.storage()) storage->rest_merges();
+  if (StorageShared* storage = parts_.cluster.storage()) storage->pause_compaction();
   SHARDSIM_CHECK(!last_.has_value(),
                  "the previous sample was recorded before the next one is taken");
   last_ =
@@ -437,8 +437,8 @@ void Sampler::end() {
 }
 
 void Sampler::report() {
-  parts_.recorder.stand_for(samples_.all(),
-                            [this](Time from, Time to) { return simulated_part(from, to); });
+  parts_.recorder.set_extrapolated(samples_.all(),
+                                   [this](Time from, Time to) { return simulated_part(from, to); });
 }
 
 SimulatedPart Sampler::simulated_part(Time from, Time to) const {
@@ -451,7 +451,7 @@ SimulatedPart Sampler::simulated_part(Time from, Time to) const {
 }
 
 double Sampler::worst_error() const {
-  std::vector<Samples::Operations> asked{samples_.every()};
+  std::vector<Samples::Operations> asked{samples_.every_operation()};
   double offered = 0;
   for (const OperationRecord& r : samples_.all().operations)
     offered += static_cast<double>(r.offered);
@@ -463,7 +463,8 @@ double Sampler::worst_error() const {
   for (const Samples::Operations of : asked) {
     for (const double q : {0.5, 0.99})
       worst = std::max(
-          worst, samples_.percentile_error(of, q, Samples::Chance::of_time_left_out).value_or(0));
+          worst,
+          samples_.percentile_error(of, q, Samples::ErrorScope::of_time_left_out).value_or(0));
   }
   return worst;
 }

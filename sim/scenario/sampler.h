@@ -9,7 +9,7 @@
 #include "sim/cluster/incidents.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/samples.h"
-#include "sim/scenario/busy_times.h"
+#include "sim/scenario/overload_predictor.h"
 #include "sim/scenario/sample_plan.h"
 
 namespace shardsim {
@@ -77,7 +77,7 @@ class Sampler {
     bool overloaded{};          ///< whether it covers an overload or a peak
     bool whole{};               ///< whether it covers all of it, and so represents only itself
     /// In an overload: a snapshot of the request counts at each extension of the sample.
-    std::vector<Samples::Look> looks{};
+    std::vector<Samples::Snapshot> looks{};
     double busy_before_ns{};  ///< total busy time of all nodes at the sample's start
     double busy_ns{};         ///< total busy time of all nodes in the sample
     NodeWork::Busy busy_at_begin{};

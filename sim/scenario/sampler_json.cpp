@@ -27,7 +27,7 @@ std::string Sampler::json() const {
     }
     add(whose + "/failed/total", samples_.failures_error(of));
   };
-  add_all("requests", samples_.every());
+  add_all("requests", samples_.every_operation());
   for (std::size_t i = 0; i < samples_.all().operations.size(); ++i) {
     if (samples_.all().operations[i].offered == 0) continue;
     add_all("ops/" + parts_.recorder.setup().operations[i], {i, i + 1});

@@ -28,7 +28,7 @@ void Scenario::choose_store() {
   store_->set_base_folder(base_folder_);
   store_operations_ = system().operations;
   workload_->set_key_exponent(system().key_exponent);
-  cluster.node.run(database_named(system().database));
+  cluster.node.set_database(database_named(system().database));
 }
 
 void Scenario::describe(Fields& f) {
@@ -144,7 +144,7 @@ void Scenario::describe_system(Fields& f) {
 namespace {
 
 void add_objections(const std::vector<std::string>& objections, std::vector<Problem>& errors) {
-  for (const std::string& text : objections) errors.push_back(problem_of_objection(text));
+  for (const std::string& text : objections) errors.push_back(parse_objection(text));
 }
 
 /// Adds an error for each configured fault that the system does not model.

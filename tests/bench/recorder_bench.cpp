@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/engine/random.h"
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/recorder.h"
 
 namespace shardsim {
@@ -57,9 +57,9 @@ BENCHMARK(heavy_hitter)->ArgName("keys")->DenseRange(0, 2);
 
 void chance(benchmark::State& state) {
   const std::vector<double> nodes(static_cast<std::size_t>(state.range(0)), 1.0);
-  const Popularity popularity = even_popularity(1e9);
+  const Popularity popularity = uniform_key_popularity(1e9);
   for (auto _ : state) {
-    benchmark::DoNotOptimize(chance_max_over_mean(popularity, nodes, {.copies = 3}, 1).mean);
+    benchmark::DoNotOptimize(random_hash_imbalance(popularity, nodes, {.copies = 3}, 1).mean);
   }
 }
 BENCHMARK(chance)->ArgName("nodes")->Arg(1000)->Arg(10'000)->Unit(benchmark::kMillisecond);

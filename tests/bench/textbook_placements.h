@@ -45,7 +45,7 @@ class DistinctRackChooser {
   template <class Next>
   ReplicaSet choose(const Next& next) const {
     ReplicaSet found;
-    std::array<std::uint32_t, kMostReplicas> racks;
+    std::array<std::uint32_t, kMaxReplicas> racks;
     while (found.size() < copies_) {
       const NodeAndRack& at = list_[next()];
       bool taken = false;
@@ -130,7 +130,7 @@ class Rendezvous {
   }
   ReplicaSet locate(const Key& key) const {
     ReplicaSet found;
-    std::array<std::uint32_t, kMostReplicas> racks;
+    std::array<std::uint32_t, kMaxReplicas> racks;
     while (found.size() < copies_) {
       std::uint64_t max_draw = 0;
       const NodeAndRack* best = nullptr;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/cluster.h"
-#include "sim/cluster/places.h"
+#include "sim/cluster/failure_domains.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/places.h"
+#include "sim/cluster/failure_domains.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

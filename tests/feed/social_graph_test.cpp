@@ -191,12 +191,13 @@ struct BadEdgeList {
 class EdgeLists : public testing::TestWithParam<BadEdgeList> {};
 INSTANTIATE_TEST_SUITE_P(
     Bad, EdgeLists,
-    testing::Values(BadEdgeList{"OneWord", "ann bob\n\nann\n",
-                                "g.txt:3: \"ann\" is no edge; two users, as in \"ann bob\""},
-                    BadEdgeList{"ThreeWords", "ann,bob\nbob,ann\nann,bob,7\nann,cid\n",
-                                "g.txt:3: \"ann,bob,7\" is no edge; two users, as in \"ann bob\""},
-                    BadEdgeList{"Nothing", "# nobody\n",
-                                "g.txt: has no edges; expected lines such as \"ann bob\""}),
+    testing::Values(
+        BadEdgeList{"OneWord", "ann bob\n\nann\n",
+                    "g.txt:3: \"ann\" is not an edge; expected two users, as in \"ann bob\""},
+        BadEdgeList{"ThreeWords", "ann,bob\nbob,ann\nann,bob,7\nann,cid\n",
+                    "g.txt:3: \"ann,bob,7\" is not an edge; expected two users, as in \"ann bob\""},
+        BadEdgeList{"Nothing", "# nobody\n",
+                    "g.txt: has no edges; expected lines such as \"ann bob\""}),
     [](const auto& i) { return i.param.name; });
 
 TEST_P(EdgeLists, AreRejectedWithLineNumber) {

@@ -109,7 +109,7 @@ void parse_value(std::string_view input) {
     }
   }
   workloads::web_log_time(input);
-  metric_bound_in(input);
+  split_metric_bound(input);
   const JsonValue value = option_value(std::string{input}, "--set");
   plain_number(value);
   parse_count(value);

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "sim/engine/random.h"
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/metric_sinks.h"
 #include "tests/config/schema_check.h"
 

@@ -170,7 +170,7 @@ RC_GTEST_PROP(KaplanMeier, EqualsHistogramWithoutCensoring, ()) {
   RC_ASSERT(estimate.mean_ns() == ended.mean_ns());
 }
 
-RC_GTEST_PROP(OpenTimes, AgesAreAccurateToAThousandthOfTheRun, ()) {
+RC_GTEST_PROP(InFlightStarts, AgesAreAccurateToAThousandthOfTheRun, ()) {
   const auto intervals = *rc::gen::container<std::vector<std::pair<int, bool>>>(
       rc::gen::pair(rc::gen::inRange(0, 1 << 30), rc::gen::arbitrary<bool>()));
   const auto scale = *rc::gen::element(1, 1000);

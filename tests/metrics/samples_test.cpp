@@ -144,21 +144,21 @@ TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
   Counters node{.requests = 100, .busy_ns = 1000};
   const std::vector<LoadCounters> all{counters_in(node)};
   SkippedLoad load;
-  load.go_on(all, 5);  // there was no sample yet
+  load.extrapolate(all, 5);  // there was no sample yet
   EXPECT_EQ(node.requests, 100U);
   load.sample_begins(all);
   node = {.requests = 110, .busy_ns = 1500};
   load.sample_ends(all);
-  load.go_on(all, 0.5);
+  load.extrapolate(all, 0.5);
   EXPECT_EQ(node.requests, 115U);
   EXPECT_EQ(node.busy_ns, 1750);
   node.busy_ns = 9000;  // extra work from rebalancing
-  load.go_on(all, 3);
+  load.extrapolate(all, 3);
   EXPECT_EQ(node.requests, 140U);
   EXPECT_EQ(node.busy_ns, 9000);
   node = {};  // the warm-up has ended
   load.restart(all, 3);
-  load.go_on(all, 4);
+  load.extrapolate(all, 4);
   EXPECT_EQ(node.requests, 10U);
   EXPECT_EQ(node.busy_ns, 500);
 }

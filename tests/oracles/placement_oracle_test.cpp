@@ -311,7 +311,7 @@ TEST(RangeOracle, FollowsWeightsToWithinOneRange) {
 TEST(EveryPlacement, MovesNoLessThanLowerBound) {
   const auto from = cluster_of(10);
   for (const auto& to : {cluster_of(11), cluster_of(15), without(from, 3)}) {
-    const double lower_bound = least_fraction(from.membership, to.membership, 1);
+    const double lower_bound = min_moved_fraction(from.membership, to.membership, 1);
     for (const PlacementStrategy* s : built_in_placements()) {
       // multi_probe leaves some nodes almost empty; multi_probe_test.cpp checks its exact shares.
       if (s->name == "multi_probe") continue;

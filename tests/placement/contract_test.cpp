@@ -61,7 +61,7 @@ void expect_well_spread(const ReplicaSet& replicas, const PlacementInput& input)
 TEST_P(PlacementContract, PlacesReplicasOnDistinctNodesAndFailureDomains) {
   const auto keys = random_keys(200);
   for (const std::uint32_t nodes : {1u, 2u, 3u, 5u, 13u, 40u}) {
-    for (std::size_t replicas = 1; replicas <= kMostReplicas; ++replicas) {
+    for (std::size_t replicas = 1; replicas <= kMaxReplicas; ++replicas) {
       for (const Spread spread : kSpreads) {
         const auto input = cluster_of(nodes, replicas, spread);
         const auto placement = build(input);

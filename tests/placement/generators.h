@@ -32,7 +32,7 @@ inline PlacementInput any_input() {
         {NodeId{id}, weighted ? *rc::gen::element(0.5, 1.0, 2.0, 3.0) : 1.0,
          RackId{*rc::gen::inRange(0u, racks)}, ZoneId{*rc::gen::inRange(0u, zones)}});
   }
-  input.replicas = *rc::gen::inRange<std::size_t>(1, kMostReplicas + 1);
+  input.replicas = *rc::gen::inRange<std::size_t>(1, kMaxReplicas + 1);
   input.spread = *rc::gen::element(Spread::node, Spread::rack, Spread::zone);
   input.seed = *rc::gen::arbitrary<std::uint64_t>();
   return input;

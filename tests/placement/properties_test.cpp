@@ -40,7 +40,7 @@ RC_GTEST_PROP(PairReplicasProperties, EveryNewReplicaHasExactlyOneSource, ()) {
   const auto set = [] {
     ReplicaSet replicas;
     for (const std::uint32_t id : any_numbers(12)) {
-      if (replicas.size() < kMostReplicas) replicas.push_back(NodeId{id});
+      if (replicas.size() < kMaxReplicas) replicas.push_back(NodeId{id});
     }
     if (replicas.empty()) replicas.push_back(NodeId{1});
     return replicas;

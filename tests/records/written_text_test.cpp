@@ -67,7 +67,8 @@ TEST(WrittenText, OversizedConfigIsRejected) {
   for (int i = 0; i < 100'000; ++i) keys += fmt::format("\"k{}\": 1,\n", i);
   std::ofstream{"keys.json"} << keys + "\"system\": \"kv_store\"}";
   EXPECT_EQ(say({"check", "keys.json"}).err,
-            "shardsim: error: keys.json:2001: an object has more than 2000 keys: no config\n");
+            "shardsim: error: keys.json:2001: an object has more than 2000 keys, too many for a "
+            "config\n");
   std::ofstream{"long.json"} << "{\"name\": \"" << std::string(48 << 20, 'a') << "\"}";
   EXPECT_EQ(say({"check", "long.json"}).err,
             "shardsim: error: long.json: is longer than 8 MiB: no config\n");

@@ -20,8 +20,8 @@ constexpr std::uint16_t kKinds = 32;  // more kinds than DrawFor has
 std::vector<std::uint16_t> all_attempt_names() {
   std::vector<std::uint16_t> names;
   Attempt attempt;
-  for (std::uint32_t n = 0; n <= ClientConfig::kMostRetries; ++n) {
-    for (std::uint32_t salt = 0; salt < Salted::kMostSalts; ++salt) {
+  for (std::uint32_t n = 0; n <= ClientConfig::kMaxRetries; ++n) {
+    for (std::uint32_t salt = 0; salt < Salted::kMaxSalts; ++salt) {
       for (const bool hedge : {false, true}) {
         attempt.number = static_cast<std::uint8_t>(n);
         attempt.part = static_cast<std::uint8_t>(salt);

@@ -1,7 +1,7 @@
 // Goal: a node caches fetched objects for the TTL and loses them in a crash.
-#include "models/store/fetched.h"
-
 #include <gtest/gtest.h>
+
+#include "models/store/node_fetch_cache.h"
 
 namespace shardsim {
 namespace {

@@ -11,7 +11,7 @@
 #include <map>
 #include <string>
 
-#include "tests/store/leader_stand.h"
+#include "tests/store/leader_fixture.h"
 
 namespace shardsim {
 namespace {

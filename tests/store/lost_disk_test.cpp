@@ -2,7 +2,7 @@
 // member catches up and cannot vote until then. Method: a small cluster and single requests.
 #include <gtest/gtest.h>
 
-#include "tests/store/leader_stand.h"
+#include "tests/store/leader_fixture.h"
 
 namespace shardsim {
 namespace {

@@ -17,7 +17,7 @@
 #include "sim/cluster/system_report.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "tests/store/asked_table.h"
+#include "tests/store/test_table.h"
 #include "tests/support/built_in.h"
 #include "tests/support/choose_member.h"
 #include "tests/support/uniform_workload.h"

@@ -13,7 +13,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "tests/store/asked_table.h"
+#include "tests/store/test_table.h"
 #include "tests/support/built_in.h"
 #include "tests/support/choose_member.h"
 #include "tests/support/uniform_workload.h"

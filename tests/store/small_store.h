@@ -9,7 +9,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_report.h"
-#include "tests/store/asked_table.h"
+#include "tests/store/test_table.h"
 #include "tests/support/uniform_workload.h"
 
 namespace shardsim {

@@ -312,7 +312,7 @@ void Audit::check_no_leaked_processes(RunParts& run) {
 void Audit::check_videos(RunParts& run) {
   bool crashed = false;
   for (std::uint32_t i = 0; i < run.cluster.size(); ++i) {
-    crashed = crashed || run.cluster[NodeId{i}].life() > 0;
+    crashed = crashed || run.cluster[NodeId{i}].incarnation() > 0;
   }
   JsonSink sink;
   run.system.describe_metrics(sink);

@@ -14,9 +14,9 @@
 #include "sim/engine/process.h"
 #include "sim/scenario/run_observer.h"
 #include "tests/swarm_runs/feed_audit.h"
-#include "tests/swarm_runs/judgement.h"
-#include "tests/swarm_runs/promise.h"
+#include "tests/swarm_runs/guarantees.h"
 #include "tests/swarm_runs/video_audit.h"
+#include "tests/swarm_runs/violation.h"
 
 namespace shardsim::swarm {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/scenario/registries.h"
-#include "tests/swarm_runs/judgement.h"
+#include "tests/swarm_runs/violation.h"
 
 namespace shardsim::swarm {
 

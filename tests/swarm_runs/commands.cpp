@@ -37,11 +37,11 @@ void write_config(std::uint64_t seed) {
     for (std::uint64_t i = 0; i < kRequestsPerRun; ++i) {
       rows += fmt::format("{},k{}\n", plan.duration_us * i / kRequestsPerRun, i * i % 53);
     }
-    write_whole("trace.csv", rows);
+    write_atomically("trace.csv", rows);
     plan.set("/workload/trace",
              R"({"file": "trace.csv", "columns": {"time": "time_us", "key": "key"}})");
   }
-  write_whole("c.json", plan.text());
+  write_atomically("c.json", plan.text());
 }
 
 /// The command lines that exercise a command; all but the last one prepare its input.

@@ -81,8 +81,8 @@ Scenario read(const std::string& text) {
 }
 
 bool warns_of_overload(const Scenario& e) {
-  return std::ranges::any_of(doubts_about(e), [](const Problem& f) {
-    return f.kind == Problem::Kind::warning && f.what.find("would have to be") != std::string::npos;
+  return std::ranges::any_of(scenario_warnings(e), [](const Problem& f) {
+    return f.kind == Problem::Kind::warning && f.what.find("would need") != std::string::npos;
   });
 }
 
@@ -91,7 +91,7 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
     for (const SystemMixes& of : kSystems) {
       RandomScenario drawn{seed, of};
       const Scenario slow = read(drawn.text(100, 60));
-      const double max_throughput = run_pilot(slow, *workload_of(slow)).carried_per_s();
+      const double max_throughput = run_pilot(slow, *workload_of(slow)).max_throughput();
       const double load_factor = drawn.draw_load_factor();
       const double rate = max_throughput * load_factor;
       const std::string text = drawn.text(rate, std::clamp(50'000 / rate, 1.0, 10.0));
@@ -102,10 +102,10 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
       const double max_utilization =
           numbers_of(run_scenario(e, {.chance = false}).metrics).at("/metrics/hotspot/node/max");
       // Between these utilizations, saturation depends on random variation.
-      if (pilot.most_busy() < 0.85) {
-        EXPECT_NEAR(max_utilization / pilot.most_busy(), 1, 0.15);
+      if (pilot.max_utilization() < 0.85) {
+        EXPECT_NEAR(max_utilization / pilot.max_utilization(), 1, 0.15);
         EXPECT_FALSE(warns_of_overload(e));
-      } else if (pilot.most_busy() > 1.15) {
+      } else if (pilot.max_utilization() > 1.15) {
         EXPECT_GT(max_utilization, 0.9);
         EXPECT_TRUE(warns_of_overload(e));
       }
@@ -125,7 +125,7 @@ TEST(BestSlow, LowerBoundNeverExceedsMeasuredImbalance) {
       const RandomScenario drawn{seed, of};
       const Scenario slow = read(drawn.text(100, 60));
       const Pilot pilot = run_pilot(slow, *workload_of(slow));
-      const double rate = 0.3 * pilot.carried_per_s();
+      const double rate = 0.3 * pilot.max_throughput();
       const double requests = std::min(20'000.0, 1e6 / pilot.events_of_request);
       const std::string text = drawn.text(rate, std::max(0.001, requests / rate));
       for (const char* strategy : {"modulo", "ring", "bounded_load"}) {
@@ -158,7 +158,7 @@ TEST(Pilot, DetectsServiceTimeAboveClientTimeout) {
       {"get": "2s"}}}, "workload": {"arrivals": {"process": "closed_loop", "clients": 1},
       "mix": {"get": 1}}, "clients": {"timeout": "1s"}})");
   EXPECT_EQ(run_pilot(e, *workload_of(e)).too_late, (std::vector<double>{1, 0, 0, 0, 0, 0, 0}));
-  EXPECT_NEAR(times_without_waiting(e).front(), 2, 0.02);
+  EXPECT_NEAR(unloaded_latencies(e).front(), 2, 0.02);
 }
 
 }  // namespace

@@ -210,7 +210,7 @@ TEST(Samples, LongRunIsSampledUnlessItNeedsEveryRequest) {
     const Scenario& e = config.scenario(0);
     const std::unique_ptr<Workload> workload = workload_of(e);
     const RunEstimate expected = estimate(e, *workload);
-    return plan_samples(e, *workload, expected.whole, kUsualSamples);
+    return plan_samples(e, *workload, expected.whole, kFirstPassSamples);
   };
   const char* day = R"("workload": {"arrivals": {"rate": "30k/s"}})";
   EXPECT_FALSE(plan_of(day).samples.empty());
@@ -245,7 +245,7 @@ TEST(Samples, AreRejectedWhereSamplingWouldBiasResults) {
       "workload": {"arrivals": {"rate": "2k/s"}})"};
   EXPECT_NE(rejection_message(analytics, "\"1M\"").find("users are counted"), std::string::npos);
   const Case clients{"clients", R"("workload": {"arrivals": {"process": "closed_loop"}})"};
-  EXPECT_NE(rejection_message(clients, "\"1M\"").find("clients wait for each answer"),
+  EXPECT_NE(rejection_message(clients, "\"1M\"").find("clients run in a closed loop"),
             std::string::npos);
   const Case planned{"planned", R"("workload": {DAY}, CLUSTER,
       "store": {"placement": "range", "rebalance": {"planner": "threshold", "by": "load"}})"};
@@ -259,7 +259,7 @@ TEST(Samples, AreRejectedWhereSamplingWouldBiasResults) {
   const Case disk{"disk",
                   R"("workload": {DAY}, "events": [{"at": "1min", "crash": [3], "for": "5s"}],
       "cluster": {"nodes": 8, "node": {"memory": "10MiB", "disk": {}}})"};
-  EXPECT_NE(rejection_message(disk, "\"1M\"").find("an empty memory"), std::string::npos);
+  EXPECT_NE(rejection_message(disk, "\"1M\"").find("a cold cache"), std::string::npos);
 }
 
 // A get costs 500 us at one replica in each of three zones, and 50 us at its coordinator. One zone
@@ -270,7 +270,7 @@ constexpr const char* kEvening = R"(CLUSTER, "workload": {"keys": {"distribution
 
 TEST(Samples, OverloadErrorGivesStartTimeAndSustainableRate) {
   const std::string expected = rejection_message({"evening", kEvening}, "\"5M\"");
-  EXPECT_NE(expected.find("overloaded from 4m 00s of the run on"), std::string::npos) << expected;
+  EXPECT_NE(expected.find("overloaded from 4m 00s into the run"), std::string::npos) << expected;
   const std::string before_rate = "a rate of at most ";
   const std::size_t rate = expected.find(before_rate);
   ASSERT_NE(rate, std::string::npos) << expected;
@@ -282,7 +282,7 @@ TEST(Samples, AreRejectedForNodeReplacementAndNewWindows) {
       "store": {"replication": {"read_from": "quorum", "hinted_handoff": true},
                 "rebalance": {"replace_after": "30s"}},
       "events": [{"at": "1min", "crash": [3]}])"};
-  EXPECT_NE(rejection_message(replaced, "\"4M\"").find("nodes that stay away are replaced"),
+  EXPECT_NE(rejection_message(replaced, "\"4M\"").find("down nodes are replaced"),
             std::string::npos);
   const Case windows{"windows", R"("system": "time_series", CLUSTER, "workload": {DAY},
       "time_series": {"partition_by": "window", "new_windows": "least_data"})"};
@@ -356,7 +356,7 @@ TEST(Samples, SupportSystemsWrittenAgainstLegacyApi) {
 TEST(Samples, RejectTooSmallEventBudget) {
   const Case fast{"fast", R"("workload": {"arrivals": {"rate": "100k/s"}},
       "cluster": {"nodes": 100})"};
-  EXPECT_NE(rejection_message(fast, "\"1M\"").find("with which nothing is sure; at least"),
+  EXPECT_NE(rejection_message(fast, "\"1M\"").find("too few for a reliable estimate; at least"),
             std::string::npos);
 }
 

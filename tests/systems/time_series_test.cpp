@@ -8,7 +8,7 @@
 #include <fstream>
 #include <set>
 
-#include "models/time_series/point_places.h"
+#include "models/time_series/point_layout.h"
 #include "models/time_series/time_series_config.h"
 #include "tests/cli/built_in.h"
 #include "tests/systems/system_run.h"

@@ -78,7 +78,8 @@ TEST(RateSteps, FileErrorsNameTheLine) {
   };
   EXPECT_EQ(error("03/04/2024,5\n04/04/2024,6\n"),
             "/workload/arrivals/rate: day.csv:2: column \"time\": \"03/04/2024\" is 3 Apr 2024 or "
-            "4 Mar 2024, and no other row tells which; write dates as 2024-04-03, and numbers as "
+            "4 Mar 2024, and no other row resolves the ambiguity; write dates as 2024-04-03, and "
+            "numbers as "
             "1234.5");
   EXPECT_EQ(error("0,5\n60,6\n30,7\n"),
             "/workload/arrivals/rate: day.csv:4: 30 is not later than the previous row's time");
@@ -89,7 +90,8 @@ TEST(RateSteps, InvalidStepsAreRejected) {
     const Section section{"{\"arrivals\": {\"rate\": " + rate + "}}"};
     return section.report.errors.empty() ? "" : section.report.errors[0].text();
   };
-  EXPECT_EQ(error("[]"), "c.json:1: /arrivals/rate: there is no step; at least one, at 0s");
+  EXPECT_EQ(error("[]"),
+            "c.json:1: /arrivals/rate: the list of steps is empty; give at least one, at 0s");
   EXPECT_EQ(error(R"([["1s", 5]])"),
             "c.json:1: /arrivals/rate: the first step must be at 0s, when the run begins");
   EXPECT_EQ(error(R"([["0s", 5], ["0s", 7]])"),

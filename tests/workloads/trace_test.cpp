@@ -386,8 +386,9 @@ TEST(Trace, InfersDateFormatFromOtherRowsAndRejectsAmbiguity) {
   EXPECT_EQ(build_error(trace_section("t.csv",
                                       R"("columns": {"time": "t", "key": "k", "value_size": "s"})"),
                         folder.path()),
-            "t.csv:2: column \"s\": \"1.000\" is 1 or 1000, and no other row tells which; write "
-            "numbers without marks between their thousands");
+            "t.csv:2: column \"s\": \"1.000\" is 1 or 1000, and no other row resolves the "
+            "ambiguity; write "
+            "numbers without thousands separators");
 }
 
 TEST(Trace, NewlineInQuotedFieldDoesNotStartARow) {
@@ -521,7 +522,7 @@ TEST(Trace, RejectsMissingEmptyAndMismatchedFiles) {
 
 TEST(Trace, LinesOfAnyLengthTakeBoundedMemory) {
   const Folder folder;
-  const std::string longest(LineReader::kLongest, 'k');
+  const std::string longest(LineReader::kMaxLineBytes, 'k');
   const std::string file =
       folder.file("long.csv", "t,k\n1,a\n2," + longest + longest + longest + "\n3," +
                                   longest.substr(0, 900'000) + "\n4,b\n5," + longest + longest);
@@ -539,7 +540,7 @@ TEST(Trace, RejectsDevicesAndFilesWithEndlessLines) {
   EXPECT_EQ(build_error(trace_section("/dev/zero"), ""),
             "/dev/zero: is a device, not a file: it may have no end");
   const Folder folder;
-  const std::string endless(LineReader::kEndless + 2 * LineReader::kLongest, '\0');
+  const std::string endless(LineReader::kMaxSkippedBytes + 2 * LineReader::kMaxLineBytes, '\0');
   folder.file("zeros.csv", "t,k\n1,a\n" + endless);
   folder.file("zeros.csv.zst", compressed("t,k\n1,a\n" + endless));
   for (const std::string file : {"zeros.csv", "zeros.csv.zst"}) {

@@ -13,7 +13,7 @@
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
 #include "sim/records/names.h"
-#include "sim/records/table_look.h"
+#include "sim/records/table_preview.h"
 #include "sim/records/table_reader.h"
 #include "workloads/fit/key_census.h"
 #include "workloads/fit/size_profile.h"
@@ -50,21 +50,21 @@ bool is_id_column_of(std::string_view column, const std::string& document) {
 /// Guesses the columns that the user did not name.
 class ColumnGuesser {
  public:
-  ColumnGuesser(const FileQuestion& question, const TableLook& look)
+  ColumnGuesser(const FitFileRequest& question, const TablePreview& look)
       : question_(question), look_(look) {}
 
   std::string time() const {
     if (!question_.time.empty()) return question_.time;
-    const auto named = [](const ColumnLook& c) { return c.has_word(kTimeWords); };
+    const auto named = [](const ColumnPreview& c) { return c.has_word(kTimeWords); };
     for (const bool by_name : {true, false}) {
-      const ColumnLook* best = nullptr;  // the column that is filled in the most rows
-      for (const ColumnLook& c : look_.columns) {
+      const ColumnPreview* best = nullptr;  // the column that is filled in the most rows
+      for (const ColumnPreview& c : look_.columns) {
         const bool more = best == nullptr || c.filled > best->filled;
         if (c.filled > 0 && c.dates && named(c) == by_name && more) best = &c;
       }
       if (best != nullptr) return best->name;
     }
-    for (const ColumnLook& c : look_.columns) {
+    for (const ColumnPreview& c : look_.columns) {
       if (c.filled > 0 && c.numbers && named(c)) return c.name;
     }
     return "";
@@ -72,34 +72,34 @@ class ColumnGuesser {
   std::string key(const std::string& time) const {
     if (!question_.key.empty()) return question_.key;
     for (const std::string& word : question_.key_words) {
-      const ColumnLook* best = nullptr;
-      for (const ColumnLook& c : look_.columns) {
+      const ColumnPreview* best = nullptr;
+      for (const ColumnPreview& c : look_.columns) {
         if (c.name == time || c.filled == 0 || !c.has_word(word)) continue;
         const bool better = best != nullptr && c.has_word("id") && !best->has_word("id");
         if (best == nullptr || better) best = &c;
       }
       if (best != nullptr) return best->name;
     }
-    for (const ColumnLook& c : look_.columns) {
+    for (const ColumnPreview& c : look_.columns) {
       const bool name = !c.numbers || (c.whole && c.has_word(kIdWords));
-      if (c.name != time && name && !c.dates && c.comes_again()) return c.name;
+      if (c.name != time && name && !c.dates && c.has_repeats()) return c.name;
     }
     // With very many keys, the first rows may contain no repeated key.
-    for (const ColumnLook& c : look_.columns) {
+    for (const ColumnPreview& c : look_.columns) {
       if (c.name != time && !c.numbers && !c.dates) return c.name;
     }
     return "";
   }
   std::string size() const {
     if (!question_.size.empty()) return question_.size;
-    for (const ColumnLook& c : look_.columns) {
+    for (const ColumnPreview& c : look_.columns) {
       if (c.filled > 0 && c.whole && c.has_word(kSizeWords)) return c.name;
     }
     return "";
   }
   std::string operation(const std::string& key) const {
     if (!question_.operation.empty()) return question_.operation;
-    for (const ColumnLook& c : look_.columns) {
+    for (const ColumnPreview& c : look_.columns) {
       const bool few = c.filled > 0 && c.values.size() <= 20 && !c.numbers && !c.dates;
       const bool operation = c.has_word(kOperationWords) && !c.has_word(kShopWords);
       if (c.name != key && few && operation) return c.name;
@@ -113,7 +113,7 @@ class ColumnGuesser {
     // Shopify's export calls the order id "Name".
     const bool shopify = look_.named("lineitem") < look_.columns.size();
     for (const char* document : {"order", "invoice", "receipt"}) {
-      for (const ColumnLook& c : look_.columns) {
+      for (const ColumnPreview& c : look_.columns) {
         const bool id = is_id_column_of(c.name, document) || (shopify && c.name == "Name");
         if (id && c.name != key && c.values.size() > 1) return c.name;
       }
@@ -127,11 +127,11 @@ class ColumnGuesser {
   }
 
  private:
-  const FileQuestion& question_;
-  const TableLook& look_;
+  const FitFileRequest& question_;
+  const TablePreview& look_;
 };
 
-void find_columns(const FileQuestion& question, const TableLook& look, TraceColumns& columns) {
+void find_columns(const FitFileRequest& question, const TablePreview& look, TraceColumns& columns) {
   const ColumnGuesser guess{question, look};
   columns.time = guess.time();
   if (columns.time.empty()) guess.throw_missing_column("times", "--time");
@@ -143,9 +143,9 @@ void find_columns(const FileQuestion& question, const TableLook& look, TraceColu
 }
 
 /// Classifies a table that has a header.
-FileKind kind_of_table(const FileQuestion& question, const TableLook& look) {
+FileKind kind_of_table(const FitFileRequest& question, const TablePreview& look) {
   const auto has = [&](std::string_view name) {
-    return std::ranges::count(look.columns, name, &ColumnLook::name) > 0;
+    return std::ranges::count(look.columns, name, &ColumnPreview::name) > 0;
   };
   if (!question.time.empty() || !question.key.empty()) return FileKind::table;
   if (has("video") && has("creator") && has("tags")) return FileKind::videos;
@@ -156,9 +156,9 @@ FileKind kind_of_table(const FileQuestion& question, const TableLook& look) {
 }
 
 /// Classifies a list without a header. Throws UsageError if its kind is ambiguous.
-FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
-  const std::vector<ColumnLook>& columns = look.columns;
-  const auto is_name = [](const ColumnLook& c) { return !c.numbers && !c.dates; };
+FileKind kind_of_list(const FitFileRequest& question, const TablePreview& look) {
+  const std::vector<ColumnPreview>& columns = look.columns;
+  const auto is_name = [](const ColumnPreview& c) { return !c.numbers && !c.dates; };
   if (columns.size() == 1) {
     const bool words = std::ranges::none_of(
         columns[0].values, [](const std::string& text) { return text.find(' ') != text.npos; });
@@ -173,7 +173,7 @@ FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
     const bool users = std::ranges::any_of(columns[0].values, [&](const std::string& name) {
       return columns[1].values.contains(name);
     });
-    const bool numbers = columns[0].whole && columns[1].whole && columns[0].comes_again();
+    const bool numbers = columns[0].whole && columns[1].whole && columns[0].has_repeats();
     if ((users && is_name(columns[0]) && is_name(columns[1])) || numbers) {
       return FileKind::followers;
     }
@@ -186,7 +186,7 @@ FileKind kind_of_list(const FileQuestion& question, const TableLook& look) {
 
 }  // namespace
 
-FileLayout find_layout(const FileQuestion& question) {
+FileLayout find_layout(const FitFileRequest& question) {
   LineReader lines{question.file, question.file};
   FileLayout layout;
   layout.trace.file = question.file;
@@ -205,8 +205,8 @@ FileLayout find_layout(const FileQuestion& question) {
                             .client = "method"};
     return layout;
   }
-  const TableLook look = look_at_table(lines);
-  const std::vector<ColumnLook>& columns = look.columns;
+  const TablePreview look = preview_table(lines);
+  const std::vector<ColumnPreview>& columns = look.columns;
   if (columns.empty()) throw UsageError(fmt::format("{}: the file has no rows", question.file));
   if (columns.size() == 7 && look.separator == ',' && columns[0].numbers && !columns[5].numbers &&
       columns[6].numbers && !look.names) {
@@ -223,7 +223,7 @@ FileLayout find_layout(const FileQuestion& question) {
     throw UsageError(fmt::format("{}: there is a header, {}, but no row below it", question.file,
                                  look.names_text()));
   }
-  for (const ColumnLook& c : columns) layout.columns.push_back(c.name);
+  for (const ColumnPreview& c : columns) layout.columns.push_back(c.name);
   if (layout.kind == FileKind::table) {
     layout.trace.has_columns = true;
     find_columns(question, look, layout.trace.columns);
@@ -324,8 +324,9 @@ void read_list(const FileLayout& layout, FileCounts& c) {
   } else {
     TableReader videos{file, file, "catalogue", {"creator"}};
     for (auto found = videos.next(); found != TableReader::Found::end; found = videos.next()) {
-      const std::string_view creator =
-          found == TableReader::Found::row ? trimmed_field(videos.fields()[videos.place(0)]) : "";
+      const std::string_view creator = found == TableReader::Found::row
+                                           ? trimmed_field(videos.fields()[videos.column_index(0)])
+                                           : "";
       if (!creator.empty()) {
         c.keys.add(creator);
       } else {
@@ -393,7 +394,7 @@ double FileFacts::Times::mean_rate() const {
   return counted / seconds;
 }
 
-FileFacts look_at_file(const FileQuestion& question) {
+FileFacts look_at_file(const FitFileRequest& question) {
   using namespace workloads;
   const FileLayout layout = find_layout(question);
   FileCounts c;

@@ -20,13 +20,13 @@ struct FileLayout {
 
 /// Detects the kind of a file from its first rows, and guesses the columns that `question` does not
 /// name. Throws UsageError if a column is missing or the kind is ambiguous.
-FileLayout find_layout(const FileQuestion& question);
+FileLayout find_layout(const FitFileRequest& question);
 
 }  // namespace shardsim::workloads
 
 namespace shardsim {
 
 /// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
-FileFacts look_at_file(const FileQuestion& question);
+FileFacts look_at_file(const FitFileRequest& question);
 
 }  // namespace shardsim

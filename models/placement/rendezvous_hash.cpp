@@ -1,4 +1,4 @@
-#include "models/placement/election.h"
+#include "models/placement/rendezvous_hash.h"
 
 #include <algorithm>
 #include <array>
@@ -99,7 +99,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   };
   const SpreadRule& rule = choice.rule();
   const std::size_t need = rule.copies() - choice.size();
-  std::array<Candidate, kMostReplicas> best;  // in ascending order of cost
+  std::array<Candidate, kMaxReplicas> best;  // in ascending order of cost
   std::size_t found = 0;
   typename Costs::Cost limit = Costs::kMaxCost;
   auto bound = Costs::bound(limit);

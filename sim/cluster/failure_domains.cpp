@@ -1,4 +1,4 @@
-#include "sim/cluster/places.h"
+#include "sim/cluster/failure_domains.h"
 
 #include <fmt/format.h>
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/engine/random.h"
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 
 namespace shardsim {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/engine/random.h"
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 
 namespace shardsim {
 namespace {
@@ -43,7 +43,7 @@ class IdealHash {
     const auto usable =
         static_cast<std::size_t>(std::ranges::count_if(weights_, [](double w) { return w > 0; }));
     replicas_ =
-        sets_.empty() ? std::min({rules.copies, usable, kMostReplicas}) : rules.sets[0].size();
+        sets_.empty() ? std::min({rules.copies, usable, kMaxReplicas}) : rules.sets[0].size();
     per_domain_ = replicas_per_domain(nodes_in_, replicas_);
   }
   std::size_t copies() const { return replicas_; }
@@ -135,7 +135,7 @@ class IdealHash {
   std::size_t replicas_{};
   ReplicasPerDomain per_domain_{};
   // State of the key being placed.
-  std::array<std::uint32_t, kMostReplicas> chosen_{};
+  std::array<std::uint32_t, kMaxReplicas> chosen_{};
   std::size_t size_{};
   std::vector<std::size_t> replicas_in_{};  ///< by failure domain
   std::size_t domains_with_extra_{};        ///< domains with more than per_domain_.whole replicas

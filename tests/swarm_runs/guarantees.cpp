@@ -1,4 +1,4 @@
-#include "tests/swarm_runs/promise.h"
+#include "tests/swarm_runs/guarantees.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "sim/records/table_look.h"
+#include "sim/records/table_preview.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

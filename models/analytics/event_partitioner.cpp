@@ -1,4 +1,4 @@
-#include "models/analytics/event_places.h"
+#include "models/analytics/event_partitioner.h"
 
 #include <algorithm>
 #include <bit>

@@ -11,7 +11,7 @@
 #include "models/placement/registry.h"
 #include "models/store/leader_based.h"
 #include "sim/cluster/fault_config.h"
-#include "tests/store/asked_table.h"
+#include "tests/store/test_table.h"
 #include "tests/support/choose_member.h"
 #include "tests/support/uniform_workload.h"
 
@@ -100,11 +100,11 @@ class LeaderFixture {
     attempt.request.key = key;
     attempt.request.value_size = Bytes{1000};
     const Route route = table_->route(key);
-    const std::uint32_t incarnation = cluster_->operator[](to).life();
+    const std::uint32_t incarnation = cluster_->operator[](to).incarnation();
     Reply reply;
     reply = co_await table_->execute(write, to, attempt, route);
     // A node that has crashed meanwhile sends no reply.
-    if (reply.silent() || cluster_->operator[](to).life() != incarnation) co_return;
+    if (reply.silent() || cluster_->operator[](to).incarnation() != incarnation) co_return;
     (write ? puts : gets).push_back({simulation_.now(), key, reply});
   }
   /// Sends Poisson arrivals at `rate` requests/s to live nodes, until `end`.

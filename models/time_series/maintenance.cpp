@@ -1,4 +1,4 @@
-#include "models/time_series/upkeep.h"
+#include "models/time_series/maintenance.h"
 
 #include <algorithm>
 #include <utility>
@@ -22,7 +22,7 @@ Duration PointMaintenance::rewrite_cost(const ServiceConfig& service,
   const double points = static_cast<double>(size.count) * config.compression /
                         static_cast<double>(TimeSeriesConfig::kPoint.count);
   const double reading = points * static_cast<double>(service.scan_row.mean().count());
-  return Duration{rounded_at_most(reading, Durations::kLongest.count())} + service.writing(size);
+  return Duration{round_capped(reading, Durations::kLongest.count())} + service.writing(size);
 }
 
 Bytes PointMaintenance::bytes_per_slice(const ServiceConfig& service,
@@ -57,12 +57,12 @@ Process PointMaintenance::merge_later(Key record, std::uint64_t block) {
 }
 
 Process PointMaintenance::merge_at(NodeId node) {
-  const std::uint32_t incarnation = points_.shards().cluster()[node].life();
+  const std::uint32_t incarnation = points_.shards().cluster()[node].incarnation();
   for (Bytes left = block_; left > Bytes{0};) {
     const Bytes part = std::min(left, slice_bytes_);
     const bool done = co_await rewrite(node, part);
     // Abandon the merge after a crash; retry later if the node's queue was full.
-    if (points_.shards().cluster()[node].life() != incarnation) co_return;
+    if (points_.shards().cluster()[node].incarnation() != incarnation) co_return;
     if (done) left = left - part;
     if (!done) co_await simulation().delay(kMaintenanceRetryDelay);
   }

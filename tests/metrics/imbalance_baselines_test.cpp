@@ -1,6 +1,6 @@
 // Goal: no placement beats imbalance_lower_bound(), and the bound is tight if loads divide evenly.
 // Method: exhaustive search for small cases, and closed forms for the others.
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/metrics/best.h"
+#include "sim/metrics/imbalance_baselines.h"
 
 #include <algorithm>
 #include <cmath>

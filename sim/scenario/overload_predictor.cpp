@@ -1,4 +1,4 @@
-#include "sim/scenario/busy_times.h"
+#include "sim/scenario/overload_predictor.h"
 
 #include <algorithm>
 #include <cmath>

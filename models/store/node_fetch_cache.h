@@ -32,7 +32,7 @@ class NodeFetchCache {
     if (!on()) return nullptr;
     const Slot& slot = slot_of(node, hash);
     const bool has =
-        slot.hash == hash && slot.incarnation == cluster_[node].life() && now < slot.until;
+        slot.hash == hash && slot.incarnation == cluster_[node].incarnation() && now < slot.until;
     return has ? &slot.newest : nullptr;
   }
   /// Caches an object fetched at `fetched_at`, unless it is cached already.
@@ -43,7 +43,7 @@ class NodeFetchCache {
   }
   /// Overwrites an entry and restarts its TTL; for append-only objects such as logs.
   void renew(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
-    if (on()) slot_of(node, hash) = {hash, fetched_at + ttl_, newest, cluster_[node].life()};
+    if (on()) slot_of(node, hash) = {hash, fetched_at + ttl_, newest, cluster_[node].incarnation()};
   }
 
  private:

@@ -1,5 +1,5 @@
 // Weighted rendezvous hashing: portable_log(), ranking, and movement on weight changes.
-#include "models/placement/election.h"
+#include "models/placement/rendezvous_hash.h"
 
 #include <gtest/gtest.h>
 

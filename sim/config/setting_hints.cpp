@@ -1,4 +1,4 @@
-#include "sim/config/signposts.h"
+#include "sim/config/setting_hints.h"
 
 #include <fmt/format.h>
 
