@@ -1,6 +1,6 @@
 # A header that has moved since a release is still found at its old path, where a short header includes
 # the new one. Each line of moved_headers.txt has both paths. Headers of the tools also give what they
-# declare its earlier names.
+# declare its released names, from sim/compat.
 file(STRINGS cmake/moved_headers.txt moved_headers)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/moved_headers.txt)
 foreach(paths IN LISTS moved_headers)
@@ -10,6 +10,8 @@ foreach(paths IN LISTS moved_headers)
   set(content "#pragma once\n\n#include \"${CMAKE_MATCH_2}\"\n")
   if(old_path MATCHES "^sim/(cli|evidence|experiment|search|sweep|trace)/")
     string(APPEND content "#include \"sim/compat/first_release.h\"\n")
+  elseif(old_path MATCHES "^sim/tools/" AND NOT paths MATCHES " sim/compat/")
+    string(APPEND content "#include \"sim/compat/tools.h\"\n")
   endif()
   file(CONFIGURE OUTPUT ${forwarding_header} CONTENT "${content}")
   if(SHARDSIM_INSTALL)

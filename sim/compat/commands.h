@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/compat/tools.h"
 #include "sim/tools/cli/main_command.h"
 #include "sim/tools/cli/run_config.h"
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/compat/tools.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/load_curve.h"
@@ -28,13 +29,12 @@
 #include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/answer_template.h"
 #include "sim/tools/stats/slo.h"
-#include "sim/tools/sweep/run_points.h"
 #include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 
-// Earlier names of types and functions, for programs that still use them. The headers at earlier
-// paths include this one; see cmake/moved_headers.cmake.
+// Names of the first release. The forwarding headers at its paths include this one; see
+// cmake/moved_headers.cmake.
 
 using Experiment = Scenario;
 inline RunResult run_experiment(const Experiment& experiment, const RunOptions& options = {}) {
@@ -67,7 +67,10 @@ inline std::string hash_of_result(const std::filesystem::path& file) {
   return result_model(file) == kModelVersion ? result_config_hash(file) : "";
 }
 inline bool is_there(const ConfigFile& config, std::size_t point, const SweepOptions& options) {
-  return results_there(config, {point}, options)[point];
+  Scenario scenario = config.scenario(point);
+  return !options.fresh && options.csv.empty() &&
+         result_config_hash(options.folder / result_name(config, point)) ==
+             config_hash(resolved_config(scenario), scenario.content_hash());
 }
 inline std::string percentile_words(const std::string& step) {
   return step.starts_with("p999") ? "p99." + step.substr(3) : step;
@@ -159,7 +162,8 @@ inline std::vector<Expectation> usual_objective(const ConfigFile& config) {
   all[0].metric = kFailedShare;
   all[0].at_most = kUsualFailures;
   constexpr double kIdle = 0.02;
-  for (const auto& [name, value] : dial.run(kIdle * dial.full())) {
+  const Numbers idle = dial.run(kIdle * dial.full()).metrics.numbers();
+  for (const auto& [name, value] : idle) {
     if (!name.starts_with("/metrics/ops/") || !name.ends_with("/latency_us/p99")) continue;
     if (!std::isfinite(value)) continue;
     all.emplace_back();

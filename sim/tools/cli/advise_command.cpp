@@ -245,8 +245,8 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
   const bool changed = found.best != found.as_it_is;
   std::string file;
   if (changed || a.json || !a.write.empty()) {
-    write_whole(path, advice_text(config, found, path,
-                                  a.objective.empty() ? config.objective : a.objective));
+    write_atomically(path, advice_text(config, found, path,
+                                       a.objective.empty() ? config.objective : a.objective));
     file = path.string();
   }
   const std::string answer = advice_answer(found, config.points.front().values);

@@ -17,6 +17,7 @@
 #include "sim/tools/cli/command.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/output/table.h"
@@ -105,13 +106,13 @@ struct Leader {
   bool sure{};
 };
 Leader leader_at(const Breakeven& found, std::size_t value) {
-  const std::vector<Figure>& figures = found.figures[value];
+  const std::vector<Estimate>& figures = found.figures[value];
   const double sign = found.more_is_better ? -1 : 1;
   std::vector<std::size_t> order(figures.size());
   std::iota(order.begin(), order.end(), 0U);
   std::ranges::stable_sort(order, {}, [&](std::size_t p) { return sign * figures[p].value; });
-  const Figure& best = figures[order[0]];
-  const Figure& next = figures[order[1]];
+  const Estimate& best = figures[order[0]];
+  const Estimate& next = figures[order[1]];
   return {order[0], std::abs(best.value - next.value) > best.within + next.within};
 }
 
@@ -155,7 +156,7 @@ std::string table_of(const Breakeven& found, const BreakevenOptions& options,
   TextTable table{columns};
   for (std::size_t i = 0; i < found.values.size(); ++i) {
     std::vector<std::string> row{shown(options, found.values[i])};
-    for (const Figure& f : found.figures[i]) row.push_back(readable_figure(options.metric, f));
+    for (const Estimate& f : found.figures[i]) row.push_back(readable_figure(options.metric, f));
     table.row(std::move(row));
   }
   return table.text(t, 2);
@@ -166,7 +167,7 @@ Json json_of(const Breakeven& found, const BreakevenOptions& options, const std:
   for (std::size_t i = 0; i < found.values.size(); ++i) {
     Json figures = Json::array();
     for (std::size_t p = 0; p < found.points.size(); ++p) {
-      const Figure& f = found.figures[i][p];
+      const Estimate& f = found.figures[i][p];
       figures.push_back({{"name", selection_text(found.points[p])},
                          {"value", json_of_number(f.value)},
                          {"within", json_of_number(f.within)}});
@@ -194,7 +195,7 @@ void add_compared(const Breakeven& found, const BreakevenOptions& options, const
                   Json& compared) {
   for (std::size_t i = 0; i < found.values.size(); ++i) {
     for (std::size_t p = 0; p < found.points.size(); ++p) {
-      const Figure& f = found.figures[i][p];
+      const Estimate& f = found.figures[i][p];
       Json values{{"/strategy", selection_text(found.points[p])}};
       values[options.setting] = Json::parse(fmt::format("{}", found.values[i]));  // 4, not 4.0
       values.update(at);
@@ -212,11 +213,11 @@ void add_compared(const Breakeven& found, const BreakevenOptions& options, const
 void write_for_report(const std::string& file, const ConfigFile& config, const std::string& answer,
                       Json compared, Json turns) {
   if (file.empty()) return;
-  write_whole(file, report_file_of({{"name", config.name},
-                                    {"question", "Where does another one become the best?"},
-                                    {"answer", answer},
-                                    {"compared", std::move(compared)},
-                                    {"turns", std::move(turns)}}));
+  write_atomically(file, report_file_of({{"name", config.name},
+                                         {"question", "Where does another one become the best?"},
+                                         {"answer", answer},
+                                         {"compared", std::move(compared)},
+                                         {"turns", std::move(turns)}}));
 }
 
 /// A row of the map, which has the search along the first setting at one value of the second.
@@ -332,7 +333,12 @@ int find_breakeven(const Session& session, const BreakevenArguments& a) {
                     "can turn",
                     config.file));
   }
-  options.metric = a.metric.empty() ? config.named_metrics().front() : metric_pointer(a.metric);
+  ConfigFile without_slo = config;
+  without_slo.objective.clear();
+  const std::vector<std::string> named = without_slo.requested_metrics();
+  options.metric = !a.metric.empty() ? named_metric(a.metric)
+                   : named.empty()   ? kP99
+                                     : named.front();
   if (!a.out.empty()) check_writable(a.out);
   const Terminal& t = session.terminal;
   ProgressBar progress{t, a.quiet};

@@ -158,7 +158,7 @@ Json load_of(const ConfigFile& config, const Capacities& found, const CapacityOp
           {{"rate_per_s", json_of_number(at.rate_per_s)}, {"latency_us", std::move(latencies)}});
     }
   }
-  return {{"today", json_of_number(LoadDial{config, 0}.rate())},
+  return {{"today", json_of_number(LoadProbe{config, 0}.rate())},
           {"bounds", std::move(bounds)},
           {"designs", std::move(designs)}};
 }
@@ -394,10 +394,10 @@ int find_capacity(const Session& session, const CapacityArguments& a) {
   const Sought& sought = options.rate ? kNodes : kRates;
   const std::string answer = capacity_answer(found, sought, options);
   if (!a.out.empty()) {
-    write_whole(a.out, report_file_of({{"name", config.name},
-                                       {"question", "How much load does it carry?"},
-                                       {"answer", answer},
-                                       {"load", load_of(config, found, options)}}));
+    write_atomically(a.out, report_file_of({{"name", config.name},
+                                            {"question", "How much load does it carry?"},
+                                            {"answer", answer},
+                                            {"load", load_of(config, found, options)}}));
     progress.clear();
   }
   if (a.json) {

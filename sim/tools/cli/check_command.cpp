@@ -99,15 +99,16 @@ void add_estimate(Findings& findings, const ConfigFile& config,
   constexpr double kShortS = 1;
   const bool counts = findings.estimated && config.runs() > 1 && first.reference_s < kShortS &&
                       first.pilot.build_s < kShortS / 10;
-  const double end_s = counts ? empty_run_s(config.scenario(0), {}) : 0;
+  const double end_s = counts ? run_overhead_s(config.scenario(0), {}) : 0;
   for (const RunEstimate& cost : points) {
-    seconds.insert(seconds.end(), config.replications, cost.takes_s + end_s);
+    const double search_s = max_throughput_search_s(config, seconds.size());
+    seconds.insert(seconds.end(), config.replications, cost.takes_s + end_s + search_s);
     bytes.insert(bytes.end(), config.replications, cost.memory_bytes);
     findings.events += config.replications * cost.events;
     requests += config.replications * cost.requests;
   }
   if (!config.replications_given) {
-    findings.most_runs = most_runs(config.points.size(), requests);
+    findings.most_runs = max_replications(config.points.size(), requests);
     findings.fewest_runs = looks_until(findings.most_runs).front();
   }
   add_costs(findings, seconds, bytes);
@@ -117,8 +118,9 @@ Findings findings_of(const Session& session, const CheckArguments& a, const std:
   Findings findings;
   findings.file = file;
   try {
-    const ConfigFile config = load_config(config_meant(file, &session.terminal),
-                                          {.set = a.set, .seed = a.seed}, session.registries);
+    const ConfigFile config = load_config(
+        config_meant(file, &session.terminal),
+        {.set = a.set, .seed = a.seed, .built_in = names_built_in(file)}, session.registries);
     findings.runs = config.runs();
     for (const Problem& p : config.without_effect) {
       findings.problems.push_back({p});

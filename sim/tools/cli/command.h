@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "sim/scenario/registries.h"
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/output/document.h"
 
 namespace CLI {  // NOLINT(readability-identifier-naming): the library's own name
 class App;
@@ -17,6 +17,15 @@ struct Session {
   const Registries& registries;
   const Terminal& terminal;
 };
+
+inline void print(const Session& session, const Document& document,
+                  Verbosity level = Verbosity::normal) {
+  session.terminal.out << document.render(session.terminal, level);
+}
+
+inline Verbosity verbosity_of(bool quiet, bool verbose = false) {
+  return quiet ? Verbosity::quiet : verbose ? Verbosity::verbose : Verbosity::normal;
+}
 
 // The exit statuses of the program.
 inline constexpr int kGood = 0;

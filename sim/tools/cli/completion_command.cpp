@@ -9,7 +9,7 @@
 
 #include "sim/config/nearest.h"
 #include "sim/engine/error.h"
-#include "sim/metrics/metrics_json.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/tools/cli/command.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/settings.h"

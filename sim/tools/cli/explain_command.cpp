@@ -10,8 +10,8 @@
 #include "sim/config/nearest.h"
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/metrics/metrics_json.h"
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/cli/command.h"
@@ -39,7 +39,7 @@ struct ExplainArguments {
 std::string present_name(std::string name, bool last_step) {
   std::ranges::replace(name, '.', '/');
   const std::string pointer = name.starts_with('/') ? name : "/" + name;
-  std::string now = present_metric(with_present_name(pointer, renamed_settings()));
+  std::string now = current_metric_name(with_current_name(pointer, renamed_settings()));
   if (now != pointer) return dotted_name(now);
   for (const auto* names : {&renamed_settings(), &renamed_metrics()}) {
     for (const Renamed& r : *names) {

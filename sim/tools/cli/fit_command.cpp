@@ -23,7 +23,7 @@ namespace shardsim {
 namespace {
 
 struct FitArguments {
-  FileQuestion question;
+  FitFileRequest question;
   std::vector<std::string> files;
   std::string out;
   std::string system;
@@ -196,7 +196,7 @@ int fit_file(const Session& session, const FitArguments& given) {
         "three");
   }
   choices.config = new_config(a, stem);
-  FileQuestion question = a.question;
+  FitFileRequest question = a.question;
   question.key_words = key_words(system, registries);
   const FileFacts facts = registries.look_at_file(question);
   const Terminal& t = session.terminal;
@@ -216,7 +216,7 @@ int fit_file(const Session& session, const FitArguments& given) {
   const FittedConfig config = fitted_config(facts, *system, choices, registries);
   // Whatever was in the file, a config that is written can be run.
   static_cast<void>(config_from_text(config.text, choices.config, {}, registries));
-  write_whole(choices.config, config.text);
+  write_atomically(choices.config, config.text);
   for (const std::string& note : {config.note, assumed_mix(facts, *system)}) {
     if (!a.quiet && !note.empty()) t.out << wrapped(note, t.width) << "\n\n";
   }

@@ -20,8 +20,8 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 

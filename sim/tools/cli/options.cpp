@@ -27,7 +27,7 @@ void add_jobs_option(CLI::App& command, std::uint32_t& jobs, const char* meaning
 void add_objective_option(CLI::App& command, std::vector<std::string>& objective,
                           const char* usual) {
   command
-      .add_option("--objective", objective,
+      .add_option("--slo,--objective", objective,
                   fmt::format("What must hold, such as 'ops.get.p99 < 20ms'; may be given many "
                               "times [the config's; else {}]",
                               usual))
@@ -46,6 +46,11 @@ void add_budget_option(CLI::App& command, std::optional<double>& budget, const c
 void add_report_option(CLI::App& command, std::string& file) {
   command.add_option("-o,--out", file, "Also write a file of which `report` makes a figure")
       ->type_name("FILE");
+}
+
+void add_verbose_option(CLI::App& command, bool& verbose) {
+  command.add_flag("-v,--verbose", verbose,
+                   "Also print charts, all intervals and significance letters");
 }
 
 void add_format_option(CLI::App& command) {
@@ -69,6 +74,7 @@ void SearchArguments::add_search_options(CLI::App& command, const char* meaning_
       ->check(CLI::Range(2, 1000));
   add_jobs_option(command, jobs, "Threads [one a core]");
   add_format_option(command);
+  add_verbose_option(command, verbose);
   command.add_flag("--json", json, "Print JSON instead of a table");
   command.add_flag("-q,--quiet", quiet, "Print the answer only, and no progress");
 }

@@ -37,6 +37,9 @@ void add_budget_option(CLI::App& command, std::optional<double>& budget, const c
 /// Adds --out, for an answer that `report` can draw.
 void add_report_option(CLI::App& command, std::string& file);
 
+/// Adds --verbose.
+void add_verbose_option(CLI::App& command, bool& verbose);
+
 /// Adds --format. table_format() returns the chosen format, or text if the user or the command has
 /// no such option.
 void add_format_option(CLI::App& command);
@@ -51,6 +54,7 @@ struct SearchArguments {
   std::uint32_t jobs{0};  ///< how many threads to use; 0 for one per core
   bool json{false};
   bool quiet{false};
+  bool verbose{false};
 
   explicit SearchArguments(std::uint32_t usual_seeds) : seeds(usual_seeds) {}
   /// Adds --seeds, --jobs, --format, --json and --quiet.

@@ -233,7 +233,7 @@ int compare_placements(const Session& session, const PartitionArguments& a) {
   ProgressBar progress{session.terminal, a.quiet};
   RunOptions options;
   options.tables = !a.csv.empty();
-  options.threads = useful_threads(a.jobs);
+  options.threads = effective_thread_count(a.jobs);
   options.progress = [&](const RunProgress& p) {
     progress.show(seconds(p.simulated) / seconds(p.duration), 0);
   };

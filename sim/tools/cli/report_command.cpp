@@ -178,7 +178,7 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
   const auto write = [&](const std::string& file, Json sections) {
     Json data{{"site", site}, {"file", file}, {"sections", std::move(sections)}};
     if (file == "index.html") data["published"] = published_by_page(pages);
-    write_whole(folder / file, report_page(json_text(data), file == "laboratory.html"));
+    write_atomically(folder / file, report_page(json_text(data), file == "laboratory.html"));
   };
   write("index.html", shown_first(pages));
   write("laboratory.html", Json::array());
@@ -243,7 +243,7 @@ int report_laboratory(const Session& session, const ReportArguments& a) {
   const std::string out = a.out.empty() ? "laboratory.html" : a.out;
   check_writable(out);
   check_laboratory();
-  write_whole(out, report_page("{}", true));
+  write_atomically(out, report_page("{}", true));
   session.terminal.out << "Laboratory: " << out << "\n";
   return kGood;
 }
@@ -270,13 +270,13 @@ int write_report(const Session& session, const ReportArguments& a) {
   // To build the page may take a while, so check first whether it can be written.
   if (page) check_writable(out);
   if (!a.data.empty()) {
-    write_whole(a.data, report_file(data));
+    write_atomically(a.data, report_file(data));
     t.out << "Data: " << a.data << "\n";
   }
   if (!a.figures.empty()) check_writable(std::filesystem::path{a.figures} / "figure.svg");
   if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
-    write_whole(out, report_page(data.json, placements));
+    write_atomically(out, report_page(data.json, placements));
     t.out << "Report: " << out << "\n";
   }
   if (!a.figures.empty()) {

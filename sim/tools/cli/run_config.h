@@ -37,6 +37,9 @@ struct RunArguments {
   /// Run nothing, but read the results that the processes with --shard have written.
   bool merge{false};
 
+  std::string rank_by{};
+  bool verbose{false};
+
   /// Adds the options that both commands have.
   void add_options(CLI::App& command);
 };

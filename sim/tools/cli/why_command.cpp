@@ -115,7 +115,7 @@ Json steps_of_slowest(const Scenario& scenario, const NotableRequests& requests,
   if (request == trace.requests.end() || !request->slowest) return {};
   Json steps = Json::array();
   const Time start = request->of.request.intended_start;
-  for (const Stretch& s : stretches_of(*request)) {
+  for (const Stretch& s : latency_segments(*request)) {
     const auto [on, words] = wait_of(s);
     steps.push_back({{"on", on},
                      {"words", words},
@@ -280,7 +280,7 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
                 e.diagnosis.text;
       if (!e.steps.is_null()) slowest.push_back(e.steps);
     }
-    write_whole(a.out, report_file_of({{"name", config.name},
+    write_atomically(a.out, report_file_of({{"name", config.name},
                                        {"question", "What did the slowest request wait for?"},
                                        {"answer", answer},
                                        {"slowest_requests", std::move(slowest)}}));

@@ -77,7 +77,7 @@ void add_figure(MeasuredPoint& point, const char* name, const Repeated& repeated
 class Runs {
  public:
   explicit Runs(const std::string& result) {
-    for (const std::filesystem::path& file : read_results(result).files) {
+    for (const std::filesystem::path& file : load_results(result).files) {
       const Json json = result_json(file);
       runs_.push_back(json.at("metrics"));
       has_rate_ = json.contains("/config/workload/arrivals/rate"_json_pointer);
@@ -412,7 +412,7 @@ void compare_with_measured(const Session& session, const std::string& result,
           "has too; add a column of requests a second, or leave out --out",
           measured, result));
     }
-    write_whole(out,
+    write_atomically(out,
                 measured_report_file(figures, std::filesystem::path{measured}.stem().string()));
   }
   const Terminal& t = session.terminal;

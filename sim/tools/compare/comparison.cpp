@@ -87,7 +87,7 @@ std::string version_words(const Json& result) {
 
 /// What was set otherwise in the second of two results. Throws UsageError if that is the workload,
 /// unless `force` is true.
-std::vector<std::string> settings_set_otherwise(const ReadResults& a, const ReadResults& b,
+std::vector<std::string> settings_set_otherwise(const StoredResults& a, const StoredResults& b,
                                                 bool force, const Registries& registries) {
   const Json first = result_json(a.files[0]);
   const Json second = result_json(b.files[0]);
@@ -126,14 +126,14 @@ bool telling(const std::string& metric) {
 }
 
 /// Reads all metrics of each run. The summary of a sweep has only the main ones.
-void read_all_metrics(ReadResults& read, const std::vector<std::string>& also) {
+void read_all_metrics(StoredResults& read, const std::vector<std::string>& also) {
   for (std::size_t i = 0; i < read.runs.size(); ++i) {
     const Json result = result_json(read.files[i]);
-    read.runs[i].numbers = with_present_names(metric_numbers(result.at("metrics"), also));
+    read.runs[i].numbers = with_current_metric_names(metric_numbers(result.at("metrics"), also));
   }
 }
 
-std::vector<std::uint64_t> seeds_of(const ReadResults& read) {
+std::vector<std::uint64_t> seeds_of(const StoredResults& read) {
   std::vector<std::uint64_t> seeds = read.seeds;
   std::ranges::sort(seeds);
   const auto repeated = std::ranges::unique(seeds);
@@ -145,22 +145,22 @@ std::vector<std::uint64_t> seeds_of(const ReadResults& read) {
 class Results {
  public:
   Results(const std::vector<std::string>& paths, const std::vector<ChangeLimit>& limits) {
-    for (const std::string& path : paths) read_.push_back(read_results(path));
+    for (const std::string& path : paths) read_.push_back(load_results(path));
     for (const ChangeLimit& limit : limits) asked_.push_back(limit.metric);
     if (needs_all_metrics()) {
-      for (ReadResults& read : read_) read_all_metrics(read, asked_);
+      for (StoredResults& read : read_) read_all_metrics(read, asked_);
     }
     keep_common_seeds();
-    for (const ReadResults& read : read_) points_.push_back(judged_points(read.runs));
+    for (const StoredResults& read : read_) points_.push_back(group_by_point(read.runs));
   }
 
-  const ReadResults& operator[](std::size_t result) const { return read_[result]; }
+  const StoredResults& operator[](std::size_t result) const { return read_[result]; }
   std::size_t size() const { return read_.size(); }
 
   /// All metrics that are compared, at all points of the baseline.
   std::vector<Change> changes_to(std::size_t result) const {
     std::vector<Change> all;
-    for (const JudgedPoint& p : points_[0]) {
+    for (const PointRuns& p : points_[0]) {
       for (const auto& [metric, value] : p.runs.front()->numbers) {
         const bool wanted = std::ranges::find(asked_, metric) != asked_.end();
         if (!wanted && !telling(metric)) continue;
@@ -180,12 +180,12 @@ class Results {
     if (x.values.empty() || y.values.empty()) return std::nullopt;
     Change c{.point = point,
              .metric = metric,
-             .before = mean_of(x, kUsualFalseAlarm),
-             .after = mean_of(y, kUsualFalseAlarm)};
+             .before = mean_of(x, kDefaultAlpha),
+             .after = mean_of(y, kDefaultAlpha)};
     if (std::isnan(c.before.value) && std::isnan(c.after.value)) return std::nullopt;
-    c.relative = ratio_of(y, x, kUsualFalseAlarm);
+    c.relative = ratio_of(y, x, kDefaultAlpha);
     c.relative.value -= 1;
-    c.chance = chance_of(y, x);
+    c.chance = p_value(y, x);
     // If there is only one run and it has no batches, the uncertainty is unknown. Then any
     // difference counts.
     if (no_uncertainty(x, y) && c.before.value != c.after.value) c.chance = 0;
@@ -194,18 +194,19 @@ class Results {
     return c;
   }
 
-  /// Letters for each result at a point (see letters_of()), if a p-value up to `chance` counts as a
-  /// difference. They are empty if one of the results ran only once or lacks this point.
+  /// Letters for each result at a point (see significance_letters()), if a p-value up to `chance`
+  /// counts as a difference. They are empty if one of the results ran only once or lacks this
+  /// point.
   std::vector<std::string> letters(const Selection& point, const std::string& metric,
                                    double chance) const {
     std::vector<Series> all;
     for (std::size_t i = 0; i < size(); ++i) all.push_back(series(i, point, metric));
-    return letters_of(all, chance);
+    return significance_letters(all, chance);
   }
 
   RatioInterval times(std::size_t result, const Change& c) const {
     return ratio_interval(series(result, c.point, c.metric), series(0, c.point, c.metric),
-                          kUsualFalseAlarm);
+                          kDefaultAlpha);
   }
 
   /// Whether a change is surely beyond a limit (true) or surely not (false). Nullopt if only more
@@ -217,8 +218,8 @@ class Results {
     const Series y = series(result, c.point, c.metric);
     const double bound = limit.times * c.before.value;
     const bool is_beyond = limit.above ? c.after.value > bound : c.after.value < bound;
-    const double allowed = kUsualFalseAlarm / static_cast<double>(points);
-    const bool sure = !c.luck && (no_uncertainty(x, y) || chance_of(y, x, limit.times) <= allowed);
+    const double allowed = kDefaultAlpha / static_cast<double>(points);
+    const bool sure = !c.luck && (no_uncertainty(x, y) || p_value(y, x, limit.times) <= allowed);
     return sure ? std::optional{is_beyond} : std::nullopt;
   }
 
@@ -249,7 +250,7 @@ class Results {
   }
 
   Series series(std::size_t result, const Selection& point, const std::string& metric) const {
-    const auto found = std::ranges::find(points_[result], point, &JudgedPoint::values);
+    const auto found = std::ranges::find(points_[result], point, &PointRuns::values);
     return found == points_[result].end() ? Series{} : found->series(metric);
   }
 
@@ -257,8 +258,8 @@ class Results {
   /// of requests that never came back, by which infinite latencies are judged.
   bool needs_all_metrics() const {
     const auto lacks = [&](const std::string& metric) {
-      return std::ranges::any_of(read_, [&](const ReadResults& read) {
-        return std::ranges::any_of(read.runs, [&](const JudgedRun& run) {
+      return std::ranges::any_of(read_, [&](const StoredResults& read) {
+        return std::ranges::any_of(read.runs, [&](const RunRecord& run) {
           const auto found = run.numbers.find(metric);
           return found == run.numbers.end() || std::isinf(found->second);
         });
@@ -272,7 +273,7 @@ class Results {
   void keep_common_seeds() {
     std::vector<std::uint64_t> common = seeds_of(read_[0]);
     std::size_t fewest = common.size();
-    for (const ReadResults& read : read_) {
+    for (const StoredResults& read : read_) {
       const std::vector<std::uint64_t> seeds = seeds_of(read);
       ran_.push_back(seeds.size());
       fewest = std::min(fewest, seeds.size());
@@ -280,17 +281,17 @@ class Results {
     }
     if (common.size() < fewest || fewest < 2) return;
     common_ = fewest;
-    for (ReadResults& read : read_) {
-      std::erase_if(read.runs, [&](const JudgedRun& run) {
+    for (StoredResults& read : read_) {
+      std::erase_if(read.runs, [&](const RunRecord& run) {
         return !std::ranges::binary_search(common, run.seed);
       });
     }
   }
 
-  std::vector<ReadResults> read_;
-  std::vector<std::vector<JudgedPoint>> points_;  ///< for each result: its points
-  std::vector<std::string> asked_;                ///< the metrics that limits are about
-  std::vector<std::size_t> ran_;                  ///< for each result: how many seeds it has
+  std::vector<StoredResults> read_;
+  std::vector<std::vector<PointRuns>> points_;  ///< for each result: its points
+  std::vector<std::string> asked_;              ///< the metrics that limits are about
+  std::vector<std::size_t> ran_;                ///< for each result: how many seeds it has
   std::size_t common_{};  ///< how many seeds all results have; 0 if they have too few in common
 };
 
@@ -298,7 +299,7 @@ class Results {
 void find_differences(std::vector<Change>& changes, const Results& results, std::size_t result) {
   std::vector<double> chances;
   for (const Change& c : changes) chances.push_back(c.chance);
-  const double largest = largest_chance(std::move(chances), kUsualFalseAlarm);
+  const double largest = p_value_threshold(std::move(chances), kDefaultAlpha);
   for (Change& c : changes) {
     const std::vector<std::string> letters = results.letters(c.point, c.metric, largest);
     c.letter_before = letters[0];
@@ -352,7 +353,7 @@ std::vector<JudgedLimit> judged(const ChangeLimit& limit, const Results& results
 }  // namespace
 
 ChangeLimit change_limit(const std::string& text) {
-  const std::optional<MetricBound> parts = metric_bound_in(text);
+  const std::optional<MetricBound> parts = split_metric_bound(text);
   const std::string bound{parts ? parts->bound : ""};
   char* end = nullptr;
   const double percent = std::strtod(bound.c_str(), &end);

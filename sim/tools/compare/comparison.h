@@ -28,11 +28,12 @@ ChangeLimit change_limit(const std::string& text);
 struct Change {
   Selection point;
   std::string metric;
-  Figure before;
-  Figure after;
-  std::string letter_before{};  ///< letters for results that can't be told apart; see letters_of()
+  Estimate before;
+  Estimate after;
+  std::string letter_before{};  ///< letters for results that can't be told apart; see
+                                ///< significance_letters()
   std::string letter_after{};
-  Figure relative{};      ///< the relative change: `after` / `before` - 1
+  Estimate relative{};    ///< the relative change: `after` / `before` - 1
   RatioInterval times{};  ///< the interval of `after` / `before`, if they differ
   double chance{1};       ///< the p-value of the difference
   bool differs{};

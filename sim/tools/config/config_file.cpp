@@ -14,6 +14,7 @@
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/runs/result_file.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
@@ -46,7 +47,7 @@ Point replicated(const Point& first, std::uint32_t replication) {
 
 ReadScenario read_scenario(const JsonValue& config, const std::string& file,
                            const std::string& folder, const Registries& registries,
-                           const Signposts* signposts) {
+                           const SettingHints* signposts) {
   Scenario scenario{registries};
   scenario.set_base_folder(folder);
   ReadReport report = read_fields(
@@ -105,17 +106,23 @@ ConfigFile ConfigFile::repeated(std::uint32_t times) const {
   return more;
 }
 
-std::vector<std::string> ConfigFile::named_metrics() const {
+std::vector<std::string> ConfigFile::requested_metrics() const {
   std::vector<std::string> names;
   for (const std::string& figure : answer.metrics()) names.push_back(shown_metric(figure));
   for (const Expectation& e : expectations) names.push_back(e.metric);
   for (const std::string& column : show) names.push_back(shown_metric(column));
-  if (recommends() || names.empty()) {
-    names.insert(names.end(), {kOverallLatency, kCarried, kFailedRequests, kGoodput});
-    for (const Expectation& e : demands().objective) {
-      names.emplace_back(e.metric == kFailedShare ? kFailedRequests : e.metric);
-    }
+  if (!rank_by.empty()) names.push_back(shown_metric(rank_by));
+  if (objective.empty()) return names;
+  for (const Expectation& e : read_objective(objective, file, *registries)) {
+    names.push_back(slo_metric(e));
   }
+  return names;
+}
+
+std::vector<std::string> ConfigFile::named_metrics() const {
+  std::vector<std::string> names = requested_metrics();
+  if (recommends() || names.empty())
+    names.insert(names.end(), {kP99, kMaxThroughput, kErrorRate, kGoodput});
   return names;
 }
 
@@ -123,10 +130,19 @@ bool ConfigFile::recommends() const {
   return !objective.empty() || (expectations.empty() && answer.empty());
 }
 
-Demands ConfigFile::demands() const {
-  Demands d{.shown = show, .matters = matters};
-  if (!objective.empty()) d.objective = read_objective(objective, file, *registries);
-  return d;
+RankingCriteria ConfigFile::ranking_criteria() const {
+  RankingCriteria criteria{.shown = show,
+                           .matters = matters,
+                           .rank_by = rank_by,
+                           .higher_is_better = higher_is_better,
+                           .closed_loop = std::ranges::all_of(points, &Point::closed_loop)};
+  if (!objective.empty()) criteria.objective = read_objective(objective, file, *registries);
+  if (first->study() == nullptr && std::ranges::any_of(swept_settings(), is_cluster_size)) {
+    for (std::size_t i = 0; i < points.size(); i += replications) {
+      criteria.cores[points[i].values] = points[i].cores;
+    }
+  }
+  return criteria;
 }
 
 std::vector<std::string> ConfigFile::swept_settings() const {
@@ -161,7 +177,7 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   config.registries = &registries;
   JsonValue root = parse_json(text, file);
   config.folder = folder_of(file);
-  config.overridden = !overrides.set.empty() || !overrides.values.empty() || overrides.seed;
+  config.overridden = overrides.changes_settings() || overrides.seed;
   if (is_result(text)) {
     config.resolved = true;
     // The result's metrics are kept to compare them with a new run. If the command line has changed
@@ -175,13 +191,14 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   if (!root.is_object()) {
     throw UsageError(fmt::format("{}:{}: a config is an object: {{ … }}", file, root.line));
   }
-  use_present_names(root, file);
+  apply_setting_renames(root, file);
   give_default_name(file, root);
-  config.text = compact(root);
+  config.text = compact(without_authored_answer(root, overrides));
   config.set = overrides.set;
   for (const auto& [setting, value] : overrides.values) {
     config.set.push_back(setting + "=" + compact(value));
   }
+  if (!overrides.rank_by.empty()) config.set.push_back("/rank_by=" + overrides.rank_by);
   if (overrides.seed) config.set.push_back("/seed=" + *overrides.seed);
   std::vector<Problem> errors;
   read_config(config, std::move(root), overrides, errors);

@@ -24,6 +24,9 @@ struct Point {
   Selection values;  ///< the values of the swept settings, in the order of the config
   std::uint32_t replication{};
   std::uint64_t seed{};  ///< the seed of the run, which is also in `config`
+  double cores{};        ///< nodes times cores per node
+  bool closed_loop{};    ///< clients wait for each reply, so there is no offered rate
+  bool stationary{};     ///< see Scenario::stationary(); false for a study
 };
 
 /// The point with the seed of its n-th replication.
@@ -60,12 +63,12 @@ struct ConfigFile {
   bool overridden{};  ///< the command line has changed a setting
   bool swept{};       ///< there is a sweep or replications: results go into a folder
   std::vector<Expectation> expectations;
-  /// What the columns of tables show, as names of ShownFigure. If empty, compared_metrics()
+  /// What the columns of tables show, as names of ShownMetric. If empty, compared_metrics()
   /// chooses.
   std::vector<std::string> show;
-  Wording answer;                      ///< the config's own words, for when all expectations hold
+  AnswerTemplate answer;               ///< the config's own words, for when all expectations hold
   std::vector<std::string> objective;  ///< the config's objective, as texts for read_objective()
-  double matters{Demands{}.matters};   ///< see Demands
+  double matters{RankingCriteria{}.matters};  ///< see RankingCriteria
   /// Warnings about settings that no point can use, and about expectations for points that the
   /// command line has removed. A result's config has all settings, so for it there are only
   /// warnings about settings from the command line.
@@ -73,25 +76,25 @@ struct ConfigFile {
   std::optional<std::string> earlier_metrics;  ///< if the file is a result: its metrics
   int earlier_model{};                         ///< the model version that gave `earlier_metrics`
   const Registries* registries{};
+  /// The metric to rank designs by, as a ShownMetric; empty for the default. See RankingCriteria.
+  std::string rank_by{};
+  std::optional<bool> higher_is_better{};
+  /// The metrics that the config has expectations for. They remain columns of its tables if
+  /// ConfigOverrides::built_in has dropped the expectations.
+  std::vector<std::string> expected_metrics{};
 
   /// Reads the scenario of a point, in order to run it. Several threads may do so at once.
   Scenario scenario(std::size_t point) const;
   /// The scenario of a point, to be looked at and not run. It does not read that of the first
   /// point again, so only one thread may call this.
   std::shared_ptr<const Scenario> known_scenario(std::size_t point) const;
-  // Earlier names of the two.
-  Scenario experiment(std::size_t point) const { return scenario(point); }
-  std::shared_ptr<const Scenario> known_experiment(std::size_t point) const {
-    return known_scenario(point);
-  }
   std::size_t runs() const { return points.size(); }
-  /// The metrics that the answer, the expectations and the tables need. If the answer is a
-  /// recommendation, they end with those on which it rests.
-  std::vector<std::string> named_metrics() const;
-  /// Whether a comparison ends with a recommendation: see recommend(). An objective says what to
-  /// recommend. Otherwise the config's own expectations and answer go first.
+  /// The metrics that `answer`, `expect`, `show`, `objective` and `rank_by` name.
+  std::vector<std::string> requested_metrics() const;
+  /// Whether the ranking decides how many seeds are needed. Otherwise the config's own expectations
+  /// do.
   bool recommends() const;
-  Demands demands() const;
+  RankingCriteria ranking_criteria() const;
   /// The same config with every point repeated `times` times, under different seeds. The config
   /// must have a single replication so far.
   ConfigFile repeated(std::uint32_t times) const;
@@ -101,6 +104,14 @@ struct ConfigFile {
   /// The path that leads from the folder `other` to `folder`. A result stores it instead of an
   /// absolute path, so that its config still runs when both folders have moved together.
   std::string folder_from(const std::filesystem::path& other) const;
+
+  // Compatibility aliases.
+  Scenario experiment(std::size_t point) const { return scenario(point); }
+  std::shared_ptr<const Scenario> known_experiment(std::size_t point) const {
+    return known_scenario(point);
+  }
+  std::vector<std::string> named_metrics() const;
+  RankingCriteria demands() const { return ranking_criteria(); }
 };
 
 /// Reads a config or a result file. Throws UsageError with all that is wrong, each message once.
@@ -121,7 +132,7 @@ struct ReadScenario {
 /// `folder`.
 ReadScenario read_scenario(const JsonValue& config, const std::string& file,
                            const std::string& folder, const Registries& registries,
-                           const Signposts* signposts = nullptr);
+                           const SettingHints* signposts = nullptr);
 
 /// Turns a config's name into one that a file can have.
 std::string file_name(const std::string& name);

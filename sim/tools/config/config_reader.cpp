@@ -43,6 +43,7 @@ class ConfigReader {
         known_(*config.registries, root),
         overrides_(override_values(overrides, errors)),
         any_size_(overrides.any_size),
+        built_in_(overrides.built_in && overrides.changes_settings()),
         errors_(errors) {}
 
   void read(JsonValue root) {
@@ -54,7 +55,7 @@ class ConfigReader {
     if (top.objective != nullptr) check_objective(*top.objective);
     if (top.matters != nullptr) read_matters(*top.matters);
     if (top.answer != nullptr && answer_applies()) {
-      config_.answer = Wording{text(*top.answer, "/answer")};
+      config_.answer = AnswerTemplate{text(*top.answer, "/answer")};
     }
     if (top.replications != nullptr) read_replications(*top.replications);
     config_.swept = top.sweep != nullptr || config_.replications > 1;
@@ -68,6 +69,7 @@ class ConfigReader {
     if (top.show != nullptr) {
       config_.show = read_metrics(*top.show, "/show", config_.file, *config_.registries, wrong);
     }
+    if (top.rank_by != nullptr) read_rank_by(*top.rank_by, wrong);
     drop_unknown_settings(combinations, wrong);
     errors_.insert(errors_.end(), wrong.begin(), wrong.end());
     find_pins(combinations);
@@ -75,8 +77,9 @@ class ConfigReader {
     refuse_unused_lab(root);
     report_without_effect();
     if (!wrong.empty()) return;
-    check_expectations(combinations);
+    check_expected(combinations);
     if (top.show != nullptr) check_show(*top.show);
+    if (top.rank_by != nullptr) check_rank_by(*top.rank_by);
     if (!config_.answer.empty()) check_answer(*top.answer);
   }
 
@@ -95,7 +98,7 @@ class ConfigReader {
            const std::string& by = {}) {
     try {
       known_.set(config, pointer, value);
-      use_present_names(config, config_.file);
+      apply_setting_renames(config, config_.file);
     } catch (const UsageError& e) {
       refuse(value, by, e.what());
     }
@@ -141,6 +144,33 @@ class ConfigReader {
     } else {
       refuse(value, "/matters", compact(value) + " is not a part from 0 to below 1, such as 0.1");
     }
+  }
+
+  void read_rank_by(JsonValue value, std::vector<Problem>& wrong) {
+    for (const std::string_view direction : {"highest ", "lowest "}) {
+      if (!value.text.starts_with(direction)) continue;
+      config_.higher_is_better = direction == "highest ";
+      value.text.erase(0, direction.size());
+    }
+    config_.rank_by =
+        read_shown_metric(value, "/rank_by", config_.file, *config_.registries, wrong);
+    if (config_.rank_by == kFailedShare) config_.rank_by = kErrorRate;
+  }
+
+  void check_rank_by(const JsonValue& value) {
+    // A built-in scenario's metric may no longer exist after --set; the default ranking applies.
+    if (built_in_ && value.origin.empty() &&
+        !metrics_.objection(shown_metric(config_.rank_by)).empty()) {
+      config_.rank_by.clear();
+      return;
+    }
+    check_metric(shown_metric(config_.rank_by), place(value) + ": /rank_by");
+    if (config_.swept) return;
+    config_.without_effect.push_back(
+        {.kind = Problem::Kind::warning,
+         .setting = "/rank_by",
+         .what = "it changes nothing here: a single run has no designs to rank",
+         .place = place(value)});
   }
 
   void read_replications(const JsonValue& value) {
@@ -235,11 +265,20 @@ class ConfigReader {
     }
     check_accepted(config, scenario);
     has_study_ = has_study_ || scenario.study() != nullptr;
-    if (!config_.expectations.empty() || !config_.answer.empty() || !config_.show.empty()) {
+    if (!config_.expectations.empty() || !config_.answer.empty() || !config_.show.empty() ||
+        !config_.rank_by.empty()) {
       metrics_.add(scenario);
     }
+    const auto process =
+        std::ranges::find(report.values, "/workload/arrivals/process", &ResolvedValue::pointer);
     const Point first{
-        .config = config, .values = selection, .replication = 0, .seed = scenario.seed};
+        .config = config,
+        .values = selection,
+        .replication = 0,
+        .seed = scenario.seed,
+        .cores = static_cast<double>(scenario.cluster.nodes) * scenario.cluster.node.servers,
+        .closed_loop = process != report.values.end() && process->value == R"("closed_loop")",
+        .stationary = scenario.study() == nullptr && scenario.stationary()};
     for (std::uint32_t r = 0; r < config_.replications; ++r) {
       config_.points.push_back(replicated(first, r));
     }
@@ -346,7 +385,7 @@ class ConfigReader {
     return all;
   }
 
-  void check_expectations(const std::vector<SweepValues>& combinations) {
+  void check_expected(const std::vector<SweepValues>& combinations) {
     for (const Expectation& e : config_.expectations) check_metric(e.metric, e.where + "/metric");
     const std::vector<Selection> points = selections();
     if (!pins_.empty()) drop_pinned_expectations(combinations, points);
@@ -397,7 +436,7 @@ class ConfigReader {
   /// changes more than seeds and replications.
   bool answer_applies() const {
     return std::ranges::all_of(overrides_, [](const auto& value) {
-      return value.first == "/seed" || value.first == "/replications";
+      return value.first == "/seed" || value.first == "/replications" || value.first == "/rank_by";
     });
   }
   void check_answer(const JsonValue& answer) {
@@ -422,6 +461,7 @@ class ConfigReader {
   SweepValues overrides_;
   SweepValues pins_;  ///< values from the command line for settings that the sweep also sets
   bool any_size_;     ///< a sweep may have very many runs; see ConfigOverrides
+  bool built_in_;     ///< a built-in scenario with changed settings
   std::vector<Problem>& errors_;
   NamedMetrics metrics_;
   bool has_study_{};            ///< some point is a study of the lab
@@ -435,10 +475,29 @@ class ConfigReader {
 
 }  // namespace
 
+JsonValue without_authored_answer(JsonValue root, const ConfigOverrides& overrides) {
+  if (!overrides.built_in || !overrides.changes_settings()) return root;
+  const bool own_expect = std::ranges::any_of(overrides.set, [](const std::string& set) {
+    return is_within(as_pointer(set.substr(0, set.find('='))), "/expect");
+  });
+  std::erase_if(root.members, [&](const auto& member) {
+    return member.first == "answer" || (member.first == "expect" && !own_expect);
+  });
+  return root;
+}
+
 void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors) {
+  const JsonValue authored = std::exchange(root, without_authored_answer(root, overrides));
   ConfigReader reader{config, root, overrides, errors};
+  const bool dropped = authored.find("expect") != nullptr && root.find("expect") == nullptr;
   reader.read(std::move(root));
+  std::vector<Problem> ignored;
+  for (const Expectation& e : dropped ? read_expectations(*authored.find("expect"), config.file,
+                                                          *config.registries, ignored)
+                                      : config.expectations) {
+    config.expected_metrics.push_back(e.metric);
+  }
 }
 
 }  // namespace shardsim

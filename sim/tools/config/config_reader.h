@@ -10,4 +10,7 @@ namespace shardsim {
 void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors);
 
+/// The config without the `expect` and `answer` that ConfigOverrides::built_in drops.
+JsonValue without_authored_answer(JsonValue root, const ConfigOverrides& overrides);
+
 }  // namespace shardsim

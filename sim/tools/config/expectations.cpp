@@ -11,8 +11,8 @@
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/metrics/metrics_json.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/config/top_settings.h"
 
@@ -56,7 +56,7 @@ class ExpectReader {
       return {};
     }
     if (value.text == kFailedShare) return kFailedShare;
-    std::string pointer = metric_pointer(value.text);
+    std::string pointer = named_metric(value.text);
     if (const std::string* unit = unit_of(pointer)) {
       if (*unit == "text" || *unit == "flag") {
         wrong(value, at, fmt::format("{} is no number", pointer));
@@ -70,14 +70,14 @@ class ExpectReader {
               meant ? fmt::format("; did you mean \"{}\"?", example_metric(*meant, pointer)) : ""));
     return pointer;
   }
-  /// The name of the ShownFigure that a column of a table shows.
+  /// The name of the ShownMetric that a column of a table shows.
   std::string column(const JsonValue& value, const std::string& at) {
     if (!value.is_string()) return metric(value, at);
     constexpr std::string_view kWorst = "worst ";
     std::string_view written = trimmed(value.text);
-    ShownFigure shown{.metric = {}, .worst = written.starts_with(kWorst)};
+    ShownMetric shown{.metric = {}, .worst = written.starts_with(kWorst)};
     if (shown.worst) written = trimmed(written.substr(kWorst.size()));
-    const std::optional<MetricBound> condition = metric_bound_in(written);
+    const std::optional<MetricBound> condition = split_metric_bound(written);
     if (shown.worst && condition) {
       wrong(value, at,
             "shows the worst of the runs, or in how many of them something holds; not both");
@@ -100,7 +100,7 @@ class ExpectReader {
  private:
   /// Reads an expectation in its short form, such as "ops.get.p99 < 20ms".
   Expectation read_short(Expectation e, const JsonValue& entry, const std::string& at) {
-    const std::optional<MetricBound> parts = metric_bound_in(entry.text);
+    const std::optional<MetricBound> parts = split_metric_bound(entry.text);
     if (!parts) {
       wrong(entry, at, "must be a metric, <, > or =, and a bound, such as \"ops.get.p99 < 20ms\"");
       return e;
@@ -170,7 +170,7 @@ class ExpectReader {
   }
   /// The unit of a metric; null where there is no such metric.
   const std::string* unit_of(const std::string& metric) const {
-    const auto is_it = [&](const std::string& k) { return metric_named_by(metric, k); };
+    const auto is_it = [&](const std::string& k) { return metric_matches_pattern(metric, k); };
     const auto known = std::ranges::find_if(known_, is_it);
     return known == known_.end() ? nullptr
                                  : &units_[static_cast<std::size_t>(known - known_.begin())];
@@ -293,6 +293,12 @@ std::vector<std::string> read_metrics(const JsonValue& list, const std::string& 
     columns.push_back(reader.column(list.elements[i], fmt::format("{}/{}", at, i)));
   }
   return columns;
+}
+
+std::string read_shown_metric(const JsonValue& value, const std::string& at,
+                              const std::string& file, const Registries& registries,
+                              std::vector<Problem>& errors) {
+  return ExpectReader{file, registries, errors}.column(value, at);
 }
 
 std::vector<Expectation> read_objective(const std::vector<std::string>& texts,

@@ -46,11 +46,16 @@ std::vector<Expectation> read_expectations(const JsonValue& list, const std::str
                                            std::vector<Problem>& errors);
 
 /// Reads a list of what columns show, such as a config's `show`, and returns it as names of
-/// ShownFigure. `at` is the pointer of the list itself, for the messages that are appended to
+/// ShownMetric. `at` is the pointer of the list itself, for the messages that are appended to
 /// `errors`.
 std::vector<std::string> read_metrics(const JsonValue& list, const std::string& at,
                                       const std::string& file, const Registries& registries,
                                       std::vector<Problem>& errors);
+
+/// Reads one such entry.
+std::string read_shown_metric(const JsonValue& value, const std::string& at,
+                              const std::string& file, const Registries& registries,
+                              std::vector<Problem>& errors);
 
 /// Reads an objective: the bounds that a system must not exceed, such as "ops.get.p99 < 20ms" or
 /// "failed < 0.1%". Throws UsageError, whose messages say that the texts came from `origin`.

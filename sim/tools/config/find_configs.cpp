@@ -50,7 +50,7 @@ std::filesystem::path write_below_cache(const std::vector<EmbeddedFile>& files) 
         std::error_code ignored;
         const std::filesystem::path file = folder / f.path;
         if (std::filesystem::is_regular_file(file, ignored) && read_whole(file) == f.text) continue;
-        write_whole(file, f.text);
+        write_atomically(file, f.text);
       }
       return folder;
     } catch (const RunError&) {
@@ -213,6 +213,10 @@ std::string file_meant(const std::string& written) {
 }
 
 }  // namespace
+
+bool names_built_in(const std::string& written) {
+  return file_meant(written).empty() && !ready_paths(written, ready_configs()).empty();
+}
 
 std::string config_meant(const std::string& written, const Terminal* notes) {
   std::error_code ignored;

@@ -47,4 +47,7 @@ std::vector<ReadyConfig> ready_configs();
 /// none does, and suggests the most similar name.
 std::string config_meant(const std::string& written, const Terminal* notes = nullptr);
 
+/// Whether config_meant() takes `written` for the name of a built-in scenario rather than a path.
+bool names_built_in(const std::string& written);
+
 }  // namespace shardsim

@@ -127,7 +127,7 @@ void NamedMetrics::add(const Scenario& scenario) {
 }
 
 std::string NamedMetrics::unknown(const std::string& metric) const {
-  const auto is_it = [&](const std::string& m) { return metric_named_by(metric, m); };
+  const auto is_it = [&](const std::string& m) { return metric_matches_pattern(metric, m); };
   if (std::ranges::any_of(metrics_, is_it)) return {};
   return fmt::format("{} is no metric of {}{}", metric, kinds_text(),
                      did_you_mean_path(metric, metrics_));

@@ -7,7 +7,7 @@
 
 #include "sim/config/explain.h"
 #include "sim/config/json_value.h"
-#include "sim/config/signposts.h"
+#include "sim/config/setting_hints.h"
 #include "sim/scenario/registries.h"
 #include "sim/scenario/scenario.h"
 
@@ -27,7 +27,7 @@ class KnownSettings {
   std::vector<std::string> top_names() const;
   /// "; did you mean …?" for a pointer that names no setting; empty if no setting is similar.
   std::string hint(const std::string& pointer) const { return signposts_.to(pointer); }
-  const Signposts& signposts() const { return signposts_; }
+  const SettingHints& signposts() const { return signposts_; }
 
   /// Sets a value in a config. A short form on the way, such as "ring", first becomes an object, so
   /// that the settings beside the new value keep theirs. Throws UsageError if the pointer leads
@@ -41,7 +41,7 @@ class KnownSettings {
   const Registries& registries_;
   std::vector<std::string> pointers_;
   std::vector<std::string> open_;  ///< settings in which users write keys of their own
-  Signposts signposts_;
+  SettingHints signposts_;
 };
 
 /// The metrics that the results of a config will have. With these, the names of metrics in the

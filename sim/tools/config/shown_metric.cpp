@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "sim/config/metric_bound.h"
 #include "sim/config/parse_double.h"
 #include "sim/config/quantities.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 
@@ -17,7 +19,7 @@ constexpr std::string_view kWorst = "worst ";
 
 }  // namespace
 
-bool ShownFigure::holds(double value) const {
+bool ShownMetric::holds(double value) const {
   if (sign == "<") return value < bound;
   if (sign == "<=") return value <= bound;
   if (sign == ">") return value > bound;
@@ -25,12 +27,12 @@ bool ShownFigure::holds(double value) const {
   return value == bound;
 }
 
-std::string ShownFigure::name() const {
+std::string ShownMetric::name() const {
   if (is_condition()) return fmt::format("{} {} {}", metric, sign, bound);
   return worst ? std::string{kWorst} + metric : metric;
 }
 
-ShownFigure shown_figure(std::string_view name) {
+ShownMetric parse_shown_metric(std::string_view name) {
   if (name.starts_with(kWorst)) {
     return {.metric = std::string{name.substr(kWorst.size())}, .worst = true};
   }
@@ -38,17 +40,27 @@ ShownFigure shown_figure(std::string_view name) {
   const std::size_t end = name.find(' ');
   const std::size_t bound = name.rfind(' ');
   if (end == bound) return {.metric = std::string{name}};
-  ShownFigure shown{.metric = std::string{name.substr(0, end)},
+  ShownMetric shown{.metric = std::string{name.substr(0, end)},
                     .sign = std::string{name.substr(end + 1, bound - end - 1)}};
   parse_double(name.data() + bound + 1, name.data() + name.size(), shown.bound);
   return shown;
 }
 
+std::string named_metric(std::string_view written) {
+  std::string label{written};
+  std::ranges::replace_if(
+      label, [](char c) { return c == '_' || c == '-'; }, ' ');
+  for (const auto& [metric, headline] : kHeadlineLabels) {
+    if (headline == label) return std::string{metric};
+  }
+  return metric_pointer(written);
+}
+
 std::string shown_name(std::string_view written) {
   const bool worst = written.starts_with(kWorst);
   if (worst) written.remove_prefix(kWorst.size());
-  const std::optional<MetricBound> condition = metric_bound_in(written);
-  ShownFigure shown{.metric = metric_pointer(trimmed(condition ? condition->metric : written)),
+  const std::optional<MetricBound> condition = split_metric_bound(written);
+  ShownMetric shown{.metric = named_metric(trimmed(condition ? condition->metric : written)),
                     .worst = worst && !condition};
   if (condition) {
     const auto bound = plain_number(JsonValue::of_string(std::string{condition->bound}));
@@ -59,10 +71,10 @@ std::string shown_name(std::string_view written) {
   return shown.name();
 }
 
-std::string shown_metric(std::string_view name) { return shown_figure(name).metric; }
+std::string shown_metric(std::string_view name) { return parse_shown_metric(name).metric; }
 
 bool needs_many_runs(std::string_view name) {
-  const ShownFigure shown = shown_figure(name);
+  const ShownMetric shown = parse_shown_metric(name);
   return shown.worst || shown.is_condition();
 }
 

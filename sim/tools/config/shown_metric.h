@@ -12,7 +12,7 @@ namespace shardsim {
 ///   /metrics/requests/failed/unavailable > 0   the share of the runs in which this holds
 ///
 /// All functions that take the name of a metric for a table or a sentence take such a name too.
-struct ShownFigure {
+struct ShownMetric {
   std::string metric;  ///< the metric's JSON pointer
   bool worst{};
   std::string sign{};  ///< of a condition: "<", "<=", ">", ">=" or "="; otherwise empty
@@ -24,7 +24,11 @@ struct ShownFigure {
   std::string name() const;
 };
 
-ShownFigure shown_figure(std::string_view name);
+ShownMetric parse_shown_metric(std::string_view name);
+
+/// The JSON pointer of a metric that a user names: by its path, or a headline metric by its label,
+/// such as "max_throughput" or "errors".
+std::string named_metric(std::string_view written);
 
 /// The name for what users write in short, as in "worst ops.get.p99" or "ops.get.p99 > 20ms".
 /// Nothing is checked.

@@ -275,6 +275,9 @@ SweepValues override_values(const ConfigOverrides& overrides, std::vector<Proble
     values.emplace_back(as_pointer(set.substr(0, at)), option_value(set.substr(at + 1), "--set"));
   }
   values.insert(values.end(), overrides.values.begin(), overrides.values.end());
+  if (!overrides.rank_by.empty()) {
+    values.emplace_back("/rank_by", option_value(overrides.rank_by, "--rank-by"));
+  }
   if (overrides.seed) values.emplace_back("/seed", option_value(*overrides.seed, "--seed"));
   return values;
 }

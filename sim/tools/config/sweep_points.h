@@ -33,7 +33,13 @@ struct ConfigOverrides {
   /// Values from other options, such as --over, by JSON pointer. Messages about a value name the
   /// option from which it came.
   std::vector<std::pair<std::string, JsonValue>> values{};
-  bool any_size{};  ///< a sweep may have more than 100,000 runs
+  bool any_size{};        ///< a sweep may have more than 100,000 runs
+  std::string rank_by{};  ///< from --rank-by
+  /// The config is a built-in scenario that was called by name. Its `expect` and `answer` describe
+  /// its own numbers, so they are dropped if a setting changes, unless the user sets them.
+  bool built_in{};
+
+  bool changes_settings() const { return !set.empty() || !values.empty(); }
 };
 
 /// The values that the options set, by JSON pointer. If two set the same setting, the later one

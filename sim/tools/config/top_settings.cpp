@@ -97,16 +97,21 @@ void TopSettings::describe(Fields& f) {
          "{0} is what the first expectation measured, {ops.get.p99 with ring} a metric where the "
          "sweep has that value.");
   f.json("objective", objective, kTexts,
-         "What the system must keep to, such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]: "
-         "`run`, `capacity` and `advise` go by it.");
+         "The SLO, such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]. `run` reports whether it "
+         "is met and ranks designs that miss it last; `capacity` and `advise` search within it.");
+  f.json("rank_by", rank_by, kTextOrNothing,
+         "The metric by which designs are ranked: max_throughput, throughput, p99, errors, "
+         "imbalance, data_moved, stale_reads, or any entry that `show` accepts. The prefix "
+         "\"highest \" or \"lowest \" sets the direction. Default: max throughput if all designs "
+         "have it, throughput in a closed loop, and otherwise p99.");
   f.json("matters", matters, kNumber,
-         "By what part designs must differ for `run` to recommend one of them; left out: 0.1.");
-  f.json(
-      "show", show, kTexts,
-      "The columns of a sweep's table: the mean of a metric over a point's runs "
-      "(\"ops.get.p99\"), the worst of the runs (\"worst ops.get.p99\"), or the share of the runs "
-      "in which a condition holds (\"failed.unavailable > 0\"); left out: the metrics that "
-      "something is expected of.");
+         "The relative difference below which two designs tie. Default: 0.1.");
+  f.json("show", show, kTexts,
+         "The columns of a sweep's table; they do not affect the ranking. Each is the mean of a "
+         "metric "
+         "over a point's runs (\"ops.get.p99\"), its worst value (\"worst ops.get.p99\"), or the "
+         "share "
+         "of runs in which a condition holds (\"failed.unavailable > 0\").");
   f.json("expect", expect, kExpect,
          "What must come out: a \"metric\" with a bound (at_most, at_least, equals), or with one "
          "in times (at_most_times, at_least_times) \"of\" some points of the sweep \"than\" "

@@ -18,8 +18,9 @@ struct TopSettings {
   const JsonValue* sweep{};  ///< read by sweep_points()
   const JsonValue* replications{};
   const JsonValue* source{};
-  const JsonValue* answer{};     ///< read by Wording
+  const JsonValue* answer{};     ///< read by AnswerTemplate
   const JsonValue* objective{};  ///< read by read_objective()
+  const JsonValue* rank_by{};
   const JsonValue* matters{};
   const JsonValue* show{};    ///< read by read_metrics()
   const JsonValue* expect{};  ///< read by read_expectations()

@@ -68,7 +68,7 @@ class Review {
  private:
   void look_at(const Point& point, const Scenario& scenario) {
     try {
-      for (Problem& p : doubts_about(scenario, runs_.emplace_back())) {
+      for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
         const auto is_it = [&](const std::string& a) { return as_pointer(a) == p.setting; };
         if (std::ranges::any_of(scenario.accept, is_it)) continue;
         const std::string text = p.text();
@@ -91,7 +91,7 @@ class Review {
     if (p.setting.empty()) {
       // Earlier systems throw a text in the form of their objections. The path of a file may look
       // like its setting, but begins with no section of the config.
-      Problem objection = problem_of_objection(p.what);
+      Problem objection = parse_objection(p.what);
       const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
       if (value_at(point.config, section) != nullptr) {
         p.setting = std::move(objection.setting);

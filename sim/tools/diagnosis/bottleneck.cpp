@@ -60,11 +60,11 @@ std::string fault_text(const EventConfig& e) {
 }
 
 /// A part of the latency, with the words that describe it in a sentence.
-struct Part {
+struct LatencyShare {
   const char* name;
   const char* words;
 };
-constexpr std::array<Part, 6> kLatencyParts{{
+constexpr std::array<LatencyShare, 6> kLatencyParts{{
     {"queue", "waiting at nodes"},
     {"service", "being served"},
     {"network", "on the network"},
@@ -73,9 +73,9 @@ constexpr std::array<Part, 6> kLatencyParts{{
     {"client_wait", "at the client, before it was sent"},
 }};
 
-class Findings {
+class Diagnoser {
  public:
-  Findings(const Json& metrics, const Scenario& scenario)
+  Diagnoser(const Json& metrics, const Scenario& scenario)
       : metrics_(metrics),
         scenario_(scenario),
         copies_(static_cast<double>(scenario.store().replicas())),
@@ -185,14 +185,14 @@ class Findings {
 
   /// What the clients of most failed requests saw.
   std::string how_failed() const {
-    constexpr std::array<Part, 4> kHow{{{"timeout", "without an answer in time"},
-                                        {"rejected", "refused by full queues"},
-                                        {"throttled", "refused for want of capacity units"},
-                                        {"unavailable", "since too few replicas were up"}}};
-    const auto count = [&](const Part& how) {
+    constexpr std::array<LatencyShare, 4> kHow{{{"timeout", "without an answer in time"},
+                                                {"rejected", "refused by full queues"},
+                                                {"throttled", "refused for want of capacity units"},
+                                                {"unavailable", "since too few replicas were up"}}};
+    const auto count = [&](const LatencyShare& how) {
       return number(metrics_, fmt::format("/requests/failed/{}", how.name).c_str());
     };
-    const Part& most = *std::ranges::max_element(kHow, std::less{}, count);
+    const LatencyShare& most = *std::ranges::max_element(kHow, std::less{}, count);
     const bool all = count(most) == number(metrics_, "/requests/failed/total");
     return fmt::format("{} of them {}", all ? "all" : "most", most.words);
   }
@@ -417,7 +417,7 @@ std::optional<SlowNode> slow_node(const Json& metrics) {
 }
 
 Diagnosis bottleneck_of(const RunMetrics& metrics, const Scenario& scenario) {
-  return Findings{metrics.json(), scenario}.all();
+  return Diagnoser{metrics.json(), scenario}.all();
 }
 
 }  // namespace shardsim

@@ -11,6 +11,7 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/likely_remedies.h"
 #include "sim/tools/search/remedies.h"
+#include "sim/tools/search/short_run.h"
 
 namespace shardsim {
 
@@ -78,18 +79,18 @@ std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, c
   // Runs of a large cluster can't be short, so there are fewer of them.
   const double most = std::max(kTrialsTake / length.takes_s(), 2.0);
   if (static_cast<double>(tried.size()) > most) tried.resize(static_cast<std::size_t>(most));
-  std::vector<Wanted> wanted;
+  std::vector<RunRequest> wanted;
   for (std::size_t i = 0; i <= tried.size(); ++i) {
-    wanted.push_back({.point = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
+    wanted.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
                         const auto changed = i == 0 ? alone : *remedies.applied({tried[i - 1]});
-                        return found_in(length.of(changed.scenario(0)), options);
+                        return simulate(length.of(changed.scenario(0)), options);
                       }});
   }
-  Figures figures{Effort{}};
+  Runner runner{{}};
   std::vector<Trouble> found;
-  for (const Found* run : figures.of(wanted)) {
+  for (const RunRecord* run : runner.run(wanted)) {
     // Where a run failed, the change does not suit the config.
-    found.push_back(run->error.empty() ? trouble_in(run->numbers)
+    found.push_back(run->error.empty() ? trouble_in(run->metrics.numbers())
                                        : Trouble{.slowest_us = HUGE_VAL, .failed = 1});
   }
 

@@ -189,7 +189,7 @@ class TraceText {
                 .begin = r.of.request.intended_start,
                 .end = r.of.end,
                 .args = args_of(r)};
-    for (const Stretch& s : stretches_of(r)) {
+    for (const Stretch& s : latency_segments(r)) {
       whole.parts.push_back({.name = name_of(s), .begin = s.begin, .end = s.end});
     }
     std::vector<Slice> late;
@@ -379,7 +379,7 @@ std::string write_trace(const Session& session, const ConfigFile& config,
     progress.show(seconds(p.simulated) / seconds(p.duration), 0, "trace");
   });
   progress.clear();
-  write_whole(file, trace_text(trace, scenario.operations(), config.name));
+  write_atomically(file, trace_text(trace, scenario.operations(), config.name));
   const auto slowest = std::ranges::count(trace.requests, true, &TracedRequest::slowest);
   return fmt::format("Trace: {} (the {} slowest requests and {} others; ui.perfetto.dev shows it)",
                      file, slowest, trace.requests.size() - static_cast<std::size_t>(slowest));

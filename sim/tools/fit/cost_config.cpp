@@ -115,17 +115,17 @@ std::string network_text(const LearntWork& usual) {
       within_text(usual.way_within_us), way, way, further);
 }
 
-constexpr double kMostKeys = 1000;  ///< that a config can ask for at once
+constexpr double kMaxKeys = 1000;  ///< that a config can ask for at once
 
 /// Requests for more keys than a config can ask for get as many as it can, and these cost more.
 LearntCosts with_possible_keys(LearntCosts costs) {
-  if (costs.mix.keys <= kMostKeys) return costs;
-  const double more = (costs.mix.keys - 1) / (kMostKeys - 1);
+  if (costs.mix.keys <= kMaxKeys) return costs;
+  const double more = (costs.mix.keys - 1) / (kMaxKeys - 1);
   for (LearntCost* cost : {&costs.reads.record, &costs.writes.record}) {
     cost->us *= more;
     cost->within_us *= more;
   }
-  costs.mix.keys = kMostKeys;
+  costs.mix.keys = kMaxKeys;
   return costs;
 }
 

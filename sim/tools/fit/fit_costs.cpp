@@ -114,7 +114,7 @@ void fit_costs(const Session& session, const CostChoices& choices) {
       choices.rate ? choices.rate->per_second : std::round(costs.rate * digits) / digits,
       std::filesystem::path{choices.config}.stem().string(), files);
   const ConfigFile config = config_from_text(text, choices.config, {}, session.registries);
-  write_whole(choices.config, text);
+  write_atomically(choices.config, text);
   const Terminal& t = session.terminal;
   if (!choices.quiet) {
     if (!how_read.empty()) how_read = "The column " + how_read + ". ";

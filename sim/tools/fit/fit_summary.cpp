@@ -40,7 +40,7 @@ std::string part_text(std::int64_t ns) {
 }
 
 std::string moment(const FileFacts::Times& t, std::int64_t ns) {
-  if (t.dates) return shown_moment(ns);
+  if (t.dates) return format_utc_time(ns);
   return span_text(ns - t.first_ns) + " after the first row";
 }
 
@@ -210,7 +210,7 @@ std::string fit_summary(const FileFacts& f, const std::string& file, const Termi
   std::string head = fmt::format("{} {}", with_commas(f.rows), kind_text(f.kind));
   if (f.times) {
     const FileFacts::Times& t = *f.times;
-    head += t.dates ? fmt::format(", {} UTC", shown_span(t.first_ns, t.last_ns)) : "";
+    head += t.dates ? fmt::format(", {} UTC", format_utc_range(t.first_ns, t.last_ns)) : "";
     head += fmt::format(", {}", span_text(t.last_ns - t.first_ns));
   }
   if (!f.layout.empty() && f.layout != "commas") head += "; read as " + f.layout;

@@ -151,7 +151,7 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& quest
     for (Column& c : columns_) {
       if (c.role == role) c.role = Role::other;
     }
-    const std::size_t named = place_of_column(names, column, file_);
+    const std::size_t named = find_column_index(names, column, file_);
     if (named == names.size()) {
       throw UsageError(
           fmt::format("{}: there is no column \"{}\"; it has {}", file_, column, this->names()));
@@ -198,7 +198,7 @@ void MeasuredTable::know_processor() {
 /// Learns from the first rows what the marks in numbers mean, and which unit latencies have.
 void MeasuredTable::look_at_rows() {
   constexpr int kRows = 1000;
-  for (int row = 0; row < kRows && reader_.next() != TableReader::Found::end; ++row) {
+  for (int row = 0; row < kRows && reader_.next() != TableReader::RunRecord::end; ++row) {
     const auto fields = reader_.fields();
     for (std::size_t i = 0; i < std::min(fields.size(), columns_.size()); ++i) {
       Column& column = columns_[i];
@@ -249,9 +249,9 @@ bool MeasuredTable::is_measurement() const {
 
 bool MeasuredTable::next() {
   while (true) {
-    const TableReader::Found found = reader_.next();
-    if (found == TableReader::Found::end) return false;
-    if (found == TableReader::Found::row) break;
+    const TableReader::RunRecord found = reader_.next();
+    if (found == TableReader::RunRecord::end) return false;
+    if (found == TableReader::RunRecord::row) break;
   }
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Role role = columns_[i].role;
@@ -271,7 +271,7 @@ void MeasuredTable::check_columns() const {
     if (c.role < Role::latency || c.role > Role::processor_share || c.has_numbers) continue;
     if (c.word.empty()) continue;
     throw UsageError(fmt::format("{}: the column \"{}\" has no numbers, but \"{}\"", file_,
-                                 reader_.columns()[i], shown_field(c.word)));
+                                 reader_.columns()[i], field_excerpt(c.word)));
   }
 }
 
@@ -296,7 +296,7 @@ MeasuredTable::Field MeasuredTable::field(std::size_t column) const {
   }
   if (read == Outcome::undecided) {
     throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", file_,
-                                 reader_.line(), reader_.columns()[column], shown_field(text),
+                                 reader_.line(), reader_.columns()[column], field_excerpt(text),
                                  numbers_.both_readings(text.substr(0, end)),
                                  NumberColumn::kClear));
   }

@@ -220,7 +220,7 @@ std::vector<std::string> Explainer::names() const {
 }
 
 bool Explainer::named(const std::string& pattern, const std::string& written) {
-  return metric_named_by(metric_pointer(written), "/metrics" + pattern);
+  return metric_matches_pattern(metric_pointer(written), "/metrics" + pattern);
 }
 
 std::vector<FieldRow> Explainer::settings_of(const SystemKind& system) const {

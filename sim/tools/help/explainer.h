@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/config/explain.h"
-#include "sim/metrics/metrics_json.h"
+#include "sim/metrics/metric_names.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {

@@ -8,22 +8,13 @@
 #include <string_view>
 
 #include "sim/config/readable.h"
+#include "sim/tools/output/node_charts.h"
 
 namespace shardsim {
 
 namespace {
 
 constexpr int kLinesOfRun = 20;
-
-/// The character that shows how busy a node is. `busy` is from 0 (idle) to 1 (busy all the time).
-std::string_view height(double busy, bool utf8) {
-  static constexpr std::array<std::string_view, 8> kHeights{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
-  static constexpr std::string_view kDigits = "0123456789";
-  const double share = std::clamp(busy, 0.0, 1.0);
-  if (!utf8)
-    return kDigits.substr(std::min<std::size_t>(static_cast<std::size_t>(share * 10), 9), 1);
-  return kHeights.at(std::min<std::size_t>(static_cast<std::size_t>(share * 8), 7));
-}
 
 }  // namespace
 
@@ -60,7 +51,8 @@ std::string LiveLoad::due(const RunProgress& p) {
                        "Load of the nodes, from {} (idle) to {} (always busy), x where none "
                        "is up, with the busiest node and the number of those that are down or have "
                        "left{}:",
-                       height(0, terminal_.utf8), height(1, terminal_.utf8), several),
+                       utilization_mark(0, terminal_.utf8), utilization_mark(1, terminal_.utf8),
+                       several),
                    terminal_.width) +
            "\n";
   }
@@ -70,7 +62,7 @@ std::string LiveLoad::due(const RunProgress& p) {
     for (std::size_t n = from; n < std::min(from + together, loads.size()); ++n) {
       if (loads[n].there) most = std::max(most, loads[n].busy);
     }
-    columns += most < 0 ? "x" : height(most, terminal_.utf8);
+    columns += most < 0 ? "x" : utilization_mark(most, terminal_.utf8);
   }
   const auto busiest = std::ranges::max_element(loads, {}, &Load::busy);
   const auto gone = std::ranges::count(loads, false, &Load::there);

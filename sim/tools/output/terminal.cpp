@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cstdlib>
 #include <iostream>
 #include <sstream>
@@ -72,11 +73,6 @@ std::size_t display_width(std::string_view text) {
   return columns;
 }
 
-std::string table_label(std::string_view text, std::size_t width, const Terminal& terminal) {
-  if (terminal.tables != TableFormat::text) return std::string{text};
-  return cut_to(text, width, terminal.utf8);
-}
-
 std::string cut_to(std::string_view text, std::size_t width, bool utf8) {
   if (display_width(text) <= width) return std::string{text};
   if (width == 0) return {};
@@ -128,6 +124,17 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t indent
     at = end;
   }
   return lines;
+}
+
+std::string shell_word(std::string_view text) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view{"_-./=,:+%@"}.find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string{text};
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? std::string{"'\\''"} : std::string{c};
+  return word + "'";
 }
 
 void tell(const Terminal& terminal, std::string_view message) {

@@ -44,9 +44,6 @@ std::size_t display_width(std::string_view text);
 /// Cuts a text to `width` columns. If something was cut, the last column is "…", or "~" on a
 /// terminal without UTF-8.
 std::string cut_to(std::string_view text, std::size_t width, bool utf8);
-/// A label for a table cell: cut to `width` for the terminal, and whole in every other format.
-std::string table_label(std::string_view text, std::size_t width, const Terminal& terminal);
-
 /// A bar that fills `share` (0 to 1) of `width` columns. If the terminal knows UTF-8, its length is
 /// exact to an eighth of a column.
 std::string bar(double share, std::size_t width, bool utf8);
@@ -54,6 +51,9 @@ std::string bar(double share, std::size_t width, bool utf8);
 /// Breaks a text at spaces and line breaks into lines of at most `width` columns. Each line begins
 /// with `indent` spaces.
 std::string wrapped(std::string_view text, std::size_t width, std::size_t indent = 0);
+
+/// Quotes a text, if it needs that, so that a shell takes it as one word.
+std::string shell_word(std::string_view text);
 
 /// Prints a message for the user, such as "error: there is no …", to `err`. A terminal gets lines
 /// that break between words; a file or another program gets them as they are.

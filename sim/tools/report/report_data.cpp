@@ -36,7 +36,7 @@ constexpr std::size_t kMostFiles = 2000;
 /// results with the same question.
 struct Section {
   Json headline;  ///< what a sweep's summary.json has: name, question, answer, compared …
-  std::vector<JudgedRun> runs;  ///< the runs, each with all its metrics
+  std::vector<RunRecord> runs;  ///< the runs, each with all its metrics
   std::vector<Json>
       shown;  ///< the data for figures of each run; null for all runs of a point but the first
   std::vector<Json> configs;           ///< the configs of single results; empty for a sweep
@@ -59,9 +59,9 @@ Json headline_of(const Json& json) {
 Json comparison_of(const Section& section) {
   std::vector<Expectation> expected;
   for (const Json& verdict : section.headline.at("expect")) {
-    expected.emplace_back().metric = present_metric(verdict.at("metric").get<std::string>());
+    expected.emplace_back().metric = current_metric_name(verdict.at("metric").get<std::string>());
   }
-  return compared_json(section.runs, compared_metrics(expected, section.runs), kUsualFalseAlarm);
+  return compared_json(section.runs, compared_metrics(expected, section.runs), kDefaultAlpha);
 }
 
 /// The answer that `run` printed for a result. The result file contains it only if the config has
@@ -112,14 +112,14 @@ class Gathering {
     }
   }
 
-  ReadResults read_one(const std::string& path) {
+  StoredResults read_one(const std::string& path) {
     if (++files_ == kMostFiles) {
       left_out_.push_back(
           fmt::format("all after the first {} results, {} the last of them: name "
                       "fewer at once",
                       kMostFiles, path));
     }
-    return read_results(path);
+    return load_results(path);
   }
 
   /// Adds all sweeps and single results in a folder.
@@ -142,7 +142,7 @@ class Gathering {
   }
 
   void add_sweep(const std::string& folder) {
-    const ReadResults read = read_results(folder);
+    const StoredResults read = load_results(folder);
     Section section;
     section.headline = headline_of(*read.json);
     const Json::json_pointer objective{"/config/objective"};
@@ -153,10 +153,10 @@ class Gathering {
     for (std::size_t i = 0; i < read.files.size(); ++i) {
       const std::string file = read.files[i].string();
       attempt(file, [&] {
-        const ReadResults one = read_one(file);
+        const StoredResults one = read_one(file);
         const Selection& values = read.runs[i].values;
         const bool first =
-            std::ranges::find(section.runs, values, &JudgedRun::values) == section.runs.end();
+            std::ranges::find(section.runs, values, &RunRecord::values) == section.runs.end();
         section.shown.push_back(first ? shown_of_run(one.metrics.json(), one.json->at("config"))
                                       : Json{});
         section.runs.push_back({values, one.runs[0].numbers});
@@ -176,14 +176,14 @@ class Gathering {
       }
       return;
     }
-    const ReadResults read = read_one(path);
+    const StoredResults read = read_one(path);
     Json json = *read.json;
     json["answer"] = answer_of_result(json, read.metrics);
     if (StudiedStrategies study = studied_strategies(read.metrics.json(), json["config"]);
         !study.runs.empty()) {
       Section section;
       section.headline = headline_of(json);
-      section.headline["compared"] = compared_json(study.runs, study_metrics(), kUsualFalseAlarm);
+      section.headline["compared"] = compared_json(study.runs, study_metrics(), kDefaultAlpha);
       section.runs = std::move(study.runs);
       section.shown = std::move(study.shown);
       sections_.push_back(std::move(section));
@@ -278,23 +278,23 @@ void compare_single_results(Section& section) {
 }
 
 /// The latencies of a point, by operation and percentile. Each is the mean over the point's runs.
-Json latencies_of(const JudgedPoint& point) {
+Json latencies_of(const PointRuns& point) {
   Json operations = Json::object();
   for (const auto& [metric, number] : point.runs[0]->numbers) {
     const std::vector<std::string> steps = pointer_steps(metric);
     const bool latency = steps.size() == 5 && steps[1] == "ops" && steps[3] == "latency_us";
     if (!latency || !steps[4].starts_with('p')) continue;
-    const Figure mean = mean_of(point.series(metric), kUsualFalseAlarm);
+    const Estimate mean = mean_of(point.series(metric), kDefaultAlpha);
     if (!std::isnan(mean.value)) operations[steps[2]][steps[4]] = json_of_number(mean.value);
   }
   return operations;
 }
 
 /// Whether the runs of a point keep to each part of an objective, on average.
-bool point_holds(const JudgedPoint& point, const std::vector<Expectation>& objective) {
+bool point_holds(const PointRuns& point, const std::vector<Expectation>& objective) {
   return std::ranges::all_of(objective, [&](const Expectation& part) {
     double used = 0;
-    for (const JudgedRun* run : point.runs) used += limit_used(part, run->numbers);
+    for (const RunRecord* run : point.runs) used += limit_used(part, run->numbers);
     return used <= static_cast<double>(point.runs.size());
   });
 }
@@ -326,16 +326,16 @@ std::vector<std::string> settings_of(const Json& points) {
 /// figures. Each point has a list with the name of its value for each setting. A name is empty if
 /// the point does not have the setting.
 Json points_of(const Section& section, const std::vector<std::string>& settings) {
-  const std::vector<JudgedPoint> read = judged_points(section.runs);
+  const std::vector<PointRuns> read = group_by_point(section.runs);
   Json points = Json::array();
   for (Json point : section.headline.at("compared")) {
     const Selection values = selection_of(point.at("values"));
     if (!point.contains("metrics")) point["metrics"] = Json::object();
     for (auto& [metric, figure] : point["metrics"].items()) {
-      const Figure f{.value = number_of_json(figure.at("value")).value_or(NAN),
-                     .within = number_of_json(figure.at("within")).value_or(NAN),
-                     .low = number_of_json(figure.value("low", Json{})).value_or(NAN),
-                     .high = number_of_json(figure.value("high", Json{})).value_or(NAN)};
+      const Estimate f{.value = number_of_json(figure.at("value")).value_or(NAN),
+                       .within = number_of_json(figure.at("within")).value_or(NAN),
+                       .low = number_of_json(figure.value("low", Json{})).value_or(NAN),
+                       .high = number_of_json(figure.value("high", Json{})).value_or(NAN)};
       figure["text"] = readable_figure(metric_of_first_strategy(metric), f);
     }
     point["label"] = selection_text(values);
@@ -346,7 +346,7 @@ Json points_of(const Section& section, const std::vector<std::string>& settings)
                                : set == values.end() ? ""
                                                      : value_text(set->second));
     }
-    const auto found = std::ranges::find(read, values, &JudgedPoint::values);
+    const auto found = std::ranges::find(read, values, &PointRuns::values);
     if (found != read.end()) {
       point["latency_us"] = latencies_of(*found);
       if (!section.objective.empty()) point["holds"] = point_holds(*found, section.objective);

@@ -12,6 +12,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/program_files.h"
+#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 
@@ -20,17 +21,10 @@ namespace {
 /// The module of the laboratory, and what it shows at first, as JSON.
 constexpr const char* kLaboratory = "laboratory.json";
 
-/// Quotes a text so that a shell takes it as one argument.
-std::string quoted(const std::string& text) {
-  std::string all = "'";
-  for (const char c : text) all += c == '\'' ? std::string{"'\\''"} : std::string{c};
-  return all + "'";
-}
-
 /// Runs the script that builds the page. The script does nothing if the page is newer than its
 /// sources.
 void build(const std::filesystem::path& script) {
-  std::FILE* pipe = ::popen(("/bin/sh " + quoted(script.string())).c_str(), "r");
+  std::FILE* pipe = ::popen(("/bin/sh " + shell_word(script.string())).c_str(), "r");
   if (pipe == nullptr) throw RunError(fmt::format("{}: can't be run", script.string()));
   std::string complaint;
   for (int c = std::fgetc(pipe); c != EOF; c = std::fgetc(pipe)) complaint += static_cast<char>(c);
@@ -74,7 +68,7 @@ class TemporaryScript {
     std::string folder = std::filesystem::temp_directory_path() / "shardsim-XXXXXX";
     if (::mkdtemp(folder.data()) == nullptr) throw cannot_write(folder, errno);
     path_ = std::filesystem::path{folder} / name;
-    write_whole(path_, text);
+    write_atomically(path_, text);
   }
   TemporaryScript(const TemporaryScript&) = delete;
   TemporaryScript& operator=(const TemporaryScript&) = delete;
@@ -141,8 +135,8 @@ void draw_figures(const std::string& data, const std::filesystem::path& folder, 
   if (file == nullptr) throw cannot_write(std::filesystem::temp_directory_path(), errno);
   write_all(fileno(file.get()), data, std::filesystem::temp_directory_path());
   const std::string command =
-      fmt::format("node {} {} {} {} </dev/fd/{}", quoted(program),
-                  quoted(std::filesystem::absolute(folder).string()), files.narrow ? 336 : 720,
+      fmt::format("node {} {} {} {} </dev/fd/{}", shell_word(program),
+                  shell_word(std::filesystem::absolute(folder).string()), files.narrow ? 336 : 720,
                   files.pdf ? "pdf" : "", fileno(file.get()));
   if (std::system(command.c_str()) != 0) {
     throw RunError(fmt::format("{}: the figures could not be drawn", folder.string()));

@@ -116,7 +116,7 @@ StudiedStrategies studied_strategies(const Json& metrics, const Json& config) {
     const auto settings = strategy.at("settings").get<std::string>();
     const std::string name =
         strategy.at("strategy").get<std::string>() + (settings.empty() ? "" : ", ") + settings;
-    JudgedRun& run = all.runs.emplace_back();
+    RunRecord& run = all.runs.emplace_back();
     run.values = {{"/strategy", json_text(Json(name))}};
     for (const char* metric : kStudyMetrics) {
       const auto number = number_of_json(strategy.at(Json::json_pointer{metric}));

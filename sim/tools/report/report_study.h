@@ -13,7 +13,7 @@ namespace shardsim {
 /// run of its own.
 struct StudiedStrategies {
   /// A run for each strategy, with the metrics of study_metrics() alone.
-  std::vector<JudgedRun> runs;
+  std::vector<RunRecord> runs;
   /// For each strategy: the load of each node, in the form of shown_of_run(); what
   /// `report/src/placements.js` draws; and the ring.
   std::vector<nlohmann::ordered_json> shown;

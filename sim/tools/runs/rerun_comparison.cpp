@@ -7,7 +7,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/sweep/sweep_files.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 

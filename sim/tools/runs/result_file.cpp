@@ -89,7 +89,7 @@ std::string config_hash(std::string_view resolved_config, std::string_view conte
 }
 
 void write_tables(const std::filesystem::path& folder, std::span<const CsvTable> tables) {
-  for (const CsvTable& t : tables) write_whole(folder / (t.name + ".csv"), t.csv());
+  for (const CsvTable& t : tables) write_atomically(folder / (t.name + ".csv"), t.csv());
 }
 
 std::optional<RunError> write_result(const Result& result, const std::filesystem::path& file,
@@ -102,7 +102,7 @@ std::optional<RunError> write_result(const Result& result, const std::filesystem
       if (!first) first = e;
     }
   };
-  if (!file.empty()) attempt([&] { write_whole(file, result_text(result)); });
+  if (!file.empty()) attempt([&] { write_atomically(file, result_text(result)); });
   if (!csv.empty()) attempt([&] { write_tables(csv, result.tables); });
   return first;
 }

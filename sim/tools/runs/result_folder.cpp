@@ -12,6 +12,7 @@
 #include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
@@ -63,6 +64,37 @@ std::string member_of_result(const std::filesystem::path& file, std::string_view
 
 }  // namespace
 
+std::string point_name(const ConfigFile& config, std::size_t point) {
+  const Point& p = config.points[point];
+  std::string name;
+  const bool named = selected_value(p.values, kPointName) != nullptr;
+  for (const auto& [pointer, value] : p.values) {
+    if (named && pointer != kPointName) continue;
+    if (!name.empty()) name += '_';
+    // A number is prefixed with the name of its setting.
+    if (!value.starts_with('"')) name += pointer.substr(pointer.rfind('/') + 1) + "-";
+    for (const char c : value_text(value)) {
+      const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                         (c >= '0' && c <= '9') || c == '.' || c == '-';
+      if (plain) {
+        name += c;
+      } else if (!name.empty() && name.back() != '-') {
+        name += '-';
+      }
+    }
+  }
+  while (!name.empty() && name.back() == '-') name.pop_back();
+  constexpr std::size_t kMaxLength = 80;
+  if (name.size() > kMaxLength) name = name.substr(0, kMaxLength);
+  if (p.replication > 0) name += fmt::format("{}r{}", name.empty() ? "" : "_", p.replication);
+  const std::size_t index = point / config.replications;
+  return fmt::format("{:03}{}{}", index, name.empty() ? "" : "_", name);
+}
+
+std::string result_name(const ConfigFile& config, std::size_t point) {
+  return point_name(config, point) + ".json";
+}
+
 std::string result_config_hash(const std::filesystem::path& file) {
   const std::string hash = member_of_result(file, "config_hash");
   return hash.size() > 2 ? hash.substr(1, hash.size() - 2) : "";
@@ -88,7 +120,7 @@ std::string folder_scenario(const std::filesystem::path& folder, std::set<std::s
   return {};
 }
 
-SweepFolder::SweepFolder(std::filesystem::path folder, std::set<std::string> results)
+ResultFolder::ResultFolder(std::filesystem::path folder, std::set<std::string> results)
     : folder_(std::move(folder)), results_(std::move(results)) {
   check_writable(folder_ / "index.csv");
   note_.emplace(folder_ / kNote, O_WRONLY | O_CREAT | O_APPEND);
@@ -99,13 +131,13 @@ SweepFolder::SweepFolder(std::filesystem::path folder, std::set<std::string> res
   if (note_->error() != 0) throw cannot_write(note_->path(), note_->error());
 }
 
-SweepFolder::~SweepFolder() {
+ResultFolder::~ResultFolder() {
   // If this sweep has changed nothing, and no earlier one has left names in the hidden file, the
   // file is not needed.
   if (!begun_ && text_or_nothing(note_->path()).empty()) ::unlink(note_->path().c_str());
 }
 
-void SweepFolder::begin() {
+void ResultFolder::begin() {
   const std::lock_guard lock{mutex_};
   if (begun_) return;
   earlier_ = results_in_index(text_or_nothing(folder_ / "index.csv"));
@@ -116,7 +148,7 @@ void SweepFolder::begin() {
   std::istringstream lines{text_or_nothing(note_->path())};
   for (std::string name; std::getline(lines, name);) earlier_.insert(name);
   write_all(note_->descriptor(), noted, note_->path());
-  for (const char* of_earlier : {"index.csv", "summary.json"}) {
+  for (const char* of_earlier : {"index.csv", "points.csv", "summary.json"}) {
     ::unlink((folder_ / of_earlier).c_str());
   }
   for (const std::string& name : results_) {
@@ -125,7 +157,7 @@ void SweepFolder::begin() {
   begun_ = true;
 }
 
-void SweepFolder::add_results(const std::set<std::string>& more) {
+void ResultFolder::add_results(const std::set<std::string>& more) {
   const std::lock_guard lock{mutex_};
   std::string noted;
   for (const std::string& name : more) {
@@ -136,7 +168,7 @@ void SweepFolder::add_results(const std::set<std::string>& more) {
   write_all(note_->descriptor(), noted, note_->path());
 }
 
-void SweepFolder::remove_result(const std::string& name) const {
+void ResultFolder::remove_result(const std::string& name) const {
   const std::filesystem::path path = folder_ / name;
   // The name comes from an index that somebody may have edited, or that another program may have
   // written. Remove only a result file in this folder.
@@ -144,20 +176,22 @@ void SweepFolder::remove_result(const std::string& name) const {
   if (is_result(text_or_nothing(path))) ::unlink(path.c_str());
 }
 
-void SweepFolder::write(const std::string& name, std::string_view text) {
+void ResultFolder::write(const std::string& name, std::string_view text) {
   // begin() removes earlier results. It is called when the new text is safe on the disk, so if the
   // disk is full, the earlier results stay.
-  write_whole(folder_ / name, text, [this] { begin(); });
+  write_atomically(folder_ / name, text, [this] { begin(); });
 }
 
-void SweepFolder::finish(std::string_view index, std::string_view summary) {
+void ResultFolder::finish(std::string_view index, std::string_view points,
+                          std::string_view summary) {
   std::error_code unknown;
   if (!begun_ && kept_.empty() && std::filesystem::exists(folder_ / "index.csv", unknown)) {
     throw RunError(fmt::format("{}: there is no new result; the files in it are an earlier sweep's",
                                folder_.string()));
   }
-  write_whole(folder_ / "index.csv", index, [this] { begin(); });
-  write_whole(folder_ / "summary.json", summary);
+  write_atomically(folder_ / "index.csv", index, [this] { begin(); });
+  write_atomically(folder_ / "points.csv", points);
+  write_atomically(folder_ / "summary.json", summary);
   for (const std::string& name : earlier_) {
     if (!results_.contains(name)) remove_result(name);
   }

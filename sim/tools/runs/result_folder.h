@@ -12,6 +12,13 @@
 
 namespace shardsim {
 
+struct ConfigFile;
+
+/// A short file name for a run, from its swept values: "003_ring_r2".
+std::string point_name(const ConfigFile& config, std::size_t point);
+/// The name of the run's result file in the folder of its sweep.
+std::string result_name(const ConfigFile& config, std::size_t point);
+
 /// The hash of the config from which a result file was made, and of the version of the model that
 /// made it; see config_hash(). Empty if there is no result.
 std::string result_config_hash(const std::filesystem::path& file);
@@ -32,33 +39,27 @@ std::string folder_scenario(const std::filesystem::path& folder, std::set<std::s
 /// earlier results are removed at the end. So if a sweep is killed, it leaves no index that belongs
 /// to another sweep. A hidden file lists the results that must still be removed, for the next
 /// sweep.
-class SweepFolder {
+class ResultFolder {
  public:
   /// `results` are the names of all files that write() will write. Throws RunError if the folder
   /// can't be written to, or if another sweep is writing into it.
-  SweepFolder(std::filesystem::path folder, std::set<std::string> results);
-  SweepFolder(const SweepFolder&) = delete;
-  SweepFolder& operator=(const SweepFolder&) = delete;
-  ~SweepFolder();
+  ResultFolder(std::filesystem::path folder, std::set<std::string> results);
+  ResultFolder(const ResultFolder&) = delete;
+  ResultFolder& operator=(const ResultFolder&) = delete;
+  ~ResultFolder();
 
   /// Adds names of files that write() will write. Throws RunError if the folder can't be written
   /// to.
   void add_results(const std::set<std::string>& more);
-  void expect(const std::set<std::string>& more) { add_results(more); }  ///< the earlier name
-
-  /// Sets the names of the results that this sweep has in the end. finish() removes all other
-  /// results, even those that add_results() has named.
-  void settle(std::set<std::string> results) { results_ = std::move(results); }
-
   /// Keeps the result file `name` of an earlier sweep, because this sweep would write the same.
   void keep(const std::string& name) { kept_.insert(name); }
 
   /// Writes a result file. Any thread may call this. Throws RunError if the file can't be written.
   void write(const std::string& name, std::string_view text);
-  /// Writes index.csv and summary.json, and removes the results of earlier sweeps. Throws RunError
-  /// if a file can't be written. Also throws if this sweep has no result at all and the folder has
-  /// the index of an earlier one.
-  void finish(std::string_view index, std::string_view summary);
+  /// Writes index.csv, points.csv and summary.json, and removes the results of earlier sweeps.
+  /// Throws RunError if a file can't be written. Also throws if this sweep has no result at all and
+  /// the folder has the index of an earlier one.
+  void finish(std::string_view index, std::string_view points, std::string_view summary);
 
  private:
   void begin();

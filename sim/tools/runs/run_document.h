@@ -1,35 +1,37 @@
 #pragma once
 
+#include <span>
 #include <string>
-#include <vector>
 
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/diagnosis/bottleneck.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/runs/result_file.h"
-#include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {
 
-/// The summary of a run, which fits the width of the terminal. It shows the latency of each
-/// operation, how balanced the nodes are, bars of their load, the hottest nodes, moved data,
-/// failures, verdicts and doubts. The last line is the answer in one sentence. `where` says where
-/// the result file is.
-std::string summary_of_run(const Result& result, const std::string& where,
-                           const Terminal& terminal);
+struct RunDocumentOptions {
+  Diagnosis bottleneck{};
+  std::string capacity{};  ///< the command that measures max throughput
+  bool utf8{};
+};
 
-/// The summary of a sweep: a table with a row for each point, then the verdicts, the doubts and the
-/// answer.
-std::string summary_of_sweep(const FinishedSweep& sweep, const std::string& where,
-                             const Terminal& terminal);
+/// The measurements of a single run: the table of operations, then labeled values for CPU,
+/// imbalance, errors, rebalancing, background work and the bottleneck. Charts are verbose.
+Document run_document(const Result& result, const RunDocumentOptions& options);
 
-/// These return only the tables, for pasting elsewhere: the latencies of a run, or the points of a
-/// sweep.
-std::string table_of_run(const Result& result, const Terminal& terminal);
-std::string table_of_sweep(const FinishedSweep& sweep, const Terminal& terminal);
+/// The last lines for a single run: its headline metrics, the SLO and the expectations.
+Document run_summary(const Result& result, std::span<const Expectation> slo);
 
-/// The answer to the config's question. If there are no verdicts, it says what the metrics show
-/// about latency and balance.
-std::string result_answer(const Result& result);
-/// The answer, followed by what it assumes of new records, if the run inserts any.
-std::string with_assumption(const std::string& answer, std::span<const Doubt> doubts);
+/// Everything that --quiet prints of a run, as the `answer` of its result.
+std::string run_answer(const Result& result, std::span<const Expectation> slo = {});
+
+// Parts that sweeps have too.
+
+/// The warnings, the files that were read, and `files`, which says where the results are.
+Document closing_document(std::span<const Doubt> warnings, const Document& files);
+/// A summary line for all expectations that passed, and one for each failure. --verbose lists all.
+Document verdicts_document(std::span<const Verdict> verdicts);
+/// Notes on a trace whose times are rounded or that has unreadable rows.
+Document trace_notes(double spread_over_s, double bad_rows);
 
 }  // namespace shardsim

@@ -2,109 +2,255 @@
 
 #include <algorithm>
 #include <atomic>
-#include <mutex>
+#include <optional>
 
+#include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
-#include "sim/scenario/run_estimate.h"
+#include "sim/tools/config/config_file.h"
+#include "sim/tools/runs/result_file.h"
+#include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/stored_results.h"
 
 namespace shardsim {
 
 namespace {
 
 /// Thrown out of a run that must end.
-struct Stopped {};
+struct RunStopped {};
+
+/// Scenarios that no thread is using. The runs of a point differ only in their seed, so a scenario
+/// is reused, along with whatever it has read from files. No two threads use one at the same time.
+class ScenarioPool {
+ public:
+  explicit ScenarioPool(const ConfigFile& config) : config_(config) {}
+
+  template <class Use>
+  auto with(std::size_t run, const Use& use) {
+    const std::size_t point = run / config_.replications;
+    std::optional<Scenario> scenario = take(point);
+    if (!scenario) scenario = config_.scenario(run);
+    scenario->seed = config_.points[run].seed;
+    auto result = use(*scenario);
+    const std::lock_guard lock{mutex_};
+    idle_.emplace(point, std::move(*scenario));
+    return result;
+  }
+
+ private:
+  std::optional<Scenario> take(std::size_t point) {
+    const std::lock_guard lock{mutex_};
+    idle_.erase(idle_.begin(), idle_.lower_bound(point));  // runs start in ascending order
+    auto node = idle_.extract(point);
+    return node ? std::optional{std::move(node.mapped())} : std::nullopt;
+  }
+
+  const ConfigFile& config_;
+  std::mutex mutex_;
+  std::multimap<std::size_t, Scenario> idle_;
+};
+
+/// The runs of a config and their result files.
+class StoredRuns {
+ public:
+  StoredRuns(const ConfigFile& config, const ResultStore& store)
+      : config_(config), store_(store), scenarios_(config) {}
+
+  /// Whether the folder has a result of the same config, seed and model version. Results contain no
+  /// tables, so runs that need tables are repeated.
+  bool is_cached(std::size_t run) {
+    if (store_.fresh || !store_.csv.empty()) return false;
+    const std::string hash = result_config_hash(store_.folder / result_name(config_, run));
+    return !hash.empty() && hash == scenarios_.with(run, [](Scenario& s) {
+      return config_hash(resolved_config(s), s.content_hash());
+    });
+  }
+
+  void fill(std::size_t run, bool cached, const std::function<void(const RunProgress&)>& progress,
+            RunRecord& record) {
+    const std::string file = result_name(config_, run);
+    if (cached) record = load_cached_run(store_.folder / file, store_.keep);
+    record.replaced = cached && !record.cached;
+    record.point = config_.points[run].values;
+    record.seed = config_.points[run].seed;
+    record.file = file;
+    if (record.cached) return complete(run, record);
+    if (store_.read_only) throw RunError("there is no complete result of this point");
+
+    Result result = scenarios_.with(run, [&](Scenario& s) {
+      return run_point(s, {.progress = progress, .tables = !store_.csv.empty(), .timed = false});
+    });
+    record.metrics = MetricValues{result.metrics, store_.keep};
+    record.config_hash = result.config_hash;
+    record.requests = static_cast<double>(result.requests);
+    record.events = static_cast<double>(result.events);
+    record.wall_s = result.wall_s;
+    complete(run, record);
+    result.carried_per_s = record.max_throughputs;
+    result.config_folder = config_.folder_from(store_.folder);
+    if (store_.owner != nullptr) {
+      store_.owner->write(file, result_text(result));
+    } else {
+      write_atomically(store_.folder / file, result_text(result));
+    }
+    write_tables(store_.csv / point_name(config_, run), result.tables);
+  }
+
+ private:
+  void complete(std::size_t run, RunRecord& record) const {
+    if (store_.complete) store_.complete(run, record);
+    record.status = RunStatus::ok;
+    if (run == 0) return;  // it supplies the suggestions for misspelled metrics
+    std::vector<std::string> keep = store_.keep;
+    for (std::string& name : main_metrics(record.metrics.numbers())) {
+      // main_metrics() lists an operation only if it had requests.
+      if (name.ends_with("/completed"))
+        keep.push_back(name.substr(0, name.rfind('/')) + "/offered");
+      keep.push_back(std::move(name));
+    }
+    record.metrics.keep_only(keep);
+  }
+
+  const ConfigFile& config_;
+  const ResultStore& store_;
+  ScenarioPool scenarios_;
+};
+
+void record_error(RunRecord& record, RunStatus status, const char* message) {
+  record.status = record.has_metrics() ? RunStatus::not_saved : status;
+  record.error = message;
+}
 
 }  // namespace
 
-void throw_error(const Found& found) {
-  if (found.usage) throw UsageError(found.error);
-  throw RunError(found.error);
+std::function<void(const RunnerProgress&)> share_callback(std::function<void(double)> callback) {
+  if (!callback) return {};
+  return [callback = std::move(callback)](const RunnerProgress& p) { callback(p.share); };
 }
 
-std::vector<const Found*> Figures::of(const std::vector<Wanted>& wanted) {
-  std::vector<std::pair<const Wanted*, Found*>> missing;
-  for (const Wanted& w : wanted) {
-    const auto [entry, fresh] = known_.try_emplace({w.point, w.seed});
-    if (fresh) missing.emplace_back(&w, &entry->second);
-  }
+std::vector<RunRecord> Runner::execute(std::size_t tasks, bool partial, const Task& task) {
+  std::vector<RunRecord> records(tasks);
   std::atomic<bool> stopped{stopped_};
-  std::vector<char> ended(missing.size());
-  std::mutex mutex;
-  RunOptions options{.chance = false};
-  if (effort_.stop) {
-    options.progress = [&](const RunProgress&) {
-      if (effort_.stop()) throw Stopped{};
-    };
-  }
-  in_parallel(missing.size(), effort_.jobs, [&](std::size_t i) {
+  in_parallel(tasks, options_.jobs, [&](std::size_t i) {
     if (stopped) return;
-    auto& [asked, found] = missing[i];
+    RunRecord& record = records[i];
+    double share = 0;
+    double requests = 0;
+    const auto advance = [&](double new_share, double new_requests) {
+      running_share_ += new_share - std::exchange(share, new_share);
+      running_requests_ += new_requests - std::exchange(requests, new_requests);
+      report_progress();
+    };
     try {
-      *found = asked->run(options);
+      task(i, record, [&](const RunProgress& p) {
+        if (options_.stop && options_.stop()) throw RunStopped{};
+        if (!partial) return;
+        const std::lock_guard lock{mutex_};
+        advance(p.part(), static_cast<double>(p.requests));
+      });
     } catch (const UsageError& e) {
-      *found = {.error = e.what(), .usage = true};
+      record_error(record, RunStatus::invalid_config, e.what());
     } catch (const RunError& e) {
-      *found = {.error = e.what()};
-    } catch (const Stopped&) {
+      record_error(record, RunStatus::failed, e.what());
+    } catch (const std::bad_alloc&) {
+      record_error(record, RunStatus::failed, "this needs more memory than there is");
+    } catch (const RunStopped&) {
       stopped = true;
       return;
     }
-    const std::lock_guard lock{mutex};
-    ended[i] = 1;
+    const std::lock_guard lock{mutex_};
     ++runs_;
-    requests_ += found->requests;
-    events_ += found->events;
-    if (!effort_.progress) return;
-    const double done =
-        effort_.budget > 0 ? requests_ / effort_.budget : static_cast<double>(runs_) / expected_;
-    effort_.progress(std::min(done, 1.0));
+    failed_ += record.error.empty() ? 0 : 1;
+    requests_ += record.requests;
+    events_ += record.events;
+    advance(0, 0);
   });
   stopped_ = stopped;
-  for (std::size_t i = 0; i < missing.size(); ++i) {
-    if (ended[i] == 0) known_.erase({missing[i].first->point, missing[i].first->seed});
+  return records;
+}
+
+void Runner::report_progress() const {
+  if (!options_.progress) return;
+  const double share = options_.budget > 0
+                           ? requests_ / options_.budget
+                           : (static_cast<double>(runs_) + running_share_) / planned_;
+  options_.progress({.done = runs_ - failed_,
+                     .failed = failed_,
+                     .total = static_cast<std::size_t>(planned_),
+                     .share = std::clamp(share, 0.0, 1.0),
+                     .requests = requests_ + running_requests_});
+}
+
+std::vector<const RunRecord*> Runner::run(const std::vector<RunRequest>& requests) {
+  std::vector<std::pair<const RunRequest*, RunRecord*>> missing;
+  std::vector<const RunRecord*> all;
+  for (const RunRequest& request : requests) {
+    const auto [entry, is_new] = known_.try_emplace({request.id, request.replication});
+    if (is_new) missing.emplace_back(&request, &entry->second);
+    all.push_back(&entry->second);
   }
-  std::vector<const Found*> all;
-  for (const Wanted& w : wanted) {
-    const auto found = known_.find({w.point, w.seed});
-    all.push_back(found == known_.end() ? nullptr : &found->second);
+  std::vector<RunRecord> records =
+      execute(missing.size(), false, [&](std::size_t i, RunRecord& record, const auto& progress) {
+        record = missing[i].first->run({.progress = progress, .chance = false});
+      });
+  for (std::size_t i = 0; i < missing.size(); ++i) *missing[i].second = std::move(records[i]);
+  for (const RunRecord*& record : all) {
+    if (record->status == RunStatus::not_run) record = nullptr;
   }
   return all;
 }
 
-std::size_t Figures::left(double part) const {
+std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std::size_t> runs,
+                                   const ResultStore& store) {
+  StoredRuns stored{config, store};
+  std::vector<bool> cached;
+  std::set<std::string> files;
+  for (const std::size_t run : runs) {
+    cached.push_back(stored.is_cached(run));
+    const std::string& file = *files.insert(result_name(config, run)).first;
+    if (cached.back() && store.owner != nullptr) store.owner->keep(file);
+  }
+  if (store.owner != nullptr) store.owner->add_results(files);
+  return execute(runs.size(), true, [&](std::size_t i, RunRecord& record, const auto& progress) {
+    const auto observe = [&](const RunProgress& p) {
+      if (runs[i] == 0 && store.first_run) store.first_run(p);
+      progress(p);
+    };
+    try {
+      stored.fill(runs[i], cached[i], observe, record);
+    } catch (const UsageError&) {
+      throw;
+    } catch (const std::bad_alloc&) {
+      throw;
+    } catch (const std::exception& e) {  // a fault in a user's system must not end the sweep
+      throw RunError(e.what());
+    }
+  });
+}
+
+std::size_t Runner::runs_left(double part) const {
   if (runs_ == 0) return 1;
   const double each = std::max(requests_ / static_cast<double>(runs_), 1.0);
-  return static_cast<std::size_t>(std::max((part * effort_.budget - requests_) / each, 0.0));
+  return static_cast<std::size_t>(std::max((part * options_.budget - requests_) / each, 0.0));
 }
 
-Found found_in(const Scenario& scenario, const RunOptions& options,
-               const std::vector<std::string>& also) {
-  RunOptions wanted = options;
-  wanted.chance = std::ranges::any_of(also, needs_chance);
-  wanted.stored = std::ranges::any_of(also, needs_stored);
-  const RunResult result = run_scenario(scenario, wanted);
-  return {.numbers = numbers_of(result.metrics, also),
+RunRecord simulate(const Scenario& scenario, const RunOptions& options,
+                   const std::vector<std::string>& also) {
+  RunOptions with_metrics = options;
+  with_metrics.chance = std::ranges::any_of(also, needs_random_baseline);
+  with_metrics.stored = std::ranges::any_of(also, needs_stored);
+  const RunResult result = run_scenario(scenario, with_metrics);
+  return {.seed = scenario.seed,
+          .status = RunStatus::ok,
+          .metrics = MetricValues{numbers_of(result.metrics, also)},
           .requests = static_cast<double>(result.requests),
-          .events = static_cast<double>(result.events)};
+          .events = static_cast<double>(result.events),
+          .wall_s = result.wall_s};
 }
 
-ShortRun::ShortRun(const Scenario& scenario, double takes_s)
-    : whole_s_(estimate(scenario).reference_s) {
-  if (!scenario.steady()) return;
-  const double second = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
-  part_ = std::min(1.0, std::max(takes_s / whole_s_, second));
-}
-
-Scenario ShortRun::of(Scenario scenario) const {
-  if (part_ == 1) return scenario;
-  const auto shorter = [this](Duration d) {
-    return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part_)};
-  };
-  scenario.duration = shorter(scenario.duration);
-  // The start of a run, with empty queues and nothing learnt, would count for more than before.
-  scenario.warmup = std::max(shorter(scenario.warmup), scenario.duration / 4);
-  return scenario;
+void throw_error(const RunRecord& run) {
+  if (run.status == RunStatus::invalid_config) throw UsageError(run.error);
+  throw RunError(run.error);
 }
 
 }  // namespace shardsim

@@ -1,97 +1,119 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <map>
+#include <mutex>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "sim/metrics/metric_path.h"
 #include "sim/scenario/run.h"
+#include "sim/tools/runs/run_record.h"
+
+// The Runner executes every run of a sweep or a search. It owns the threads, the request budget,
+// the progress and the result files. Results never depend on the number of threads.
 
 namespace shardsim {
 
-/// What the runs of a question may take, and whom they tell how far they are.
-struct Effort {
-  std::uint32_t jobs{0};  ///< how many threads to use; 0 for one per core
-  double budget{0};       ///< how many requests all runs may simulate together; 0: any number
-  /// Receives the part that is done, from any thread; may be empty.
-  std::function<void(double share)> progress{};
-  /// Asked now and then, from any thread: no run goes on once it returns true. May be empty.
+struct ConfigFile;
+class ResultFolder;
+
+struct RunnerProgress {
+  std::size_t done{};
+  std::size_t failed{};
+  std::size_t total{};
+  double share{};     ///< the part of the work that is done, from 0 to 1
+  double requests{};  ///< simulated so far
+};
+
+struct RunnerOptions {
+  std::uint32_t jobs{0};  ///< threads; 0 for one per core
+  double budget{0};       ///< the requests that all runs may simulate together; 0 for no limit
+  /// Called from any thread; may be empty.
+  std::function<void(const RunnerProgress&)> progress{};
+  /// Polled from any thread; all runs end once it returns true. May be empty.
   std::function<bool()> stop{};
 };
 
-/// What is known of a point under one seed.
-struct Found {
-  Numbers numbers{};    ///< empty if the run has failed
-  double requests{};    ///< how many were simulated
-  double events{};      ///< and how many events; some three millions take a second
-  std::string error{};  ///< why the run has failed
-  bool usage{};         ///< the error lies in the config
+/// Adapts a callback that takes only the share; an empty one stays empty.
+std::function<void(const RunnerProgress&)> share_callback(std::function<void(double)> callback);
+
+/// A run that a search needs.
+struct RunRequest {
+  std::string id;  ///< equal ids and replications always stand for the same run
+  std::uint32_t replication{};
+  /// Called in any thread, and passes the options on to simulate(). May throw UsageError or
+  /// RunError.
+  std::function<RunRecord(const RunOptions& options)> run;
 };
 
-/// Throws the error of a run that has failed, as UsageError or RunError.
-[[noreturn]] void throw_error(const Found& found);
-
-/// A run that a question wants to know about.
-struct Wanted {
-  std::string point;  ///< names the point: the same name always stands for the same scenario
-  std::uint32_t seed{};
-  /// Simulates it, in any thread, and passes the options on to run_scenario(). Throws UsageError or
-  /// RunError if that fails.
-  std::function<Found(const RunOptions& options)> run;
+/// Where and how the runs of a config are stored.
+struct ResultStore {
+  std::filesystem::path folder;
+  /// The lock and the index of the folder; null if several processes share it.
+  ResultFolder* owner{};
+  std::filesystem::path csv{};  ///< gets a folder of tables per run; empty for none
+  bool fresh{};                 ///< ignore the results of earlier sweeps
+  bool read_only{};             ///< run nothing; a run without a result file fails
+  /// Completes the record of the config's run with this index before it is saved; may be empty.
+  std::function<void(std::size_t run, RunRecord&)> complete{};
+  /// The metrics to keep in memory besides main_metrics(). The first run keeps all.
+  std::vector<std::string> keep{};
+  /// Receives the progress of the config's first run; may be empty.
+  std::function<void(const RunProgress&)> first_run{};
 };
 
-/// The table of figures that a question fills, by point and seed. A question is a loop: it says
-/// which runs it wants to know next, and judges by them which are the next ones. What a question
-/// finds does not depend on the number of threads.
-class Figures {
+class Runner {
  public:
-  explicit Figures(Effort effort) : effort_(std::move(effort)) {}
+  explicit Runner(RunnerOptions options) : options_(std::move(options)) {}
 
-  /// Runs what the table lacks, on all cores. Returns the figures in the order of `wanted`; null
-  /// for those that were stopped.
-  std::vector<const Found*> of(const std::vector<Wanted>& wanted);
+  /// Executes the requests that it has not seen yet. Returns the records in the order of the
+  /// requests, with null for runs that were stopped.
+  std::vector<const RunRecord*> run(const std::vector<RunRequest>& requests);
 
-  /// Says how many runs there will be, about, for the progress where there is no budget.
-  void plan_runs(double runs) { expected_ = runs; }
-  /// How many more runs this part of the budget allows, if they are like those so far.
-  std::size_t left(double part = 1) const;
+  /// Executes the runs of a config that have these indices, and saves each result at once. A run
+  /// whose result is in the folder, from the same config, seed and model version, is read instead.
+  /// A run that fails does not stop the others.
+  std::vector<RunRecord> run(const ConfigFile& config, std::span<const std::size_t> runs,
+                             const ResultStore& store);
+
+  /// Sets the expected total number of runs, for the progress where there is no budget.
+  void plan_runs(double runs) { planned_ = runs; }
+  /// How many more runs of the mean size so far fit into this part of the budget.
+  std::size_t runs_left(double part = 1) const;
   double requests() const { return requests_; }
   double events() const { return events_; }
   std::size_t runs() const { return runs_; }
   bool stopped() const { return stopped_; }
 
  private:
-  Effort effort_;
-  std::map<std::pair<std::string, std::uint32_t>, Found> known_;
-  double expected_{1};
+  using ProgressCallback = std::function<void(const RunProgress&)>;
+  using Task = std::function<void(std::size_t, RunRecord&, const ProgressCallback&)>;
+  /// `partial`: each task is one simulation, so its own progress counts.
+  std::vector<RunRecord> execute(std::size_t tasks, bool partial, const Task& task);
+  void report_progress() const;
+
+  RunnerOptions options_;
+  std::map<std::pair<std::string, std::uint32_t>, RunRecord> known_;
+  std::mutex mutex_;  ///< guards the counters below while tasks run
+  double planned_{1};
+  std::size_t runs_{};
+  std::size_t failed_{};
   double requests_{};
   double events_{};
-  std::size_t runs_{};
+  double running_share_{};  ///< summed over the runs in progress
+  double running_requests_{};
   bool stopped_{};
 };
 
-/// The figures of a whole scenario, for Wanted::run.
-Found found_in(const Scenario& scenario, const RunOptions& options,
-               const std::vector<std::string>& also = {});
+/// Runs a scenario for RunRequest::run. Costly metrics are computed only if `also` names them.
+RunRecord simulate(const Scenario& scenario, const RunOptions& options,
+                   const std::vector<std::string>& also = {});
 
-/// Short runs of one config and of its variants. All have the same length, so that they can be
-/// compared, and the first quarter of a shortened run is not measured. A run with events or faults
-/// is not shortened, because these have fixed times.
-class ShortRun {
- public:
-  /// Each run takes up to `takes_s` of processor time, but lasts for a second at least: in less
-  /// time, hardly any request would reach its time-out.
-  ShortRun(const Scenario& scenario, double takes_s);
-  Scenario of(Scenario scenario) const;
-  double takes_s() const { return part_ * whole_s_; }
-
- private:
-  double whole_s_;
-  double part_{1};
-};
+/// Throws the error of a failed run, as UsageError or RunError.
+[[noreturn]] void throw_error(const RunRecord& run);
 
 }  // namespace shardsim

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <cmath>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
@@ -125,7 +126,7 @@ Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
   }
 }
 
-ReadResults read_result(const std::string& path) {
+StoredResults read_result(const std::string& path) {
   std::string text = read_whole(path);
   mark_as_read(std::filesystem::path{path});
   Json all = json_of_result(text, path);
@@ -136,19 +137,18 @@ ReadResults read_result(const std::string& path) {
   const bool edited =
       all.contains("metrics_hash") && all["metrics_hash"] != hash_of_text(metrics.text());
   return {.path = path,
-          .told = std::move(text),
+          .text = std::move(text),
           .json = std::make_shared<Json>(std::move(all)),
           .metrics = metrics,
           .edited = edited,
-          .files = {path},
-          .runs = {{.values = {},
-                    .numbers = with_present_names(metrics.numbers()),
+          .runs = {{.seed = seed,
+                    .status = RunStatus::ok,
+                    .metrics = MetricValues{with_current_metric_names(metrics.numbers())},
                     .batches = batches_in_file(metrics, path),
-                    .seed = seed}},
-          .seeds = {seed}};
+                    .file = path}}};
 }
 
-ReadResults read_sweep(const std::string& folder) {
+StoredResults read_sweep(const std::string& folder) {
   const std::string summary = (std::filesystem::path{folder} / kSummary).string();
   if (!is_sweep_folder(folder)) {
     throw UsageError(
@@ -156,31 +156,25 @@ ReadResults read_sweep(const std::string& folder) {
   }
   std::string text = read_whole(summary);
   auto json = std::make_shared<Json>(json_of(text, summary));
-  ReadResults read{.path = folder,
-                   .told = std::move(text),
-                   .json = std::move(json),
-                   .metrics = {},
-                   .edited = false,
-                   .files = {},
-                   .runs = {},
-                   .seeds = {}};
+  StoredResults read{.path = folder, .text = std::move(text), .json = std::move(json)};
   const Json& all = *read.json;
   check_stored(all, summary);
   if (!all.contains("points")) throw was_edited(summary, "/points", "is missing");
   for (const Json& point : all.at("points")) {
-    JudgedRun run;
+    RunRecord& run = read.runs.emplace_back();
+    Numbers numbers;
     for (const auto& [setting, value] : point.at("values").items()) {
-      run.values.emplace_back(setting, json_text(value));
+      run.point.emplace_back(setting, json_text(value));
     }
     for (const auto& [metric, value] : point.at("metrics").items()) {
       if (const auto number = number_of_json(value)) {
-        run.numbers.emplace(present_metric(metric), *number);
+        numbers.emplace(current_metric_name(metric), *number);
       }
     }
     run.seed = point.at("seed").get<std::uint64_t>();
-    read.seeds.push_back(run.seed);
-    read.runs.push_back(std::move(run));
-    read.files.push_back(std::filesystem::path{folder} / point.at("file").get<std::string>());
+    run.status = RunStatus::ok;
+    run.metrics = MetricValues{std::move(numbers)};
+    run.file = std::filesystem::path{folder} / point.at("file").get<std::string>();
   }
   if (read.runs.empty()) throw UsageError(fmt::format("{}: has no points", summary));
   return read;
@@ -188,13 +182,42 @@ ReadResults read_sweep(const std::string& folder) {
 
 }  // namespace
 
-ReadResults read_results(const std::string& path) {
+StoredResults load_results(const std::string& path) {
   std::error_code unknown;
   return std::filesystem::is_directory(path, unknown) ? read_sweep(path) : read_result(path);
 }
 
 Json result_json(const std::filesystem::path& file) {
   return json_of_result(read_whole(file), file.string());
+}
+
+std::string result_member(const std::filesystem::path& file, std::string_view name) {
+  std::error_code unknown;
+  if (!std::filesystem::is_regular_file(file, unknown)) return {};
+  const std::string text = read_whole(file);
+  return is_result(text) ? std::string{member_text(text, name).value_or("")} : "";
+}
+
+RunRecord load_cached_run(const std::filesystem::path& file, std::span<const std::string> also) {
+  try {
+    const std::string text = read_whole(file);
+    Json all = Json::parse(text);
+    const RunMetrics metrics{std::string{member_text(text, "metrics").value()},
+                             std::move(all.at("metrics"))};
+    if (all.at("metrics_hash") != hash_of_text(metrics.text())) return {};
+    const Json& facts = all.at("run");
+    RunRecord run{.metrics = MetricValues{metrics, also},
+                  .requests = facts.value("requests", 0.0),
+                  .wall_s = facts.value("wall_s", 0.0),
+                  .config_hash = all.at("config_hash").get<std::string>(),
+                  .cached = true};
+    for (const Json& rate : all.value("carried_per_s", Json::array())) {
+      run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
+    }
+    return run;
+  } catch (const std::exception&) {
+    return {};
+  }
 }
 
 bool is_sweep_folder(const std::filesystem::path& folder) {

@@ -1,41 +1,43 @@
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "sim/metrics/run_metrics.h"
-#include "sim/tools/stats/verdicts.h"
+#include "sim/tools/runs/run_record.h"
 
 namespace shardsim {
 
-/// The result of a run, or the results of a sweep, read from the files that `run` wrote.
-struct ReadResults {
-  std::string path;  ///< the path as the user wrote it
-  std::string told;  ///< the whole text of the result, or of the sweep's summary.json
-  /// The JSON of a single result without its metrics, or of a sweep's summary.json.
+/// A result file, or the summary of a sweep, as `run` wrote it.
+struct StoredResults {
+  std::string path;  ///< as the user wrote it
+  std::string text;  ///< the whole result file, or the sweep's summary.json
+  /// The same as JSON, without the metrics of a single result.
   std::shared_ptr<const nlohmann::ordered_json> json;
-  /// The metrics of a single result; a sweep has none here.
-  RunMetrics metrics;
-  /// The metrics of a single result are not the text that shardsim wrote.
-  bool edited{};
-  std::vector<std::filesystem::path> files;  ///< the result files of all runs
-  /// All runs; those of a sweep have only the metrics that its summary contains.
-  std::vector<JudgedRun> runs;
-  std::vector<std::uint64_t> seeds;  ///< the seed of each run
+  RunMetrics metrics{};  ///< of a single result
+  bool edited{};         ///< those metrics are not the text that shardsim wrote
+  /// The runs of a sweep have only the metrics that its summary lists. RunRecord::file is a path.
+  std::vector<RunRecord> runs{};
 };
 
-/// Reads a result file, or the summary in the folder of a sweep. Throws UsageError if the path is
-/// neither.
-ReadResults read_results(const std::string& path);
+/// Reads a result file or the folder of a sweep. Throws UsageError if the path is neither.
+StoredResults load_results(const std::string& path);
 
 /// Reads the JSON of a result file. Throws UsageError if the file is not a result.
 nlohmann::ordered_json result_json(const std::filesystem::path& file);
 
-/// Whether the folder has the summary of a sweep that has finished.
+/// A member of a result file, byte for byte. Empty if the file is missing or is not a result.
+std::string result_member(const std::filesystem::path& file, std::string_view name);
+
+/// The run in a result file of an earlier sweep. It has the status `not_run` if the file is
+/// truncated or was edited. `also`: see MetricValues.
+RunRecord load_cached_run(const std::filesystem::path& file, std::span<const std::string> also);
+
+/// Whether the folder has the summary of a finished sweep.
 bool is_sweep_folder(const std::filesystem::path& folder);
 
 }  // namespace shardsim

@@ -16,7 +16,9 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/likely_remedies.h"
 #include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/max_throughput.h"
 #include "sim/tools/search/remedies.h"
+#include "sim/tools/search/short_run.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -29,7 +31,7 @@ constexpr double kTrialsTakeTogether = 45;
 /// for the final comparison.
 constexpr std::size_t kRunsInBudget = 100;
 constexpr double kForComparison = 0.3;
-/// A remedy is only worth its price if it lowers limit_used() by at least this share.
+/// A remedy is only worth its price if it lowers slo_usage() by at least this share.
 constexpr double kLeastGain = 0.02;
 /// The highest utilisation that a node should have, so that it can also cope with unusual load.
 constexpr double kBusy = 0.7;
@@ -72,31 +74,16 @@ struct TrialRun {
   double p99_us{};
 };
 
-/// The logarithm of limit_used(). Some trials miss the objective by a factor of a thousand, and
+/// The logarithm of slo_usage(). Some trials miss the objective by a factor of a thousand, and
 /// without the logarithm they would hide the differences between the others.
 double log_of(double used) { return std::log(std::max(used, 1e-4)); }
 
-double value_of(const Numbers& numbers, const char* metric) {
-  const auto found = numbers.find(metric);
-  return found == numbers.end() ? 0 : found->second;
-}
-
-/// Finds the load that a point carries, if its own run can't tell. Where clients wait for each
-/// answer, the time that the busiest part has left tells it about.
-void complete_load(const ConfigFile& config, Found& found) {
-  constexpr double kRequests = 100'000;
-  constexpr double kFullNode = 0.95;
-  double& carried = found.numbers[kCarried];
-  if (!std::isnan(carried)) return;
-  try {
-    const LoadDial dial{config, 0};
-    found.requests += dial.steady() ? kRequests : 0;
-    carried = find_carried(dial, found.numbers);
-  } catch (const UsageError&) {
-    const double busy = busiest_part(found.numbers).busy;
-    const double served = value_of(found.numbers, "/metrics/requests/goodput_per_s");
-    if (busy > 0 && busy < kFullNode) carried = served / busy;
-  }
+/// Finds the max throughput of a stationary trial whose own run cannot extrapolate it.
+void complete_max_throughput(const ConfigFile& config, RunRecord& run) {
+  constexpr double kProbeRequests = 100'000;
+  if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->stationary()) return;
+  run.requests += kProbeRequests;
+  run.metrics.set(kMaxThroughput, extrapolate_max_throughput(LoadProbe{config, 0}, run.metrics));
 }
 
 /// The search for the best remedies, whose trials run once each to guide it. Under further seeds
@@ -104,12 +91,12 @@ void complete_load(const ConfigFile& config, Found& found) {
 class Advisor {
  public:
   Advisor(const Remedies& remedies, const Advice& advice, const AdviseOptions& options,
-          const ShortRun& length, Figures& figures)
+          const ShortRun& length, Runner& runner)
       : remedies_(remedies),
         advice_(advice),
         options_(options),
         length_(length),
-        figures_(figures),
+        runner_(runner),
         carries_(advice.carries) {
     for (const Expectation& e : advice.objective) metrics_.push_back(e.metric);
     metrics_.emplace_back(kPercentile);
@@ -117,7 +104,7 @@ class Advisor {
 
   AdviceEnd search() {
     once({{}});
-    if (figures_.stopped()) return AdviceEnd::stopped;
+    if (runner_.stopped()) return AdviceEnd::stopped;
     if (const double used_now = used({}); used_now <= 1) {
       // Where nothing limits the latency and there is time to spare, one run says enough.
       const bool plain = carries_ && used_now < kSure && remedies_.swept() == 0;
@@ -134,12 +121,12 @@ class Advisor {
       const bool held = holds();
       compare(!held);
       if (!held || used(best_) <= 1) break;
-      if (spent_ || figures_.stopped() || round + 1 == kRounds) {
+      if (spent_ || runner_.stopped() || round + 1 == kRounds) {
         compare(true);
         break;
       }
     }
-    if (figures_.stopped()) return AdviceEnd::stopped;
+    if (runner_.stopped()) return AdviceEnd::stopped;
     if (used(best_) <= 1) return AdviceEnd::holds;
     return spent_ ? AdviceEnd::budget : AdviceEnd::nothing;
   }
@@ -164,21 +151,22 @@ class Advisor {
       }
       advice.trials.push_back(described(chosen, runs));
     }
-    const std::vector<std::string> letters = letters_of(compared, kUsualFalseAlarm);
+    const std::vector<std::string> letters = significance_letters(compared, kDefaultAlpha);
     for (std::size_t i = 0; i < of.size(); ++i) advice.trials[of[i]].letters = letters[i];
     advice.config = remedies_.applied(best_)->points.front().config;
   }
 
  private:
-  Wanted wanted(const Chosen& chosen, std::uint32_t seed) const {
-    return {.point = fmt::format("{}", fmt::join(chosen, "+")),
-            .seed = seed,
+  RunRequest wanted(const Chosen& chosen, std::uint32_t seed) const {
+    return {.id = fmt::format("{}", fmt::join(chosen, "+")),
+            .replication = seed,
             .run = [this, chosen, seed](const RunOptions& options) {
               const ConfigFile config = *remedies_.applied(chosen);
               Scenario scenario = length_.of(config.scenario(0));
               scenario.seed = replication_seed(scenario.seed, seed);
-              Found found = found_in(scenario, options, metrics_);
-              if (carries_) complete_load(config, found);
+              RunRecord found = simulate(scenario, options, metrics_);
+              if (advice_.goal == AdviceGoal::max_throughput)
+                complete_max_throughput(config, found);
               return found;
             }};
   }
@@ -187,7 +175,7 @@ class Advisor {
   /// last ones if the budget does not allow them.
   void once(const std::vector<Chosen>& all) {
     std::vector<Chosen> fresh;
-    const std::size_t most = figures_.left(1 - kForComparison);
+    const std::size_t most = runner_.runs_left(1 - kForComparison);
     for (const Chosen& chosen : all) {
       if (has_tried(chosen)) continue;
       // The unchanged config has run before the search began, so it costs no budget.
@@ -222,12 +210,12 @@ class Advisor {
     const std::size_t needed = std::size_t{seeds} + 1;
     for (const Chosen& chosen : all)
       missing += needed - std::min(needed, trials_.at(chosen).size());
-    if (figures_.stopped() || missing > figures_.left()) return false;
+    if (runner_.stopped() || missing > runner_.runs_left()) return false;
     run(all, 1, seeds);
-    return !figures_.stopped();
+    return !runner_.stopped();
   }
   void run(const std::vector<Chosen>& all, std::uint32_t first, std::uint32_t last) {
-    std::vector<Wanted> runs;
+    std::vector<RunRequest> runs;
     std::vector<const Chosen*> of;
     for (const Chosen& chosen : all) {
       const auto trial = trials_.find(chosen);
@@ -238,28 +226,29 @@ class Advisor {
         of.push_back(&chosen);
       }
     }
-    const std::vector<const Found*> found = figures_.of(runs);
+    const std::vector<const RunRecord*> found = runner_.run(runs);
     for (std::size_t i = 0; i < found.size(); ++i) {
       // Some remedies don't suit the config, or need more memory than there is.
       if (found[i] != nullptr && found[i]->error.empty()) {
-        trials_[*of[i]].push_back(judged(found[i]->numbers));
+        trials_[*of[i]].push_back(judged(found[i]->metrics));
       }
     }
   }
-  TrialRun judged(const Numbers& numbers) const {
-    TrialRun run{.cost = {.node_hours = value_of(numbers, "/metrics/cost/node_hours"),
-                          .messages = value_of(numbers, "/metrics/network/messages"),
-                          .bytes = value_of(numbers, "/metrics/network/bytes"),
-                          .stale_reads = value_of(numbers, "/metrics/replication/stale_fraction")},
-                 .failed = value_of(numbers, "/metrics/requests/latency_us/never_fraction"),
-                 .p99_us = value_of(numbers, kPercentile)};
+  TrialRun judged(const MetricValues& numbers) const {
+    TrialRun run{
+        .cost = {.node_hours = numbers.value_or("/metrics/cost/node_hours", 0),
+                 .messages = numbers.value_or("/metrics/network/messages", 0),
+                 .bytes = numbers.value_or("/metrics/network/bytes", 0),
+                 .stale_reads = numbers.value_or("/metrics/replication/stale_fraction", 0)},
+        .failed = numbers.value_or("/metrics/requests/latency_us/never_fraction", 0),
+        .p99_us = numbers.value_or(kPercentile, 0)};
     for (const Expectation& part : advice_.objective) {
-      const double used = limit_used(part, numbers);
+      const double used = slo_usage(part, numbers);
       if (used > run.used) {
         run.used = used;
         run.nearest = run.parts.size();
       }
-      run.parts.push_back(measured(part, numbers));
+      run.parts.push_back(slo_value(part, numbers));
     }
     return run;
   }
@@ -300,7 +289,7 @@ class Advisor {
   }
   /// Whether the objective holds in some trial without more nodes.
   bool holds() const { return least(false) <= 0; }
-  bool goes_on() const { return !holds() && !spent_ && !figures_.stopped(); }
+  bool goes_on() const { return !holds() && !spent_ && !runner_.stopped(); }
 
   double first_run(const Chosen& chosen) const { return log_of(trials_.at(chosen).front().used); }
 
@@ -432,7 +421,7 @@ class Advisor {
     const auto mean = [runs](const auto& part) {
       Series s;
       for (const TrialRun& run : runs) s.values.push_back(part(run));
-      return mean_of(s, kUsualFalseAlarm);
+      return mean_of(s, kDefaultAlpha);
     };
     // The load that a run carries is unknown if some of its requests fail at any load.
     const auto mean_of_known = [runs](std::size_t part) {
@@ -440,7 +429,7 @@ class Advisor {
       for (const TrialRun& run : runs) {
         if (!std::isnan(run.parts[part])) s.values.push_back(run.parts[part]);
       }
-      return 2 * s.values.size() > runs.size() ? mean_of(s, kUsualFalseAlarm) : Figure{};
+      return 2 * s.values.size() > runs.size() ? mean_of(s, kDefaultAlpha) : Estimate{};
     };
     const auto cost = [&](double RemedyCost::*what) {
       return mean([what](const TrialRun& run) { return run.cost.*what; }).value;
@@ -470,7 +459,7 @@ class Advisor {
   const Advice& advice_;
   const AdviseOptions& options_;
   const ShortRun& length_;
-  Figures& figures_;
+  Runner& runner_;
   bool carries_;
   std::vector<std::string> metrics_;
   /// For each combination its runs, of which the first one guides the search.
@@ -496,13 +485,22 @@ bool dominates(const RemedyTrial& a, const RemedyTrial& b) {
          no_more(&RemedyCost::stale_reads) && std::ranges::all_of(a.prices, also_b);
 }
 
-/// Hardly any requests may fail, and the busiest node must have time to spare.
-std::vector<Expectation> carries_its_load(double offered_per_s) {
+/// The objective where no SLO is given: hardly any errors, and 30% headroom. `first` is the run of
+/// the unchanged config.
+std::vector<Expectation> default_objective(AdviceGoal goal, const MetricValues& first) {
   std::vector<Expectation> all(2);
   all[0].metric = kFailedShare;
   all[0].at_most = kUsualFailures;
-  all[1].metric = kCarried;
-  all[1].at_least = offered_per_s / kBusy;
+  if (goal == AdviceGoal::utilization) {
+    all[1].metric = kMaxUtilization;
+    all[1].at_most = kBusy;
+  } else if (goal == AdviceGoal::throughput) {
+    all[1].metric = kGoodput;
+    all[1].at_least = first.value_or(kGoodput, 0) * busiest_part(first).busy / kBusy;
+  } else {
+    all[1].metric = kMaxThroughput;
+    all[1].at_least = first.value_or(kOfferedRate, 0) / kBusy;
+  }
   return all;
 }
 
@@ -517,41 +515,48 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
       options.budget > 0 ? options.budget : std::ceil(kTrialsTakeTogether / request_takes_s);
   const ShortRun length{*config.first,
                         advice.budget * request_takes_s / static_cast<double>(kRunsInBudget)};
-  Figures figures{{.jobs = options.jobs,
-                   .budget = advice.budget,
-                   .progress = options.progress,
-                   .stop = options.stop}};
+  Runner runner{{.jobs = options.jobs,
+                 .budget = advice.budget,
+                 .progress = share_callback(options.progress),
+                 .stop = options.stop}};
   advice.carries = options.objective.empty();
+  advice.goal = !advice.carries                     ? AdviceGoal::slo
+                : config.points.front().closed_loop ? AdviceGoal::throughput
+                : config.first->stationary()        ? AdviceGoal::max_throughput
+                                                    : AdviceGoal::utilization;
   std::vector<std::string> names;
   for (const Expectation& e : options.objective) names.push_back(e.metric);
   // The first run tells what holds the config back, and that which remedies are likely. It is that
   // of the trial without remedies.
   std::optional<RunMetrics> metrics;
   const auto run_first = [&](RunOptions run) {
-    run.chance = std::ranges::any_of(names, needs_chance);
+    run.chance = std::ranges::any_of(names, needs_random_baseline);
     const RunResult result = run_scenario(length.of(config.scenario(0)), run);
     metrics.emplace(result.metrics);
-    Found found{.numbers = metrics->numbers(names),
-                .requests = static_cast<double>(result.requests)};
-    if (advice.carries) complete_load(config, found);
+    RunRecord found{.status = RunStatus::ok,
+                    .metrics = MetricValues{*metrics, names},
+                    .requests = static_cast<double>(result.requests)};
+    if (advice.goal == AdviceGoal::max_throughput) complete_max_throughput(config, found);
     return found;
   };
-  const std::vector<const Found*> first = figures.of({{.point = "", .seed = 0, .run = run_first}});
+  const std::vector<const RunRecord*> first =
+      runner.run({{.id = "", .replication = 0, .run = run_first}});
   if (first[0] == nullptr) {
     advice.end = AdviceEnd::stopped;
     return advice;
   }
   if (!first[0]->error.empty()) throw_error(*first[0]);
-  advice.offered_per_s = value_of(first[0]->numbers, "/metrics/requests/offered_per_s");
+  advice.offered_per_s = first[0]->metrics.value_or("/metrics/requests/offered_per_s", 0);
   advice.why = bottleneck_of(*metrics, *config.first);
-  advice.objective = advice.carries ? carries_its_load(advice.offered_per_s) : options.objective;
+  advice.objective =
+      advice.carries ? default_objective(advice.goal, first[0]->metrics) : options.objective;
 
   const Remedies remedies{config, likely_remedies(config, advice.why, *metrics)};
   advice.swept = remedies.swept();
-  Advisor advisor{remedies, advice, options, length, figures};
+  Advisor advisor{remedies, advice, options, length, runner};
   advice.end = advisor.search();
-  advice.runs = figures.runs();
-  advice.requests = figures.requests();
+  advice.runs = runner.runs();
+  advice.requests = runner.requests();
   advisor.describe(advice);
   for (RemedyTrial& t : advice.trials) {
     t.dominated =

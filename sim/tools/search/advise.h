@@ -24,18 +24,18 @@ struct RemedyTrial {
   std::vector<std::string> remedies;  ///< the names of the remedies; empty for the config as it is
   /// What the remedies cost that no metric shows; see Remedy::price.
   std::vector<std::string> prices;
-  std::vector<Figure> parts;  ///< the measured value for each part of the objective
+  std::vector<Estimate> parts;  ///< the measured value for each part of the objective
   /// The worst measured value over its bound; above 1 the objective is broken. See limit_used().
-  Figure used;
+  Estimate used;
   std::size_t nearest{};   ///< the index of the worst part of the objective
   std::uint32_t kept{};    ///< under how many seeds the whole objective holds
   std::uint32_t seeds{1};  ///< under how many seeds the trial ran
-  /// Trials that share no letter differ, see letters_of(); empty if the trial ran once.
+  /// Trials that share no letter differ, see significance_letters(); empty if the trial ran once.
   std::string letters;
   RemedyCost cost;
-  bool dominated{};  ///< another trial is clearly better and costs no more
-  Figure failed{};   ///< the share of the requests that failed
-  Figure p99_us{};   ///< the p99 latency of all requests
+  bool dominated{};   ///< another trial is clearly better and costs no more
+  Estimate failed{};  ///< the share of the requests that failed
+  Estimate p99_us{};  ///< the p99 latency of all requests
 };
 
 struct Advice;
@@ -68,6 +68,10 @@ enum class AdviceEnd : std::uint8_t {
   stopped,  ///< AdviseOptions::stop has asked for it
 };
 
+/// What trials are judged by. Without an SLO it is max throughput where a run can extrapolate that,
+/// max CPU utilization where events or planners prevent it, and throughput in a closed loop.
+enum class AdviceGoal : std::uint8_t { slo, max_throughput, utilization, throughput };
+
 struct Advice {
   Diagnosis why;  ///< what limits the performance of the config as it is
   std::vector<Expectation> objective;
@@ -86,6 +90,7 @@ struct Advice {
   double requests{};       ///< how many requests were simulated
   double budget{};         ///< how many it might have been
   AdviceEnd end{};
+  AdviceGoal goal{};
 };
 
 /// Finds the combination of up to three remedies that helps the first point of a config most.

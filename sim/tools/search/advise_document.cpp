@@ -44,7 +44,7 @@ bool more_stale(const RemedyTrial& trial, const RemedyTrial& before) {
 /// 12.1 ± 0.3ms, 0.605 of the limit".
 std::string state_of(const Advice& found, const RemedyTrial& t) {
   const Expectation& part = found.objective[t.nearest];
-  const Figure& figure = t.parts[t.nearest];
+  const Estimate& figure = t.parts[t.nearest];
   const std::string what =
       part.metric == kFailedShare
           ? readable_percent(figure.value) + " of the requests fail"

@@ -33,7 +33,7 @@ class TurnSearch {
       : load_(load),
         options_(options),
         whole_(needs_whole_numbers()),
-        figures_({.jobs = options.jobs, .progress = options.progress}) {}
+        runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {}
 
   std::vector<double> values() const {
     const auto [from, to, closer] = std::tuple{options_.from, options_.to, kValues - 1};
@@ -57,29 +57,28 @@ class TurnSearch {
   /// each point.
   std::vector<Series> at(double value, const std::vector<std::size_t>& points) {
     const ConfigFile config = load_(setting(value)).repeated(options_.seeds);
-    std::vector<Wanted> wanted;
+    std::vector<RunRequest> wanted;
     for (const std::size_t p : points) {
       for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
         wanted.push_back(
-            {.point = fmt::format("{} {}", value, p),
-             .seed = seed,
+            {.id = fmt::format("{} {}", value, p),
+             .replication = seed,
              .run = [&config, this, run = p * options_.seeds + seed](const RunOptions& options) {
-               return found_in(config.scenario(run), options, {options_.metric});
+               return simulate(config.scenario(run), options, {options_.metric});
              }});
       }
     }
-    const std::vector<const Found*> found = figures_.of(wanted);
+    const std::vector<const RunRecord*> found = runner_.run(wanted);
     std::vector<Series> all(config.points.size() / config.replications);
     for (std::size_t i = 0; i < found.size(); ++i) {
       if (!found[i]->error.empty()) throw_error(*found[i]);
-      const auto value_of = found[i]->numbers.find(options_.metric);
       all[points[i / options_.seeds]].values.push_back(
-          value_of == found[i]->numbers.end() ? std::nan("") : value_of->second);
+          found[i]->metrics.find(options_.metric).value_or(NAN));
     }
     return all;
   }
   /// Sets how many runs there will be, approximately, for the progress.
-  void plan_runs(double runs) { figures_.plan_runs(runs); }
+  void plan_runs(double runs) { runner_.plan_runs(runs); }
 
   /// Finds the value of the setting at which two points are equally good. `gaps` must have two
   /// values: the lowest, at which one point is better, and the highest, at which the other is.
@@ -104,15 +103,15 @@ class TurnSearch {
   /// How much worse point `a` is than point `b`; negative if it is better.
   Gap gap_of(const Series& a, const Series& b) const {
     const double sign = more_is_better() ? -1 : 1;
-    const double mean_a = mean_of(a, kUsualFalseAlarm).value;
-    const double mean_b = mean_of(b, kUsualFalseAlarm).value;
+    const double mean_a = mean_of(a, kDefaultAlpha).value;
+    const double mean_b = mean_of(b, kDefaultAlpha).value;
     if (std::isinf(mean_a) || std::isinf(mean_b)) {
       if (std::isinf(mean_a) && std::isinf(mean_b)) return {0, 1};
       return {std::isinf(mean_a) ? sign : -sign, 0};
     }
     const double larger = std::max(std::abs(mean_a), std::abs(mean_b));
     if (!(larger > 0)) return {0, 0};
-    const Figure difference = difference_of(a, b, kUsualFalseAlarm);
+    const Estimate difference = difference_of(a, b, kDefaultAlpha);
     return {sign * difference.value / larger, difference.within / larger};
   }
   bool more_is_better() const { return shardsim::more_is_better(options_.metric); }
@@ -155,7 +154,7 @@ class TurnSearch {
   const LoadWith& load_;
   const BreakevenOptions& options_;
   bool whole_;
-  Figures figures_;
+  Runner runner_;
 };
 
 }  // namespace
@@ -203,9 +202,9 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
   std::vector<std::vector<Series>> series;
   for (const double value : all.values) {
     series.push_back(search.at(value, everyone));
-    std::vector<Figure>& figures = all.figures.emplace_back();
-    for (const Series& s : series.back()) figures.push_back(mean_of(s, kUsualFalseAlarm));
-    if (std::ranges::all_of(figures, [](const Figure& f) { return std::isnan(f.value); })) {
+    std::vector<Estimate>& figures = all.figures.emplace_back();
+    for (const Series& s : series.back()) figures.push_back(mean_of(s, kDefaultAlpha));
+    if (std::ranges::all_of(figures, [](const Estimate& f) { return std::isnan(f.value); })) {
       throw UsageError(fmt::format("{}: no point has the metric {}; shardsim list metrics has all",
                                    first.file, options.metric));
     }

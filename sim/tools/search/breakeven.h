@@ -41,7 +41,7 @@ struct Breakeven {
   /// The values of the setting at which all points have run.
   std::vector<double> values;
   /// The metric by value and then by point, with 95% confidence intervals.
-  std::vector<std::vector<Figure>> figures;
+  std::vector<std::vector<Estimate>> figures;
   /// All changes of the best point, in the order of the setting's values.
   std::vector<Turn> turns;
 };

@@ -24,7 +24,6 @@ constexpr const char* kServices = "/cluster/node/service";
 /// Processor time that all runs should take together, in seconds: half a minute on two cores.
 constexpr double kSearchTakes = 50;
 /// How many runs a search takes for each point and seed, about.
-constexpr double kRuns = 6;
 constexpr double kRunsWithObjective = 10;
 
 /// Throws UsageError if the cluster can't lose what it should be able to lose.
@@ -73,8 +72,8 @@ class CapacityQuestion {
       : config_(config),
         options_(options),
         rate_(options.rate ? options.rate->per_second : 0),
-        runs_(options.objective.empty() ? kRuns : kRunsWithObjective),
-        figures_({.jobs = options.jobs, .progress = options.progress}) {
+        runs_(options.objective.empty() ? kRunsPerSearch : kRunsWithObjective),
+        runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
       const Scenario e = config.scenario(i);
       if (e.study() == nullptr) check_spare(options.spare, e);
@@ -84,11 +83,11 @@ class CapacityQuestion {
       designs_.push_back(
           {.point = i,
            .config = of_point,
-           .dial = LoadDial{of_point, config.file, config.folder, *config.registries},
+           .dial = LoadProbe{of_point, config.file, config.folder, *config.registries},
            .copies = static_cast<std::uint32_t>(e.store().replicas())});
     }
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
-    figures_.plan_runs((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
+    runner_.plan_runs((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
     run_takes_s_ = kSearchTakes / (searches * runs_);
   }
 
@@ -116,7 +115,7 @@ class CapacityQuestion {
     const SustainedLoad& limit = all.points[all.best];
     // What is found out besides must be cheap, or the answer would come late.
     constexpr double kCheap = 1e8;
-    const auto cheap = [this] { return figures_.events() < kCheap; };
+    const auto cheap = [this] { return runner_.events() < kCheap; };
     if (cheap() && !options_.spare.any() && best.dial.steady())
       all.one_down = with_one_down(best, limit);
     if (cheap()) all.sizes = other_sizes(best, options_.rate ? limit.nodes : best.dial.nodes());
@@ -128,17 +127,17 @@ class CapacityQuestion {
   struct Design {
     std::size_t point;  ///< its number in the config, in which points may be repeated
     JsonValue config;
-    LoadDial dial;
+    LoadProbe dial;
     std::uint32_t copies;        ///< how many copies there are of each record
-    std::vector<double> even{};  ///< see LoadDial::foreseen()
+    std::vector<double> even{};  ///< see LoadProbe::foreseen()
   };
 
   /// Says how long the searches take, if that is long. Returns whether it is.
   bool warn(const std::vector<LimitSearch>& firsts) {
-    const LimitSearches searches{options_.objective, run_takes_s_, figures_};
+    const LimitSearches searches{options_.objective, run_takes_s_, runner_};
     double takes_s = 0;
     for (const LimitSearch& s : firsts) takes_s += options_.seeds * runs_ * searches.takes_s(s);
-    takes_s /= static_cast<double>(useful_threads(options_.jobs));
+    takes_s /= static_cast<double>(effective_thread_count(options_.jobs));
     constexpr double kLong = 30;
     if (takes_s <= kLong) return false;
     options_.tell(fmt::format(
@@ -155,7 +154,7 @@ class CapacityQuestion {
   }
 
   void search(std::vector<LimitSearch>& all) {
-    LimitSearches{options_.objective, run_takes_s_, figures_}.run(all);
+    LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
   }
   /// Repeats a search that has ended under the other seeds, as `like` says. They begin where it
   /// ended, or where the predicted imbalance of the nodes says that they differ from it.
@@ -214,7 +213,7 @@ class CapacityQuestion {
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.holds->load);
     if (!options_.rate) c.limits.foreseen = d.even;
-    c.limit = mean_of(c.limits, kUsualFalseAlarm);
+    c.limit = mean_of(c.limits, kDefaultAlpha);
     if (options_.rate) {
       c.nodes = enough_under_all(seeds);
       if (c.nodes == 0) c.error = "no number of nodes was enough under every seed";
@@ -281,7 +280,7 @@ class CapacityQuestion {
       of.push_back(i);
       if (all.best == designs_.size() || better(c, all.points[all.best])) all.best = i;
     }
-    const std::vector<std::string> letters = letters_of(series, kUsualFalseAlarm);
+    const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
     for (std::size_t i = 0; i < of.size(); ++i) all.points[of[i]].letters = letters[i];
   }
   bool better(const SustainedLoad& a, const SustainedLoad& b) const {
@@ -353,7 +352,7 @@ class CapacityQuestion {
       set_value(fixed, fmt::format("{}/{}", kServices, name), json_of(*cost));
     }
     // The first search is that without a change.
-    std::vector<LoadDial> dials;
+    std::vector<LoadProbe> dials;
     dials.reserve(costs.size() + 1);
     std::vector<LimitSearch> searches;
     for (std::size_t i = 0; i <= costs.size(); ++i) {
@@ -383,7 +382,7 @@ class CapacityQuestion {
   const CapacityOptions& options_;
   double rate_;  ///< for which nodes are sought; 0 if the rate is
   double runs_;  ///< how many each search takes, about
-  Figures figures_;
+  Runner runner_;
   std::vector<Design> designs_;
   double run_takes_s_{};
   bool waiting_clients_{};

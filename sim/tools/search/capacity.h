@@ -43,8 +43,8 @@ struct SustainedLoad {
   Selection values;  ///< the values of the swept settings at the point
   /// For each seed: the limit in requests per second, or the number of nodes.
   Series limits;
-  Figure limit;              ///< the mean of these limits, with a 95% confidence interval
-  std::string letters;       ///< points that share no letter differ; see letters_of()
+  Estimate limit;            ///< the mean of these limits, with a 95% confidence interval
+  std::string letters;       ///< points that share no letter differ; see significance_letters()
   std::string breaks_first;  ///< what happens beyond the limit: "the p99 latency of get reaches …"
   double hottest_utilisation{};  ///< the utilisation of the busiest node at the limit
   double mean_utilisation{};     ///< the mean utilisation of all nodes at the limit
@@ -105,7 +105,7 @@ struct Capacities {
 /// less. The result is the mean of the rates, or the fewest nodes that are enough under every seed.
 /// The predicted imbalance of the nodes makes that mean more precise (as a control variate).
 ///
-/// Throws UsageError if the rate of the config's requests can't be changed (see LoadDial), and if
+/// Throws UsageError if the rate of the config's requests can't be changed (see LoadProbe), and if
 /// more nodes would be down than there are.
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options);
 

@@ -135,7 +135,7 @@ class Likely {
 
   /// Clients that wait for twice as long as the slowest operation takes.
   void patient_clients() {
-    const double wanted_s = std::ceil(2 * std::ranges::max(times_without_waiting(scenario_)));
+    const double wanted_s = std::ceil(2 * std::ranges::max(unloaded_latencies(scenario_)));
     if (wanted_s <= seconds(scenario_.clients.timeout)) return;
     add("clients wait longer", "/clients/timeout", fmt::format("\"{}s\"", wanted_s));
   }

@@ -14,9 +14,6 @@ namespace shardsim {
 
 namespace {
 
-/// Who works for more than this part of the time has no time left: queues grow as long as that
-/// lasts, which a short run may not show.
-constexpr double kNoTimeLeft = 0.99;
 /// The neighbours at which a search ends differ by no more than this factor, or by one node.
 constexpr double kNeighbours = 1.01;
 /// Loads that are tried one after the other differ by no more than this factor.
@@ -25,14 +22,6 @@ constexpr double kWidest = 4;
 // all servers busy.
 constexpr double kLeastLoad = 0.002;
 constexpr double kMostLoad = 3;
-/// The name under which a run tells LimitSearch::unavoidable.
-constexpr const char* kUnavoidable = "unavoidable";
-
-double metric_of(const Numbers& numbers, std::string_view metric) {
-  const auto found = numbers.find(metric);
-  return found == numbers.end() ? std::nan("") : found->second;
-}
-
 /// The next number of nodes to try.
 void next_nodes(LimitSearch& s) {
   const double least = s.nodes;
@@ -52,11 +41,11 @@ void next_nodes(LimitSearch& s) {
 }  // namespace
 
 LimitSearches::LimitSearches(const std::vector<Expectation>& objective, double run_takes_s,
-                             Figures& figures)
+                             Runner& runner)
     : objective_(objective),
       time_counts_(objective.empty()),
       run_takes_s_(run_takes_s),
-      figures_(figures) {
+      runner_(runner) {
   for (const Expectation& e : objective) {
     metrics_.push_back(e.metric);
     time_counts_ = time_counts_ || e.metric.find("/latency_us/") != std::string::npos;
@@ -69,24 +58,24 @@ LimitSearches::LimitSearches(const std::vector<Expectation>& objective, double r
 void LimitSearches::run(std::vector<LimitSearch>& searches) {
   for (;;) {
     std::vector<LimitSearch*> active;
-    std::vector<Wanted> wanted;
+    std::vector<RunRequest> wanted;
     for (LimitSearch& s : searches) {
       if (s.next == 0) continue;
       active.push_back(&s);
       wanted.push_back(
-          {.point = fmt::format("{} {} {} {} {} {}", s.design, s.spare.nodes, s.spare.zone, s.rate,
-                                s.rate > 0 ? 0 : s.nodes, s.next),
-           .seed = s.seed,
+          {.id = fmt::format("{} {} {} {} {} {}", s.design, s.spare.nodes, s.spare.zone, s.rate,
+                             s.rate > 0 ? 0 : s.nodes, s.next),
+           .replication = s.seed,
            .run = [this, &s](const RunOptions& options) { return run_one(s, options); }});
     }
     if (active.empty()) return;
-    const std::vector<const Found*> found = figures_.of(wanted);
+    const std::vector<const RunRecord*> found = runner_.run(wanted);
     for (std::size_t i = 0; i < active.size(); ++i) {
       LimitSearch& s = *active[i];
-      const Found& f = *found[i];
+      const RunRecord& f = *found[i];
       if (f.error.empty()) {
-        learn(s, outcome(s.next, f.numbers));
-      } else if (f.usage && s.rate > 0 && s.next < s.dial->nodes()) {
+        learn(s, outcome(s.next, f.metrics, s.unavoidable));
+      } else if (f.status == RunStatus::invalid_config && s.rate > 0 && s.next < s.dial->nodes()) {
         // A smaller cluster may lack a node that an event names. That says nothing about its load.
         learn(s, {.load = s.next,
                   .beyond = HUGE_VAL,
@@ -103,28 +92,23 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
 double LimitSearches::takes_s(const LimitSearch& s) const {
   const double rate = s.rate > 0 ? s.rate : s.next;
   Scenario e = scenario(s, rate, s.dial->nodes(), {}, 1);
-  const double requests = rate * (e.steady() ? seconds(e.duration) : s.dial->sending_s(rate));
-  return empty_run_s(std::move(e), {.chance = false, .stored = false}) +
+  const double requests = rate * (e.stationary() ? seconds(e.duration) : s.dial->sending_s(rate));
+  return run_overhead_s(std::move(e), {.chance = false, .stored = false}) +
          requests * s.dial->request_takes_s();
 }
 
-Found LimitSearches::run_one(LimitSearch& s, const RunOptions& options) const {
+RunRecord LimitSearches::run_one(LimitSearch& s, const RunOptions& options) const {
   const double rate = s.rate > 0 ? s.rate : s.next;
   const std::uint32_t nodes = s.rate > 0 ? static_cast<std::uint32_t>(s.next) : s.nodes;
   auto down = s.down.find(nodes);
   if (down == s.down.end()) {
     down = s.down.emplace(nodes, unlucky(s, rate, nodes, options)).first;
   }
-  Found found = found_in(scenario(s, rate, nodes, down->second, 1), options, metrics_);
-  if (objective_.empty() && !s.spare.any() && !s.dial->steady()) {
+  if (objective_.empty() && !s.spare.any() && !s.dial->steady() && !s.unavoidable) {
     constexpr double kLow = 0.2;
-    if (!s.unavoidable) {
-      s.unavoidable = metric_of(s.dial->run(kLow * s.dial->full(), s.seed),
-                                "/metrics/requests/latency_us/never_fraction");
-    }
-    found.numbers[kUnavoidable] = *s.unavoidable;
+    s.unavoidable = s.dial->run(kLow * s.dial->full(), s.seed).metrics[kErrorRate];
   }
-  return found;
+  return simulate(scenario(s, rate, nodes, down->second, 1), options, metrics_);
 }
 
 /// The scenario of a run that takes `part` of the usual time. Where nodes are down for good and
@@ -137,7 +121,7 @@ Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_
     e.faults.clear();
     e.cluster.autoscaling.on = false;
   }
-  if (e.steady()) {
+  if (e.stationary()) {
     constexpr double kFewestRequests = 3'000;
     constexpr double kEnough = 300'000;
     const double requests =
@@ -172,7 +156,7 @@ LimitSearch::Down LimitSearches::unlucky(const LimitSearch& s, double rate, std:
                                          const RunOptions& options) const {
   constexpr double kToCompare = 0.15;
   const auto run = [&](const LimitSearch::Down& down) {
-    return found_in(scenario(s, rate, nodes, down, kToCompare), options, metrics_).numbers;
+    return simulate(scenario(s, rate, nodes, down, kToCompare), options, metrics_).metrics;
   };
   const auto worst = [&](const std::vector<LimitSearch::Down>& tried) {
     if (tried.size() == 1) return tried.front();
@@ -194,12 +178,12 @@ LimitSearch::Down LimitSearches::unlucky(const LimitSearch& s, double rate, std:
     // The hottest keys are on the busiest nodes, and whoever else has a copy of such a key gets
     // more to do when one of these nodes is lost.
     constexpr std::size_t kTried = 4;
-    const Numbers now = run(down);
+    const MetricValues now = run(down);
     tried.clear();
     for (const std::string& metric : metrics_) {
       const auto id = now.find(metric);
-      if (!metric.ends_with("/id") || id == now.end() || tried.size() == kTried) continue;
-      const auto node = static_cast<std::uint32_t>(id->second);
+      if (!metric.ends_with("/id") || !id || tried.size() == kTried) continue;
+      const auto node = static_cast<std::uint32_t>(*id);
       if (std::ranges::find(down.nodes, node) != down.nodes.end()) continue;
       tried.push_back(down);
       tried.back().nodes.push_back(node);
@@ -210,19 +194,19 @@ LimitSearch::Down LimitSearches::unlucky(const LimitSearch& s, double rate, std:
   return down;
 }
 
-LoadOutcome LimitSearches::outcome(double load, const Numbers& numbers) const {
-  const auto unavoidable = numbers.find(kUnavoidable);
-  const bool some_fail = unavoidable != numbers.end() && unavoidable->second > kUsualFailures / 10;
+LoadOutcome LimitSearches::outcome(double load, const MetricValues& run,
+                                   std::optional<double> unavoidable) const {
+  const bool some_fail = unavoidable && *unavoidable > kUsualFailures / 10;
   std::vector<Expectation> few(1);
   few[0].metric = kFailedShare;
   // How many requests an event meets is a matter of chance, so half as many again are no sign.
-  few[0].at_most = kUsualFailures + (some_fail ? 1.5 * unavoidable->second : 0);
+  few[0].at_most = kUsualFailures + (some_fail ? 1.5 * *unavoidable : 0);
   LoadOutcome o{.load = load,
                 .beyond = -HUGE_VAL,
-                .hottest = metric_of(numbers, "/metrics/hotspot/node/max"),
-                .mean = metric_of(numbers, "/metrics/hotspot/node/mean")};
+                .hottest = run[kMaxUtilization],
+                .mean = run[kMeanUtilization]};
   for (const Expectation& e : objective_.empty() ? few : objective_) {
-    const double used = std::log(limit_used(e, numbers));
+    const double used = std::log(slo_usage(e, run));
     if (used <= o.beyond) continue;
     o.beyond = used;
     o.breaks = some_fail                  ? "clearly more requests fail than at a low rate"
@@ -230,8 +214,8 @@ LoadOutcome LimitSearches::outcome(double load, const Numbers& numbers) const {
                : e.metric == kFailedShare ? "more than " + breach_text(e)
                                           : breach_text(e);
   }
-  const BusiestPart part = busiest_part(numbers);
-  const double full = std::log(part.busy / kNoTimeLeft);
+  const BusiestPart part = busiest_part(run);
+  const double full = std::log(part.busy / kSaturated);
   if (time_counts_ && full > std::min(o.beyond, 0.0)) {
     o.beyond = std::max(o.beyond, full);
     o.breaks = fmt::format("the busiest {} has no time left", part.name);

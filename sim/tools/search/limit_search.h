@@ -11,6 +11,9 @@
 
 namespace shardsim {
 
+/// About how many runs a search without an SLO takes.
+inline constexpr double kRunsPerSearch = 6;
+
 /// How a cluster did under a load.
 struct LoadOutcome {
   double load{};  ///< requests a second, or the number of nodes if that is sought
@@ -19,7 +22,7 @@ struct LoadOutcome {
   double beyond{};
   std::string breaks{};  ///< what happens if that part breaks: "the busiest node has no time left"
   double hottest{};      ///< the utilisation of the busiest node
-  double mean{};         ///< the mean utilisation of all nodes
+  double mean{};         ///< the mean utilization of the serving nodes
   bool invalid{};        ///< the config does not allow so few nodes, so nothing ran
   bool holds() const { return beyond <= 0; }
 };
@@ -28,7 +31,7 @@ struct LoadOutcome {
 /// carry, or for the fewest nodes that carry a rate.
 struct LimitSearch {
   std::string design;  ///< a name that no other design has
-  const LoadDial* dial{};
+  const LoadProbe* dial{};
   std::uint32_t seed{};  ///< the number of the replication
   Spare spare{};
   std::uint32_t nodes{};  ///< how many there are, or at least are if they are sought
@@ -59,7 +62,7 @@ class LimitSearches {
  public:
   /// Each run takes up to `run_takes_s` of processor time, or as long as 3,000 requests take. Where
   /// the config has events or faults, it runs as a whole, since these have fixed times.
-  LimitSearches(const std::vector<Expectation>& objective, double run_takes_s, Figures& figures);
+  LimitSearches(const std::vector<Expectation>& objective, double run_takes_s, Runner& runner);
 
   /// Throws UsageError if a config can't be run.
   void run(std::vector<LimitSearch>& searches);
@@ -68,12 +71,13 @@ class LimitSearches {
   double takes_s(const LimitSearch& search) const;
 
  private:
-  Found run_one(LimitSearch& search, const RunOptions& options) const;
+  RunRecord run_one(LimitSearch& search, const RunOptions& options) const;
   Scenario scenario(const LimitSearch& search, double rate, std::uint32_t nodes,
                     const LimitSearch::Down& down, double part) const;
   LimitSearch::Down unlucky(const LimitSearch& search, double rate, std::uint32_t nodes,
                             const RunOptions& options) const;
-  LoadOutcome outcome(double load, const Numbers& numbers) const;
+  LoadOutcome outcome(double load, const MetricValues& run,
+                      std::optional<double> unavoidable) const;
   void learn(LimitSearch& search, LoadOutcome outcome) const;
   void next_rate(LimitSearch& search) const;
 
@@ -81,7 +85,7 @@ class LimitSearches {
   std::vector<std::string> metrics_;
   bool time_counts_;
   double run_takes_s_;
-  Figures& figures_;
+  Runner& runner_;
 };
 
 }  // namespace shardsim

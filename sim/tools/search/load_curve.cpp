@@ -1,14 +1,15 @@
 #include "sim/tools/search/load_curve.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <cmath>
 #include <span>
 #include <string_view>
 
 #include "sim/config/json_value.h"
-#include "sim/engine/threads.h"
+#include "sim/tools/runs/runner.h"
 #include "sim/tools/search/load_probe.h"
 
 namespace shardsim {
@@ -45,7 +46,7 @@ Numbers medians(std::span<const Numbers> runs) {
 std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const std::vector<LoadLimit>& limits,
                                                 const LoadCurveOptions& options) {
-  std::vector<LoadDial> dials;
+  std::vector<LoadProbe> dials;
   for (const LoadLimit& limit : limits) {
     JsonValue changed = config.points[limit.point].config;
     if (!options.events) {
@@ -55,15 +56,24 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
     dials.emplace_back(changed, config.file, config.folder, *config.registries);
   }
   const std::size_t seeds = limits.empty() ? 1 : std::min(kSeeds, limits[0].seeds.size());
-  std::vector<Numbers> runs(limits.size() * kLoads.size() * seeds);
-  std::atomic<std::size_t> ended{0};
-  in_parallel(runs.size(), options.jobs, [&](std::size_t i) {
-    const std::size_t design = i / seeds / kLoads.size();
-    runs[i] = dials[design].run(kLoads[i / seeds % kLoads.size()] * limits[design].seeds[i % seeds],
-                                static_cast<std::uint32_t>(i % seeds));
-    const auto done = static_cast<double>(++ended);
-    if (options.progress) options.progress(done / static_cast<double>(runs.size()));
-  });
+  std::vector<RunRequest> requests;
+  for (std::size_t design = 0; design < limits.size(); ++design) {
+    for (const double load : kLoads) {
+      for (std::uint32_t seed = 0; seed < seeds; ++seed) {
+        requests.push_back(
+            {fmt::format("{} {}", design, load), seed, [&, design, load, seed](const RunOptions&) {
+               return dials[design].run(load * limits[design].seeds[seed], seed);
+             }});
+      }
+    }
+  }
+  Runner runner{{.jobs = options.jobs, .progress = share_callback(options.progress)}};
+  runner.plan_runs(static_cast<double>(requests.size()));
+  std::vector<Numbers> runs;
+  for (const RunRecord* run : runner.run(requests)) {
+    if (!run->has_metrics()) throw_error(*run);
+    runs.push_back(run->metrics.numbers());
+  }
   std::vector<std::vector<LoadPoint>> curves(limits.size());
   for (std::size_t i = 0; i < runs.size(); i += seeds) {
     const std::size_t design = i / seeds / kLoads.size();

@@ -12,6 +12,7 @@
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/runs/result_file.h"
+#include "sim/tools/runs/runner.h"
 
 namespace shardsim {
 
@@ -31,11 +32,11 @@ Scenario read_whole_scenario(const JsonValue& config, const std::string& file,
 
 }  // namespace
 
-LoadDial::LoadDial(const ConfigFile& config, std::size_t point)
-    : LoadDial(config.points.at(point).config, config.file, config.folder, *config.registries) {}
+LoadProbe::LoadProbe(const ConfigFile& config, std::size_t point)
+    : LoadProbe(config.points.at(point).config, config.file, config.folder, *config.registries) {}
 
-LoadDial::LoadDial(const JsonValue& config, const std::string& file, const std::string& folder,
-                   const Registries& registries)
+LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
+                     const Registries& registries)
     : file_(file), folder_(folder), registries_(&registries) {
   Scenario scenario = read_whole_scenario(config, file, folder, registries);
   if (scenario.study() != nullptr) {
@@ -44,7 +45,7 @@ LoadDial::LoadDial(const JsonValue& config, const std::string& file, const std::
   }
   seed_ = scenario.seed;
   nodes_ = scenario.cluster.nodes;
-  steady_ = scenario.steady();
+  steady_ = scenario.stationary();
   places_ = scenario.cluster.topology;
   resolved_ = parse_json(resolved_config(scenario), file);
   const std::unique_ptr<Workload> workload = workload_of(scenario);
@@ -76,14 +77,14 @@ LoadDial::LoadDial(const JsonValue& config, const std::string& file, const std::
   }
 }
 
-std::vector<double> LoadDial::foreseen() const {
+std::vector<double> LoadProbe::foreseen() const {
   Scenario scenario = read_whole_scenario(resolved_, file_, folder_, *registries_);
-  std::vector<double> evenness = foreseen_skews(scenario, kForeseen);
+  std::vector<double> evenness = predicted_skews(scenario, kForeseen);
   for (double& skew : evenness) skew = 1 / skew;
   return evenness;
 }
 
-Scenario LoadDial::scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const {
+Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const {
   JsonValue changed = resolved_;
   const auto set = [&changed](std::string_view pointer, const auto& number) {
     set_value(changed, pointer, JsonValue::of_number(fmt::format("{}", number)));
@@ -108,7 +109,7 @@ Scenario LoadDial::scenario(double rate, std::uint32_t nodes, std::uint32_t repl
   return scenario;
 }
 
-Numbers LoadDial::run(double rate, std::uint32_t replication) const {
+RunRecord LoadProbe::run(double rate, std::uint32_t replication) const {
   Scenario scenario = this->scenario(rate, nodes_, replication);
   if (steady_) {
     // In two seconds, what happens once a second has happened, such as the writing of counts. The
@@ -123,94 +124,7 @@ Numbers LoadDial::run(double rate, std::uint32_t replication) const {
     scenario.warmup = duration(warmup);
     scenario.duration = duration(whole);
   }
-  return numbers_of(run_scenario(scenario, {.chance = false, .stored = false}).metrics);
-}
-
-namespace {
-
-constexpr double kFewFailures = 0.001;
-// A run tells best what the system carries if its busiest part works for so much of the time. Near
-// the limit, some work is shared by more requests than at a low rate.
-constexpr double kAimedAt = 0.6;
-
-double number_or_zero(const Numbers& run, std::string_view metric) {
-  const auto found = run.find(metric);
-  return found == run.end() || std::isnan(found->second) ? 0 : found->second;
-}
-
-bool few_fail(const Numbers& run) {
-  return number_or_zero(run, "/metrics/requests/latency_us/never_fraction") <= kFewFailures;
-}
-
-}  // namespace
-
-BusiestPart busiest_part(const Numbers& run) {
-  const std::array<BusiestPart, 4> parts{
-      {{"node", number_or_zero(run, "/metrics/hotspot/node/max")},
-       {"network interface", number_or_zero(run, "/metrics/hotspot/interface_max")},
-       {"disk", number_or_zero(run, "/metrics/storage/disk_utilisation")},
-       {"consumer", number_or_zero(run, "/metrics/hotspot/consumer_max")}}};
-  return *std::ranges::max_element(parts, {}, &BusiestPart::busy);
-}
-
-namespace {
-
-/// The rate at which a run can probably tell what the system carries, after a run at `rate` that
-/// can't.
-double next_rate(const LoadDial& dial, double rate, const Numbers& run) {
-  // A part that is nearly always busy may have any amount of work waiting. At this part of the rate
-  // it is busy for 20% to 80% of the time, if it had up to 2.6 times as much work as it can do.
-  constexpr double kAfterOverload = 0.3;
-  constexpr double kAfterFailures = 0.6;
-  constexpr double kNearlyFull = 0.9;
-  const double busy = std::max(busiest_part(run).busy, 0.001);
-  if (busy > kNearlyFull) return std::min(rate, dial.full()) * kAfterOverload;
-  const double aimed_at = rate * kAimedAt / busy;
-  return few_fail(run) || !dial.steady() ? aimed_at : std::min(aimed_at, rate * kAfterFailures);
-}
-
-/// What a run tells of the load that its point carries. Where nodes fail or join, requests may fail
-/// at any load, so those count that were served.
-double told_by(const LoadDial& dial, const Numbers& run) {
-  if (dial.steady()) return run.at(kCarried);
-  constexpr double kLeastBusy = 0.2;
-  constexpr double kMostBusy = 0.8;
-  const double busy = busiest_part(run).busy;
-  if (busy < kLeastBusy || busy > kMostBusy) return std::nan("");
-  return number_or_zero(run, "/metrics/requests/goodput_per_s") / busy;
-}
-
-/// `holds` is the highest rate at which hardly any request failed so far.
-double find(const LoadDial& dial, double rate, std::uint32_t replication, double holds = 0) {
-  constexpr int kTries = 8;
-  constexpr double kClose = 1.1;
-  double fails = HUGE_VAL;
-  for (int i = 0; i < kTries && fails > kClose * holds; ++i) {
-    const Numbers run = dial.run(rate, replication);
-    if (const double carried = told_by(dial, run); !std::isnan(carried)) return carried;
-    if (few_fail(run)) {
-      holds = std::max(holds, rate);
-    } else {
-      fails = std::min(fails, rate);
-    }
-    // Where load comes in bursts, requests fail although everybody has time on average.
-    const bool between = holds > 0 && fails < HUGE_VAL;
-    rate = between ? std::sqrt(holds * fails) : next_rate(dial, rate, run);
-  }
-  return holds > 0 && fails < HUGE_VAL ? holds : std::nan("");
-}
-
-}  // namespace
-
-double find_carried(const LoadDial& dial, const Numbers& run) {
-  const double carried = told_by(dial, run);
-  if (!std::isnan(carried)) return carried;
-  const bool holds = !dial.steady() && few_fail(run);
-  return find(dial, next_rate(dial, dial.rate(), run), 0, holds ? dial.rate() : 0);
-}
-
-double carried_under(const LoadDial& dial, std::uint32_t replication, double about) {
-  return find(dial, about * kAimedAt, replication);
+  return simulate(scenario, {});
 }
 
 }  // namespace shardsim

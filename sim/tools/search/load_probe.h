@@ -8,20 +8,20 @@
 #include "sim/config/json_value.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/runs/run_record.h"
 
 namespace shardsim {
 
 /// Runs a point of a config at any rate and with any number of nodes, in order to find out how much
 /// load it can sustain. The rate of a trace changes with its speed.
-class LoadDial {
+class LoadProbe {
  public:
   /// Throws UsageError if the rate can't be changed: for clients that wait for each answer (a
   /// closed loop), and for a study.
-  LoadDial(const ConfigFile& config, std::size_t point);
+  LoadProbe(const ConfigFile& config, std::size_t point);
   /// The same for the config of a single run, whose file and folder are as in ConfigFile.
-  LoadDial(const JsonValue& config, const std::string& file, const std::string& folder,
-           const Registries& registries);
+  LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
+            const Registries& registries);
 
   /// The point's own rate: how many requests come per second on average.
   double rate() const { return rate_; }
@@ -44,8 +44,8 @@ class LoadDial {
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const;
   /// Runs the point with its own nodes, and returns its metrics. A run lasts for a short time, but
   /// a config with events, faults or autoscaling runs as a whole, since these have fixed times.
-  Numbers run(double rate, std::uint32_t replication = 0) const;
-  /// Whether the cluster stays the same during the run.
+  RunRecord run(double rate, std::uint32_t replication = 0) const;
+  /// See Scenario::stationary().
   bool steady() const { return steady_; }
 
  private:
@@ -65,21 +65,5 @@ class LoadDial {
   double request_takes_s_{};
   bool steady_{};
 };
-
-/// The part of a system that had the least time left in a run.
-struct BusiestPart {
-  std::string_view name{};  ///< "node", "network interface", "disk" or "consumer"
-  double busy{};            ///< the part of the time for which it worked
-};
-BusiestPart busiest_part(const Numbers& run);
-
-/// Finds out how many requests a second a point carries under its own events, faults and planners.
-/// `run` has the metrics of the point's own run. If that can't tell, because its nodes were nearly
-/// idle or overloaded, one run at another rate is mostly enough. Not a number if requests fail at
-/// any rate.
-double find_carried(const LoadDial& dial, const Numbers& run);
-
-/// The same under another seed, if the point carries `about` so much.
-double carried_under(const LoadDial& dial, std::uint32_t replication, double about);
 
 }  // namespace shardsim

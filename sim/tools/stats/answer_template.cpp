@@ -74,24 +74,24 @@ bool has_all(const Selection& values, const std::vector<std::string>& words) {
 }
 
 /// The figure as a sentence shows it: a whole number has no decimals.
-std::string figure_text(const std::string& metric, const Figure& figure) {
-  std::string text = readable_figure(metric, figure);
+std::string figure_text(const std::string& metric, const Estimate& figure) {
+  std::string text = format_estimate(metric, figure);
   const std::size_t point = text.find('.');
   const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
   const bool whole = figure.value == std::floor(figure.value) && point != std::string::npos &&
                      text.find_first_not_of('0', point + 1) >= end;
-  return whole ? text.erase(point, end - point) : text;
+  return whole && text.find("±") == std::string::npos ? text.erase(point, end - point) : text;
 }
 
-std::string figure_at(const Slot& slot, std::span<const JudgedPoint> points, double false_alarm) {
-  std::vector<Figure> figures;
-  for (const JudgedPoint& p : points) {
+std::string figure_at(const Slot& slot, std::span<const PointRuns> points, double alpha) {
+  std::vector<Estimate> figures;
+  for (const PointRuns& p : points) {
     if (!has_all(p.values, slot.with)) continue;
     const Series series = p.series(slot.metric);
-    if (!series.values.empty()) figures.push_back(mean_of(series, false_alarm));
+    if (!series.values.empty()) figures.push_back(mean_of(series, alpha));
   }
   if (figures.empty()) return "?";
-  const auto [least, most] = std::ranges::minmax_element(figures, {}, &Figure::value);
+  const auto [least, most] = std::ranges::minmax_element(figures, {}, &Estimate::value);
   const std::string from = figure_text(slot.metric, {.value = least->value});
   const std::string to = figure_text(slot.metric, {.value = most->value});
   if (figures.size() == 1) return figure_text(slot.metric, *most);
@@ -100,7 +100,7 @@ std::string figure_at(const Slot& slot, std::span<const JudgedPoint> points, dou
 
 }  // namespace
 
-std::vector<std::string> Wording::metrics() const {
+std::vector<std::string> AnswerTemplate::metrics() const {
   std::vector<std::string> metrics;
   for (const Slot& s : slots_of(text_)) {
     if (!s.expectation) metrics.push_back(s.metric);
@@ -108,8 +108,8 @@ std::vector<std::string> Wording::metrics() const {
   return metrics;
 }
 
-std::vector<std::string> Wording::objections(std::size_t expectations,
-                                             std::span<const Selection> points) const {
+std::vector<std::string> AnswerTemplate::objections(std::size_t expectations,
+                                                    std::span<const Selection> points) const {
   std::vector<std::string> wrong;
   for (const Slot& s : slots_of(text_)) {
     if (s.expectation && *s.expectation >= expectations) {
@@ -129,15 +129,16 @@ std::vector<std::string> Wording::objections(std::size_t expectations,
   return wrong;
 }
 
-std::string Wording::filled(std::span<const Verdict> verdicts, std::span<const JudgedRun> runs,
-                            double false_alarm) const {
-  const std::vector<JudgedPoint> points = judged_points(runs);
+std::string AnswerTemplate::filled(std::span<const Verdict> verdicts,
+                                   std::span<const RunRecord> runs, double alpha) const {
+  const std::vector<PointRuns> points = group_by_point(runs);
+  if (points.empty() || !std::ranges::all_of(verdicts, &Verdict::passed)) return {};
   std::string text = text_;
   const std::vector<Slot> slots = slots_of(text_);
   for (auto slot = slots.rbegin(); slot != slots.rend(); ++slot) {
     std::string figure;
     if (!slot->expectation) {
-      figure = figure_at(*slot, points, false_alarm);
+      figure = figure_at(*slot, points, alpha);
     } else if (*slot->expectation < verdicts.size()) {
       const Verdict& v = verdicts[*slot->expectation];
       figure = figure_text(v.ratio ? "" : v.metric, {v.measured, v.within});
@@ -146,31 +147,6 @@ std::string Wording::filled(std::span<const Verdict> verdicts, std::span<const J
                  figure);
   }
   return text;
-}
-
-std::string answer_matching_question(std::string answer, std::string_view question) {
-  constexpr std::array<std::string_view, 9> kOpen{"which", "what", "how",  "where", "who",
-                                                  "when",  "why",  "from", "whom"};
-  std::string first{question.substr(0, question.find_first_of(" ,"))};
-  std::ranges::transform(first, first.begin(), [](unsigned char c) { return std::tolower(c); });
-  if (std::ranges::find(kOpen, first) == kOpen.end()) return answer;
-  if (answer.starts_with("Yes: ")) return answer.replace(0, 5, "As expected: ");
-  if (answer.starts_with("No: ")) return answer.replace(0, 4, "Not as expected: ");
-  return answer;
-}
-
-std::string config_answer(const Wording& wording, std::span<const Verdict> verdicts,
-                          std::span<const JudgedRun> runs, double false_alarm) {
-  const bool as_expected = std::ranges::all_of(verdicts, &Verdict::passed);
-  if (wording.empty() || !as_expected || runs.empty()) return verdict_sentence(verdicts, runs);
-  std::string text = wording.filled(verdicts, runs, false_alarm);
-  // The config's own words may already say how many requests failed.
-  const std::vector<std::string> metrics = wording.metrics();
-  const bool names_failures = std::ranges::any_of(metrics, [](const std::string& m) {
-    return m.find("/failed/") != std::string::npos || m.ends_with("/availability");
-  });
-  const std::string failures = names_failures ? "" : verdict_sentence({}, runs);
-  return text + (failures.empty() ? "" : " ") + failures;
 }
 
 }  // namespace shardsim

@@ -17,10 +17,10 @@ namespace shardsim {
 /// `{METRIC with A, B}` is a metric at the points that have the values A and B, written as in
 /// tables ("ring", "nodes 20"). Without "with" it is the metric at all points. If the figures of
 /// several points differ, the text shows their range.
-class Wording {
+class AnswerTemplate {
  public:
-  Wording() = default;
-  explicit Wording(std::string text) : text_(std::move(text)) {}
+  AnswerTemplate() = default;
+  explicit AnswerTemplate(std::string text) : text_(std::move(text)) {}
 
   bool empty() const { return text_.empty(); }
   /// The metrics that the placeholders name, as JSON pointers.
@@ -29,21 +29,16 @@ class Wording {
   /// values of its points.
   std::vector<std::string> objections(std::size_t expectations,
                                       std::span<const Selection> points) const;
-  /// The text with figures in place of the placeholders.
-  std::string filled(std::span<const Verdict> verdicts, std::span<const JudgedRun> runs,
-                     double false_alarm) const;
+  /// The text with values in place of the placeholders. Empty if an expectation failed or nothing
+  /// ran, since the text is then untrue.
+  std::string filled(std::span<const Verdict> verdicts, std::span<const RunRecord> runs,
+                     double alpha) const;
 
  private:
   std::string text_;
 };
 
-/// The answer to the config's question. It is the config's own text if it has one and all
-/// expectations hold; otherwise verdict_sentence().
-std::string config_answer(const Wording& wording, std::span<const Verdict> verdicts,
-                          std::span<const JudgedRun> runs, double false_alarm = kUsualFalseAlarm);
-
-/// Changes the beginning of an answer from "Yes" or "No" to "As expected" or "Not as expected" if
-/// the question asks for something else, such as "Which …?".
-std::string answer_matching_question(std::string answer, std::string_view question);
+// Compatibility aliases.
+using Wording = AnswerTemplate;
 
 }  // namespace shardsim

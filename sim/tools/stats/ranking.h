@@ -1,51 +1,111 @@
 #pragma once
 
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "sim/tools/stats/verdicts.h"
+#include "sim/tools/config/expectations.h"
+#include "sim/tools/stats/point_runs.h"
+
+// The one rule by which the designs of a sweep are ranked:
+//
+// 1. Designs that miss the SLO, or have clearly more errors than the others, come last.
+// 2. The rest are ranked by one metric: `rank_by`, or else max throughput if all designs have it,
+//    throughput in a closed loop, and p99 otherwise.
+// 3. A difference below `matters` is a tie, and only p99 breaks ties. If the confidence interval
+//    allows neither a winner nor a tie, the result is inconclusive; no other metric decides.
+//
+// Workloads, events and faults are ranked separately, and so is hardware if anything else varies.
 
 namespace shardsim {
 
-/// The metric that says how many requests a second a design carries.
-inline constexpr const char* kCarried = "/metrics/hotspot/carried_per_s";
-
-/// The p99 latency of all requests.
-inline constexpr const char* kOverallLatency = "/metrics/requests/latency_us/p99";
-
-/// The share of all requests that failed, or had no answer for too long.
-inline constexpr const char* kFailedRequests = "/metrics/requests/latency_us/never_fraction";
-
-/// How many requests a second were answered as asked.
-inline constexpr const char* kGoodput = "/metrics/requests/goodput_per_s";
-
-/// What a config wants of its designs, which are the points of its sweep.
-struct Demands {
-  /// Bounds that a design must keep to; may be empty. See read_objective().
-  std::vector<Expectation> objective{};
-  /// What the config's columns show, as names of ShownFigure: it is what the user asks about.
-  std::vector<std::string> shown{};
-  /// Differences below this part of the better figure decide nothing.
-  double matters{0.1};
+struct RankingCriteria {
+  std::vector<Expectation> objective{};  ///< the SLO; may be empty
+  std::vector<std::string> shown{};      ///< the config's `show`; it does not affect the ranking
+  double matters{0.1};                   ///< relative to the larger of two values
+  std::string rank_by{};                 ///< a ShownMetric; empty for the default
+  /// Whether higher values of `rank_by` are better; nullopt as the metric declares it.
+  std::optional<bool> higher_is_better{};
+  bool closed_loop{};
+  /// The cores of each point's cluster, if the sweep varies its size.
+  std::map<Selection, double> cores{};
 };
 
-struct Recommendation {
-  std::string text;  ///< in one or a few sentences; empty if nothing can be compared
-  /// More runs would change nothing: each design is surely better, or surely as good.
-  bool certain{};
+/// Why a design comes last.
+enum class DesignFlag : std::uint8_t { none, no_value, more_errors, misses_slo };
+/// "misses SLO"; empty for `none`.
+std::string_view flag_text(DesignFlag flag);
+
+/// How some designs compare by one metric. Designs are indices into Ranking::points.
+struct Contest {
+  enum class Result : std::uint8_t { none, winner, tie, inconclusive };
+  std::string metric{};
+  Result result{};
+  /// The design with the best mean, then those that are not significantly worse by `matters`.
+  std::vector<std::size_t> leaders{};
+  /// The runner-up, or the design that makes the result inconclusive.
+  std::optional<std::size_t> rival{};
+  Estimate ratio{};  ///< the first leader's mean over the rival's
+  bool settled{};    ///< more seeds would not change the result
 };
 
-/// Recommends a design by what happened in its runs. Those that break the objective are out. Of the
-/// others, the best is the one with the fewest failures, among equals the one with the best shown
-/// figures, in their order, and then the one that serves the most. If the runs don't tell designs
-/// apart, what each would carry decides, and then the p99 latency. A difference decides only if it
-/// is certain and matters; a design whose runs vary too much is unknown, and not the best. If
-/// designs are equally good, the text names them, and says what else differs.
-///
-/// Nobody can choose the workload, events and faults. If they are swept together with what one can
-/// choose, there is a recommendation for each combination of their values.
-Recommendation recommend(std::span<const JudgedRun> runs, const Demands& demands,
-                         double false_alarm = kUsualFalseAlarm);
+/// A headline metric in which another design is significantly better than a leading one.
+struct TradeOff {
+  std::string metric;
+  std::size_t better{};
+  std::size_t than{};
+};
+
+/// Designs that ran under the same conditions.
+struct RankedGroup {
+  Selection conditions{};
+  std::vector<std::size_t> order{};    ///< the best first
+  bool sizes_only{};                   ///< the designs differ only in the size of the cluster
+  Contest contest{};                   ///< among the designs without a flag
+  std::optional<Contest> tie_break{};  ///< by p99, if that decided
+  std::vector<TradeOff> trade_offs{};
+  /// The contest that decided.
+  const Contest& decisive() const { return tie_break ? *tie_break : contest; }
+};
+
+/// The smallest clusters that meet the SLO under some conditions. Without an SLO, a cluster must
+/// not be saturated and must have an error rate of at most 0.1%.
+struct SmallestCluster {
+  Selection conditions{};
+  std::vector<std::size_t> designs{};  ///< empty if no size is enough
+};
+
+struct Ranking {
+  RankingCriteria criteria{};
+  double alpha{};
+  std::vector<PointRuns> points{};  ///< in the order of the config; they point into the runs
+  std::vector<DesignFlag> flags{};  ///< for each point
+  std::string metric{};             ///< empty if the points have no metric to rank by
+  /// The points differ only in their conditions, so they are ordered but none is a winner.
+  bool conditions_only{};
+  std::vector<RankedGroup> groups{};
+  std::vector<SmallestCluster> smallest{};
+
+  bool higher_is_better(const std::string& of_metric) const;
+  /// Whether more seeds would change nothing.
+  bool settled() const;
+};
+
+Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& criteria,
+                     double alpha = kDefaultAlpha);
+
+/// The metrics that rankings and their trade-offs use, besides `rank_by` and those of the SLO.
+std::vector<std::string> ranking_metrics();
+
+/// Whether a setting is a condition (workload, events, faults, length or seed), not a design.
+bool is_condition(std::string_view setting);
+/// Whether a setting is the number of nodes or of cores per node.
+bool is_cluster_size(std::string_view setting);
+
+// Compatibility aliases.
+using Demands = RankingCriteria;
 
 }  // namespace shardsim

@@ -10,20 +10,12 @@
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 
 namespace {
-
-double number_at(const Numbers& numbers, const std::string& metric) {
-  const auto found = numbers.find(metric);
-  return found == numbers.end() ? std::nan("") : found->second;
-}
-
-double failed_share(const Numbers& numbers) {
-  return number_at(numbers, "/metrics/requests/latency_us/never_fraction");
-}
 
 double bound_of(const Expectation& part) {
   return part.at_most.value_or(part.at_least.value_or(0));
@@ -31,16 +23,50 @@ double bound_of(const Expectation& part) {
 
 }  // namespace
 
-double measured(const Expectation& part, const Numbers& numbers) {
-  return part.metric == kFailedShare ? failed_share(numbers) : number_at(numbers, part.metric);
+std::string slo_metric(const Expectation& part) {
+  return part.metric == kFailedShare ? kErrorRate : part.metric;
 }
 
-double limit_used(const Expectation& part, const Numbers& numbers) {
-  const double value = measured(part, numbers);
+double slo_value(const Expectation& part, const MetricValues& run) {
+  return run.find(slo_metric(part)).value_or(NAN);
+}
+
+double slo_usage(const Expectation& part, const MetricValues& run) {
+  const double value = slo_value(part, run);
   if (value == bound_of(part)) return 1;  // this also covers the case that both are 0
   const double used = part.at_most ? value / bound_of(part) : bound_of(part) / value;
   if (std::isfinite(used)) return used;
-  return std::max(std::exp(3), failed_share(numbers) / kUsualFailures);
+  return std::max(std::exp(3), run[kErrorRate] / kUsualFailures);
+}
+
+std::string slo_text(const Expectation& part) {
+  return fmt::format("{} {} {}{}", metric_label(part.metric), part.at_most ? "<" : ">",
+                     readable_bound(part.metric, bound_of(part)),
+                     part.assumed.empty() ? "" : " (" + part.assumed + ")");
+}
+
+std::string SloCheck::text() const {
+  const char* sign = met() == part->at_most.has_value() ? "<" : ">";
+  if (value == bound_of(*part)) sign = "=";
+  const std::string label = metric_label(part->metric);
+  if (std::isnan(value)) return label + " not measured";
+  return fmt::format("{} {} {} {}{}", label, labeled_value(part->metric, value), sign,
+                     readable_bound(part->metric, bound_of(*part)),
+                     part->assumed.empty() ? "" : " (" + part->assumed + ")");
+}
+
+std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point) {
+  std::vector<SloCheck> checks;
+  for (const Expectation& part : slo) {
+    const double value = point.mean(slo_metric(part));
+    const double usage = part.at_most ? value / bound_of(part) : bound_of(part) / value;
+    checks.push_back({&part, value,
+                      value == bound_of(part) ? 1
+                      : std::isnan(usage)     ? HUGE_VAL
+                                              : usage});
+  }
+  std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);
+  return checks;
 }
 
 std::string objective_text(const Expectation& part) {

@@ -1,38 +1,49 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
-#include "sim/metrics/metric_path.h"
-#include "sim/tools/config/config_file.h"
 #include "sim/tools/config/expectations.h"
+#include "sim/tools/stats/point_runs.h"
+
+// An SLO (a config's `objective`) is a list of bounds on metrics. Each part is an Expectation with
+// a single bound; see read_objective().
 
 namespace shardsim {
 
-// An objective is a list of bounds that a system must keep to. Each is an Expectation with a single
-// bound; see read_objective().
+struct ConfigFile;
 
-/// The share of requests that may fail if the objective does not say.
+/// The error rate that is tolerated where no SLO gives one.
 inline constexpr double kUsualFailures = 0.001;
 
-/// How much of its bound a run uses for one part of the objective: 1 at the bound, and more beyond
-/// it. If the latency is infinite or the run lacks the metric, the result is 20. It is more if over
-/// 2% of the requests failed, so that fewer failures are better even then.
-double limit_used(const Expectation& part, const Numbers& numbers);
+/// The JSON pointer of the metric that a part bounds, and its value in a run.
+std::string slo_metric(const Expectation& part);
+double slo_value(const Expectation& part, const MetricValues& run);
 
-/// The value of a run that a part of the objective bounds. This may also be the share of failed
-/// requests (kFailedShare), which results do not have as a metric.
-double measured(const Expectation& part, const Numbers& numbers);
+/// The value of a run relative to the bound: above 1, the part is missed. An infinite or missing
+/// value gives at least 20, and more with an error rate above 2%, so that a search still sees
+/// progress.
+double slo_usage(const Expectation& part, const MetricValues& run);
 
-/// The bound as a part of a sentence: "the p99 latency of get is at most 20.0ms".
-std::string objective_text(const Expectation& part);
-/// What happens if the bound is exceeded, as a part of a sentence: "the p99 latency of get reaches
-/// 20.0ms".
-std::string breach_text(const Expectation& part);
+/// A part of the SLO, checked against the mean of a point's runs.
+struct SloCheck {
+  const Expectation* part{};
+  double value{};
+  double usage{};  ///< the value relative to the bound
+  bool met() const { return usage <= 1; }
+  std::string text() const;  ///< "get p99 4.28ms < 15ms"
+};
+/// All parts, the worst first.
+std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point);
 
-/// The objective that the user gives with --objective, or else that of the config; empty if neither
-/// has one. Throws UsageError if a text can't be read, or names an operation that the workload does
-/// not have.
+std::string slo_text(const Expectation& part);  ///< "get p99 < 20ms"
+std::string objective_text(
+    const Expectation& part);                      ///< "the p99 latency of get is at most 20.0ms"
+std::string breach_text(const Expectation& part);  ///< "the p99 latency of get reaches 20.0ms"
+
+/// The SLO from --objective, or else from the config; empty if neither has one. Throws UsageError
+/// if a text is invalid or names an operation that the workload lacks.
 std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
                                           const ConfigFile& config);
 

@@ -108,14 +108,14 @@ Error error_of_difference(const Error& a, const Error& b, double times) {
   return {std::sqrt(both), std::sqrt(welch * fewest)};
 }
 
-double half_width(const Error& error, double false_alarm) {
+double half_width(const Error& error, double alpha) {
   const StudentsT t{error.freedom};
-  return boost::math::quantile(boost::math::complement(t, false_alarm / 2)) * error.standard;
+  return boost::math::quantile(boost::math::complement(t, alpha / 2)) * error.standard;
 }
 
-Figure figure_of(const Parts& p, double false_alarm) {
-  Figure f{.value = p.value};
-  if (p.runs.size() >= 2) f.within = half_width(error_of(p), false_alarm);
+Estimate figure_of(const Parts& p, double alpha) {
+  Estimate f{.value = p.value};
+  if (p.runs.size() >= 2) f.within = half_width(error_of(p), alpha);
   return f;
 }
 
@@ -231,12 +231,12 @@ double chance_of_order(const Series& a, const Series& b, double times) {
 }
 
 /// A share of the runs with its interval.
-Figure share_of(const Series& s, double false_alarm) {
+Estimate share_of(const Series& s, double alpha) {
   const auto runs = static_cast<double>(s.values.size());
   const auto happened = static_cast<double>(std::ranges::count(s.values, 1));
-  Figure f{.value = happened / runs};
-  f.low = Binomial::find_lower_bound_on_p(runs, happened, false_alarm / 2);
-  f.high = Binomial::find_upper_bound_on_p(runs, happened, false_alarm / 2);
+  Estimate f{.value = happened / runs};
+  f.low = Binomial::find_lower_bound_on_p(runs, happened, alpha / 2);
+  f.high = Binomial::find_upper_bound_on_p(runs, happened, alpha / 2);
   f.within = (f.high - f.low) / 2;
   return f;
 }
@@ -245,19 +245,19 @@ Figure share_of(const Series& s, double false_alarm) {
 struct Pair {
   std::size_t a{};
   std::size_t b{};
-  double chance{};  ///< the p-value of their difference; see chance_of()
+  double chance{};  ///< the p-value of their difference; see p_value()
   bool differs{};
 };
 
 /// Compares all pairs of points; the surest difference comes first.
-std::vector<Pair> compared(std::span<const Series> points, double false_alarm) {
+std::vector<Pair> compared(std::span<const Series> points, double alpha) {
   std::vector<Pair> pairs;
   for (std::size_t b = 0; b < points.size(); ++b) {
-    for (std::size_t a = 0; a < b; ++a) pairs.push_back({a, b, chance_of(points[a], points[b])});
+    for (std::size_t a = 0; a < b; ++a) pairs.push_back({a, b, p_value(points[a], points[b])});
   }
   std::ranges::stable_sort(pairs, std::less{}, &Pair::chance);
   for (std::size_t i = 0; i < pairs.size(); ++i) {
-    pairs[i].differs = pairs[i].chance <= false_alarm / static_cast<double>(pairs.size() - i);
+    pairs[i].differs = pairs[i].chance <= alpha / static_cast<double>(pairs.size() - i);
     if (!pairs[i].differs) break;
   }
   return pairs;
@@ -290,39 +290,39 @@ void absorb(Sets& sets) {
 
 }  // namespace
 
-Figure mean_of(const Series& s, double false_alarm) {
+Estimate mean_of(const Series& s, double alpha) {
   if (s.values.empty()) return {};
   if (!finite(s)) return {.value = mean(s.values)};
-  return s.share ? share_of(s, false_alarm) : figure_of(parts_of(s), false_alarm);
+  return s.share ? share_of(s, alpha) : figure_of(parts_of(s), alpha);
 }
 
-Figure difference_of(const Series& a, const Series& b, double false_alarm) {
-  Figure f{.value = mean_of(a, 1).value - mean_of(b, 1).value};
-  if (const auto d = difference(a, b, 1)) f = {d->value, half_width(d->error, false_alarm)};
+Estimate difference_of(const Series& a, const Series& b, double alpha) {
+  Estimate f{.value = mean_of(a, 1).value - mean_of(b, 1).value};
+  if (const auto d = difference(a, b, 1)) f = {d->value, half_width(d->error, alpha)};
   return f;
 }
 
-Figure ratio_of(const Series& a, const Series& b, double false_alarm) {
+Estimate ratio_of(const Series& a, const Series& b, double alpha) {
   const double other = mean_of(b, 1).value;
-  Figure f{.value = mean_of(a, 1).value / other};
+  Estimate f{.value = mean_of(a, 1).value / other};
   if (!std::isfinite(f.value)) return f;
   if (const auto off = difference(a, b, f.value)) {
-    f.within = half_width(off->error, false_alarm) / std::abs(other);
+    f.within = half_width(off->error, alpha) / std::abs(other);
   }
   return f;
 }
 
-double chance_of(const Series& a, const Series& b, double times) {
+double p_value(const Series& a, const Series& b, double times) {
   if (!finite(a) || !finite(b) || a.share) return chance_of_order(a, b, times);
   const double chance = chance_of_means(a, b, times);
   if (in_pairs(a, b) || !positive(a) || !positive(b) || !(times > 0)) return chance;
   return std::max(chance, chance_of_means(logarithms(a, 1), logarithms(b, times), 1));
 }
 
-RatioInterval ratio_interval(const Series& a, const Series& b, double false_alarm) {
+RatioInterval ratio_interval(const Series& a, const Series& b, double alpha) {
   const double ratio = mean_of(a, 1).value / mean_of(b, 1).value;
   if (!(ratio > 0) || !std::isfinite(ratio) || !difference(a, b, ratio)) return {};
-  const auto ruled_out = [&](double times) { return chance_of(a, b, times) <= false_alarm; };
+  const auto ruled_out = [&](double times) { return p_value(a, b, times) <= alpha; };
   // Looks between a ratio that is ruled out and one that is not.
   const auto end = [&](double out, double in) {
     constexpr int kSteps = 30;
@@ -342,9 +342,9 @@ RatioInterval ratio_interval(const Series& a, const Series& b, double false_alar
   return r;
 }
 
-double largest_chance(std::vector<double> chances, double false_alarm) {
+double p_value_threshold(std::vector<double> chances, double alpha) {
   std::ranges::sort(chances);
-  const double each = false_alarm / static_cast<double>(std::max<std::size_t>(1, chances.size()));
+  const double each = alpha / static_cast<double>(std::max<std::size_t>(1, chances.size()));
   for (std::size_t i = chances.size(); i-- > 0;) {
     const double most = each * static_cast<double>(i + 1);
     if (chances[i] <= most) return most;
@@ -352,7 +352,7 @@ double largest_chance(std::vector<double> chances, double false_alarm) {
   return each;
 }
 
-std::vector<std::string> letters_of(std::span<const Series> points, double false_alarm) {
+std::vector<std::string> significance_letters(std::span<const Series> points, double alpha) {
   std::vector<std::string> letters(points.size());
   constexpr std::size_t kMost = 26;
   if (points.size() < 2 || points.size() > kMost) return letters;
@@ -360,7 +360,7 @@ std::vector<std::string> letters_of(std::span<const Series> points, double false
     if (s.values.size() < 2) return letters;
   }
   Sets sets{std::vector<bool>(points.size(), true)};
-  for (const Pair& pair : compared(points, false_alarm)) {
+  for (const Pair& pair : compared(points, alpha)) {
     if (!pair.differs) break;
     for (std::size_t i = sets.size(); i-- > 0;) {
       if (!sets[i][pair.a] || !sets[i][pair.b]) continue;
@@ -376,7 +376,7 @@ std::vector<std::string> letters_of(std::span<const Series> points, double false
   using Level = std::pair<double, std::ptrdiff_t>;
   std::vector<Level> levels;
   for (const Series& s : points) {
-    levels.emplace_back(mean_of(s, false_alarm).value, runs_without_end(s));
+    levels.emplace_back(mean_of(s, alpha).value, runs_without_end(s));
   }
   const auto least = [&](const std::vector<bool>& set) {
     Level lowest{kInfinity, PTRDIFF_MAX};
@@ -400,12 +400,12 @@ std::vector<std::uint32_t> looks_until(std::uint32_t most) {
   return looks;
 }
 
-bool all_decided(std::span<const Series> points, double false_alarm, double matters) {
-  return std::ranges::all_of(compared(points, false_alarm), [&](const Pair& pair) {
+bool all_decided(std::span<const Series> points, double alpha, double matters) {
+  return std::ranges::all_of(compared(points, alpha), [&](const Pair& pair) {
     if (pair.differs) return true;
     const Series& a = points[pair.a];
     const Series& b = points[pair.b];
-    const Figure d = difference_of(a, b, false_alarm);
+    const Estimate d = difference_of(a, b, alpha);
     const double larger = std::max(std::abs(mean_of(a, 1).value), std::abs(mean_of(b, 1).value));
     return std::abs(d.value) + d.within <= matters * larger;
   });

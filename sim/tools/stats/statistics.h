@@ -9,7 +9,7 @@
 namespace shardsim {
 
 /// A figure with its uncertainty: the mean over all runs of a point.
-struct Figure {
+struct Estimate {
   double value{std::numeric_limits<double>::quiet_NaN()};
   /// Half the width of the confidence interval: the true mean lies within `value` ± `within`,
   /// except with the probability that is allowed for false alarms. Not a number where the runs
@@ -47,16 +47,16 @@ struct Series {
 /// run comes from its batches. With a prediction, the ratio estimator is used (Cochran, Sampling
 /// techniques, 1977, chapter 6). The mean is infinite if the value of any run is. The interval of a
 /// share of the runs is that of Clopper and Pearson (Biometrika, 1934).
-Figure mean_of(const Series& s, double false_alarm);
+Estimate mean_of(const Series& s, double alpha);
 
 /// The difference `a` - `b` and the ratio `a` / `b` of two means.
-Figure difference_of(const Series& a, const Series& b, double false_alarm);
-Figure ratio_of(const Series& a, const Series& b, double false_alarm);
+Estimate difference_of(const Series& a, const Series& b, double alpha);
+Estimate ratio_of(const Series& a, const Series& b, double alpha);
 
 /// The p-value of a difference: the probability that two equal points would differ at least as much
 /// as these do. With `times`, that of the difference between `a` and so many times `b`: so a bound
 /// on a ratio is judged without dividing by an uncertain mean.
-double chance_of(const Series& a, const Series& b, double times = 1);
+double p_value(const Series& a, const Series& b, double times = 1);
 
 /// The interval of the ratio `a` / `b`: all ratios that the runs do not rule out (Fieller, Journal
 /// of the Royal Statistical Society B, 1954). It does not lie evenly around the ratio, begins at 0
@@ -66,20 +66,20 @@ struct RatioInterval {
   double low{std::numeric_limits<double>::quiet_NaN()};
   double high{std::numeric_limits<double>::quiet_NaN()};
 };
-RatioInterval ratio_interval(const Series& a, const Series& b, double false_alarm);
+RatioInterval ratio_interval(const Series& a, const Series& b, double alpha);
 
 /// The largest p-value that counts as a difference if there are many comparisons, whose p-values
-/// are `chances`. Of the differences that are found, at most the part `false_alarm` is false; and
-/// if nothing differs at all, the probability that any is found is at most `false_alarm` (Benjamini
+/// are `chances`. Of the differences that are found, at most the part `alpha` is false; and
+/// if nothing differs at all, the probability that any is found is at most `alpha` (Benjamini
 /// and Hochberg, Journal of the Royal Statistical Society B, 1995).
-double largest_chance(std::vector<double> chances, double false_alarm);
+double p_value_threshold(std::vector<double> chances, double alpha);
 
 /// Letters for each point, as in a table of multiple comparisons: two points that share no letter
-/// differ. The probability of a false difference anywhere in the table is at most `false_alarm`
+/// differ. The probability of a false difference anywhere in the table is at most `alpha`
 /// (Holm, Scandinavian Journal of Statistics, 1979). Piepho's algorithm (JCGS 2004) keeps the
 /// letters few. The texts are empty if each point ran only once, since its keys may be placed well
 /// by chance, and if there are more than 26 points.
-std::vector<std::string> letters_of(std::span<const Series> points, double false_alarm);
+std::vector<std::string> significance_letters(std::span<const Series> points, double alpha);
 
 /// The numbers of runs after which points are compared, if each may run `most` times. These are
 /// `most`, a half of it, a quarter and so on, in ascending order. Every comparison gets an equal
@@ -89,6 +89,9 @@ std::vector<std::uint32_t> looks_until(std::uint32_t most);
 
 /// True if each pair of points either surely differs, or surely differs by less than `matters`
 /// times the larger mean. More runs would then change nothing that matters.
-bool all_decided(std::span<const Series> points, double false_alarm, double matters);
+bool all_decided(std::span<const Series> points, double alpha, double matters);
+
+// Compatibility aliases.
+using Figure = Estimate;
 
 }  // namespace shardsim

@@ -4,248 +4,235 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
-#include <set>
-#include <string_view>
-#include <utility>
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
-#include "sim/scenario/plausibility.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/runs/result_folder.h"
-#include "sim/tools/sweep/run_points.h"
+#include "sim/tools/search/max_throughput.h"
+#include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 
 namespace {
 
-std::vector<std::size_t> up_to(std::size_t n) {
-  std::vector<std::size_t> all(n);
+constexpr std::uint32_t kMinReplications = 3;
+constexpr std::uint32_t kMaxReplications = 32;
+
+std::vector<std::size_t> all_runs(const ConfigFile& config) {
+  std::vector<std::size_t> all(config.points.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
   return all;
 }
 
-/// Finds the points that already have a result in the folder, and marks these results so that they
-/// are not removed.
-std::vector<bool> found_again(const ConfigFile& config, const SweepOptions& options,
-                              SweepFolder& folder) {
-  std::vector<bool> found = results_there(config, up_to(config.points.size()), options);
-  for (std::size_t i = 0; i < found.size(); ++i) {
-    if (found[i]) folder.keep(result_name(config, i));
-  }
-  return found;
+bool names_max_throughput(const ConfigFile& config) {
+  const std::vector<std::string> named = config.requested_metrics();
+  return std::ranges::find(named, kMaxThroughput) != named.end();
 }
 
-std::set<std::string> result_names(const ConfigFile& config) {
-  std::set<std::string> names;
-  for (std::size_t i = 0; i < config.points.size(); ++i) names.insert(result_name(config, i));
-  return names;
-}
-
-WriteResult into(SweepFolder& folder) {
-  return [&folder](const std::string& name, std::string_view text) { folder.write(name, text); };
-}
-
-void judge_and_write(const ConfigFile& config, SweepOutcome& sweep, const SweepOptions& options,
-                     SweepFolder& folder) {
-  sweep.verdicts = judge(config.expectations, judged_runs(config, sweep.points), sweep.false_alarm);
+/// Sets the max throughput of a run; see complete_max_throughput().
+void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint32_t seeds,
+                            bool named, RunRecord& record) {
+  const std::optional<double> own = record.metrics.find(kMaxThroughput);
+  if (!own || config.points[run].closed_loop) return;  // a study has no load either
+  std::vector<double>& values = record.max_throughputs;
   try {
-    folder.finish(index_csv(config, sweep), sweep_json(config, sweep, options.doubts));
+    if (!config.points[run].stationary) {
+      if (!named) values.clear();
+      if (named && values.empty()) values = {search_max_throughput(LoadProbe{config, run})};
+      record.max_throughput_skipped = !named;
+    } else if (values.size() < seeds && (std::isnan(*own) || seeds > 1)) {
+      const LoadProbe probe{config, run};
+      values = {extrapolate_max_throughput(probe, record.metrics)};
+      for (std::uint32_t seed = 1; seed < seeds && !std::isnan(values[0]); ++seed) {
+        values.push_back(extrapolate_max_throughput(probe, seed, values[0]));
+      }
+    }
+  } catch (const UsageError&) {  // the rate cannot be changed; the run's own result stands
+  } catch (const RunError&) {    // a probe ran out of memory; the same
+  }
+  if (!values.empty()) record.metrics.set(kMaxThroughput, values.front());
+}
+
+ResultStore store_of(const ConfigFile& config, const SweepOptions& options, ResultFolder* owner) {
+  const bool named = names_max_throughput(config);
+  const bool compares = config.points.size() > config.replications;
+  const bool ranked = named || config.recommends() || config.rank_by.empty();
+  const auto complete = [=, &config, &options](std::size_t run, RunRecord& record) {
+    if (!compares && !named) return;
+    if (config.points[run].replication == 0) {
+      measure_max_throughput(config, run, options.carried_seeds, named, record);
+    } else if (ranked) {
+      measure_max_throughput(config, run, 1, named, record);
+    } else {
+      // Only some runs could extrapolate it unaided, and their mean would be biased.
+      record.metrics.erase(kMaxThroughput);
+    }
+  };
+  return {.folder = options.folder,
+          .owner = owner,
+          .csv = options.csv,
+          .fresh = options.fresh,
+          .read_only = options.merge,
+          .complete = complete,
+          .keep = kept_metrics(config),
+          .first_run = options.first_run};
+}
+
+void finish_sweep(const ConfigFile& config, SweepResult& sweep, const SweepOptions& options,
+                  ResultFolder& folder) {
+  sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
+  try {
+    const RankedSweep ranked{config, sweep};
+    folder.finish(index_csv(config, sweep), points_csv(ranked),
+                  summary_json(ranked, options.doubts));
   } catch (const RunError& e) {
     sweep.error = e.what();
   }
 }
 
-/// Throws RunError if results are missing. Otherwise people would take an index with gaps for a
-/// complete one.
-void refuse_gaps(const SweepOutcome& sweep, const SweepOptions& options) {
+/// Throws RunError if results are missing. An index with gaps would pass for a complete one.
+void refuse_gaps(const SweepResult& sweep, const SweepOptions& options) {
   constexpr std::size_t kNamed = 5;
   std::vector<std::string> missing;
-  for (const PointOutcome& o : sweep.points) {
-    if (!o.ran) missing.push_back(o.file);
+  for (const RunRecord& o : sweep.runs) {
+    if (!o.has_metrics()) missing.push_back(o.file);
   }
   if (missing.empty()) return;
   const std::size_t named = std::min(missing.size(), kNamed);
   throw RunError(fmt::format(
-      "{}: {} of {} results are missing or not whole: {}{}; the same jobs again run only "
-      "these, and so does this command without --merge",
-      options.folder.string(), missing.size(), sweep.points.size(),
+      "{}: {} of {} results are missing or incomplete: {}{}; rerun the same jobs, or this "
+      "command without --merge, to run only these",
+      options.folder.string(), missing.size(), sweep.runs.size(),
       fmt::join(missing.begin(), missing.begin() + static_cast<std::ptrdiff_t>(named), ", "),
       missing.size() > named ? ", …" : ""));
 }
 
-constexpr std::uint32_t kFewestRuns = 3;
-constexpr std::uint32_t kMostRuns = 32;
-// More runs are not worth their time for metrics that differ by less than this part of the larger
-// one.
-constexpr double kMatters = 0.05;
-
-/// Predicts for each point how unevenly its nodes are loaded under many seeds, and stores this in
-/// the outcome of the point's first run. There are `times` runs of each point.
-void foresee(const ConfigFile& config, std::uint32_t times, const SweepOptions& options,
-             std::vector<PointOutcome>& outcomes) {
-  in_parallel(outcomes.size() / times, options.jobs, [&](std::size_t i) {
-    Scenario scenario = config.scenario(i * times);
-    outcomes[i * times].foreseen = foreseen_skews(scenario, kForeseen);
-  });
-}
-
-/// Whether more runs would change nothing that matters: for a recommendation, or for the metrics of
-/// the config's expectations.
-bool all_told_apart(const ConfigFile& config, const SweepOutcome& sweep) {
-  // The share of the runs in which something happens, and the worst of them, need all the runs that
-  // there is time for.
+bool is_settled(const ConfigFile& config, std::span<const RunRecord> runs, double alpha) {
+  // A share of the runs and the worst run keep improving with every seed.
   if (std::ranges::any_of(config.show, needs_many_runs)) return false;
-  const std::vector<JudgedRun> runs = judged_runs(config, sweep.points);
-  if (config.recommends()) return recommend(runs, config.demands(), sweep.false_alarm).certain;
-  const std::vector<JudgedPoint> points = judged_points(runs);
+  if (config.recommends()) return rank_designs(runs, config.ranking_criteria(), alpha).settled();
+  constexpr double kNegligible = 0.05;
+  const std::vector<PointRuns> points = group_by_point(runs);
   return std::ranges::all_of(
-      compared_metrics(config.expectations, runs), [&](const std::string& metric) {
+      compared_metrics(config.expected_metrics, runs), [&](const std::string& metric) {
         std::vector<Series> series;
-        for (const JudgedPoint& p : points) series.push_back(p.series(metric));
-        return metric == kCarried || all_decided(series, sweep.false_alarm, kMatters);
+        for (const PointRuns& p : points) series.push_back(p.series(metric));
+        return metric == kMaxThroughput || all_decided(series, alpha, kNegligible);
       });
 }
 
-/// Returns the first `times` runs of each point; `outcomes` has `all` runs of each.
-std::vector<PointOutcome> first_runs(std::vector<PointOutcome>& outcomes, std::uint32_t all,
-                                     std::uint32_t times) {
-  std::vector<PointOutcome> first;
-  for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    if (i % all < times) first.push_back(std::move(outcomes[i]));
+/// The max replications after one run of each point. Results do not count the requests of the
+/// warm-up, which take as long to simulate.
+std::uint32_t affordable_replications(const ConfigFile& config, std::span<const RunRecord> runs,
+                                      double budget) {
+  const double measured =
+      seconds(config.first->duration - config.first->warmup) / seconds(config.first->duration);
+  double requests = 0;
+  for (const RunRecord& run : runs) {
+    if (run.status != RunStatus::ok || !(measured > 0)) return 1;
+    requests += run.requests / measured;
   }
-  return first;
+  return max_replications(runs.size(), requests, budget);
 }
 
 }  // namespace
 
-std::string point_name(const ConfigFile& config, std::size_t point) {
-  const Point& p = config.points[point];
-  std::string name;
-  const bool named = selected_value(p.values, kPointName) != nullptr;
-  for (const auto& [pointer, value] : p.values) {
-    if (named && pointer != kPointName) continue;
-    if (!name.empty()) name += '_';
-    // A number alone says nothing, so the name of its setting goes before it.
-    if (!value.starts_with('"')) name += pointer.substr(pointer.rfind('/') + 1) + "-";
-    for (const char c : value_text(value)) {
-      const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                         (c >= '0' && c <= '9') || c == '.' || c == '-';
-      if (plain) {
-        name += c;
-      } else if (!name.empty() && name.back() != '-') {
-        name += '-';
-      }
-    }
-  }
-  while (!name.empty() && name.back() == '-') name.pop_back();
-  constexpr std::size_t kLongest = 80;
-  if (name.size() > kLongest) name = name.substr(0, kLongest);
-  if (p.replication > 0) name += fmt::format("{}r{}", name.empty() ? "" : "_", p.replication);
-  const std::size_t index = point / config.replications;
-  return fmt::format("{:03}{}{}", index, name.empty() ? "" : "_", name);
+void complete_max_throughput(const ConfigFile& config, std::size_t run, RunRecord& record) {
+  if (names_max_throughput(config)) measure_max_throughput(config, run, 1, true, record);
 }
 
-SweepOutcome run_sweep(const ConfigFile& config, const SweepOptions& options) {
-  const std::size_t total = config.points.size();
-  SweepFolder folder{options.folder, result_names(config)};
-  SweepOutcome sweep;
-  sweep.points.resize(total);
-  Meter meter{options, total};
-  run_points(config, up_to(total), 0, found_again(config, options, folder), options, into(folder),
-             meter, sweep.points);
+double max_throughput_search_s(const ConfigFile& config, std::size_t run) {
+  if (config.first->study() != nullptr || config.points[run].stationary ||
+      !names_max_throughput(config)) {
+    return 0;
+  }
+  try {
+    return max_throughput_search_s(LoadProbe{config, run});
+  } catch (const UsageError&) {  // the rate cannot be changed, so there is no search
+    return 0;
+  }
+}
+
+std::uint32_t max_replications(std::size_t points, double requests, double budget) {
+  const double passes = requests > 0 ? budget / requests : 0;
+  if (points < 2 || passes < kMinReplications) return 1;
+  return static_cast<std::uint32_t>(std::min<double>(passes, kMaxReplications));
+}
+
+SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options) {
+  ResultFolder folder{options.folder, {}};
+  Runner runner{{.jobs = options.jobs, .progress = options.progress}};
+  runner.plan_runs(static_cast<double>(config.points.size()));
+  SweepResult sweep{runner.run(config, all_runs(config), store_of(config, options, &folder))};
   if (options.merge) refuse_gaps(sweep, options);
-  judge_and_write(config, sweep, options, folder);
+  finish_sweep(config, sweep, options, folder);
   return sweep;
 }
 
-std::vector<PointOutcome> run_part(const ConfigFile& config, const SweepPart& part,
-                                   const SweepOptions& options) {
+std::vector<RunRecord> execute_sweep_part(const ConfigFile& config, const SweepPart& part,
+                                          const SweepOptions& options) {
   check_writable(options.folder / "index.csv");
-  std::vector<PointOutcome> all(config.points.size());
-  std::vector<std::size_t> which;
-  for (std::size_t i = part.number - 1; i < all.size(); i += part.of) which.push_back(i);
-  Meter meter{options, which.size()};
-  const auto write = [&](const std::string& name, std::string_view text) {
-    write_whole(options.folder / name, text);
-  };
-  run_points(config, which, 0, results_there(config, which, options), options, write, meter, all);
-  std::vector<PointOutcome> ran;
-  for (const std::size_t i : which) ran.push_back(std::move(all[i]));
-  return ran;
+  std::vector<std::size_t> runs;
+  for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
+  Runner runner{{.jobs = options.jobs, .progress = options.progress}};
+  runner.plan_runs(static_cast<double>(runs.size()));
+  return runner.run(config, runs, store_of(config, options, nullptr));
 }
 
-std::uint32_t most_runs(std::size_t points, double requests, double budget) {
-  const double passes = requests > 0 ? budget / requests : 0;
-  if (points < 2 || passes < kFewestRuns) return 1;
-  return static_cast<std::uint32_t>(std::min<double>(passes, kMostRuns));
-}
-
-SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& given) {
+SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& given) {
   const std::size_t points = config.points.size();
   SweepOptions options = given;
-  // A recommendation should not rest on a single seed. If there is only time for one run of each
-  // point, short runs under other seeds measure what matters most.
-  const bool has_load = config.first->study() == nullptr;
-  const double expected = config.recommends() && has_load ? estimate(*config.first).requests : 0;
-  if (most_runs(points, expected * static_cast<double>(points), options.budget) == 1) {
-    options.carried_seeds = kFewestRuns;
+  // A ranking should not rest on one seed. If each point can run only once, short runs measure its
+  // max throughput under further seeds.
+  if (config.recommends() && config.first->study() == nullptr &&
+      max_replications(points, estimate(*config.first).requests * static_cast<double>(points),
+                       options.budget) == 1) {
+    options.carried_seeds = kMinReplications;
   }
-  SweepFolder folder{options.folder, result_names(config)};
-  SweepOutcome sweep;
-  sweep.points.resize(points);
-  Meter meter{options, points};
-  run_points(config, up_to(points), 0, found_again(config, options, folder), options, into(folder),
-             meter, sweep.points);
-  // The budget is in simulated requests. Results do not count those of the warm-up, which take as
-  // long to simulate.
-  const double measured =
-      seconds(config.first->duration - config.first->warmup) / seconds(config.first->duration);
-  double requests = 0;
-  bool good = measured > 0;
-  for (const PointOutcome& o : sweep.points) {
-    requests += o.requests / measured;
-    good = good && o.error.empty();
-  }
-  const std::uint32_t most = good ? most_runs(points, requests, options.budget) : 1;
-  if (most == 1) {
-    judge_and_write(config, sweep, options, folder);
-    return sweep;
-  }
-
-  if (options.so_far && config.recommends()) options.so_far(sweep_answer(config, sweep));
-  const ConfigFile all = config.repeated(most);
-  meter.plan_runs(all.points.size());
-  const std::vector<bool> found = found_again(all, options, folder);
-  folder.add_results(result_names(all));
-  std::vector<PointOutcome> first = std::exchange(sweep.points, {});
-  sweep.points.resize(all.points.size());
-  for (std::size_t i = 0; i < points; ++i) sweep.points[i * most] = std::move(first[i]);
-  foresee(all, most, options, sweep.points);
-  std::vector<std::uint32_t> looks = looks_until(most);
-  // What designs carry mostly differs so much that few runs can tell.
-  if (config.recommends() && looks.front() >= 2 * kFewestRuns) {
-    looks.insert(looks.begin(), kFewestRuns);
-  }
-  sweep.false_alarm = kUsualFalseAlarm / static_cast<double>(looks.size());
-  std::uint32_t runs = 1;
-  for (const std::uint32_t look : looks) {
-    std::vector<std::size_t> next;
-    for (std::size_t i = 0; i < points; ++i) {
-      for (std::uint32_t r = runs; r < look; ++r) next.push_back(i * most + r);
+  ResultFolder folder{options.folder, {}};
+  Runner runner{{.jobs = options.jobs, .progress = options.progress}};
+  runner.plan_runs(static_cast<double>(points));
+  SweepResult sweep{runner.run(config, all_runs(config), store_of(config, options, &folder))};
+  const std::uint32_t limit = affordable_replications(config, sweep.runs, options.budget);
+  if (limit > 1) {
+    if (options.so_far && config.recommends()) options.so_far(RankedSweep{config, sweep}.answer());
+    const ConfigFile all = config.repeated(limit);
+    runner.plan_runs(static_cast<double>(all.points.size()));
+    in_parallel(points, options.jobs, [&](std::size_t i) {
+      Scenario scenario = config.scenario(i);
+      sweep.runs[i].predicted_imbalance = predicted_skews(scenario, kForeseen);
+    });
+    std::vector<std::uint32_t> looks = looks_until(limit);
+    // Max throughput often differs so much that a few seeds suffice.
+    if (config.recommends() && looks.front() >= 2 * kMinReplications) {
+      looks.insert(looks.begin(), kMinReplications);
     }
-    run_points(all, next, points * runs, found, options, into(folder), meter, sweep.points);
-    runs = look;
-    sweep.decided = all_told_apart(all, sweep);
-    if (sweep.decided) break;
+    sweep.alpha = kDefaultAlpha / static_cast<double>(looks.size());
+    std::uint32_t done = 1;
+    for (auto look = looks.begin(); look != looks.end() && !sweep.settled; done = *look++) {
+      std::vector<std::size_t> next;
+      for (std::size_t i = 0; i < points; ++i) {
+        for (std::uint32_t r = done; r < *look; ++r) next.push_back(i * limit + r);
+      }
+      std::vector<RunRecord> more = runner.run(all, next, store_of(all, options, &folder));
+      std::vector<RunRecord> before = std::exchange(sweep.runs, {});
+      for (std::size_t i = 0; i < points; ++i) {
+        std::ranges::move(std::span{before}.subspan(i * done, done),
+                          std::back_inserter(sweep.runs));
+        std::ranges::move(std::span{more}.subspan(i * (*look - done), *look - done),
+                          std::back_inserter(sweep.runs));
+      }
+      sweep.settled = is_settled(all, sweep.runs, sweep.alpha);
+    }
+    config = config.repeated(done);
   }
-  config = config.repeated(runs);
-  sweep.points = first_runs(sweep.points, most, runs);
-  folder.settle(result_names(config));
-  judge_and_write(config, sweep, options, folder);
+  finish_sweep(config, sweep, options, folder);
   return sweep;
 }
 

@@ -56,7 +56,7 @@ std::size_t SharedSweep::joined(std::size_t first, std::size_t last) const {
 
 bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
   const auto deadline = std::chrono::steady_clock::now() + kJoinTimeout;
-  run_part(config_, {.number = rank_ + 1, .of = ranks_}, options_);
+  execute_sweep_part(config_, {.number = rank_ + 1, .of = ranks_}, options_);
   std::size_t absent = 0;
   for (;; std::this_thread::sleep_for(kPollInterval)) {
     if (joined(0, rank_) > 0) return false;
@@ -77,10 +77,6 @@ bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
     }
   }
   return true;
-}
-
-void run_part_of_rank(const ConfigFile& config, const SweepOptions& options) {
-  SharedSweep{config, options}.run({});
 }
 
 namespace {

@@ -11,11 +11,16 @@
 
 namespace shardsim {
 
+/// How many tasks `mpirun` or `srun` has started together, and this task's index among them. Both
+/// come from the launcher's environment variables.
+std::size_t ranks_started();
+std::size_t this_rank();
+
 /// One task's part in a sweep under `mpirun` or `srun`.
 ///
 /// Tasks cooperate only if they run the same sweep into the same folder. Each announces itself
 /// there with a locked marker file, and runs its share of the points. The lowest rank that has
-/// announced itself is the coordinator: it waits for the others, and its run_sweep() then runs
+/// announced itself is the coordinator: it waits for the others, and its execute_sweep() then runs
 /// whatever is missing. So a task with its own sweep, or the only task of an `srun --pty` shell,
 /// runs all points.
 class SharedSweep {

@@ -3,109 +3,204 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <cmath>
 
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/run_document.h"
+#include "sim/tools/runs/setup_document.h"
 #include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 
 namespace {
 
-/// The texts in the column of a metric, one for each point.
-std::vector<std::string> metric_cells(const std::string& metric,
-                                      const std::vector<JudgedPoint>& points, double false_alarm) {
+bool contains(const std::vector<std::string>& list, const std::string& name) {
+  return std::ranges::find(list, name) != list.end();
+}
+
+/// The cells of a metric's column, in the order of the points.
+std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& metric) {
   std::vector<Series> series;
-  for (const JudgedPoint& p : points) series.push_back(p.series(metric));
-  const std::vector<std::string> letters = letters_of(series, false_alarm);
-  // Letters tell which points differ. If all have the same figure, none are needed.
-  const bool differ =
-      std::ranges::any_of(series, [&](const Series& s) { return s.values != series[0].values; });
-  std::size_t width = 0;
-  for (const std::string& l : letters) width = differ ? std::max(width, l.size()) : 0;
-  std::vector<std::string> cells;
+  for (const PointRuns& p : ranking.points) series.push_back(p.series(metric));
+  std::vector<std::string> letters = significance_letters(series, ranking.alpha);
+  if (std::ranges::all_of(series, [&](const Series& s) { return s.values == series[0].values; })) {
+    std::ranges::fill(letters, "");
+  }
+  std::vector<TableCell> cells;
   for (std::size_t i = 0; i < series.size(); ++i) {
-    cells.push_back(
-        series[i].values.empty() ? "-" : readable_figure(metric, mean_of(series[i], false_alarm)));
-    if (width > 0) cells.back() += fmt::format(" {:<{}}", letters[i], width);
+    cells.emplace_back(NumberCell{metric, mean_of(series[i], ranking.alpha), letters[i],
+                                  metric == ranking.metric});
   }
   return cells;
 }
 
-void fill_table(const ConfigFile& config, const SweepOutcome& sweep, FinishedSweep& finished) {
-  const std::vector<JudgedRun> runs = judged_runs(config, sweep.points);
-  const std::vector<JudgedPoint> points = judged_points(runs);
-  finished.points = points.size();
-  finished.settings = config.swept_settings();
-  // The names of points say all that the settings do. Those are in index.csv.
-  if (std::ranges::find(finished.settings, kPointName) != finished.settings.end()) {
-    finished.settings = {std::string{kPointName}};
-  }
-  finished.metrics = shown_metrics(config, runs);
-  finished.shows = !config.show.empty();
-  if (!finished.shows && config.expectations.empty()) {
-    // The config does not say which metrics to show. So show those on which the answer depends, and
-    // the latencies of all operations.
-    finished.shows = true;
-    finished.metrics = compared_metrics({}, runs, SIZE_MAX);
-    const std::string decides = config.named_metrics().front();
-    const bool known =
-        std::ranges::any_of(runs, [&](const JudgedRun& r) { return r.numbers.contains(decides); });
-    if (known && std::ranges::find(finished.metrics, decides) == finished.metrics.end()) {
-      finished.metrics.insert(finished.metrics.begin(), decides);
+/// The columns of settings, then those of `metrics`, with the rows in the order of the points.
+DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics) {
+  const ConfigFile& config = ranked.config;
+  std::vector<std::string> settings = config.swept_settings();
+  // A point's name replaces its settings, which are in the CSV files.
+  if (contains(settings, std::string{kPointName})) settings = {std::string{kPointName}};
+  DataTable table{.all_rows_in = "points.csv"};
+  for (const std::string& title : setting_titles(settings)) table.columns.push_back({title});
+  for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
+    std::vector<TableCell>& row = table.rows.emplace_back();
+    for (const std::string& setting : settings) {
+      const std::string value = setting_text(ranked.point(i), setting);
+      row.emplace_back(value.empty() ? "-" : value);
     }
   }
-  finished.titles = column_titles(finished.metrics, config.replications);
-  finished.headings = column_headings(finished.metrics, config.replications);
-  std::map<Selection, const Point*> configs;
-  for (const Point& point : config.points) configs.emplace(point.values, &point);
-  for (const JudgedPoint& point : points) {
-    std::vector<std::string>& row = finished.rows.emplace_back();
-    for (const std::string& setting : finished.settings) {
-      const std::string value = setting_text(*configs.at(point.values), setting);
-      row.push_back(value.empty() ? "-" : value);
-    }
+  const std::vector<std::string> headings = column_headings(metrics, config.replications);
+  const std::vector<std::string> titles = column_titles(metrics, config.replications);
+  for (std::size_t m = 0; m < metrics.size(); ++m) {
+    table.columns.push_back({headings[m], Align::right, titles[m]});
+    std::vector<TableCell> cells = metric_cells(ranked.ranking, metrics[m]);
+    for (std::size_t i = 0; i < cells.size(); ++i) table.rows[i].push_back(std::move(cells[i]));
   }
-  for (const std::string& metric : finished.metrics) {
-    const std::vector<std::string> cells = metric_cells(metric, points, sweep.false_alarm);
-    for (std::size_t i = 0; i < cells.size(); ++i) finished.rows[i].push_back(cells[i]);
-  }
+  return table;
 }
 
-std::string certainty_of(const ConfigFile& config, const SweepOutcome& sweep) {
-  if (config.points.size() < 2 || config.replications < 2) return {};
-  std::string text = fmt::format(
-      "Each point ran {} times, under seeds of its own: ± is a 95% interval, and points that share "
-      "a letter can't be told apart.",
-      config.replications);
-  if (!sweep.decided && !config.replications_given) {
-    text += fmt::format(" Four times the runs would halve ± (--set replications={}).",
-                        4 * config.replications);
+/// The columns that `--format csv` has had since its release.
+std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
+  const ConfigFile& config = ranked.config;
+  if (!config.show.empty() || !config.expected_metrics.empty()) {
+    return shown_metrics(config, ranked.sweep.runs);
   }
-  return text;
+  std::vector<std::string> metrics = compared_metrics({}, ranked.sweep.runs, SIZE_MAX);
+  const std::vector<std::string> answered = config.answer.metrics();
+  const std::string first = answered.empty() ? kP99 : answered.front();
+  const auto has_it = [&](const PointRuns& p) { return !p.series(first).values.empty(); };
+  if (!contains(metrics, first) && std::ranges::any_of(ranked.ranking.points, has_it)) {
+    metrics.insert(metrics.begin(), first);
+  }
+  return metrics;
+}
+
+/// Further columns for a config without `show`, the most important first: what it expects, the
+/// headline metrics and background work unless they are zero throughout, and each operation's p99.
+std::vector<std::string> further_metrics(const RankedSweep& ranked) {
+  if (!ranked.config.show.empty()) return {};
+  std::vector<std::string> all = ranked.config.expected_metrics;
+  all.insert(all.end(), {ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99,
+                         kDataMoved, kErrorRate});
+  for (const MetricName& m : background_metrics()) all.push_back(m.pointer);
+  all.insert(all.end(), {kMaxUtilization, kImbalance});
+  std::vector<std::string> latencies = compared_metrics({}, ranked.sweep.runs, SIZE_MAX);
+  std::erase_if(latencies, [](const std::string& m) { return !m.starts_with("/metrics/ops/"); });
+  if (latencies.size() > 1) all.insert(all.end(), latencies.begin(), latencies.end());
+  std::erase_if(all, [&](const std::string& metric) {
+    return std::ranges::none_of(ranked.ranking.points,
+                                [&](const PointRuns& p) { return p.mean(metric) > 0; });
+  });
+  return all;
+}
+
+/// The table for people: the best design first, with the flags in the last column.
+DataTable ranked_table(const RankedSweep& ranked) {
+  const Ranking& ranking = ranked.ranking;
+  std::vector<std::string> metrics = ranked.metrics();
+  const std::size_t required = metrics.size();
+  for (const std::string& metric : further_metrics(ranked)) {
+    const auto same = [&](const std::string& m) {
+      return m == metric || (metric_label(m) == "imbalance" && metric_label(metric) == "imbalance");
+    };
+    if (std::ranges::none_of(metrics, same)) metrics.push_back(metric);
+  }
+  DataTable table = points_table(ranked, metrics);
+  const std::size_t optional = metrics.size() - std::max<std::size_t>(required, 1);
+  for (std::size_t i = 1; !metrics.empty() && i <= optional; ++i) {
+    table.columns[table.columns.size() - i].optional = true;
+  }
+  if (std::ranges::count(ranking.flags, DesignFlag::none) < std::ssize(ranking.flags)) {
+    table.columns.push_back({"flag"});
+    for (std::size_t i = 0; i < table.rows.size(); ++i) {
+      table.rows[i].emplace_back(std::string{flag_text(ranking.flags[i])});
+    }
+  }
+  // Conditions and cluster sizes read best in the order of the config.
+  if (ranking.conditions_only) return table;
+  std::vector<std::vector<TableCell>> rows;
+  for (const RankedGroup& g : ranking.groups) {
+    std::vector<std::size_t> order = g.order;
+    if (g.sizes_only && ranking.criteria.rank_by.empty()) {
+      std::ranges::sort(order, {}, [&](std::size_t d) { return std::pair{ranking.flags[d], d}; });
+    }
+    for (const std::size_t design : order) rows.push_back(std::move(table.rows[design]));
+  }
+  table.rows = std::move(rows);
+  return table;
+}
+
+std::string legend(const RankedSweep& ranked) {
+  const Ranking& ranking = ranked.ranking;
+  const std::uint32_t seeds = ranked.config.replications;
+  std::string text = count_of(seeds, "seed");
+  if (seeds > 1) text += "; ± is a 95% confidence interval";
+  if (ranking.points.size() < 2 || ranking.conditions_only) return text;
+  return text + (ranking.metric.empty() ? "; --rank-by METRIC ranks the points"
+                                        : "; --rank-by chooses another metric");
+}
+
+std::string authored_answer(const RankedSweep& ranked) {
+  return ranked.config.answer.filled(ranked.sweep.verdicts, ranked.sweep.runs, ranked.sweep.alpha);
 }
 
 }  // namespace
 
-FinishedSweep finished_sweep(const ConfigFile& config, const SweepOutcome& sweep,
-                             const std::vector<Doubt>& doubts) {
-  FinishedSweep finished{.name = config.name,
-                         .question = config.question,
-                         .certainty = certainty_of(config, sweep),
-                         .verdicts = sweep.verdicts,
-                         .doubts = doubts,
-                         .answer = sweep_answer(config, sweep),
-                         .without_effect = texts_of(config.without_effect)};
-  fill_table(config, sweep, finished);
-  for (const PointOutcome& o : sweep.points) {
-    const auto most = [&o](std::string_view name, double before) {
-      const auto found = o.numbers.find(name);
-      return found == o.numbers.end() ? before : std::max(before, found->second);
-    };
-    finished.spread_over_s = most("/metrics/workload/spread_over_s", finished.spread_over_s);
-    finished.bad_rows = most("/metrics/workload/bad_rows", finished.bad_rows);
+RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result)
+    : config(of_config),
+      sweep(result),
+      ranking(rank_designs(result.runs, of_config.ranking_criteria(), result.alpha)),
+      summary(summarize(ranking)) {}
+
+const Point& RankedSweep::point(std::size_t design) const {
+  return config
+      .points[static_cast<std::size_t>(ranking.points[design].runs[0] - sweep.runs.data())];
+}
+
+std::vector<std::string> RankedSweep::metrics() const {
+  std::vector<std::string> all = config.show;
+  for (const std::string& metric : summary.metrics) {
+    const bool shown =
+        contains(all, metric) || (metric == kErrorRate && contains(all, kFailedShare)) ||
+        (metric == kImbalance && contains(all, "/metrics/hotspot/node/max_over_mean") &&
+         std::ranges::all_of(ranking.points, [](const PointRuns& p) {
+           return p.mean(kImbalance) == p.mean("/metrics/hotspot/node/max_over_mean");
+         }));
+    if (!shown) all.push_back(metric);
   }
-  return finished;
+  return all;
+}
+
+std::string RankedSweep::answer() const {
+  if (std::string own = authored_answer(*this); !own.empty()) return own;
+  std::vector<std::string> lines = verdict_lines(sweep.verdicts);
+  lines.insert(lines.end(), summary.lines.begin(), summary.lines.end());
+  return as_sentences(lines);
+}
+
+Document sweep_document(const RankedSweep& ranked, const std::vector<Doubt>& warnings,
+                        const Document& files, const std::string& capacity) {
+  const std::vector<RunRecord>& runs = ranked.sweep.runs;
+  const auto max_of = [&](const char* metric) {
+    double max = 0;
+    for (const RunRecord& run : runs) max = std::max(max, run.metrics.value_or(metric, 0));
+    return max;
+  };
+  Document doc = setup_document(ranked.config, runs.front().metrics);
+  doc.gap()
+      .table(ranked_table(ranked), TableIn::all_but_csv)
+      .table(points_table(ranked, released_csv_metrics(ranked)), TableIn::csv)
+      .note(legend(ranked))
+      .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
+      .append(trace_notes(max_of("/metrics/workload/spread_over_s"),
+                          max_of("/metrics/workload/bad_rows")))
+      .append(closing_document(warnings, files));
+  if (std::ranges::any_of(runs, &RunRecord::max_throughput_skipped)) {
+    doc.summary("Max throughput needs a search here: " + capacity);
+  }
+  doc.append(verdicts_document(ranked.sweep.verdicts));
+  for (const std::string& line : ranked.summary.lines) doc.summary(line);
+  return doc.summary(authored_answer(ranked));
 }
 
 }  // namespace shardsim

@@ -3,34 +3,32 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/output/document.h"
+#include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
 
-/// What the summary of a finished sweep shows, whatever the width of the terminal.
-struct FinishedSweep {
-  std::string name;
-  std::string question;
-  std::size_t points{};  ///< the number of points that ran
-  std::vector<std::string>
-      settings{};  ///< the settings in the first columns of the table, by pointer
-  std::vector<std::string> metrics{};   ///< the names of what the other columns show
-  std::vector<std::string> titles{};    ///< the names of these columns in files
-  std::vector<std::string> headings{};  ///< what stands over them on a screen
-  /// Show all metrics, because the config has chosen them; otherwise only as many as fit.
-  bool shows{};
-  std::vector<std::vector<std::string>> rows{};  ///< a row for each point that ran
-  std::string certainty{};  ///< how certain the figures are, and how they would become more certain
-  /// A replayed trace has times that are rounded to this unit; 0 if they are not.
-  double spread_over_s{};
-  double bad_rows{};  ///< rows of a replayed trace that could not be read
-  std::vector<Verdict> verdicts{};
-  std::vector<Doubt> doubts{};
-  std::string answer;
-  /// Warnings about settings without effect; see ConfigFile.
-  std::vector<std::string> without_effect{};
+/// A finished sweep with its ranking. It refers to the config and the result.
+struct RankedSweep {
+  RankedSweep(const ConfigFile& of_config, const SweepResult& result);
+
+  /// The config's first run of a point of the ranking.
+  const Point& point(std::size_t design) const;
+  /// The metrics that the table must have: those of `show`, and all that the summary cites.
+  std::vector<std::string> metrics() const;
+  /// The config's own answer if it applies, and otherwise the summary.
+  std::string answer() const;
+
+  const ConfigFile& config;
+  const SweepResult& sweep;
+  Ranking ranking;
+  RankingSummary summary;
 };
-FinishedSweep finished_sweep(const ConfigFile& config, const SweepOutcome& sweep,
-                             const std::vector<Doubt>& doubts);
+
+/// What `run` and `sweep` print of a sweep. `files` says where the results are, and `capacity` is
+/// the command that measures max throughput.
+Document sweep_document(const RankedSweep& ranked, const std::vector<Doubt>& warnings,
+                        const Document& files, const std::string& capacity);
 
 }  // namespace shardsim

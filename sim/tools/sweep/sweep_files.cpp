@@ -15,7 +15,7 @@
 #include "sim/records/csv_text.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {
 
@@ -38,17 +38,38 @@ std::string csv_value(const Point& point, const std::string& setting) {
   return number ? csv_number(number->value) : value_text(compact(*value));
 }
 
+std::string csv_line(const std::vector<std::string>& cells) {
+  std::string line;
+  for (std::size_t i = 0; i < cells.size(); ++i) line += (i > 0 ? "," : "") + csv_cell(cells[i]);
+  return line + "\n";
+}
+
+/// main_metrics() of a run. A max throughput that was skipped keeps its column, with a null.
+std::vector<std::string> listed_metrics(const RunRecord& run) {
+  std::vector<std::string> names = main_metrics(run.metrics.numbers());
+  if (run.max_throughput_skipped) {
+    names.insert(std::ranges::lower_bound(names, std::string{kMaxThroughput}), kMaxThroughput);
+  }
+  return names;
+}
+
+void append_new(std::vector<std::string>& list, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (std::ranges::find(list, name) == list.end()) list.push_back(name);
+  }
+}
+
 /// The mean of each shown metric and its uncertainty, as columns in which all runs of a point have
 /// the same cells. There are no such columns if each point ran only once.
 class MeansOfPoints {
  public:
-  MeansOfPoints(const ConfigFile& config, std::span<const JudgedRun> runs, double false_alarm) {
+  MeansOfPoints(const ConfigFile& config, std::span<const RunRecord> runs, double alpha) {
     if (config.replications < 2) return;
     metrics_ = shown_metrics(config, runs);
-    for (const JudgedPoint& p : judged_points(runs)) {
+    for (const PointRuns& p : group_by_point(runs)) {
       std::vector<std::string>& cells = cells_[p.values];
       for (const std::string& metric : metrics_) {
-        const Figure mean = mean_of(p.series(metric), false_alarm);
+        const Estimate mean = mean_of(p.series(metric), alpha);
         cells.push_back(csv_number(mean.value));
         cells.push_back(csv_number(mean.within));
       }
@@ -75,84 +96,46 @@ class MeansOfPoints {
 
 }  // namespace
 
-std::vector<std::string> main_metrics(const Numbers& numbers) {
-  std::vector<std::string> names;
-  for (const auto& [name, value] : numbers) {
-    if (std::isnan(value)) continue;
-    const std::size_t end = name.find('/', 13);
-    const auto offered = numbers.find(name.substr(0, end) + "/offered");
-    const bool operation =
-        name.starts_with("/metrics/ops/") && offered != numbers.end() && offered->second > 0 &&
-        (name.ends_with("/completed") || name.ends_with("/failed/total") ||
-         name.ends_with("/throughput_per_s") || name.ends_with("/latency_us/completed/mean") ||
-         name.ends_with("/latency_us/p50") || name.ends_with("/latency_us/p99") ||
-         name.ends_with("/latency_us/p999"));
-    const bool balance =
-        (name.starts_with("/metrics/hotspot/node/") ||
-         name.starts_with("/metrics/hotspot/partition/") ||
-         name.starts_with("/metrics/hotspot/storage/")) &&
-        (name.ends_with("/max_over_mean") || name.ends_with("/best") || name.ends_with("/chance"));
-    const bool moves = name == "/metrics/rebalance/keys_moved_over_all" ||
-                       name == "/metrics/rebalance/least_over_all";
-    const bool compared =
-        name.starts_with("/metrics/strategies/") &&
-        (name.ends_with("/max_over_mean") || name.ends_with("/keys_moved_fraction"));
-    const bool of_trace = value > 0 && (name == "/metrics/workload/spread_over_s" ||
-                                        name == "/metrics/workload/bad_rows");
-    const bool load = name == kCarried || name == "/metrics/hotspot/node/max" ||
-                      name == "/metrics/requests/offered_per_s";
-    if (operation || balance || load || moves || compared || of_trace) names.push_back(name);
-  }
-  return names;
+std::vector<std::string> kept_metrics(const ConfigFile& config) {
+  std::vector<std::string> kept = config.requested_metrics();
+  std::ranges::copy(config.expected_metrics, std::back_inserter(kept));
+  std::ranges::copy(ranking_metrics(), std::back_inserter(kept));
+  for (const MetricName& m : background_metrics()) kept.push_back(m.pointer);
+  kept.insert(kept.end(), {"/metrics/requests/offered", "/metrics/hotspot/interface_max",
+                           "/metrics/hotspot/consumer_max", "/metrics/storage/disk_utilisation"});
+  return kept;
 }
 
-std::vector<JudgedRun> judged_runs(const ConfigFile& config,
-                                   const std::vector<PointOutcome>& outcomes) {
-  std::vector<JudgedRun> runs;
-  for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    const PointOutcome& o = outcomes[i];
-    if (!o.ran) continue;
-    const std::size_t further = std::min<std::size_t>(o.carried.size(), 1);
-    runs.push_back(
-        {.values = config.points[i].values,
-         .numbers = o.numbers,
-         .foreseen = o.foreseen,
-         .carried = {o.carried.begin() + static_cast<std::ptrdiff_t>(further), o.carried.end()},
-         .seed = config.points[i].seed});
-  }
-  return runs;
-}
-
-std::vector<std::string> compared_metrics(std::span<const Expectation> expectations,
-                                          std::span<const JudgedRun> runs, std::size_t most) {
+std::vector<std::string> compared_metrics(std::span<const std::string> expected,
+                                          std::span<const RunRecord> runs, std::size_t limit) {
   std::vector<std::string> metrics;
   const auto add = [&](const std::string& metric) {
     const bool known = std::ranges::find(metrics, metric) != metrics.end();
-    if (!known && metrics.size() < most) metrics.push_back(metric);
+    if (!known && metrics.size() < limit) metrics.push_back(metric);
   };
-  const bool load = std::ranges::any_of(runs, [](const JudgedRun& r) {
-    const auto carried = r.numbers.find(kCarried);
-    return carried != r.numbers.end() && !std::isnan(carried->second);
-  });
-  if (load) add(kCarried);
-  for (const Expectation& e : expectations) add(e.metric);
-  for (const JudgedRun& run : runs) {
-    for (const std::string& m : main_metrics(run.numbers)) {
+  const auto has_max_throughput = [](const RunRecord& run) {
+    return run.max_throughput_skipped ||
+           !std::isnan(run.metrics.find(kMaxThroughput).value_or(NAN));
+  };
+  if (std::ranges::any_of(runs, has_max_throughput)) add(kMaxThroughput);
+  for (const std::string& metric : expected) add(metric);
+  for (const RunRecord& run : runs) {
+    for (const std::string& m : main_metrics(run.metrics.numbers())) {
       if (m.ends_with("/latency_us/p99") || m.ends_with("/node/max_over_mean")) add(m);
     }
   }
   return metrics;
 }
 
-std::vector<std::string> shown_metrics(const ConfigFile& config, std::span<const JudgedRun> runs) {
-  return config.show.empty() ? compared_metrics(config.expectations, runs) : config.show;
+std::vector<std::string> shown_metrics(const ConfigFile& config, std::span<const RunRecord> runs) {
+  return config.show.empty() ? compared_metrics(config.expected_metrics, runs) : config.show;
 }
 
-Json compared_json(std::span<const JudgedRun> runs, const std::vector<std::string>& metrics,
-                   double false_alarm) {
-  const std::vector<JudgedPoint> points = judged_points(runs);
+Json compared_json(std::span<const RunRecord> runs, const std::vector<std::string>& metrics,
+                   double alpha) {
+  const std::vector<PointRuns> points = group_by_point(runs);
   Json all = Json::array();
-  for (const JudgedPoint& p : points) {
+  for (const PointRuns& p : points) {
     Json values = Json::object();
     for (const auto& [pointer, value] : p.values) {
       values[pointer] = Json::parse(value, nullptr, false);
@@ -161,10 +144,10 @@ Json compared_json(std::span<const JudgedRun> runs, const std::vector<std::strin
   }
   for (const std::string& metric : metrics) {
     std::vector<Series> series;
-    for (const JudgedPoint& p : points) series.push_back(p.series(metric));
-    const std::vector<std::string> letters = letters_of(series, false_alarm);
+    for (const PointRuns& p : points) series.push_back(p.series(metric));
+    const std::vector<std::string> letters = significance_letters(series, alpha);
     for (std::size_t i = 0; i < points.size(); ++i) {
-      const Figure f = mean_of(series[i], false_alarm);
+      const Estimate f = mean_of(series[i], alpha);
       all[i]["metrics"][metric] = {{"value", json_of_number(f.value)},
                                    {"within", json_of_number(f.within)},
                                    {"letters", letters[i]}};
@@ -176,76 +159,84 @@ Json compared_json(std::span<const JudgedRun> runs, const std::vector<std::strin
   return all;
 }
 
-std::string sweep_answer(const ConfigFile& config, const SweepOutcome& sweep) {
-  const std::vector<JudgedRun> runs = judged_runs(config, sweep.points);
-  std::string answer = answer_matching_question(
-      config_answer(config.answer, sweep.verdicts, runs, sweep.false_alarm), config.question);
-  if (!config.recommends()) return answer;
-  const std::string best = recommend(runs, config.demands(), sweep.false_alarm).text;
-  return best + (best.empty() || answer.empty() ? "" : " ") + answer;
-}
-
-std::string index_csv(const ConfigFile& config, const SweepOutcome& sweep) {
-  const std::vector<PointOutcome>& outcomes = sweep.points;
+std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   std::vector<std::string> metrics;
-  std::set<std::string> seen;
-  const auto add = [&](const std::string& name) {
-    if (seen.insert(name).second) metrics.push_back(name);
-  };
-  for (const std::string& column : config.show) add(shown_metric(column));
-  for (const Expectation& e : config.expectations) add(e.metric);
-  for (const PointOutcome& o : outcomes) {
-    for (const std::string& name : main_metrics(o.numbers)) add(name);
-  }
+  for (const std::string& column : config.show) append_new(metrics, {shown_metric(column)});
+  append_new(metrics, config.expected_metrics);
+  for (const RunRecord& run : sweep.runs) append_new(metrics, listed_metrics(run));
   std::vector<std::string> settings = config.swept_settings();
   std::erase(settings, "/seed");  // each run has its own seed, which is in another column
-  const std::vector<JudgedRun> runs = judged_runs(config, outcomes);
-  const MeansOfPoints means{config, runs, sweep.false_alarm};
+  const MeansOfPoints means{config, sweep.runs, sweep.alpha};
 
   std::vector<std::string> row{"file"};
   for (const std::string& s : settings) row.push_back(dotted_name(s));
-  for (const char* title : {"replication", "seed", "config_hash", "error"}) row.push_back(title);
+  row.insert(row.end(), {"replication", "seed", "config_hash", "error"});
   for (const std::string& m : metrics) row.push_back(dotted_name(m));
   means.add_titles(row);
-
-  std::string text;
-  const auto write_row = [&] {
-    for (std::size_t i = 0; i < row.size(); ++i) text += (i > 0 ? "," : "") + csv_cell(row[i]);
-    text += "\n";
-  };
-  write_row();
-  for (std::size_t i = 0; i < outcomes.size(); ++i) {
+  std::string text = csv_line(row);
+  for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const Point& p = config.points[i];
-    const PointOutcome& o = outcomes[i];
-    row = {o.file};
+    const RunRecord& run = sweep.runs[i];
+    row = {run.file};
     for (const std::string& setting : settings) row.push_back(csv_value(p, setting));
-    row.push_back(fmt::format("{}", p.replication));
-    row.push_back(fmt::format("{}", p.seed));
-    row.push_back(o.config_hash);
-    row.push_back(o.error);
-    for (const std::string& m : metrics) {
-      const auto found = o.numbers.find(m);
-      row.push_back(found == o.numbers.end() ? "" : csv_number(found->second));
-    }
+    row.insert(row.end(), {fmt::format("{}", p.replication), fmt::format("{}", p.seed),
+                           run.config_hash, run.error});
+    for (const std::string& m : metrics)
+      row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
     means.add_cells(p.values, row);
-    write_row();
+    text += csv_line(row);
   }
   return text;
 }
 
-std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
-                       const std::vector<Doubt>& doubts) {
-  const std::vector<PointOutcome>& outcomes = sweep.points;
+std::string points_csv(const RankedSweep& ranked) {
+  const Ranking& ranking = ranked.ranking;
+  std::vector<std::string> metrics = ranked.metrics();
+  for (const RunRecord& run : ranked.sweep.runs) append_new(metrics, listed_metrics(run));
+  const std::vector<std::string> settings = ranked.config.swept_settings();
+  std::vector<std::string> ranks(ranking.points.size());
+  for (const RankedGroup& g : ranking.groups) {
+    if (ranking.metric.empty() || ranking.conditions_only) break;
+    for (std::size_t i = 0; i < g.order.size(); ++i) ranks[g.order[i]] = fmt::format("{}", i + 1);
+  }
+
+  std::vector<std::string> row{"design"};
+  for (const std::string& s : settings) row.push_back(dotted_name(s));
+  row.insert(row.end(), {"runs", "rank", "flag"});
+  for (const std::string& m : metrics) {
+    for (const char* part : {".mean", ".low", ".high"}) row.push_back(dotted_name(m) + part);
+  }
+  std::string text = csv_line(row);
+  for (std::size_t i = 0; i < ranking.points.size(); ++i) {
+    const PointRuns& p = ranking.points[i];
+    row = {design_name(p.values)};
+    for (const std::string& setting : settings) row.push_back(csv_value(ranked.point(i), setting));
+    row.insert(row.end(), {fmt::format("{}", p.runs.size()), ranks[i],
+                           std::string{flag_text(ranking.flags[i])}});
+    for (const std::string& m : metrics) {
+      const Estimate e = mean_of(p.series(m), ranking.alpha);
+      row.insert(row.end(),
+                 {csv_number(e.value), csv_number(std::isnan(e.low) ? e.value - e.within : e.low),
+                  csv_number(std::isnan(e.high) ? e.value + e.within : e.high)});
+    }
+    text += csv_line(row);
+  }
+  return text;
+}
+
+std::string summary_json(const RankedSweep& ranked, const std::vector<Doubt>& doubts) {
+  const ConfigFile& config = ranked.config;
+  const SweepResult& sweep = ranked.sweep;
+  const std::vector<RunRecord>& outcomes = sweep.runs;
   Json points = Json::array();
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    const PointOutcome& o = outcomes[i];
+    const RunRecord& o = outcomes[i];
     Json values = Json::object();
     for (const auto& [pointer, value] : config.points[i].values) {
       values[pointer] = Json::parse(value, nullptr, false);
     }
     Json metrics = Json::object();
-    for (const std::string& m : main_metrics(o.numbers))
-      metrics[m] = json_of_number(o.numbers.at(m));
+    for (const std::string& m : listed_metrics(o)) metrics[m] = json_of_number(o.metrics[m]);
     Json point = Json::object();
     point["file"] = o.file;
     point["values"] = std::move(values);
@@ -273,11 +264,13 @@ std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
   if (!config.text.empty()) all["config"] = Json::parse(config.text, nullptr, false);
   all["set"] = config.set;
   all["points"] = std::move(points);
-  const std::vector<JudgedRun> runs = judged_runs(config, outcomes);
-  all["compared"] = compared_json(runs, shown_metrics(config, runs), sweep.false_alarm);
+  std::vector<std::string> compared = shown_metrics(config, sweep.runs);
+  append_new(compared, ranked.metrics());
+  all["compared"] = compared_json(sweep.runs, compared, sweep.alpha);
+  all["ranking"] = ranking_json(ranked.ranking, ranked.summary.lines);
   all["expect"] = std::move(judged);
   all["doubts"] = Json::parse(doubts_json(doubts));
-  all["answer"] = sweep_answer(config, sweep);
+  all["answer"] = ranked.answer();
   return json_text(all, 1) + "\n";
 }
 

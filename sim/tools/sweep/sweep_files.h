@@ -5,48 +5,41 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/config/config_file.h"
-#include "sim/tools/config/warnings.h"
-#include "sim/tools/stats/verdicts.h"
 #include "sim/tools/sweep/run_sweep.h"
+
+// The three files that summarize a sweep. Their keys and columns are released.
 
 namespace shardsim {
 
-/// The runs that finished, in the form in which judge() takes them.
-std::vector<JudgedRun> judged_runs(const ConfigFile& config,
-                                   const std::vector<PointOutcome>& outcomes);
+struct RankedSweep;
 
-/// The metrics by which points are compared, `most` at most. The load that they carry comes first,
-/// then the metrics of the expectations, the p99 latencies and the balance of the nodes.
-std::vector<std::string> compared_metrics(std::span<const Expectation> expectations,
-                                          std::span<const JudgedRun> runs, std::size_t most = 5);
+/// The metrics that a sweep keeps of each run, besides main_metrics().
+std::vector<std::string> kept_metrics(const ConfigFile& config);
 
-/// The metrics that tables have as columns: those that the config names in `show`, or else
-/// compared_metrics().
-std::vector<std::string> shown_metrics(const ConfigFile& config, std::span<const JudgedRun> runs);
+/// Up to `limit` metrics to compare points by: max throughput, then the `expected` metrics, the p99
+/// of each operation and the imbalance.
+std::vector<std::string> compared_metrics(std::span<const std::string> expected,
+                                          std::span<const RunRecord> runs, std::size_t limit = 5);
 
-/// The member `compared` of summary.json: the metrics of each point, with confidence intervals and
-/// with letters that tell which points differ (see letters_of()).
-nlohmann::ordered_json compared_json(std::span<const JudgedRun> runs,
-                                     const std::vector<std::string>& metrics, double false_alarm);
+/// The config's `show`, or else compared_metrics().
+std::vector<std::string> shown_metrics(const ConfigFile& config, std::span<const RunRecord> runs);
 
-/// The answer to the config's question, in one or a few sentences.
-std::string sweep_answer(const ConfigFile& config, const SweepOutcome& sweep);
+/// The member `compared` of summary.json: each point's means, with confidence intervals and
+/// significance letters.
+nlohmann::ordered_json compared_json(std::span<const RunRecord> runs,
+                                     const std::vector<std::string>& metrics, double alpha);
 
-/// The text of `summary.json`. It has the config, from which the sweep can run again, every run
-/// with its file, its swept values and its main metrics, then the comparison of the points, the
-/// verdicts, the doubtful settings and the answer.
-std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
-                       const std::vector<Doubt>& doubts);
+/// `summary.json`: the config, from which the sweep can run again, each run with its main metrics,
+/// the comparison, the ranking, the verdicts, the warnings and the answer.
+std::string summary_json(const RankedSweep& ranked, const std::vector<Doubt>& doubts);
 
-/// The text of `index.csv`. Each run has a row with its swept values and its main metrics, whose
-/// columns have their dotted names. If points ran more than once, there are also columns for the
-/// `mean` of each shown metric and its uncertainty (`within`). All quantities are plain numbers.
-/// Settings are in seconds, bytes, 1/s and bit/s, and metrics in the unit with which their name
-/// ends.
-std::string index_csv(const ConfigFile& config, const SweepOutcome& sweep);
+/// `index.csv`: a row per run with its swept values and main metrics. With replications, each shown
+/// metric also has its point's `mean` and the half-width of the confidence interval (`within`).
+/// Settings are in seconds, bytes, 1/s and bit/s; metrics are in the unit that ends their name.
+std::string index_csv(const ConfigFile& config, const SweepResult& sweep);
 
-/// The most important metrics of a run, which tables of many runs show.
-std::vector<std::string> main_metrics(const Numbers& numbers);
+/// `points.csv`: a row per design with its swept values, its rank and flag, and the `mean` and the
+/// interval bounds `low` and `high` of each metric. Units are as in `index.csv`.
+std::string points_csv(const RankedSweep& ranked);
 
 }  // namespace shardsim

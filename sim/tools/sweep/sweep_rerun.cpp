@@ -10,25 +10,24 @@
 #include <vector>
 
 #include "sim/config/json_text.h"
-#include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/version.h"
+#include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/sweep/run_points.h"
 
 namespace shardsim {
 
 namespace {
 
 /// Rebuilds a sweep from the resolved config in the first result of each point.
-ConfigFile config_from_results(const ReadResults& stored, const ConfigOverrides& overrides,
+ConfigFile config_from_results(const StoredResults& stored, const ConfigOverrides& overrides,
                                const Registries& registries) {
   std::optional<ConfigFile> sweep;
   std::set<Selection> seen;
   for (std::size_t i = 0; i < stored.runs.size(); ++i) {
-    const Selection& values = stored.runs[i].values;
+    const Selection& values = stored.runs[i].point;
     if (!seen.insert(values).second) continue;
-    const ConfigFile one = load_config(stored.files[i].string(), overrides, registries);
+    const ConfigFile one = load_config(stored.runs[i].file, overrides, registries);
     if (one.points.size() > one.replications) {
       throw UsageError(fmt::format(
           "{}: its summary.json has no config, so --over cannot extend it; name the config itself",
@@ -39,7 +38,7 @@ ConfigFile config_from_results(const ReadResults& stored, const ConfigOverrides&
       sweep->points.clear();
       if (!one.replications_given) {
         sweep->replications =
-            static_cast<std::uint32_t>(std::ranges::count(stored.runs, values, &JudgedRun::values));
+            static_cast<std::uint32_t>(std::ranges::count(stored.runs, values, &RunRecord::point));
       }
     }
     Point first = one.points.front();
@@ -62,7 +61,7 @@ ConfigFile config_from_results(const ReadResults& stored, const ConfigOverrides&
 
 ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
                            const Registries& registries) {
-  const ReadResults stored = read_results(folder);
+  const StoredResults stored = load_results(folder);
   const nlohmann::ordered_json& summary = *stored.json;
   if (!summary.contains("config") || !summary.contains("set")) {
     return config_from_results(stored, overrides, registries);
@@ -71,7 +70,7 @@ ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
   overrides.set.insert(overrides.set.begin(), set.begin(), set.end());
   // Files that the config names are relative to its own folder, which the results know.
   const std::filesystem::path from =
-      result_json(stored.files.front()).at("run").value("config_folder", "");
+      result_json(stored.runs.front().file).at("run").value("config_folder", "");
   const std::filesystem::path file = std::filesystem::path{folder} / from / "summary.json";
   return config_from_text(json_text(summary["config"]), file.lexically_normal().string(), overrides,
                           registries);
@@ -86,14 +85,12 @@ Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path&
   for (std::size_t i = 0; i < config.points.size(); ++i) {
     const std::string name = result_name(config, i);
     if (!std::filesystem::exists(earlier / name) || !std::filesystem::exists(now / name)) continue;
-    const std::string before = read_whole(earlier / name);
-    const Comparison c =
-        compare_metrics(member_text(before, "metrics").value_or(""),
-                        member_text(read_whole(now / name), "metrics").value_or(""));
+    const Comparison c = compare_metrics(result_member(earlier / name, "metrics"),
+                                         result_member(now / name, "metrics"));
     ++both;
     same += c.same ? 1 : 0;
     if (c.same) continue;
-    const int model = model_version_of(before);
+    const int model = result_model(earlier / name).value_or(kModelVersion);
     as_expected = as_expected && model != kModelVersion;
     if (!first_difference.empty()) continue;
     first_difference = fmt::format("; {}: {}", name, c.text);

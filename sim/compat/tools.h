@@ -1,0 +1,47 @@
+#pragma once
+
+#include "sim/compat/runs.h"
+#include "sim/tools/config/shown_metric.h"
+#include "sim/tools/output/data_table.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/terminal.h"
+
+// Released names of the tools. The forwarding headers at their released paths include this one; see
+// cmake/moved_headers.cmake. Nothing in the library does.
+
+namespace shardsim {
+
+using ShownFigure = ShownMetric;
+inline constexpr auto& shown_figure = parse_shown_metric;
+inline constexpr auto& letters_of = significance_letters;
+inline constexpr auto& largest_chance = p_value_threshold;
+inline double chance_of(const Series& a, const Series& b, double times = 1) {
+  return p_value(a, b, times);
+}
+inline constexpr auto& metric_words = dotted_name;
+inline constexpr auto& metric_phrase = phrase;
+inline std::vector<std::string> metric_titles(std::span<const std::string> pointers) {
+  return column_titles(pointers);
+}
+
+class TextTable {
+ public:
+  using Side = Align;
+  using Column = TableColumn;
+
+  explicit TextTable(std::vector<Column> columns) : table_{std::move(columns)} {}
+  void row(std::vector<std::string> cells) { table_.rows.emplace_back(cells.begin(), cells.end()); }
+  bool empty() const { return table_.rows.empty(); }
+  std::string text(const Terminal& terminal, std::size_t indent = 0) const {
+    return terminal.tables == TableFormat::text ? terminal_table(table_, terminal, indent)
+                                                : Document{}.table(table_).render(terminal);
+  }
+  std::string folded(const Terminal& terminal, std::size_t indent = 0) const {
+    return text(terminal, indent);
+  }
+
+ private:
+  DataTable table_;
+};
+
+}  // namespace shardsim

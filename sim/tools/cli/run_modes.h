@@ -1,0 +1,33 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "sim/tools/cli/run_config.h"
+#include "sim/tools/sweep/run_sweep.h"
+
+// What run_config() dispatches to. Each function prints its output and returns the exit status.
+
+namespace shardsim {
+
+int run_single(const Session& session, const RunArguments& a, const ConfigFile& config,
+               std::vector<Doubt> doubts);
+
+/// Returns nullopt if another task of the launcher prints the output. `takes_long`: also print the
+/// summary after the first run of each point.
+std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
+                                   ConfigFile& config, const std::vector<Doubt>& doubts,
+                                   bool takes_long);
+
+/// Runs one part of a sweep, for --shard.
+int run_shard(const Session& session, const RunArguments& a, const ConfigFile& config,
+              const SweepPart& part);
+
+inline constexpr const char* kNotWritten = "Results were not written completely; see the error.";
+
+int status_of(const std::vector<Verdict>& verdicts);
+
+/// The `capacity` command for the same config and settings, quoted for a shell.
+std::string capacity_command(const RunArguments& a);
+
+}  // namespace shardsim

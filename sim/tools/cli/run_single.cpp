@@ -1,0 +1,107 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/config/whole_file.h"
+#include "sim/engine/threads.h"
+#include "sim/tools/cli/run_modes.h"
+#include "sim/tools/diagnosis/trace_file.h"
+#include "sim/tools/output/live_load.h"
+#include "sim/tools/output/progress.h"
+#include "sim/tools/runs/rerun_comparison.h"
+#include "sim/tools/runs/run_document.h"
+#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/runs/stored_results.h"
+
+namespace shardsim {
+
+int status_of(const std::vector<Verdict>& verdicts) {
+  return std::ranges::all_of(verdicts, &Verdict::passed) ? kGood : kExpectFailed;
+}
+
+std::string capacity_command(const RunArguments& a) {
+  std::string command = "shardsim capacity " + shell_word(a.config);
+  for (const std::string& set : a.set) command += " --set " + shell_word(set);
+  return command;
+}
+
+int run_single(const Session& session, const RunArguments& a, const ConfigFile& config,
+               std::vector<Doubt> doubts) {
+  const std::filesystem::path file =
+      a.out.empty() ? std::filesystem::path{"results"} / (file_name(config.name) + ".json")
+                    : std::filesystem::path{a.out};
+  std::error_code unknown;  // not used, since check_writable() reports what is wrong with the path
+  if (std::filesystem::is_directory(file, unknown)) {
+    throw UsageError(fmt::format("--out {}: is a folder; a single run writes one file", a.out));
+  }
+  // A result file can be run again, to compare the new result with it. The new result then replaces
+  // no file, so that a difference does not get lost.
+  const bool keep = !config.earlier_metrics || !a.out.empty();
+  if (keep) check_writable(file);
+  if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
+  ProgressBar progress{session.terminal, a.quiet};
+  LiveLoad live{session.terminal};
+  RunOptions options;
+  options.tables = !a.csv.empty();
+  options.progress = [&](const RunProgress& p) {
+    if (a.live) progress.print(live.due(p));
+    progress.show(p.part(), static_cast<double>(p.requests));
+  };
+  options.threads = effective_thread_count(a.jobs);
+  Scenario& scenario = *config.first;
+  NotableRequests notable = requests_to_trace(scenario);
+  if (!a.trace_out.empty()) options.observer = &notable;
+  Result result = run_point(scenario, options);
+  result.doubts = std::move(doubts);
+  result.config_folder = config.folder_from(keep ? file.parent_path() : ".");
+  progress.clear();
+  std::vector<RunRecord> runs{{.point = config.points[0].values,
+                               .status = RunStatus::ok,
+                               .metrics = MetricValues{result.metrics, config.requested_metrics()},
+                               .batches = result.batches()}};
+  complete_max_throughput(config, 0, runs[0]);
+  result.carried_per_s = runs[0].max_throughputs;
+  result.expect = check_expectations(config.expectations, runs);
+  const std::vector<Expectation> slo = config.ranking_criteria().objective;
+  const std::string authored = config.answer.filled(result.expect, runs, kDefaultAlpha);
+  result.answer = authored.empty() ? run_answer(result, slo) : authored;
+
+  const std::string replaced = keep ? result_member(file, "config") : "";
+  const std::optional<RunError> unwritten = write_result(result, keep ? file : "", a.csv);
+  std::string where = !keep       ? "Not written: the earlier result stays (--out PATH writes one)"
+                      : unwritten ? kNotWritten
+                                  : "Result: " + file.string();
+  if (!replaced.empty() && !unwritten && replaced != result_member(file, "config")) {
+    where += ", replacing a result of other settings";
+    if (a.out.empty()) where += " (--out keeps both)";
+  }
+  const std::string traced =
+      a.trace_out.empty() ? "" : write_trace(session, config, notable, a.trace_out, a.quiet);
+
+  if (a.json) {
+    session.terminal.out << result_text(result);
+  } else {
+    RunDocumentOptions shown{.capacity = config.points[0].closed_loop ? "" : capacity_command(a),
+                             .utf8 = session.terminal.utf8};
+    if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
+    print(session,
+          setup_document(config, runs[0].metrics)
+              .append(run_document(result, shown))
+              .append(closing_document(result.doubts, Document{}.verbatim(where).verbatim(traced)))
+              .append(run_summary(result, slo))
+              .summary(authored),
+          verbosity_of(a.quiet, a.verbose));
+  }
+  if (config.earlier_metrics) {
+    const Comparison c = compare_with_earlier(config, result.metrics);
+    (a.json || session.terminal.tables != TableFormat::text ? session.terminal.err
+                                                            : session.terminal.out)
+        << c.text << "\n";
+    if (!c.same) return kRunFailed;
+  }
+  if (unwritten) throw *unwritten;
+  return status_of(result.expect);
+}
+
+}  // namespace shardsim

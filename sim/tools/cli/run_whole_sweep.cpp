@@ -1,0 +1,192 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+#include "sim/config/whole_file.h"
+#include "sim/scenario/version.h"
+#include "sim/tools/cli/run_modes.h"
+#include "sim/tools/diagnosis/trace_file.h"
+#include "sim/tools/output/live_load.h"
+#include "sim/tools/output/progress.h"
+#include "sim/tools/runs/result_folder.h"
+#include "sim/tools/sweep/shared_sweep.h"
+#include "sim/tools/sweep/sweep_document.h"
+#include "sim/tools/sweep/sweep_files.h"
+
+namespace shardsim {
+
+namespace {
+
+std::filesystem::path folder_of_sweep(const RunArguments& a, const std::string& name) {
+  return a.out.empty() ? std::filesystem::path{"results"} / file_name(name)
+                       : std::filesystem::path{a.out};
+}
+
+std::filesystem::path sweep_folder(const RunArguments& a, const ConfigFile& config) {
+  std::filesystem::path folder = folder_of_sweep(a, config.name);
+  std::error_code unknown;  // not used, since run_sweep() reports what is wrong with the path
+  if (std::filesystem::exists(folder, unknown) && !std::filesystem::is_directory(folder, unknown)) {
+    throw UsageError(
+        fmt::format("{}: is a file; the results of a sweep go into a folder", folder.string()));
+  }
+  const std::vector<std::string> swept = config.swept_settings();
+  if (std::ranges::find(swept, "/name") != swept.end())
+    return folder;  // Each point has a name of its own, but all belong to this sweep.
+  std::set<std::string> results;
+  for (std::size_t i = 0; i < config.points.size(); ++i) results.insert(result_name(config, i));
+  const std::string other = folder_scenario(folder, std::move(results));
+  if (!other.empty() && other != config.name) {
+    throw UsageError(fmt::format(
+        "{}: has the results of \"{}\", which those of \"{}\" would replace; --out names "
+        "another folder",
+        folder.string(), other, config.name));
+  }
+  return folder;
+}
+
+SweepOptions options_of(const RunArguments& a, const std::filesystem::path& folder,
+                        ProgressBar& progress) {
+  return {.folder = folder,
+          .csv = a.csv,
+          .jobs = a.jobs,
+          .fresh = a.fresh,
+          .merge = a.merge,
+          .progress = [&progress](const RunnerProgress& p) {
+            std::string note = fmt::format("{} of {}", p.done + p.failed, p.total);
+            if (p.failed > 0) note += fmt::format(", {} failed", p.failed);
+            progress.show(p.share, p.requests, note);
+          }};
+}
+
+/// Prints the errors of all runs and returns the exit status for them.
+int print_errors(const Session& session, const std::filesystem::path& folder,
+                 const std::vector<RunRecord>& outcomes) {
+  int status = kGood;
+  for (const RunRecord& o : outcomes) {
+    if (o.replaced) {
+      tell(session.terminal,
+           fmt::format("warning: {}: was truncated or edited, so its point ran again",
+                       (folder / o.file).string()));
+    }
+    if (o.error.empty()) continue;
+    tell(session.terminal, fmt::format("error: {}: {}", o.file, o.error));
+    status = o.status == RunStatus::invalid_config && status != kRunFailed ? kBadUsage : kRunFailed;
+  }
+  return status;
+}
+
+/// Tells the user that another version of the simulated model wrote the results in the folder, so
+/// all points run again.
+void note_other_model(const Session& session, const std::filesystem::path& folder,
+                      const ConfigFile& config) {
+  for (std::size_t i = 0; i < config.points.size(); ++i) {
+    const std::optional<int> model = result_model(folder / result_name(config, i));
+    if (!model) continue;
+    if (*model != kModelVersion) {
+      tell(session.terminal,
+           fmt::format("note: {}: has results by model {} of shardsim; this is model {}, for which "
+                       "they must run again",
+                       folder.string(), *model, kModelVersion));
+    }
+    return;
+  }
+}
+
+}  // namespace
+
+std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
+                                   ConfigFile& config, const std::vector<Doubt>& doubts,
+                                   bool takes_long) {
+  const std::filesystem::path folder = sweep_folder(a, config);
+  if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
+  if (!a.fresh && (!a.quiet || a.merge)) note_other_model(session, folder, config);
+  SweepResult sweep;
+  const bool shared = !a.alone && ranks_started() > 1;
+  std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
+  {
+    ProgressBar progress{session.terminal, a.quiet || (shared && this_rank() > 0)};
+    LiveLoad live{session.terminal};
+    SweepOptions options = options_of(a, folder, progress);
+    if (shared) {
+      options.jobs = 1;
+      bool complete = true;
+      const bool coordinator = task.emplace(config, options).run([&](const std::string& note) {
+        complete = false;
+        progress.clear();
+        tell(session.terminal, "note: " + note);
+      });
+      if (!coordinator) return {};
+      options = options_of(a, folder, progress);
+      if (complete) {  // all results and tables are there
+        options.fresh = false;
+        options.csv.clear();
+      }
+    }
+    options.doubts = doubts;
+    if (takes_long) {
+      options.so_far = [&](const std::string& answer) {
+        progress.clear();
+        tell(session.terminal, "note: so far, after one run of each point: " + answer);
+      };
+    }
+    if (a.budget) options.budget = *a.budget;
+    if (a.live) {
+      options.fresh = true;
+      options.first_run = [&](const RunProgress& p) { progress.print(live.due(p)); };
+    }
+    sweep = config.replications_given || a.once ? execute_sweep(config, options)
+                                                : execute_sweep_until_settled(config, options);
+  }
+  std::string traced;
+  if (!a.trace_out.empty()) {
+    const Scenario& scenario = *config.first;
+    NotableRequests notable = requests_to_trace(scenario);
+    run_scenario(scenario, {.observer = &notable});
+    traced = write_trace(session, config, notable, a.trace_out, a.quiet);
+  }
+  const std::vector<RunRecord>& outcomes = sweep.runs;
+  const std::string& unwritten = sweep.error;
+  int status = print_errors(session, folder, outcomes);
+  if (!unwritten.empty()) {
+    tell(session.terminal, "error: " + unwritten);
+    status = kRunFailed;
+  }
+  const RankedSweep ranked{config, sweep};
+  std::string where = unwritten.empty() ? "Results: " + (folder / "").string() : kNotWritten;
+  const auto cached = std::ranges::count_if(outcomes, &RunRecord::cached);
+  if (cached > 0 && !shared) {
+    where +=
+        fmt::format(" ({} of {} runs were cached; --fresh reruns them)", cached, outcomes.size());
+  }
+  if (a.json) {
+    session.terminal.out << summary_json(ranked, doubts);
+  } else {
+    print(session,
+          sweep_document(ranked, doubts, Document{}.verbatim(where).verbatim(traced),
+                         capacity_command(a)),
+          verbosity_of(a.quiet, a.verbose));
+  }
+  return status == kGood ? status_of(sweep.verdicts) : status;
+}
+
+int run_shard(const Session& session, const RunArguments& a, const ConfigFile& config,
+              const SweepPart& part) {
+  const std::filesystem::path folder = sweep_folder(a, config);
+  ProgressBar progress{session.terminal, a.quiet};
+  const std::vector<RunRecord> outcomes =
+      execute_sweep_part(config, part, options_of(a, folder, progress));
+  progress.clear();
+  const int status = print_errors(session, folder, outcomes);
+  if (a.quiet || a.json) return status;  // only the whole sweep has an answer
+  print(session,
+        Document{}.text(fmt::format("Part {} of {}: {} of {} runs, in {}. When all parts have "
+                                    "finished, the same command with "
+                                    "--merge instead of --shard writes the index and the summary.",
+                                    part.number, part.of, outcomes.size(), config.points.size(),
+                                    folder.string())));
+  return status;
+}
+
+}  // namespace shardsim

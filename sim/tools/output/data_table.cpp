@@ -1,0 +1,114 @@
+#include "sim/tools/output/data_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/terminal.h"
+
+namespace shardsim {
+
+namespace {
+
+/// A column as terminal text.
+struct TextColumn {
+  std::vector<std::string> cells;  ///< the title first
+  Align align{};
+  bool optional{};
+  std::size_t width{};
+};
+using TextColumns = std::vector<TextColumn>;
+
+std::size_t total_width(const TextColumns& columns, std::size_t indent) {
+  std::size_t width = indent + 2 * (columns.size() - 1);
+  for (const TextColumn& c : columns) width += c.width;
+  return width;
+}
+
+/// Narrows the widest labels, to no less than `min_width`, until the columns fit.
+void shorten_labels(TextColumns& columns, std::size_t room, std::size_t min_width) {
+  while (total_width(columns, 0) > room) {
+    TextColumn& widest = *std::ranges::max_element(
+        columns, {}, [](const TextColumn& c) { return c.align == Align::left ? c.width : 0; });
+    if (widest.align != Align::left || widest.width <= min_width) return;
+    --widest.width;
+  }
+}
+
+std::string table_lines(const TextColumns& columns, const Terminal& terminal, std::size_t indent) {
+  const bool titled = std::ranges::any_of(columns, [](auto& c) { return !c.cells[0].empty(); });
+  std::string text;
+  for (std::size_t row = titled ? 0 : 1; row < columns[0].cells.size(); ++row) {
+    std::string line(indent, ' ');
+    for (const TextColumn& c : columns) {
+      const std::string cell = cut_to(c.cells[row], c.width, terminal.utf8);
+      const std::string pad(c.width - std::min(c.width, display_width(cell)), ' ');
+      line += (c.align == Align::right ? pad + cell : cell + pad) + "  ";
+    }
+    line.erase(line.find_last_not_of(' ') + 1);
+    std::ranges::replace(line, '\n', ' ');
+    text += inked(terminal, row == 0 ? Ink::dim : Ink::plain, line) + "\n";
+  }
+  return text;
+}
+
+std::string fitted_lines(TextColumns columns, const Terminal& terminal, std::size_t indent) {
+  const std::size_t room = terminal.width - indent;
+  const std::size_t min_label = 2 * terminal.width / 5;
+  TextColumns shortened = columns;
+  shorten_labels(shortened, room, min_label);
+  if (total_width(shortened, 0) <= room || columns.size() <= 2) {
+    return table_lines(shortened, terminal, indent);
+  }
+  // The last columns continue below, next to the first one.
+  TextColumns below{columns.front()};
+  while (shortened.size() > 2 && total_width(shortened, 0) > room) {
+    below.insert(below.begin() + 1, std::move(columns.back()));
+    columns.pop_back();
+    shortened.pop_back();
+  }
+  return fitted_lines(std::move(columns), terminal, indent) + "\n" +
+         fitted_lines(std::move(below), terminal, indent);
+}
+
+}  // namespace
+
+std::string cell_text(const TableCell& cell, bool verbose) {
+  const auto* number = std::get_if<NumberCell>(&cell);
+  if (number == nullptr) return std::get<std::string>(cell);
+  const Estimate& e = number->value;
+  const bool interval = verbose || number->always_interval || e.within > 0.1 * std::abs(e.value);
+  const bool letters = verbose && !number->letters.empty() && !std::isnan(e.value);
+  return labeled_estimate(number->metric, interval ? e : Estimate{.value = e.value}) +
+         (letters ? " " + number->letters : "");
+}
+
+std::string terminal_table(const DataTable& table, const Terminal& terminal, std::size_t indent,
+                           bool verbose) {
+  constexpr std::size_t kMaxRows = 40;
+  if (table.columns.empty()) return {};
+  const std::size_t rows =
+      table.all_rows_in.empty() ? table.rows.size() : std::min(table.rows.size(), kMaxRows);
+  TextColumns columns;
+  for (const TableColumn& column : table.columns) {
+    const std::size_t i = columns.size();
+    TextColumn& c = columns.emplace_back(TextColumn{{column.title}, column.align, column.optional});
+    for (std::size_t r = 0; r < rows; ++r) {
+      c.cells.push_back(i < table.rows[r].size() ? cell_text(table.rows[r][i], verbose) : "");
+    }
+    for (const std::string& cell : c.cells) c.width = std::max(c.width, display_width(cell));
+  }
+  for (auto c = columns.end(); !verbose && c != columns.begin();) {
+    if ((--c)->optional && total_width(columns, indent) > terminal.width) c = columns.erase(c);
+  }
+  std::string text = fitted_lines(std::move(columns), terminal, indent);
+  if (rows < table.rows.size()) {
+    text += fmt::format("{:{}}… and {} more, in {}\n", "", indent, table.rows.size() - rows,
+                        table.all_rows_in);
+  }
+  return text;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "sim/tools/stats/statistics.h"
+
+namespace shardsim {
+
+struct Terminal;
+
+/// A measured value. Each renderer formats it.
+struct NumberCell {
+  std::string metric{};  ///< the JSON pointer that gives the unit; empty for a plain ratio
+  Estimate value{};
+  std::string letters{};  ///< see significance_letters(); shown in CSV and with --verbose
+  /// Without --verbose, an interval is shown only if this is set or if it exceeds 10% of the value.
+  bool always_interval{true};
+};
+
+using TableCell = std::variant<std::string, NumberCell>;
+
+enum class Align : std::uint8_t { left, right };
+
+struct TableColumn {
+  std::string title{};
+  Align align{Align::left};
+  std::string csv_title{};  ///< the released CSV header, if it differs from the title
+  bool optional{};          ///< the terminal drops the column rather than fold the table
+};
+
+/// A table of typed cells. A row may have fewer cells than the table has columns.
+struct DataTable {
+  std::vector<TableColumn> columns{};
+  std::vector<std::vector<TableCell>> rows{};
+  /// The file that has all rows. If it is set, the terminal shows only the first 40.
+  std::string all_rows_in{};
+};
+
+/// A cell as the terminal, Markdown and LaTeX show it.
+std::string cell_text(const TableCell& cell, bool verbose);
+
+/// Fits a table to the terminal's width: it drops optional columns, shortens the longest labels,
+/// and continues columns that still do not fit in a second table. Numbers are never shortened.
+std::string terminal_table(const DataTable& table, const Terminal& terminal, std::size_t indent = 2,
+                           bool verbose = false);
+std::string markdown_table(const DataTable& table, bool verbose = false);
+/// Needs the LaTeX package booktabs.
+std::string latex_table(const DataTable& table, bool verbose = false);
+std::string csv_table(const DataTable& table);
+
+}  // namespace shardsim

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "sim/tools/output/data_table.h"
+#include "sim/tools/output/terminal.h"
+
+namespace shardsim {
+
+/// How much a command prints. A block appears at its own level and at all higher ones.
+enum class Verbosity : std::uint8_t { quiet, normal, verbose };
+
+/// The output formats in which a table appears.
+enum class TableIn : std::uint8_t { all, terminal, exports, csv, all_but_csv };
+
+/// What a command has to say, independent of the output format: labeled values, text, warnings,
+/// tables and charts. `--json` is not derived from it.
+class Document {
+ public:
+  /// A bold line, and the same after an empty line.
+  Document& title(std::string text, Verbosity level = Verbosity::normal);
+  Document& heading(std::string text, Verbosity level = Verbosity::normal);
+  /// A wrapped paragraph at the margin, and an indented one.
+  Document& text(std::string text, Verbosity level = Verbosity::normal);
+  Document& note(std::string text, Verbosity level = Verbosity::normal);
+  /// A line of the summary, which --quiet prints too.
+  Document& summary(std::string line) { return text(std::move(line), Verbosity::quiet); }
+  /// A line that is never wrapped, such as a path or a command to copy.
+  Document& verbatim(std::string line, Verbosity level = Verbosity::normal);
+  /// Consecutive values are aligned. With --quiet one reads "label: value".
+  Document& value(std::string label, std::string text, Verbosity level = Verbosity::normal);
+  Document& warning(std::string text, Verbosity level = Verbosity::normal);
+  Document& table(DataTable table, TableIn formats = TableIn::all,
+                  Verbosity level = Verbosity::normal);
+  /// `draw` returns whole lines, and is called only for the terminal.
+  Document& chart(std::function<std::string(const Terminal&)> draw,
+                  Verbosity level = Verbosity::normal);
+  /// An empty line. Several in a row count as one, and --quiet has none.
+  Document& gap();
+  Document& append(const Document& other);
+
+  /// The document in the terminal's format. Markdown, LaTeX and CSV get only the tables.
+  std::string render(const Terminal& terminal, Verbosity level = Verbosity::normal) const;
+  /// The lines that --quiet prints, unwrapped.
+  std::vector<std::string> summary_lines() const;
+
+ private:
+  enum class Kind : std::uint8_t { title, text, note, verbatim, value, warning, table, chart, gap };
+  struct Block {
+    Kind kind{};
+    Verbosity level{};
+    std::string text{};
+    std::string label{};
+    DataTable table{};
+    TableIn formats{};
+    std::function<std::string(const Terminal&)> draw{};
+  };
+  /// Blocks of text are left out if it is empty.
+  Document& add(Kind kind, Verbosity level, std::string text, std::string label = {});
+  std::string terminal_text(const Terminal& terminal, Verbosity level) const;
+
+  std::vector<Block> blocks_;
+};
+
+/// Joins summary lines into sentences, for the `answer` of a result.
+std::string as_sentences(const std::vector<std::string>& lines);
+
+}  // namespace shardsim

@@ -1,0 +1,157 @@
+#include "sim/tools/runs/metric_values.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <mutex>
+#include <nlohmann/json.hpp>
+
+#include "sim/engine/check.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr std::string_view kMetricsRoot = "/metrics";
+
+/// The declarations of all metrics, listed on first use.
+struct MetricCatalog {
+  std::mutex mutex;
+  std::function<std::vector<MetricName>()> list{[] { return metric_names(); }};
+  std::vector<MetricName> names;
+
+  /// The caller holds the mutex.
+  const std::vector<MetricName>& all() {
+    if (names.empty()) names = list();
+    return names;
+  }
+};
+
+MetricCatalog& metric_catalog() {
+  static MetricCatalog catalog;
+  return catalog;
+}
+
+}  // namespace
+
+void know_metrics(std::function<std::vector<MetricName>()> names) {
+  MetricCatalog& catalog = metric_catalog();
+  const std::lock_guard lock{catalog.mutex};
+  catalog.list = std::move(names);
+  catalog.names.clear();
+}
+
+std::optional<MetricName> declared_metric(std::string_view pointer) {
+  if (pointer.starts_with(kMetricsRoot)) pointer.remove_prefix(kMetricsRoot.size());
+  MetricCatalog& catalog = metric_catalog();
+  const std::lock_guard lock{catalog.mutex};
+  for (const MetricName& m : catalog.all()) {
+    if (metric_matches_pattern(pointer, m.pointer)) return m;
+  }
+  return {};
+}
+
+std::vector<MetricName> background_metrics() {
+  MetricCatalog& catalog = metric_catalog();
+  const std::lock_guard lock{catalog.mutex};
+  std::vector<MetricName> found;
+  for (const MetricName& m : catalog.all()) {
+    if (m.background == Background::none) continue;
+    found.push_back(m);
+    found.back().pointer.insert(0, kMetricsRoot);
+  }
+  return found;
+}
+
+MetricValues::MetricValues(Numbers numbers) : numbers_(std::move(numbers)) {
+  if (const auto mean = find("/metrics/hotspot/node/mean")) {
+    numbers_.try_emplace(kMeanUtilization, *mean);
+  }
+  if (const auto imbalance = find("/metrics/hotspot/node/max_over_mean")) {
+    numbers_.try_emplace(kImbalance, *imbalance);
+  }
+}
+
+MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::string> also)
+    : MetricValues(metrics.numbers(also)) {
+  source_ = std::make_shared<RunMetrics>(metrics);
+}
+
+std::optional<double> MetricValues::find(std::string_view path) const {
+  const auto found = numbers_.find(path);
+  return found == numbers_.end() ? std::nullopt : std::optional{found->second};
+}
+
+double MetricValues::operator[](std::string_view path) const {
+  if (const auto value = find(path)) return *value;
+  if (const auto& in_list = json(path); !in_list.is_null()) {
+    return number_of_json(in_list).value_or(NAN);
+  }
+  SHARDSIM_CHECK(declared_metric(path).has_value(), "a tool reads an undeclared metric");
+  return NAN;
+}
+
+double MetricValues::value_or(std::string_view path, double unmeasured) const {
+  const double value = (*this)[path];
+  return std::isnan(value) ? unmeasured : value;
+}
+
+const nlohmann::ordered_json& MetricValues::json(std::string_view path) const {
+  static const nlohmann::ordered_json missing;
+  if (source_ == nullptr || !path.starts_with(kMetricsRoot)) return missing;
+  const nlohmann::ordered_json::json_pointer at{std::string{path.substr(kMetricsRoot.size())}};
+  return source_->json().contains(at) ? source_->json().at(at) : missing;
+}
+
+std::string MetricValues::text(std::string_view path) const {
+  const nlohmann::ordered_json& value = json(path);
+  return value.is_string() ? value.get<std::string>() : "";
+}
+
+void MetricValues::keep_only(std::span<const std::string> paths) {
+  Numbers kept;
+  for (const std::string& path : paths) kept.insert(numbers_.extract(path));
+  numbers_ = std::move(kept);
+  source_.reset();
+}
+
+std::vector<std::string> main_metrics(const Numbers& numbers) {
+  std::vector<std::string> names;
+  for (const auto& [name, value] : numbers) {
+    if (std::isnan(value)) continue;
+    const std::size_t end = name.find('/', 13);
+    const auto offered = numbers.find(name.substr(0, end) + "/offered");
+    const bool operation =
+        name.starts_with("/metrics/ops/") && offered != numbers.end() && offered->second > 0 &&
+        (name.ends_with("/completed") || name.ends_with("/failed/total") ||
+         name.ends_with("/throughput_per_s") || name.ends_with("/latency_us/completed/mean") ||
+         name.ends_with("/latency_us/p50") || name.ends_with("/latency_us/p99") ||
+         name.ends_with("/latency_us/p999"));
+    const bool balance =
+        (name.starts_with("/metrics/hotspot/node/") ||
+         name.starts_with("/metrics/hotspot/partition/") ||
+         name.starts_with("/metrics/hotspot/storage/")) &&
+        (name.ends_with("/max_over_mean") || name.ends_with("/best") || name.ends_with("/chance"));
+    const bool moves = name == "/metrics/rebalance/keys_moved_over_all" ||
+                       name == "/metrics/rebalance/least_over_all";
+    const bool compared =
+        name.starts_with("/metrics/strategies/") &&
+        (name.ends_with("/max_over_mean") || name.ends_with("/keys_moved_fraction"));
+    const bool of_trace = value > 0 && (name == "/metrics/workload/spread_over_s" ||
+                                        name == "/metrics/workload/bad_rows");
+    const bool load = name == kMaxThroughput || name == kMaxUtilization || name == kOfferedRate;
+    if (operation || balance || load || moves || compared || of_trace) names.push_back(name);
+  }
+  return names;
+}
+
+BusiestPart busiest_part(const MetricValues& run) {
+  const std::array<BusiestPart, 4> parts{
+      {{"node", run.value_or(kMaxUtilization, 0)},
+       {"network interface", run.value_or("/metrics/hotspot/interface_max", 0)},
+       {"disk", run.value_or("/metrics/storage/disk_utilisation", 0)},
+       {"consumer", run.value_or("/metrics/hotspot/consumer_max", 0)}}};
+  return *std::ranges::max_element(parts, {}, &BusiestPart::busy);
+}
+
+}  // namespace shardsim

@@ -1,0 +1,103 @@
+#pragma once
+
+#include <array>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/metrics/metric_names.h"
+#include "sim/metrics/metric_path.h"
+#include "sim/metrics/run_metrics.h"
+
+namespace shardsim {
+
+// The headline metrics, as JSON pointers into a result.
+inline constexpr const char* kMaxThroughput = "/metrics/hotspot/carried_per_s";
+inline constexpr const char* kGoodput = "/metrics/requests/goodput_per_s";
+inline constexpr const char* kOfferedRate = "/metrics/requests/offered_per_s";
+inline constexpr const char* kP99 = "/metrics/requests/latency_us/p99";
+/// The share of requests that failed or never got a reply.
+inline constexpr const char* kErrorRate = "/metrics/requests/latency_us/never_fraction";
+inline constexpr const char* kMaxUtilization = "/metrics/hotspot/node/max";
+/// These two leave out dead and still-empty nodes. A result has them only if it has such nodes;
+/// otherwise MetricValues copies them from `hotspot.node`.
+inline constexpr const char* kMeanUtilization = "/metrics/hotspot/serving_nodes/mean";
+inline constexpr const char* kImbalance = "/metrics/hotspot/serving_nodes/max_over_mean";
+inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
+inline constexpr const char* kStaleReads = "/metrics/replication/stale_fraction";
+
+/// The labels of the headline metrics, which are the same in all commands and in reports. A
+/// config may name a metric by its label; the first entry counts.
+inline constexpr auto kHeadlineLabels =
+    std::to_array<std::pair<std::string_view, std::string_view>>({
+        {kMaxThroughput, "max throughput"},
+        {kGoodput, "throughput"},
+        {kP99, "p99"},
+        {kErrorRate, "errors"},
+        {kFailedShare, "errors"},
+        {kMaxUtilization, "max CPU"},
+        {kMeanUtilization, "mean CPU"},
+        {kImbalance, "imbalance"},
+        {"/metrics/hotspot/node/max_over_mean", "imbalance"},
+        {kDataMoved, "data moved"},
+        {kStaleReads, "stale reads"},
+    });
+
+/// Registers the metrics of all systems and studies. Without this call only the metrics that every
+/// run has are declared. `names` is called when the first declaration is needed.
+void know_metrics(std::function<std::vector<MetricName>()> names);
+/// The declaration of the metric at this JSON pointer; nullopt if there is none.
+std::optional<MetricName> declared_metric(std::string_view pointer);
+/// The metrics that systems declare as background work; see MetricSink::background().
+std::vector<MetricName> background_metrics();
+
+/// The metrics of one run, parsed once. Paths are JSON pointers into a result ("/metrics/…").
+class MetricValues {
+ public:
+  MetricValues() = default;
+  explicit MetricValues(Numbers numbers);
+  /// Entries of long lists are numbers only if `also` names them; see numbers_of().
+  explicit MetricValues(const RunMetrics& metrics, std::span<const std::string> also = {});
+
+  /// NaN if the run did not measure the metric. Aborts if no metric declares the path, so a
+  /// misspelled path in the code cannot pass for a missing value.
+  double operator[](std::string_view path) const;
+  double value_or(std::string_view path, double unmeasured) const;
+  /// For paths that users wrote: nullopt if the run lacks the metric, declared or not.
+  std::optional<double> find(std::string_view path) const;
+  const Numbers& numbers() const { return numbers_; }
+
+  /// The JSON at a path, for lists and texts. Null if it is missing, and after keep_only().
+  const nlohmann::ordered_json& json(std::string_view path = "/metrics") const;
+  /// Empty where json() is null.
+  std::string text(std::string_view path) const;
+
+  void set(const std::string& path, double value) { numbers_[path] = value; }
+  void erase(const std::string& path) { numbers_.erase(path); }
+  /// Frees all other metrics, which take 130 KiB per run.
+  void keep_only(std::span<const std::string> paths);
+
+ private:
+  Numbers numbers_;
+  std::shared_ptr<const RunMetrics> source_;
+};
+
+/// The metrics of a run that `index.csv` and `summary.json` list.
+std::vector<std::string> main_metrics(const Numbers& numbers);
+
+/// The most utilized resource of a run.
+struct BusiestPart {
+  std::string_view name{};  ///< "node", "network interface", "disk" or "consumer"
+  double busy{};            ///< its utilization
+};
+BusiestPart busiest_part(const MetricValues& run);
+/// Above this utilization a resource is saturated: its queue grows without bound, which a short run
+/// may not show.
+inline constexpr double kSaturated = 0.99;
+
+}  // namespace shardsim

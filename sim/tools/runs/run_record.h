@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/tools/config/selection.h"
+#include "sim/tools/runs/metric_values.h"
+
+namespace shardsim {
+
+enum class RunStatus : std::uint8_t {
+  not_run,
+  ok,
+  not_saved,       ///< the run has metrics, but its result file could not be written
+  failed,          ///< exit status 1
+  invalid_config,  ///< exit status 2
+};
+
+/// One run of one point under one seed. Sweeps, searches, rankings, comparisons and reports all use
+/// this form.
+struct RunRecord {
+  Selection point{};  ///< the values of the swept settings
+  std::uint64_t seed{};
+  RunStatus status{RunStatus::not_run};
+  std::string error{};  ///< empty if the status is ok
+  MetricValues metrics{};
+
+  /// Latencies in parts of the run. They give a single run its confidence intervals.
+  Batches batches{};
+  /// The imbalance that SystemFactory::foreseen_skew() predicts for the seeds of the point's runs,
+  /// then for further seeds. It is a control variate, and only the point's first run has it.
+  std::vector<double> predicted_imbalance{};
+  /// Max throughput where further runs measured it: under the run's own seed, then under others.
+  std::vector<double> max_throughputs{};
+  /// Max throughput would need a search, and nothing asked for one.
+  bool max_throughput_skipped{};
+
+  double requests{};  ///< simulated requests
+  double events{};    ///< simulated events; about three million take a second
+  double wall_s{};
+
+  std::string file{};  ///< the result file; empty for the runs of a search
+  std::string config_hash{};
+  bool cached{};    ///< read from the result file of an earlier sweep
+  bool replaced{};  ///< the earlier result file was truncated or edited, so the point ran again
+
+  bool has_metrics() const { return status == RunStatus::ok || status == RunStatus::not_saved; }
+};
+
+}  // namespace shardsim

@@ -1,0 +1,75 @@
+#include "sim/tools/search/max_throughput.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "sim/tools/search/limit_search.h"
+#include "sim/tools/stats/slo.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Extrapolation is most accurate from this utilization of the bottleneck.
+constexpr double kTargetUtilization = 0.6;
+/// The CPU time of each run of a search, as `capacity` spends it on two designs.
+constexpr double kSearchRunS = 0.8;
+
+/// A rate from which extrapolation is likely to work, after a run at `rate` from which it did not.
+double next_probe_rate(const LoadProbe& probe, double rate, const MetricValues& run) {
+  // A nearly saturated resource may have any amount of work queued. At this part of the rate its
+  // utilization is 20% to 80%, if it was overloaded by a factor of up to 2.6.
+  constexpr double kAfterOverload = 0.3;
+  constexpr double kAfterErrors = 0.6;
+  const double utilization = std::max(busiest_part(run).busy, 0.001);
+  if (utilization > 0.9) return std::min(rate, probe.full()) * kAfterOverload;
+  const double target = rate * kTargetUtilization / utilization;
+  return run[kErrorRate] > kUsualFailures ? std::min(target, rate * kAfterErrors) : target;
+}
+
+double probe_from(const LoadProbe& probe, double rate, std::uint32_t replication) {
+  constexpr int kMaxProbes = 3;
+  for (int i = 0; i < kMaxProbes; ++i) {
+    const MetricValues run = probe.run(rate, replication).metrics;
+    if (!std::isnan(run[kMaxThroughput])) return run[kMaxThroughput];
+    rate = next_probe_rate(probe, rate, run);
+  }
+  // With bursty load, requests fail although the mean utilization is low.
+  return search_max_throughput(probe, replication);
+}
+
+LimitSearch saturation_search(const LoadProbe& probe, std::uint32_t replication) {
+  return {.design = "",
+          .dial = &probe,
+          .seed = replication,
+          .nodes = probe.nodes(),
+          .next = 0.6 * probe.full()};
+}
+
+}  // namespace
+
+double search_max_throughput(const LoadProbe& probe, std::uint32_t replication) {
+  Runner runner{{.jobs = 1}};
+  const std::vector<Expectation> no_slo;
+  std::vector<LimitSearch> search{saturation_search(probe, replication)};
+  LimitSearches{no_slo, kSearchRunS, runner}.run(search);
+  return search[0].holds && search[0].breaks ? search[0].holds->load : NAN;
+}
+
+double max_throughput_search_s(const LoadProbe& probe) {
+  Runner runner{{}};
+  const std::vector<Expectation> no_slo;
+  return kRunsPerSearch *
+         LimitSearches{no_slo, kSearchRunS, runner}.takes_s(saturation_search(probe, 0));
+}
+
+double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run) {
+  if (!std::isnan(own_run[kMaxThroughput])) return own_run[kMaxThroughput];
+  return probe_from(probe, next_probe_rate(probe, probe.rate(), own_run), 0);
+}
+
+double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication, double first) {
+  return probe_from(probe, first * kTargetUtilization, replication);
+}
+
+}  // namespace shardsim

@@ -1,0 +1,27 @@
+#include "sim/tools/search/short_run.h"
+
+#include <algorithm>
+
+#include "sim/scenario/run_estimate.h"
+
+namespace shardsim {
+
+ShortRun::ShortRun(const Scenario& scenario, double takes_s)
+    : whole_s_(estimate(scenario).reference_s) {
+  if (!scenario.steady()) return;
+  const double second = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
+  part_ = std::min(1.0, std::max(takes_s / whole_s_, second));
+}
+
+Scenario ShortRun::of(Scenario scenario) const {
+  if (part_ == 1) return scenario;
+  const auto shorter = [this](Duration d) {
+    return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part_)};
+  };
+  scenario.duration = shorter(scenario.duration);
+  // The start of a run, with empty queues and cold caches, would count for more than before.
+  scenario.warmup = std::max(shorter(scenario.warmup), scenario.duration / 4);
+  return scenario;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,70 @@
+#include "sim/tools/stats/point_runs.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "sim/tools/config/shown_metric.h"
+#include "sim/tools/output/metric_labels.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Whether placement and key popularity largely determine a metric, so that
+/// RunRecord::predicted_imbalance works as its control variate.
+bool follows_placement(std::string_view metric) {
+  if (metric == kImbalance) return true;
+  for (const char* of : {"/metrics/hotspot/node/", "/metrics/hotspot/node_requests/"}) {
+    if (!metric.starts_with(of)) continue;
+    metric.remove_prefix(std::string_view{of}.size());
+    return metric == "max_over_mean" || metric == "max" || metric == "hottest/0/load";
+  }
+  return false;
+}
+
+}  // namespace
+
+Series PointRuns::series(const std::string& name) const {
+  const ShownMetric shown = parse_shown_metric(name);
+  const std::string metric = shown.metric == kFailedShare ? kErrorRate : shown.metric;
+  Series s{.values = {}, .share = shown.is_condition()};
+  for (const RunRecord* run : runs) {
+    const std::optional<double> value = run->metrics.find(metric);
+    if (!value || (std::isnan(*value) && (s.share || shown.worst))) continue;
+    s.values.push_back(s.share ? (shown.holds(*value) ? 1 : 0) : *value);
+    s.seeds.push_back(run->seed);
+  }
+  if (s.share || s.values.empty()) return s;
+  if (shown.worst) {
+    return {.values = {more_is_better(metric) ? std::ranges::min(s.values)
+                                              : std::ranges::max(s.values)}};
+  }
+  const std::vector<double>& measured = runs.front()->max_throughputs;
+  if (s.values.size() == 1 && metric == kMaxThroughput && !measured.empty()) s.values = measured;
+  if (s.values.size() > 1 && follows_placement(metric))
+    s.foreseen = runs.front()->predicted_imbalance;
+  if (s.values.size() > 1 && metric == kMaxThroughput) {
+    // The most loaded node limits the throughput.
+    for (const double skew : runs.front()->predicted_imbalance) s.foreseen.push_back(1 / skew);
+  }
+  const Batches& batches = runs.front()->batches;
+  if (const auto found = batches.find(metric); s.values.size() == 1 && found != batches.end()) {
+    s.batches = found->second;
+  }
+  return s;
+}
+
+std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs) {
+  std::vector<PointRuns> points;
+  std::map<Selection, std::size_t> known;
+  for (const RunRecord& run : runs) {
+    if (!run.has_metrics()) continue;
+    const auto [at, fresh] = known.emplace(run.point, points.size());
+    if (fresh) points.push_back({run.point, {}});
+    points[at->second].runs.push_back(&run);
+  }
+  return points;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/tools/runs/run_record.h"
+#include "sim/tools/stats/statistics.h"
+
+namespace shardsim {
+
+/// The significance level of confidence intervals and comparisons.
+inline constexpr double kDefaultAlpha = 0.05;
+
+/// A point of a sweep with its runs, in the order of their seeds.
+struct PointRuns {
+  Selection values;
+  std::vector<const RunRecord*> runs;
+  /// The values of a metric or a ShownMetric in these runs; empty if no run has it.
+  Series series(const std::string& name) const;
+  double mean(const std::string& name) const { return mean_of(series(name), 1).value; }
+};
+
+/// Groups the runs that have metrics by point, in order of first appearance. The result points into
+/// `runs`.
+std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs);
+
+// Compatibility aliases.
+inline constexpr double kUsualFalseAlarm = kDefaultAlpha;
+
+}  // namespace shardsim

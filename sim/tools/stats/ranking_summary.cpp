@@ -1,0 +1,275 @@
+#include "sim/tools/stats/ranking_summary.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/stats/slo.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Longer lists of designs or groups end with a count; the table has them all.
+constexpr std::size_t kMaxListedDesigns = 4;
+constexpr std::size_t kMaxListedGroups = 12;
+
+class RankingWriter {
+ public:
+  explicit RankingWriter(const Ranking& ranking) : r_(ranking) {}
+
+  RankingSummary write() && {
+    if (r_.points.empty()) return {};
+    if (!r_.metric.empty()) cite(r_.metric);
+    for (const RankedGroup& g :
+         std::span{r_.groups}.first(std::min(r_.groups.size(), kMaxListedGroups))) {
+      conditions_ = g.conditions;
+      write_group(g);
+    }
+    conditions_.clear();
+    if (r_.groups.size() > kMaxListedGroups) {
+      add(fmt::format("{} more groups are ranked in points.csv",
+                      r_.groups.size() - kMaxListedGroups));
+    }
+    for (const SmallestCluster& s : r_.smallest) write_smallest(s);
+    return std::move(out_);
+  }
+
+ private:
+  using Designs = std::vector<std::size_t>;
+
+  void add(const std::string& line) {
+    out_.lines.push_back(
+        conditions_.empty() ? line : fmt::format("[{}] {}", design_name(conditions_), line));
+  }
+
+  void cite(const std::string& metric) {
+    if (std::ranges::find(out_.metrics, metric) == out_.metrics.end())
+      out_.metrics.push_back(metric);
+  }
+
+  std::string name(std::size_t design) const {
+    return design_name(r_.points[design].values, conditions_);
+  }
+
+  std::string value(std::size_t design, const std::string& metric) {
+    cite(metric);
+    return labeled_value(metric, r_.points[design].mean(metric));
+  }
+
+  std::string with_value(std::size_t design, const std::string& metric) {
+    return fmt::format("{} ({})", name(design), value(design, metric));
+  }
+
+  template <class Describe>
+  static std::string list(const Designs& designs, const Describe& describe) {
+    std::vector<std::string> items;
+    const std::size_t shown =
+        designs.size() > kMaxListedDesigns + 1 ? kMaxListedDesigns : designs.size();
+    for (std::size_t i = 0; i < shown; ++i) items.push_back(describe(designs[i]));
+    if (shown < designs.size()) items.push_back(fmt::format("{} more", designs.size() - shown));
+    return fmt::format("{}", fmt::join(items, "; "));
+  }
+
+  std::string with_values(const Designs& designs, const std::string& metric) {
+    return list(designs, [&](std::size_t d) { return with_value(d, metric); });
+  }
+
+  /// The part of the SLO that is closest to its bound, or furthest beyond it.
+  SloCheck worst_part(std::size_t design) const {
+    return check_slo(r_.criteria.objective, r_.points[design]).front();
+  }
+
+  std::string slo_state(std::size_t design) {
+    const SloCheck worst = worst_part(design);
+    cite(slo_metric(*worst.part));
+    return worst.text();
+  }
+
+  Designs flagged(const RankedGroup& g, DesignFlag flag) const {
+    Designs designs = g.order;
+    std::erase_if(designs, [&](std::size_t d) { return r_.flags[d] != flag; });
+    return designs;
+  }
+
+  void write_flags(const RankedGroup& g) {
+    const auto missed = [&](std::size_t d) {
+      return fmt::format("{} ({})", name(d), slo_state(d));
+    };
+    const Designs misses = flagged(g, DesignFlag::misses_slo);
+    if (misses.size() == g.order.size()) {
+      const auto usage = [&](std::size_t d) { return worst_part(d).usage; };
+      add("SLO missed by all; closest: " + missed(*std::ranges::min_element(misses, {}, usage)));
+    } else if (!misses.empty()) {
+      add("SLO missed: " + list(misses, missed));
+    } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
+      std::vector<std::string> parts;
+      for (const Expectation& part : r_.criteria.objective) parts.push_back(slo_text(part));
+      add(fmt::format("SLO met by all: {}", fmt::join(parts, ", ")));
+    }
+    if (const Designs d = flagged(g, DesignFlag::more_errors); !d.empty()) {
+      add("More errors, so ranked last: " + with_values(d, kErrorRate));
+    }
+    if (const Designs d = flagged(g, DesignFlag::no_value); !d.empty()) {
+      add(fmt::format("No {}, so ranked last: {}", metric_label(r_.metric),
+                      list(d, [&](std::size_t design) { return name(design); })));
+    }
+    Designs failing = flagged(g, DesignFlag::none);
+    std::erase_if(failing,
+                  [&](std::size_t d) { return !(r_.points[d].mean(kErrorRate) > kUsualFailures); });
+    if (!failing.empty() && r_.metric != kErrorRate)
+      add("Errors: " + with_values(failing, kErrorRate));
+  }
+
+  std::string against_rival(const Contest& c) {
+    const std::string first = with_value(c.leaders[0], c.metric);
+    if (!c.rival) return first + ", the only design that passes";
+    const bool has_ratio = c.ratio.value > 0 && std::isfinite(c.ratio.value);
+    return fmt::format("{}, {} {}", first,
+                       has_ratio ? format_estimate("", c.ratio) + "x" : "ahead of",
+                       with_value(*c.rival, c.metric));
+  }
+
+  void write_contest(const RankedGroup& g) {
+    const Contest& c = g.contest;
+    const std::string label = metric_label(c.metric);
+    if (c.result == Contest::Result::none) {
+      if (flagged(g, DesignFlag::none).empty()) return;
+      return add(fmt::format("No winner by {}: it is unbounded for every design", label));
+    }
+    const PointRuns& first = r_.points[c.leaders[0]];
+    const std::size_t seeds = std::max(first.series(c.metric).values.size(), first.runs.size());
+    const std::string more =
+        fmt::format("try --set replications={}", std::max<std::size_t>(5, 4 * seeds));
+    const bool one_seed = first.runs.size() == 1 && std::isnan(g.decisive().ratio.within) &&
+                          c.rival && (seeds == 1 || g.tie_break);
+    const std::string caveat = one_seed ? "; 1 seed, " + more : "";
+    if (g.tie_break) {
+      add(fmt::format("Best by p99, after a tie in {}: {}{}", label, against_rival(*g.tie_break),
+                      caveat));
+    } else if (c.result == Contest::Result::winner) {
+      add(fmt::format("Best by {}: {}{}", label, against_rival(c), caveat));
+    } else if (c.result == Contest::Result::tie) {
+      add(fmt::format("Tie by {}, within {:g}%: {}{}", label, 100 * r_.criteria.matters,
+                      with_values(c.leaders, c.metric), caveat));
+    } else {
+      add(fmt::format("Inconclusive by {} with {}: {}; {}", label,
+                      count_of(static_cast<double>(seeds), "seed"), against_rival(c), more));
+    }
+  }
+
+  void write_trade_offs(const RankedGroup& g) {
+    std::vector<std::string> items;
+    for (const TradeOff& t : g.trade_offs) {
+      const std::string other =
+          g.decisive().result == Contest::Result::winner
+              ? value(t.than, t.metric)
+              : fmt::format("{} with {}", value(t.than, t.metric), name(t.than));
+      items.push_back(fmt::format("{} has {} {} ({} against {})", name(t.better),
+                                  r_.higher_is_better(t.metric) ? "higher" : "lower",
+                                  metric_label(t.metric), value(t.better, t.metric), other));
+    }
+    if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
+  }
+
+  /// For points that differ only in their conditions.
+  void write_range(const RankedGroup& g) {
+    Designs known = g.order;
+    const auto mean = [&](std::size_t d) { return r_.points[d].mean(r_.metric); };
+    std::erase_if(known, [&](std::size_t d) { return std::isnan(mean(d)); });
+    if (known.empty()) return;
+    const auto [low, high] = std::ranges::minmax_element(known, {}, mean);
+    const std::string lowest = value(*low, r_.metric);
+    add(lowest == value(*high, r_.metric)
+            ? fmt::format("Same {} at all points: {}", metric_label(r_.metric), lowest)
+            : fmt::format("Range of {}: {} ({}) to {} ({})", metric_label(r_.metric), lowest,
+                          name(*low), value(*high, r_.metric), name(*high)));
+  }
+
+  /// For one point under several seeds.
+  void write_only_design() {
+    std::vector<std::string> items;
+    for (const char* metric :
+         {r_.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99, kErrorRate}) {
+      if (std::isnan(r_.points[0].mean(metric))) continue;
+      items.push_back(metric_label(metric) + " " + value(0, metric));
+    }
+    if (!items.empty()) add(fmt::format("Summary: {}", fmt::join(items, ", ")));
+    if (r_.criteria.objective.empty()) return;
+    add(fmt::format("SLO {}: {}", worst_part(0).met() ? "met" : "missed", slo_state(0)));
+  }
+
+  void write_group(const RankedGroup& g) {
+    if (r_.points.size() == 1) return write_only_design();
+    write_flags(g);
+    if (r_.metric.empty()) return;
+    if (r_.conditions_only) return write_range(g);
+    if (g.sizes_only && !r_.smallest.empty() && r_.criteria.rank_by.empty()) return;
+    write_contest(g);
+    write_trade_offs(g);
+  }
+
+  void write_smallest(const SmallestCluster& s) {
+    conditions_ = s.conditions;
+    const bool has_slo = !r_.criteria.objective.empty();
+    if (s.designs.empty()) {
+      if (!has_slo) add("No cluster size avoids saturation and errors");
+      return;
+    }
+    add(fmt::format("Smallest cluster {}: {}",
+                    has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
+                    list(s.designs, [&](std::size_t d) {
+                      return fmt::format(
+                          "{} ({})", name(d),
+                          has_slo ? slo_state(d) : "max CPU " + value(d, kMaxUtilization));
+                    })));
+  }
+
+  const Ranking& r_;
+  Selection conditions_;  ///< of the group that is being written
+  RankingSummary out_;
+};
+
+}  // namespace
+
+RankingSummary summarize(const Ranking& ranking) { return RankingWriter{ranking}.write(); }
+
+std::string design_name(const Selection& values, const Selection& conditions) {
+  if (selected_value(values, kPointName) != nullptr) return selection_text(values);
+  std::vector<std::string> parts;
+  for (const auto& entry : values) {
+    if (selected_value(conditions, entry.first) != nullptr) continue;
+    // A list or an object that begins with a kind, such as "front cache", needs no setting name.
+    const std::string text = value_text(entry.second);
+    const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
+                      text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
+    parts.push_back(kind ? text : selection_text({entry}));
+  }
+  return parts.empty() ? "the defaults" : fmt::format("{}", fmt::join(parts, ", "));
+}
+
+nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines) {
+  using Json = nlohmann::ordered_json;
+  constexpr std::array kResults{"none", "winner", "tie", "inconclusive"};
+  Json groups = Json::array();
+  for (const RankedGroup& g : ranking.groups) {
+    groups.push_back({{"order", g.order},
+                      {"result", kResults[static_cast<std::size_t>(g.decisive().result)]},
+                      {"decided_by", g.decisive().metric},
+                      {"leaders", g.decisive().leaders}});
+  }
+  Json flags = Json::array();
+  for (const DesignFlag flag : ranking.flags) flags.push_back(flag_text(flag));
+  return {{"metric", ranking.metric},
+          {"higher_is_better", ranking.higher_is_better(ranking.metric)},
+          {"groups", std::move(groups)},
+          {"flags", std::move(flags)},
+          {"summary", lines}};
+}
+
+}  // namespace shardsim
