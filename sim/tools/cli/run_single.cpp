@@ -31,12 +31,11 @@ int run_single(const Session& session, const RunArguments& a, const ConfigFile& 
   const std::filesystem::path file =
       a.out.empty() ? std::filesystem::path{"results"} / (file_name(config.name) + ".json")
                     : std::filesystem::path{a.out};
-  std::error_code unknown;  // not used, since check_writable() reports what is wrong with the path
+  std::error_code unknown;  // ignored: check_writable() reports a bad path
   if (std::filesystem::is_directory(file, unknown)) {
     throw UsageError(fmt::format("--out {}: is a folder; a single run writes one file", a.out));
   }
-  // A result file can be run again, to compare the new result with it. The new result then replaces
-  // no file, so that a difference does not get lost.
+  // Rerunning a result file does not overwrite it, so that a difference stays visible.
   const bool keep = !config.earlier_metrics || !a.out.empty();
   if (keep) check_writable(file);
   if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");

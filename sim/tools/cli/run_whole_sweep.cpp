@@ -26,14 +26,14 @@ std::filesystem::path folder_of_sweep(const RunArguments& a, const std::string& 
 
 std::filesystem::path sweep_folder(const RunArguments& a, const ConfigFile& config) {
   std::filesystem::path folder = folder_of_sweep(a, config.name);
-  std::error_code unknown;  // not used, since run_sweep() reports what is wrong with the path
+  std::error_code unknown;  // ignored: execute_sweep() reports a bad path
   if (std::filesystem::exists(folder, unknown) && !std::filesystem::is_directory(folder, unknown)) {
     throw UsageError(
         fmt::format("{}: is a file; the results of a sweep go into a folder", folder.string()));
   }
   const std::vector<std::string> swept = config.swept_settings();
   if (std::ranges::find(swept, "/name") != swept.end())
-    return folder;  // Each point has a name of its own, but all belong to this sweep.
+    return folder;  // the results' names differ, so none identifies the sweep
   std::set<std::string> results;
   for (std::size_t i = 0; i < config.points.size(); ++i) results.insert(result_name(config, i));
   const std::string other = folder_scenario(folder, std::move(results));
@@ -77,18 +77,17 @@ int print_errors(const Session& session, const std::filesystem::path& folder,
   return status;
 }
 
-/// Tells the user that another version of the simulated model wrote the results in the folder, so
-/// all points run again.
+/// Prints a note if the folder's results are from another model version, so that all points must
+/// run again.
 void note_other_model(const Session& session, const std::filesystem::path& folder,
                       const ConfigFile& config) {
   for (std::size_t i = 0; i < config.points.size(); ++i) {
     const std::optional<int> model = result_model(folder / result_name(config, i));
     if (!model) continue;
     if (*model != kModelVersion) {
-      tell(session.terminal,
-           fmt::format("note: {}: has results by model {} of shardsim; this is model {}, for which "
-                       "they must run again",
-                       folder.string(), *model, kModelVersion));
+      tell(session.terminal, fmt::format("note: {}: has results from model version {}; this is "
+                                         "version {}, so all points must run again",
+                                         folder.string(), *model, kModelVersion));
     }
     return;
   }
@@ -119,7 +118,7 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
       });
       if (!coordinator) return {};
       options = options_of(a, folder, progress);
-      if (complete) {  // all results and tables are there
+      if (complete) {  // the tasks have written all results and tables
         options.fresh = false;
         options.csv.clear();
       }
@@ -179,13 +178,12 @@ int run_shard(const Session& session, const RunArguments& a, const ConfigFile& c
       execute_sweep_part(config, part, options_of(a, folder, progress));
   progress.clear();
   const int status = print_errors(session, folder, outcomes);
-  if (a.quiet || a.json) return status;  // only the whole sweep has an answer
+  if (a.quiet || a.json) return status;  // only the whole sweep has a summary
   print(session,
-        Document{}.text(fmt::format("Part {} of {}: {} of {} runs, in {}. When all parts have "
-                                    "finished, the same command with "
-                                    "--merge instead of --shard writes the index and the summary.",
-                                    part.number, part.of, outcomes.size(), config.points.size(),
-                                    folder.string())));
+        Document{}.text(fmt::format(
+            "Part {} of {}: {} of {} runs, in {}. When all parts have finished, the same command "
+            "with --merge instead of --shard writes the index and the summary.",
+            part.number, part.of, outcomes.size(), config.points.size(), folder.string())));
   return status;
 }
 

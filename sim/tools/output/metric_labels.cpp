@@ -30,10 +30,10 @@ std::string_view ordinal(std::string_view index) {
 
 constexpr std::string_view kIndex = "<index>";
 
-/// Whether the words for a metric fit the list entry that the pointer names. Words without
-/// "<index>" fit the first entry alone; see MetricSink::called().
-bool are_for(std::string_view words, std::string_view pattern, std::string_view pointer) {
-  if (words.find(kIndex) != std::string_view::npos) return true;
+/// Whether a declared label applies to the list entry that the pointer names. A label without
+/// "<index>" applies only to the first entry; see MetricSink::called().
+bool label_fits_entry(std::string_view label, std::string_view pattern, std::string_view pointer) {
+  if (label.find(kIndex) != std::string_view::npos) return true;
   const std::vector<std::string> names = pointer_steps(pattern);
   const std::vector<std::string> steps = pointer_steps(pointer);
   return std::equal(
@@ -41,24 +41,24 @@ bool are_for(std::string_view words, std::string_view pattern, std::string_view 
       [](const auto& name, const auto& step) { return name != kIndex || step == "0"; });
 }
 
-/// Replaces the placeholders in the words for a metric by what its pointer has in their places.
-/// With `ordinals`, an index becomes "first" to "eighth"; the result is empty for later entries.
-std::string filled(std::string words, std::string_view pattern, std::string_view pointer,
-                   bool ordinals) {
+/// Replaces the placeholders in a label by the corresponding segments of the pointer. With
+/// `ordinals`, an index becomes "first" to "eighth", and later entries give an empty result.
+std::string fill_label(std::string label, std::string_view pattern, std::string_view pointer,
+                       bool ordinals) {
   const std::vector<std::string> names = pointer_steps(pattern);
   const std::vector<std::string> steps = pointer_steps(pointer);
-  // The pointer may have "metrics" in front.
+  // The pointer may start with "/metrics", which the pattern lacks.
   const std::size_t before = steps.size() - names.size();
   for (std::size_t i = 0; i < names.size(); ++i) {
     if (!names[i].starts_with('<')) continue;
     std::string_view step = steps[before + i];
     if (ordinals && names[i] == kIndex) step = ordinal(step);
-    for (std::size_t at; (at = words.find(names[i])) != std::string::npos;) {
+    for (std::size_t at; (at = label.find(names[i])) != std::string::npos;) {
       if (step.empty()) return {};
-      words.replace(at, names[i].size(), step);
+      label.replace(at, names[i].size(), step);
     }
   }
-  return words;
+  return label;
 }
 
 /// The dotted name that a metric has within an entry of a list: "keys.best" for
@@ -68,42 +68,40 @@ std::string name_in_entry(std::string_view pattern) {
   return dotted_name(at == std::string_view::npos ? pattern : pattern.substr(at + kIndex.size()));
 }
 
-/// The name of a metric's column in files, or what stands over it on a screen.
-enum class Over : std::uint8_t { files, screens };
+enum class LabelTarget : std::uint8_t { csv, terminal };
 
-std::string title_of_metric(std::string_view pointer, Over over) {
+std::string title_of_metric(std::string_view pointer, LabelTarget target) {
   for (const auto& [metric, label] : kHeadlineLabels) {
-    if (over == Over::screens && metric == pointer) return std::string{label};
+    if (target == LabelTarget::terminal && metric == pointer) return std::string{label};
   }
   const std::size_t last = pointer.rfind('/');
   if (const std::optional<MetricName> m = declared_metric(pointer)) {
-    // On a screen, column_headings() says which entry of a list is meant.
-    const std::string& words = !m->heading.empty() ? m->heading : m->title;
-    if (over == Over::screens && !words.empty()) {
-      return filled(words, m->pointer, pointer, false);
+    // column_headings() adds the ordinal of a list entry.
+    const std::string& label = !m->heading.empty() ? m->heading : m->title;
+    if (target == LabelTarget::terminal && !label.empty()) {
+      return fill_label(label, m->pointer, pointer, false);
     }
-    const bool own = !m->title.empty() && are_for(m->title, m->pointer, pointer);
-    return filled(own ? m->title : m->usual_title, m->pointer, pointer, false);
+    const bool own = !m->title.empty() && label_fits_entry(m->title, m->pointer, pointer);
+    return fill_label(own ? m->title : m->usual_title, m->pointer, pointer, false);
   }
   std::string step{pointer.substr(last + 1)};
   std::ranges::replace(step, '_', ' ');
   const std::string_view list = pointer.substr(0, last == std::string_view::npos ? 0 : last);
-  return declared_metric(list) ? title_of_metric(list, over) + " " + step : step;
+  return declared_metric(list) ? title_of_metric(list, target) + " " + step : step;
 }
 
-/// A condition as a column's title has it: "unavailable > 0". That it is about all requests goes
-/// without saying.
-std::string condition_text(const ShownMetric& shown, Over over = Over::files) {
+/// A condition in a column title, without the prefix "all ": "unavailable > 0".
+std::string condition_text(const ShownMetric& shown, LabelTarget target = LabelTarget::csv) {
   constexpr std::string_view kAll = "all ";
-  std::string title = title_of_metric(shown.metric, over);
+  std::string title = title_of_metric(shown.metric, target);
   if (title.starts_with(kAll)) title.erase(0, kAll.size());
   return fmt::format("{} {} {}", title, shown.sign, readable_bound(shown.metric, shown.bound));
 }
 
-std::string column_title(std::string_view name, std::size_t runs, Over over) {
+std::string column_title(std::string_view name, std::size_t runs, LabelTarget target) {
   const ShownMetric shown = parse_shown_metric(name);
-  if (shown.is_condition()) return "runs with " + condition_text(shown, over);
-  std::string title = title_of_metric(shown.metric, over);
+  if (shown.is_condition()) return "runs with " + condition_text(shown, target);
+  std::string title = title_of_metric(shown.metric, target);
   if (!shown.worst) return title;
   return runs == 0 ? title + ", worst run" : fmt::format("{}, worst of {} runs", title, runs);
 }
@@ -118,9 +116,9 @@ std::string dotted_name(std::string_view pointer) {
   }
   if (pointer.starts_with("/metrics/")) pointer.remove_prefix(9);
   if (pointer.starts_with('/')) pointer.remove_prefix(1);
-  std::string words{pointer};
-  std::ranges::replace(words, '/', '.');
-  return words;
+  std::string label{pointer};
+  std::ranges::replace(label, '/', '.');
+  return label;
 }
 
 std::string phrase(std::string_view pointer) {
@@ -129,15 +127,15 @@ std::string phrase(std::string_view pointer) {
   if (shown.is_condition()) return "the share of runs with " + condition_text(shown);
   if (shown.worst) {
     constexpr std::string_view kThe = "the ";
-    const std::string words = phrase(shown.metric);
-    return "the worst " + words.substr(words.starts_with(kThe) ? kThe.size() : 0);
+    const std::string label = phrase(shown.metric);
+    return "the worst " + label.substr(label.starts_with(kThe) ? kThe.size() : 0);
   }
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || (m->phrase.empty() && m->phrase_end.empty())) return dotted_name(pointer);
-  std::string words = (m->phrase.empty() ? name_in_entry(m->pointer) : m->phrase) + m->phrase_end;
-  if (are_for(words, m->pointer, pointer)) {
-    words = filled(std::move(words), m->pointer, pointer, true);
-    if (!words.empty()) return words;
+  std::string label = (m->phrase.empty() ? name_in_entry(m->pointer) : m->phrase) + m->phrase_end;
+  if (label_fits_entry(label, m->pointer, pointer)) {
+    label = fill_label(std::move(label), m->pointer, pointer, true);
+    if (!label.empty()) return label;
   }
   return dotted_name(pointer);
 }
@@ -150,7 +148,7 @@ bool more_is_better(std::string_view pointer) {
 bool is_share(std::string_view pointer) {
   if (pointer == kFailedShare || parse_shown_metric(pointer).is_condition()) return true;
   const std::string metric = shown_metric(pointer);
-  // These are indices of inequality, and no parts of anything.
+  // These are inequality indices, not fractions.
   if (metric.ends_with("/gini") || metric.ends_with("/jain")) return false;
   if (metric.ends_with("_over_all")) return true;
   const std::optional<MetricName> m = declared_metric(metric);
@@ -169,8 +167,8 @@ std::string phrase_of_any_entry(std::string_view pointer) {
 
 namespace {
 
-/// The last `n` steps of a pointer in dotted form, as users write a setting: "keys.count".
-std::string last_steps(const std::string& pointer, std::size_t n) {
+/// The last `n` segments of a pointer in dotted form: "keys.count".
+std::string dotted_suffix(const std::string& pointer, std::size_t n) {
   std::size_t begin = pointer.size();
   for (std::size_t i = 0; i < n && begin != std::string::npos && begin > 0; ++i) {
     begin = pointer.rfind('/', begin - 1);
@@ -185,9 +183,9 @@ bool all_differ(std::vector<std::string> titles) {
   return std::ranges::adjacent_find(titles) == titles.end();
 }
 
-/// Which entry of a list a metric is in: "first" for "/strategies/0/add/nodes". Empty for a metric
-/// in none, and where its heading says that anyway.
-std::string_view entry_of(std::string_view pointer) {
+/// The ordinal of a metric's list entry: "first" for "/strategies/0/add/nodes". Empty if the metric
+/// is in no list, or if its heading already names the entry.
+std::string_view list_entry_ordinal(std::string_view pointer) {
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || m->heading.find(kIndex) != std::string::npos) return {};
   const std::vector<std::string> names = pointer_steps(m->pointer);
@@ -198,17 +196,17 @@ std::string_view entry_of(std::string_view pointer) {
 }
 
 std::vector<std::string> titles_of(std::span<const std::string> pointers, std::size_t runs,
-                                   Over over) {
+                                   LabelTarget target) {
   std::vector<std::string> titles;
   titles.reserve(pointers.size());
-  for (const std::string& p : pointers) titles.push_back(column_title(p, runs, over));
+  for (const std::string& p : pointers) titles.push_back(column_title(p, runs, target));
   return titles;
 }
 
 }  // namespace
 
 std::vector<std::string> column_titles(std::span<const std::string> pointers, std::size_t runs) {
-  std::vector<std::string> titles = titles_of(pointers, runs, Over::files);
+  std::vector<std::string> titles = titles_of(pointers, runs, LabelTarget::csv);
   if (all_differ(titles)) return titles;
   std::vector<std::string> whole;
   whole.reserve(pointers.size());
@@ -217,10 +215,10 @@ std::vector<std::string> column_titles(std::span<const std::string> pointers, st
 }
 
 std::vector<std::string> column_headings(std::span<const std::string> pointers, std::size_t runs) {
-  const std::vector<std::string> titles = titles_of(pointers, runs, Over::screens);
+  const std::vector<std::string> titles = titles_of(pointers, runs, LabelTarget::terminal);
   std::vector<std::string> headings = titles;
   for (std::size_t i = 0; i < titles.size(); ++i) {
-    const std::string_view entry = entry_of(shown_metric(pointers[i]));
+    const std::string_view entry = list_entry_ordinal(shown_metric(pointers[i]));
     const bool needed = entry != "first" || std::ranges::count(titles, titles[i]) > 1;
     if (needed && !entry.empty()) {
       headings[i] += fmt::format(" ({})", entry);
@@ -236,18 +234,17 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
 std::string metric_label(const std::string& pointer) { return column_headings({&pointer, 1})[0]; }
 
 std::vector<std::string> setting_titles(std::span<const std::string> pointers) {
-  // Each title has as many steps as it takes to tell it from the others.
-  const auto alone = [&](const std::string& pointer, std::size_t steps) {
-    return std::ranges::count(pointers, last_steps(pointer, steps),
-                              [&](const std::string& p) { return last_steps(p, steps); }) < 2;
+  const auto is_unique = [&](const std::string& pointer, std::size_t steps) {
+    return std::ranges::count(pointers, dotted_suffix(pointer, steps),
+                              [&](const std::string& p) { return dotted_suffix(p, steps); }) < 2;
   };
-  constexpr std::size_t kDeepest = 16;
+  constexpr std::size_t kMaxDepth = 16;
   std::vector<std::string> titles;
   titles.reserve(pointers.size());
   for (const std::string& p : pointers) {
     std::size_t steps = 1;
-    while (steps < kDeepest && !alone(p, steps)) ++steps;
-    titles.push_back(last_steps(p, steps));
+    while (steps < kMaxDepth && !is_unique(p, steps)) ++steps;
+    titles.push_back(dotted_suffix(p, steps));
   }
   return titles;
 }

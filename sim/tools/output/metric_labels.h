@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-// Labels for metrics and settings, given by JSON pointers. The words for a metric come from its
-// declaration; see MetricSink::called().
+// Labels for metrics and settings, which are given as JSON pointers. A metric declares its labels
+// with MetricSink::called().
 
 namespace shardsim {
 
@@ -17,34 +17,32 @@ std::string metric_label(const std::string& pointer);
 /// "/metrics/ops/get/latency_us/p99".
 std::string dotted_name(std::string_view pointer);
 
-/// What a metric is called in a sentence: "the p99 latency of get". If its description has no
-/// phrase (see MetricSink::called()), the dotted name.
+/// A metric's name in a sentence: "the p99 latency of get". It is the dotted name if the metric
+/// declares no phrase.
 std::string phrase(std::string_view pointer);
-/// What a metric in the entries of a list is called in a sentence that names no entry; may be
-/// empty.
+/// The phrase for a metric of list entries, without naming an entry; may be empty.
 std::string phrase_of_any_entry(std::string_view pointer);
 
-/// Whether higher values of a metric are better, as of the goodput. Of most metrics lower ones are.
+/// Whether higher values of a metric are better, as for throughput. For most metrics they are not.
 bool more_is_better(std::string_view pointer);
 
-/// Whether a metric is a part of a whole, so that people read it in percent.
+/// Whether a metric is a fraction that is shown as a percentage.
 bool is_share(std::string_view pointer);
 
-/// Whether a metric counts things, so that a whole number of them is written without decimals.
+/// Whether a metric is a count, whose integer values are shown without decimals.
 bool is_count(std::string_view pointer);
 
-/// Short names of columns in files for the metrics with these pointers, such as "get p99". No two
-/// are alike. They may also be names of ShownMetric, which say "worst of 20 runs" if each point ran
-/// `runs` times.
+/// The released CSV headers for metrics, such as "get p99"; all are distinct. A pointer may also be
+/// the name of a ShownMetric, and `runs` per point then gives "worst of 20 runs".
 std::vector<std::string> column_titles(std::span<const std::string> pointers, std::size_t runs = 0);
 
-/// What stands over the same columns on a screen, where it is read by people alone. Metrics of a
-/// list's entries are told apart as "keys moved (first)".
+/// The terminal headings of the same columns. List entries are distinguished as in "keys moved
+/// (first)".
 std::vector<std::string> column_headings(std::span<const std::string> pointers,
                                          std::size_t runs = 0);
 
-/// Titles of columns for some settings, given by JSON pointers. A title has only as many of the
-/// last steps as it takes to tell the settings apart: "strategy" for "/store/placement/strategy".
+/// Column titles for settings: the shortest distinguishing suffix of each pointer, such as
+/// "strategy" for "/store/placement/strategy".
 std::vector<std::string> setting_titles(std::span<const std::string> pointers);
 
 }  // namespace shardsim

@@ -16,14 +16,14 @@ namespace shardsim {
 
 namespace {
 
-std::string environment(const char* name) {
+std::string environment_variable(const char* name) {
   const char* value = std::getenv(name);
   return value == nullptr ? "" : value;
 }
 
 bool locale_is_utf8() {
   for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
-    std::string value = environment(name);
+    std::string value = environment_variable(name);
     if (value.empty()) continue;
     std::ranges::transform(value, value.begin(), [](char c) {
       return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
@@ -44,17 +44,18 @@ Terminal process_terminal() {
   t.utf8 = locale_is_utf8();
   winsize size{};
   if (t.out_is_terminal && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
-    // Lines that are longer are hard to read.
+    // Longer lines are hard to read.
     t.width = std::clamp<std::size_t>(size.ws_col, 60, 120);
   }
-  t.colour = t.out_is_terminal && environment("NO_COLOR").empty() && environment("TERM") != "dumb";
+  t.colour = t.out_is_terminal && environment_variable("NO_COLOR").empty() &&
+             environment_variable("TERM") != "dumb";
   return t;
 }
 
 std::string inked(const Terminal& terminal, Ink ink, std::string_view text) {
   if (!terminal.colour || ink == Ink::plain) return std::string{text};
-  const char order = static_cast<char>('0' + static_cast<int>(ink));
-  return std::string{kMark, order} + std::string{text} + std::string{kMark, '0'};
+  const char code = static_cast<char>('0' + static_cast<int>(ink));
+  return std::string{kMark, code} + std::string{text} + std::string{kMark, '0'};
 }
 
 std::string heading(const Terminal& terminal, std::string_view text) {
@@ -151,70 +152,70 @@ void tell(const Terminal& terminal, std::string_view message) {
 
 namespace {
 
-constexpr std::array<std::pair<char, std::string_view>, 7> kOrders{{{'0', "\x1b[0m"},
-                                                                    {'1', "\x1b[1m"},
-                                                                    {'2', "\x1b[2m"},
-                                                                    {'3', "\x1b[31m"},
-                                                                    {'4', "\x1b[32m"},
-                                                                    {'5', "\x1b[33m"},
-                                                                    {'K', "\r\x1b[K"}}};
+constexpr std::array<std::pair<char, std::string_view>, 7> kAnsiSequences{{{'0', "\x1b[0m"},
+                                                                           {'1', "\x1b[1m"},
+                                                                           {'2', "\x1b[2m"},
+                                                                           {'3', "\x1b[31m"},
+                                                                           {'4', "\x1b[32m"},
+                                                                           {'5', "\x1b[33m"},
+                                                                           {'K', "\r\x1b[K"}}};
 
-/// In UTF-8 this is the first byte of the characters U+0080 to U+00BF. The lower half of these are
-/// control characters.
-constexpr char kLatin = '\xc2';
-/// The first byte of U+2000 to U+2FFF. Some of these turn the direction of the text that follows,
-/// or break a line.
-constexpr char kMarks = '\xe2';
+/// The UTF-8 lead byte of U+0080 to U+00BF, whose lower half are the C1 control characters.
+constexpr char kC1LeadByte = '\xc2';
+/// The UTF-8 lead byte of U+2000 to U+2FFF, which include bidirectional formatting characters and
+/// line separators.
+constexpr char kPunctuationLeadByte = '\xe2';
 
-/// Whether the bytes are such a character.
-bool is_control(std::string_view bytes) {
+/// Whether a character with one of these lead bytes must be replaced.
+bool is_unicode_control(std::string_view bytes) {
   const auto last = static_cast<unsigned char>(bytes.back());
-  if (bytes[0] == kLatin) return last >= 0x80 && last < 0xa0;
+  if (bytes[0] == kC1LeadByte) return last >= 0x80 && last < 0xa0;
   if (bytes.size() < 3) return false;
   return bytes[1] == '\x80' ? last == 0x8e || last == 0x8f || (last >= 0xa8 && last <= 0xae)
                             : last >= 0xa6 && last <= 0xa9;
 }
 
-bool needs_thought(char c) {
+bool needs_sanitizing(char c) {
   const auto byte = static_cast<unsigned char>(c);
-  return (byte < ' ' && c != '\n' && c != '\t') || byte == 0x7f || c == kMark || c == kLatin ||
-         c == kMarks;
+  return (byte < ' ' && c != '\n' && c != '\t') || byte == 0x7f || c == kMark || c == kC1LeadByte ||
+         c == kPunctuationLeadByte;
 }
 
 }  // namespace
 
 void VisibleText::Buffer::put(char c) {
-  const std::string first = std::exchange(before_, {});
+  const std::string first = std::exchange(pending_, {});
   if (first.starts_with(kMark)) {
-    const auto order = std::ranges::find(kOrders, c, &std::pair<char, std::string_view>::first);
-    if (order != kOrders.end()) {
-      to_ << order->second;
+    const auto code =
+        std::ranges::find(kAnsiSequences, c, &std::pair<char, std::string_view>::first);
+    if (code != kAnsiSequences.end()) {
+      to_ << code->second;
       return;
     }
     to_.put('?');
   } else if (!first.empty()) {
     const std::string character = first + c;
     if (character == "\xe2\x80" || character == "\xe2\x81") {
-      before_ = character;
+      pending_ = character;
       return;
     }
-    if (is_control(character)) {
+    if (is_unicode_control(character)) {
       to_.put('?');
       return;
     }
     to_ << first;
   }
-  if (c == kLatin || c == kMark || c == kMarks) {
-    before_ = c;
+  if (c == kC1LeadByte || c == kMark || c == kPunctuationLeadByte) {
+    pending_ = c;
   } else {
-    to_.put(needs_thought(c) ? '?' : c);
+    to_.put(needs_sanitizing(c) ? '?' : c);
   }
 }
 
 void VisibleText::Buffer::put(std::string_view text) {
   while (!text.empty()) {
     const auto plain = static_cast<std::size_t>(
-        !before_.empty() ? 0 : std::ranges::find_if(text, &needs_thought) - text.begin());
+        !pending_.empty() ? 0 : std::ranges::find_if(text, &needs_sanitizing) - text.begin());
     to_.write(text.data(), static_cast<std::streamsize>(plain));
     text.remove_prefix(plain);
     if (text.empty()) break;

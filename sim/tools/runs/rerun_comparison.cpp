@@ -13,10 +13,9 @@ namespace shardsim {
 
 namespace {
 
-/// Lists the main metrics that both runs have and that look different as text: one on each line, at
-/// most `kShown`.
-std::string differing_figures(const Numbers& before, const Numbers& after) {
-  constexpr std::size_t kShown = 8;
+/// A line for each of the first main metrics whose formatted values differ between the runs.
+std::string changed_metrics_text(const Numbers& before, const Numbers& after) {
+  constexpr std::size_t kMaxListed = 8;
   std::vector<std::string> lines;
   for (const std::string& metric : main_metrics(after)) {
     const auto earlier = before.find(metric);
@@ -26,8 +25,8 @@ std::string differing_figures(const Numbers& before, const Numbers& after) {
     if (was != is) lines.push_back(fmt::format("\n  {}: {}, now {}", dotted_name(metric), was, is));
   }
   std::string text;
-  for (std::size_t i = 0; i < lines.size() && i < kShown; ++i) text += lines[i];
-  if (lines.size() > kShown) text += fmt::format("\n  and {} more", lines.size() - kShown);
+  for (std::size_t i = 0; i < lines.size() && i < kMaxListed; ++i) text += lines[i];
+  if (lines.size() > kMaxListed) text += fmt::format("\n  and {} more", lines.size() - kMaxListed);
   return text;
 }
 
@@ -37,11 +36,12 @@ Comparison compare_with_earlier(const ConfigFile& config, const RunMetrics& metr
   const std::string& before = *config.earlier_metrics;
   Comparison c = compare_metrics(before, metrics.text());
   if (c.same || config.earlier_model == kModelVersion) return c;
-  const std::string figures = differing_figures(numbers_of(before), metrics.numbers());
-  return {true, fmt::format("The earlier result is by model {} of shardsim, this one by model {}, "
-                            "which simulates the same config differently:{}",
-                            config.earlier_model, kModelVersion,
-                            figures.empty() ? "\n  " + c.text : figures)};
+  const std::string changes = changed_metrics_text(numbers_of(before), metrics.numbers());
+  return {true,
+          fmt::format("The earlier result is from model version {}, this one from version {}, "
+                      "which simulates the same config differently:{}",
+                      config.earlier_model, kModelVersion,
+                      changes.empty() ? "\n  " + c.text : changes)};
 }
 
 }  // namespace shardsim

@@ -23,7 +23,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::string processor() {
+std::string cpu_model() {
   std::ifstream info{"/proc/cpuinfo"};
   for (std::string line; std::getline(info, line);) {
     if (!line.starts_with("model name")) continue;
@@ -110,7 +110,7 @@ std::optional<RunError> write_result(const Result& result, const std::filesystem
 std::string host_facts() {
   utsname system{};
   const bool known = uname(&system) == 0;
-  const Json facts{{"processor", processor()},
+  const Json facts{{"processor", cpu_model()},
                    {"cores", std::thread::hardware_concurrency()},
                    {"system", known ? fmt::format("{} {}", system.sysname, system.release) : ""},
                    {"compiler", __VERSION__}};
@@ -126,8 +126,8 @@ std::string result_text(const Result& r) {
                         {"measured", json_of_number(v.measured)},
                         {"bound", json_of_number(v.bound)}});
   }
-  Json carried = Json::array();
-  for (const double rate : r.carried_per_s) carried.push_back(json_of_number(rate));
+  Json max_throughputs = Json::array();
+  for (const double rate : r.carried_per_s) max_throughputs.push_back(json_of_number(rate));
   const double speed = r.wall_s > 0 ? static_cast<double>(r.events) / r.wall_s : 0;
   Json run{{"wall_s", r.wall_s},
            {"events", r.events},
@@ -145,7 +145,8 @@ std::string result_text(const Result& r) {
       kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
       r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
-      carried.empty() ? "" : fmt::format("\"carried_per_s\": {},\n", json_text(carried)),
+      max_throughputs.empty() ? ""
+                              : fmt::format("\"carried_per_s\": {},\n", json_text(max_throughputs)),
       json_text(verdicts),
       r.answer.empty() ? "" : fmt::format("\"answer\": {},\n", json_text(Json(r.answer))),
       doubts_json(r.doubts), json_text(run));
@@ -192,13 +193,13 @@ int model_version_of(std::string_view result) {
 }
 
 Comparison compare_metrics(std::string_view before, std::string_view after) {
-  if (before == after) return {true, "the metrics are the same bytes as in the earlier result"};
+  if (before == after) return {true, "the metrics are bit-identical to the earlier result"};
   if (const auto d = first_difference(before, after)) {
     return {false, fmt::format("the metrics differ from the earlier result, first at {}: {} "
                                "before, {} now",
                                d->pointer, d->before, d->after)};
   }
-  return {true, "the metrics have the same values as in the earlier result, written otherwise"};
+  return {true, "the metrics have the same values as the earlier result, formatted differently"};
 }
 
 std::string result_schema(std::string_view metrics_schema) {
@@ -209,7 +210,7 @@ std::string result_schema(std::string_view metrics_schema) {
   const auto described = [](const char* type, const char* meaning) {
     return Json{{"type", type}, {"description", meaning}};
   };
-  const Json figure{{"anyOf", Json::array({Json{{"type", {"number", "null"}}},
+  const Json number{{"anyOf", Json::array({Json{{"type", {"number", "null"}}},
                                            Json{{"const", json_of_number(kInfinite)}}})}};
   Json schema{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
               {"title", "A result of shardsim"},
@@ -219,70 +220,69 @@ std::string result_schema(std::string_view metrics_schema) {
               {"additionalProperties", false}};
   Json& p = schema["properties"];
   p["$schema"] = text;
-  p["shardsim"] = described("string", "The version that ran it.");
-  p["model"] =
-      Json{{"type", "integer"},
-           {"minimum", 1},
-           {"description", "The model version: results of two may differ for one config."}};
+  p["shardsim"] = described("string", "The shardsim version that wrote the result.");
+  p["model"] = Json{{"type", "integer"},
+                    {"minimum", 1},
+                    {"description",
+                     "The model version. Results of the same config may differ between versions."}};
   p["name"] = described("string", "The config's name.");
-  p["question"] = described("string", "What the config answers.");
+  p["question"] = described("string", "The config's question.");
   p["seed"] = Json{{"type", "integer"}, {"minimum", 0}};
   p["config_hash"] =
       Json{{"type", "string"},
            {"pattern", "^[0-9a-f]{16}$"},
-           {"description", "Of the resolved config, the model's version and a trace's content."}};
-  p["metrics_hash"] = described("string", "Of the metrics' text: another one was edited.");
-  p["config"] = described("object", "The resolved config: every value. It runs again.");
+           {"description", "Hash of the resolved config, the model version and input files."}};
+  p["metrics_hash"] = described("string", "Hash of the metrics' text, to detect edits.");
+  p["config"] =
+      described("object", "The resolved config, with every setting. It can be run again.");
   p["metrics"] = std::move(metrics);
   Json sampling{
       {"type", "object"},
       {"description",
-       "What the metrics are based on, where the run left out time: its samples stand for "
-       "the time between them."},
+       "Present for a sampled run, whose metrics are extrapolated from short samples of time."},
       {"additionalProperties", false}};
   sampling["properties"] = Json{
-      {"samples", described("integer", "How many there were.")},
-      {"simulated_s", described("number", "How long clients sent requests.")},
+      {"samples", described("integer", "The number of samples.")},
+      {"simulated_s", described("number", "The simulated time in which clients sent requests.")},
       {"requests", described("integer", "Requests that were simulated and counted.")},
       {"error", described("object",
-                          "By metric: half of its 95% interval, as a part of its value; null where "
-                          "samples can't tell.")}};
+                          "By metric: the half-width of its 95% confidence interval, relative to "
+                          "its value; null if it cannot be estimated.")}};
   p["sampling"] = std::move(sampling);
-  p["carried_per_s"] =
-      Json{{"type", "array"},
-           {"items", {{"type", {"number", "null"}}}},
-           {"description",
-            "How many requests a second the point carries, if short runs had to find it out: under "
-            "its own seed, then under further ones."}};
+  p["carried_per_s"] = Json{{"type", "array"},
+                            {"items", {{"type", {"number", "null"}}}},
+                            {"description",
+                             "Max throughput in ops/s, if additional runs measured it: under the "
+                             "run's own seed, then under further seeds."}};
   Json verdict{{"type", "object"},
                {"required", Json::array({"text", "passed", "metric", "measured", "bound"})}};
-  verdict["properties"] = Json{{"text", described("string", "The verdict, for a sentence.")},
-                               {"passed", Json{{"type", "boolean"}}},
-                               {"metric", described("string", "A JSON pointer into the result.")},
-                               {"measured", figure},
-                               {"bound", figure}};
+  verdict["properties"] =
+      Json{{"text", described("string", "The measured value and the bound, in words.")},
+           {"passed", Json{{"type", "boolean"}}},
+           {"metric", described("string", "A JSON pointer into the result.")},
+           {"measured", number},
+           {"bound", number}};
   p["expect"] = Json{{"type", "array"}, {"items", std::move(verdict)}};
-  p["answer"] = described("string", "What the run says to the question.");
-  Json doubt{{"type", "object"}, {"required", Json::array({"setting", "text", "point"})}};
-  doubt["properties"] =
-      Json{{"setting", described("string", "A JSON pointer into the config.")},
-           {"text", described("string", "What is doubtful, what would be right.")},
-           {"point", described("object", "Swept values, where there are some.")}};
+  p["answer"] = described("string", "The config's answer, or else the run's summary.");
+  Json warning{{"type", "object"}, {"required", Json::array({"setting", "text", "point"})}};
+  warning["properties"] = Json{{"setting", described("string", "A JSON pointer into the config.")},
+                               {"text", described("string", "The problem and a suggested fix.")},
+                               {"point", described("object", "The point's swept values, if any.")}};
   p["doubts"] = Json{{"type", "array"},
-                     {"description", "What to know before trusting the answer."},
-                     {"items", std::move(doubt)}};
+                     {"description", "Warnings about the config."},
+                     {"items", std::move(warning)}};
   p["run"] = Json{
       {"type", "object"},
-      {"description", "All that may differ between two runs of one config."},
+      {"description", "Everything that may differ between two runs of the same config."},
       {"properties",
        {{"wall_s", {{"type", "number"}}},
         {"events", {{"type", "integer"}}},
         {"events_per_s", {{"type", "number"}}},
         {"requests", {{"type", "integer"}}},
-        {"config_folder", described("string",
-                                    "Where files that the config names are relative to, itself "
-                                    "relative to the folder of the result.")},
-        {"measured", described("object", "What a study measured: times and the like.")},
+        {"config_folder",
+         described("string",
+                   "The base folder of the config's file paths, relative to the result's folder.")},
+        {"measured", described("object", "Wall-clock times that a study measured.")},
         {"host", {{"type", "object"}}}}}};
   return json_text(schema, 2) + "\n";
 }

@@ -17,34 +17,34 @@
 
 namespace shardsim {
 
-/// The content of a result file. For the same config and seed, everything except the member `run`
-/// of the file is the same on every machine.
+/// The content of a result file. For a given config and seed, the file is bit-identical on every
+/// machine, except for its member `run`.
 struct Result {
   std::string name;
   std::string question;
-  /// The complete config, from which the run can be repeated; see resolved_config().
+  /// The resolved config, from which the run can be repeated; see resolved_config().
   std::string config;
   std::string config_hash;  ///< 16 hexadecimal digits
   std::uint64_t seed{};
   RunMetrics metrics;
-  /// How many requests a second the point of a comparison carries, if its own run can't tell, or if
-  /// short runs have measured it under further seeds. The first value is for the point's own seed.
+  /// Max throughput in ops/s, if additional runs measured it: under the run's own seed, then under
+  /// further seeds.
   std::vector<double> carried_per_s{};
   std::vector<Verdict> expect;
   std::string answer{};         ///< empty for a point of a sweep
-  std::vector<Doubt> doubts{};  ///< doubtful settings; for a sweep they are in its summary instead
+  std::vector<Doubt> doubts{};  ///< warnings; a sweep has them in its summary instead
   double wall_s{};
-  /// Times that a study has measured; see RunResult.
+  /// Wall-clock times that a study measured; see RunResult.
   std::vector<std::pair<std::string, double>> measured{};
   std::uint64_t events{};
   std::uint64_t requests{};
   /// The path to the config's folder; see ConfigFile::folder_from().
   std::string config_folder{};
-  /// What limits the performance, in sentences; not in the file, since `why` can find it again.
+  /// A description of the bottleneck, for callers to fill in. It is not written to the file.
   std::string held_back{};
-  /// For a run in samples: their number and the errors of metrics; see RunResult.
+  /// For a sampled run: the number of samples and the errors of metrics, as JSON; see RunResult.
   std::string sampling{};
-  /// How much the run's own time varied. Not known of a run that left out time, whose errors are in
+  /// The latencies in consecutive parts of the run. Empty for a sampled run, whose errors are in
   /// `sampling`.
   Batches batches() const { return sampling.empty() ? metrics.batches() : Batches{}; }
   /// Tables that `--csv` writes into a folder; they are not in the result file.
@@ -54,14 +54,14 @@ struct Result {
 /// The config of a scenario as JSON text, with a value for every setting.
 std::string resolved_config(Scenario& scenario);
 
-/// Runs a scenario. The verdicts, the answer and the doubts of the result are left empty.
+/// Runs a scenario. The verdicts, the answer and the warnings of the result are left empty.
 Result run_point(Scenario& scenario, const RunOptions& options);
 
 /// XXH64 of a text, as 16 hexadecimal digits.
 std::string hash_of_text(std::string_view text);
 
-/// The hash of everything that a result depends on: the config, the version of the simulated model,
-/// and the content of the files that the config names.
+/// The hash of everything that a result depends on: the config, the model version, and the content
+/// of the files that the config names.
 std::string config_hash(std::string_view resolved_config, std::string_view content_hash);
 
 /// Writes each table as `folder`/NAME.csv.
@@ -80,26 +80,24 @@ std::string result_text(const Result& result);
 /// such member. `json` may be incomplete after that member.
 std::optional<std::string_view> member_text(std::string_view json, std::string_view name);
 
-/// True where a file's text is a result rather than a config.
+/// Whether a file's text is a result rather than a config.
 bool is_result(std::string_view json);
 
-/// The version of the model (see version.h) with which this result was computed. `result` is the
-/// text of the result file.
+/// The model version (see version.h) in the text of a result file.
 int model_version_of(std::string_view result);
 
 /// The JSON Schema of result files, as text. `metrics_schema` is the part for the metrics.
 std::string result_schema(std::string_view metrics_schema);
 
-/// The comparison of the metrics in a result with those of a new run of its config. `text` says
-/// that they are the same, or names the first metric that differs, with both values.
+/// How the metrics of a stored result compare with those of a rerun. If they differ, `text` names
+/// the first metric that does, with both values.
 struct Comparison {
   bool same{};
   std::string text;
 };
 Comparison compare_metrics(std::string_view before, std::string_view after);
 
-/// Facts about this machine that explain the speed of a run, as JSON text: processor, cores, system
-/// and compiler.
+/// The CPU model, cores, operating system and compiler, as JSON text. They explain a run's speed.
 std::string host_facts();
 
 }  // namespace shardsim

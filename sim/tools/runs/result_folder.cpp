@@ -19,19 +19,19 @@ namespace shardsim {
 
 namespace {
 
-constexpr const char* kNote = ".shardsim-sweep";
+constexpr const char* kSweepJournal = ".shardsim-sweep";
 
-std::string text_or_nothing(const std::filesystem::path& path) {
+std::string file_text_or_empty(const std::filesystem::path& path) {
   try {
     std::error_code error;
     return std::filesystem::is_regular_file(path, error) ? read_whole(path) : "";
-  } catch (const UsageError&) {  // for example because the file belongs to another user
+  } catch (const UsageError&) {  // for example without read permission
     return {};
   }
 }
 
-/// The names of result files in the index of a sweep, which are the first cells of its rows. A cell
-/// in quotes can't be such a name.
+/// The result files in a sweep's index.csv: the first cell of each row. Quoted cells may contain
+/// newlines, and are never file names.
 std::set<std::string> results_in_index(std::string_view csv) {
   std::set<std::string> names;
   if (!csv.starts_with("file,")) return names;
@@ -47,7 +47,7 @@ std::set<std::string> results_in_index(std::string_view csv) {
   return names;
 }
 
-/// The beginning of a result file. It contains the members before the metrics, which are long.
+/// The start of a result file, with the members that precede the long metrics.
 std::string head_of(const std::filesystem::path& file) {
   constexpr std::size_t kHead = 16'384;
   std::string head(kHead, '\0');
@@ -112,8 +112,8 @@ std::string folder_scenario(const std::filesystem::path& folder, std::set<std::s
     return name.starts_with('"') ? parse_json(name, file).text : "";
   };
   if (std::string name = name_in("summary.json"); !name.empty()) return name;
-  std::istringstream noted{text_or_nothing(folder / kNote)};
-  for (std::string file; std::getline(noted, file);) results.insert(file);
+  std::istringstream journal{file_text_or_empty(folder / kSweepJournal)};
+  for (std::string file; std::getline(journal, file);) results.insert(file);
   for (const std::string& file : results) {
     if (std::string name = name_in(file); !name.empty()) return name;
   }
@@ -123,33 +123,32 @@ std::string folder_scenario(const std::filesystem::path& folder, std::set<std::s
 ResultFolder::ResultFolder(std::filesystem::path folder, std::set<std::string> results)
     : folder_(std::move(folder)), results_(std::move(results)) {
   check_writable(folder_ / "index.csv");
-  note_.emplace(folder_ / kNote, O_WRONLY | O_CREAT | O_APPEND);
-  if (note_->error() == EWOULDBLOCK) {
+  journal_.emplace(folder_ / kSweepJournal, O_WRONLY | O_CREAT | O_APPEND);
+  if (journal_->error() == EWOULDBLOCK) {
     throw RunError(fmt::format("{}: another sweep is writing into this folder; --out names another",
                                folder_.string()));
   }
-  if (note_->error() != 0) throw cannot_write(note_->path(), note_->error());
+  if (journal_->error() != 0) throw cannot_write(journal_->path(), journal_->error());
 }
 
 ResultFolder::~ResultFolder() {
-  // If this sweep has changed nothing, and no earlier one has left names in the hidden file, the
-  // file is not needed.
-  if (!begun_ && text_or_nothing(note_->path()).empty()) ::unlink(note_->path().c_str());
+  // The journal is needed only if this sweep or an earlier one has written to it.
+  if (!begun_ && file_text_or_empty(journal_->path()).empty()) ::unlink(journal_->path().c_str());
 }
 
-void ResultFolder::begin() {
+void ResultFolder::clear_earlier_sweep() {
   const std::lock_guard lock{mutex_};
   if (begun_) return;
-  earlier_ = results_in_index(text_or_nothing(folder_ / "index.csv"));
-  std::string noted;
+  earlier_ = results_in_index(file_text_or_empty(folder_ / "index.csv"));
+  std::string journal;
   for (const auto* names : {&earlier_, &results_}) {
-    for (const std::string& name : *names) noted += name + "\n";
+    for (const std::string& name : *names) journal += name + "\n";
   }
-  std::istringstream lines{text_or_nothing(note_->path())};
+  std::istringstream lines{file_text_or_empty(journal_->path())};
   for (std::string name; std::getline(lines, name);) earlier_.insert(name);
-  write_all(note_->descriptor(), noted, note_->path());
-  for (const char* of_earlier : {"index.csv", "points.csv", "summary.json"}) {
-    ::unlink((folder_ / of_earlier).c_str());
+  write_all(journal_->descriptor(), journal, journal_->path());
+  for (const char* summary_file : {"index.csv", "points.csv", "summary.json"}) {
+    ::unlink((folder_ / summary_file).c_str());
   }
   for (const std::string& name : results_) {
     if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
@@ -159,43 +158,42 @@ void ResultFolder::begin() {
 
 void ResultFolder::add_results(const std::set<std::string>& more) {
   const std::lock_guard lock{mutex_};
-  std::string noted;
+  std::string journal;
   for (const std::string& name : more) {
     if (!results_.insert(name).second || !begun_) continue;
-    noted += name + "\n";
+    journal += name + "\n";
     if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
   }
-  write_all(note_->descriptor(), noted, note_->path());
+  write_all(journal_->descriptor(), journal, journal_->path());
 }
 
 void ResultFolder::remove_result(const std::string& name) const {
   const std::filesystem::path path = folder_ / name;
-  // The name comes from an index that somebody may have edited, or that another program may have
-  // written. Remove only a result file in this folder.
+  // The name comes from an index that may have been edited, so remove only result files in this
+  // folder.
   if (name.find('/') != std::string::npos || !name.ends_with(".json")) return;
-  if (is_result(text_or_nothing(path))) ::unlink(path.c_str());
+  if (is_result(file_text_or_empty(path))) ::unlink(path.c_str());
 }
 
 void ResultFolder::write(const std::string& name, std::string_view text) {
-  // begin() removes earlier results. It is called when the new text is safe on the disk, so if the
-  // disk is full, the earlier results stay.
-  write_atomically(folder_ / name, text, [this] { begin(); });
+  // Earlier results are removed only once the new text is on disk, so they survive a full disk.
+  write_atomically(folder_ / name, text, [this] { clear_earlier_sweep(); });
 }
 
 void ResultFolder::finish(std::string_view index, std::string_view points,
                           std::string_view summary) {
   std::error_code unknown;
   if (!begun_ && kept_.empty() && std::filesystem::exists(folder_ / "index.csv", unknown)) {
-    throw RunError(fmt::format("{}: there is no new result; the files in it are an earlier sweep's",
+    throw RunError(fmt::format("{}: no new result was written; its files are from an earlier sweep",
                                folder_.string()));
   }
-  write_atomically(folder_ / "index.csv", index, [this] { begin(); });
+  write_atomically(folder_ / "index.csv", index, [this] { clear_earlier_sweep(); });
   write_atomically(folder_ / "points.csv", points);
   write_atomically(folder_ / "summary.json", summary);
   for (const std::string& name : earlier_) {
     if (!results_.contains(name)) remove_result(name);
   }
-  ::unlink(note_->path().c_str());
+  ::unlink(journal_->path().c_str());
 }
 
 }  // namespace shardsim

@@ -19,39 +19,36 @@ std::string point_name(const ConfigFile& config, std::size_t point);
 /// The name of the run's result file in the folder of its sweep.
 std::string result_name(const ConfigFile& config, std::size_t point);
 
-/// The hash of the config from which a result file was made, and of the version of the model that
-/// made it; see config_hash(). Empty if there is no result.
+/// A result file's config_hash(), which covers the model version. Empty if there is no result.
 std::string result_config_hash(const std::filesystem::path& file);
 
-/// The version of the simulated model that wrote a result file; nullopt if there is no result.
+/// A result file's model version; nullopt if there is no result.
 std::optional<int> result_model(const std::filesystem::path& file);
 
-/// The name of the scenario whose results are in a sweep's folder; empty if it has none. It comes
-/// from the summary. If there is none, it comes from the first file that exists among `results` and
-/// those that an unfinished sweep has noted.
+/// The name of the scenario whose results are in a sweep's folder; empty if there are none. Without
+/// a summary.json, it comes from the first existing file among `results` and those in the journal
+/// of an unfinished sweep.
 std::string folder_scenario(const std::filesystem::path& folder, std::set<std::string> results);
 
-/// The folder for the results of a sweep. Only one sweep at a time can write there. When it has
-/// finished, the results of earlier sweeps are gone, but files that no sweep has written stay.
+/// The result folder of a sweep, locked against other sweeps. When the sweep has finished, the
+/// results of earlier sweeps are gone, and all other files are untouched.
 ///
-/// The folder does not change until the first new result exists. Then `index.csv` and
-/// `summary.json` are removed, and so are earlier results that this sweep will replace. All other
-/// earlier results are removed at the end. So if a sweep is killed, it leaves no index that belongs
-/// to another sweep. A hidden file lists the results that must still be removed, for the next
-/// sweep.
+/// The folder does not change until the first new result is on disk. Then `index.csv`,
+/// `points.csv`, `summary.json` and the earlier results that this sweep will replace are removed.
+/// Other earlier results are removed at the end. A killed sweep therefore never leaves another
+/// sweep's index. A hidden journal lists the results that the next sweep must remove.
 class ResultFolder {
  public:
-  /// `results` are the names of all files that write() will write. Throws RunError if the folder
-  /// can't be written to, or if another sweep is writing into it.
+  /// `results` are the files that write() will write; add_results() adds more. Throws RunError if
+  /// the folder is not writable or another sweep has locked it.
   ResultFolder(std::filesystem::path folder, std::set<std::string> results);
   ResultFolder(const ResultFolder&) = delete;
   ResultFolder& operator=(const ResultFolder&) = delete;
   ~ResultFolder();
 
-  /// Adds names of files that write() will write. Throws RunError if the folder can't be written
-  /// to.
+  /// Announces more files that write() will write. Throws RunError if the folder is not writable.
   void add_results(const std::set<std::string>& more);
-  /// Keeps the result file `name` of an earlier sweep, because this sweep would write the same.
+  /// Keeps an earlier sweep's result file that this sweep reuses. Call it before add_results().
   void keep(const std::string& name) { kept_.insert(name); }
 
   /// Writes a result file. Any thread may call this. Throws RunError if the file can't be written.
@@ -62,13 +59,13 @@ class ResultFolder {
   void finish(std::string_view index, std::string_view points, std::string_view summary);
 
  private:
-  void begin();
+  void clear_earlier_sweep();
   void remove_result(const std::string& name) const;
 
   std::filesystem::path folder_;
   std::set<std::string> results_;
-  /// The hidden file that lists results to remove; it is locked as long as the sweep runs.
-  std::optional<LockedFile> note_;
+  /// The journal of results to remove. Its lock is held while the sweep runs.
+  std::optional<LockedFile> journal_;
   std::mutex mutex_;
   bool begun_{};
   std::set<std::string> earlier_;  ///< results that earlier sweeps may have left in the folder

@@ -26,70 +26,71 @@ constexpr const char* kSummary = "summary.json";
 Json json_of(const std::string& text, const std::string& path) {
   // The last argument allows comments, which configs may have.
   Json all = Json::parse(text, nullptr, false, true);
-  if (all.is_discarded()) throw UsageError(fmt::format("{}: is no whole JSON file", path));
+  if (all.is_discarded()) throw UsageError(fmt::format("{}: is truncated or not valid JSON", path));
   return all;
 }
 
-UsageError was_edited(const std::string& path, std::string_view pointer, std::string_view what) {
+UsageError edited_file_error(const std::string& path, std::string_view pointer,
+                             std::string_view what) {
   return UsageError(
       fmt::format("{}: was edited since shardsim wrote it: {} {}", path, pointer, what));
 }
 
 struct ValueType {
   bool (Json::*has)() const noexcept;
-  const char* words;
+  const char* name;
 };
-constexpr ValueType kAnObject{&Json::is_object, "an object"};
-constexpr ValueType kAList{&Json::is_array, "a list"};
-constexpr ValueType kAString{&Json::is_string, "a string"};
-constexpr ValueType kAWholeNumber{&Json::is_number_unsigned, "a whole number"};
-constexpr ValueType kTrueOrFalse{&Json::is_boolean, "true or false"};
+constexpr ValueType kObjectType{&Json::is_object, "an object"};
+constexpr ValueType kListType{&Json::is_array, "a list"};
+constexpr ValueType kStringType{&Json::is_string, "a string"};
+constexpr ValueType kUnsignedType{&Json::is_number_unsigned, "a whole number"};
+constexpr ValueType kBoolType{&Json::is_boolean, "true or false"};
 
-/// A value of a result or a summary on which commands rely.
+/// A member of a result or a summary that commands rely on.
 struct StoredValue {
-  std::string_view pointer;  ///< a * stands for each element or member
+  std::string_view pointer;  ///< * matches every element or member
   ValueType type;
-  bool needed{};  ///< what surrounds it has it in all versions
+  bool required{};  ///< if its parent exists; in all released versions
 };
 constexpr auto kStoredValues = std::to_array<StoredValue>({
-    {"/shardsim", kAString},
-    {"/model", kAWholeNumber},
-    {"/seed", kAWholeNumber},
-    {"/name", kAString},
-    {"/question", kAString},
-    {"/answer", kAString},
-    {"/config", kAnObject},
-    {"/metrics", kAnObject},
-    {"/run", kAnObject},
-    {"/run/config_folder", kAString},
-    {"/set", kAList},
-    {"/set/*", kAString},
-    {"/expect", kAList},
-    {"/expect/*", kAnObject},
-    {"/expect/*/text", kAString, true},
-    {"/expect/*/metric", kAString, true},
-    {"/expect/*/passed", kTrueOrFalse, true},
-    {"/points", kAList},
-    {"/points/*", kAnObject},
-    {"/points/*/file", kAString, true},
-    {"/points/*/values", kAnObject, true},
-    {"/points/*/seed", kAWholeNumber, true},
-    {"/points/*/metrics", kAnObject, true},
-    {"/compared", kAList},
-    {"/compared/*", kAnObject},
-    {"/compared/*/values", kAnObject, true},
-    {"/compared/*/runs", kAWholeNumber},
-    {"/compared/*/metrics", kAnObject, true},
-    {"/compared/*/metrics/*", kAnObject},
+    {"/shardsim", kStringType},
+    {"/model", kUnsignedType},
+    {"/seed", kUnsignedType},
+    {"/name", kStringType},
+    {"/question", kStringType},
+    {"/answer", kStringType},
+    {"/config", kObjectType},
+    {"/metrics", kObjectType},
+    {"/run", kObjectType},
+    {"/run/config_folder", kStringType},
+    {"/set", kListType},
+    {"/set/*", kStringType},
+    {"/expect", kListType},
+    {"/expect/*", kObjectType},
+    {"/expect/*/text", kStringType, true},
+    {"/expect/*/metric", kStringType, true},
+    {"/expect/*/passed", kBoolType, true},
+    {"/points", kListType},
+    {"/points/*", kObjectType},
+    {"/points/*/file", kStringType, true},
+    {"/points/*/values", kObjectType, true},
+    {"/points/*/seed", kUnsignedType, true},
+    {"/points/*/metrics", kObjectType, true},
+    {"/compared", kListType},
+    {"/compared/*", kObjectType},
+    {"/compared/*/values", kObjectType, true},
+    {"/compared/*/runs", kUnsignedType},
+    {"/compared/*/metrics", kObjectType, true},
+    {"/compared/*/metrics/*", kObjectType},
 });
 
-/// Throws UsageError if a value is wrong that the `rest` of the pointer leads to from `json`, which
-/// stands `at` that place in the file.
+/// Throws UsageError if the value at the pointer `rest` below `json` has the wrong type, or is
+/// required and missing. `at` is the pointer of `json` in the file.
 void check_stored(const Json& json, const std::string& at, std::string_view rest,
                   const StoredValue& value, const std::string& path) {
   if (rest.empty()) {
     if ((json.*value.type.has)()) return;
-    throw was_edited(path, at, fmt::format("must be {}", value.type.words));
+    throw edited_file_error(path, at, fmt::format("must be {}", value.type.name));
   }
   const std::string step{rest.substr(1, rest.find('/', 1) - 1)};
   rest.remove_prefix(step.size() + 1);
@@ -99,8 +100,8 @@ void check_stored(const Json& json, const std::string& at, std::string_view rest
     }
   } else if (json.contains(step)) {
     check_stored(json[step], at + "/" + step, rest, value, path);
-  } else if (rest.empty() && value.needed) {
-    throw was_edited(path, at + "/" + step, "is missing");
+  } else if (rest.empty() && value.required) {
+    throw edited_file_error(path, at + "/" + step, "is missing");
   }
 }
 
@@ -111,8 +112,8 @@ void check_stored(const Json& all, const std::string& path) {
 Json json_of_result(const std::string& text, const std::string& path) {
   Json all = json_of(text, path);
   if (!all.contains("config") || !all.contains("metrics") || !all.contains("shardsim")) {
-    throw UsageError(fmt::format(
-        "{}: is no result; \"shardsim run\" makes one of a config, a file or a folder", path));
+    throw UsageError(
+        fmt::format("{}: is not a result file; \"shardsim run\" creates one from a config", path));
   }
   check_stored(all, path);
   return all;
@@ -122,7 +123,7 @@ Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
   try {
     return metrics.batches();
   } catch (const UsageError& e) {
-    throw was_edited(path, e.problems().front().setting, e.problems().front().what);
+    throw edited_file_error(path, e.problems().front().setting, e.problems().front().what);
   }
 }
 
@@ -151,15 +152,14 @@ StoredResults read_result(const std::string& path) {
 StoredResults read_sweep(const std::string& folder) {
   const std::string summary = (std::filesystem::path{folder} / kSummary).string();
   if (!is_sweep_folder(folder)) {
-    throw UsageError(
-        fmt::format("{}: there is no summary.json; a sweep that ended has one", folder));
+    throw UsageError(fmt::format("{}: has no summary.json, so it is not a finished sweep", folder));
   }
   std::string text = read_whole(summary);
   auto json = std::make_shared<Json>(json_of(text, summary));
   StoredResults read{.path = folder, .text = std::move(text), .json = std::move(json)};
   const Json& all = *read.json;
   check_stored(all, summary);
-  if (!all.contains("points")) throw was_edited(summary, "/points", "is missing");
+  if (!all.contains("points")) throw edited_file_error(summary, "/points", "is missing");
   for (const Json& point : all.at("points")) {
     RunRecord& run = read.runs.emplace_back();
     Numbers numbers;

@@ -16,10 +16,10 @@ namespace shardsim {
 struct StoredResults {
   std::string path;  ///< as the user wrote it
   std::string text;  ///< the whole result file, or the sweep's summary.json
-  /// The same as JSON, without the metrics of a single result.
+  /// `text` parsed, without the metrics of a single result.
   std::shared_ptr<const nlohmann::ordered_json> json;
   RunMetrics metrics{};  ///< of a single result
-  bool edited{};         ///< those metrics are not the text that shardsim wrote
+  bool edited{};         ///< the metrics do not match the result's `metrics_hash`
   /// The runs of a sweep have only the metrics that its summary lists. RunRecord::file is a path.
   std::vector<RunRecord> runs{};
 };

@@ -18,83 +18,84 @@ namespace shardsim {
 namespace {
 
 /// A placeholder in the text of an answer, such as {1} or {METRIC with ring}.
-struct Slot {
+struct AnswerPlaceholder {
   std::string_view text;  ///< the placeholder with its braces
-  /// The index of the expectation whose figure is shown; if none, that of `metric` is.
+  /// The index of the expectation whose measured value is shown; nullopt to show `metric`.
   std::optional<std::size_t> expectation;
   std::string metric;
   std::vector<std::string> with;
 };
 
-Slot slot_of(std::string_view text) {
-  Slot slot{.text = text, .expectation = {}, .metric = {}, .with = {}};
+AnswerPlaceholder parse_placeholder(std::string_view text) {
+  AnswerPlaceholder placeholder{.text = text, .expectation = {}, .metric = {}, .with = {}};
   std::string_view inner = trimmed(text.substr(1, text.size() - 2));
   std::size_t number = 0;
   const auto [end, error] = std::from_chars(inner.data(), inner.data() + inner.size(), number);
   if (error == std::errc{} && end == inner.data() + inner.size()) {
-    slot.expectation = number;
-    return slot;
+    placeholder.expectation = number;
+    return placeholder;
   }
   constexpr std::string_view kWith = " with ";
   const std::size_t with = inner.find(kWith);
-  slot.metric = shown_name(trimmed(inner.substr(0, with)));
-  if (with == std::string_view::npos) return slot;
+  placeholder.metric = shown_name(trimmed(inner.substr(0, with)));
+  if (with == std::string_view::npos) return placeholder;
   inner.remove_prefix(with + kWith.size());
   while (!inner.empty()) {
     const std::size_t comma = std::min(inner.find(','), inner.size());
-    slot.with.emplace_back(trimmed(inner.substr(0, comma)));
+    placeholder.with.emplace_back(trimmed(inner.substr(0, comma)));
     inner.remove_prefix(std::min(comma + 1, inner.size()));
   }
-  return slot;
+  return placeholder;
 }
 
-std::vector<Slot> slots_of(std::string_view text) {
-  std::vector<Slot> slots;
+std::vector<AnswerPlaceholder> placeholders_in(std::string_view text) {
+  std::vector<AnswerPlaceholder> placeholders;
   for (std::size_t at = 0; (at = text.find('{', at)) != std::string_view::npos;) {
     const std::size_t end = text.find('}', at);
     if (end == std::string_view::npos) break;
-    slots.push_back(slot_of(text.substr(at, end - at + 1)));
+    placeholders.push_back(parse_placeholder(text.substr(at, end - at + 1)));
     at = end;
   }
-  return slots;
+  return placeholders;
 }
 
-/// Whether a point's values include one that users write as `word`. That is "ring" for a strategy,
-/// and "nodes 20" for the value of /cluster/nodes. For a value with settings of its own, the first
-/// word is enough.
-bool has(const Selection& values, const std::string& word) {
+/// Whether a point has the value that users write as `word`: "ring" for a strategy, "nodes 20" for
+/// /cluster/nodes. An object also matches by its first member alone.
+bool point_has_value(const Selection& values, const std::string& word) {
   return std::ranges::any_of(values, [&](const auto& value) {
     const std::string text = value_text(value.second);
     const std::string setting = value.first.substr(value.first.rfind('/') + 1);
     return text == word || text.starts_with(word + ", ") || setting + " " + text == word;
   });
 }
-bool has_all(const Selection& values, const std::vector<std::string>& words) {
-  return std::ranges::all_of(words, [&](const std::string& w) { return has(values, w); });
+bool point_has_values(const Selection& values, const std::vector<std::string>& words) {
+  return std::ranges::all_of(words,
+                             [&](const std::string& w) { return point_has_value(values, w); });
 }
 
-/// The figure as a sentence shows it: a whole number has no decimals.
-std::string figure_text(const std::string& metric, const Estimate& figure) {
-  std::string text = format_estimate(metric, figure);
+/// Like format_estimate(), but an exact integer has no decimals.
+std::string estimate_in_sentence(const std::string& metric, const Estimate& estimate) {
+  std::string text = format_estimate(metric, estimate);
   const std::size_t point = text.find('.');
   const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
-  const bool whole = figure.value == std::floor(figure.value) && point != std::string::npos &&
+  const bool whole = estimate.value == std::floor(estimate.value) && point != std::string::npos &&
                      text.find_first_not_of('0', point + 1) >= end;
   return whole && text.find("±") == std::string::npos ? text.erase(point, end - point) : text;
 }
 
-std::string figure_at(const Slot& slot, std::span<const PointRuns> points, double alpha) {
-  std::vector<Estimate> figures;
+std::string metric_in_sentence(const AnswerPlaceholder& placeholder,
+                               std::span<const PointRuns> points, double alpha) {
+  std::vector<Estimate> means;
   for (const PointRuns& p : points) {
-    if (!has_all(p.values, slot.with)) continue;
-    const Series series = p.series(slot.metric);
-    if (!series.values.empty()) figures.push_back(mean_of(series, alpha));
+    if (!point_has_values(p.values, placeholder.with)) continue;
+    const Series series = p.series(placeholder.metric);
+    if (!series.values.empty()) means.push_back(mean_of(series, alpha));
   }
-  if (figures.empty()) return "?";
-  const auto [least, most] = std::ranges::minmax_element(figures, {}, &Estimate::value);
-  const std::string from = figure_text(slot.metric, {.value = least->value});
-  const std::string to = figure_text(slot.metric, {.value = most->value});
-  if (figures.size() == 1) return figure_text(slot.metric, *most);
+  if (means.empty()) return "?";
+  const auto [min, max] = std::ranges::minmax_element(means, {}, &Estimate::value);
+  const std::string from = estimate_in_sentence(placeholder.metric, {.value = min->value});
+  const std::string to = estimate_in_sentence(placeholder.metric, {.value = max->value});
+  if (means.size() == 1) return estimate_in_sentence(placeholder.metric, *max);
   return from == to ? to : from + " to " + to;
 }
 
@@ -102,7 +103,7 @@ std::string figure_at(const Slot& slot, std::span<const PointRuns> points, doubl
 
 std::vector<std::string> AnswerTemplate::metrics() const {
   std::vector<std::string> metrics;
-  for (const Slot& s : slots_of(text_)) {
+  for (const AnswerPlaceholder& s : placeholders_in(text_)) {
     if (!s.expectation) metrics.push_back(s.metric);
   }
   return metrics;
@@ -110,23 +111,25 @@ std::vector<std::string> AnswerTemplate::metrics() const {
 
 std::vector<std::string> AnswerTemplate::objections(std::size_t expectations,
                                                     std::span<const Selection> points) const {
-  std::vector<std::string> wrong;
-  for (const Slot& s : slots_of(text_)) {
+  std::vector<std::string> errors;
+  for (const AnswerPlaceholder& s : placeholders_in(text_)) {
     if (s.expectation && *s.expectation >= expectations) {
-      wrong.push_back(
-          fmt::format("{} is no expectation: there are {}, counted from 0", s.text, expectations));
+      errors.push_back(
+          fmt::format("{} is out of range: the config has {} expectations, numbered from 0", s.text,
+                      expectations));
     }
-    const auto somewhere = [&](const std::vector<std::string>& words) {
-      return std::ranges::any_of(points, [&](const Selection& p) { return has_all(p, words); });
+    const auto any_point_has = [&](const std::vector<std::string>& words) {
+      return std::ranges::any_of(points,
+                                 [&](const Selection& p) { return point_has_values(p, words); });
     };
-    if (s.with.empty() || somewhere(s.with)) continue;
+    if (s.with.empty() || any_point_has(s.with)) continue;
     const auto unknown =
-        std::ranges::find_if(s.with, [&](const std::string& w) { return !somewhere({w}); });
-    wrong.push_back(unknown == s.with.end()
-                        ? fmt::format("{}: no point has all these values together", s.text)
-                        : fmt::format("{}: no point of the sweep has \"{}\"", s.text, *unknown));
+        std::ranges::find_if(s.with, [&](const std::string& w) { return !any_point_has({w}); });
+    errors.push_back(unknown == s.with.end()
+                         ? fmt::format("{}: no point has all these values together", s.text)
+                         : fmt::format("{}: no point of the sweep has \"{}\"", s.text, *unknown));
   }
-  return wrong;
+  return errors;
 }
 
 std::string AnswerTemplate::filled(std::span<const Verdict> verdicts,
@@ -134,17 +137,18 @@ std::string AnswerTemplate::filled(std::span<const Verdict> verdicts,
   const std::vector<PointRuns> points = group_by_point(runs);
   if (points.empty() || !std::ranges::all_of(verdicts, &Verdict::passed)) return {};
   std::string text = text_;
-  const std::vector<Slot> slots = slots_of(text_);
-  for (auto slot = slots.rbegin(); slot != slots.rend(); ++slot) {
-    std::string figure;
-    if (!slot->expectation) {
-      figure = figure_at(*slot, points, alpha);
-    } else if (*slot->expectation < verdicts.size()) {
-      const Verdict& v = verdicts[*slot->expectation];
-      figure = figure_text(v.ratio ? "" : v.metric, {v.measured, v.within});
+  const std::vector<AnswerPlaceholder> placeholders = placeholders_in(text_);
+  for (auto placeholder = placeholders.rbegin(); placeholder != placeholders.rend();
+       ++placeholder) {
+    std::string value;
+    if (!placeholder->expectation) {
+      value = metric_in_sentence(*placeholder, points, alpha);
+    } else if (*placeholder->expectation < verdicts.size()) {
+      const Verdict& v = verdicts[*placeholder->expectation];
+      value = estimate_in_sentence(v.ratio ? "" : v.metric, {v.measured, v.within});
     }
-    text.replace(static_cast<std::size_t>(slot->text.data() - text_.data()), slot->text.size(),
-                 figure);
+    text.replace(static_cast<std::size_t>(placeholder->text.data() - text_.data()),
+                 placeholder->text.size(), value);
   }
   return text;
 }

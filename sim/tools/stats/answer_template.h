@@ -9,14 +9,14 @@
 
 namespace shardsim {
 
-/// The text of a config's `answer`, in which placeholders stand for figures:
+/// A config's `answer`: a text with placeholders for measured values.
 ///
 ///   "Reading one replica cuts the load to {1}, and no placement can be below {hotspot.node.best}."
 ///
-/// `{1}` is the metric or ratio that the second expectation has measured (they count from 0).
-/// `{METRIC with A, B}` is a metric at the points that have the values A and B, written as in
-/// tables ("ring", "nodes 20"). Without "with" it is the metric at all points. If the figures of
-/// several points differ, the text shows their range.
+/// `{1}` is the value or ratio that the second expectation measured (they count from 0). `{METRIC
+/// with A, B}` is a metric at the points with the values A and B, written as in tables ("ring",
+/// "nodes 20"). Without "with", it covers all points. Several points with different values give a
+/// range.
 class AnswerTemplate {
  public:
   AnswerTemplate() = default;
@@ -25,8 +25,8 @@ class AnswerTemplate {
   bool empty() const { return text_.empty(); }
   /// The metrics that the placeholders name, as JSON pointers.
   std::vector<std::string> metrics() const;
-  /// Error messages about the text. `expectations` is how many the config has, and `points` are the
-  /// values of its points.
+  /// Error messages for invalid placeholders, given the number of the config's expectations and the
+  /// swept values of its points.
   std::vector<std::string> objections(std::size_t expectations,
                                       std::span<const Selection> points) const;
   /// The text with values in place of the placeholders. Empty if an expectation failed or nothing

@@ -45,7 +45,7 @@ Series PointRuns::series(const std::string& name) const {
   if (s.values.size() > 1 && follows_placement(metric))
     s.foreseen = runs.front()->predicted_imbalance;
   if (s.values.size() > 1 && metric == kMaxThroughput) {
-    // The most loaded node limits the throughput.
+    // The most loaded node limits the throughput, so the control variate is 1 / imbalance.
     for (const double skew : runs.front()->predicted_imbalance) s.foreseen.push_back(1 / skew);
   }
   const Batches& batches = runs.front()->batches;

@@ -15,12 +15,12 @@ namespace shardsim {
 
 namespace {
 
-// Boost must not compute in long double, whose precision depends on the processor. The same seeds
-// must give the same answer everywhere.
-using InDouble = boost::math::policies::policy<boost::math::policies::promote_double<false>>;
-using StudentsT = boost::math::students_t_distribution<double, InDouble>;
-using Binomial = boost::math::binomial_distribution<double, InDouble>;
-using Hypergeometric = boost::math::hypergeometric_distribution<double, InDouble>;
+// The precision of long double depends on the CPU. Without it, results are bit-identical on all
+// machines.
+using NoLongDouble = boost::math::policies::policy<boost::math::policies::promote_double<false>>;
+using StudentsT = boost::math::students_t_distribution<double, NoLongDouble>;
+using Binomial = boost::math::binomial_distribution<double, NoLongDouble>;
+using Hypergeometric = boost::math::hypergeometric_distribution<double, NoLongDouble>;
 
 constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
@@ -28,17 +28,17 @@ double mean(std::span<const double> x) {
   return std::accumulate(x.begin(), x.end(), 0.0) / static_cast<double>(x.size());
 }
 
-/// A mean, and how far each run is from it, which gives the variance of the mean.
-struct Parts {
+/// A mean with the residuals from which its variance follows.
+struct MeanResiduals {
   double value{};
-  /// The deviation of each run, or of each batch of a single run; their sum is 0.
+  /// The residual of each run, or of each batch of a single run; they sum to 0.
   std::vector<double> runs;
-  /// The deviation of the prediction for each seed; empty without a prediction.
-  std::vector<double> foreseen;
+  /// The residual of the control variate for each seed; empty if there is none.
+  std::vector<double> predicted;
 };
 
-Parts parts_of(const Series& s) {
-  Parts p{.value = mean(s.values), .runs = s.values, .foreseen = s.foreseen};
+MeanResiduals residuals_of(const Series& s) {
+  MeanResiduals p{.value = mean(s.values), .runs = s.values, .predicted = s.foreseen};
   const std::size_t n = s.values.size();
   if (n == 1 && !s.batches.empty()) {
     p.runs = s.batches;
@@ -50,22 +50,22 @@ Parts parts_of(const Series& s) {
   const double all = known > 0 ? mean(s.foreseen) : 0;
   if (!(known > 0) || !(all > 0)) {
     for (double& x : p.runs) x -= p.value;
-    p.foreseen.clear();
+    p.predicted.clear();
     return p;
   }
   const double ratio = p.value / known;
   for (std::size_t i = 0; i < n; ++i) p.runs[i] -= ratio * s.foreseen[i];
-  for (double& x : p.foreseen) x = ratio * (x - all);
+  for (double& x : p.predicted) x = ratio * (x - all);
   p.value = ratio * all;
   return p;
 }
 
-/// The difference `a` - `times` * `b` of two means, with the deviations of each run.
-Parts minus(Parts a, const Parts& b, double times) {
+/// `a` - `times` * `b`, with the residuals subtracted run by run.
+MeanResiduals paired_difference(MeanResiduals a, const MeanResiduals& b, double times) {
   a.value -= times * b.value;
   for (std::size_t i = 0; i < a.runs.size(); ++i) a.runs[i] -= times * b.runs[i];
-  a.foreseen.resize(std::max(a.foreseen.size(), b.foreseen.size()));
-  for (std::size_t i = 0; i < b.foreseen.size(); ++i) a.foreseen[i] -= times * b.foreseen[i];
+  a.predicted.resize(std::max(a.predicted.size(), b.predicted.size()));
+  for (std::size_t i = 0; i < b.predicted.size(); ++i) a.predicted[i] -= times * b.predicted[i];
   return a;
 }
 
@@ -76,97 +76,98 @@ double variance_of_mean(std::span<const double> deviations) {
   return n < 2 ? 0 : squares / (n - 1) / n;
 }
 
-struct Error {
+struct ErrorOfMean {
   double standard{};
   double freedom{};  ///< degrees of freedom, by Satterthwaite (Biometrics Bulletin, 1946)
 };
 
-Error error_of(const Parts& p) {
+ErrorOfMean error_of_mean(const MeanResiduals& p) {
   const auto n = static_cast<double>(p.runs.size());
-  const auto m = static_cast<double>(p.foreseen.size());
+  const auto m = static_cast<double>(p.predicted.size());
   const double runs = variance_of_mean(p.runs);
-  const double foreseen = variance_of_mean(p.foreseen);
-  const double both = runs + foreseen;
-  if (!(foreseen > 0)) return {std::sqrt(both), n - 1};
+  const double predicted = variance_of_mean(p.predicted);
+  const double both = runs + predicted;
+  if (!(predicted > 0)) return {std::sqrt(both), n - 1};
   const double freedom =
-      both * both / (runs * runs / (n - 1) + foreseen * foreseen / std::max(m - 1, 1.0));
+      both * both / (runs * runs / (n - 1) + predicted * predicted / std::max(m - 1, 1.0));
   return {std::sqrt(both), freedom};
 }
 
-/// The error of `a` - `times` * `b` if the two are independent (Welch, Biometrika, 1947).
+/// The standard error of `a` - `times` * `b` for independent means (Welch, Biometrika, 1947).
 ///
-/// Welch's degrees of freedom are an estimate. After 4 runs against 12, it is so often too high
-/// that 7 to 10 of 100 comparisons of several metrics find a difference where there is none. Those
-/// of the shorter side are always safe, but miss much. Their geometric mean keeps to 5 of 100.
-Error error_of_difference(const Error& a, const Error& b, double times) {
+/// Welch's degrees of freedom are an estimate. With 4 runs against 12 it is often too high, and 7%
+/// to 10% of comparisons over several metrics are false positives. The degrees of freedom of the
+/// smaller sample are safe but lose power. The geometric mean of both holds the 5% level.
+ErrorOfMean welch_error(const ErrorOfMean& a, const ErrorOfMean& b, double times) {
   const double one = a.standard * a.standard;
   const double other = times * times * b.standard * b.standard;
   const double both = one + other;
-  const double fewest = std::min(a.freedom, b.freedom);
-  if (both == 0) return {0, fewest};
+  const double min_freedom = std::min(a.freedom, b.freedom);
+  if (both == 0) return {0, min_freedom};
   const double welch = both * both / (one * one / a.freedom + other * other / b.freedom);
-  return {std::sqrt(both), std::sqrt(welch * fewest)};
+  return {std::sqrt(both), std::sqrt(welch * min_freedom)};
 }
 
-double half_width(const Error& error, double alpha) {
+double half_width(const ErrorOfMean& error, double alpha) {
   const StudentsT t{error.freedom};
   return boost::math::quantile(boost::math::complement(t, alpha / 2)) * error.standard;
 }
 
-Estimate figure_of(const Parts& p, double alpha) {
-  Estimate f{.value = p.value};
-  if (p.runs.size() >= 2) f.within = half_width(error_of(p), alpha);
-  return f;
+Estimate estimate_from_residuals(const MeanResiduals& p, double alpha) {
+  Estimate e{.value = p.value};
+  if (p.runs.size() >= 2) e.within = half_width(error_of_mean(p), alpha);
+  return e;
 }
 
-bool finite(const Series& s) {
+bool all_values_finite(const Series& s) {
   return !s.values.empty() &&
          std::ranges::all_of(s.values, [](double x) { return std::isfinite(x); });
 }
 
-/// Whether the n-th runs of both points met the same requests and failures.
-bool in_pairs(const Series& a, const Series& b) {
+/// Whether the n-th runs of both points had the same seed, and so the same requests and faults.
+bool has_paired_runs(const Series& a, const Series& b) {
   return a.values.size() == b.values.size() && a.seeds == b.seeds &&
          (a.values.size() > 1 || a.batches.size() == b.batches.size());
 }
 
-/// The difference `a` - `times` * `b` of two means, and its error.
+/// The difference `a` - `times` * `b` of two means, with its standard error.
 struct MeanDifference {
   double value{};
-  Error error;
+  ErrorOfMean error;
 };
 
-/// Nullopt if the runs can't tell how uncertain the difference is. The batches of a single run
-/// don't tell how much runs under other seeds differ, so it is compared with another single run
-/// only.
-std::optional<MeanDifference> difference(const Series& a, const Series& b, double times) {
-  if (!finite(a) || !finite(b) || (a.values.size() == 1) != (b.values.size() == 1)) return {};
-  Parts one = parts_of(a);
-  const Parts other = parts_of(b);
+/// Nullopt if the standard error cannot be estimated. Batches say nothing about the variance
+/// between seeds, so a single run is compared only with another single run.
+std::optional<MeanDifference> mean_difference(const Series& a, const Series& b, double times) {
+  if (!all_values_finite(a) || !all_values_finite(b) ||
+      (a.values.size() == 1) != (b.values.size() == 1))
+    return {};
+  MeanResiduals one = residuals_of(a);
+  const MeanResiduals other = residuals_of(b);
   if (one.runs.size() < 2 || other.runs.size() < 2) return {};
-  if (in_pairs(a, b)) {
-    const Parts d = minus(std::move(one), other, times);
-    return MeanDifference{d.value, error_of(d)};
+  if (has_paired_runs(a, b)) {
+    const MeanResiduals d = paired_difference(std::move(one), other, times);
+    return MeanDifference{d.value, error_of_mean(d)};
   }
   return MeanDifference{one.value - times * other.value,
-                        error_of_difference(error_of(one), error_of(other), times)};
+                        welch_error(error_of_mean(one), error_of_mean(other), times)};
 }
 
 /// The p-value of the difference `a` - `times` * `b` of two means, by Student's t.
-double chance_of_means(const Series& a, const Series& b, double times) {
-  const auto d = difference(a, b, times);
+double t_test_p_value(const Series& a, const Series& b, double times) {
+  const auto d = mean_difference(a, b, times);
   if (!d) return 1;
   if (d->error.standard == 0) return d->value == 0 ? 1 : 0;
   const StudentsT t{d->error.freedom};
   return 2 * boost::math::cdf(boost::math::complement(t, std::abs(d->value) / d->error.standard));
 }
 
-bool positive(const Series& s) {
+bool all_values_positive(const Series& s) {
   const auto above_zero = [](double x) { return x > 0; };
   return std::ranges::all_of(s.values, above_zero) && std::ranges::all_of(s.batches, above_zero);
 }
 
-/// The logarithms of the values, each `times` as large.
+/// Replaces each value x by log(`times` * x).
 Series logarithms(Series s, double times) {
   s.foreseen.clear();
   for (std::vector<double>* all : {&s.values, &s.batches}) {
@@ -175,48 +176,48 @@ Series logarithms(Series s, double times) {
   return s;
 }
 
-std::ptrdiff_t runs_without_end(const Series& s) { return std::ranges::count(s.values, kInfinity); }
+std::ptrdiff_t infinite_runs(const Series& s) { return std::ranges::count(s.values, kInfinity); }
 
-/// Fisher's exact test: the p-value of the difference between `some` of `all` runs and `others` of
-/// `all_others`, which ran under other seeds.
-double chance_of_counts(std::ptrdiff_t some, std::size_t all, std::ptrdiff_t others,
-                        std::size_t all_others) {
+/// Fisher's exact test for an event that occurred in `some` of `all` runs at one point and in
+/// `others` of `all_others` independent runs at another.
+double fisher_p_value(std::ptrdiff_t some, std::size_t all, std::ptrdiff_t others,
+                      std::size_t all_others) {
   const auto seen = static_cast<unsigned>(some);
   const auto both = static_cast<unsigned>(some + others);
   const auto runs = static_cast<unsigned>(all + all_others);
-  const Hypergeometric by_chance{both, static_cast<unsigned>(all), runs};
-  const double measured = boost::math::pdf(by_chance, seen);
+  const Hypergeometric under_null{both, static_cast<unsigned>(all), runs};
+  const double measured = boost::math::pdf(under_null, seen);
   constexpr double kRounding = 1 + 1e-9;
-  double chance = 0;
-  const unsigned least = both > all_others ? both - static_cast<unsigned>(all_others) : 0;
-  for (unsigned k = least; k <= std::min(both, static_cast<unsigned>(all)); ++k) {
-    const double p = boost::math::pdf(by_chance, k);
-    if (p <= measured * kRounding) chance += p;
+  double p = 0;
+  const unsigned min_count = both > all_others ? both - static_cast<unsigned>(all_others) : 0;
+  for (unsigned k = min_count; k <= std::min(both, static_cast<unsigned>(all)); ++k) {
+    const double mass = boost::math::pdf(under_null, k);
+    if (mass <= measured * kRounding) p += mass;
   }
-  return std::min(1.0, chance);
+  return std::min(1.0, p);
 }
 
-/// The p-value of the difference between two points whose means say too little: a percentile is
-/// infinite in some runs, or the values only say whether something happened. The sign test (Dixon
-/// and Mood, JASA 1946) counts under how many seeds each of the two was higher. If the point that
-/// was lower more often is also infinite more often, the two signs contradict each other, and the
-/// points count as equal. If the seeds differ, only the numbers of such runs are compared.
-double chance_of_order(const Series& a, const Series& b, double times) {
+/// The p-value where means are useless, because some values are infinite or all are 0 or 1. The
+/// sign test (Dixon and Mood, JASA 1946) counts the seeds under which each point is higher. If the
+/// point that is usually lower is also infinite more often, the evidence conflicts and the p-value
+/// is 1. Unpaired runs get Fisher's test on the counts instead.
+double sign_test_p_value(const Series& a, const Series& b, double times) {
   const std::size_t runs = a.values.size();
   const auto unknown = [](double x) { return std::isnan(x); };
   if (runs < 2 || b.values.size() < 2 || std::ranges::any_of(a.values, unknown) ||
       std::ranges::any_of(b.values, unknown)) {
     return 1;
   }
-  const std::ptrdiff_t never = runs_without_end(a);
-  const std::ptrdiff_t other_never = runs_without_end(b);
+  const std::ptrdiff_t infinite = infinite_runs(a);
+  const std::ptrdiff_t other_infinite = infinite_runs(b);
   // One point is infinite in every run and the other in none: no test is needed.
-  const bool all = never == std::ssize(a.values) && other_never == 0;
-  if (all || (other_never == std::ssize(b.values) && never == 0)) return 0;
-  if (!in_pairs(a, b)) {
+  const bool all = infinite == std::ssize(a.values) && other_infinite == 0;
+  if (all || (other_infinite == std::ssize(b.values) && infinite == 0)) return 0;
+  if (!has_paired_runs(a, b)) {
     const bool share = a.share && b.share;
-    return chance_of_counts(share ? std::ranges::count(a.values, 1) : never, runs,
-                            share ? std::ranges::count(b.values, 1) : other_never, b.values.size());
+    return fisher_p_value(share ? std::ranges::count(a.values, 1) : infinite, runs,
+                          share ? std::ranges::count(b.values, 1) : other_infinite,
+                          b.values.size());
   }
   double higher = 0;
   double lower = 0;
@@ -224,51 +225,50 @@ double chance_of_order(const Series& a, const Series& b, double times) {
     higher += a.values[i] > times * b.values[i] ? 1 : 0;
     lower += a.values[i] < times * b.values[i] ? 1 : 0;
   }
-  const std::ptrdiff_t more = never - other_never;
+  const std::ptrdiff_t more = infinite - other_infinite;
   if (more > 0 ? higher < lower : more < 0 && lower < higher) return 1;
   const Binomial even{higher + lower, 0.5};
   return std::min(1.0, 2 * boost::math::cdf(even, std::min(higher, lower)));
 }
 
-/// A share of the runs with its interval.
-Estimate share_of(const Series& s, double alpha) {
+/// The share of the runs with the value 1, and its exact binomial confidence interval.
+Estimate clopper_pearson(const Series& s, double alpha) {
   const auto runs = static_cast<double>(s.values.size());
   const auto happened = static_cast<double>(std::ranges::count(s.values, 1));
-  Estimate f{.value = happened / runs};
-  f.low = Binomial::find_lower_bound_on_p(runs, happened, alpha / 2);
-  f.high = Binomial::find_upper_bound_on_p(runs, happened, alpha / 2);
-  f.within = (f.high - f.low) / 2;
-  return f;
+  Estimate e{.value = happened / runs};
+  e.low = Binomial::find_lower_bound_on_p(runs, happened, alpha / 2);
+  e.high = Binomial::find_upper_bound_on_p(runs, happened, alpha / 2);
+  e.within = (e.high - e.low) / 2;
+  return e;
 }
 
-/// Two of the compared points, by their indices, and how sure it is that they differ.
-struct Pair {
+/// The significance test of two points, given by their indices.
+struct PairTest {
   std::size_t a{};
   std::size_t b{};
-  double chance{};  ///< the p-value of their difference; see p_value()
+  double p{};  ///< the p-value of their difference; see p_value()
   bool differs{};
 };
 
-/// Compares all pairs of points; the surest difference comes first.
-std::vector<Pair> compared(std::span<const Series> points, double alpha) {
-  std::vector<Pair> pairs;
+/// Tests all pairs of points with Holm's correction. The result is sorted by p-value.
+std::vector<PairTest> holm_tests(std::span<const Series> points, double alpha) {
+  std::vector<PairTest> pairs;
   for (std::size_t b = 0; b < points.size(); ++b) {
     for (std::size_t a = 0; a < b; ++a) pairs.push_back({a, b, p_value(points[a], points[b])});
   }
-  std::ranges::stable_sort(pairs, std::less{}, &Pair::chance);
+  std::ranges::stable_sort(pairs, std::less{}, &PairTest::p);
   for (std::size_t i = 0; i < pairs.size(); ++i) {
-    pairs[i].differs = pairs[i].chance <= alpha / static_cast<double>(pairs.size() - i);
+    pairs[i].differs = pairs[i].p <= alpha / static_cast<double>(pairs.size() - i);
     if (!pairs[i].differs) break;
   }
   return pairs;
 }
 
-/// Sets of points that can't be told apart. A set has a flag for each point, which is true if the
-/// point belongs to it.
-using Sets = std::vector<std::vector<bool>>;
+/// Sets of points without a significant difference, one per letter. A set has a membership flag for
+/// each point.
+using LetterSets = std::vector<std::vector<bool>>;
 
-/// Removes each set that is a part of another one.
-void absorb(Sets& sets) {
+void remove_subsets(LetterSets& sets) {
   const auto within = [](const std::vector<bool>& small, const std::vector<bool>& large) {
     for (std::size_t i = 0; i < small.size(); ++i) {
       if (small[i] && !large[i]) return false;
@@ -292,75 +292,77 @@ void absorb(Sets& sets) {
 
 Estimate mean_of(const Series& s, double alpha) {
   if (s.values.empty()) return {};
-  if (!finite(s)) return {.value = mean(s.values)};
-  return s.share ? share_of(s, alpha) : figure_of(parts_of(s), alpha);
+  if (!all_values_finite(s)) return {.value = mean(s.values)};
+  return s.share ? clopper_pearson(s, alpha) : estimate_from_residuals(residuals_of(s), alpha);
 }
 
 Estimate difference_of(const Series& a, const Series& b, double alpha) {
-  Estimate f{.value = mean_of(a, 1).value - mean_of(b, 1).value};
-  if (const auto d = difference(a, b, 1)) f = {d->value, half_width(d->error, alpha)};
-  return f;
+  Estimate e{.value = mean_of(a, 1).value - mean_of(b, 1).value};
+  if (const auto d = mean_difference(a, b, 1)) e = {d->value, half_width(d->error, alpha)};
+  return e;
 }
 
 Estimate ratio_of(const Series& a, const Series& b, double alpha) {
   const double other = mean_of(b, 1).value;
-  Estimate f{.value = mean_of(a, 1).value / other};
-  if (!std::isfinite(f.value)) return f;
-  if (const auto off = difference(a, b, f.value)) {
-    f.within = half_width(off->error, alpha) / std::abs(other);
+  Estimate e{.value = mean_of(a, 1).value / other};
+  if (!std::isfinite(e.value)) return e;
+  if (const auto off = mean_difference(a, b, e.value)) {
+    e.within = half_width(off->error, alpha) / std::abs(other);
   }
-  return f;
+  return e;
 }
 
 double p_value(const Series& a, const Series& b, double times) {
-  if (!finite(a) || !finite(b) || a.share) return chance_of_order(a, b, times);
-  const double chance = chance_of_means(a, b, times);
-  if (in_pairs(a, b) || !positive(a) || !positive(b) || !(times > 0)) return chance;
-  return std::max(chance, chance_of_means(logarithms(a, 1), logarithms(b, times), 1));
+  if (!all_values_finite(a) || !all_values_finite(b) || a.share)
+    return sign_test_p_value(a, b, times);
+  const double p = t_test_p_value(a, b, times);
+  if (has_paired_runs(a, b) || !all_values_positive(a) || !all_values_positive(b) || !(times > 0))
+    return p;
+  return std::max(p, t_test_p_value(logarithms(a, 1), logarithms(b, times), 1));
 }
 
 RatioInterval ratio_interval(const Series& a, const Series& b, double alpha) {
   const double ratio = mean_of(a, 1).value / mean_of(b, 1).value;
-  if (!(ratio > 0) || !std::isfinite(ratio) || !difference(a, b, ratio)) return {};
-  const auto ruled_out = [&](double times) { return p_value(a, b, times) <= alpha; };
-  // Looks between a ratio that is ruled out and one that is not.
+  if (!(ratio > 0) || !std::isfinite(ratio) || !mean_difference(a, b, ratio)) return {};
+  const auto rejected = [&](double times) { return p_value(a, b, times) <= alpha; };
+  // Bisects between a rejected ratio and an accepted one.
   const auto end = [&](double out, double in) {
     constexpr int kSteps = 30;
     for (int i = 0; i < kSteps; ++i) {
       const double middle = (out + in) / 2;
-      (ruled_out(middle) ? out : in) = middle;
+      (rejected(middle) ? out : in) = middle;
     }
     return in;
   };
-  RatioInterval r{.low = ruled_out(0) ? end(0, ratio) : 0, .high = kInfinity};
-  constexpr double kLargest = 1e6;
-  for (double factor = 2; factor < kLargest; factor *= 2) {
-    if (!ruled_out(factor * ratio)) continue;
+  RatioInterval r{.low = rejected(0) ? end(0, ratio) : 0, .high = kInfinity};
+  constexpr double kMaxFactor = 1e6;
+  for (double factor = 2; factor < kMaxFactor; factor *= 2) {
+    if (!rejected(factor * ratio)) continue;
     r.high = end(factor * ratio, factor / 2 * ratio);
     break;
   }
   return r;
 }
 
-double p_value_threshold(std::vector<double> chances, double alpha) {
-  std::ranges::sort(chances);
-  const double each = alpha / static_cast<double>(std::max<std::size_t>(1, chances.size()));
-  for (std::size_t i = chances.size(); i-- > 0;) {
-    const double most = each * static_cast<double>(i + 1);
-    if (chances[i] <= most) return most;
+double p_value_threshold(std::vector<double> p_values, double alpha) {
+  std::ranges::sort(p_values);
+  const double each = alpha / static_cast<double>(std::max<std::size_t>(1, p_values.size()));
+  for (std::size_t i = p_values.size(); i-- > 0;) {
+    const double threshold = each * static_cast<double>(i + 1);
+    if (p_values[i] <= threshold) return threshold;
   }
   return each;
 }
 
 std::vector<std::string> significance_letters(std::span<const Series> points, double alpha) {
   std::vector<std::string> letters(points.size());
-  constexpr std::size_t kMost = 26;
-  if (points.size() < 2 || points.size() > kMost) return letters;
+  constexpr std::size_t kMaxLetters = 26;
+  if (points.size() < 2 || points.size() > kMaxLetters) return letters;
   for (const Series& s : points) {
     if (s.values.size() < 2) return letters;
   }
-  Sets sets{std::vector<bool>(points.size(), true)};
-  for (const Pair& pair : compared(points, alpha)) {
+  LetterSets sets{std::vector<bool>(points.size(), true)};
+  for (const PairTest& pair : holm_tests(points, alpha)) {
     if (!pair.differs) break;
     for (std::size_t i = sets.size(); i-- > 0;) {
       if (!sets[i][pair.a] || !sets[i][pair.b]) continue;
@@ -368,24 +370,24 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
       sets[i][pair.a] = false;
       sets.back()[pair.b] = false;
     }
-    absorb(sets);
-    if (sets.size() > kMost) return letters;
+    remove_subsets(sets);
+    if (sets.size() > kMaxLetters) return letters;
   }
   // The letter "a" goes to the set that has the point with the lowest mean. Among infinite means,
   // the one with fewer infinite runs is lower.
   using Level = std::pair<double, std::ptrdiff_t>;
   std::vector<Level> levels;
   for (const Series& s : points) {
-    levels.emplace_back(mean_of(s, alpha).value, runs_without_end(s));
+    levels.emplace_back(mean_of(s, alpha).value, infinite_runs(s));
   }
-  const auto least = [&](const std::vector<bool>& set) {
+  const auto lowest_mean = [&](const std::vector<bool>& set) {
     Level lowest{kInfinity, PTRDIFF_MAX};
     for (std::size_t i = 0; i < set.size(); ++i) {
       if (set[i]) lowest = std::min(lowest, levels[i]);
     }
     return lowest;
   };
-  std::ranges::stable_sort(sets, std::less{}, least);
+  std::ranges::stable_sort(sets, std::less{}, lowest_mean);
   for (std::size_t i = 0; i < sets.size(); ++i) {
     for (std::size_t p = 0; p < points.size(); ++p) {
       if (sets[i][p]) letters[p] += static_cast<char>('a' + i);
@@ -394,14 +396,14 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
   return letters;
 }
 
-std::vector<std::uint32_t> looks_until(std::uint32_t most) {
-  std::vector<std::uint32_t> looks{most};
+std::vector<std::uint32_t> looks_until(std::uint32_t max_runs) {
+  std::vector<std::uint32_t> looks{max_runs};
   while (looks.front() >= 8) looks.insert(looks.begin(), looks.front() / 2);
   return looks;
 }
 
 bool all_decided(std::span<const Series> points, double alpha, double matters) {
-  return std::ranges::all_of(compared(points, alpha), [&](const Pair& pair) {
+  return std::ranges::all_of(holm_tests(points, alpha), [&](const PairTest& pair) {
     if (pair.differs) return true;
     const Series& a = points[pair.a];
     const Series& b = points[pair.b];

@@ -6,40 +6,40 @@
 #include <string>
 #include <vector>
 
+// Confidence intervals and significance tests over the runs of a sweep. Each run has its own seed,
+// and points that share their seeds are compared in pairs. `alpha` is the significance level.
+
 namespace shardsim {
 
-/// A figure with its uncertainty: the mean over all runs of a point.
+/// An estimated value with its confidence interval, usually the mean over the runs of a point.
 struct Estimate {
   double value{std::numeric_limits<double>::quiet_NaN()};
-  /// Half the width of the confidence interval: the true mean lies within `value` ± `within`,
-  /// except with the probability that is allowed for false alarms. Not a number where the runs
-  /// can't tell.
+  /// The half-width of the confidence interval; NaN if it cannot be estimated.
   double within{std::numeric_limits<double>::quiet_NaN()};
-  /// The ends of the interval if it does not lie evenly around `value`, as that of a share does
-  /// not; otherwise not numbers.
+  /// The bounds of an asymmetric interval, such as that of a share of the runs; otherwise NaN.
   double low{std::numeric_limits<double>::quiet_NaN()};
   double high{std::numeric_limits<double>::quiet_NaN()};
 };
 
-/// The values of one metric at one point (a config in a comparison). If two points ran under the
-/// same seeds, in the same order, their n-th runs met the same requests and failures, and are
-/// compared with each other. Otherwise the means are compared by Welch's test (Biometrika, 1947),
-/// which allows unequal numbers of runs and unequal variances. Latencies may be so skewed that the
-/// mean of a few runs is mostly too low. So the logarithms must differ as surely as the values do:
-/// they alone would not do, since equal means with unequal variances have unequal logarithms.
+/// The values of one metric at one point. Two points that ran under the same seeds, in the same
+/// order, saw the same requests and faults, and get a paired t-test. Otherwise they get Welch's
+/// test (Biometrika, 1947), which allows unequal sample sizes and variances. Latencies can be so
+/// skewed that the mean of a few runs is usually too low, so Welch's test must then be significant
+/// on both the values and their logarithms. The logarithms alone would not do: they differ for
+/// equal means with unequal variances.
 struct Series {
   std::vector<double> values;  ///< the value of each run
-  /// A prediction of the metric that needs no run: first for the seeds of the runs, then for
-  /// further seeds. It makes the mean more precise (as a control variate), because the runs need
-  /// only show how far the prediction is off. Empty where there is none.
+  /// A control variate: a prediction of the metric that needs no run, for the seeds of the runs and
+  /// then for further seeds. It narrows the interval, because the runs need only estimate the error
+  /// of the prediction. May be empty.
   std::vector<double> foreseen{};
-  /// For a point with a single run: the metric in several parts of the run's time (see Batches).
-  /// Their differences tell how uncertain the metric is.
+  /// For a point with a single run: the metric in consecutive parts of the run (see Batches), which
+  /// gives a confidence interval by batch means.
   std::vector<double> batches{};
-  /// The seed of each run. Points without seeds, or whose seeds are all 0, ran under the same ones.
+  /// The seed of each run. Points whose seeds are all missing or all 0 count as paired.
   std::vector<std::uint64_t> seeds{};
-  /// The values say whether something happened in a run: 1 if it did, 0 if not. Their mean is a
-  /// share of the runs.
+  /// Each value is 1 if a condition held in the run and 0 if not, so the mean is a share of the
+  /// runs.
   bool share{};
 };
 
@@ -53,42 +53,37 @@ Estimate mean_of(const Series& s, double alpha);
 Estimate difference_of(const Series& a, const Series& b, double alpha);
 Estimate ratio_of(const Series& a, const Series& b, double alpha);
 
-/// The p-value of a difference: the probability that two equal points would differ at least as much
-/// as these do. With `times`, that of the difference between `a` and so many times `b`: so a bound
-/// on a ratio is judged without dividing by an uncertain mean.
+/// The two-sided p-value for the hypothesis that the mean of `a` is `times` the mean of `b`.
+/// `times` tests a bound on a ratio without dividing by an uncertain mean.
 double p_value(const Series& a, const Series& b, double times = 1);
 
-/// The interval of the ratio `a` / `b`: all ratios that the runs do not rule out (Fieller, Journal
-/// of the Royal Statistical Society B, 1954). It does not lie evenly around the ratio, begins at 0
-/// at the earliest, and has no end if `b` may be 0. Its ends are not numbers if the runs can't
-/// tell.
+/// The confidence interval of the ratio `a` / `b`: all ratios that p_value() does not reject
+/// (Fieller, Journal of the Royal Statistical Society B, 1954). It is asymmetric, starts at 0 or
+/// above, and is unbounded if `b` may be 0. Both bounds are NaN if it cannot be estimated.
 struct RatioInterval {
   double low{std::numeric_limits<double>::quiet_NaN()};
   double high{std::numeric_limits<double>::quiet_NaN()};
 };
 RatioInterval ratio_interval(const Series& a, const Series& b, double alpha);
 
-/// The largest p-value that counts as a difference if there are many comparisons, whose p-values
-/// are `chances`. Of the differences that are found, at most the part `alpha` is false; and
-/// if nothing differs at all, the probability that any is found is at most `alpha` (Benjamini
-/// and Hochberg, Journal of the Royal Statistical Society B, 1995).
-double p_value_threshold(std::vector<double> chances, double alpha);
+/// The largest significant p-value among many tests. It keeps the false discovery rate at or below
+/// `alpha`, and with it the probability of any discovery if nothing differs (Benjamini and
+/// Hochberg, Journal of the Royal Statistical Society B, 1995).
+double p_value_threshold(std::vector<double> p_values, double alpha);
 
-/// Letters for each point, as in a table of multiple comparisons: two points that share no letter
-/// differ. The probability of a false difference anywhere in the table is at most `alpha`
-/// (Holm, Scandinavian Journal of Statistics, 1979). Piepho's algorithm (JCGS 2004) keeps the
-/// letters few. The texts are empty if each point ran only once, since its keys may be placed well
-/// by chance, and if there are more than 26 points.
+/// A compact letter display: two points that share no letter differ significantly. The family-wise
+/// error rate is at most `alpha` (Holm, Scandinavian Journal of Statistics, 1979), and Piepho's
+/// algorithm (JCGS 2004) keeps the letters few. All texts are empty if a point has only one run,
+/// whose placement may be lucky, or if there are more than 26 points.
 std::vector<std::string> significance_letters(std::span<const Series> points, double alpha);
 
-/// The numbers of runs after which points are compared, if each may run `most` times. These are
-/// `most`, a half of it, a quarter and so on, in ascending order. Every comparison gets an equal
-/// part of the allowed probability of a false alarm, so that all together raise no more false
-/// alarms than one would.
-std::vector<std::uint32_t> looks_until(std::uint32_t most);
+/// The numbers of runs per point at the interim looks of a sequential test: `max_runs`, half of it,
+/// a quarter and so on, in ascending order. The caller splits the significance level evenly across
+/// the looks.
+std::vector<std::uint32_t> looks_until(std::uint32_t max_runs);
 
-/// True if each pair of points either surely differs, or surely differs by less than `matters`
-/// times the larger mean. More runs would then change nothing that matters.
+/// Whether each pair of points either differs significantly, or has a confidence interval of the
+/// difference within `matters` times the larger mean. More runs are then unnecessary.
 bool all_decided(std::span<const Series> points, double alpha, double matters);
 
 // Compatibility aliases.

@@ -11,21 +11,20 @@
 
 namespace shardsim {
 
-/// Whether an expectation holds, and the figures of the point (or pair of points) where it comes
-/// out worst.
+/// Whether an expectation passed, with the values at its worst point or pair of points.
 struct Verdict {
   std::string metric;
-  std::string text;  ///< what was found, as a part of a sentence without a full stop
+  std::string text;  ///< the measured value and the bound, as a clause without a full stop
   bool passed{};
   double measured{};  ///< the metric, or its ratio to the metric of the other point
   double bound{};
-  /// Half the width of the confidence interval around `measured`, as in Estimate.
+  /// The half-width of the confidence interval of `measured`; NaN if it is unknown.
   double within{std::numeric_limits<double>::quiet_NaN()};
   bool ratio{};  ///< `measured` is a ratio
 };
 
-/// Judges each expectation and returns the verdicts in the same order. Throws UsageError if a
-/// metric does not exist, and suggests the most similar one.
+/// Returns a verdict for each expectation, in the same order. Runs without metrics are ignored.
+/// Throws UsageError, with the most similar name, if no run has a metric.
 std::vector<Verdict> check_expectations(std::span<const Expectation> expectations,
                                         std::span<const RunRecord> runs,
                                         double alpha = kDefaultAlpha);
@@ -33,8 +32,8 @@ std::vector<Verdict> check_expectations(std::span<const Expectation> expectation
 /// The summary lines for verdicts: one for all that passed, and one for each failure.
 std::vector<std::string> verdict_lines(std::span<const Verdict> verdicts);
 
-/// Error messages about expectations whose `of` or `than` selects none of the `points`, or for
-/// which a point to compare with is missing.
+/// Error messages for expectations whose `of` or `than` selects none of the `points`, or that leave
+/// a point without a counterpart to compare it with.
 std::vector<std::string> unmatched_selections(std::span<const Expectation> expectations,
                                               std::span<const Selection> points);
 

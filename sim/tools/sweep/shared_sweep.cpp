@@ -70,7 +70,7 @@ bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
         "their points too; --alone skips the wait",
         absent, ranks_, kJoinTimeout.count()));
   }
-  // The system releases a task's lock when it ends, even if it is killed.
+  // The OS releases a task's lock when it exits, even if it is killed.
   for (std::size_t rank = rank_ + 1; rank < ranks_; ++rank) {
     while (LockedFile{marker(rank), O_WRONLY}.error() == EWOULDBLOCK) {
       std::this_thread::sleep_for(kPollInterval);
@@ -95,8 +95,7 @@ std::size_t number_in_environment(std::initializer_list<const char*> names, std:
 
 }  // namespace
 
-// Launchers tell a process its number in environment variables. These are the ones of Open MPI's
-// mpirun, of other launchers that use PMI, and of srun.
+// The environment variables of Open MPI's mpirun, of other PMI launchers, and of Slurm's srun.
 std::size_t ranks_started() {
   return number_in_environment({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"}, 1);
 }

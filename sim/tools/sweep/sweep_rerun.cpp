@@ -68,7 +68,7 @@ ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
   }
   const auto set = summary["set"].get<std::vector<std::string>>();
   overrides.set.insert(overrides.set.begin(), set.begin(), set.end());
-  // Files that the config names are relative to its own folder, which the results know.
+  // The config's file paths are relative to its original folder, which each result records.
   const std::filesystem::path from =
       result_json(stored.runs.front().file).at("run").value("config_folder", "");
   const std::filesystem::path file = std::filesystem::path{folder} / from / "summary.json";
@@ -96,7 +96,7 @@ Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path&
     first_difference = fmt::format("; {}: {}", name, c.text);
     if (model != kModelVersion) {
       first_difference +=
-          fmt::format(" (model {} of shardsim wrote it, and this is {})", model, kModelVersion);
+          fmt::format(" (it is from model version {}; this is version {})", model, kModelVersion);
     }
   }
   return {as_expected, fmt::format("{} of {} results are the same as in {}{}", same, both,
