@@ -11,7 +11,7 @@
 
 namespace shardsim {
 
-/// A wrong config, and the complete text of its errors.
+/// An invalid config and the exact text of its errors.
 struct BadConfig {
   const char* name;
   const char* text;
@@ -21,13 +21,13 @@ struct BadConfig {
 inline void expect_answered_in_full(const BadConfig& config) {
   try {
     config_from_text(config.text, "c.json", {}, built_in());
-    FAIL() << "it was taken";
+    FAIL() << "the config was accepted";
   } catch (const UsageError& e) {
     EXPECT_EQ(e.messages(), config.errors);
   }
 }
 
-/// "UnknownKeyDeep" of "unknown key deep".
+/// Turns a case's name into a test name: "unknown key deep" becomes "UnknownKeyDeep".
 inline std::string name_of_config(const testing::TestParamInfo<BadConfig>& row) {
   std::string name;
   bool upper = true;

@@ -1,6 +1,6 @@
-// Goal: the interval of a single run has the true value as often as it claims. Method: one server
-// with exponential service, M/M/1, whose time in the system is exponential with the mean 1 / (mu -
-// lambda). Bound: of 200 events of probability 0.95, at least 173 happen, except once in a million.
+// Goal: the batch-means confidence interval of a single run has its nominal coverage. Method: an
+// M/M/1 queue, whose latency is exponential with mean 1 / (mu - lambda). Bound: in 200 trials at p
+// = 0.95, fewer than 173 succeed with a probability below 1e-6.
 
 #include <gtest/gtest.h>
 
@@ -35,27 +35,27 @@ std::string metrics_of_mm1(std::uint64_t seed, const std::string& duration) {
   return run_scenario(config.scenario(0)).metrics;
 }
 
-TEST(Batches, HoldTheTruePercentileAsOftenAsTheySay) {
+TEST(Batches, IntervalsCoverTruePercentiles) {
   constexpr std::uint64_t kRuns = 200;
   constexpr double kMean = 1e6 / (1000 - 500);  // us
   std::uint32_t medians = 0;
   std::uint32_t tails = 0;
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {
     const std::string metrics = metrics_of_mm1(seed, "40s");
-    const auto holds = [&](const char* metric, double truth) {
+    const auto covers = [&](const char* metric, double truth) {
       const Series one{.values = {numbers_of(metrics).at(metric)},
                        .batches = RunMetrics{metrics}.batches().at(metric)};
-      const Figure found = mean_of(one, 0.05);
+      const Estimate found = mean_of(one, 0.05);
       return std::abs(found.value - truth) <= found.within ? 1u : 0u;
     };
-    medians += holds("/metrics/ops/get/latency_us/p50", kMean * std::log(2));
-    tails += holds("/metrics/ops/get/latency_us/p99", kMean * std::log(100));
+    medians += covers("/metrics/ops/get/latency_us/p50", kMean * std::log(2));
+    tails += covers("/metrics/ops/get/latency_us/p99", kMean * std::log(100));
   }
   EXPECT_GE(medians, 173u);
   EXPECT_GE(tails, 173u);
 }
 
-TEST(Batches, AreMissingWhereThereAreTooFewIntervals) {
+TEST(Batches, AreEmptyForTooShortRun) {
   EXPECT_TRUE(RunMetrics{R"({"answer": 1})"}.batches().empty());
   EXPECT_TRUE(RunMetrics{metrics_of_mm1(1, "1100ms")}.batches().empty());
 }

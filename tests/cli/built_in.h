@@ -20,6 +20,7 @@ struct Spoken {
   std::string err;
 };
 
+/// Runs a shardsim command line in this process and captures its output.
 inline Spoken say(std::vector<std::string> arguments) {
   std::ostringstream out;
   std::ostringstream err;
@@ -28,7 +29,8 @@ inline Spoken say(std::vector<std::string> arguments) {
   return {status, out.str(), err.str()};
 }
 
-/// An empty folder as the working directory of a test. The destructor returns to the earlier one.
+/// Makes a new temporary folder the working directory. The destructor restores the previous one and
+/// removes the folder.
 class InFreshFolder {
  public:
   explicit InFreshFolder(const std::string& name)

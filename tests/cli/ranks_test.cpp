@@ -1,6 +1,5 @@
-// Goal: under mpirun a sweep's points are spread over the processes, and its files are those of one
-// process. Method: four processes with the environment variables that mpirun sets; one of them may
-// be killed.
+// Goal: under mpirun the ranks share a sweep's points and write the same files as a single process.
+// Method: four processes with mpirun's environment variables, one of which may be killed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -29,18 +28,19 @@ constexpr const char* kSixPoints = R"({ "name": "six", "duration": "50ms",
 
 void expect_same_files(const std::filesystem::path& a, const std::filesystem::path& b) {
   EXPECT_EQ(read_whole(a / "index.csv"), read_whole(b / "index.csv"));
+  EXPECT_EQ(read_whole(a / "points.csv"), read_whole(b / "points.csv"));
   EXPECT_EQ(read_whole(a / "summary.json"), read_whole(b / "summary.json"));
   for (const auto& entry : std::filesystem::directory_iterator{a}) {
     const std::string name = entry.path().filename().string();
     if (name.front() == '.' || !name.starts_with('0')) continue;
     const std::string one = read_whole(a / name);
     const std::string other = read_whole(b / name);
-    // All but what may differ between two runs.
+    // The member `run` has wall-clock times.
     EXPECT_EQ(one.substr(0, one.find("\"run\": ")), other.substr(0, other.find("\"run\": ")));
   }
 }
 
-/// One of four processes that mpirun has started; what it says goes into the file "said_RANK".
+/// Starts one of four ranks as mpirun would. Its output goes to the file "said_RANK".
 pid_t start_rank(int rank, std::vector<std::string> arguments) {
   const pid_t process = fork();
   if (process != 0) return process;
@@ -62,7 +62,7 @@ int status_of(pid_t process) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
 }
 
-TEST(Ranks, LeaveTheFilesOfOneProcess) {
+TEST(Ranks, WriteSameFilesAsSingleProcess) {
   const InFreshFolder folder{"four_ranks"};
   std::ofstream{"c.json"} << kSixPoints;
   for (const char* command : {"sweep", "run"}) {
@@ -79,7 +79,7 @@ TEST(Ranks, LeaveTheFilesOfOneProcess) {
   }
 }
 
-TEST(Ranks, DoTheWorkOfOneThatDied) {
+TEST(Ranks, TakeOverPointsOfKilledRank) {
   const InFreshFolder folder{"dead_rank"};
   std::ofstream{"c.json"} << kSixPoints;
   const std::vector<std::string> sweep{"sweep", "c.json", "--out", "shared"};
@@ -102,7 +102,7 @@ TEST(Ranks, DoTheWorkOfOneThatDied) {
   expect_same_files("alone", "shared");
 }
 
-TEST(Ranks, RunTheirOwnCommands) {
+TEST(Ranks, RunOtherCommandsIndependently) {
   const InFreshFolder folder{"other_commands"};
   std::ofstream{"c.json"} << R"({"duration": "50ms", "expect": ["ops.get.p99 < 1ns"]})";
   EXPECT_EQ(status_of(start_rank(2, {"run", "c.json", "--out", "own.json"})), 3);

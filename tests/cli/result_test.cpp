@@ -1,4 +1,4 @@
-// Result files: written whole, read back, compared byte for byte.
+// Result files: atomic writes, parsing, and byte-for-byte comparison.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -42,13 +42,13 @@ class Folder : public testing::Test {
 using WholeFile = Folder;
 
 TEST_F(WholeFile, WritesAndReplaces) {
-  write_whole(path_ / "deep/a.json", "one");
-  write_whole(path_ / "deep/a.json", "two");
+  write_atomically(path_ / "deep/a.json", "one");
+  write_atomically(path_ / "deep/a.json", "two");
   EXPECT_EQ(read(path_ / "deep/a.json"), "two");
 }
 
-TEST_F(WholeFile, LeavesNothingButTheFile) {
-  write_whole(path_ / "a.json", "one");
+TEST_F(WholeFile, LeavesNoDraftFile) {
+  write_atomically(path_ / "a.json", "one");
   std::size_t files = 0;
   for (const auto& entry : std::filesystem::directory_iterator{path_}) {
     EXPECT_EQ(entry.path().filename(), "a.json");
@@ -57,11 +57,11 @@ TEST_F(WholeFile, LeavesNothingButTheFile) {
   EXPECT_EQ(files, 1U);
 }
 
-TEST_F(WholeFile, SaysWhichFileAndWhyWhereAFolderIsAFile) {
-  write_whole(path_ / "a", "");
+TEST_F(WholeFile, ErrorNamesPathAndCause) {
+  write_atomically(path_ / "a", "");
   const std::string file = (path_ / "a/b.json").string();
   try {
-    write_whole(file, "text");
+    write_atomically(file, "text");
     FAIL();
   } catch (const RunError& e) {
     EXPECT_EQ(std::string{e.what()}, file + ": can't be written: Not a directory");
@@ -70,7 +70,7 @@ TEST_F(WholeFile, SaysWhichFileAndWhyWhereAFolderIsAFile) {
 
 TEST_F(WholeFile, WritesIntoADeviceAndNeverReplacesIt) {
   try {
-    write_whole("/dev/full", "text");
+    write_atomically("/dev/full", "text");
     FAIL();
   } catch (const RunError& e) {
     EXPECT_EQ(std::string{e.what()}, "/dev/full: can't be written: No space left on device");
@@ -78,14 +78,13 @@ TEST_F(WholeFile, WritesIntoADeviceAndNeverReplacesIt) {
   EXPECT_TRUE(std::filesystem::is_character_file("/dev/full"));
 }
 
-TEST_F(WholeFile, CheckOfAFileLeavesNothingInItsFolder) {
+TEST_F(WholeFile, WritabilityCheckLeavesNoFile) {
   check_writable(path_ / "deep/folder/a.json");
   EXPECT_TRUE(std::filesystem::is_empty(path_ / "deep/folder"));
 }
 
-// A killed writer and a living one, in whatever container: neither is in the way, and only what the
-// dead one left is removed.
-TEST_F(WholeFile, DraftsOfTheDeadAreRemovedAndThoseOfTheLivingStay) {
+// Draft files of a killed and a running writer block nobody. Only the unlocked draft is removed.
+TEST_F(WholeFile, RemovesStaleDraftsAndKeepsLockedOnes) {
   std::optional<LockedFile> living;
   living.emplace(path_ / ".shardsim-draft-0", O_WRONLY | O_CREAT);
   std::ofstream{path_ / ".shardsim-draft-1"} << "half a res";
@@ -99,12 +98,12 @@ TEST_F(WholeFile, DraftsOfTheDeadAreRemovedAndThoseOfTheLivingStay) {
   EXPECT_FALSE(std::filesystem::exists(path_ / ".shardsim-draft-0"));
 }
 
-TEST_F(WholeFile, NamesThatOtherProcessesTookAreNotInTheWay) {
-  // This process counts its drafts from 0, as every other does.
+TEST_F(WholeFile, SkipsDraftNamesInUse) {
+  // Every process numbers its drafts from 0.
   for (int i = 0; i < 100; ++i) {
     std::ofstream{path_ / fmt::format(".shardsim-draft-{}", i)} << "taken";
   }
-  write_whole(path_ / "a.json", "one");
+  write_atomically(path_ / "a.json", "one");
   EXPECT_EQ(read(path_ / "a.json"), "one");
 }
 
@@ -115,7 +114,7 @@ void write_to_a_full_disk(const std::string& file) {
   const rlimit limit{.rlim_cur = 4, .rlim_max = before.rlim_max};
   setrlimit(RLIMIT_FSIZE, &limit);
   try {
-    write_whole(file, "a longer text");
+    write_atomically(file, "a longer text");
     std::exit(1);
   } catch (const RunError& e) {
     setrlimit(RLIMIT_FSIZE, &before);  // the message may go to a file as well
@@ -124,10 +123,10 @@ void write_to_a_full_disk(const std::string& file) {
   }
 }
 
-TEST_F(WholeFile, KeepsTheEarlierFileWhereTheDiskIsFull) {
-  // A file as large as a process may write stands for a full disk.
+TEST_F(WholeFile, KeepsOldContentIfDiskIsFull) {
+  // The file size limit simulates a full disk.
   const std::string file = (path_ / "a.json").string();
-  write_whole(file, "earlier");
+  write_atomically(file, "earlier");
   EXPECT_EXIT(write_to_a_full_disk(file), testing::ExitedWithCode(42),
               "a.json: can't be written: File too large");
   EXPECT_EQ(read(file), "earlier");
@@ -185,10 +184,10 @@ TEST(Result, HashDependsOnConfigAndContent) {
   EXPECT_NE(config_hash("{}", ""), config_hash("{}", "trace"));
 }
 
-TEST(Result, ComparesBytes) {
+TEST(Result, ComparisonIgnoresWhitespace) {
   const Comparison same = compare_metrics(R"({"a":1})", R"({"a":1})");
   EXPECT_TRUE(same.same);
-  EXPECT_EQ(same.text, "the metrics are the same bytes as in the earlier result");
+  EXPECT_EQ(same.text, "the metrics are bit-identical to the earlier result");
   const Comparison spaced = compare_metrics(R"({"a":1})", R"({ "a": 1 })");
   EXPECT_TRUE(spaced.same);
 }
@@ -216,7 +215,7 @@ TEST(Result, NamesTheFirstPointerThatDiffers) {
   }
 }
 
-TEST(Result, SchemaHoldsTheMetricsSchema) {
+TEST(Result, SchemaEmbedsMetricsSchema) {
   const auto schema = nlohmann::json::parse(
       result_schema(R"({"$schema":"x","type":"object","properties":{"ops":{"type":"object"}}})"));
   EXPECT_EQ(schema["type"], "object");

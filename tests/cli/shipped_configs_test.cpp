@@ -1,6 +1,5 @@
-// Goal: every shipped config is sound, holds its `expect`, and its comparisons can fail: they do
-// when the strategies that they compare are swapped. What `check` says of its events is within a
-// factor of two.
+// Goal: every built-in scenario is valid and passes its expectations, and its comparisons fail when
+// the compared designs are swapped. Its estimated event count is within a factor of two.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -11,11 +10,10 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
-#include "sim/scenario/plausibility.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/expectations.h"
 #include "sim/tools/sweep/run_sweep.h"
-#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -45,8 +43,8 @@ TEST_P(ShippedConfig, PassesAStrictCheckWithoutAWarning) {
   EXPECT_EQ(said.err.find("warning"), std::string::npos) << said.err;
 }
 
-// Editors complete and check a config by the schema that it names.
-TEST_P(ShippedConfig, NamesASchemaThatIsThere) {
+// Editors use the schema for completion and validation.
+TEST_P(ShippedConfig, RefersToShippedSchema) {
   const JsonValue config = parse_json(read_whole(GetParam()), GetParam());
   const JsonValue* schema = config.find("$schema");
   ASSERT_NE(schema, nullptr);
@@ -55,14 +53,14 @@ TEST_P(ShippedConfig, NamesASchemaThatIsThere) {
             std::filesystem::canonical(SHARDSIM_SOURCE_DIR "/configs/config.schema.json"));
 }
 
-TEST(ShippedSchema, IsWhatTheCommandPrints) {
+TEST(ShippedSchema, MatchesSchemaCommand) {
   const bool same = read_whole(SHARDSIM_SOURCE_DIR "/configs/config.schema.json") ==
                     say({"schema", "config"}).out;
-  EXPECT_TRUE(same) << "configs/config.schema.json is stale. To write it anew:\n"
+  EXPECT_TRUE(same) << "configs/config.schema.json is stale. To regenerate it:\n"
                        "  ./shardsim schema config > configs/config.schema.json";
 }
 
-/// Those that compare points of a sweep, of whatever system.
+/// The scenarios, other than studies, whose expectations compare points.
 std::vector<std::string> comparing() {
   std::vector<std::string> files = shipped();
   std::erase_if(files, [](const std::string& file) {
@@ -75,19 +73,20 @@ std::vector<std::string> comparing() {
 class ComparingConfigSlow : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Every, ComparingConfigSlow, testing::ValuesIn(comparing()), name_of);
 
-TEST_P(ComparingConfigSlow, HoldsItsExpectationsAndFailsThemWithStrategiesSwapped) {
+TEST_P(ComparingConfigSlow, PassesExpectationsAndFailsThemWithDesignsSwapped) {
   const InFreshFolder folder{"comparing_" + std::filesystem::path{GetParam()}.stem().string()};
   const ConfigFile config = load_config(GetParam(), {}, built_in());
   SweepOptions options;
   options.folder = "results";
-  const std::vector<JudgedRun> runs = judged_runs(config, run_sweep(config, options).points);
+  const std::vector<RunRecord> runs = execute_sweep(config, options).runs;
   std::size_t comparisons = 0;
-  for (const Verdict& v : judge(config.expectations, runs)) EXPECT_TRUE(v.passed) << v.text;
+  for (const Verdict& v : check_expectations(config.expectations, runs))
+    EXPECT_TRUE(v.passed) << v.text;
   for (Expectation e : config.expectations) {
     if (e.than.empty()) continue;
     ++comparisons;
     std::swap(e.of, e.than);
-    EXPECT_FALSE(judge(std::vector{e}, runs).front().passed) << e.where;
+    EXPECT_FALSE(check_expectations(std::vector{e}, runs).front().passed) << e.where;
   }
   EXPECT_GT(comparisons, 0u);
 
@@ -95,7 +94,7 @@ TEST_P(ComparingConfigSlow, HoldsItsExpectationsAndFailsThemWithStrategiesSwappe
   double executed = 0;
   for (std::size_t i = 0; i < config.points.size(); ++i) {
     estimated += estimate(config.scenario(i)).events;
-    const std::string result = read_whole("results/" + point_name(config, i) + ".json");
+    const std::string result = read_whole("results/" + runs[i].file);
     executed += nlohmann::json::parse(result)["run"]["events"].get<double>();
   }
   EXPECT_GT(estimated, executed / 2) << "events";

@@ -1,5 +1,5 @@
-// Goal: a sweep's table tells how likely something is and how bad it can get, under names that
-// people would use.
+// Goal: the columns of `show` give the share of runs in which a condition holds and the worst run,
+// under readable titles.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,16 +19,16 @@ namespace shardsim {
 namespace {
 
 // Of n runs without an event, Clopper and Pearson's upper bound is 1 - (alpha / 2)^(1 / n).
-TEST(Shown, AShareOfRunsHasTheIntervalOfClopperAndPearson) {
-  const Figure none = mean_of({.values = std::vector<double>(20, 0), .share = true}, 0.05);
+TEST(Shown, ShareOfRunsHasClopperPearsonInterval) {
+  const Estimate none = mean_of({.values = std::vector<double>(20, 0), .share = true}, 0.05);
   EXPECT_EQ(none.low, 0);
   EXPECT_NEAR(none.high, 1 - std::pow(0.025, 1 / 20.0), 1e-9);
-  const Figure all = mean_of({.values = std::vector<double>(20, 1), .share = true}, 0.05);
+  const Estimate all = mean_of({.values = std::vector<double>(20, 1), .share = true}, 0.05);
   EXPECT_NEAR(all.low, std::pow(0.025, 1 / 20.0), 1e-9);
   EXPECT_EQ(all.high, 1);
 }
 
-TEST(Shown, FiguresAreWrittenInFullBesideTheirUncertainty) {
+TEST(Shown, CsvCellsKeepReleasedNumberFormat) {
   const std::string count = "/metrics/requests/completed";
   EXPECT_EQ(readable_figure(count, {.value = 37'400, .within = 12'500}), "37,400 ± 12,500");
   EXPECT_EQ(readable_figure(count, {.value = 1'234'567, .within = 54'321}), "1,230,000 ± 50,000");
@@ -49,8 +49,8 @@ std::vector<std::vector<std::string>> rows_of(const std::string& csv) {
   return rows;
 }
 
-// Two of six nodes are down: whether a quorum is lost depends on where a run has put the copies.
-TEST(Shown, ColumnsHaveTheShareOfRunsAndTheWorstOfThem) {
+// Two of six nodes are down, so whether a quorum is lost depends on each seed's replica placement.
+TEST(Shown, ColumnsGiveShareOfRunsAndWorstRun) {
   const InFreshFolder folder{"shown"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "200ms", "cluster": { "nodes": 6 },
       "store": { "placement": { "strategy": "ring", "virtual_nodes": 1 } },
@@ -86,7 +86,7 @@ TEST(Shown, ColumnsHaveTheShareOfRunsAndTheWorstOfThem) {
   EXPECT_NE(say({"run", "c.json"}).out.find("one server"), std::string::npos);
 }
 
-TEST(Shown, ABoundWithoutAUnitIsSaidToHaveThatOfTheMetric) {
+TEST(Shown, VerdictStatesAssumedUnitOfBound) {
   const InFreshFolder folder{"unit"};
   std::ofstream{"c.json"} << R"({ "duration": "200ms", "cluster": { "nodes": 3 },
       "expect": [ "ops.get.p99 < 20" ] })";
@@ -97,7 +97,7 @@ TEST(Shown, ABoundWithoutAUnitIsSaidToHaveThatOfTheMetric) {
 }
 
 class WrongShow : public testing::TestWithParam<BadConfig> {};
-TEST_P(WrongShow, IsAnsweredInFull) { expect_answered_in_full(GetParam()); }
+TEST_P(WrongShow, GivesExactErrorMessage) { expect_answered_in_full(GetParam()); }
 INSTANTIATE_TEST_SUITE_P(
     Shown, WrongShow,
     testing::Values(

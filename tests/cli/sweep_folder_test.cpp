@@ -1,5 +1,5 @@
-// Goal: after several sweeps into one folder, it has the results of the last one alone. A full disk
-// loses neither the answer nor earlier files. Method: the commands, and the files that they leave.
+// Goal: after several sweeps, a folder has only the last one's results. A full disk loses neither
+// the summary nor earlier files. Method: run the commands and inspect their files.
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -31,8 +31,7 @@ class SweepFolders : public testing::Test {
   InFreshFolder folder_;
 };
 
-/// What `shardsim run tiny.json` with these options says where no file may grow above
-/// some blocks, as on a full disk.
+/// Runs `shardsim run tiny.json` with a file size limit, which simulates a full disk.
 Spoken on_a_full_disk(const std::string& options, const std::string& blocks = "0") {
   std::FILE* pipe = ::popen(
       ("ulimit -f " + blocks + "; exec " SHARDSIM_BINARY " run tiny.json " + options + " 2>&1")
@@ -45,25 +44,25 @@ Spoken on_a_full_disk(const std::string& options, const std::string& blocks = "0
   return s;
 }
 
-TEST_F(SweepFolders, OnAFullDiskTheAnswerIsPrintedAllTheSame) {
+TEST_F(SweepFolders, SummaryIsPrintedDespiteFullDisk) {
   for (const char* options : {"", "--csv tables", "--set replications=2"}) {
     const Spoken s = on_a_full_disk(options);
     EXPECT_EQ(s.status, 1) << s.out;
-    EXPECT_NE(s.out.find("\nYes: "), std::string::npos) << s.out;
+    EXPECT_NE(s.out.find("\nExpectation passed: "), std::string::npos) << s.out;
     EXPECT_NE(s.out.find("can't be written: File too large"), std::string::npos) << s.out;
   }
   EXPECT_FALSE(std::filesystem::exists("results/tiny.json"));
 }
 
-TEST_F(SweepFolders, StayAsTheyWereWhereNoNewResultFits) {
+TEST_F(SweepFolders, AreUnchangedIfNoNewResultFits) {
   ASSERT_EQ(say({"run", "tiny.json", "--set", "replications=2"}).status, 0);
   const std::string index = read_whole("results/tiny/index.csv");
   const std::string result = read_whole("results/tiny/000.json");
   for (const char* blocks : {"0", "10"}) {  // of 512 bytes: an index would fit into ten
     const Spoken s = on_a_full_disk("--set replications=3 --seed 7", blocks);
     EXPECT_EQ(s.status, 1);
-    EXPECT_NE(s.out.find("results/tiny: there is no new result; the files in it are an earlier "
-                         "sweep's\n"),
+    EXPECT_NE(s.out.find("results/tiny: no new result was written; its files are from an "
+                         "earlier sweep\n"),
               std::string::npos)
         << s.out;
     EXPECT_EQ(read_whole("results/tiny/index.csv"), index);
@@ -71,7 +70,7 @@ TEST_F(SweepFolders, StayAsTheyWereWhereNoNewResultFits) {
   }
 }
 
-TEST_F(SweepFolders, ASweepRemovesWhatTheOneBeforeLeftAndNothingElse) {
+TEST_F(SweepFolders, SweepRemovesOnlyEarlierSweepsResults) {
   const auto sweep = [](const std::string& points) {
     const Spoken s =
         say({"sweep", "tiny.json", "--quiet", "--set", "sweep={\"list\": " + points + "}"});
@@ -79,7 +78,7 @@ TEST_F(SweepFolders, ASweepRemovesWhatTheOneBeforeLeftAndNothingElse) {
   };
   sweep(R"([{"/seed": 1}, {"/seed": 2}, {"/seed": 3}, {"/name": "a,\n\"b\""}])");
   const std::filesystem::path folder{"results/tiny"};
-  // Of the user's, one of them a result and one that an index would name.
+  // The user's own files: a copied result, a note, and a non-result under a name in the index.
   std::filesystem::copy(folder / "000_seed-1.json", folder / "mine.json");
   std::ofstream{folder / "notes.txt"} << "x";
   std::ofstream{folder / "002_seed-3.json"} << "{}";
@@ -89,7 +88,8 @@ TEST_F(SweepFolders, ASweepRemovesWhatTheOneBeforeLeftAndNothingElse) {
     left.insert(entry.path().filename().string());
   }
   EXPECT_EQ(left, (std::set<std::string>{"000_seed-4.json", "001_seed-2.json", "002_seed-3.json",
-                                         "index.csv", "mine.json", "notes.txt", "summary.json"}));
+                                         "index.csv", "mine.json", "notes.txt", "points.csv",
+                                         "summary.json"}));
 }
 
 TEST_F(SweepFolders, KeepTheResultsOfAnotherScenario) {
@@ -100,7 +100,7 @@ TEST_F(SweepFolders, KeepTheResultsOfAnotherScenario) {
   const std::string told =
       "shardsim: error: both: has the results of \"tiny\", which those of \"other\" would replace; "
       "--out names another folder\n";
-  // Of a sweep that is not whole yet, and of one that is.
+  // First with an unfinished sweep in the folder, then with a finished one.
   ASSERT_EQ(sweep("tiny.json", "1/2").status, 0);
   EXPECT_EQ(sweep("other.json", "1/2").err, told);
   ASSERT_EQ(sweep("tiny.json", "2/2").status, 0);
@@ -113,18 +113,18 @@ TEST_F(SweepFolders, KeepTheResultsOfAnotherScenario) {
   EXPECT_EQ(read_whole("both/index.csv"), index);
 }
 
-TEST_F(SweepFolders, HaveTheNameOfAFileWhereItsConfigHasNone) {
+TEST_F(SweepFolders, AreNamedAfterConfigFileByDefault) {
   std::ofstream{"other.json"} << R"({"duration": "10ms", "workload": {"keys": {"count": 100}}})";
   EXPECT_EQ(say({"run", "other.json", "--set", "replications=2"}).status, 0);
   EXPECT_TRUE(std::filesystem::exists("results/other/index.csv"));
-  // A name that is no text, twice.
+  // A file name that is not valid UTF-8 must also match on the second sweep.
   std::filesystem::rename("other.json", "caf\xe9.json");
   for (const char* runs : {"replications=2", "replications=3"}) {
     EXPECT_EQ(say({"run", "caf\xe9.json", "--set", runs}).status, 0) << runs;
   }
 }
 
-/// The inodes of the files. They change when a file is written anew.
+/// The inodes of the files, which change when a file is rewritten.
 std::vector<std::uint64_t> files_of(const std::set<std::string>& names) {
   std::vector<std::uint64_t> all;
   for (const std::string& name : names) {
@@ -135,15 +135,15 @@ std::vector<std::uint64_t> files_of(const std::set<std::string>& names) {
   return all;
 }
 
-TEST_F(SweepFolders, AFinishedSweepAnswersAgainWithoutRunning) {
+TEST_F(SweepFolders, FinishedSweepIsServedFromCache) {
   const std::vector<std::string> command{"run", "tiny.json", "--set", "replications=3"};
   const Spoken first = say(command);
   ASSERT_EQ(first.status, 0) << first.err;
   const std::set<std::string> names{"000.json", "000_r1.json", "000_r2.json"};
   const auto before = files_of(names);
   const Spoken again = say(command);
-  // All but the note at the end is the same text.
-  const std::string there = " (3 of 3 runs were there; --fresh runs them again)";
+  // Apart from this note, the output is the same.
+  const std::string there = " (3 of 3 runs were cached; --fresh reruns them)";
   const std::size_t at = again.out.find(there);
   ASSERT_NE(at, std::string::npos) << again.out;
   EXPECT_EQ(again.out.substr(0, at) + again.out.substr(at + there.size()), first.out);
@@ -160,7 +160,7 @@ TEST_F(SweepFolders, AFinishedSweepAnswersAgainWithoutRunning) {
   }
 }
 
-TEST_F(SweepFolders, AFinishedSweepIsAskedAnewWhereAnythingHasChanged) {
+TEST_F(SweepFolders, ChangedSeedOrShowIsNotServedStale) {
   const auto out = [](std::vector<std::string> more = {}) {
     std::vector<std::string> command{"run", "tiny.json", "--set", "replications=2"};
     command.insert(command.end(), more.begin(), more.end());
@@ -169,14 +169,14 @@ TEST_F(SweepFolders, AFinishedSweepIsAskedAnewWhereAnythingHasChanged) {
     return s.out;
   };
   out();
-  EXPECT_EQ(out({"--seed", "7"}).find("were there"), std::string::npos);
+  EXPECT_EQ(out({"--seed", "7"}).find("were cached"), std::string::npos);
   std::ofstream{"tiny.json"} << std::string{kTiny}.replace(0, 1, R"({"show": ["ops.put.p99"], )");
   const std::string shown = out({"--seed", "7"});
   EXPECT_NE(shown.find("put p99"), std::string::npos) << shown;
   EXPECT_EQ(shown.find("get completed"), std::string::npos) << shown;
 }
 
-TEST_F(SweepFolders, AnEditedOrCutResultRunsAgainAndTheSweepSaysSo) {
+TEST_F(SweepFolders, EditedOrTruncatedResultRerunsWithWarning) {
   const std::vector<std::string> command{"run", "tiny.json", "--set", "replications=3"};
   ASSERT_EQ(say(command).status, 0);
   const std::string index = read_whole("results/tiny/index.csv");
@@ -190,16 +190,16 @@ TEST_F(SweepFolders, AnEditedOrCutResultRunsAgainAndTheSweepSaysSo) {
   const Spoken s = say(command);
   EXPECT_EQ(s.status, 0);
   EXPECT_EQ(s.err,
-            "shardsim: warning: results/tiny/000.json: was cut or edited since it was written, and "
-            "has run again\n"
-            "shardsim: warning: results/tiny/000_r2.json: was cut or edited since it was written, "
-            "and has run again\n");
-  EXPECT_NE(s.out.find("(1 of 3 runs were there"), std::string::npos) << s.out;
+            "shardsim: warning: results/tiny/000.json: was truncated or edited, so its point ran "
+            "again\n"
+            "shardsim: warning: results/tiny/000_r2.json: was truncated or edited, so its point "
+            "ran again\n");
+  EXPECT_NE(s.out.find("(1 of 3 runs were cached"), std::string::npos) << s.out;
   EXPECT_EQ(read_whole("results/tiny/index.csv"), index);
 }
 
-TEST_F(SweepFolders, ADiskThatFillsMidwayLosesNothingThatWasWritten) {
-  // A file may have 34 KiB: results of few nodes have 29, that of 1500 has 39.
+TEST_F(SweepFolders, ResultsWrittenBeforeDiskFillsAreReused) {
+  // The limit is 34 KiB. Results take 29 KiB with few nodes, and 39 KiB with 1,500.
   const std::string sweep = R"(sweep={"grid": {"/cluster/nodes": [3, 4, 1500]}})";
   const Spoken full = on_a_full_disk("--set replications=1 --set '" + sweep + "'", "68");
   EXPECT_EQ(full.status, 1) << full.out;
@@ -208,12 +208,12 @@ TEST_F(SweepFolders, ADiskThatFillsMidwayLosesNothingThatWasWritten) {
       << full.out;
   const Spoken next = say({"run", "tiny.json", "--set", "replications=1", "--set", sweep});
   EXPECT_EQ(next.status, 0) << next.err;
-  EXPECT_NE(next.out.find("(2 of 3 runs were there"), std::string::npos) << next.out;
+  EXPECT_NE(next.out.find("(2 of 3 runs were cached"), std::string::npos) << next.out;
 }
 
-TEST_F(SweepFolders, OneSweepAtATimeWritesIntoAFolder) {
+TEST_F(SweepFolders, AreLockedAgainstConcurrentSweep) {
   {
-    const SweepFolder other{"results/tiny", {"000.json"}};
+    const ResultFolder other{"results/tiny", {"000.json"}};
     const Spoken s = say({"run", "tiny.json", "--set", "replications=2"});
     EXPECT_EQ(s.status, 1);
     EXPECT_EQ(s.err,

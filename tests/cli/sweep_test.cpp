@@ -1,8 +1,9 @@
-// Sweeps: which points a config has, in which order, under which seeds; and what they write.
+// Sweeps: the points of a config, their order and seeds, and the files that a sweep writes.
 
 #include <gtest/gtest.h>
 #include <malloc.h>
 
+#include <algorithm>
 #include <cmath>
 #include <fstream>
 #include <sstream>
@@ -11,7 +12,6 @@
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/sweep/run_sweep.h"
-#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -40,7 +40,7 @@ TEST(Sweep, OneRunWithoutASweep) {
   EXPECT_EQ(values_of(c), "r0");
 }
 
-TEST(Sweep, GridTakesEveryCombinationTheFirstSlowest) {
+TEST(Sweep, GridIsCartesianProductWithFirstSettingSlowest) {
   const ConfigFile c = config(
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"], "/cluster/nodes": [10, 20]}}})");
   EXPECT_TRUE(c.swept);
@@ -51,11 +51,11 @@ TEST(Sweep, GridTakesEveryCombinationTheFirstSlowest) {
   EXPECT_EQ(c.scenario(2).store().placement().name, "jump");
 }
 
-TEST(Sweep, PointsOfAListThatSetDifferentThingsStandUnderTheirOwnNames) {
+TEST(Sweep, IndexHasColumnForEachSettingOfAnyListPoint) {
   const InFreshFolder folder{"unlike"};
   const ConfigFile c = config(R"({"duration": "10ms", "cluster": {"nodes": 5}, "sweep": {"list": [
       {"/cluster/nodes": 7}, {"/store/replication/replicas": 2, "/cluster/node/servers": 3}]}})");
-  run_sweep(c, {.folder = "unlike"});
+  execute_sweep(c, {.folder = "unlike"});
   std::istringstream index{read_whole("unlike/index.csv")};
   std::string line;
   std::vector<std::string> starts;
@@ -72,13 +72,13 @@ TEST(Sweep, PointsOfAListThatSetDifferentThingsStandUnderTheirOwnNames) {
   EXPECT_EQ(cells, std::vector(3, cells[0]));
 }
 
-TEST(Sweep, ZipTakesListsTogether) {
+TEST(Sweep, ZipPairsListsByPosition) {
   const ConfigFile c =
       config(R"({"sweep": {"zip": {"/seed": [1, 2], "cluster.nodes": [10, 20]}}})");
   EXPECT_EQ(values_of(c), "seed=1 nodes=10 r0 | seed=2 nodes=20 r0");
 }
 
-TEST(Sweep, ListHasItsPointsWrittenOut) {
+TEST(Sweep, ListGivesExplicitPoints) {
   const ConfigFile c =
       config(R"({"sweep": {"list": [{"/seed": 3}, {"/cluster/nodes": 5, "/seed": 4}]}})");
   EXPECT_EQ(values_of(c), "seed=3 r0 | nodes=5 seed=4 r0");
@@ -90,7 +90,7 @@ TEST(Sweep, BlocksMultiply) {
   EXPECT_EQ(c.runs(), 12U);
 }
 
-TEST(Sweep, ReplicationsHaveSeedsOfTheirOwn) {
+TEST(Sweep, ReplicationsHaveDistinctSeeds) {
   const ConfigFile c = config(R"({"seed": 7, "replications": 3})");
   ASSERT_EQ(c.runs(), 3U);
   EXPECT_EQ(c.points[0].seed, 7U);
@@ -98,7 +98,7 @@ TEST(Sweep, ReplicationsHaveSeedsOfTheirOwn) {
   EXPECT_EQ(c.points[1].seed, replication_seed(7, 1));
   EXPECT_EQ(c.scenario(1).seed, replication_seed(7, 1));
   EXPECT_NE(c.points[1].seed, c.points[2].seed);
-  // Seeds next to each other share no replication, and each fits a double.
+  // Adjacent seeds share no replication, and every seed is exact as a double.
   EXPECT_NE(replication_seed(7, 2), replication_seed(8, 1));
   EXPECT_LT(replication_seed(7, 1), std::uint64_t{1} << 53);
 }
@@ -112,7 +112,7 @@ TEST(Sweep, SweepsWholeObjectsAndSharesOfAMix) {
   EXPECT_EQ(c.points[0].values[0].second, R"({"strategy": "ring", "virtual_nodes": 7})");
 }
 
-TEST(Sweep, TellsOfSettingsWithoutEffectOnlyWhereNoPointUsesThem) {
+TEST(Sweep, WarnsOfUnusedSettingOnlyIfNoPointUsesIt) {
   const std::string set = R"({"store": {"placement": {"strategy": "modulo", "virtual_nodes": 7}})";
   const ConfigFile none = config(set + "}");
   ASSERT_EQ(none.without_effect.size(), 1U);
@@ -124,7 +124,7 @@ TEST(Sweep, TellsOfSettingsWithoutEffectOnlyWhereNoPointUsesThem) {
   EXPECT_TRUE(some.without_effect.empty());
 }
 
-TEST(Sweep, TellsEachErrorOnceOverAllPoints) {
+TEST(Sweep, ReportsSharedErrorOnce) {
   try {
     config(R"({"cluster": {"nodes": 0}, "sweep": {"grid": {"/seed": [1, 2, 3]}}})");
     FAIL();
@@ -156,8 +156,8 @@ constexpr const char* kThreeStrategies = R"({
 TEST(Sweep, WritesTheSameFilesOnAnyNumberOfThreads) {
   const InFreshFolder folder{"sweep_threads"};
   const ConfigFile c = config(kThreeStrategies);
-  const auto one = run_sweep(c, {.folder = "one", .csv = "", .jobs = 1, .progress = {}}).points;
-  const auto four = run_sweep(c, {.folder = "four", .csv = "", .jobs = 4, .progress = {}}).points;
+  const auto one = execute_sweep(c, {.folder = "one", .csv = "", .jobs = 1, .progress = {}}).runs;
+  const auto four = execute_sweep(c, {.folder = "four", .csv = "", .jobs = 4, .progress = {}}).runs;
   ASSERT_EQ(one.size(), 6U);
   EXPECT_EQ(one[0].file, "000_modulo.json");
   EXPECT_EQ(one[5].file, "002_jump_r1.json");
@@ -171,26 +171,25 @@ TEST(Sweep, WritesTheSameFilesOnAnyNumberOfThreads) {
   EXPECT_EQ(read_whole("one/index.csv"), read_whole("four/index.csv"));
 }
 
-TEST(Sweep, GoesOnWhereAPointFails) {
+TEST(Sweep, ContinuesAfterFailedPoint) {
   const InFreshFolder folder{"sweep_fails"};
   std::ofstream{"bad.csv"} << "not,a,trace\n";
-  // The trace of one point is found to be none only when it is read.
+  // The invalid trace is detected only when its point runs.
   const ConfigFile c = config(R"({
     "duration": "10ms", "cluster": {"nodes": 5},
     "sweep": {"list": [{"/seed": 1}, {"/workload/trace": {"file": "bad.csv"}}, {"/seed": 2}]}})");
-  const auto outcomes =
-      run_sweep(c, {.folder = "out", .csv = "", .jobs = 1, .progress = {}}).points;
-  EXPECT_EQ(outcomes[0].error, "");
-  EXPECT_NE(outcomes[1].error, "");
-  EXPECT_EQ(outcomes[2].error, "");
-  EXPECT_FALSE(std::filesystem::exists("out/" + outcomes[1].file));
-  EXPECT_EQ(judged_runs(c, outcomes).size(), 2U);
+  const auto runs = execute_sweep(c, {.folder = "out", .csv = "", .jobs = 1, .progress = {}}).runs;
+  EXPECT_EQ(runs[0].error, "");
+  EXPECT_NE(runs[1].error, "");
+  EXPECT_EQ(runs[2].error, "");
+  EXPECT_FALSE(std::filesystem::exists("out/" + runs[1].file));
+  EXPECT_EQ(std::ranges::count_if(runs, &RunRecord::has_metrics), 2);
 }
 
-TEST(Sweep, IndexHasARowAPoint) {
+TEST(Sweep, IndexHasOneRowPerRun) {
   const InFreshFolder folder{"sweep_index"};
   const ConfigFile c = config(kThreeStrategies);
-  run_sweep(c, {.folder = "out", .csv = "tables", .jobs = 2, .progress = {}});
+  execute_sweep(c, {.folder = "out", .csv = "tables", .jobs = 2, .progress = {}});
   std::istringstream index{read_whole("out/index.csv")};
   std::string line;
   std::getline(index, line);
@@ -220,13 +219,13 @@ std::size_t column(const std::vector<std::vector<std::string>>& rows, const std:
   return static_cast<std::size_t>(std::ranges::find(rows[0], title) - rows[0].begin());
 }
 
-// A spreadsheet is to draw them: what has a unit in the config has none here.
-TEST(Sweep, IndexHasPlainNumbersUnderNamesOfOneSpelling) {
+// Quantities are in base units and have no suffix, so that spreadsheets can plot them.
+TEST(Sweep, IndexHasPlainNumbersAndDottedNames) {
   const InFreshFolder folder{"sweep_numbers"};
-  run_sweep(config(R"({"duration": "10ms", "cluster": {"nodes": 3}, "sweep": {"zip": {
+  execute_sweep(config(R"({"duration": "10ms", "cluster": {"nodes": 3}, "sweep": {"zip": {
       "/workload/arrivals/rate": ["30k/s", 500], "workload.value_size": ["4KiB", "1KB"],
       "/cluster/node/service/get": ["200us", {"exponential": "1ms"}]}}})"),
-            {.folder = "out"});
+                {.folder = "out"});
   const auto rows = cells_of(read_whole("out/index.csv"));
   ASSERT_EQ(rows.size(), 3U);
   for (const std::string& title : rows[0]) EXPECT_EQ(title.find('/'), std::string::npos) << title;
@@ -238,12 +237,12 @@ TEST(Sweep, IndexHasPlainNumbersUnderNamesOfOneSpelling) {
   EXPECT_EQ(cells("workload.value_size"), "4096 1000");
 }
 
-// Against Student's t for three runs, from a table: 4.303.
-TEST(Sweep, IndexSaysHowWellAMeanIsKnown) {
+// Student's t for three runs is 4.303.
+TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
   const InFreshFolder folder{"sweep_within"};
-  run_sweep(config(R"({"duration": "50ms", "cluster": {"nodes": 3}, "replications": 3,
+  execute_sweep(config(R"({"duration": "50ms", "cluster": {"nodes": 3}, "replications": 3,
       "show": ["ops.get.offered"], "sweep": {"grid": {"/cluster/nodes": [3, 4]}}})"),
-            {.folder = "out"});
+                {.folder = "out"});
   const auto rows = cells_of(read_whole("out/index.csv"));
   ASSERT_EQ(rows.size(), 7U);
   const std::size_t one = column(rows, "ops.get.offered");
@@ -262,25 +261,36 @@ TEST(Sweep, IndexSaysHowWellAMeanIsKnown) {
   EXPECT_GT(deviation, 0);
   EXPECT_NEAR(std::stod(rows[1].at(mean)), sum / 3, 1e-9 * sum);
   EXPECT_NEAR(std::stod(rows[1].at(within)), 4.303 * deviation / std::sqrt(3.0), 1e-3 * deviation);
+
+  const auto points = cells_of(read_whole("out/points.csv"));
+  ASSERT_EQ(points.size(), 3U);
+  const auto cell = [&](const std::string& title) { return points[1].at(column(points, title)); };
+  EXPECT_EQ(cell("design"), "nodes 3");
+  EXPECT_EQ(cell("cluster.nodes"), "3");
+  EXPECT_EQ(cell("runs"), "3");
+  EXPECT_EQ(cell("ops.get.offered.mean"), rows[1].at(mean));
+  const double half_width = std::stod(rows[1].at(within));
+  EXPECT_NEAR(std::stod(cell("ops.get.offered.low")), sum / 3 - half_width, 1e-9 * sum);
+  EXPECT_NEAR(std::stod(cell("ops.get.offered.high")), sum / 3 + half_width, 1e-9 * sum);
 }
 
-// Thousands of points are usual, and a point has a thousand numbers.
-TEST(Sweep, APointThatIsOverKeepsLittleMemory) {
+// Sweeps often have thousands of runs, each with a thousand metrics.
+TEST(Sweep, FinishedRunKeepsLittleMemory) {
   const InFreshFolder folder{"sweep_memory"};
   const ConfigFile c = config(R"({"duration": "1ms", "replications": 20, "cluster": {"nodes": 3},
                                   "workload": {"keys": {"count": 10}}})");
   std::vector<std::size_t> allocated;
   SweepOptions options{.folder = "results", .csv = {}, .jobs = 1};
-  options.progress = [&](const SweepProgress& p) {
+  options.progress = [&](const RunnerProgress& p) {
     if (p.done > allocated.size()) allocated.push_back(mallinfo2().uordblks);
   };
-  run_sweep(c, options);
+  execute_sweep(c, options);
   ASSERT_EQ(allocated.size(), 20u);
   EXPECT_LT(allocated[19] - allocated[4], 15 * 16'384u);
 }
 
-// "Are there really so many?" comes before anything is read or run.
-TEST(Sweep, OfAMillionPointsIsAskedFor) {
+// The size check comes before any point is read or run.
+TEST(Sweep, MillionPointsNeedConfirmation) {
   const InFreshFolder folder{"million"};
   std::ofstream config{"c.json"};
   config << R"({"sweep": {"grid": {"/seed": [0)";
@@ -298,7 +308,7 @@ TEST(Sweep, OfAMillionPointsIsAskedFor) {
   EXPECT_FALSE(std::filesystem::exists("results"));
 }
 
-TEST(Sweep, OfMoreRunsThanUsualIsReadWhereItIsAskedFor) {
+TEST(Sweep, AnySizeOverridesRunLimit) {
   const std::string many = R"({"cluster": {"nodes": 5}, "replications": 10000,
                                "sweep": {"grid": {"/seed": [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]}}})";
   EXPECT_THROW(config(many), UsageError);
@@ -329,7 +339,7 @@ TEST(Sweep, RefusesOptionsThatContradictEachOther) {
             "eight\n");
 }
 
-TEST(Sweep, IsSharedByJobsThatKnowNothingOfEachOther) {
+TEST(Sweep, IsSharedByJobsWithShardAndMerge) {
   const InFreshFolder folder{"shards"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "50ms", "cluster": { "nodes": 5 },
     "sweep": { "grid": { "/seed": [1, 2, 3], "/cluster/nodes": [4, 5] } } })";
@@ -337,26 +347,26 @@ TEST(Sweep, IsSharedByJobsThatKnowNothingOfEachOther) {
     return say({"sweep", "c.json", "--shard", shard, "--out", "shared"});
   };
   EXPECT_EQ(part("2/4").out,
-            "Part 2 of 4: 2 of 6 points, in shared. The same command with --merge in place of\n"
-            "--shard, when all parts are over, writes their index and the answer.\n");
+            "Part 2 of 4: 2 of 6 runs, in shared. When all parts have finished, the same\n"
+            "command with --merge instead of --shard writes the index and the summary.\n");
   EXPECT_EQ(part("1/4").status, 0);
   EXPECT_EQ(part("3/4").status, 0);
-  // The fourth machine has failed: what it had is missed. And somebody has cut a file.
+  // Part 4 has not run, and one result is truncated.
   const std::string cut = "shared/001_seed-1_nodes-5.json";
   std::filesystem::resize_file(cut, std::filesystem::file_size(cut) / 2);
   const auto merge = [] { return say({"sweep", "c.json", "--merge", "--out", "shared"}); };
   EXPECT_EQ(merge().err,
-            "shardsim: error: shared: 2 of 6 results are missing or not whole: "
-            "001_seed-1_nodes-5.json, 003_seed-2_nodes-5.json; the same jobs again run only "
-            "these, and so does this command without --merge\n");
+            "shardsim: error: shared: 2 of 6 results are missing or incomplete: "
+            "001_seed-1_nodes-5.json, 003_seed-2_nodes-5.json; rerun the same jobs, or this "
+            "command without --merge, to run only these\n");
   EXPECT_FALSE(std::filesystem::exists("shared/index.csv"));
   EXPECT_EQ(part("4/4").status, 0);
   EXPECT_EQ(merge().status, 1);
   EXPECT_EQ(part("2/4").status, 0);
   const Spoken all = merge();
   EXPECT_EQ(all.status, 0) << all.err;
-  EXPECT_NE(all.out.find("6 of 6 runs were there"), std::string::npos) << all.out;
-  // The same bytes as of one machine, but for the time that it took.
+  EXPECT_NE(all.out.find("6 of 6 runs were cached"), std::string::npos) << all.out;
+  // The index is bit-identical to that of a single machine.
   EXPECT_EQ(say({"sweep", "c.json", "--out", "alone"}).status, 0);
   EXPECT_EQ(read_whole("shared/index.csv"), read_whole("alone/index.csv"));
   EXPECT_EQ(part("5/4").err,
@@ -364,8 +374,8 @@ TEST(Sweep, IsSharedByJobsThatKnowNothingOfEachOther) {
             "eight\n");
 }
 
-// As a reviewer of a paper would, who has only the folder with the results.
-TEST(Sweep, RunsAgainFromItsResults) {
+// The result folder alone reproduces a sweep, without its config file.
+TEST(Sweep, RerunsFromItsResultFolder) {
   const InFreshFolder folder{"again"};
   std::filesystem::create_directory("from");
   std::ofstream{"from/t.csv"} << "time,key\n1,a\n2,b\n3,a\n";
@@ -386,8 +396,8 @@ TEST(Sweep, RunsAgainFromItsResults) {
       << other.out;
 }
 
-// Each reading of a config makes a workload's factory.
-TEST(Sweep, ReadsAPointOnceForAllItsRuns) {
+// Each parse of a config creates one workload factory.
+TEST(Sweep, ParsesPointOnceForAllItsRuns) {
   const InFreshFolder folder{"read_once"};
   static std::size_t readings;
   Registries counting = built_in();
@@ -399,15 +409,15 @@ TEST(Sweep, ReadsAPointOnceForAllItsRuns) {
       R"({ "duration": "200ms", "workload": { "arrivals": { "rate": "2k/s" } }, "replications": 5 })",
       "c.json", {}, counting);
   readings = 0;
-  const SweepOutcome sweep = run_sweep(config, {.folder = "results", .jobs = 1});
+  const SweepResult sweep = execute_sweep(config, {.folder = "results", .jobs = 1});
   EXPECT_EQ(readings, 1U);
-  ASSERT_EQ(sweep.points.size(), 5U);
-  for (std::size_t i = 0; i < sweep.points.size(); ++i) {
+  ASSERT_EQ(sweep.runs.size(), 5U);
+  for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     Scenario alone = config.scenario(i);
     const Result expected = run_point(alone, {});
-    const std::string result = read_whole("results/" + sweep.points[i].file);
+    const std::string result = read_whole("results/" + sweep.runs[i].file);
     EXPECT_EQ(member_text(result, "metrics"), expected.metrics.text()) << i;
-    EXPECT_EQ(sweep.points[i].config_hash, expected.config_hash) << i;
+    EXPECT_EQ(sweep.runs[i].config_hash, expected.config_hash) << i;
   }
 }
 

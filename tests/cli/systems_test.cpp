@@ -1,4 +1,4 @@
-// Goal: the example that `explain` shows of a system runs as it is.
+// Goal: the example config that `explain` prints for a system runs unchanged.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -12,7 +12,7 @@ class EverySystem : public testing::TestWithParam<const SystemKind*> {};
 INSTANTIATE_TEST_SUITE_P(Of, EverySystem, testing::ValuesIn(built_in_systems()),
                          [](const auto& i) { return std::string{i.param->name}; });
 
-TEST_P(EverySystem, HasAnExampleThatRunsAsItStandsWithoutAWarning) {
+TEST_P(EverySystem, ExampleConfigRunsWithoutWarning) {
   const InFreshFolder folder{"example_" + std::string{GetParam()->name}};
   const Spoken explained = say({"explain", std::string{GetParam()->name}});
   const std::size_t begin = explained.out.rfind("\n{\n");

@@ -21,14 +21,14 @@ void write_named_sweep(int points) {
     queues += fmt::format("{}{}", i > 0 ? "," : "", 100 + i);
     names += fmt::format("{}\"{}{}\"", i > 0 ? "," : "", kLongLabel, i);
   }
-  write_whole("c.json", fmt::format(R"({{"duration": "10ms", "cluster": {{"nodes": 3}},
+  write_atomically("c.json", fmt::format(R"({{"duration": "10ms", "cluster": {{"nodes": 3}},
       "events": [{{"at": "5ms", "slow": [1], "factor": 2}}], "show": ["ops.get.p99"],
       "workload": {{"keys": {{"count": 10}}}},
       "sweep": {{"grid": {{"/cluster/node/queue": [{}]}}, "names": [{}]}}}})",
-                                    queues, names));
+                                         queues, names));
 }
 
-TEST(TableFormats, HaveEveryPointOfALargeSweepWithItsWholeName) {
+TEST(TableFormats, KeepAllRowsAndFullNamesOfLargeSweep) {
   const InFreshFolder folder{"formats_sweep"};
   write_named_sweep(45);
   for (const char* format : {"csv", "markdown", "latex"}) {
@@ -41,7 +41,18 @@ TEST(TableFormats, HaveEveryPointOfALargeSweepWithItsWholeName) {
   EXPECT_NE(say({"sweep", "c.json"}).out.find("and 5 more"), std::string::npos);
 }
 
-TEST(TableFormats, OfMaxThroughputHaveWholeNames) {
+TEST(TableFormats, CsvKeepsReleasedHeaders) {
+  const InFreshFolder folder{"formats_released"};
+  write_atomically("c.json", R"({"duration": "10ms", "workload": {"keys": {"count": 10}}})");
+  const Spoken run = say({"run", "c.json", "--format", "csv"});
+  EXPECT_TRUE(run.out.starts_with("latency,p50,p99,p99.9,max,completed,failed\nget,")) << run.out;
+  const Spoken sweep =
+      say({"sweep", "c.json", "--over", "cluster.nodes=3,4", "--format", "csv", "--set",
+           R"(show=["hotspot.carried_per_s", "requests.p99", "hotspot.node.max"])"});
+  EXPECT_TRUE(sweep.out.starts_with("nodes,carries,all p99,node max\n3,")) << sweep.out;
+}
+
+TEST(TableFormats, OfMaxThroughputKeepFullNames) {
   const InFreshFolder folder{"formats_capacity"};
   write_named_sweep(2);
   const Spoken s = say({"capacity", "c.json", "--seeds", "2", "-q", "--format", "csv"});

@@ -1,4 +1,4 @@
-// What people see: widths, bars, tables, numbers, the progress line.
+// Terminal output: widths, bars, tables, documents, number formats and the progress line.
 
 #include "sim/tools/output/terminal.h"
 
@@ -10,50 +10,73 @@
 #include <vector>
 
 #include "sim/config/readable.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/output/table.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 namespace {
 
-TEST(Terminal, CountsColumnsNotBytesNorEscapes) {
+TEST(Terminal, WidthCountsCodePointsWithoutStyleCodes) {
   EXPECT_EQ(display_width("abc"), 3U);
   EXPECT_EQ(display_width("a█…"), 3U);
   EXPECT_EQ(display_width(std::string{kMark} + "3red" + kMark + "0"), 3U);
 }
 
-TEST(Terminal, CutsWithAMark) {
+TEST(Terminal, TruncatesWithEllipsis) {
   EXPECT_EQ(cut_to("abcdef", 6, true), "abcdef");
   EXPECT_EQ(cut_to("abcdef", 4, true), "abc…");
   EXPECT_EQ(cut_to("abcdef", 4, false), "abc~");
   EXPECT_EQ(cut_to("äöüß", 3, true), "äö…");
 }
 
-TEST(TextTable, IsWrittenToBePasted) {
-  std::ostringstream out;
-  Terminal t{.out = out, .err = out};
-  TextTable table{{{"read_from"}, {"p99", TextTable::Side::right}}};
-  table.row({"a|b, \"c\"", "3 ± 1%"});
-  t.tables = TableFormat::markdown;
-  EXPECT_EQ(table.text(t), "| read_from | p99 |\n| --- | --: |\n| a\\|b, \"c\" | 3 ± 1% |\n");
-  t.tables = TableFormat::latex;
-  EXPECT_EQ(table.text(t),
+TEST(TextTable, ExportsEscapeSpecialCharacters) {
+  const DataTable table{.columns = {{"read_from"}, {"p99", Align::right}},
+                        .rows = {{"a|b, \"c\"", "3 ± 1%"}}};
+  EXPECT_EQ(markdown_table(table),
+            "| read_from | p99 |\n| --- | --: |\n| a\\|b, \"c\" | 3 ± 1% |\n");
+  EXPECT_EQ(latex_table(table),
             "\\begin{tabular}{lr}\n\\toprule\nread\\_from & p99 \\\\\n\\midrule\n"
             "a\\textbar{}b, \"c\" & 3 $\\pm$ 1\\% \\\\\n\\bottomrule\n\\end{tabular}\n");
-  t.tables = TableFormat::csv;
-  EXPECT_EQ(table.text(t), "read_from,p99\n\"a|b, \"\"c\"\"\",3 ± 1%\n");
+  EXPECT_EQ(csv_table(table), "read_from,p99\n\"a|b, \"\"c\"\"\",3 ± 1%\n");
 }
 
-TEST(TextTable, WritesNamesThatProgramsWouldTakeForSomethingElse) {
+TEST(TextTable, ExportsEscapeFormulasAndLigatures) {
+  EXPECT_EQ(csv_table({.columns = {{"name"}, {"change"}}, .rows = {{"+1+1", "+12%"}}}),
+            "name,change\n'+1+1,+12%\n");
+  const std::string dashes = latex_table({.columns = {{.title = "`--seed`"}}});
+  EXPECT_NE(dashes.find("\\textasciigrave{}-{}-{}seed"), std::string::npos);
+}
+
+TEST(TextTable, ShowsLettersAndNarrowIntervalsOnlyIfVerboseOrInCsv) {
+  NumberCell cell{.metric = kP99, .value = {1630, 10}, .letters = "a", .always_interval = false};
+  EXPECT_EQ(cell_text(cell, false), "1.63ms");
+  EXPECT_EQ(cell_text(cell, true), "1.63 ± 0.01ms a");
+  EXPECT_EQ(csv_table({.columns = {{.title = "p99", .csv_title = "all p99"}}, .rows = {{cell}}}),
+            "all p99\n1.63 ± 0.01ms a\n");
+  cell.value.within = 500;
+  EXPECT_EQ(cell_text(cell, false), "1.63 ± 0.50ms");
+}
+
+TEST(Document, RendersBlocksByVerbosityAndFormat) {
+  Document doc;
+  doc.title("t")
+      .value("CPU", "58%")
+      .value("Imbalance", "1.35x", Verbosity::quiet)
+      .text("details", Verbosity::verbose)
+      .gap()
+      .gap()
+      .table({.columns = {{"a"}, {"b"}}, .rows = {{"1", "2"}}})
+      .summary("done");
   std::ostringstream out;
-  Terminal t{.out = out, .err = out, .tables = TableFormat::csv};
-  TextTable table{{{"name"}, {"change"}}};
-  table.row({"+1+1", "+12%"});
-  EXPECT_EQ(table.text(t), "name,change\n'+1+1,+12%\n");
-  t.tables = TableFormat::latex;
-  TextTable dashes{{{"`--seed`"}}};
-  EXPECT_NE(dashes.text(t).find("\\textasciigrave{}-{}-{}seed"), std::string::npos);
+  Terminal t{.out = out, .err = out};
+  const std::string values = "t\n  CPU        58%\n  Imbalance  1.35x\n";
+  EXPECT_EQ(doc.render(t), values + "\n  a  b\n  1  2\ndone\n");
+  EXPECT_EQ(doc.render(t, Verbosity::verbose), values + "details\n\n  a  b\n  1  2\ndone\n");
+  EXPECT_EQ(doc.render(t, Verbosity::quiet), "Imbalance: 1.35x\ndone\n");
+  t.tables = TableFormat::csv;
+  EXPECT_EQ(doc.render(t), "a,b\n1,2\n");
 }
 
 TEST(Terminal, DrawsBarsInEighthsOrInAscii) {
@@ -70,7 +93,7 @@ TEST(Terminal, WrapsAtSpaces) {
   EXPECT_EQ(wrapped("", 9), "");
 }
 
-TEST(Terminal, InksOnlyWhereThereIsColour) {
+TEST(Terminal, StylesTextOnlyWithColorSupport) {
   std::ostringstream out;
   Terminal t{.out = out, .err = out};
   EXPECT_EQ(inked(t, Ink::red, "x"), "x");
@@ -79,8 +102,8 @@ TEST(Terminal, InksOnlyWhereThereIsColour) {
   EXPECT_EQ(out.str(), "\x1b[31mx\x1b[0m");
 }
 
-// A config's name, a key of a trace or a file's name can't clear the screen, colour it or ring.
-TEST(VisibleText, ShowsControlCharactersInsteadOfObeyingThem) {
+// Config names, trace keys and file names cannot inject escape sequences.
+TEST(VisibleText, ReplacesControlCharacters) {
   const auto shown = [](std::string_view text) {
     std::ostringstream to;
     VisibleText{to} << text << std::flush;
@@ -100,29 +123,36 @@ TEST(VisibleText, ShowsControlCharactersInsteadOfObeyingThem) {
 TEST(TextTable, AlignsColumns) {
   std::ostringstream out;
   const Terminal t{.out = out, .err = out};
-  TextTable table{{{"name"}, {"p99", TextTable::Side::right}}};
-  table.row({"get", "1.2ms"});
-  table.row({"put", "12.0ms"});
-  EXPECT_EQ(table.text(t, 2), "  name     p99\n  get    1.2ms\n  put   12.0ms\n");
+  const DataTable table{.columns = {{"name"}, {"p99", Align::right}},
+                        .rows = {{"get", "1.2ms"}, {"put", "12.0ms"}}};
+  EXPECT_EQ(terminal_table(table, t), "  name     p99\n  get    1.2ms\n  put   12.0ms\n");
 }
 
-TEST(TextTable, CutsTheWidestTextColumnToTheTerminal) {
+TEST(TextTable, TruncatesWidestTextColumnToTerminalWidth) {
   std::ostringstream out;
   const Terminal t{.out = out, .err = out, .width = 20};
-  TextTable table{{{""}, {""}}};
-  table.row({"ring", "consistent hashing with virtual nodes"});
-  EXPECT_EQ(table.text(t), "ring  consistent ha~\n");
+  const DataTable table{.columns = {{""}, {""}},
+                        .rows = {{"ring", "consistent hashing with virtual nodes"}}};
+  EXPECT_EQ(terminal_table(table, t, 0), "ring  consistent ha~\n");
 }
 
-TEST(TextTable, FoldsColumnsThatHaveNoRoom) {
+TEST(TextTable, DropsOptionalColumnsThatDoNotFitUnlessVerbose) {
   std::ostringstream out;
   const Terminal t{.out = out, .err = out, .width = 20};
-  constexpr auto kRight = TextTable::Side::right;
-  TextTable table{{{"name"}, {"p50", kRight}, {"p99", kRight}, {"p99.9", kRight}}};
-  table.row({"consistent", "1ms", "2ms", "3ms"});
-  table.row({"jump", "1ms", "12.0ms"});
-  EXPECT_EQ(table.text(t), table.folded(t));
-  EXPECT_EQ(table.folded(t),
+  const DataTable table{
+      .columns = {{"name"}, {"p50", Align::right}, {"p99", Align::right, "", true}},
+      .rows = {{"consistent", "1ms", "12.0ms"}}};
+  EXPECT_EQ(terminal_table(table, t, 0), "name        p50\nconsistent  1ms\n");
+  EXPECT_NE(terminal_table(table, t, 0, true).find("12.0ms"), std::string::npos);
+}
+
+TEST(TextTable, FoldsColumnsThatDoNotFit) {
+  std::ostringstream out;
+  const Terminal t{.out = out, .err = out, .width = 20};
+  const DataTable table{
+      .columns = {{"name"}, {"p50", Align::right}, {"p99", Align::right}, {"p99.9", Align::right}},
+      .rows = {{"consistent", "1ms", "2ms", "3ms"}, {"jump", "1ms", "12.0ms"}}};
+  EXPECT_EQ(terminal_table(table, t, 0),
             "name        p50\n"
             "consistent  1ms\n"
             "jump        1ms\n"
@@ -187,7 +217,22 @@ TEST(Readable, HasThreeDigitsAndAUnit) {
   for (const Reading& r : table) EXPECT_EQ(r.got, r.text);
 }
 
-TEST(Titles, AreShortAndTellMetricsApart) {
+TEST(Readable, TerminalHasOneFormatPerUnit) {
+  const Reading table[] = {
+      {"330k ops/s", format_value(kMaxThroughput, 330e3)},
+      {"330k ± 22k ops/s", format_estimate(kMaxThroughput, {330e3, 22e3})},
+      {"4.28ms", format_value(kP99, 4280)},
+      {"2h 36m", format_value("/metrics/rebalance/duration_s", 9381)},
+      {"<0.001%", format_value(kErrorRate, 3e-7)},
+      {"1.35x", labeled_value(kImbalance, 1.35)},
+      {"-", labeled_value(kImbalance, kUnknown)},
+      {"1 node", count_of(1, "node")},
+      {"3 nodes", count_of(3, "node")},
+  };
+  for (const Reading& r : table) EXPECT_EQ(r.got, r.text);
+}
+
+TEST(Titles, AreShortAndDistinct) {
   const std::vector<std::string> metrics{"/metrics/rebalance/operations/0/keys_moved_fraction",
                                          "/metrics/replication/acknowledged_writes_lost",
                                          "/metrics/hotspot/node/max_over_mean",
@@ -207,14 +252,14 @@ TEST(Titles, AreShortAndTellMetricsApart) {
                                       "all failed", "all goodput/s"}));
 }
 
-TEST(Titles, AreWholeNamesWhereShortOnesAreAlike) {
+TEST(Titles, FallBackToDottedNamesOnCollision) {
   const std::vector<std::string> metrics{"/metrics/window/start_s",
                                          "/metrics/rebalance/operations/0/start_s"};
   EXPECT_EQ(column_titles(metrics),
             (std::vector<std::string>{"window.start_s", "rebalance.operations.0.start_s"}));
 }
 
-TEST(Titles, OnAScreenAreWordsAndTellTheEntriesOfAListApart) {
+TEST(Titles, TerminalHeadingsNumberListEntries) {
   const std::vector<std::string> metrics{"/metrics/mitigations/split_for_heat/acted",
                                          "/metrics/rebalance/operations/0/moved_bytes",
                                          "/metrics/rebalance/operations/1/moved_bytes"};
@@ -224,7 +269,7 @@ TEST(Titles, OnAScreenAreWordsAndTellTheEntriesOfAListApart) {
   EXPECT_EQ(column_titles(std::vector{metrics[0]}), std::vector<std::string>{"acted"});
 }
 
-TEST(Titles, OfSettingsHaveAsManyStepsAsTellThemApart) {
+TEST(Titles, OfSettingsUseShortestDistinctSuffix) {
   EXPECT_EQ(setting_titles(std::vector<std::string>{"/store/placement/virtual_nodes", "/seed"}),
             (std::vector<std::string>{"virtual_nodes", "seed"}));
   EXPECT_EQ(

@@ -1,8 +1,7 @@
-// Goal: every config of the gallery gives the published figures, and its expectations would fail if
-// it did not. Method: the test runs each config. Its expectations must hold, and the result of a
-// study must be that in results/reference. An expectation about one point of the sweep must fail at
-// another point. After a change of a study, check the differences and run results/reference/make to
-// write the references anew.
+// Goal: every gallery scenario reproduces its published values, with expectations that can fail.
+// Method: run each scenario. Its expectations must pass, a study's result must equal the one in
+// results/reference, and an expectation about one point must fail at another point. After changing
+// a study, review the differences and regenerate the references with results/reference/make.
 #include "sim/tools/help/gallery.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +18,6 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/sweep/run_sweep.h"
-#include "sim/tools/sweep/sweep_files.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -37,7 +35,7 @@ std::vector<std::string> gallery() {
 
 class GallerySlow : public testing::TestWithParam<std::string> {
  protected:
-  /// Names the metrics as the command line does.
+  /// Registers the metrics of all systems, as the command line does.
   static void SetUpTestSuite() {
     know_metrics([] { return metric_names(built_in()); });
   }
@@ -46,33 +44,33 @@ INSTANTIATE_TEST_SUITE_P(Every, GallerySlow, testing::ValuesIn(gallery()),
                          [](const auto& i) { return i.param; });
 
 /// The distinct points of the sweep, in order.
-std::vector<Selection> points_of(const std::vector<JudgedRun>& runs) {
+std::vector<Selection> points_of(const std::vector<RunRecord>& runs) {
   std::vector<Selection> points;
-  for (const JudgedRun& r : runs) {
-    if (std::ranges::find(points, r.values) == points.end()) points.push_back(r.values);
+  for (const RunRecord& r : runs) {
+    if (std::ranges::find(points, r.point) == points.end()) points.push_back(r.point);
   }
   return points;
 }
 
-/// Gives each point the result of the point that is `by` places after it.
-std::vector<JudgedRun> rotated(std::vector<JudgedRun> runs, std::size_t by) {
+/// Relabels the runs of each point as those of the point `by` positions later.
+std::vector<RunRecord> rotated(std::vector<RunRecord> runs, std::size_t by) {
   const std::vector<Selection> points = points_of(runs);
-  for (JudgedRun& r : runs) {
-    const auto at = std::ranges::find(points, r.values) - points.begin();
-    r.values = points[(static_cast<std::size_t>(at) + by) % points.size()];
+  for (RunRecord& r : runs) {
+    const auto at = std::ranges::find(points, r.point) - points.begin();
+    r.point = points[(static_cast<std::size_t>(at) + by) % points.size()];
   }
   return runs;
 }
 
-TEST_P(GallerySlow, HoldsThePublishedFiguresWithExpectationsThatCanFail) {
+TEST_P(GallerySlow, ReproducesPublishedValuesWithExpectationsThatCanFail) {
   const std::string file = SHARDSIM_SOURCE_DIR "/configs/gallery/" + GetParam() + ".json";
   const InFreshFolder folder{"gallery_" + GetParam()};
   const ConfigFile config = load_config(file, {}, built_in());
   EXPECT_FALSE(config.source.empty());
   SweepOptions options;
   options.folder = "results";
-  const std::vector<JudgedRun> runs = judged_runs(config, run_sweep(config, options).points);
-  const std::vector<Verdict> verdicts = judge(config.expectations, runs);
+  const std::vector<RunRecord> runs = execute_sweep(config, options).runs;
+  const std::vector<Verdict> verdicts = check_expectations(config.expectations, runs);
   for (const Verdict& v : verdicts) EXPECT_TRUE(v.passed) << v.text << ": " << v.measured;
 
   EXPECT_TRUE(std::ranges::any_of(config.expectations,
@@ -84,12 +82,12 @@ TEST_P(GallerySlow, HoldsThePublishedFiguresWithExpectationsThatCanFail) {
               read_whole(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + GetParam() + ".json"));
   }
 
-  // An expectation that holds for every point would say nothing.
+  // An expectation that passes at every point proves nothing.
   const std::size_t points = points_of(runs).size();
-  ASSERT_GE(points, 2U) << "a sweep has what to compare with";
+  ASSERT_GE(points, 2U) << "a sweep needs points to compare";
   std::vector<bool> could_fail(verdicts.size(), false);
   for (std::size_t by = 1; by < points; ++by) {
-    const std::vector<Verdict> other = judge(config.expectations, rotated(runs, by));
+    const std::vector<Verdict> other = check_expectations(config.expectations, rotated(runs, by));
     for (std::size_t i = 0; i < other.size(); ++i)
       could_fail[i] = could_fail[i] || !other[i].passed;
   }
@@ -99,7 +97,7 @@ TEST_P(GallerySlow, HoldsThePublishedFiguresWithExpectationsThatCanFail) {
   }
 }
 
-TEST(Gallery, APublishedFigureNeedsItsValueAndItsPlace) {
+TEST(Gallery, PublishedValueNeedsNumberAndCitation) {
   const auto error = [](const std::string& published, const std::string& source) -> std::string {
     const std::string text = R"({"source": )" + source +
                              R"(, "system": "lab", "lab": {"study": "balls_in_bins"},
@@ -126,7 +124,7 @@ TEST(Gallery, APublishedFigureNeedsItsValueAndItsPlace) {
             std::string::npos);
 }
 
-TEST(Gallery, IsListedWithWhatWasPublishedAndMeasured) {
+TEST(Gallery, ListingHasSourcesAndMeasuredValues) {
   const Spoken said = say({"list", "gallery"});
   EXPECT_EQ(said.status, 0) << said.err;
   for (const GalleryRow& row : gallery_rows(built_in())) {

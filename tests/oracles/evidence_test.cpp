@@ -51,7 +51,7 @@ TEST(Evidence, ConfidenceIntervalsHaveNominalCoverage) {
   for (std::uint32_t e = 0; e < kScenarios; ++e) {
     const Series a = runs_of(draw, e, 1, 5, 2);
     const Series b = runs_of(draw, e, 2, 5, 1);
-    const auto holds = [](const Figure& f, double truth) {
+    const auto holds = [](const Estimate& f, double truth) {
       return std::abs(f.value - truth) <= f.within ? 1u : 0u;
     };
     covered += holds(mean_of(a, 0.05), 2);
@@ -107,8 +107,8 @@ TEST(Evidence, PredictionsNarrowIntervalsAndKeepCoverage) {
     for (std::uint16_t r = 0; r < kRuns; ++r) {
       s.values.push_back(1.5 * s.foreseen[r] * (1 + 0.01 * draw(e, 1, r)));
     }
-    const Figure with = mean_of(s, 0.05);
-    const Figure without = mean_of({.values = s.values}, 0.05);
+    const Estimate with = mean_of(s, 0.05);
+    const Estimate without = mean_of({.values = s.values}, 0.05);
     covered += std::abs(with.value - 1.5 * truth) <= with.within ? 1 : 0;
     alone += std::abs(without.value - 1.5 * truth) <= without.within ? 1 : 0;
     narrower += with.within / without.within / kScenarios;
@@ -119,7 +119,7 @@ TEST(Evidence, PredictionsNarrowIntervalsAndKeepCoverage) {
 }
 
 /// Counts the scenarios in which the third point, whose mean is higher by `more`, differs
-/// significantly from the other two, with the interim looks of run_until_decided().
+/// significantly from the other two, with the interim looks of execute_sweep_until_settled().
 std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   const Normals draw;
   const std::vector<std::uint32_t> looks = looks_until(32);
@@ -129,7 +129,7 @@ std::uint32_t count_significant(std::uint32_t scenarios, double more) {
     for (const std::uint32_t runs : looks) {
       const std::vector<Series> points{runs_of(draw, e, 1, runs, 1), runs_of(draw, e, 2, runs, 1),
                                        runs_of(draw, e, 3, runs, 1 + more)};
-      const std::vector<std::string> letters = letters_of(points, alpha);
+      const std::vector<std::string> letters = significance_letters(points, alpha);
       const bool differs = letters[0] != letters[2] || letters[1] != letters[2];
       apart += differs ? 1 : 0;
       if (differs || all_decided(points, alpha, 0.05)) break;
@@ -177,7 +177,7 @@ TEST(Evidence, PointsThatCannotBeToldApartShareALetter) {
       // NaN (unknown) against infinity.
       {{{.values = {INFINITY, INFINITY}}, {.values = {NAN, NAN}}}, {"a", "a"}},
   };
-  for (const Case& c : cases) EXPECT_EQ(letters_of(c.points, 0.05), c.letters);
+  for (const Case& c : cases) EXPECT_EQ(significance_letters(c.points, 0.05), c.letters);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
-// Goal: whatever users have written for the released version keeps its meaning. Method: the lists
-// in this folder are what the released command printed. Each name in them must still be known,
-// under the way in which users write it; where something was renamed, its old name is an alias.
+// Goal: configs, scripts and programs written for a released version keep working. Method: the
+// lists in this folder are the output of the released binary. Each name in them must still be
+// accepted, if only as an alias.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -12,6 +12,7 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/config/whole_file.h"
@@ -38,30 +39,30 @@ std::vector<std::string> lines_of_file(const std::filesystem::path& file) {
 }
 
 /// A line's first word, and what follows it.
-std::pair<std::string, std::string> parted(const std::string& line) {
+std::pair<std::string, std::string> split_first_word(const std::string& line) {
   const std::size_t space = line.find(' ');
   return {line.substr(0, space), space == std::string::npos ? "" : line.substr(space + 1)};
 }
 
-TEST(ReleasedMetrics, AreKnownByTheirNames) {
+TEST(ReleasedMetrics, AreStillDeclared) {
   std::vector<std::string> known;
   for (const MetricName& m : metric_names(built_in())) known.push_back("/metrics" + m.pointer);
   for (const std::string& name : lines_of_file(kLists / "metrics.txt")) {
     const std::string now = metric_pointer("/metrics" + name);
     EXPECT_TRUE(std::ranges::find(known, now) != known.end())
         << name << ": users have this metric in their configs. Where it was renamed, add both "
-        << "names to renamed_metrics() in sim/evidence/renamed_metrics.cpp.";
+        << "names to renamed_metrics() in sim/metrics/renamed_metrics.cpp.";
   }
 }
 
-TEST(ReleasedSettings, AreKnownByTheirNamesAndTakeTheSameWords) {
+TEST(ReleasedSettings, AreStillAcceptedWithAllTheirChoices) {
   std::map<std::string, std::set<std::string>> words;  // by setting
   for (const FieldRow& r : setting_rows(built_in())) {
     std::set<std::string>& of_setting = words[r.pointer];
     for (const auto& [word, meaning] : r.options) of_setting.insert(word);
   }
   for (const std::string& line : lines_of_file(kLists / "settings.txt")) {
-    const auto [setting, word] = parted(line);
+    const auto [setting, word] = split_first_word(line);
     const auto found = words.find(as_pointer(setting));
     if (found == words.end()) {
       ADD_FAILURE() << setting << ": users have this setting in their configs. Where it was "
@@ -73,10 +74,10 @@ TEST(ReleasedSettings, AreKnownByTheirNamesAndTakeTheSameWords) {
   }
 }
 
-TEST(ReleasedOptions, AreTakenByTheirCommands) {
+TEST(ReleasedOptions, AreStillAcceptedByTheirCommands) {
   std::map<std::string, std::string> help;  // by command
   for (const std::string& line : lines_of_file(kLists / "options.txt")) {
-    const auto [command, option] = parted(line);
+    const auto [command, option] = split_first_word(line);
     if (!help.contains(command)) {
       const Spoken said = say({command, "--help"});
       EXPECT_EQ(said.status, 0) << command << ": users' scripts call this command: keep it as an "
@@ -84,7 +85,7 @@ TEST(ReleasedOptions, AreTakenByTheirCommands) {
       help[command] = said.out;
     }
     if (option.empty()) continue;
-    // The option alone, not as a part of a longer one.
+    // Matches the whole option, not a prefix of a longer one.
     const std::regex whole{"[ ,]" + option + "[ ,=]"};
     EXPECT_TRUE(std::regex_search(help[command], whole))
         << command << " " << option << ": users' scripts have this option. Where it was renamed, "
@@ -92,19 +93,24 @@ TEST(ReleasedOptions, AreTakenByTheirCommands) {
   }
 }
 
-TEST(ReleasedLists, HaveAllThatWasInThem) {
+TEST(ReleasedLists, StillHaveAllEntries) {
   std::map<std::string, std::string> listed;
   for (const std::string& line : lines_of_file(kLists / "names.txt")) {
-    const auto [list, name] = parted(line);
+    std::string list;
+    std::string name;
+    std::tie(list, name) = split_first_word(line);
     if (!listed.contains(list)) listed[list] = "\n" + say({"list", list}).out;
-    EXPECT_NE(listed[list].find("\n" + name + " "), std::string::npos)
+    const auto starts_a_row = [&](const char* margin) {
+      return listed[list].find(margin + name + " ") != std::string::npos;
+    };
+    EXPECT_TRUE(starts_a_row("\n") || starts_a_row("\n  "))
         << name << " of \"shardsim list " << list << "\": users' configs name it: keep it.";
   }
 }
 
 TEST(ReleasedConfigs, AreAccepted) {
   for (const std::string& line : lines_of_file(kLists / "configs.txt")) {
-    const auto [hash, path] = parted(line);
+    const auto [hash, path] = split_first_word(line);
     // The text of the first release is in configs/, later ones in second/ and third/.
     const std::array places{kSource / path, kLists / path, kLists / "second" / path,
                             kLists / "third" / path};
@@ -119,7 +125,7 @@ TEST(ReleasedConfigs, AreAccepted) {
       continue;
     }
     try {
-      // Files that a config names are beside the present one.
+      // The config's file paths are relative to its current location.
       const ConfigFile config =
           config_from_text(read_whole(*text), (kSource / path).string(), {}, built_in());
       EXPECT_EQ(texts_of(config.without_effect), std::vector<std::string>{}) << path;
@@ -133,7 +139,7 @@ TEST(ReleasedConfigs, AreAccepted) {
 TEST(ReleasedHeaders, AreStillAtTheirPaths) {
   std::map<std::string, std::string> moved;
   for (const std::string& line : lines_of_file(kSource / "cmake/moved_headers.txt")) {
-    moved.insert(parted(line));
+    moved.insert(split_first_word(line));
   }
   for (const std::string& header : lines_of_file(kLists / "headers.txt")) {
     const auto found = moved.find(header);

@@ -1,5 +1,5 @@
-// Goal: results that users have from the released version stay of use. Method: results as it wrote
-// them, in results/released/. Each command that reads results gets them.
+// Goal: result files of released versions remain usable. Method: pass the stored files in results/
+// to every command that reads results.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -26,7 +26,7 @@ class EarlierResults : public testing::TestWithParam<const char*> {
     const auto from = std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/released/results";
     std::filesystem::copy(from / GetParam(), ".", std::filesystem::copy_options::recursive);
     std::filesystem::copy(from / "sweep.json", "sweep.json");
-    write_whole("page/page.html", "{{data}}");
+    write_atomically("page/page.html", "{{data}}");
     setenv("SHARDSIM_REPORT", "page", 1);
   }
   ~EarlierResults() override { unsetenv("SHARDSIM_REPORT"); }
@@ -36,7 +36,8 @@ class EarlierResults : public testing::TestWithParam<const char*> {
 INSTANTIATE_TEST_SUITE_P(Of, EarlierResults, testing::Values("released"),
                          [](const auto& version) { return std::string{version.param}; });
 
-/// Names the members of `before` that `now` lacks; of lists the first element stands for all.
+/// Collects the members of `before` that `now` lacks. Of a list, only the first element is
+/// compared.
 void find_lacking(const nlohmann::json& before, const nlohmann::json& now, const std::string& at,
                   std::vector<std::string>& lacking) {
   if (before.is_array() && now.is_array() && !before.empty() && !now.empty()) {
@@ -75,14 +76,14 @@ std::vector<std::string> lacking_columns(const std::string& before, const std::s
   return lacking;
 }
 
-TEST(ReleasedResults, HaveNoNameThatPresentOnesLack) {
+TEST(ReleasedResults, AllKeysAndColumnsStillExist) {
   const InFreshFolder folder{"result_names"};
   const auto from = std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/released/results";
   std::filesystem::copy(from / "released", ".", std::filesystem::copy_options::recursive);
-  // A result that runs again expects nothing, so it is its config that runs, with an expectation.
+  // A rerun of a result has no expectations, so run its config with one added.
   nlohmann::json config = nlohmann::json::parse(read_whole("store.json"))["config"];
   config["expect"] = {"failed < 100%"};
-  write_whole("config.json", config.dump());
+  write_atomically("config.json", config.dump());
   ASSERT_EQ(say({"run", "config.json", "--out", "now.json", "--csv", "tables", "-q"}).status, 0);
   ASSERT_EQ(say({"run", (from / "sweep.json").string(), "--out", "now", "-q"}).status, 0);
   const std::string advice = "users' scripts read these names in result files: keep them";
@@ -91,7 +92,7 @@ TEST(ReleasedResults, HaveNoNameThatPresentOnesLack) {
   EXPECT_EQ(lacking_members("sweep/summary.json", "now/summary.json"), none) << advice;
   EXPECT_EQ(lacking_columns(read_whole("sweep/index.csv"), read_whole("now/index.csv")), none)
       << advice;
-  // What --csv wrote of store.json: a line a file, its name and its first row.
+  // A line for each file that --csv wrote for store.json: its name and its header.
   std::istringstream tables{read_whole("tables.txt")};
   std::string file;
   std::string row;
@@ -151,11 +152,10 @@ TEST_P(EarlierResults, RunAgain) {
   for (const char* file : {"store.json", "study.json"}) {
     const Spoken s = say({"run", file});
     EXPECT_EQ(s.status, 0) << file << s.err << s.out;
-    const bool same = s.out.find("the metrics are the same") != std::string::npos;
-    const std::string other = fmt::format(
-        "The earlier result is by model {} of shardsim, this one "
-        "by model {}, which",
-        kUnnamedModelVersion, kModelVersion);
+    const bool same = s.out.find("the metrics are bit-identical") != std::string::npos;
+    const std::string other =
+        fmt::format("The earlier result is from model version {}, this one from version {}, which",
+                    kUnnamedModelVersion, kModelVersion);
     EXPECT_TRUE(same || s.out.find(other) != std::string::npos) << file << s.out;
   }
 }
@@ -172,7 +172,7 @@ TEST_P(EarlierResults, AreReported) {
   EXPECT_EQ(page["sections"][2]["points"].size(), 2U);
 }
 
-TEST_P(EarlierResults, AreComparedWithPresentOnes) {
+TEST_P(EarlierResults, CanBeComparedWithCurrentResults) {
   ASSERT_EQ(say({"run", "store.json", "--out", "now.json", "-q"}).status, 0);
   const Spoken s = say({"compare", "store.json", "now.json"});
   EXPECT_EQ(s.status, 0) << s.err;
@@ -184,21 +184,21 @@ TEST_P(EarlierResults, AreComparedWithPresentOnes) {
   EXPECT_EQ(sweeps.out, "Nothing is known to differ.\n");
 }
 
-TEST_P(EarlierResults, SayWhatTheirSlowestRequestsWaitedFor) {
+TEST_P(EarlierResults, AreAcceptedByWhy) {
   const Spoken s = say({"why", "store.json", "-q"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_NE(s.out, "");
 }
 
-TEST_P(EarlierResults, OfASweepRunAgainWithTheNextOne) {
+TEST_P(EarlierResults, OfOlderModelVersionAreNotReusedBySweep) {
   const Spoken s = say({"run", "sweep.json", "--out", "sweep"});
   EXPECT_EQ(s.status, 0) << s.err;
-  EXPECT_NE(s.err.find(fmt::format("sweep: has results by model {} of shardsim; this is model {}, "
-                                   "for which they must run again",
+  EXPECT_NE(s.err.find(fmt::format("sweep: has results from model version {}; this is version {}, "
+                                   "so all points must run again",
                                    kUnnamedModelVersion, kModelVersion)),
             std::string::npos)
       << s.err;
-  EXPECT_EQ(s.out.find("runs were there"), std::string::npos) << s.out;
+  EXPECT_EQ(s.out.find("runs were cached"), std::string::npos) << s.out;
   for (const char* file : {"sweep/000_ring.json", "sweep/001_modulo.json"}) {
     EXPECT_EQ(model_version_of(read_whole(file)), kModelVersion) << file;
   }

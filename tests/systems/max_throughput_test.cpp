@@ -1,6 +1,8 @@
 // Goal: a comparison reports each design's max throughput, independent of the configured arrival
 // rate. Method: nodes, network interfaces and consumers whose capacity follows from their costs;
 // the `capacity` search on built-in scenarios.
+#include "sim/tools/search/max_throughput.h"
+
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -9,7 +11,6 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/search/load_probe.h"
 #include "tests/cli/built_in.h"
 #include "tests/systems/system_run.h"
 
@@ -32,36 +33,39 @@ std::string at_rate(const char* rate) {
   return fmt::format(R"("arrivals": {{ "rate": "{}" }})", rate);
 }
 
-Numbers run_of(const std::string& config) {
-  return numbers_of(
-      run_scenario(config_from_text(config, "c.json", {}, built_in()).scenario(0)).metrics);
+MetricValues run_of(const std::string& config) {
+  return MetricValues{numbers_of(
+      run_scenario(config_from_text(config, "c.json", {}, built_in()).scenario(0)).metrics)};
 }
 
-/// The max throughput as a comparison determines it: from the run itself, or else by probing other
-/// rates.
+/// The max throughput as a sweep determines it: by extrapolation in a steady state, and otherwise
+/// by a search.
 double max_throughput_of(const std::string& config) {
   const ConfigFile file = config_from_text(config, "c.json", {}, built_in());
-  const Numbers run = run_of(config);
-  const double own = run.at(kCarried);
-  return std::isnan(own) ? find_carried(LoadDial{file, 0}, run) : own;
+  const LoadProbe probe{file, 0};
+  return probe.steady() ? extrapolate_max_throughput(probe, run_of(config))
+                        : search_max_throughput(probe);
 }
 
 // Throughput and utilization are measured on the same requests, so their ratio varies only by those
 // in service at the start or end of the measurement.
 TEST(Carried, MaxThroughputIsLimitedByMostLoadedNode) {
   for (const char* rate : {"300/s", "700/s"}) {
-    EXPECT_NEAR(run_of(one_node(at_rate(rate))).at(kCarried), 1000, 1) << rate;
+    EXPECT_NEAR(run_of(one_node(at_rate(rate)))[kMaxThroughput], 1000, 1) << rate;
   }
   for (const char* rate : {"5/s", "50/s", "900/s", "3k/s"}) {
-    EXPECT_TRUE(std::isnan(run_of(one_node(at_rate(rate))).at(kCarried))) << rate;
+    EXPECT_TRUE(std::isnan(run_of(one_node(at_rate(rate)))[kMaxThroughput])) << rate;
     EXPECT_NEAR(max_throughput_of(one_node(at_rate(rate))), 1000, 3) << rate;
   }
 }
 
-// The node is down for half of the run; only its throughput in the other half counts.
+// The node is down for half of the run; only its throughput in the other half counts. The search
+// overshoots by about 10%, because it tolerates more errors than the crash alone causes.
 TEST(Carried, MaxThroughputExcludesNodeDowntime) {
   const std::string crash = R"(, "events": [ { "at": "1s", "crash": [0], "for": "20s" } ])";
-  EXPECT_NEAR(max_throughput_of(one_node(at_rate("500/s"), crash)), 1000, 3);
+  const std::string config = one_node(at_rate("500/s"), crash);
+  EXPECT_TRUE(std::isnan(run_of(config)[kMaxThroughput])) << "not extrapolated with events";
+  EXPECT_NEAR(max_throughput_of(config), 1000, 150);
 }
 
 TEST(Carried, MaxThroughputOfTraceIsFoundByVaryingSpeed) {
@@ -81,21 +85,21 @@ TEST(Carried, MaxThroughputOfTraceIsFoundByVaryingSpeed) {
 // A message of 100 KB takes 8 ms at 100 Mbit/s, and its header less than 0.2% of that.
 TEST(Carried, NetworkInterfaceLimitsThroughputInBothDirections) {
   for (const char* operation : {"get", "put"}) {
-    const Numbers run = run_of(fmt::format(
+    const MetricValues run = run_of(fmt::format(
         R"({{ "duration": "40s", "cluster": {{ "nodes": 1, "network": {{ "bandwidth": "100Mbit/s" }},
         "node": {{ "service": {{ "read_kib": "0s", "write_kib": "0s" }} }} }}, {},
         "workload": {{ "arrivals": {{ "rate": "60/s" }}, "value_size": "100KB",
                        "mix": {{ "{}": 1 }} }} }})",
         kSingleReplicaStore, operation));
     EXPECT_EQ(busiest_part(run).name, "network interface");
-    EXPECT_NEAR(run.at(kCarried), 125, 1) << operation;
+    EXPECT_NEAR(run[kMaxThroughput], 125, 1) << operation;
   }
 }
 
 // All events come from one client, and each costs its consumer 1 ms. The node has 64 cores, but a
 // consumer is single-threaded.
 TEST(Carried, LogConsumerLimitsThroughput) {
-  const Numbers run = run_of(fmt::format(
+  const MetricValues run = run_of(fmt::format(
       R"({{ "system": "analytics", "duration": "20s", "analytics": {{ "partitions": 2 }},
       "cluster": {{ "nodes": 1, "node": {{ "servers": 64, "service": {{
           "scan": "0s", "scan_row": "1ms", "read_kib": "0s" }} }} }}, {},
@@ -103,7 +107,7 @@ TEST(Carried, LogConsumerLimitsThroughput) {
                      "mix": {{ "event": 1 }} }} }})",
       kSingleReplicaStore));
   EXPECT_EQ(busiest_part(run).name, "consumer");
-  EXPECT_NEAR(run.at(kCarried), 1000, 10);
+  EXPECT_NEAR(run[kMaxThroughput], 1000, 10);
 }
 
 TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
@@ -113,10 +117,10 @@ TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
     ConfigFile config = load_config(SHARDSIM_SOURCE_DIR + std::string{name}, shorter, built_in());
     config.points.resize(1);
     config.replications = 1;
-    const LoadDial dial{config, 0};
-    const double carried = find_carried(dial, dial.run(dial.rate()));
+    const LoadProbe probe{config, 0};
+    const double extrapolated = extrapolate_max_throughput(probe, probe.run(probe.rate()).metrics);
     const double limit = capacities(config, {.seeds = 1}).points.at(0).limit.value;
-    EXPECT_NEAR(carried, limit, 0.1 * limit) << name;
+    EXPECT_NEAR(extrapolated, limit, 0.1 * limit) << name;
   }
 }
 

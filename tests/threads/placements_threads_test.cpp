@@ -20,7 +20,7 @@ TEST(PlacementsThreads, StopWhenTheProgressCallbackThrows) {
   EXPECT_THROW(run_scenario(file.scenario(0), options), Stopped);
 }
 
-TEST(PlacementsThreads, DoNotChangeAByte) {
+TEST(PlacementsThreads, ResultIsIndependentOfThreadCount) {
   const std::string section =
       R"({"study": "placements", "keys": 300000, "nodes": 7, "salt": 3, "remove_order": "random",
           "reweight": [{"node": 1, "weight": 3}], "strategies": ["ring", "rendezvous"]})";

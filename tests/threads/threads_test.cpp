@@ -16,14 +16,14 @@
 namespace shardsim {
 namespace {
 
-TEST(Threads, AreOneACoreAndNeverManyMore) {
+TEST(Threads, DefaultToOnePerCoreAndAreCapped) {
   const std::size_t cores = std::thread::hardware_concurrency();
-  EXPECT_EQ(useful_threads(0), cores);
-  EXPECT_EQ(useful_threads(1), 1u);
-  EXPECT_EQ(useful_threads(4096), 4 * cores);
+  EXPECT_EQ(effective_thread_count(0), cores);
+  EXPECT_EQ(effective_thread_count(1), 1u);
+  EXPECT_EQ(effective_thread_count(4096), 4 * cores);
 }
 
-TEST(Threads, EachHaveTheirNumberAndThrowToTheCaller) {
+TEST(Threads, GetDistinctIndicesAndRethrowToCaller) {
   std::atomic<unsigned> seen{0};
   on_threads(8, [&](std::size_t i) { seen |= 1u << i; });
   EXPECT_EQ(seen, 0xffu);
@@ -36,10 +36,10 @@ TEST(Threads, EachHaveTheirNumberAndThrowToTheCaller) {
   EXPECT_EQ(seen, 0xffu + 3);
 }
 
-TEST(Threads, AreAsManyAsTheSystemGives) {
-  if (kSanitized) GTEST_SKIP() << "a sanitizer ends the program where it gets no memory";
+TEST(Threads, WorkCompletesIfThreadCreationFails) {
+  if (kSanitized) GTEST_SKIP() << "sanitizers abort when an allocation fails";
   const auto work_with_little_memory = [] {
-    // Each thread needs some megabytes for its stack, so that most of them can't start.
+    // Each thread needs megabytes of stack, so most of them cannot start.
     const rlimit little{.rlim_cur = 200u << 20, .rlim_max = 200u << 20};
     if (setrlimit(RLIMIT_DATA, &little) != 0) std::exit(98);
     std::atomic<int> calls{0};

@@ -1,5 +1,5 @@
-// Goal: the sources use nothing that makes results differ between machines, libraries or days.
-// Method: search the sources, without their comments, for the names of such functions and types.
+// Goal: the sources use no function or type whose results differ between machines, standard
+// libraries or runs. Method: search the sources, without comments, for their names.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -23,21 +23,22 @@ constexpr std::array<std::string_view, 7> kForbidden = {
 /// other processes.
 bool may_measure_time(std::string_view path) {
   return path.starts_with("sim/tools/cli/") || path.starts_with("sim/scenario/run") ||
+         path.starts_with("sim/tools/output/progress.") ||
          path == "sim/tools/sweep/shared_sweep.cpp";
 }
 
 bool part_of_name(char c) { return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0; }
 
-/// Says why `name` breaks determinism, or returns nothing. `before` and `rest` are the text around
-/// it.
+/// Why `name` breaks determinism; empty if it does not. `before` and `rest` are the surrounding
+/// text.
 std::string_view objection(std::string_view path, std::string_view before, std::string_view name,
                            std::string_view rest) {
   if (std::ranges::count(kForbidden, name) > 0) return "differs from run to run";
   if (name == "steady_clock" && !may_measure_time(path)) return "differs from run to run";
-  if (name == "rand" && rest.starts_with('(')) return "has one hidden state for all";
+  if (name == "rand" && rest.starts_with('(')) return "has hidden global state";
   const bool of_std = before.ends_with("std::");
   if (of_std && (name.ends_with("_distribution") || name == "shuffle" || name == "sample")) {
-    return "is each library's own to define";
+    return "is implementation-defined";
   }
   return {};
 }
@@ -66,9 +67,11 @@ Complaints unpredictable_names(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(DeterminismNames, NoneIsUsed) { EXPECT_EQ(unpredictable_names(read_sources()), Complaints{}); }
+TEST(DeterminismNames, SourcesUseNoNondeterministicName) {
+  EXPECT_EQ(unpredictable_names(read_sources()), Complaints{});
+}
 
-TEST(DeterminismNames, EachIsFound) {
+TEST(DeterminismNames, DetectsEachNondeterministicName) {
   const auto found = [](const std::string& line, const std::string& path = "models/store/a.cpp") {
     return unpredictable_names({{path, line}}).size();
   };

@@ -1,5 +1,5 @@
-// Goal: a new file can also be found by users. Each placement strategy is in the list of the
-// registry, and each config states its question and the expected answer.
+// Goal: every placement strategy is registered, and every built-in scenario has a question and
+// expectations.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -49,7 +49,7 @@ Complaints unlisted_strategies(const std::vector<SourceFile>& sources, const std
   return complaints;
 }
 
-Complaints silent_configs(const std::vector<SourceFile>& files) {
+Complaints incomplete_configs(const std::vector<SourceFile>& files) {
   Complaints complaints;
   for (const SourceFile& file : files) {
     const Json config = Json::parse(file.text, nullptr, false, /*ignore_comments=*/true);
@@ -69,7 +69,7 @@ Complaints silent_configs(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(Strategies, EachHasALineInTheList) {
+TEST(Strategies, AllAreRegistered) {
   const auto lists = read_tree({"models/placement"}, {"strategies.inc"});
   ASSERT_EQ(lists.size(), 1U);
   const auto sources = read_tree({"models/placement"}, {".cpp"});
@@ -77,7 +77,7 @@ TEST(Strategies, EachHasALineInTheList) {
   EXPECT_EQ(unlisted_strategies(sources, lists[0].text), Complaints{});
 }
 
-TEST(Strategies, AMissingLineAndAMissingFileAreFound) {
+TEST(Strategies, DetectsUnregisteredAndUndefinedStrategy) {
   const std::vector<SourceFile> sources = {
       {"models/placement/ring.cpp", "constinit const PlacementStrategy ring{\n"},
       {"models/placement/jump.cpp", "constinit const PlacementStrategy jump{\n"},
@@ -87,17 +87,18 @@ TEST(Strategies, AMissingLineAndAMissingFileAreFound) {
                         "strategies.inc lists maglev, which no file defines"}));
 }
 
-TEST(Configs, EachAsksAQuestionAndExpectsAnAnswer) {
-  EXPECT_EQ(silent_configs(read_tree({"configs"}, {".json"})), Complaints{});
+TEST(Configs, AllHaveQuestionAndExpectations) {
+  EXPECT_EQ(incomplete_configs(read_tree({"configs"}, {".json"})), Complaints{});
 }
 
-TEST(Configs, WithoutAQuestionOrAnswerAreFound) {
-  EXPECT_EQ(silent_configs({{"configs/a.json", R"({"question": "", "expect": [{}]})"},
-                            {"configs/b.json", R"({"question": "Why?", "expect": []})"},
-                            {"configs/c.json", "{"},
-                            {"configs/d.json", R"({"question": "Why?", "expect": [{}]} // ok)"}}),
-            (Complaints{"configs/a.json has no question", "configs/b.json has no expect",
-                        "configs/c.json is not a JSON object"}));
+TEST(Configs, DetectsMissingQuestionOrExpectations) {
+  EXPECT_EQ(
+      incomplete_configs({{"configs/a.json", R"({"question": "", "expect": [{}]})"},
+                          {"configs/b.json", R"({"question": "Why?", "expect": []})"},
+                          {"configs/c.json", "{"},
+                          {"configs/d.json", R"({"question": "Why?", "expect": [{}]} // ok)"}}),
+      (Complaints{"configs/a.json has no question", "configs/b.json has no expect",
+                  "configs/c.json is not a JSON object"}));
 }
 
 }  // namespace

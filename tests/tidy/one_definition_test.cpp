@@ -1,5 +1,5 @@
-// Goal: no two types have the same name. The linker would use the destructor of one for both, and
-// some builds would crash. Method: collect all types that headers define, except for nested ones.
+// Goal: no two types have the same name, which would violate the one-definition rule and crash some
+// builds. Method: collect the namespace-scope types of all headers.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -12,7 +12,7 @@
 namespace shardsim::tidy {
 namespace {
 
-Complaints doubled_types(const std::vector<SourceFile>& files) {
+Complaints duplicate_types(const std::vector<SourceFile>& files) {
   // Only at the beginning of a line, since nested types are indented.
   const std::regex defined{R"(^(struct|class) (alignas\(\d+\) )?(\w+)( final)?( :.*)? \{.*)"};
   std::map<std::string, std::string>
@@ -34,15 +34,15 @@ Complaints doubled_types(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(OneDefinition, EachTypeOfAHeaderHasOne) {
-  EXPECT_EQ(doubled_types(read_tree({"sim", "models", "workloads"}, {".h"})), Complaints{});
+TEST(OneDefinition, HeaderTypeNamesAreUnique) {
+  EXPECT_EQ(duplicate_types(read_tree({"sim", "models", "workloads"}, {".h"})), Complaints{});
 }
 
-TEST(OneDefinition, ASecondOneIsFound) {
+TEST(OneDefinition, DetectsDuplicateTypeName) {
   const std::vector<SourceFile> two{{"a.h", "namespace shardsim {\nstruct Load {\n};\n"},
                                     {"b.h", "namespace shardsim {\nclass Load final : Base {\n"},
                                     {"c.h", "namespace shardsim::lab {\nstruct Load {\n"}};
-  EXPECT_EQ(doubled_types(two), Complaints{"a.h and b.h both define Load"});
+  EXPECT_EQ(duplicate_types(two), Complaints{"a.h and b.h both define Load"});
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ TEST(Headers, AreIncludedFirstByTheirOwnSources) {
   EXPECT_EQ(headers_not_first(read_sources()), Complaints{});
 }
 
-TEST(Headers, ThatAreIncludedLaterAreFound) {
+TEST(Headers, DetectsOwnHeaderNotIncludedFirst) {
   EXPECT_EQ(headers_not_first({{"sim/a.cpp", "#include <vector>\n#include \"sim/a.h\"\n"},
                                {"sim/a.h", "#pragma once\n"}}),
             Complaints{"sim/a.cpp does not include sim/a.h first"});
