@@ -1,7 +1,8 @@
-// Goal: `partition` answers on the terminal and as JSON, reads keys from a file, and says of bad
-// input what would be right.
+// Goal: `partition` reports balance, data movement and salting on the terminal and as JSON, reads
+// keys from a file, and explains invalid input.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -14,12 +15,12 @@ namespace {
 struct BadOption {
   const char* name;
   std::vector<std::string> options;
-  const char* error;  ///< behind "shardsim: error: "
+  const char* error;  ///< after "shardsim: error: "
 };
 
 class BadPartition : public testing::TestWithParam<BadOption> {};
 
-TEST_P(BadPartition, IsAnsweredInFull) {
+TEST_P(BadPartition, PrintsTheExactError) {
   std::vector<std::string> arguments{"partition"};
   for (const std::string& o : GetParam().options) arguments.push_back(o);
   const Spoken said = say(arguments);
@@ -33,28 +34,28 @@ const BadOption kBadOptions[] = {
     {"no nodes", {"--nodes", "0"}, "--nodes: /lab/nodes: 0 is out of range; 1 to 100000"},
     {"nodes as a word", {"--nodes", "ten"}, "--nodes: /lab/nodes: \"ten\" is not a whole number such as 1000, \"10k\" or \"1G\"; 1 to 100000"},
     {"no keys", {"--keys", "0"}, "--keys: /lab/keys: 0 is out of range; 1 to 10000000000"},
-    {"the last node leaves", {"--nodes", "3", "--remove", "3"}, "--remove: /lab/remove: 3 can't leave where there are 3 (/lab/nodes) and one has to stay; at most 2"},
-    {"more leave than there are", {"--remove", "12"}, "--remove: /lab/remove: 12 can't leave where there are 10 (/lab/nodes) and one has to stay; at most 9"},
+    {"the last node leaves", {"--nodes", "3", "--remove", "3"}, "--remove: /lab/remove: can't remove 3 of 3 nodes (/lab/nodes), since one must remain; at most 2"},
+    {"more leave than there are", {"--remove", "12"}, "--remove: /lab/remove: can't remove 12 of 10 nodes (/lab/nodes), since one must remain; at most 9"},
     {"a node that is not there leaves", {"--remove-nodes", "3,17"}, "--remove-nodes: /lab/remove_nodes: there is no node 17; they are 0 to 9 (/lab/nodes)"},
-    {"a node leaves twice", {"--remove-nodes", "3,3"}, "--remove-nodes: /lab/remove_nodes: node 3 can leave once"},
+    {"a node leaves twice", {"--remove-nodes", "3,3"}, "--remove-nodes: /lab/remove_nodes: node 3 is listed more than once"},
     {"weight of zero", {"--weights", "1,0"}, "--weights: /lab/weights/1/weight: 0 is out of range; above 0 and at most 1000000000"},
     {"negative weight", {"--weights=-1"}, "--weights: /lab/weights/0/weight: -1 is out of range; above 0 and at most 1000000000"},
-    {"more weights than nodes", {"--weights", "1,1,1", "--nodes", "2"}, "--weights: /lab/weights: they are of 3 nodes, but there are 2 (/lab/nodes)"},
-    {"weights that can't be followed", {"--weights", "1,2", "--strategies", "ring,jump"}, "--strategies: /lab/strategies/1: \"jump\" gives every node the same share and can't follow weights; give all nodes one weight (/lab/weights), or choose a strategy that can, such as \"ring\", \"rendezvous\" or \"straw2\""},
-    {"more replicas than nodes", {"--replicas", "4", "--nodes", "3"}, "--replicas: /lab/replicas: 4 copies on distinct nodes need as many nodes (/lab/nodes); at most 3"},
+    {"more weights than nodes", {"--weights", "1,1,1", "--nodes", "2"}, "--weights: /lab/weights: the weights cover 3 nodes, but there are 2 (/lab/nodes)"},
+    {"weights that can't be followed", {"--weights", "1,2", "--strategies", "ring,jump"}, "--strategies: /lab/strategies/1: \"jump\" does not support node weights; give all nodes the same weight (/lab/weights), or choose a weighted strategy such as \"ring\", \"rendezvous\" or \"straw2\""},
+    {"more replicas than nodes", {"--replicas", "4", "--nodes", "3"}, "--replicas: /lab/replicas: 4 replicas on distinct nodes need as many nodes (/lab/nodes); at most 3"},
     {"unknown strategy", {"--strategies", "modulo,rong"}, "--strategies: /lab/strategies/1/strategy: there is no \"rong\"; one of \"modulo\", \"ring\", \"ketama\", \"jump\", \"rendezvous\", \"multi_probe\", \"maglev\", \"anchor\", \"dx\", \"memento\", \"bounded_load\", \"straw2\", \"slots\", \"range\", \"directory\"; did you mean \"ring\"?"},
-    {"more nodes than a Maglev table's slots", {"--strategies", "maglev", "--nodes", "70000", "--keys", "10"}, "--strategies: /lab/strategies/0: a table of 65537 slots (/lab/strategies/0/table_size) has none for some of 70000 nodes; 70001 would do"},
-    {"more nodes than slots", {"--strategies", "slots", "--nodes", "20000", "--keys", "10"}, "--strategies: /lab/strategies/0: 16384 slots (/lab/strategies/0/slots) are too few for 20000 nodes: the share of one of weight 1 (/lab/weights) is less than a slot; at least 20000 slots give it one"},
-    {"a setting without its value", {"--strategies", "jump,ring:virtual_nodes"}, "--strategies: \"ring:virtual_nodes\": a setting stands behind a colon as NAME=VALUE, such as ring:virtual_nodes=256"},
+    {"more nodes than a Maglev table's slots", {"--strategies", "maglev", "--nodes", "70000", "--keys", "10"}, "--strategies: /lab/strategies/0: a table of 65537 slots (/lab/strategies/0/table_size) is too small for 70000 nodes; try 70001"},
+    {"more nodes than slots", {"--strategies", "slots", "--nodes", "20000", "--keys", "10"}, "--strategies: /lab/strategies/0: 16384 slots (/lab/strategies/0/slots) are too few for 20000 nodes: a node of weight 1 (/lab/weights) would get less than one slot; use at least 20000 slots"},
+    {"a setting without its value", {"--strategies", "jump,ring:virtual_nodes"}, "--strategies: \"ring:virtual_nodes\": expected NAME=VALUE after a colon, such as ring:virtual_nodes=256"},
     {"an unknown setting of a strategy", {"--strategies", "ring:virtual_node=16"}, "--strategies: /lab/strategies/0/virtual_node: there is no such setting; did you mean \"virtual_nodes\"?"},
-    {"a setting that stands twice", {"--strategies", "ring:virtual_nodes=1:virtual_nodes=2"}, "--strategies: \"ring:virtual_nodes=1:virtual_nodes=2\": virtual_nodes stands twice"},
+    {"a repeated setting", {"--strategies", "ring:virtual_nodes=1:virtual_nodes=2"}, "--strategies: \"ring:virtual_nodes=1:virtual_nodes=2\": virtual_nodes is set twice"},
     {"a setting out of range", {"--strategies", "ring:virtual_nodes=0"}, "--strategies: /lab/strategies/0/virtual_nodes: 0 is out of range; 1 to 65536"},
-    {"a Maglev table that is not prime", {"--strategies", "maglev:table_size=1000", "--keys", "10"}, "--strategies: /lab/strategies/0: a table of 1000 slots (/lab/strategies/0/table_size) is not of prime size; 1009 would do"},
+    {"a Maglev table that is not prime", {"--strategies", "maglev:table_size=1000", "--keys", "10"}, "--strategies: /lab/strategies/0: a table of 1000 slots (/lab/strategies/0/table_size) is not of prime size; try 1009"},
     {"a new weight without its node", {"--reweight", "2"}, "--reweight: \"2\" is not NODE=WEIGHT, such as 0=2"},
     {"a new weight of zero", {"--reweight", "1=0"}, "--reweight: /lab/reweight/0/weight: 0 is out of range; above 0 and at most 1000000000"},
     {"a new weight for a node that is not there", {"--reweight", "10=2"}, "--reweight: /lab/reweight: there is no node 10; they are 0 to 9 (/lab/nodes)"},
-    {"two new weights for a node", {"--reweight", "1=2,1=3"}, "--reweight: /lab/reweight: node 1 has one new weight"},
-    {"new weights that can't be followed", {"--reweight", "1=2", "--strategies", "jump"}, "--strategies: /lab/strategies/0: \"jump\" gives every node the same share and can't follow weights; give all nodes one weight (/lab/weights), or choose a strategy that can, such as \"ring\", \"rendezvous\" or \"straw2\" (once the weights of /lab/reweight have changed)"},
+    {"two new weights for a node", {"--reweight", "1=2,1=3"}, "--reweight: /lab/reweight: node 1 has more than one new weight"},
+    {"new weights that can't be followed", {"--reweight", "1=2", "--strategies", "jump"}, "--strategies: /lab/strategies/0: \"jump\" does not support node weights; give all nodes the same weight (/lab/weights), or choose a weighted strategy such as \"ring\", \"rendezvous\" or \"straw2\" (once the weights of /lab/reweight have changed)"},
     {"an unknown spread", {"--spread", "racks"}, "--spread: /lab/spread: there is no \"racks\"; one of \"node\", \"rack\", \"zone\"; did you mean \"rack\"?"},
     {"an empty name of a strategy", {"--strategies", "ring,"}, "--strategies: /lab/strategies/1/strategy: there is no \"\"; one of \"modulo\", \"ring\", \"ketama\", \"jump\", \"rendezvous\", \"multi_probe\", \"maglev\", \"anchor\", \"dx\", \"memento\", \"bounded_load\", \"straw2\", \"slots\", \"range\", \"directory\""},
     {"no such file", {"--key-file", "/none/such"}, "--key-file: /lab/key_file: /none/such: there is no such file"},
@@ -79,17 +80,32 @@ Spoken small(const std::vector<std::string>& more) {
   return say(arguments);
 }
 
-TEST(Partition, ShowsBalanceMovesCostBarsAndHotKeys) {
-  const Spoken said = small({"--strategies", "modulo,ring", "--salt", "8"});
+void expect_parts(const Spoken& said, std::initializer_list<const char*> parts,
+                  bool present = true) {
   EXPECT_EQ(said.status, 0) << said.err;
-  for (const char* part :
-       {"max/mean", "best", "chance", "cv", "load, salted", "10 to 11 nodes", "10 to 7 nodes",
-        "between survivors", "memory", "a look-up, on this machine", "node 9", "hottest keys",
-        "names a read asks", "no placement can be below"}) {
-    EXPECT_NE(said.out.find(part), std::string::npos) << part;
+  for (const char* part : parts) {
+    EXPECT_EQ(said.out.find(part) != std::string::npos, present) << part << "\n" << said.out;
   }
+}
+
+TEST(Partition, VerboseShowsBalanceMovesCostBarsAndHotKeys) {
+  const Spoken said = small({"--strategies", "modulo,ring", "--salt", "8", "--verbose"});
+  expect_parts(said, {"imbalance (max/mean)", "lower bound", "random hash", "cv", "salted writes",
+                      "salted reads", "10 to 11 nodes", "10 to 7 nodes", "ideal (1/n)",
+                      "between existing nodes", "memory", "lookup on this machine", "node 9",
+                      "hottest keys", "read fan-out", "After remove"});
   std::istringstream lines{said.out};
   for (std::string line; std::getline(lines, line);) EXPECT_LE(display_width(line), 80U) << line;
+}
+
+TEST(Partition, DefaultOutputStatesAssumptionsAndOmitsDetails) {
+  const Spoken said = small({});
+  EXPECT_TRUE(
+      said.out.starts_with("partition: 10.0k keys, Zipf 0.99, 10 nodes, RF 1\n"
+                           "Assumed: Zipf 0.99, RF 1, 128 vnodes for ring, the last nodes leave\n"))
+      << said.out;
+  expect_parts(said, {"node 9", "cv", "memory"}, false);
+  EXPECT_LE(std::ranges::count(said.out, '\n'), 30) << said.out;
 }
 
 TEST(Partition, ListsAFewKeysWithTheirNodesBeforeAndAfter) {
@@ -100,6 +116,7 @@ TEST(Partition, ListsAFewKeysWithTheirNodesBeforeAndAfter) {
   const auto keys = nlohmann::json::parse(say(command).out)["strategies"][0]["each_key"];
   ASSERT_EQ(keys.size(), 12U);
   std::string line;
+  while (std::getline(lines, line) && !line.empty()) continue;  // the setup
   std::getline(lines, line);
   EXPECT_EQ(line, "  each key, 4 to 5 nodes  modulo");
   for (const auto& key : keys) {
@@ -111,15 +128,13 @@ TEST(Partition, ListsAFewKeysWithTheirNodesBeforeAndAfter) {
   EXPECT_EQ(small({}).out.find("each key"), std::string::npos);
 }
 
-TEST(Partition, TellsStrategiesWithSettingsApart) {
+TEST(Partition, LabelsStrategiesByTheirSettings) {
   const std::vector<std::string> two{"--strategies",
                                      "ring:virtual_nodes=4,jump,ring:virtual_nodes=256"};
   const Spoken said = small(two);
-  EXPECT_EQ(said.status, 0) << said.err;
-  for (const char* part :
-       {"  ring 1: virtual_nodes=4\n", "  ring 2: virtual_nodes=256\n", "\nring 2\n", "(jump)"}) {
-    EXPECT_NE(said.out.find(part), std::string::npos) << part << "\n" << said.out;
-  }
+  expect_parts(said, {"  ring, 4 vnodes  ", "  ring, 256 vnodes  ", "(jump)"});
+  expect_parts(small({"--strategies", "ring:virtual_nodes=1,ring,directory:partitions=64", "-v"}),
+               {"\nring, 1 vnode\n", "\nring, 128 vnodes\n", "\ndirectory, partitions=64\n"});
   std::istringstream lines{said.out};
   for (std::string line; std::getline(lines, line);) EXPECT_LE(display_width(line), 80U) << line;
   std::vector<std::string> json = two;
@@ -132,33 +147,77 @@ TEST(Partition, TellsStrategiesWithSettingsApart) {
             metrics["strategies"][0]["exact_shares"]["cv"]);
 }
 
-TEST(Partition, ShowsWhatNewWeightsMove) {
+TEST(Partition, ShowsDataMovedByReweighting) {
   const Spoken said = small({"--strategies", "rendezvous", "--reweight", "0=2,3=0.5"});
   EXPECT_EQ(said.status, 0) << said.err;
-  for (const char* part : {"new weights", "between others"}) {
+  for (const char* part : {"new weights", "between other nodes"}) {
     EXPECT_NE(said.out.find(part), std::string::npos) << part;
   }
   EXPECT_EQ(small({"--strategies", "rendezvous"}).out.find("new weights"), std::string::npos);
 }
 
-TEST(Partition, TellsOfRacksThatNothingIsSpreadOver) {
+TEST(Partition, WarnsOfRacksWithoutRackSpread) {
   const Spoken said =
       small({"--strategies", "jump", "--racks", "2", "-q", "--spread", "rack", "--replicas", "2"});
   EXPECT_EQ(said.status, 0);
   const Spoken loud = small({"--strategies", "jump", "--racks", "2"});
   EXPECT_EQ(loud.err,
-            "shardsim: warning: --racks: /lab/racks: it changes nothing here: copies go to any "
+            "shardsim: warning: --racks: /lab/racks: it changes nothing here: replicas go to any "
             "distinct nodes (/lab/spread)\n");
 }
 
-TEST(Partition, QuietGivesTheConclusionAlone) {
+TEST(Partition, QuietPrintsOnlyTheSummary) {
   const Spoken said = small({"--strategies", "jump", "-q"});
-  EXPECT_EQ(said.out.find("The fullest node has "), 0U) << said.out;
-  EXPECT_NE(said.out.find("From 10 to 11 nodes, "), std::string::npos) << said.out;
-  EXPECT_EQ(said.out.find("max/mean"), std::string::npos);
+  EXPECT_EQ(said.out.find("Imbalance: "), 0U) << said.out;
+  expect_parts(said, {"\nAdd 1 node: data moved ", "; ideal 9.09%\nAfter add: imbalance ",
+                      "\nRemove 3 nodes: data moved ", "; ideal 30.0%\nAfter remove: imbalance "});
+  expect_parts(said, {"max/mean"}, false);
 }
 
-TEST(Partition, GivesJsonThatIsTheSameButForTheRun) {
+Spoken summary_without_resizing(std::vector<std::string> options) {
+  options.insert(options.begin(), {"partition", "-q", "--add", "0", "--remove", "0"});
+  return say(options);
+}
+
+TEST(Partition, SummaryHasTheImbalanceAfterReweighting) {
+  const Spoken said =
+      summary_without_resizing({"--keys", "10k", "--zipf", "0", "--nodes", "8", "--strategies",
+                                "directory:partitions=8", "--reweight", "0=0.5"});
+  expect_parts(said, {"Imbalance: 1.02x; ",
+                      "\nReweight: data moved 0%; ideal 5.83%\nAfter reweight: imbalance 1.89x\n"});
+}
+
+TEST(Partition, SummarySaysWhenMoreVnodesCannotHelp) {
+  const auto ring = [](const char* zipf, const char* strategies) {
+    return summary_without_resizing({"--keys", "10k", "--zipf", zipf, "--nodes", "180",
+                                     "--replicas", "3", "--strategies", strategies});
+  };
+  expect_parts(ring("0", "ring:virtual_nodes=512"), {"Cause: a random hash is as uneven"});
+  expect_parts(ring("2", "ring:virtual_nodes=512"), {"Cause: the lower bound explains"});
+  expect_parts(ring("0", "ring:virtual_nodes=1,ring:virtual_nodes=512"), {"Cause"}, false);
+}
+
+// One key has 80% of the load and 4 salts, so a read asks 0.8 * 4 + 0.2 = 3.4 names.
+TEST(Partition, ReportsSaltedWritesAndReadsSeparately) {
+  const InFreshFolder folder{"partition_salts"};
+  std::ofstream{"keys.csv"} << "key,requests\nhot,8\na,1\nb,1\n";
+  const auto salted = [](std::vector<std::string> options) {
+    options.insert(options.end(), {"--key-file", "keys.csv", "--salt", "4", "--salted-keys", "1"});
+    return summary_without_resizing(options);
+  };
+  // One node has two salts and both other keys. Against a mean of 0.5, it gets 2 * 0.2 + 0.2 of the
+  // writes and 2 * 0.8 + 0.2 of the reads.
+  expect_parts(salted({"--nodes", "2", "--strategies", "modulo"}),
+               {"Salted writes: imbalance 1.20x\n",
+                "Salted reads: read amplification 3.40x; max load over the unsalted mean 3.60x\n"});
+  // The node with 3/4 of the weight has all names: 1 / 0.75 for writes, and 3.4 / 0.75 for reads.
+  expect_parts(salted({"--nodes", "2", "--weights", "3", "--strategies", "rendezvous"}),
+               {"Salted writes: imbalance 1.33x\n", "unsalted mean 4.53x\n"});
+  // Above 1,000 nodes the metrics have no per-node shares.
+  expect_parts(salted({"--nodes", "1001", "--strategies", "jump"}), {"unsalted mean at least "});
+}
+
+TEST(Partition, JsonIsDeterministicExceptForTimings) {
   const auto json_of = [] {
     return nlohmann::json::parse(small({"--strategies", "modulo,jump", "--json"}).out);
   };
@@ -184,19 +243,19 @@ TEST(Partition, ComparesAllStrategies) {
   EXPECT_EQ(all["strategies"].size(), built_in().placements.size());
 }
 
-TEST(Partition, WritesAResultThatRunsAgainAndTables) {
+TEST(Partition, WritesARepeatableResultAndCsvTables) {
   const InFreshFolder folder{"partition_out"};
   EXPECT_EQ(small({"--out", "deep/r.json", "--csv", "tables", "-q"}).status, 0);
   const Spoken again = say({"run", "deep/r.json"});
   EXPECT_EQ(again.status, 0) << again.err;
-  EXPECT_NE(again.out.find("the same bytes"), std::string::npos) << again.out;
+  EXPECT_NE(again.out.find("bit-identical"), std::string::npos) << again.out;
   std::ifstream table{"tables/strategies.csv"};
   std::string titles;
   std::getline(table, titles);
   EXPECT_NE(titles.find("add_keys_moved_fraction"), std::string::npos) << titles;
 }
 
-TEST(Partition, TellsOfOptionsWithoutEffect) {
+TEST(Partition, WarnsOfOptionsWithoutEffect) {
   const InFreshFolder folder{"partition_file"};
   std::ofstream{"keys.txt"} << "a\nb\na\n";
   const Spoken said = say({"partition", "--key-file", "keys.txt", "--zipf", "1"});
@@ -204,7 +263,7 @@ TEST(Partition, TellsOfOptionsWithoutEffect) {
   EXPECT_EQ(
       said.err,
       "shardsim: warning: --zipf: /lab/zipf: it changes nothing here: the file (/lab/key_file) "
-      "tells how often each key is asked for\n");
+      "gives each key's popularity\n");
   EXPECT_NE(said.out.find("66.7%"), std::string::npos) << said.out;
 }
 
@@ -213,11 +272,11 @@ TEST(Partition, RefusesAFileWithoutKeys) {
   std::ofstream{"keys.txt"} << "";
   const Spoken said = say({"partition", "--key-file", "keys.txt"});
   EXPECT_EQ(said.status, 2);
-  EXPECT_EQ(said.err, "shardsim: error: keys.txt: there is no key in it; one key a line\n");
+  EXPECT_EQ(said.err,
+            "shardsim: error: keys.txt: the file has no keys; expected one key per line\n");
 }
 
-// Keys are bytes: all are counted, and neither the terminal nor a reader of JSON meets what it
-// can't take.
+// Keys are arbitrary bytes. All are counted, and the terminal and JSON output stay valid.
 TEST(Partition, TakesAnyBytesAsKeys) {
   using namespace std::string_literals;
   const InFreshFolder folder{"partition_bytes"};
@@ -238,7 +297,7 @@ TEST(Partition, TakesAnyBytesAsKeys) {
   EXPECT_EQ(metrics["hot_keys"][1]["name"], "a\0b"s);
 }
 
-TEST(Lab, RefusesWhatAConfigCanGetWrong) {
+TEST(Lab, RejectsInvalidStudyConfigs) {
   const InFreshFolder folder{"lab_bad"};
   const auto error_of = [](const std::string& text) {
     std::ofstream{"c.json"} << text;
@@ -246,7 +305,8 @@ TEST(Lab, RefusesWhatAConfigCanGetWrong) {
   };
   const std::string lab = R"({"system": "lab", "lab": {"study": "placements", )";
   EXPECT_EQ(error_of(lab + R"("strategies": []}})"),
-            "shardsim: error: c.json:1: /lab/strategies: there is none; name at least one\n");
+            "shardsim: error: c.json:1: /lab/strategies: the list is empty; name at least one "
+            "strategy\n");
   EXPECT_EQ(error_of(lab + R"("strategies": [{"virtual_nodes": 3}, "jump"]}})")
                 .find("shardsim: error: c.json:1: /lab/strategies/0: has no \"strategy\"; one of "),
             0U);
@@ -266,7 +326,7 @@ TEST(Lab, RefusesWhatAConfigCanGetWrong) {
             "of the study \"placements\"; did you mean \"/metrics/strategies/0/keys/best\"?\n");
 }
 
-TEST(Lab, IsNotForgottenWhereTheSystemIsAnother) {
+TEST(Lab, RejectsALabSectionInAnotherSystem) {
   const InFreshFolder folder{"lab_forgotten"};
   for (const char* system : {"", R"("system": "kv_store", )"}) {
     std::ofstream{"c.json"} << "{" << system << R"("lab": {"study": "placements"}})";
@@ -280,7 +340,7 @@ TEST(Lab, IsNotForgottenWhereTheSystemIsAnother) {
   }
 }
 
-TEST(Lab, HasNoEstimateRatherThanOneOfNothing) {
+TEST(Lab, CheckGivesNoCostEstimate) {
   const InFreshFolder folder{"lab_estimate"};
   std::ofstream{"c.json"} << R"({"system": "lab", "lab": {"study": "placements"}})";
   EXPECT_EQ(say({"check", "c.json"}).out,
@@ -289,7 +349,7 @@ TEST(Lab, HasNoEstimateRatherThanOneOfNothing) {
   EXPECT_TRUE(json[0]["estimate"].is_null());
 }
 
-TEST(Lab, SweepsAsSystemsDo) {
+TEST(Lab, SweepsStudySettings) {
   const InFreshFolder folder{"lab_sweep"};
   std::ofstream{"c.json"} << R"({"system": "lab", "name": "s",
       "lab": {"study": "placements", "keys": 1000, "strategies": ["modulo"]},

@@ -5,151 +5,152 @@
 
 #include <algorithm>
 #include <cmath>
-#include <nlohmann/json.hpp>
 
+#include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/scenario/study_tables.h"
-#include "sim/tools/output/table.h"
+#include "sim/tools/config/config_file.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/placement_results.h"
 
 namespace shardsim {
 
 namespace {
 
 using Json = nlohmann::ordered_json;
-using Side = TextTable::Side;
+using NumberFormat = std::string (*)(double);
 
-double number_at(const Json& from, const std::string& pointer) {
-  const Json::json_pointer at{pointer};
-  const bool there = from.contains(at) && from.at(at).is_number();
-  return there ? from.at(at).get<double>() : std::nan("");
+std::string as_multiple(double ratio) {
+  return readable_ratio(ratio) + (std::isfinite(ratio) ? "x" : "");
 }
 
-std::string name_of(const Json& strategy) { return strategy.at("label").get<std::string>(); }
+/// A study's CSV tables are written by --csv; `--format csv` has none.
+void add_study_table(Document& doc, DataTable table, Verbosity level = Verbosity::normal) {
+  doc.gap().table(std::move(table), TableIn::all_but_csv, level);
+}
 
-/// The metrics, in which each strategy gets a label. It is the strategy's name, with a number if
-/// several entries have the same name.
-Json labelled(const Result& result) {
-  Json metrics = result.metrics.json();
-  if (!metrics.contains("strategies")) return metrics;
-  Json& strategies = metrics["strategies"];
-  for (std::size_t i = 0; i < strategies.size(); ++i) {
-    std::size_t before = 0;
-    std::size_t all = 0;
-    for (std::size_t j = 0; j < strategies.size(); ++j) {
-      if (strategies[j].at("strategy") != strategies[i].at("strategy")) continue;
-      ++all;
-      before += j < i ? 1 : 0;
+struct StrategyColumn {
+  const char* title;
+  const char* metric;  ///< relative to the table's metrics
+  NumberFormat format;
+  bool optional{};
+};
+
+/// A row per strategy, with the metrics below `group`, such as "/load/".
+DataTable strategy_table(const PlacementResults& p, std::string title, const std::string& group,
+                         const std::vector<StrategyColumn>& columns) {
+  DataTable table{{{std::move(title)}}};
+  for (const StrategyColumn& c : columns) {
+    table.columns.push_back({c.title, Align::right, "", c.optional});
+  }
+  for (const auto& s : p.strategies) {
+    std::vector<TableCell>& row = table.rows.emplace_back(1, s.label);
+    for (const StrategyColumn& c : columns) {
+      row.emplace_back(c.format(p.metrics[s.path + group + c.metric]));
     }
-    const auto name = strategies[i].at("strategy").get<std::string>();
-    strategies[i]["label"] = all == 1 ? name : fmt::format("{} {}", name, before + 1);
   }
-  return metrics;
+  return table;
 }
 
-/// The settings of the strategies. Each strategy has its own line.
-std::string settings_lines(const Json& metrics, const Terminal& t) {
-  std::string lines;
-  for (const Json& s : metrics.at("strategies")) {
-    const auto settings = s.at("settings").get<std::string>();
-    if (settings.empty() && name_of(s) == s.at("strategy").get<std::string>()) continue;
-    lines += wrapped(fmt::format("{}: {}", name_of(s), settings.empty() ? "defaults" : settings),
-                     t.width, 2) +
-             "\n";
-  }
-  return lines.empty() ? lines : "\n" + lines;
+DataTable imbalance_table(const PlacementResults& p, const char* title, const char* group) {
+  return strategy_table(p, title, group,
+                        {{"imbalance (max/mean)", "max_over_mean", &as_multiple},
+                         {"random hash", "chance", &as_multiple},
+                         {"lower bound", "best", &as_multiple}});
 }
 
-bool compares_placements(const Json& metrics) {
-  return metrics.contains(Json::json_pointer{"/strategies/0/add/keys_moved_fraction"});
+DataTable node_share_table(const PlacementResults& p, const char* title, const char* group) {
+  return strategy_table(p, title, group,
+                        {{"min", "min", &format_percent},
+                         {"max", "max", &format_percent},
+                         {"cv", "cv", &readable_ratio}});
 }
 
-std::string balance_table(const Json& metrics, const std::string& what, const std::string& title,
-                          const Terminal& t) {
-  TextTable table{{{title},
-                   {"max/mean", Side::right},
-                   {"best", Side::right},
-                   {"chance", Side::right},
-                   {"cv", Side::right},
-                   {"min", Side::right},
-                   {"max", Side::right}}};
-  for (const Json& s : metrics.at("strategies")) {
-    const Json& b = s.at(what);
-    table.row({name_of(s), readable_ratio(number_at(b, "/max_over_mean")),
-               readable_ratio(number_at(b, "/best")), readable_ratio(number_at(b, "/chance")),
-               readable_ratio(number_at(b, "/cv")), readable_percent(number_at(b, "/min")),
-               readable_percent(number_at(b, "/max"))});
+void add_salting_tables(Document& doc, const PlacementResults& p) {
+  add_study_table(doc, imbalance_table(p, "salted writes", "/salted_load/"));
+  add_study_table(doc, node_share_table(p, "salted writes per node", "/salted_load/"),
+                  Verbosity::verbose);
+  DataTable reads{{{"salted reads"}, {"max load/unsalted mean", Align::right}}};
+  for (const auto& s : p.strategies) {
+    reads.rows.push_back(
+        {s.label, (p.reads_are_exact() ? "" : "at least ") + as_multiple(p.salted_read_load(s))});
   }
-  return "\n" + table.text(t, 2);
+  add_study_table(doc, std::move(reads));
 }
 
-std::string moves_table(const Json& metrics, const std::string& change, const Terminal& t) {
-  const double nodes = number_at(metrics, "/nodes");
-  const double after = number_at(metrics, "/strategies/0/" + change + "/nodes");
-  const bool weights = change == "reweight";
-  if (weights ? number_at(metrics, "/strategies/0/reweight/least_fraction") == 0 : nodes == after) {
-    return {};
-  }
-  TextTable table{{{weights ? "new weights" : fmt::format("{:.0f} to {:.0f} nodes", nodes, after)},
-                   {"keys moved", Side::right},
-                   {"exact", Side::right},
-                   {"least", Side::right},
-                   {"load", Side::right},
-                   {"max/mean", Side::right},
-                   {weights ? "between others" : "between survivors", Side::right}}};
-  for (const Json& s : metrics.at("strategies")) {
-    const Json& c = s.at(change);
-    table.row({name_of(s), readable_percent(number_at(c, "/keys_moved_fraction")),
-               readable_percent(number_at(c, "/exact_moved_fraction")),
-               readable_percent(number_at(c, "/least_fraction")),
-               readable_percent(number_at(c, "/load_moved_fraction")),
-               readable_ratio(number_at(c, "/max_over_mean")),
-               readable_percent(number_at(c, "/moved_between_survivors_fraction"))});
-  }
-  return "\n" + table.text(t, 2);
+void add_movement_tables(Document& doc, const PlacementResults& p,
+                         const PlacementResults::Change& change) {
+  const std::string group = "/" + change.metric + "/";
+  const bool weights = change.metric == "reweight";
+  add_study_table(
+      doc, strategy_table(p, change.title, group,
+                          {{"data moved", "keys_moved_fraction", &format_percent},
+                           {weights ? "ideal" : "ideal (1/n)", "least_fraction", &format_percent},
+                           {weights ? "between other nodes" : "between existing nodes",
+                            "moved_between_survivors_fraction", &format_percent, true},
+                           {"imbalance", "max_over_mean", &as_multiple}}));
+  add_study_table(doc,
+                  strategy_table(p, change.title, group,
+                                 {{"hash space moved", "exact_moved_fraction", &format_percent},
+                                  {"load moved", "load_moved_fraction", &format_percent}}),
+                  Verbosity::verbose);
 }
 
-/// Which key is on which node, and where it goes in a change; empty if the result lists no keys. If
-/// no node joins, the table of "add" has the nodes at the start alone.
-std::string each_key_table(const Json& metrics, const std::string& change, const Terminal& t) {
-  const Json& strategies = metrics.at("strategies");
-  const std::size_t keys = strategies[0].value("each_key", Json::array()).size();
-  const double nodes = number_at(metrics, "/nodes");
-  const double after = number_at(strategies[0].at(change), "/nodes");
-  if (keys == 0 || (after == nodes && change != "add")) return {};
-  std::vector<TextTable::Column> columns{
-      {after == nodes ? "node of each key"
-                      : fmt::format("each key, {:.0f} to {:.0f} nodes", nodes, after)}};
-  for (const Json& s : strategies) columns.push_back({name_of(s)});
-  TextTable table{columns};
-  for (std::size_t k = 0; k < keys; ++k) {
-    std::vector<std::string> row{strategies[0].at("each_key")[k].at("name").get<std::string>()};
-    for (const Json& s : strategies) {
-      const auto was = s.at("each_key")[k].at("nodes").get<std::vector<int>>();
-      const auto is = s.at("each_key")[k].at(change).get<std::vector<int>>();
-      row.push_back(fmt::format("{}", fmt::join(was, ",")));
-      if (std::ranges::is_permutation(was, is)) continue;
-      row.back() += fmt::format(" {} {}", t.utf8 ? "→" : "->", fmt::join(is, ","));
+/// The nodes of each key before and after a change; nothing if there are too many keys to list.
+void add_key_table(Document& doc, const PlacementResults& p, std::string title,
+                   const std::string& change) {
+  DataTable table{{{std::move(title)}}};
+  for (const Json& key : p.metrics.json("/metrics/strategies/0/each_key")) {
+    table.rows.emplace_back(1, key.value("name", ""));
+  }
+  if (table.rows.empty()) return;
+  for (const auto& s : p.strategies) {
+    table.columns.push_back({s.label});
+    auto row = table.rows.begin();
+    for (const Json& key : p.metrics.json(s.path + "/each_key")) {
+      const auto before = key.at("nodes").get<std::vector<int>>();
+      const auto after = key.at(change).get<std::vector<int>>();
+      std::string cell = fmt::format("{}", fmt::join(before, ","));
+      if (!std::ranges::is_permutation(before, after)) {
+        cell += fmt::format(" -> {}", fmt::join(after, ","));
+      }
+      (row++)->emplace_back(std::move(cell));
     }
-    table.row(std::move(row));
   }
-  return "\n" + table.folded(t, 2);
+  add_study_table(doc, std::move(table));
 }
 
-std::string cost_table(const Result& result, const Json& metrics, const Terminal& t) {
-  const bool timed = !result.measured.empty();
-  std::vector<TextTable::Column> columns{{"cost"}, {"memory", Side::right}};
-  if (timed) columns.push_back({"a look-up, on this machine", Side::right});
-  TextTable table{columns};
-  std::size_t i = 0;
-  for (const Json& s : metrics.at("strategies")) {
-    std::vector<std::string> row{name_of(s), readable_bytes(number_at(s, "/memory_bytes"))};
-    const std::string name = fmt::format("/strategies/{}/lookup_ns", i++);
-    for (const auto& [measured, value] : result.measured) {
-      if (measured == name) row.push_back(fmt::format("{:.0f} ns", value));
+DataTable lookup_cost_table(const PlacementResults& p, const Result& result) {
+  DataTable table = strategy_table(p, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
+  if (!result.measured.empty()) table.columns.push_back({"lookup on this machine", Align::right});
+  for (std::size_t i = 0; i < table.rows.size(); ++i) {
+    for (const auto& [name, ns] : result.measured) {
+      if (name != fmt::format("/strategies/{}/lookup_ns", i)) continue;
+      table.rows[i].emplace_back(fmt::format("{:.0f}ns", ns));
     }
-    table.row(std::move(row));
   }
-  return "\n" + table.text(t, 2);
+  return table;
+}
+
+/// The three hottest keys as a value, and all ten as a verbose table.
+void add_hottest_keys(Document& doc, const PlacementResults& p) {
+  DataTable table{{{"hottest keys"}, {"load share", Align::right}}};
+  if (p.salted()) {
+    table.columns.push_back({"per salt", Align::right});
+    table.columns.push_back({"read fan-out", Align::right});
+  }
+  std::vector<std::string> top;
+  for (const Json& key : p.metrics.json("/metrics/hot_keys")) {
+    const std::string name = key.value("name", "");
+    const double share = key.value("share", 0.0);
+    table.rows.push_back({name, format_percent(share),
+                          format_percent(key.value("share_after_salting", 0.0)),
+                          key.at("reads_after_salting").dump()});
+    table.rows.back().resize(table.columns.size());
+    if (top.size() < 3 && share >= 0.01) top.push_back(name + " (" + format_percent(share) + ")");
+  }
+  add_study_table(doc, std::move(table), Verbosity::verbose);
+  doc.gap().value("Hottest keys", fmt::format("{}", fmt::join(top, ", ")));
 }
 
 struct ShareBar {
@@ -157,114 +158,106 @@ struct ShareBar {
   double share{};
 };
 
-/// One bar for each node if there are at most 20. Otherwise the bars show quantiles, such as the
-/// top 10%.
+/// A bar per node, or bars for quantiles if there are more than 20 nodes.
 std::vector<ShareBar> share_bars(const Json& list) {
   std::vector<ShareBar> bars;
-  std::vector<double> shares;
-  for (const Json& x : list) shares.push_back(x.is_number() ? x.get<double>() : 0);
-  constexpr std::size_t kMostBars = 20;
-  if (shares.size() <= kMostBars) {
-    for (std::size_t i = 0; i < shares.size(); ++i) {
-      bars.push_back({fmt::format("node {}", i), shares[i]});
-    }
-    return bars;
+  for (const Json& share : list) {
+    bars.push_back(
+        {fmt::format("node {}", bars.size()), share.is_number() ? share.get<double>() : 0});
   }
-  std::ranges::sort(shares);
-  for (const auto& [label, q] :
-       {std::pair{"fullest", 1.0}, std::pair{"top 1%", 0.99}, std::pair{"top 10%", 0.9},
-        std::pair{"top 25%", 0.75}, std::pair{"median", 0.5}, std::pair{"last 25%", 0.25},
-        std::pair{"last 10%", 0.1}, std::pair{"emptiest", 0.0}}) {
-    const double at = q * static_cast<double>(shares.size() - 1) + 0.5;
-    bars.push_back({label, shares[static_cast<std::size_t>(at)]});
+  if (bars.size() <= 20) return bars;
+  std::ranges::sort(bars, {}, &ShareBar::share);
+  std::vector<ShareBar> quantiles;
+  for (const auto& [label, q] : {std::pair{"max", 1.0},
+                                 {"p99", 0.99},
+                                 {"p90", 0.9},
+                                 {"p75", 0.75},
+                                 {"median", 0.5},
+                                 {"p25", 0.25},
+                                 {"p10", 0.1},
+                                 {"min", 0.0}}) {
+    const double rank = q * static_cast<double>(bars.size() - 1) + 0.5;
+    quantiles.push_back({label, bars[static_cast<std::size_t>(rank)].share});
   }
-  return bars;
+  return quantiles;
 }
 
-/// Bar charts of the keys and of the load of each node. All strategies have the same scale.
-std::string charts(const Json& metrics, const Terminal& t) {
-  double most = 0;
-  for (const Json& s : metrics.at("strategies")) {
-    most = std::max({most, number_at(s, "/keys/max"), number_at(s, "/load/max")});
+/// Bar charts of each node's share of the keys and of the load, on one scale for all strategies.
+std::string node_share_charts(const PlacementResults& p, const Terminal& t) {
+  double max_share = 0;
+  for (const auto& s : p.strategies) {
+    max_share =
+        std::max({max_share, p.metrics[s.path + "/keys/max"], p.metrics[s.path + "/load/max"]});
   }
   constexpr std::size_t kLabel = 9;
   constexpr std::size_t kNumber = 7;
-  const std::size_t taken = 2 + kLabel + 2 * (kNumber + 2);
+  constexpr std::size_t kTaken = 2 + kLabel + 2 * (kNumber + 2);
   const std::size_t width =
-      t.width > taken + 16 ? std::min<std::size_t>((t.width - taken) / 2, 40) : std::size_t{8};
+      std::clamp<std::size_t>((std::max(t.width, kTaken) - kTaken) / 2, 8, 40);
+  const auto cell = [&](double share, Ink ink) {
+    const std::string drawn = bar(share / max_share, width, t.utf8);
+    return fmt::format("{}{:{}} {:>{}}", inked(t, ink, drawn), "",
+                       width - std::min(width, display_width(drawn)), format_percent(share),
+                       kNumber);
+  };
   std::string lines;
-  for (const Json& s : metrics.at("strategies")) {
-    lines += heading(t, name_of(s));
+  for (const auto& s : p.strategies) {
+    lines += heading(t, s.label);
     lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kNumber + 2);
-    const std::vector<ShareBar> keys = share_bars(s.at("keys").at("shares"));
-    const std::vector<ShareBar> load = share_bars(s.at("load").at("shares"));
+    const std::vector<ShareBar> keys = share_bars(p.metrics.json(s.path + "/keys/shares"));
+    const std::vector<ShareBar> load = share_bars(p.metrics.json(s.path + "/load/shares"));
     for (std::size_t i = 0; i < keys.size() && i < load.size(); ++i) {
-      lines += fmt::format("  {:<{}}", keys[i].label, kLabel);
-      for (const auto& [share, ink] :
-           {std::pair{keys[i].share, Ink::green}, std::pair{load[i].share, Ink::yellow}}) {
-        const std::string drawn = bar(most > 0 ? share / most : 0, width, t.utf8);
-        const std::size_t blank = width - std::min(width, display_width(drawn));
-        lines += inked(t, ink, drawn) + std::string(blank, ' ') +
-                 fmt::format(" {:>{}} ", readable_percent(share), kNumber);
-      }
-      lines.erase(lines.find_last_not_of(' ') + 1);
-      lines += "\n";
+      lines += fmt::format("  {:<{}}{} {}\n", keys[i].label, kLabel,
+                           cell(keys[i].share, Ink::green), cell(load[i].share, Ink::yellow));
     }
   }
   return lines;
 }
 
-std::string hot_keys_table(const Json& metrics, const Terminal& t) {
-  const bool salted = number_at(metrics, "/salted_keys") > 0;
-  std::vector<TextTable::Column> columns{{"hottest keys"}, {"share of the load", Side::right}};
-  if (salted) {
-    columns.push_back({"of each salt", Side::right});
-    columns.push_back({"names a read asks", Side::right});
-  }
-  TextTable table{columns};
-  for (const Json& k : metrics.at("hot_keys")) {
-    std::vector<std::string> row{table_label(k.at("name").get<std::string>(), 40, t),
-                                 readable_percent(number_at(k, "/share"))};
-    if (salted) {
-      row.push_back(readable_percent(number_at(k, "/share_after_salting")));
-      row.push_back(fmt::format("{:.0f}", number_at(k, "/reads_after_salting")));
-    }
-    table.row(std::move(row));
-  }
-  return "\n" + table.text(t, 2);
-}
-
-std::string text_of_lists(const Result& result, const Terminal& t) {
-  std::string text;
+Document metric_lists_document(const Result& result) {
+  Document doc;
   for (const CsvTable& list : tables_of_lists(result.metrics.json())) {
-    std::vector<TextTable::Column> columns;
-    for (const std::string& c : list.columns) {
-      columns.push_back({c, columns.empty() ? Side::left : Side::right});
+    DataTable table;
+    for (const std::string& title : list.columns) {
+      table.columns.push_back({title, table.columns.empty() ? Align::left : Align::right});
     }
-    TextTable table{columns};
-    for (const std::vector<std::string>& row : list.rows) table.row(row);
-    text += heading(t, list.name) + table.text(t, 2);
+    for (const auto& row : list.rows) table.rows.emplace_back(row.begin(), row.end());
+    doc.heading(list.name).table(std::move(table), TableIn::all_but_csv);
   }
-  return text;
+  return doc;
 }
 
-/// The smallest and the largest value that a metric has for any strategy: "9.1% (jump) to 90.9%
-/// (modulo)".
-std::string least_and_most(const Json& strategies, const std::string& pointer,
-                           std::string (*readable)(double)) {
-  const Json* least = nullptr;
-  const Json* most = nullptr;
-  for (const Json& s : strategies) {
-    if (!std::isfinite(number_at(s, pointer))) continue;
-    if (least == nullptr || number_at(s, pointer) < number_at(*least, pointer)) least = &s;
-    if (most == nullptr || number_at(s, pointer) > number_at(*most, pointer)) most = &s;
+/// Pairs of a value and a strategy's label, in ascending order.
+using StrategyValues = std::vector<std::pair<double, std::string>>;
+
+template <class ValueOf>
+StrategyValues values_by_strategy(const PlacementResults& p, const ValueOf& value_of) {
+  StrategyValues values;
+  for (const auto& s : p.strategies) values.emplace_back(value_of(s), s.label);
+  std::ranges::stable_sort(values, {}, &StrategyValues::value_type::first);
+  return values;
+}
+
+/// "9.09% (jump), 90.9% (modulo)"; a range for more than three strategies, and no labels if all
+/// values read the same.
+std::string strategy_values_text(const StrategyValues& values, NumberFormat format) {
+  if (format(values.front().first) == format(values.back().first)) return format(values[0].first);
+  std::vector<std::string> items;
+  for (const auto& [value, label] : values) items.push_back(format(value) + " (" + label + ")");
+  return items.size() > 3 ? items.front() + " to " + items.back()
+                          : fmt::format("{}", fmt::join(items, ", "));
+}
+
+/// Names the baseline that accounts for the imbalance of even the worst strategy, if one does: for
+/// at least nine tenths of its excess over 1.
+std::string imbalance_cause(double worst, double lower_bound, double random_hash) {
+  constexpr double kBalanced = 1.05;
+  const auto explains = [&](double baseline) { return baseline - 1 >= 0.9 * (worst - 1); };
+  if (worst < kBalanced) return {};
+  if (explains(lower_bound)) {
+    return "the lower bound explains the imbalance, so more vnodes or another strategy cannot help";
   }
-  if (least == nullptr) return {};
-  std::string text = fmt::format("{} ({})", readable(number_at(*least, pointer)), name_of(*least));
-  if (readable(number_at(*most, pointer)) != readable(number_at(*least, pointer))) {
-    text += fmt::format(" to {} ({})", readable(number_at(*most, pointer)), name_of(*most));
-  }
-  return text;
+  return explains(random_hash) ? "a random hash is as uneven, so more vnodes cannot help" : "";
 }
 
 }  // namespace
@@ -274,52 +267,121 @@ bool is_of_study(const Result& result) {
   return metrics.is_object() && !metrics.contains("ops");
 }
 
-std::string study_text(const Result& result, const Terminal& terminal) {
-  const Json metrics = labelled(result);
-  if (!compares_placements(metrics)) return text_of_lists(result, terminal);
-  std::string text = settings_lines(metrics, terminal);
-  text += each_key_table(metrics, "add", terminal);
-  text += each_key_table(metrics, "remove", terminal);
-  text += balance_table(metrics, "keys", "keys", terminal);
-  text += balance_table(metrics, "load", "load", terminal);
-  if (number_at(metrics, "/salted_keys") > 0) {
-    text += balance_table(metrics, "salted_load", "load, salted", terminal);
+Document placements_setup(const ConfigFile& config, const Result& result) {
+  const PlacementResults p{result};
+  const JsonValue& given = *config.points.front().config.find("lab");
+  std::vector<std::string> studied;
+  std::vector<std::string> assumed;
+  const auto assume = [&](const char* setting, const std::string& text) {
+    if (given.find(setting) == nullptr) assumed.push_back(text);
+  };
+  const auto add = [&](const char* setting, const std::string& text) {
+    studied.push_back(text);
+    assume(setting, text);
+  };
+  const double key_count = p.metrics["/metrics/keys"];
+  const std::string keys = readable_count(key_count) + (key_count == 1 ? " key" : " keys");
+  if (const std::string file = p.settings.value("key_file", ""); !file.empty()) {
+    studied.push_back(keys + " from " + (file == "-" ? "standard input" : file));
+  } else {
+    add("keys", keys);
+    add("zipf", fmt::format("Zipf {}", p.settings.value("zipf", 0.0)));
   }
-  text += moves_table(metrics, "add", terminal);
-  text += moves_table(metrics, "remove", terminal);
-  text += moves_table(metrics, "reweight", terminal);
-  text += cost_table(result, metrics, terminal);
-  text += charts(metrics, terminal);
-  return text + hot_keys_table(metrics, terminal);
+  add("nodes", count_of(p.metrics["/metrics/nodes"], "node"));
+  add("replicas", fmt::format("RF {}", p.settings.value("replicas", 1)));
+  if (p.salted()) {
+    studied.push_back(count_of(p.metrics["/metrics/salted_keys"], "key") + " with " +
+                      count_of(p.settings.value("salt", 1.0), "salt"));
+    assume("salted_keys", "salts for keys above a fifth of a node's mean load");
+  }
+  for (std::size_t i = 0; i < p.strategies.size(); ++i) {
+    const Json& settings = p.settings.at("strategies").at(i);
+    const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
+    if (!settings.contains("virtual_nodes") || changed.find("virtual_nodes=") != changed.npos ||
+        settings.value("tokens", "") == "equal_partitions") {
+      continue;
+    }
+    assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
+                                  settings.value("strategy", "")));
+  }
+  if (p.settings.value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
+    assume("remove_order", "the last nodes leave");
+  }
+  if (assumed.empty()) assumed.emplace_back("no defaults that decide the result");
+  return Document{}
+      .title(fmt::format("{}: {}", config.name, fmt::join(studied, ", ")))
+      .text(fmt::format("Assumed: {}", fmt::join(assumed, ", ")));
 }
 
-std::string study_conclusion(const Result& result) {
-  const Json metrics = labelled(result);
-  if (!compares_placements(metrics)) return {};
-  const Json& strategies = metrics.at("strategies");
-  const double nodes = number_at(metrics, "/nodes");
-  std::string text = fmt::format(
-      "The fullest node has {} times its share of the load; no placement can be "
-      "below {}.",
-      least_and_most(strategies, "/load/max_over_mean", &readable_ratio),
-      readable_ratio(number_at(strategies[0], "/load/best")));
-  if (number_at(metrics, "/salted_keys") > 0) {
-    text += fmt::format(" After salting it has {}, and a read asks {} keys on average.",
-                        least_and_most(strategies, "/salted_load/max_over_mean", &readable_ratio),
-                        readable_ratio(number_at(metrics, "/reads_per_read")));
+Document study_document(const Result& result) {
+  const PlacementResults p{result};
+  if (p.strategies.empty()) return metric_lists_document(result);
+  Document doc;
+  if (p.changes.empty() || p.changes[0].metric != "add") {
+    add_key_table(doc, p, "nodes of each key", "nodes");
   }
-  for (const std::string change : {"add", "remove"}) {
-    const double after = number_at(strategies[0].at(change), "/nodes");
-    if (after == nodes) continue;
-    const std::string at = "/" + change;
-    text += fmt::format(
-        " From {:.0f} to {:.0f} nodes, {} of the keys move, where an even share is {}; then the "
-        "fullest node has {} times its share.",
-        nodes, after, least_and_most(strategies, at + "/keys_moved_fraction", &readable_percent),
-        readable_percent(number_at(strategies[0].at(change), "/least_fraction")),
-        least_and_most(strategies, at + "/max_over_mean", &readable_ratio));
+  for (const auto& change : p.changes) {
+    if (change.metric != "reweight")
+      add_key_table(doc, p, "each key, " + change.title, change.metric);
   }
-  return text;
+  add_study_table(doc, imbalance_table(p, "keys", "/keys/"), Verbosity::verbose);
+  add_study_table(doc, node_share_table(p, "keys per node", "/keys/"), Verbosity::verbose);
+  add_study_table(doc, imbalance_table(p, "load", "/load/"));
+  add_study_table(doc, node_share_table(p, "load per node", "/load/"), Verbosity::verbose);
+  if (p.salted()) add_salting_tables(doc, p);
+  for (const auto& change : p.changes) add_movement_tables(doc, p, change);
+  add_study_table(doc, lookup_cost_table(p, result), Verbosity::verbose);
+  doc.chart([p](const Terminal& t) { return node_share_charts(p, t); }, Verbosity::verbose);
+  add_hottest_keys(doc, p);
+  return doc;
+}
+
+Document study_summary(const Result& result) {
+  const PlacementResults p{result};
+  Document doc;
+  if (p.strategies.empty()) return doc;
+  const auto line = [&](const std::string& label, const std::string& text) {
+    doc.value(label, text, Verbosity::quiet);
+  };
+  const auto values = [&](const std::string& metric) {
+    return values_by_strategy(p, [&](const auto& s) { return p.metrics[s.path + metric]; });
+  };
+  const auto imbalances = [&](const std::string& group) {
+    return strategy_values_text(values(group + "/max_over_mean"), &as_multiple);
+  };
+  // Baselines and ideals are the same for all strategies.
+  const auto shared = [&](const std::string& metric) {
+    return p.metrics[p.strategies[0].path + metric];
+  };
+  line("Imbalance",
+       fmt::format("{}; random hash {}, lower bound {}", imbalances("/load"),
+                   as_multiple(shared("/load/chance")), as_multiple(shared("/load/best"))));
+  line("Cause", imbalance_cause(values("/load/max_over_mean").back().first, shared("/load/best"),
+                                shared("/load/chance")));
+  if (p.salted()) {
+    const auto reads = values_by_strategy(p, [&](const auto& s) { return p.salted_read_load(s); });
+    line("Salted writes", "imbalance " + imbalances("/salted_load"));
+    line("Salted reads", fmt::format("read amplification {}; max load over the unsalted mean {}{}",
+                                     as_multiple(p.metrics["/metrics/reads_per_read"]),
+                                     p.reads_are_exact() ? "" : "at least ",
+                                     strategy_values_text(reads, &as_multiple)));
+  }
+  for (const auto& change : p.changes) {
+    const std::string group = "/" + change.metric;
+    line(change.action,
+         fmt::format("data moved {}; ideal {}",
+                     strategy_values_text(values(group + "/keys_moved_fraction"), &format_percent),
+                     format_percent(shared(group + "/least_fraction"))));
+    line("After " + change.metric, "imbalance " + imbalances(group));
+  }
+  return doc;
+}
+
+std::string study_json(const Result& result) {
+  Json all = result.metrics.json();
+  all["run"]["wall_s"] = result.wall_s;
+  for (const auto& [name, value] : result.measured) all["run"]["measured"][name] = value;
+  return json_text(all, 1) + "\n";
 }
 
 }  // namespace shardsim

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "sim/tools/runs/metric_values.h"
+#include "sim/tools/runs/result_file.h"
+
+namespace shardsim {
+
+/// A result of the study `placements`, with what its tables and summary derive from the metrics.
+struct PlacementResults {
+  struct Strategy {
+    std::string path;   ///< of its metrics: "/metrics/strategies/0"
+    std::string label;  ///< "ring, 16 vnodes"
+  };
+  /// A membership or weight change.
+  struct Change {
+    std::string metric;  ///< "add", "remove" or "reweight"
+    std::string action;  ///< "Add 1 node"
+    std::string title;   ///< "10 to 11 nodes"
+  };
+
+  explicit PlacementResults(const Result& result);
+
+  /// The most loaded node's load after salting if all requests are reads, relative to the mean load
+  /// without salting. Loads are per unit of node weight. Above 1,000 nodes the metrics lack the
+  /// per-node shares, so this is a lower bound; see reads_are_exact().
+  double salted_read_load(const Strategy& strategy) const;
+  bool reads_are_exact() const;
+  bool salted() const { return metrics["/metrics/salted_keys"] > 0; }
+
+  MetricValues metrics;
+  nlohmann::ordered_json settings;   ///< the section `lab` of the resolved config
+  std::vector<Strategy> strategies;  ///< empty for other studies
+  std::vector<Change> changes;       ///< only those that the config asks for
+};
+
+}  // namespace shardsim
