@@ -1,6 +1,6 @@
-// Goal: a config that `fit` writes stands for the file. Method: the same cluster gets the rows of a
-// trace, and the requests that the fitted config draws. The load of the hottest node, busy time and
-// latencies must agree within 10%.
+// Goal: a fitted config is representative of its trace. Method: the same cluster runs a replay of
+// the trace and the fitted workload. Imbalance, CPU utilization and latencies must agree within
+// 10%.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -26,15 +26,15 @@ struct Truth {
   const char* name;
   std::uint64_t keys;
   double exponent;
-  double large{};   ///< the share of one more key
+  double large{};   ///< the load share of one extra hot key
   double bursts{};  ///< the rate within bursts over the mean; 0 for none
 };
 
 constexpr double kRate = 8000;
 constexpr double kSeconds = 6;
 
-/// A trace of kSeconds, with exponential gaps. Bursts last 2 ms on average, a quarter of the time:
-/// so many that the latencies in one trace are close to those in any.
+/// A trace of kSeconds with Poisson arrivals. Bursts last 2 ms on average and cover a quarter of
+/// the time; there are so many that latencies hardly differ between traces.
 std::string trace_of(const Truth& truth) {
   const workloads::Zipf zipf{truth.keys, truth.exponent};
   const RandomStream keys{11, Purpose::key};
@@ -63,8 +63,7 @@ std::string trace_of(const Truth& truth) {
   return text;
 }
 
-/// The median of some metrics over several seeds: where hot keys happen to lie differs between
-/// them.
+/// The medians of some metrics over several seeds, which place the hot keys differently.
 std::vector<double> measured(const std::string& config) {
   static constexpr std::array<const char*, 4> kMetrics{
       "/hotspot/node/max_over_mean", "/hotspot/node/mean", "/ops/get/latency_us/p50",
@@ -92,7 +91,7 @@ std::vector<double> measured(const std::string& config) {
 
 class Agreement : public testing::TestWithParam<Truth> {};
 
-TEST_P(Agreement, AFittedConfigLoadsAClusterAsItsTraceDoes) {
+TEST_P(Agreement, FittedWorkloadMatchesTraceReplay) {
   const InFreshFolder folder{std::string{"agreement_"} + GetParam().name};
   std::ofstream{"trace.csv"} << trace_of(GetParam());
   const std::vector<std::string> fit{"fit",     "trace.csv", "--system", "kv_store",

@@ -1,4 +1,4 @@
-// Goal: a user's file is enough: `fit` says what is in it and writes a config that runs, or says
+// Goal: given only a data file, `fit` prints its statistics and writes a config that runs, or says
 // what is missing.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ void write(const std::string& name, const std::string& text) {
   std::ofstream{name, std::ios::binary} << text;
 }
 
-/// Orders of ten customers, of whom the first has a half. There are ten a second.
+/// Ten orders per second from ten customers, one of whom places half.
 std::string orders(const std::string& header = "placed_at,customer_id,bytes\n") {
   std::string text = header;
   for (int i = 0; i < 2000; ++i) {
@@ -29,7 +29,7 @@ bool has(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-TEST(Fit, AFileIsEnoughForAnAnswer) {
+TEST(Fit, WritesAConfigWhoseRunRanksShardKeys) {
   const InFreshFolder folder{"fit_orders"};
   write("orders.csv", orders());
   const Spoken fitted = say({"fit", "orders.csv"});
@@ -40,10 +40,20 @@ TEST(Fit, AFileIsEnoughForAnAnswer) {
   EXPECT_TRUE(has(fitted.out, "ann 50.0%")) << fitted.out;
   const Spoken run = say({"run", "orders.json", "--set", "replications=1", "--set", "duration=2s"});
   EXPECT_EQ(run.status, 0) << run.err;
-  EXPECT_TRUE(has(run.out, "the most: ")) << run.out;  // the answer names the best key
+  EXPECT_TRUE(has(run.out, "Best by max throughput")) << run.out;  // names the best shard key
 }
 
-TEST(Fit, ReadsWhatASpreadsheetWritesInGermany) {
+TEST(Fit, StatesItsAssumptionsAndQuotesCommands) {
+  const InFreshFolder folder{"fit_assumptions"};
+  write("orders.csv", orders());
+  const Spoken fitted = say({"fit", "orders.csv", "-o", "my orders.json"});
+  for (const char* part : {"\nAssumed: ", "the file peaks at", "shardsim run 'my orders.json'"}) {
+    EXPECT_TRUE(has(fitted.out, part)) << part << "\n" << fitted.out;
+  }
+  EXPECT_EQ(say({"fit", "orders.csv", "-q"}).out, "Wrote orders.json: system orders, 6 nodes\n");
+}
+
+TEST(Fit, ReadsSemicolonsAndDecimalCommas) {
   const InFreshFolder folder{"fit_semicolons"};
   std::string text = "ts;device;temperature\n";
   for (int i = 0; i < 2000; ++i) {
@@ -53,10 +63,10 @@ TEST(Fit, ReadsWhatASpreadsheetWritesInGermany) {
   const Spoken fitted = say({"fit", "house.csv"});
   EXPECT_EQ(fitted.status, 0) << fitted.err;
   EXPECT_TRUE(has(fitted.out, "time \"ts\", key \"device\"")) << fitted.out;
-  EXPECT_TRUE(has(fitted.out, "about time_series")) << fitted.out;
+  EXPECT_TRUE(has(fitted.out, "system time_series")) << fitted.out;
 }
 
-TEST(Fit, ReplacesNoFileUnasked) {
+TEST(Fit, ReplacesAConfigOnlyWithOverwrite) {
   const InFreshFolder folder{"fit_twice"};
   write("orders.csv", orders());
   write("orders.json", "mine");
@@ -97,7 +107,7 @@ TEST(Run, NeverReplacesTheConfigOrTheDataThatItReads) {
   EXPECT_EQ(std::filesystem::file_size("orders.csv"), orders().size());
 }
 
-TEST(Fit, AsksForTheSystemWhereColumnsDontTell) {
+TEST(Fit, AsksForTheSystemIfColumnsAreInconclusive) {
   const InFreshFolder folder{"fit_unknown"};
   write("rows.csv", orders("when,who,n\n"));
   const Spoken asked = say({"fit", "rows.csv"});
@@ -138,12 +148,12 @@ TEST(Fit, ReadsLogsAndLists) {
     write(f.name, f.text);
     const Spoken fitted = say({"fit", f.name, "-o", "study.json", "--overwrite"});
     EXPECT_EQ(fitted.status, 0) << f.name << ": " << fitted.err;
-    EXPECT_TRUE(has(fitted.out, fmt::format("about {}", f.system))) << fitted.out;
+    EXPECT_TRUE(has(fitted.out, fmt::format("system {}", f.system))) << fitted.out;
     EXPECT_EQ(say({"check", "study.json"}).status, 0) << f.name << say({"check", "study.json"}).err;
   }
 }
 
-TEST(Fit, TakesTheLinesOfAnOrderForOneAndTheCustomerForItsKey) {
+TEST(Fit, MergesLineItemsAndAnonymizesCustomerKeys) {
   const InFreshFolder folder{"fit_shop"};
   std::string text =
       "Name,Email,Paid at,Created at,Shipping Method,Lineitem quantity,"
@@ -159,13 +169,13 @@ TEST(Fit, TakesTheLinesOfAnOrderForOneAndTheCustomerForItsKey) {
   ASSERT_EQ(fitted.status, 0) << fitted.err;
   EXPECT_TRUE(has(fitted.out, "200 rows")) << fitted.out;
   EXPECT_TRUE(has(fitted.out, "time \"Created at\", key \"Email\" (--time")) << fitted.out;
-  EXPECT_TRUE(has(fitted.out, "about orders")) << fitted.out;
+  EXPECT_TRUE(has(fitted.out, "system orders")) << fitted.out;
   const auto config = [] {
     std::ifstream file{"export.json"};
     return std::string{std::istreambuf_iterator{file}, {}};
   };
   EXPECT_TRUE(has(config(), R"("name": "1")")) << config();
-  EXPECT_FALSE(has(config(), "@")) << "people share configs: " << config();
+  EXPECT_FALSE(has(config(), "@")) << "keys are anonymized: " << config();
   say({"fit", "export.csv", "--names", "--overwrite"});
   EXPECT_TRUE(has(config(), "c0@shop.example")) << config();
 }
@@ -176,7 +186,7 @@ struct BadFile {
   const char* answer;
 };
 
-TEST(Fit, SaysWhatIsMissing) {
+TEST(Fit, ExplainsWhyAFileIsUnusable) {
   const InFreshFolder folder{"fit_bad"};
   std::string noise;
   for (int i = 0; i < 5000; ++i) noise += static_cast<char>(i * 7919 % 251);
@@ -184,14 +194,15 @@ TEST(Fit, SaysWhatIsMissing) {
       {"empty.csv", "", "empty.csv: the file is empty"},
       {"header.csv", "time,customer\n", "no row"},
       {"no_times.csv", "customer,city,street\nann,rome,x\nbob,rome,y\nann,rome,z\n",
-       "no column seems to have times; it has customer, city, street. --time names the one that "
-       "does"},
+       "no column seems to have times; it has customer, city, street. Name the column with --time"},
       {"one_row.csv", "time,customer\n5,ann\n", "one row only"},
       {"one_key.csv", "time,customer\n5,ann\n6,ann\n7,ann\n", "all rows have the same key, ann"},
       {"one_time.csv", "time,customer\n5,ann\n5,bob\n5,ann\n", "all rows have the same time"},
-      {"noise.bin", noise, "this is no text"},
-      {"errors.log", "ERROR timeout\nWARN slow\nERROR refused\nINFO started\n", "no list that fit"},
-      {"search.txt", "red shoes\nblue hat\ngreen shoes\nred shoes\n", "no list that fit knows"},
+      {"noise.bin", noise, "this is not a text file"},
+      {"errors.log", "ERROR timeout\nWARN slow\nERROR refused\nINFO started\n",
+       "fit does not recognize the format"},
+      {"search.txt", "red shoes\nblue hat\ngreen shoes\nred shoes\n",
+       "fit does not recognize the format"},
   };
   for (const BadFile& f : files) {
     write(f.name, f.text);
@@ -214,7 +225,7 @@ TEST(Fit, MergesRowsOnlyByAnOrderId) {
       text += fmt::format("{},v{},{},c{},tea\n", i, i / 12, i, i / 3 % 7);
     write("orders.csv", text);
     const Spoken fitted = say({"fit", "orders.csv", "--overwrite"});
-    EXPECT_TRUE(has(fitted.out, "120 rows") && !has(fitted.out, "merged")) << column << fitted.out;
+    EXPECT_TRUE(has(fitted.out, "120 rows") && !has(fitted.out, "Merged")) << column << fitted.out;
   }
 }
 

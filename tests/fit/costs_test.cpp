@@ -1,6 +1,6 @@
-// Goal: `fit` learns what requests cost from measurements of a database. Method: measurements are
-// made from known costs by closed forms (an M/M/1 queue), in each kind of file that people have,
-// and fit must find these costs. It must also explain those that tests/reality/run has recorded.
+// Goal: `fit` calibrates request costs from measurements of a database. Method: measurements are
+// generated from known costs by M/M/1 formulas, in each supported file format, and fit must recover
+// the costs. It must also fit the recordings of tests/reality/run.
 #include "sim/tools/fit/costs.h"
 
 #include <fmt/format.h>
@@ -25,13 +25,13 @@ bool says(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-/// What one core with exponential costs does to requests that come at random.
+/// An M/M/1 queue with a network round trip.
 struct Queue {
   double cost_us{};
   double way_us{};
 
   double load(double rate) const { return rate * cost_us * 1e-6; }
-  /// The latency that a part `q` of the requests does not exceed.
+  /// The latency at quantile `q`.
   double quantile(double rate, double q) const {
     return way_us - std::log(1 - q) * cost_us / (1 - load(rate));
   }
@@ -49,7 +49,7 @@ struct Queue {
   }
 };
 
-TEST(LeastSquares, GiveTheNumbersFromWhichTheRowsWereMade) {
+TEST(LeastSquares, RecoverExactCoefficients) {
   const std::vector<std::vector<double>> x{{1, 2, 1}, {3, 1, 1}, {2, 5, 1}, {7, 1, 1}, {1, 1, 1}};
   std::vector<double> y;
   for (const auto& row : x) y.push_back(11 * row[0] + 1.5 * row[1] + 0.25);
@@ -69,7 +69,7 @@ TEST(LeastSquares, AreNeverNegative) {
   EXPECT_NEAR((*found)[1], 2, 1e-9);
 }
 
-TEST(LearnCosts, TellsMessagesFromRecordsAndFromTheBackground) {
+TEST(LearnCosts, SeparatesRequestRecordAndBackgroundCosts) {
   std::vector<MeasuredSpan> spans;
   for (const double records : {1.0, 10.0, 100.0}) {
     for (const double busy : {0.25, 0.4, 0.55, 0.65}) {
@@ -81,16 +81,16 @@ TEST(LearnCosts, TellsMessagesFromRecordsAndFromTheBackground) {
                        .reads = {.requests = requests, .records = records * requests}});
     }
   }
-  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   EXPECT_NEAR(costs.reads.request.us, 11, 0.01);
   EXPECT_NEAR(costs.reads.record.us, 1.4, 0.001);
   EXPECT_NEAR(costs.background, 0.02, 1e-4);
   EXPECT_LT(costs.reads.request.within_us, 0.01);  // the measurements agree with each other
 }
 
-// A server whose writes are always a third of its requests. Reads take it 90 us and writes 120 us,
-// and it says how much of that it spent on each: all but 60 us, which are the network's.
-TEST(LearnCosts, TellsReadsFromWritesByTheTimesOfTheServer) {
+// Writes are always a third of the requests. Reads cost 90 us and writes 120 us, and the server
+// reports all but 60 us of each, which go to networking.
+TEST(LearnCosts, SeparatesReadsFromWritesByReportedTimes) {
   std::vector<MeasuredSpan> spans;
   for (const double requests : {9000.0, 18000.0, 27000.0, 36000.0}) {
     const MeasuredWork reads{requests * 2, requests * 2, 0, requests * 2 * 30e-6};
@@ -100,27 +100,27 @@ TEST(LearnCosts, TellsReadsFromWritesByTheTimesOfTheServer) {
                      .reads = reads,
                      .writes = writes});
   }
-  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   EXPECT_NEAR(costs.reads.request.us, 90, 0.01);
   EXPECT_NEAR(costs.writes.request.us, 120, 0.01);
   for (MeasuredSpan& s : spans) s.reads.busy_s = s.writes.busy_s = 0;
-  const LearntCosts alike = learn_costs(spans, 1, "measured", built_in());
-  EXPECT_NEAR(alike.reads.request.us, 100, 0.01) << "nothing tells them apart";
+  const CalibratedCosts alike = calibrate_costs(spans, 1, "measured", built_in());
+  EXPECT_NEAR(alike.reads.request.us, 100, 0.01) << "nothing separates reads from writes";
   EXPECT_NEAR(alike.writes.request.us, 100, 0.01);
 }
 
-// Simulations of 40,000 requests find the spread, so it is a few percent off. One seed is used, and
-// there is no false alarm.
-TEST(LearnCosts, FindsTheSpreadAndPredictsTheHighestLoad) {
+// The cv is calibrated by simulations of 40,000 requests, so it is a few percent off. The seed is
+// fixed, so the test is deterministic.
+TEST(LearnCosts, CalibratesVariabilityAndPredictsHeldOutLoad) {
   const Queue queue{.cost_us = 100, .way_us = 40};
   std::vector<MeasuredSpan> spans;
   for (const double rate : {2500.0, 4000.0, 5500.0, 7500.0}) spans.push_back(queue.span(rate));
-  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   EXPECT_NEAR(costs.reads.request.us, 100, 0.1);
   EXPECT_NEAR(costs.reads.cv, 1, 0.2);
   EXPECT_NEAR(costs.reads.way_us, 40, 20);
   ASSERT_EQ(costs.held_out.size(), 1u);
-  const HeldOut& highest = costs.held_out[0];
+  const HoldoutCheck& highest = costs.held_out[0];
   EXPECT_NEAR(highest.busy, 0.75, 1e-9);
   EXPECT_NEAR(highest.busy_predicted, 0.75, 0.001);
   EXPECT_NEAR(highest.p50_predicted_us / queue.quantile(7500, 0.5), 1, 0.12);
@@ -129,26 +129,26 @@ TEST(LearnCosts, FindsTheSpreadAndPredictsTheHighestLoad) {
 
 // One of two measurements has a p99 that is a hundred times too long. The tolerance is that of the
 // test above.
-TEST(LearnCosts, LetsNoInterruptedMeasurementDecide) {
+TEST(LearnCosts, ToleratesAnOutlierMeasurement) {
   const Queue queue{.cost_us = 100, .way_us = 40};
   std::vector<MeasuredSpan> spans;
   for (const double rate : {2500.0, 4000.0, 5500.0, 7500.0}) {
     spans.insert(spans.end(), 2, queue.span(rate));
   }
   spans[4].latency.p99 *= 100;  // the last load before the one that is predicted
-  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   ASSERT_EQ(costs.held_out.size(), 1u);
   EXPECT_NEAR(costs.held_out[0].p99_predicted_us / queue.quantile(7500, 0.99), 1, 0.2);
 }
 
-TEST(LearnCosts, TakesLatenciesAloneWhereTheyRiseWithTheLoad) {
+TEST(LearnCosts, CalibratesFromLatencyWithoutCpuTime) {
   const Queue queue{.cost_us = 100, .way_us = 40};
   std::vector<MeasuredSpan> spans;
   for (const double rate : {1000.0, 3000.0, 5000.0, 6500.0, 8000.0}) {
     spans.push_back(queue.span(rate));
     spans.back().processor_s = kNotMeasured;
   }
-  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   EXPECT_TRUE(costs.by_latency);
   EXPECT_NEAR(costs.reads.request.us, 100, 10);
 }
@@ -190,7 +190,7 @@ void write_log(const std::string& name, bool pgbench) {
   }
 }
 
-/// Counters that a server shows, at the start and every two seconds.
+/// Calls `write` with a server's cumulative counters, at the start and every two seconds.
 template <class Write>
 void each_moment(const Write& write) {
   double requests = 1e6;
@@ -293,7 +293,7 @@ TEST(FitCosts, ReadsTheFilesThatDatabasesAndTheirToolsWrite) {
   EXPECT_EQ(run.status, 0) << run.err;
 }
 
-/// What a load tester writes. The scenario is nothing that `fit` knows.
+/// A load tester's output, with a column `scenario` that `fit` does not recognize.
 void write_tester(const std::string& name) {
   Lines file{name};
   file.add("scenario;rps;avg_ms;median_ms;p99_ms");
@@ -304,7 +304,7 @@ void write_tester(const std::string& name) {
   }
 }
 
-TEST(FitCosts, KnowsMeasurementsByTheirQuantilesWhateverElseIsInTheFile) {
+TEST(FitCosts, RecognizesMeasurementsDespiteUnknownColumns) {
   const InFreshFolder folder{"fit_load_tester"};
   write_tester("tester.csv");
   const Spoken fitted = say({"fit", "tester.csv"});
@@ -312,7 +312,7 @@ TEST(FitCosts, KnowsMeasurementsByTheirQuantilesWhateverElseIsInTheFile) {
   EXPECT_NEAR(cost_in("tester.json"), 100, 10) << fitted.out;
 }
 
-TEST(FitCosts, AsksForItWhereALogHasKeysToo) {
+TEST(FitCosts, FitsAnAccessLogAsAWorkloadByDefault) {
   const InFreshFolder folder{"fit_web_log"};
   Lines log{"access.log"};
   for (int i = 0; i < 20'000; ++i) {
@@ -320,24 +320,25 @@ TEST(FitCosts, AsksForItWhereALogHasKeysToo) {
     log.add("10.0.0.{} - - [05/Jan/2024:10:00:{:02} +0000] \"GET /page HTTP/1.1\" 200 977 {}",
             i % 50, second, 0.002);
   }
-  EXPECT_TRUE(says(say({"fit", "access.log"}).out, "lines of a web server's log"));
+  EXPECT_TRUE(says(say({"fit", "access.log"}).out, "lines of an access log"));
 }
 
-TEST(FitCosts, SaysWhatToMeasureInstead) {
+TEST(FitCosts, RejectsUnsuitableMeasurementsWithAdvice) {
   const InFreshFolder folder{"fit_bad_costs"};
   const std::string header = "seconds,cpu_s,requests,p50_us,p99_us\n";
   const std::vector<std::pair<std::string, const char*>> files{
       {header + "10,8.8,88000,300,900\n10,9.4,94000,700,2000\n",
-       "busy for more than 85% of the time (88% to 94%)"},
+       "above 85% CPU utilization (88% to 94%)"},
       {header + "10,5,50000,300,900\n10,5.1,51000,300,900\n", "about the same load"},
-      {header + "10,0.1,1000,300,900\n10,0.3,3000,300,900\n", "at rest as under load"},
+      {header + "10,0.1,1000,300,900\n10,0.3,3000,300,900\n", "on an idle server as under load"},
       {header + "10,25,50000,300,900\n10,35,70000,300,900\n", "--cores says 1"},
-      {header + "10,1,10000,300,900\n10,9.5,95000,300,900\n", "busy for 20% to 90%"},
+      {header + "10,1,10000,300,900\n10,9.5,95000,300,900\n", "CPU utilization of 20% to 90%"},
       {header + "10,2,20000,300,900\n10,-4,40000,300,900\n", "line 3: \"cpu_s\" is -4"},
       {header + "10,two,20000,300,900\n10,four,40000,300,900\n", "no numbers, but \"two\""},
-      {"time,operation,records\n1,get,1\n2,get,1\n", "neither latencies nor processor time"},
-      {"time,latency\n1,5\n2,6\n", "does not say its unit"},
-      {"redis_version:7\nserver_time_usec:1\nused_cpu_sys:1\n", "again and again"},
+      {"time,operation,records\n1,get,1\n2,get,1\n", "neither latencies nor CPU time"},
+      {"time,latency\n1,5\n2,6\n", "has no unit"},
+      {"redis_version:7\nserver_time_usec:1\nused_cpu_sys:1\n",
+       "append snapshots to the file repeatedly"},
   };
   for (const auto& [text, message] : files) {
     std::ofstream{"bad.csv"} << text;
@@ -349,8 +350,7 @@ TEST(FitCosts, SaysWhatToMeasureInstead) {
   }
 }
 
-/// What one more request of an operation costs the core, in microseconds: its time at the highest
-/// load less that at the lowest one, over the requests that this load has more.
+/// An operation's marginal CPU time in microseconds: the slope between its lowest and highest load.
 double one_more_us(const std::vector<MeasuredSpan>& spans, const std::string& operation) {
   double processor_s = 0;
   double requests = 0;
@@ -365,14 +365,13 @@ double one_more_us(const std::vector<MeasuredSpan>& spans, const std::string& op
   return 1e6 * processor_s / requests;
 }
 
-// This was a real server, so no closed form tells what must come out. But a line through the lowest
-// and the highest load does. The core's time for a request mostly differs by less than 5% between
-// two measurements of a load. What records cost is the difference of two kinds of requests, and has
-// the uncertainty of both.
-TEST(FitCosts, ExplainsWhatWasMeasuredAtRedis) {
+// A real server has no closed form, so the reference is a line through the lowest and the highest
+// load. CPU time per request mostly differs by under 5% between two measurements of a load. The
+// cost per record is a difference of two operations, and has the uncertainty of both.
+TEST(FitCosts, MatchesMarginalCostsOfRecordedRedis) {
   const std::string file = SHARDSIM_SOURCE_DIR "/tests/reality/measured/redis.csv";
   const std::vector<MeasuredSpan> spans = read_measurements({.files = {file}});
-  const LearntCosts costs = learn_costs(spans, 1, "redis", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "redis", built_in());
   const double get_us = one_more_us(spans, "get");
   const double set_us = one_more_us(spans, "set");
   const double within_us = 0.05 * get_us;
@@ -382,22 +381,22 @@ TEST(FitCosts, ExplainsWhatWasMeasuredAtRedis) {
   EXPECT_NEAR(costs.writes.record.us, (one_more_us(spans, "set10") - set_us) / 9,
               2 * within_us / 9);
   ASSERT_EQ(costs.held_out.size(), 4u);
-  for (const HeldOut& h : costs.held_out) {
+  for (const HoldoutCheck& h : costs.held_out) {
     EXPECT_NEAR(h.busy_predicted / h.busy, 1, 0.1) << h.operation;
   }
 }
 
-// Of two measurements of a p99, nine in ten are within a factor of 3 (docs/reality.md), and so must
-// predictions be. Nothing here is random, so there is no false alarm.
-TEST(FitCostsSlow, PredictsTheSlowestRequestsOfTheRecordedDatabases) {
+// Nine in ten repeated p99 measurements agree within a factor of 3 (docs/reality.md), and so must
+// predictions. The test is deterministic.
+TEST(FitCostsSlow, PredictsTailLatencyOfRecordedDatabases) {
   std::vector<double> factors;
   for (const std::string name : {"redis", "postgresql", "memcached", "redis_log", "etcd"}) {
     const std::string file = SHARDSIM_SOURCE_DIR "/tests/reality/measured/" + name + ".csv";
     std::vector<MeasuredSpan> spans = read_measurements({.files = {file}});
     std::erase_if(spans, [](const MeasuredSpan& s) { return s.processor_s > 0.8 * s.seconds; });
-    const LearntCosts costs = learn_costs(spans, 1, name, built_in());
+    const CalibratedCosts costs = calibrate_costs(spans, 1, name, built_in());
     EXPECT_GT(costs.pauses.share, 0) << name;
-    for (const HeldOut& h : costs.held_out) {
+    for (const HoldoutCheck& h : costs.held_out) {
       factors.push_back(std::exp(std::abs(std::log(h.p99_predicted_us / h.p99_us))));
     }
   }
@@ -406,7 +405,7 @@ TEST(FitCostsSlow, PredictsTheSlowestRequestsOfTheRecordedDatabases) {
   EXPECT_LT(factors[factors.size() * 9 / 10 - 1], 3) << testing::PrintToString(factors);
 }
 
-TEST(FitCosts, ReplacesNoConfigUnasked) {
+TEST(FitCosts, ReplacesAConfigOnlyWithOverwrite) {
   const InFreshFolder folder{"fit_costs_twice"};
   write_table("table.csv");
   ASSERT_EQ(say({"fit", "table.csv"}).status, 0);
@@ -463,7 +462,7 @@ TEST(CompareMeasured, DrawsLinesForPredictionsAndPointsForMeasurements) {
               0.01);
 }
 
-TEST(CompareMeasured, HoldsALogOfSeveralLoadsAgainstARunOfOne) {
+TEST(CompareMeasured, ComparesAMultiLoadLogWithASingleRun) {
   const InFreshFolder folder{"compare_log"};
   write_log("requests.csv", false);
   ASSERT_EQ(say({"fit", "requests.csv", "--rate", "5500/s"}).status, 0);

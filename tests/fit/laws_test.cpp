@@ -1,5 +1,4 @@
-// Goal: what `fit` finds in a file is what the file was made from: the exponent of its keys, how
-// bursty it is, its sizes.
+// Goal: `fit` recovers the parameters that generated a file: Zipf exponent, burstiness and sizes.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -36,16 +35,16 @@ std::vector<std::uint64_t> zipf_keys(std::uint64_t keys, double exponent, std::s
   return all;
 }
 
-// The standard error of the estimates below is at most 0.4% of the exponent, so a false alarm has a
-// probability below 1e-5.
+// The standard error of the estimates below is at most 0.4% of the exponent, so a false failure has
+// a probability below 1e-5.
 TEST(ZipfFit, FindsTheExponentOfAMillionRowsWithinTwoPercent) {
   for (const double exponent : {0.5, 0.99, 1.5}) {
     for (const std::uint64_t keys : {1000u, 1'000'000u}) {
       const KeyCurve curve = curve_of(zipf_keys(keys, exponent, 1'000'000));
       const ZipfFit fit = fit_zipf(curve);
       EXPECT_NEAR(fit.exponent / exponent, 1, 0.02) << keys << " keys, seed " << kSeed;
-      EXPECT_LT(largest_gap(curve, fit), 0.005) << exponent << ", " << keys << " keys";
-      // Below 1, many requests go to rare keys, so their number can be told though not all occur.
+      EXPECT_LT(max_cdf_error(curve, fit), 0.005) << exponent << ", " << keys << " keys";
+      // Below 1, many requests go to rare keys, so unobserved keys can be estimated.
       if (exponent < 1) {
         EXPECT_NEAR(fit.keys / static_cast<double>(keys), 1, 0.05);
       }
@@ -53,16 +52,16 @@ TEST(ZipfFit, FindsTheExponentOfAMillionRowsWithinTwoPercent) {
   }
 }
 
-TEST(ZipfFit, SaysThatKeysFollowAnotherLaw) {
+TEST(ZipfFit, ReportsLargeErrorForNonZipfKeys) {
   // A fifth of the keys has four fifths of the requests, evenly.
   KeyCurve curve{{400, 200}, {25, 800}};
-  EXPECT_GT(largest_gap(curve, fit_zipf(curve)), 0.05);
+  EXPECT_GT(max_cdf_error(curve, fit_zipf(curve)), 0.05);
 }
 
 TEST(KeyCensus, CountsASampleOfVeryManyKeys) {
   KeyCensus census;
-  constexpr std::size_t kKeys = KeyCensus::kMostCounted * 5 / 4;
-  // Each key comes twice, and one has a tenth of all rows.
+  constexpr std::size_t kKeys = KeyCensus::kMaxCounted * 5 / 4;
+  // Each key occurs twice, and one has a tenth of all rows.
   for (std::size_t round = 0; round < 2; ++round) {
     for (std::size_t i = 0; i < kKeys; ++i) {
       census.add("key" + std::to_string(i));
@@ -74,7 +73,7 @@ TEST(KeyCensus, CountsASampleOfVeryManyKeys) {
   ASSERT_EQ(hottest.size(), 1u);  // no other key is certain
   EXPECT_EQ(hottest[0].name, "hot");
   EXPECT_NEAR(hottest[0].share, 0.1, 0.001);
-  EXPECT_NEAR(rows_of(census.curve()) / static_cast<double>(census.rows()), 1, 0.01);
+  EXPECT_NEAR(total_rows(census.curve()) / static_cast<double>(census.rows()), 1, 0.01);
 }
 
 // Rows whose rate alternates between two levels, each for an exponential time.
@@ -97,7 +96,7 @@ RateProfile bursts(double on_s, double off_s, double on_rate, double off_rate, d
   return profile;
 }
 
-TEST(Dispersion, IsOneForIndependentRows) {
+TEST(Dispersion, IsOneForPoissonArrivals) {
   const RateProfile profile = bursts(1, 1, 1000, 1000, 600);
   const auto all = profile.dispersions();
   ASSERT_FALSE(all.empty());
@@ -106,12 +105,12 @@ TEST(Dispersion, IsOneForIndependentRows) {
   EXPECT_FALSE(fit_bursts(all, Rate{1000}, found));
 }
 
-TEST(Dispersion, TellsBurstsApart) {
+TEST(Dispersion, RecoversOnOffBursts) {
   // 20 ms at 4,000/s, then 60 ms at 1,000/s: 1,750/s on average.
   const RateProfile profile = bursts(0.02, 0.06, 4000, 1000, 600);
   Bursts found;
   ASSERT_TRUE(fit_bursts(profile.dispersions(), Rate{1750}, found));
-  // The same variance of the rate, and the same time to forget it.
+  // The rate has the same variance and the same correlation time.
   const double on = static_cast<double>(found.on.count()) * 1e-9;
   const double off = static_cast<double>(found.off.count()) * 1e-9;
   const double part = on / (on + off);
@@ -121,7 +120,7 @@ TEST(Dispersion, TellsBurstsApart) {
   EXPECT_NEAR(1 / (1 / on + 1 / off) / 0.015, 1, 0.1);
 }
 
-TEST(SizeProfile, KeepsTheMeanAndTheSpread) {
+TEST(SizeProfile, PreservesMeanAndVariance) {
   SizeProfile profile;
   const Distribution truth = Distribution::lognormal(5000, 2);
   const RandomStream stream{kSeed, Purpose::value_size};

@@ -1,5 +1,5 @@
-// Goal: measurements are understood as people write them. Method: tables that mean the same, in the
-// spellings of several countries and tools, must give the same numbers.
+// Goal: measurements are read in the formats that people have. Method: equivalent tables in the
+// conventions of several locales and tools must give the same numbers.
 #include "sim/tools/fit/measured_table.h"
 
 #include <fmt/format.h>
@@ -46,9 +46,9 @@ TEST(ReadMeasurements, UnderstandsTheSameTableInManySpellings) {
   }
 }
 
-// Each of these tables has one more column, whose name has the word "request", and other spellings
-// of the number of requests.
-TEST(ReadMeasurements, TakeNoOtherColumnForTheNumberOfRequests) {
+// Each table has an unrelated column with "request" in its name, and its own spelling of the
+// request count.
+TEST(ReadMeasurements, IgnoresUnrelatedRequestColumns) {
   const InFreshFolder folder{"measured_requests"};
   for (const char* text : {
            "request_id,seconds,cpu_s,requests/s,p99_us\n77,10,2.5,2500,900\n",
@@ -64,7 +64,7 @@ TEST(ReadMeasurements, TakeNoOtherColumnForTheNumberOfRequests) {
   }
 }
 
-TEST(ReadMeasurements, UnderstandWhatLoadGeneratorsWrite) {
+TEST(ReadMeasurements, ReadsLocustHeyAndJmeter) {
   const InFreshFolder folder{"measured_generators"};
   write_file("locust.csv",
              "Type,Name,Request Count,Failure Count,Median Response Time,Average Response Time,Min "
@@ -102,7 +102,7 @@ TEST(ReadMeasurements, UnderstandWhatLoadGeneratorsWrite) {
   EXPECT_NEAR(jmeter[0].seconds, 0.5, 1e-6);
 }
 
-TEST(ReadMeasurements, AskWhichUnitApacheWrote) {
+TEST(ReadMeasurements, AsksForAnAmbiguousApacheUnit) {
   const InFreshFolder folder{"measured_apache"};
   const auto log = [](int duration) {
     std::string text;
@@ -123,7 +123,7 @@ TEST(ReadMeasurements, AskWhichUnitApacheWrote) {
   EXPECT_NEAR(mean_us(""), 304, 1e-3);
 }
 
-TEST(ReadMeasurements, TakesTheLatencyOfALoadAsItsMean) {
+TEST(ReadMeasurements, ReadsPerIntervalLatencyAsTheMean) {
   const InFreshFolder folder{"measured_mean"};
   write_file("table.csv", "rps;latency_ms\n1000;0,5\n3000;0,55\n");
   const std::vector<MeasuredSpan> spans = read_measurements({.files = {"table.csv"}});
@@ -131,7 +131,7 @@ TEST(ReadMeasurements, TakesTheLatencyOfALoadAsItsMean) {
   EXPECT_NEAR(spans[1].latency.mean, 550, 1e-6);
 }
 
-TEST(ReadMeasurements, AskOfHowManyCoresAPercentageIs) {
+TEST(ReadMeasurements, RejectsAmbiguousMultiCorePercentages) {
   const InFreshFolder folder{"measured_share"};
   write_file("table.csv", "rps,cpu_percent,p99_ms\n1000,20,2\n3000,60,3\n");
   EXPECT_NEAR(read_measurements({.files = {"table.csv"}})[1].processor_s, 0.6, 1e-9);
@@ -147,7 +147,7 @@ TEST(ReadMeasurements, AskOfHowManyCoresAPercentageIs) {
   EXPECT_NEAR(read_measurements({.files = {"table.csv"}, .cores = 4})[1].processor_s, 2.4, 1e-9);
 }
 
-TEST(ReadMeasurements, KnowWhereTheLoadOfALogChanges) {
+TEST(ReadMeasurements, MarksSpansWithALoadChange) {
   const InFreshFolder folder{"measured_loads"};
   std::string log = "time,operation,latency_ms\n";
   for (int i = 0; i < 7000; ++i) log += fmt::format("{:.4f},get,0.2\n", 1.7e9 + i * 1e-3);
@@ -162,7 +162,7 @@ TEST(ReadMeasurements, KnowWhereTheLoadOfALogChanges) {
   }
 }
 
-TEST(ReadMeasurements, KnowTheLoadOfALogWithWholeSeconds) {
+TEST(ReadMeasurements, MeasuresRateWithWholeSecondTimestamps) {
   const InFreshFolder folder{"measured_seconds"};
   std::string log;
   for (int i = 0; i < 36'000; ++i) {
@@ -179,7 +179,7 @@ TEST(ReadMeasurements, KnowTheLoadOfALogWithWholeSeconds) {
   }
 }
 
-TEST(ReadMeasurements, TakeProcessorTimeAsCounterOrShareBesideALog) {
+TEST(ReadMeasurements, ReadsCpuAsCounterDeltaOrUtilization) {
   const InFreshFolder folder{"measured_counter"};
   std::string log = "time,operation,latency_ms\n";
   std::string counter = "time,cpu_s\n1700000000,500\n";
@@ -208,7 +208,7 @@ TEST(ReadMeasurements, TakeProcessorTimeAsCounterOrShareBesideALog) {
   }
 }
 
-TEST(ReadMeasurements, AcceptAColumnThatTheUserNames) {
+TEST(ReadMeasurements, UsesTheNamedLatencyColumn) {
   const InFreshFolder folder{"measured_named"};
   write_file("table.csv",
              "when,what,how long ms\n2024-03-01 10:00:00,get,0.5\n2024-03-01 10:00:09,get,1\n");

@@ -1,6 +1,5 @@
-// Goal: `fit` tells kinds of requests apart: writes that wait for a log, which takes all that wait
-// with one flush, and requests for several records. Method: a small queue simulation of its own
-// makes the measurements, from costs that fit must find again.
+// Goal: `fit` calibrates group commit, pauses and multi-key requests. Method: an independent queue
+// simulation generates measurements from known costs, which fit must recover.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -21,13 +20,13 @@ bool holds(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-/// A log that always takes as long for one flush. Writes come to it in the order of their times.
+/// A write-ahead log with a constant flush time. Writes must arrive in time order.
 class Log {
  public:
   explicit Log(double flush_us) : flush_us_(flush_us) {}
-  /// When a write that comes at `us` is on disk.
+  /// The time at which a write that arrives at `us` is durable.
   double written(double us) {
-    // All that came during a flush share the next one.
+    // Writes that arrived during a flush share the next one.
     if (us >= end_ && next_) {
       end_ += flush_us_;
       next_ = false;
@@ -39,16 +38,16 @@ class Log {
 
  private:
   double flush_us_;
-  double end_{-1};  ///< of the flush that runs, or of the last one
-  bool next_{};     ///< whether somebody waits for the next one
+  double end_{-1};  ///< end of the current or last flush
+  bool next_{};     ///< whether a write waits for the next flush
 };
 
-/// A server with one core, whose requests vary as exponential ones do.
+/// A single-core server with exponential service times.
 struct Server {
   double way_us{40};
   double flush_us{};
   double wake_us{};   ///< for a request that finds the core idle
-  double pause_us{};  ///< the core stands still this long on average, for 2% of the time
+  double pause_us{};  ///< mean length of pauses, which take 2% of the time
 
   /// Measures an operation at some rate, with the records that each request has.
   MeasuredSpan measure(const std::string& operation, double cost_us, double rate,
@@ -103,30 +102,30 @@ std::vector<MeasuredSpan> reads_and_writes(const Server& server) {
   return spans;
 }
 
-// The measurements rest on 100,000 requests each and fit's simulations on 40,000, so medians are
-// sure to 2%. Seeds are fixed, and there is no false alarm.
-TEST(LearnLog, FindsTheFlushThatWritesShare) {
+// Each measurement has 100,000 requests and fit's simulations have 40,000, so medians are accurate
+// to 2%. Seeds are fixed, so the test is deterministic.
+TEST(LearnLog, RecoversGroupCommitFlushTime) {
   for (const double flush_us : {150.0, 400.0}) {
     const std::vector<MeasuredSpan> spans = reads_and_writes({.flush_us = flush_us});
-    const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+    const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
     EXPECT_NEAR(costs.writes.request.us, 80, 1);
     ASSERT_TRUE(costs.log.flush.known);
     EXPECT_NEAR(costs.log.flush.us / flush_us, 1, 0.1);
     EXPECT_EQ(costs.writes.way_us, costs.reads.way_us);
     ASSERT_EQ(costs.held_out.size(), 2u);
-    for (const HeldOut& h : costs.held_out) {
+    for (const HoldoutCheck& h : costs.held_out) {
       EXPECT_NEAR(h.p50_predicted_us / h.p50_us, 1, 0.1) << h.operation;
       EXPECT_NEAR(h.p99_predicted_us / h.p99_us, 1, 0.2) << h.operation;
     }
   }
 }
 
-TEST(LearnLog, LeavesTheWayAloneWhereWritesAreAsFastAsReads) {
-  const LearntCosts costs = learn_costs(reads_and_writes({}), 1, "measured", built_in());
+TEST(LearnLog, FindsNoLogUnlessWritesAreSlowerThanReads) {
+  const CalibratedCosts costs = calibrate_costs(reads_and_writes({}), 1, "measured", built_in());
   EXPECT_FALSE(costs.log.flush.known);
   std::vector<MeasuredSpan> writes = reads_and_writes({.flush_us = 400});
   std::erase_if(writes, [](const MeasuredSpan& s) { return s.reads.requests > 0; });
-  const LearntCosts alone = learn_costs(writes, 1, "measured", built_in());
+  const CalibratedCosts alone = calibrate_costs(writes, 1, "measured", built_in());
   EXPECT_FALSE(alone.log.flush.known);
   EXPECT_GT(alone.writes.way_us, 400);
 }
@@ -137,11 +136,11 @@ std::vector<MeasuredSpan> reads_of(const Server& server) {
   return spans;
 }
 
-// Few long pauses decide the p99, so a measurement is sure to about a tenth, and the pauses that
-// fit tries are a third apart. Seeds are fixed, and there is no false alarm.
-TEST(LearnPauses, PredictTheSlowestRequestsOfAHigherLoad) {
+// A few long pauses decide the p99, so a measurement is accurate to about 10%, and fit's grid of
+// pauses has steps of a third. Seeds are fixed, so the test is deterministic.
+TEST(LearnPauses, PredictTailLatencyAtAHigherLoad) {
   const std::vector<MeasuredSpan> spans = reads_of({.pause_us = 2000});
-  const LearntCosts costs = learn_costs(spans, 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   EXPECT_NEAR(std::log(costs.pauses.share / 0.02), 0, std::log(2));
   EXPECT_NEAR(std::log(costs.pauses.length_us / 2000), 0, std::log(2));
   ASSERT_EQ(costs.held_out.size(), 1u);
@@ -149,14 +148,15 @@ TEST(LearnPauses, PredictTheSlowestRequestsOfAHigherLoad) {
 }
 
 TEST(LearnPauses, FindsNoneWhereQueuesExplainTheLatencies) {
-  const LearntCosts costs = learn_costs(reads_of({}), 1, "measured", built_in());
+  const CalibratedCosts costs = calibrate_costs(reads_of({}), 1, "measured", built_in());
   EXPECT_EQ(costs.pauses.share, 0);
   EXPECT_FALSE(costs.wake.known);
 }
 
-// The mean of 100,000 costs is sure to 0.3 us, and a line through four of them to some 2 us.
-TEST(LearnCosts, TellsWakingACoreFromTheWorkOfARequest) {
-  const LearntCosts costs = learn_costs(reads_of({.wake_us = 40}), 1, "measured", built_in());
+// The mean of 100,000 costs is accurate to 0.3 us, and a line through four means to about 2 us.
+TEST(LearnCosts, SeparatesWakeCostFromRequestCost) {
+  const CalibratedCosts costs =
+      calibrate_costs(reads_of({.wake_us = 40}), 1, "measured", built_in());
   EXPECT_NEAR(costs.reads.request.us, 100, 3);
   EXPECT_NEAR(costs.wake.us, 40, 8);
   ASSERT_EQ(costs.held_out.size(), 1u);
@@ -183,7 +183,7 @@ double busy_of(const nlohmann::json& metrics) {
   return metrics.at(nlohmann::json::json_pointer{"/hotspot/node/mean"}).get<double>();
 }
 
-TEST(FitCosts, WritesALogThatOneFlushServesManyWrites) {
+TEST(FitCosts, WritesAConfigWithGroupCommit) {
   const InFreshFolder folder{"fit_log"};
   write_measured("measured.csv", reads_and_writes({.flush_us = 400}));
   const Spoken fitted = say({"fit", "measured.csv"});
@@ -198,9 +198,9 @@ TEST(FitCosts, WritesALogThatOneFlushServesManyWrites) {
   EXPECT_LT(more_us, 1.5 * 400 * 1.1 - 20);
 }
 
-// A log of requests, half of which write, and nothing else. The p50 of each kind rests on 10,000
-// requests or more, and the cost is found by how latencies rise.
-TEST(FitCosts, FindsTheLogInRequestsOfBothKindsAtOnce) {
+// The only input is a request log with 50% writes. Each p50 rests on at least 10,000 requests, and
+// the cost is calibrated from the rise of latency.
+TEST(FitCosts, FindsTheLogInAMixedRequestLog) {
   const InFreshFolder folder{"fit_both_at_once"};
   std::ofstream file{"requests.csv"};
   file << "time,operation,latency_ms\n";
@@ -231,7 +231,7 @@ TEST(FitCosts, FindsTheLogInRequestsOfBothKindsAtOnce) {
   EXPECT_NEAR(std::stod(config.substr(config.find(get) + get.size())), 100, 10);
 }
 
-TEST(FitCosts, AsksForAsManyKeysAsTheMeasuredRequests) {
+TEST(FitCosts, KeepsTheMeasuredKeysPerRequest) {
   const InFreshFolder folder{"fit_keys"};
   const Server server;
   std::vector<MeasuredSpan> one;
@@ -244,7 +244,7 @@ TEST(FitCosts, AsksForAsManyKeysAsTheMeasuredRequests) {
   one.insert(one.end(), ten.begin(), ten.end());
   write_measured("both.csv", one);
 
-  // Requests with ten records alone don't tell what a record costs, but what ten do.
+  // With only ten-record requests, the total cost is known but not the cost per record.
   ASSERT_EQ(say({"fit", "ten.csv", "--rate", "4k/s"}).status, 0);
   EXPECT_TRUE(holds(read_whole("ten.json"), R"("mix": { "multi_get": 1 },)"));
   EXPECT_TRUE(holds(read_whole("ten.json"), R"("multi_keys": 10,)"));
@@ -256,7 +256,7 @@ TEST(FitCosts, AsksForAsManyKeysAsTheMeasuredRequests) {
   const std::string record = R"("multi_get": ")";
   ASSERT_TRUE(holds(both, record)) << both;
   EXPECT_NEAR(std::stod(both.substr(both.find(record) + record.size())), 5, 0.5);
-  // The rate keeps the core as busy as the highest load from which the costs were learnt.
+  // The config's rate gives the highest CPU utilization that calibration used.
   EXPECT_NEAR(busy_of(metrics_of("both.json")), 0.7, 0.05);
   std::ofstream{"later.csv"} << "operation,load,records,p50_us\nget10,1300,10,200\n";
   const Spoken compared = say({"compare", "result.json", "later.csv"});

@@ -10,9 +10,8 @@
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
-#include "sim/metrics/run_metrics.h"
-#include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/runs/runner.h"
 
 namespace shardsim {
 
@@ -20,49 +19,54 @@ std::string cost_text(double us) {
   return us < 1 ? fmt::format("{:.0f}ns", us * 1000) : readable_us(us);
 }
 
-std::string within_text(double within_us) {
+std::string half_width_text(double within_us) {
   return std::isnan(within_us) ? "unknown" : cost_text(within_us);
 }
 
 namespace {
 
-std::string note_of(const LearntCost& cost) { return "± " + within_text(cost.within_us); }
+std::string interval_comment(const CostEstimate& cost) {
+  return "± " + half_width_text(cost.within_us);
+}
 
-/// A line of the config's `service`, with its ± as a comment.
+/// A line of the config's `service`, with its interval as a comment.
 struct ServiceLine {
   std::string setting;
   std::string value;
   std::string note;
 };
 
-/// The settings of reads or of writes. What the measurements don't tell apart is within the cost of
-/// a request.
-void add_lines(const LearntWork& work, const char* one, const char* further, const char* kib,
-               bool several, const std::string& note, std::vector<ServiceLine>& lines) {
-  const std::string within = fmt::format("within \"{}\"", one);
+/// Adds the settings of reads or of writes. Costs that the measurements do not separate are
+/// included in the per-request cost.
+void add_service_lines(const CalibratedWork& work, const char* one, const char* further,
+                       const char* kib, bool several, const std::string& note,
+                       std::vector<ServiceLine>& lines) {
+  const std::string within = fmt::format("included in \"{}\"", one);
   lines.push_back({one,
                    work.has_cv
                        ? fmt::format(R"({{ "gamma": {{ "mean": "{}", "cv": {:.3g} }} }})",
                                      cost_text(work.request.us), work.cv)
                        : fmt::format(R"({{ "exponential": "{}" }})", cost_text(work.request.us)),
-                   note.empty() ? note_of(work.request) : note});
+                   note.empty() ? interval_comment(work.request) : note});
   if (work.record.known || several) {
     lines.push_back({further, fmt::format("\"{}\"", cost_text(work.record.us)),
-                     work.record.known ? note_of(work.record) : within});
+                     work.record.known ? interval_comment(work.record) : within});
   }
   lines.push_back({kib, fmt::format("\"{}\"", cost_text(work.kib.us)),
-                   work.kib.known ? note_of(work.kib) : within});
+                   work.kib.known ? interval_comment(work.kib) : within});
 }
 
-std::string service_text(const LearntCosts& costs) {
-  // What was not measured costs as much as what was, not as much as in any other database.
+std::string service_text(const CalibratedCosts& costs) {
+  // Unmeasured reads get the costs of writes and vice versa, rather than a database's defaults.
   const bool reads = costs.reads.request.known;
   const bool writes = costs.writes.request.known;
   std::vector<ServiceLine> lines{{"coordinate", "\"0s\"", ""}};
-  add_lines(reads ? costs.reads : costs.writes, "get", "multi_get", "read_kib",
-            costs.mix.multi_get > 0, reads ? "" : "as \"put\": no reads were measured", lines);
-  add_lines(writes ? costs.writes : costs.reads, "put", "multi_put", "write_kib",
-            costs.mix.multi_put > 0, writes ? "" : "as \"get\": no writes were measured", lines);
+  add_service_lines(reads ? costs.reads : costs.writes, "get", "multi_get", "read_kib",
+                    costs.mix.multi_get > 0, reads ? "" : "as \"put\": no reads were measured",
+                    lines);
+  add_service_lines(writes ? costs.writes : costs.reads, "put", "multi_put", "write_kib",
+                    costs.mix.multi_put > 0, writes ? "" : "as \"get\": no writes were measured",
+                    lines);
   std::string text;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const ServiceLine& l = lines[i];
@@ -72,56 +76,56 @@ std::string service_text(const LearntCosts& costs) {
   return text;
 }
 
-std::string log_text(const LearntLog& log) {
+std::string log_text(const CalibratedLog& log) {
   if (!log.flush.known) return {};
   const std::string stalls =
       log.stall_us > 0
           ? fmt::format(R"(, "stall": "{}", "stall_every": "{}")", cost_text(log.stall_us),
-                        cost_text(log.stall_us / LearntLog::kStalled))
+                        cost_text(log.stall_us / CalibratedLog::kStalled))
           : std::string{};
   return fmt::format(
-      "      // Writes wait for a flush of the log, which takes all that wait.\n"
+      "      // Writes wait for a log flush (group commit).\n"
       "      \"log\": {{ \"flush\": \"{}\"{} }},  // {}\n",
-      cost_text(log.flush.us), stalls, note_of(log.flush));
+      cost_text(log.flush.us), stalls, interval_comment(log.flush));
 }
 
-std::string cores_text(const LearntCosts& costs) {
+std::string wake_and_pauses_text(const CalibratedCosts& costs) {
   std::string text;
   if (costs.wake.known) {
     text += fmt::format("      \"wake\": \"{}\",  // {}; for a request that finds a core idle\n",
-                        cost_text(costs.wake.us), note_of(costs.wake));
+                        cost_text(costs.wake.us), interval_comment(costs.wake));
   }
   if (costs.pauses.share > 0) {
     text += fmt::format(
-        R"(      // The cores stand still for {} of the time, which explains the slowest requests.
+        R"(      // Stop-the-world pauses take {} of the time and explain the tail latency.
       "pauses": {{ "every": "{}", "length": {{ "lognormal": {{ "mean": "{}", "cv": {} }} }} }},
 )",
         readable_percent(costs.pauses.share), cost_text(costs.pauses.every_us()),
-        cost_text(costs.pauses.length_us), LearntPauses::kCv);
+        cost_text(costs.pauses.length_us), CalibratedPauses::kCv);
   }
   return text;
 }
 
-std::string network_text(const LearntWork& usual) {
-  // Latencies must not fall with distance, so a long way makes that between regions as long.
-  const std::string way = cost_text(usual.way_us / 2);
+std::string network_text(const CalibratedWork& usual) {
+  // Latency must not decrease with distance, so a long round trip also raises `cross_region`.
+  const std::string one_way = cost_text(usual.way_us / 2);
   const std::string further = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region)
-                                  ? fmt::format(R"( "cross_region": "{}",)", way)
+                                  ? fmt::format(R"( "cross_region": "{}",)", one_way)
                                   : "";
   return fmt::format(
-      R"(    // The way there and back, ± {} for both, and what else takes time but no core.
+      R"(    // One-way latency, including all other non-CPU delays; ± {} for the round trip.
     "network": {{ "same_rack": "0s", "same_zone": "{}", "cross_zone": "{}",{}
       "jitter": "0s" }})",
-      within_text(usual.way_within_us), way, way, further);
+      half_width_text(usual.way_within_us), one_way, one_way, further);
 }
 
-constexpr double kMaxKeys = 1000;  ///< that a config can ask for at once
+constexpr double kMaxKeys = 1000;  ///< limit of `multi_keys`
 
-/// Requests for more keys than a config can ask for get as many as it can, and these cost more.
-LearntCosts with_possible_keys(LearntCosts costs) {
+/// Caps the keys per request at the config's limit, and scales up the cost per record to match.
+CalibratedCosts with_capped_keys(CalibratedCosts costs) {
   if (costs.mix.keys <= kMaxKeys) return costs;
   const double more = (costs.mix.keys - 1) / (kMaxKeys - 1);
-  for (LearntCost* cost : {&costs.reads.record, &costs.writes.record}) {
+  for (CostEstimate* cost : {&costs.reads.record, &costs.writes.record}) {
     cost->us *= more;
     cost->within_us *= more;
   }
@@ -129,9 +133,9 @@ LearntCosts with_possible_keys(LearntCosts costs) {
   return costs;
 }
 
-/// The workload, and in `records` how many a request has in the mean.
-std::string workload_text(const LearntCosts& costs, double rate, double& records) {
-  const LearntMix& mix = costs.mix;
+/// The settings of `workload`. Sets `records` to the mean records per request.
+std::string workload_text(const CalibratedCosts& costs, double rate, double& records) {
+  const MeasuredMix& mix = costs.mix;
   const double all = mix.get + mix.put + mix.multi_get + mix.multi_put;
   records = 1;
   std::vector<std::string> shares;
@@ -149,27 +153,27 @@ std::string workload_text(const LearntCosts& costs, double rate, double& records
                      rate, fmt::join(shares, ", "),
                      records > 1 ? fmt::format("\"multi_keys\": {:.0f}, ", mix.keys) : "",
                      std::max(1.0, std::round(costs.record_kib * 1024)),
-                     records > 1 && mix.keys_differ ? "  // the keys of a request are a mean" : "");
+                     records > 1 && mix.keys_differ ? "  // multi_keys is a mean" : "");
 }
 
 }  // namespace
 
-std::string cost_config(const LearntCosts& learnt, std::uint32_t cores, double rate,
+std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, double rate,
                         const std::string& name, const std::string& files) {
-  const LearntCosts costs = with_possible_keys(learnt);
+  const CalibratedCosts costs = with_capped_keys(calibrated);
   const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
   double records = 1;
   const std::string workload = workload_text(costs, rate, records);
-  // Each record is an event, so requests for many are fewer.
+  // Each record is an event, so runs with multi-key requests get fewer requests.
   double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
-  // The few long pauses decide the p99, so a run should meet some thousand pauses.
+  // A few long pauses decide the p99, so a run should contain about 2,000 pauses.
   if (costs.pauses.share > 0) {
     const double for_pauses = 2000 * costs.pauses.every_us() * 1e-6 * rate;
     requests = std::max(requests, std::min(for_pauses, 1e6 / records));
   }
   const double run_s = std::clamp(std::round(requests / rate), 2.0, 600.0);
-  // Queues are as long as they will be after some hundred requests. The warm-up is short, so that
-  // the config also runs for a shorter time.
+  // Queues reach their steady state after a few hundred requests. A short warm-up lets users
+  // shorten the run.
   const double warmup_ms = std::min(10 * run_s, std::ceil(2e6 / rate));
   return fmt::format(
       R"({{
@@ -180,7 +184,7 @@ std::string cost_config(const LearntCosts& learnt, std::uint32_t cores, double r
     "nodes": 1, "topology": {{ "zones": 1, "racks": 1 }},
     "node": {{
       "servers": {},
-{}      // What work costs, learnt from {}
+{}      // Service times, calibrated from {}
       "service": {{
 {}      }}
     }},
@@ -193,11 +197,11 @@ std::string cost_config(const LearntCosts& learnt, std::uint32_t cores, double r
 }}
 )",
       compact(JsonValue::of_string(name)), run_s, warmup_ms, cores,
-      cores_text(costs) + log_text(costs.log), files, service_text(costs),
+      wake_and_pauses_text(costs) + log_text(costs.log), files, service_text(costs),
       network_text(reads ? costs.reads : costs.writes), workload);
 }
 
-SimulatedCosts simulate_costs(const LearntCosts& costs, std::uint32_t cores, double rate,
+SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,
                               const Registries& registries, const std::string& operation) {
   // Each record is an event.
   const double keys = costs.mix.multi_get + costs.mix.multi_put > 0 ? costs.mix.keys : 1;
@@ -210,17 +214,16 @@ SimulatedCosts simulate_costs(const LearntCosts& costs, std::uint32_t cores, dou
                "workload.keys.count=1000", "workload.keys.distribution=uniform"},
        .seed = {}},
       registries);
-  const Numbers n =
-      RunMetrics{run_scenario(*config.first, {.chance = false, .stored = false}).metrics}.numbers();
+  const MetricValues metrics = simulate(*config.first, {}).metrics;
   const auto latency = [&](const char* name) {
-    return n.at("/metrics/" + operation + "/latency_us/" + name);
+    return metrics["/metrics/" + operation + "/latency_us/" + name];
   };
   return {.latency = {.mean = latency("mean"),
                       .p50 = latency("p50"),
                       .p90 = latency("p90"),
                       .p99 = latency("p99"),
                       .p999 = latency("p999")},
-          .busy = n.at("/metrics/hotspot/node/mean")};
+          .busy = metrics["/metrics/hotspot/node/mean"]};
 }
 
 }  // namespace shardsim

@@ -8,26 +8,28 @@
 
 namespace shardsim {
 
-/// A time for people and for configs: with three digits, and in whole nanoseconds.
+/// A time with three significant digits, or in whole nanoseconds; valid in configs.
 std::string cost_text(double us);
-/// The ± of a cost, or "unknown".
-std::string within_text(double within_us);
+/// The half-width of a cost's interval, or "unknown".
+std::string half_width_text(double within_us);
 
-/// Writes a config of one node with these costs, which gets so many of the measured requests a
-/// second. `files` are those from which the costs were learnt.
-std::string cost_config(const LearntCosts& costs, std::uint32_t cores, double rate,
+/// The config of one node with these costs, under the measured mix at `rate` ops/s. `files` names
+/// the measurements in a comment.
+std::string cost_config(const CalibratedCosts& costs, std::uint32_t cores, double rate,
                         const std::string& name, const std::string& files);
 
-/// What the simulator makes of a config.
 struct SimulatedCosts {
   MeasuredLatency latency{};
-  double busy{};  ///< the part of the cores' time
+  double busy{};  ///< CPU utilization
 };
 
-/// Runs that config for up to 40,000 requests, without time-outs. The latencies are those of an
-/// operation, such as "ops/get".
-SimulatedCosts simulate_costs(const LearntCosts& costs, std::uint32_t cores, double rate,
+/// Simulates cost_config() for up to 40,000 requests, without timeouts. `operation` selects the
+/// latencies, such as "ops/get".
+SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,
                               const Registries& registries,
                               const std::string& operation = "requests");
+
+// Compatibility aliases.
+inline constexpr auto& within_text = half_width_text;
 
 }  // namespace shardsim

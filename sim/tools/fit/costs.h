@@ -8,63 +8,66 @@
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/measurements.h"
 
+// Calibration turns measurements of a real database into the parameters of one simulated node: mean
+// service times by regression on CPU time, then their variability, pauses, the write-ahead log and
+// the network round trip by matching simulated to measured latencies.
+
 namespace shardsim {
 
-/// A cost that was learnt, and how far it changes when some of the measurements are left out.
-struct LearntCost {
+/// A calibrated cost, and the half-width of its jackknife confidence interval.
+struct CostEstimate {
   double us{};
   double within_us{};
-  bool known{};  ///< whether the measurements tell it apart from the others
+  bool known{};  ///< whether the measurements separate it from the other costs
 };
 
-/// What reading or writing costs.
-struct LearntWork {
-  LearntCost request{};  ///< a message with one record
-  LearntCost record{};   ///< each further record of the same message
-  LearntCost kib{};
-  double cv{1};  ///< of a request's cost: the standard deviation over the mean
+/// The costs of reads or of writes.
+struct CalibratedWork {
+  CostEstimate request{};  ///< CPU time of a request for one record
+  CostEstimate record{};   ///< CPU time of each further record of a request
+  CostEstimate kib{};
+  double cv{1};  ///< coefficient of variation of a request's cost
   bool has_cv{};
-  double way_us{};            ///< both ways, and whatever else keeps a request but no core
-  double way_within_us{NAN};  ///< what the ± of a request's cost makes of it
+  double way_us{};            ///< round-trip time, including all other non-CPU delays
+  double way_within_us{NAN};  ///< its half-width, propagated from the request cost
 
-  double mean_us(const MeasuredWork& work) const;  ///< of a request
+  double mean_us(const MeasuredWork& work) const;  ///< mean CPU time per request
 };
 
-/// The log for which writes wait: one flush takes all that wait.
-struct LearntLog {
-  /// Now and then a log takes nothing for a while: for this part of all time.
+/// The write-ahead log, with group commit: one flush serves all waiting writes.
+struct CalibratedLog {
+  /// The fraction of the time in which the log is stalled, if it has stalls.
   static constexpr double kStalled = 0.04;
 
-  LearntCost flush{};
-  double stall_us{};  ///< how long it takes nothing
+  CostEstimate flush{};
+  double stall_us{};  ///< length of a stall; 0 for none
 };
 
-/// The pauses in which all cores stand still. Real ones last from microseconds to many
-/// milliseconds, so their lengths are lognormal and vary much.
-struct LearntPauses {
+/// Stop-the-world pauses. Real ones last from microseconds to many milliseconds, so their lengths
+/// are lognormal with a high coefficient of variation.
+struct CalibratedPauses {
   static constexpr double kCv = 2;
 
-  double share{};      ///< of all time; 0 if the latencies show no pauses
-  double length_us{};  ///< on average
+  double share{};      ///< fraction of the time; 0 if the latencies show no pauses
+  double length_us{};  ///< mean length
   double every_us() const { return length_us / share; }
 };
 
-/// How many requests of each kind there were.
-struct LearntMix {
+/// The measured request counts by operation.
+struct MeasuredMix {
   double get{};
   double put{};
   double multi_get{};
   double multi_put{};
-  double keys{1};      ///< of a request for several, in the mean
-  bool keys_differ{};  ///< whether some had far more than others
+  double keys{1};      ///< mean keys per multi-key request
+  bool keys_differ{};  ///< whether the key counts of multi-key requests vary by over 20%
 };
 
-/// How a prediction and a measurement that was left out agree. Latencies are those at half and at
-/// 99% of the requests.
-struct HeldOut {
+/// A held-out measurement, and its prediction from the other measurements.
+struct HoldoutCheck {
   std::string operation{};
   double rate{};
-  double busy{};  ///< the part of the cores' time that was measured
+  double busy{};  ///< measured CPU utilization
   double busy_predicted{};
   double p50_us{};
   double p50_predicted_us{};
@@ -72,34 +75,43 @@ struct HeldOut {
   double p99_predicted_us{};
 };
 
-struct LearntCosts {
-  LearntWork reads{};
-  LearntWork writes{};
-  LearntLog log{};
-  double background{};  ///< the part of a core that is busy, however many requests there are
-  bool by_latency{};    ///< there was no processor time
-  std::size_t spans{};  ///< how many measurements were used
-  std::size_t all{};    ///< of so many
-  double least_busy{};
-  double most_busy{};
-  LearntMix mix{};
-  double rate{};        ///< requests of this mix that keep the cores as busy as the highest load
+struct CalibratedCosts {
+  CalibratedWork reads{};
+  CalibratedWork writes{};
+  CalibratedLog log{};
+  double background{};  ///< load-independent CPU use, in cores
+  bool by_latency{};    ///< calibrated from latencies, since CPU time was not measured
+  std::size_t spans{};  ///< measurements used
+  std::size_t all{};    ///< measurements read
+  double least_busy{};  ///< lowest CPU utilization of the measurements used
+  double most_busy{};   ///< highest one
+  MeasuredMix mix{};
+  double rate{};        ///< ops/s of this mix at the highest measured utilization
   double record_kib{};  ///< the mean size of a record; 0 if unknown
-  std::vector<HeldOut> held_out{};
-  LearntCost wake{};  ///< what a request costs more if it finds a core idle
-  LearntPauses pauses{};
+  std::vector<HoldoutCheck> held_out{};
+  CostEstimate wake{};  ///< extra CPU time of a request that finds a core idle
+  CalibratedPauses pauses{};
 };
 
-/// Learns what requests cost. The means are those that explain the processor time best, at 20% to
-/// 90% load: at rest a request costs up to twice as much, and close to the limit requests are
-/// served together. The spread of the costs and the pauses are those that explain the latencies
-/// best, at up to 70% load. The costs are also learnt without the highest load of each operation,
-/// which they must predict. Without processor time the latencies tell the means, by how they rise
-/// with the load.
+/// Calibrates request costs. Mean costs are fitted to the CPU time at 20% to 90% utilization: on an
+/// idle server a request costs up to twice as much, and near saturation requests are batched.
+/// Variability and pauses are fitted to the latencies at up to 70% utilization. Without CPU time,
+/// the mean cost is fitted to the rise of latency with load. As a holdout check, the calibration is
+/// repeated without each operation's highest load, which it then predicts.
 ///
-/// Throws UsageError, which says what to measure, if the loads don't allow this. `file` names the
+/// Throws UsageError, saying what to measure, if the loads are unsuitable. `file` names the
 /// measurements in messages.
-LearntCosts learn_costs(const std::vector<MeasuredSpan>& spans, std::uint32_t cores,
-                        const std::string& file, const Registries& registries);
+CalibratedCosts calibrate_costs(const std::vector<MeasuredSpan>& spans, std::uint32_t cores,
+                                const std::string& file, const Registries& registries);
+
+// Compatibility aliases.
+using LearntCost = CostEstimate;
+using LearntWork = CalibratedWork;
+using LearntLog = CalibratedLog;
+using LearntPauses = CalibratedPauses;
+using LearntMix = MeasuredMix;
+using LearntCosts = CalibratedCosts;
+using HeldOut = HoldoutCheck;
+inline constexpr auto& learn_costs = calibrate_costs;
 
 }  // namespace shardsim

@@ -9,35 +9,36 @@
 
 namespace shardsim {
 
-/// What the user has chosen for a config that stands for his file.
+/// The user's options for a config that is fitted to a data file.
 struct FitChoices {
   std::string config{};  ///< the path of the config
-  std::string file{};    ///< the user's file
-  bool names{};          ///< whether the config has the names of the hottest keys, not numbers
+  std::string file{};    ///< the data file
+  bool names{};          ///< keep the hottest keys' names instead of anonymizing them
   std::uint32_t nodes{6};
-  std::optional<Rate> rate{};       ///< instead of the file's own, at its busiest time
-  std::optional<Duration> whole{};  ///< run the file's whole time, in so long
-  bool replay{};                    ///< replay the rows themselves
+  std::optional<Rate> rate{};       ///< overrides the file's peak rate
+  std::optional<Duration> whole{};  ///< compress the file's whole time span to this length
+  bool replay{};                    ///< replay the rows instead of drawing requests
 };
 
-/// The system that a file is about, from what it is and the words in the names of its columns. Null
-/// if these do not tell.
-const SystemKind* system_meant(const FileFacts& facts, const std::string& file,
-                               const Registries& registries);
+/// Guesses the system from the file's type, name and column names. Null if they are inconclusive.
+const SystemKind* detect_system(const FileFacts& facts, const std::string& file,
+                                const Registries& registries);
 
-/// Tells the user which shares of operations the config assumes. Empty if the file has them, or if
-/// there is only one operation.
+/// Describes the operation mix that the config assumes. Empty if the file has a mix, or if the
+/// system has only one operation.
 std::string assumed_mix(const FileFacts& facts, const SystemKind& system);
 
-/// A config, and what the user has to know of it.
 struct FittedConfig {
   std::string text{};
-  std::string note{};  ///< why the config has another rate than the file; may be empty
+  std::string note{};  ///< explains the config's rate; may be empty
 };
 
-/// Writes a config that stands for a file. The file's rate may be so low that the nodes would do
-/// nothing; then the config has a higher one, at which they do.
+/// Builds a config whose workload matches the file. If the file's rate would leave the nodes nearly
+/// idle, the config gets a higher one.
 FittedConfig fitted_config(const FileFacts& facts, const SystemKind& system,
                            const FitChoices& choices, const Registries& registries);
+
+// Compatibility aliases.
+inline constexpr auto& system_meant = detect_system;
 
 }  // namespace shardsim

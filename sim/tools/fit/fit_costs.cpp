@@ -6,155 +6,128 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
-#include <ostream>
 
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
-#include "sim/metrics/run_metrics.h"
-#include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/cost_config.h"
-#include "sim/tools/output/table.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/runner.h"
 
 namespace shardsim {
 
 namespace {
 
-std::string costs_table(const LearntCosts& costs, const Terminal& terminal) {
-  TextTable table{{{"work"},
-                   {"costs", TextTable::Side::right},
-                   {"±", TextTable::Side::right},
-                   {"in the config"}}};
-  const auto add = [&](const char* what, const LearntCost& cost, const char* setting) {
-    if (cost.known) table.row({what, cost_text(cost.us), within_text(cost.within_us), setting});
+DataTable calibrated_costs_table(const CalibratedCosts& costs) {
+  DataTable table{{{"cost"}, {"mean", Align::right}, {"±", Align::right}, {"setting"}}};
+  const auto add = [&](const char* what, const CostEstimate& cost, const char* setting) {
+    if (!cost.known) return;
+    table.rows.push_back({what, cost_text(cost.us), half_width_text(cost.within_us), setting});
   };
-  add("a request that reads", costs.reads.request, "get");
-  add("each further record", costs.reads.record, "multi_get");
-  add("each KiB that is read", costs.reads.kib, "read_kib");
-  add("a request that writes", costs.writes.request, "put");
-  add("each further record", costs.writes.record, "multi_put");
-  add("each KiB that is written", costs.writes.kib, "write_kib");
+  add("read request", costs.reads.request, "get");
+  add("per further record read", costs.reads.record, "multi_get");
+  add("per KiB read", costs.reads.kib, "read_kib");
+  add("write request", costs.writes.request, "put");
+  add("per further record written", costs.writes.record, "multi_put");
+  add("per KiB written", costs.writes.kib, "write_kib");
   add("waking an idle core", costs.wake, "wake");
-  add("a flush of the log", costs.log.flush, "log");
+  add("log flush", costs.log.flush, "log");
   if (costs.pauses.share > 0) {
-    table.row({"a pause, about every " + cost_text(costs.pauses.every_us()),
-               cost_text(costs.pauses.length_us), "", "pauses"});
+    table.rows.push_back({"pause, about every " + cost_text(costs.pauses.every_us()),
+                          cost_text(costs.pauses.length_us), "", "pauses"});
   }
-  const LearntWork& usual = costs.reads.has_cv ? costs.reads : costs.writes;
-  if (usual.has_cv) {
-    table.row({"the way there and back", cost_text(usual.way_us), within_text(usual.way_within_us),
-               "network"});
-  }
+  const CalibratedWork& work = costs.reads.has_cv ? costs.reads : costs.writes;
+  add("round trip", {work.way_us, work.way_within_us, work.has_cv}, "network");
   if (costs.background >= 0.01) {
-    table.row({"at any load, of a core", readable_percent(costs.background), "", "left out"});
+    table.rows.push_back(
+        {"background CPU, of one core", format_percent(costs.background), "", "left out"});
   }
-  return table.text(terminal, 2);
+  return table;
 }
 
-std::string pair_text(double measured, double predicted) {
+/// "1.20ms (+4%)": a measurement, and the relative error of its prediction.
+std::string with_prediction_error(double measured, double predicted,
+                                  std::string (*format)(double)) {
   if (std::isnan(measured)) return "";
-  if (std::isnan(predicted)) return readable_us(measured);
-  if (std::isinf(predicted)) return readable_us(measured) + " (overload)";
-  return fmt::format("{} ({:+.0f}%)", readable_us(measured), 100 * (predicted / measured - 1));
+  if (std::isnan(predicted)) return format(measured);
+  if (std::isinf(predicted)) return format(measured) + " (overload)";
+  return fmt::format("{} ({:+.0f}%)", format(measured), 100 * (predicted / measured - 1));
 }
 
-std::string held_out_table(const LearntCosts& costs, const Terminal& terminal) {
-  TextTable table{{{"operation"},
-                   {"requests/s", TextTable::Side::right},
-                   {"busy", TextTable::Side::right},
-                   {"p50", TextTable::Side::right},
-                   {"p99", TextTable::Side::right}}};
-  for (const HeldOut& h : costs.held_out) {
-    const std::string busy = std::isnan(h.busy)
-                                 ? readable_percent(h.busy_predicted)
-                                 : fmt::format("{} ({:+.0f}%)", readable_percent(h.busy),
-                                               100 * (h.busy_predicted / h.busy - 1));
-    table.row({h.operation.empty() ? "all" : h.operation, readable_count(h.rate), busy,
-               pair_text(h.p50_us, h.p50_predicted_us), pair_text(h.p99_us, h.p99_predicted_us)});
+DataTable holdout_table(const CalibratedCosts& costs) {
+  DataTable table{{{"operation"}}};
+  for (const char* title : {"ops/s", "CPU", "p50", "p99"})
+    table.columns.push_back({title, Align::right});
+  for (const HoldoutCheck& h : costs.held_out) {
+    table.rows.push_back({h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
+                          std::isnan(h.busy)
+                              ? format_percent(h.busy_predicted)
+                              : with_prediction_error(h.busy, h.busy_predicted, &format_percent),
+                          with_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
+                          with_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
   }
-  return table.text(terminal, 2);
+  return table;
 }
 
-std::string load_text(const LearntCosts& costs, std::uint32_t cores) {
-  const std::string of = cores == 1 ? "a core" : fmt::format("{} cores", cores);
+std::string calibration_basis(const CalibratedCosts& costs, std::uint32_t cores) {
   if (costs.by_latency) {
     return fmt::format(
-        "These costs explain how latencies rise with the load, in {} measurements without "
-        "processor time. The server's processor time would tell more.",
+        "the rise of latency with load in {} measurements; the server's CPU time would be more "
+        "accurate",
         costs.spans);
   }
   return fmt::format(
-      "These costs explain {} of {} measurements, which kept {} busy for {} to {} of the time. At "
-      "rest requests cost more, and close to the limit their latencies are a matter of chance.",
-      costs.spans, costs.all, of, readable_percent(costs.least_busy),
-      readable_percent(costs.most_busy));
-}
-
-/// Runs the config at the highest load that was measured, and says whether it is as busy.
-std::string busy_text(const LearntCosts& costs, const Scenario& scenario) {
-  const Numbers found =
-      RunMetrics{run_scenario(scenario, {.chance = false, .stored = false}).metrics}.numbers();
-  return fmt::format(
-      " At the highest of these loads, {} requests a second, it is {} busy; the "
-      "server was {} busy.",
-      readable_count(costs.rate), readable_percent(found.at("/metrics/hotspot/node/mean")),
-      readable_percent(costs.most_busy));
+      "CPU time in {} of {} measurements, at {} to {} utilization of {}. Requests cost more on an "
+      "idle server, and latency is unpredictable near saturation",
+      costs.spans, costs.all, format_percent(costs.least_busy), format_percent(costs.most_busy),
+      count_of(cores, "core"));
 }
 
 }  // namespace
 
-void fit_costs(const Session& session, const CostChoices& choices) {
+Document write_calibrated_config(const CostChoices& choices, const Registries& registries) {
   const std::string files = fmt::format("{}", fmt::join(choices.measured.files, ", "));
-  std::string how_read;
-  const std::vector<MeasuredSpan> spans = read_measurements(choices.measured, &how_read);
-  const LearntCosts costs = learn_costs(spans, choices.cores, files, session.registries);
+  std::string assumed_unit;
+  const std::vector<MeasuredSpan> spans = read_measurements(choices.measured, &assumed_unit);
+  const CalibratedCosts costs = calibrate_costs(spans, choices.cores, files, registries);
   const double digits = costs.rate < 1000 ? 1000 : 1;
   const std::string text = cost_config(
       costs, choices.cores,
       choices.rate ? choices.rate->per_second : std::round(costs.rate * digits) / digits,
       std::filesystem::path{choices.config}.stem().string(), files);
-  const ConfigFile config = config_from_text(text, choices.config, {}, session.registries);
+  const ConfigFile config = config_from_text(text, choices.config, {}, registries);
   write_atomically(choices.config, text);
-  const Terminal& t = session.terminal;
-  if (!choices.quiet) {
-    if (!how_read.empty()) how_read = "The column " + how_read + ". ";
-    t.out << wrapped(fmt::format("{}: {}{}", files, how_read, load_text(costs, choices.cores)),
-                     t.width)
-          << "\n\n"
-          << costs_table(costs, t) << "\n";
-    if (std::ranges::any_of(spans, &MeasuredSpan::of_statements)) {
-      t.out << wrapped(
-                   "pg_stat_statements has the time from a statement's begin to its end. It lacks "
-                   "parsing, planning and the network's work, and has waits for disks and locks. "
-                   "The processor time of the server's processes tells more.",
-                   t.width)
-            << "\n\n";
-    }
-    if (costs.held_out.empty()) {
-      t.out << wrapped(
-                   "With one more load, fit would leave it out and say how far off its prediction "
-                   "is.",
-                   t.width)
-            << "\n\n";
-    } else {
-      t.out << wrapped(
-                   "As a check, costs were also learnt without the highest load. This is what was "
-                   "measured there, and in brackets how far off their prediction is:",
-                   t.width)
-            << "\n"
-            << held_out_table(costs, t) << "\n";
-    }
+
+  Document doc;
+  doc.title(files).text("Calibrated from " + calibration_basis(costs, choices.cores) + ".");
+  if (!assumed_unit.empty()) doc.text("Assumed: the column " + assumed_unit);
+  doc.gap().table(calibrated_costs_table(costs)).gap();
+  if (std::ranges::any_of(spans, &MeasuredSpan::of_statements)) {
+    doc.warning(
+           "pg_stat_statements reports execution time, which excludes parsing, planning and "
+           "networking, and includes disk and lock waits. The server's CPU time would be more "
+           "accurate.")
+        .gap();
   }
-  t.out << wrapped(fmt::format("Wrote {}, a node with these costs.{}", choices.config,
-                               choices.quiet || choices.rate || costs.by_latency
-                                   ? ""
-                                   : busy_text(costs, *config.first)),
-                   t.width)
-        << "\n";
-  if (!choices.quiet) {
-    t.out << "  shardsim run " << choices.config << "\n  shardsim capacity " << choices.config
-          << "\n";
+  if (costs.held_out.empty()) {
+    doc.text("Holdout check: needs measurements at one more load");
+  } else {
+    doc.text(
+           "Holdout check: the highest load as measured (error of its prediction from the lower "
+           "loads)")
+        .table(holdout_table(costs));
   }
+  doc.gap();
+  if (!choices.quiet && !choices.rate && !costs.by_latency) {
+    const MetricValues run = simulate(*config.first, {}).metrics;
+    doc.text(fmt::format("CPU utilization at {}: {} simulated, {} measured",
+                         format_rate(costs.rate), format_percent(run["/metrics/hotspot/node/mean"]),
+                         format_percent(costs.most_busy)));
+  }
+  doc.summary(fmt::format("Wrote {}: one node with these costs", choices.config))
+      .verbatim("  shardsim run " + shell_word(choices.config))
+      .verbatim("  shardsim capacity " + shell_word(choices.config));
+  return doc;
 }
 
 }  // namespace shardsim

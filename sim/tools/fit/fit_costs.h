@@ -1,26 +1,26 @@
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 
 #include "sim/engine/units.h"
-#include "sim/tools/cli/command.h"
+#include "sim/scenario/registries.h"
 #include "sim/tools/fit/measurements.h"
+#include "sim/tools/output/document.h"
 
 namespace shardsim {
 
-/// What the user has chosen for a config with the costs of his own database.
+/// The user's options for a config that is calibrated to measurements of a database.
 struct CostChoices {
   MeasuredFiles measured{};
   std::string config{};  ///< the path of the config
   std::uint32_t cores{1};
-  std::optional<Rate> rate{};  ///< instead of the highest one from which the costs were learnt
-  bool quiet{};
+  std::optional<Rate> rate{};  ///< overrides the highest rate that calibration used
+  bool quiet{};                ///< skip the check run of the written config
 };
 
-/// Learns what requests cost from measurements, writes a config of one such node, and prints how
-/// sure the costs are.
-void fit_costs(const Session& session, const CostChoices& choices);
+/// Calibrates request costs and writes a config of one node with them. Returns the costs with their
+/// intervals, and the holdout check.
+Document write_calibrated_config(const CostChoices& choices, const Registries& registries);
 
 }  // namespace shardsim

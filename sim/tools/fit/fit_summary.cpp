@@ -12,6 +12,7 @@
 #include "sim/config/readable.h"
 #include "sim/records/file_read.h"
 #include "sim/records/time_column.h"
+#include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 
@@ -20,15 +21,15 @@ namespace {
 constexpr std::int64_t kHour = 3'600'000'000'000;
 constexpr std::int64_t kDay = 24 * kHour;
 
-/// A span of time: "3 days", "1h 00m".
-std::string span_text(std::int64_t ns) {
+/// "3 days", "1h 00m".
+std::string time_span_text(std::int64_t ns) {
   const double days = static_cast<double>(ns) / static_cast<double>(kDay);
   if (days >= 2) return fmt::format("{:.3g} days", days);
-  return readable_seconds(static_cast<double>(ns) * 1e-9);
+  return format_duration(static_cast<double>(ns) * 1e-9);
 }
 
-/// A span as it is called after "the busiest": "hour", "10 minutes".
-std::string part_text(std::int64_t ns) {
+/// The length of a time bucket, to follow "the busiest": "hour", "10 minutes".
+std::string bucket_text(std::int64_t ns) {
   for (const auto& [length, name] : {std::pair{kHour, "hour"},
                                      {60'000'000'000, "minute"},
                                      {600'000'000'000, "10 minutes"},
@@ -36,37 +37,33 @@ std::string part_text(std::int64_t ns) {
                                      {10'000'000'000, "10 seconds"}}) {
     if (ns == length) return name;
   }
-  return span_text(ns);
+  return time_span_text(ns);
 }
 
-std::string moment(const FileFacts::Times& t, std::int64_t ns) {
-  if (t.dates) return format_utc_time(ns);
-  return span_text(ns - t.first_ns) + " after the first row";
-}
-
-/// A rate in the unit that reads well: "3.1/s", "12/h".
-std::string rate_text(double per_second) {
+/// A rate of rows, in a unit that keeps the number above 1: "3.10/s", "12.0/h".
+std::string row_rate_text(double per_second) {
   if (per_second >= 1) return readable_count(per_second) + "/s";
   if (per_second * 60 >= 1) return readable_ratio(per_second * 60) + "/min";
   if (per_second * 3600 >= 1) return readable_ratio(per_second * 3600) + "/h";
   return readable_ratio(per_second * 86400) + "/day";
 }
 
-/// A line of blocks, each as high as its number.
-std::string blocks(const std::vector<double>& heights, bool utf8) {
+/// One block character per value, scaled to the maximum.
+std::string block_sparkline(const std::vector<double>& heights, bool utf8) {
   static constexpr std::array<const char*, 8> kHigh{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   static constexpr std::array<const char*, 8> kPlain{"_", ".", ":", "-", "=", "+", "*", "#"};
-  const double most = std::ranges::max(heights);
+  const double max_height = std::ranges::max(heights);
   std::string text;
   for (const double h : heights) {
-    const auto level = static_cast<std::size_t>(most > 0 ? std::min(7.0, 8 * h / most) : 0);
+    const auto level =
+        static_cast<std::size_t>(max_height > 0 ? std::min(7.0, 8 * h / max_height) : 0);
     text += (utf8 ? kHigh : kPlain)[level];
   }
   return text;
 }
 
-/// The rate over the day if the file has several, or over its time, with words for the scale.
-std::string rate_line(const FileFacts::Times& t, bool utf8) {
+/// A sparkline of the rate: by hour of the day if the file spans several days, else over its time.
+std::string rate_sparkline(const FileFacts::Times& t, bool utf8) {
   const bool by_hour =
       t.last_ns - t.first_ns >= 2 * kDay && t.parts.size() > 24 && t.parts[1].length_ns <= kHour;
   std::vector<double> rows(by_hour ? 24 : std::min<std::size_t>(t.parts.size(), 48));
@@ -78,7 +75,7 @@ std::string rate_line(const FileFacts::Times& t, bool utf8) {
       length[hour] += static_cast<double>(p.length_ns);
     }
     for (std::size_t i = 0; i < rows.size(); ++i) rows[i] /= std::max(length[i], 1.0);
-    return blocks(rows, utf8) + " by hour of the day, from 0 to 23";
+    return block_sparkline(rows, utf8) + " by hour of the day, from 0 to 23";
   }
   std::vector<double> spans(rows.size());
   for (std::size_t i = 0; i < t.parts.size(); ++i) {
@@ -87,25 +84,8 @@ std::string rate_line(const FileFacts::Times& t, bool utf8) {
     spans[at] += static_cast<double>(t.parts[i].length_ns);
   }
   for (std::size_t i = 0; i < rows.size(); ++i) rows[i] /= spans[i];
-  return blocks(rows, utf8) + " from the first row to the last";
+  return block_sparkline(rows, utf8) + " from the first row to the last";
 }
-
-class Screen {
- public:
-  explicit Screen(const Terminal& terminal) : terminal_(terminal) {}
-  void line(std::string_view label, const std::string& text) {
-    constexpr std::size_t kLabels = 13;
-    std::string lines = wrapped(text, terminal_.width, kLabels);
-    const std::string name = "  " + std::string{label};
-    if (name.size() < kLabels && lines.size() >= name.size()) lines.replace(0, name.size(), name);
-    text_ += lines + "\n";
-  }
-  std::string take() { return std::move(text_); }
-
- private:
-  const Terminal& terminal_;
-  std::string text_;
-};
 
 std::string used_columns(const FileFacts& f) {
   std::vector<std::string> used;
@@ -116,84 +96,89 @@ std::string used_columns(const FileFacts& f) {
   add("key", f.key);
   add("size", f.size);
   add("operation", f.operation);
-  return fmt::format("{} (--time, --key, --size and --operation name others)",
+  return fmt::format("{} (--time, --key, --size and --operation choose others)",
                      fmt::join(used, ", "));
 }
 
-std::string kind_text(FileKind kind) {
+std::string file_kind_noun(FileKind kind) {
   switch (kind) {
     case FileKind::table:
       return "rows";
     case FileKind::web_log:
-      return "lines of a web server's log";
+      return "lines of an access log";
     case FileKind::cache_trace:
       return "rows of a cache trace";
     case FileKind::keys:
-      return "requests for keys";
+      return "requests";
     case FileKind::followers:
-      return "lines of who follows whom";
+      return "edges of a follower graph";
     case FileKind::videos:
       return "videos";
   }
   return "";
 }
 
-void describe_times(const FileFacts& f, const Terminal& terminal, Screen& screen) {
-  const FileFacts::Times& t = *f.times;
-  const double mean = t.mean_rate();
-  screen.line("rate", rate_line(t, terminal.utf8));
-  screen.line(
-      "", fmt::format("{} on average; {} in the busiest {}, from {}: {} times as much",
-                      rate_text(mean), rate_text(t.busiest.rate()), part_text(t.busiest.length_ns),
-                      moment(t, t.busiest.at_ns), readable_ratio(t.busiest.rate() / mean)));
+void add_arrival_facts(Document& doc, const FileFacts::Times& t, bool utf8) {
+  const std::string peak_start =
+      t.dates ? format_utc_time(t.busiest.at_ns)
+              : time_span_text(t.busiest.at_ns - t.first_ns) + " after the first row";
+  doc.value("Rate", rate_sparkline(t, utf8))
+      .value("Mean rate", row_rate_text(t.mean_rate()))
+      .value("Peak rate", fmt::format("{} ({}x the mean) in the busiest {}, from {}",
+                                      row_rate_text(t.busiest.rate()),
+                                      readable_ratio(t.busiest.rate() / t.mean_rate()),
+                                      bucket_text(t.busiest.length_ns), peak_start));
   if (t.window == Duration{0}) {
-    screen.line("bursts", "there are too few rows to tell");
+    doc.value("Arrivals", "too few rows to measure burstiness");
     return;
   }
-  const bool independent = std::abs(t.dispersion - 1) < std::max(0.2, 3 * t.dispersion_error);
-  screen.line("bursts",
-              fmt::format("the number of rows in {} varies {} times as much as that of independent "
-                          "ones (index of dispersion){}",
-                          text_of(t.window), readable_ratio(t.dispersion),
-                          independent        ? ": they come like a Poisson process"
-                          : t.dispersion > 1 ? ": they come in bursts"
-                                             : ": they come more evenly"));
+  const bool poisson = std::abs(t.dispersion - 1) < std::max(0.2, 3 * t.dispersion_error);
+  const char* pattern = poisson            ? "Poisson"
+                        : t.dispersion > 1 ? "bursty"
+                                           : "more regular than Poisson";
+  doc.value("Arrivals", fmt::format("{} (index of dispersion {} in windows of {})", pattern,
+                                    readable_ratio(t.dispersion), text_of(t.window)));
 }
 
-void describe_keys(const FileFacts& f, Screen& screen) {
-  const char* what = f.kind == FileKind::followers ? "followers"
-                     : f.kind == FileKind::videos  ? "videos"
-                                                   : "rows";
-  const bool more = f.keys_in_all > 1.2 * f.keys && f.keys_in_all < 10 * f.keys;
+void add_key_facts(Document& doc, const FileFacts& f) {
+  std::string keys = readable_count(f.keys);
+  if (f.keys_in_all > 1.2 * f.keys && f.keys_in_all < 10 * f.keys) {
+    keys += fmt::format("; about {} including unobserved ones", readable_count(f.keys_in_all));
+  }
+  doc.value("Keys", keys);
+  const std::size_t listed = f.hottest.size();
   std::vector<std::string> hot;
-  double top = 0;
-  for (std::size_t i = 0; i < f.hottest.size(); ++i) {
-    if (i < 5)
-      hot.push_back(fmt::format("{} {}", f.hottest[i].name, readable_percent(f.hottest[i].share)));
-    if (i < 100) top += f.hottest[i].share;
+  double top_100 = 0;
+  for (std::size_t i = 0; i < std::min<std::size_t>(listed, 100); ++i) {
+    if (i < 5) hot.push_back(f.hottest[i].name + " " + format_percent(f.hottest[i].share));
+    top_100 += f.hottest[i].share;
   }
-  screen.line("keys", fmt::format("{}{}", readable_count(f.keys),
-                                  more ? fmt::format("; about {} with those that did not come up",
-                                                     readable_count(f.keys_in_all))
-                                       : ""));
-  if (!hot.empty()) {
-    screen.line("hottest",
-                fmt::format("{} of the {}{}", fmt::join(hot, ", "), what,
-                            f.hottest.size() > 100
-                                ? fmt::format("; the first 100 have {}", readable_percent(top))
-                                : ""));
+  if (listed > 0) {
+    const char* what = f.kind == FileKind::followers ? "followers"
+                       : f.kind == FileKind::videos  ? "videos"
+                                                     : "rows";
+    doc.value("Hottest", fmt::format("{} of the {}{}", fmt::join(hot, ", "), what,
+                                     listed > 100 ? "; top 100: " + format_percent(top_100) : ""));
   }
-  const auto listed = f.hottest.size();
-  const std::string rest = listed == 0 || f.gap < 0.01 || static_cast<double>(listed) > f.keys / 2
-                               ? ""
-                               : fmt::format(". Those after the first {} follow it with {:.3f}",
-                                             listed, f.tail_exponent);
-  const char* quality = f.gap < 0.01   ? "they follow it closely"
-                        : f.gap < 0.05 ? "they follow it roughly"
-                                       : "they do not follow it";
-  screen.line("skew", fmt::format("Zipf's law fits best with exponent {:.3f}: {}. The share of the "
-                                  "hottest keys, however many, is off by at most {}{}",
-                                  f.exponent, quality, readable_percent(f.gap), rest));
+  const char* quality = f.gap < 0.01 ? "close" : f.gap < 0.05 ? "rough" : "poor";
+  std::string skew = fmt::format("Zipf {:.3f}, a {} fit (max CDF error {} points)", f.exponent,
+                                 quality, readable_ratio(100 * f.gap));
+  if (listed > 0 && f.gap >= 0.01 && static_cast<double>(listed) <= f.keys / 2) {
+    skew += fmt::format("; Zipf {:.3f} after the top {}", f.tail_exponent, listed);
+  }
+  doc.value("Skew", skew);
+}
+
+/// The shares of the six most frequent operations.
+std::string operation_shares(const FileFacts& f) {
+  double all = 0;
+  for (const auto& [name, rows] : f.operations) all += static_cast<double>(rows);
+  std::vector<std::string> shares;
+  for (const auto& [name, rows] : f.operations) {
+    if (shares.size() == 6) break;
+    shares.push_back(name + " " + format_percent(static_cast<double>(rows) / all));
+  }
+  return fmt::format("{}{}", fmt::join(shares, ", "), f.operations.size() > 6 ? ", …" : "");
 }
 
 }  // namespace
@@ -205,42 +190,30 @@ std::string merged_rows_text(const FileFacts& f) {
       with_commas(f.rows + f.merged_rows), counted(f.rows, "order"), f.order_id);
 }
 
-std::string fit_summary(const FileFacts& f, const std::string& file, const Terminal& terminal) {
-  Screen screen{terminal};
-  std::string head = fmt::format("{} {}", with_commas(f.rows), kind_text(f.kind));
+Document file_facts_document(const FileFacts& f, const std::string& file, bool utf8) {
+  std::string head = fmt::format("{} {}", with_commas(f.rows), file_kind_noun(f.kind));
   if (f.times) {
     const FileFacts::Times& t = *f.times;
     head += t.dates ? fmt::format(", {} UTC", format_utc_range(t.first_ns, t.last_ns)) : "";
-    head += fmt::format(", {}", span_text(t.last_ns - t.first_ns));
+    head += fmt::format(", {}", time_span_text(t.last_ns - t.first_ns));
   }
   if (!f.layout.empty() && f.layout != "commas") head += "; read as " + f.layout;
-  screen.line("has", head);
-  if (!f.time.empty() && f.kind != FileKind::cache_trace) screen.line("columns", used_columns(f));
-  if (f.merged_rows > 0) screen.line("merged", merged_rows_text(f));
+  Document doc;
+  doc.title(file).value("Contents", head);
+  if (!f.time.empty() && f.kind != FileKind::cache_trace) doc.value("Columns", used_columns(f));
+  if (f.merged_rows > 0) doc.value("Merged", merged_rows_text(f));
   if (f.bad_rows > 0) {
-    screen.line("left out",
-                fmt::format("{} rows that can't be read. The first: {}", f.bad_rows, f.first_bad));
+    doc.value("Skipped",
+              fmt::format("{}; the first: {}", counted(f.bad_rows, "unreadable row"), f.first_bad));
   }
-  if (f.times) describe_times(f, terminal, screen);
-  describe_keys(f, screen);
+  if (f.times) add_arrival_facts(doc, *f.times, utf8);
+  add_key_facts(doc, f);
   if (f.sizes) {
-    screen.line("sizes", fmt::format("{} on average; half are up to {}, 99 of 100 up to {}",
-                                     readable_bytes(f.sizes->mean), readable_bytes(f.sizes->median),
-                                     readable_bytes(f.sizes->p99)));
+    doc.value("Sizes", fmt::format("mean {}, p50 {}, p99 {}", readable_bytes(f.sizes->mean),
+                                   readable_bytes(f.sizes->median), readable_bytes(f.sizes->p99)));
   }
-  if (!f.operations.empty()) {
-    double all = 0;
-    for (const auto& [name, rows] : f.operations) all += static_cast<double>(rows);
-    std::vector<std::string> shares;
-    for (const auto& [name, rows] : f.operations) {
-      if (shares.size() == 6) break;
-      shares.push_back(
-          fmt::format("{} {}", name, readable_percent(static_cast<double>(rows) / all)));
-    }
-    screen.line("operations",
-                fmt::format("{}{}", fmt::join(shares, ", "), f.operations.size() > 6 ? ", …" : ""));
-  }
-  return inked(terminal, Ink::bold, file) + "\n" + screen.take();
+  doc.value("Operations", operation_shares(f));
+  return doc;
 }
 
 }  // namespace shardsim

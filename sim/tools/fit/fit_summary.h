@@ -3,12 +3,12 @@
 #include <string>
 
 #include "sim/scenario/file_facts.h"
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/output/document.h"
 
 namespace shardsim {
 
-/// What is in a user's file, on one screen.
-std::string fit_summary(const FileFacts& facts, const std::string& file, const Terminal& terminal);
+/// The statistics of a data file as labeled values. `utf8` allows block characters.
+Document file_facts_document(const FileFacts& facts, const std::string& file, bool utf8);
 
 /// Says how many line items were merged into orders, and by which column.
 std::string merged_rows_text(const FileFacts& facts);

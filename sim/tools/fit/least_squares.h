@@ -6,16 +6,16 @@
 
 namespace shardsim {
 
-/// The numbers b, none negative, for which the squares of `y - x b` add up to the least. Each row
-/// of `x` has as many numbers as there are unknowns, at most ten. Nullopt if there is no row.
+/// The b >= 0 that minimizes |y - x b|^2; nullopt if `x` has no rows. `x` may have at most ten
+/// columns.
 ///
-/// It solves the normal equations for every choice of unknowns that are not 0, and takes the best
-/// of the solutions that are allowed. That is exact, and quick for so few unknowns.
+/// Solves the normal equations for every subset of columns and takes the best non-negative
+/// solution, which is exact and fast for so few unknowns.
 std::optional<std::vector<double>> non_negative_least_squares(
     std::span<const std::vector<double>> x, std::span<const double> y);
 
-/// The columns of `x` that are determined beside those before them: at least a twentieth of each
-/// one's length is no combination of the others.
+/// The columns of `x` that are linearly independent of the earlier ones: the residual of each is at
+/// least 5% of its norm.
 std::vector<std::size_t> independent_columns(std::span<const std::vector<double>> x);
 
 }  // namespace shardsim

@@ -14,19 +14,19 @@ namespace {
 
 using Spans = std::vector<MeasuredSpan>;
 
-/// The unknowns, in the order in which they are taken where the measurements can't tell them apart.
+/// The regression's unknowns. Of collinear ones, the first is used.
 enum Unknown : std::size_t {
   read_request,
   write_request,
   read_record,
   write_record,
-  at_rest,  ///< waking a core, or what keeps it busy at any load
+  at_rest,  ///< the cost of waking a core, or background CPU use
   read_kib,
   write_kib,
   unknowns
 };
 
-std::vector<double> row_of(const MeasuredSpan& s, double at_rest_per_s) {
+std::vector<double> regressors_of(const MeasuredSpan& s, double at_rest_per_s) {
   std::vector<double> row(unknowns);
   row[read_request] = s.reads.requests / s.seconds;
   row[write_request] = s.writes.requests / s.seconds;
@@ -38,10 +38,10 @@ std::vector<double> row_of(const MeasuredSpan& s, double at_rest_per_s) {
   return row;
 }
 
-std::optional<std::vector<double>> solve(const Spans& spans,
-                                         const std::vector<std::vector<double>>& rows,
-                                         const std::vector<std::size_t>& columns,
-                                         std::size_t without, std::size_t groups) {
+std::optional<std::vector<double>> solve_without_group(const Spans& spans,
+                                                       const std::vector<std::vector<double>>& rows,
+                                                       const std::vector<std::size_t>& columns,
+                                                       std::size_t without, std::size_t groups) {
   std::vector<std::vector<double>> x;
   std::vector<double> y;
   for (std::size_t i = 0; i < spans.size(); ++i) {
@@ -53,42 +53,43 @@ std::optional<std::vector<double>> solve(const Spans& spans,
   return non_negative_least_squares(x, y);
 }
 
-MeasuredWork sum(const MeasuredWork& a, const MeasuredWork& b) {
+MeasuredWork summed_work(const MeasuredWork& a, const MeasuredWork& b) {
   return {a.requests + b.requests, a.records + b.records, a.kib + b.kib, a.busy_s + b.busy_s};
 }
 
-/// The spans as if all requests were reads.
-Spans alike(Spans spans) {
+/// The spans with all requests counted as reads.
+Spans merged_as_reads(Spans spans) {
   for (MeasuredSpan& s : spans) {
-    s.reads = sum(s.reads, s.writes);
+    s.reads = summed_work(s.reads, s.writes);
     s.writes = {};
   }
   return spans;
 }
 
-/// Finds the mean costs that explain the processor time best, and returns the squares of what they
-/// leave unexplained. `wakes` has, for each span, how often in a second `costs.wake` is spent.
-double solve_means(const Spans& spans, const std::vector<double>& wakes, LearntCosts& costs) {
+/// Fits the mean costs to the CPU time, and returns the residual sum of squares. `wakes` has, for
+/// each span, how many times per second `costs.wake` is incurred.
+double solve_means(const Spans& spans, const std::vector<double>& wakes, CalibratedCosts& costs) {
   std::vector<std::vector<double>> rows;
-  for (std::size_t i = 0; i < spans.size(); ++i) rows.push_back(row_of(spans[i], wakes[i]));
+  for (std::size_t i = 0; i < spans.size(); ++i) rows.push_back(regressors_of(spans[i], wakes[i]));
   const std::vector<std::size_t> columns = independent_columns(rows);
-  const auto best = solve(spans, rows, columns, spans.size(), spans.size() + 1);
+  const auto best = solve_without_group(spans, rows, columns, spans.size(), spans.size() + 1);
   if (!best) return 0;
   const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
-  std::vector<std::vector<double>> others;
+  std::vector<std::vector<double>> estimates;
   for (std::size_t g = 0; g < groups; ++g) {
-    if (auto solved = solve(spans, rows, columns, g, groups)) others.push_back(std::move(*solved));
+    if (auto solved = solve_without_group(spans, rows, columns, g, groups))
+      estimates.push_back(std::move(*solved));
   }
-  const std::array<LearntCost*, unknowns> places{
+  const std::array<CostEstimate*, unknowns> targets{
       &costs.reads.request, &costs.writes.request, &costs.reads.record, &costs.writes.record,
       &costs.wake,          &costs.reads.kib,      &costs.writes.kib};
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    std::vector<double> its;
-    for (const auto& b : others) its.push_back(b[i] * 1e6);
-    const bool enough = spans.size() > columns.size() + 1 && its.size() > 2;
-    *places[columns[i]] = {.us = (*best)[i] * 1e6,
-                           .within_us = enough ? jackknife_within(its) : kNotMeasured,
-                           .known = true};
+    std::vector<double> values;
+    for (const auto& b : estimates) values.push_back(b[i] * 1e6);
+    const bool enough = spans.size() > columns.size() + 1 && values.size() > 2;
+    *targets[columns[i]] = {.us = (*best)[i] * 1e6,
+                            .within_us = enough ? jackknife_half_width(values) : kNotMeasured,
+                            .known = true};
   }
   double squares = 0;
   for (std::size_t r = 0; r < rows.size(); ++r) {
@@ -99,21 +100,22 @@ double solve_means(const Spans& spans, const std::vector<double>& wakes, LearntC
   return squares;
 }
 
-/// The same for reads and writes, which cost the same unless something tells them apart.
-double learn_with(const Spans& spans, const std::vector<double>& wakes, LearntCosts& costs) {
+/// As solve_means(), but reads and writes get equal costs unless the data separates them.
+double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes,
+                            CalibratedCosts& costs) {
   MeasuredWork reads;
   MeasuredWork writes;
   bool timed = true;
   for (const MeasuredSpan& s : spans) {
     for (const auto& [all, work] : {std::pair{&reads, &s.reads}, {&writes, &s.writes}}) {
       timed = timed && (work->busy_s > 0 || work->requests == 0);
-      *all = sum(*all, *work);
+      *all = summed_work(*all, *work);
     }
   }
   double squares = 0;
   if (timed) {
-    // What the server does beside the requests' own work is the same for each of them.
-    Spans rest = alike(spans);
+    // The CPU time beyond the reported per-operation times is the same for every request.
+    Spans rest = merged_as_reads(spans);
     for (MeasuredSpan& s : rest) {
       s.processor_s -= s.reads.busy_s;
       s.reads = {.requests = s.reads.requests, .records = s.reads.requests};
@@ -124,15 +126,15 @@ double learn_with(const Spans& spans, const std::vector<double>& wakes, LearntCo
     costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
   } else {
     squares = solve_means(spans, wakes, costs);
-    const LearntCost& read = costs.reads.request;
-    const LearntCost& write = costs.writes.request;
-    const bool apart =
+    const CostEstimate& read = costs.reads.request;
+    const CostEstimate& write = costs.writes.request;
+    const bool distinct =
         read.known && write.known &&
         !(std::abs(read.us - write.us) < std::hypot(read.within_us, write.within_us));
-    if (reads.requests > 0 && writes.requests > 0 && !apart) {
+    if (reads.requests > 0 && writes.requests > 0 && !distinct) {
       costs.reads = costs.writes = {};
       costs.wake = {};
-      squares = solve_means(alike(spans), wakes, costs);
+      squares = solve_means(merged_as_reads(spans), wakes, costs);
       costs.writes = costs.reads;
     }
   }
@@ -143,38 +145,39 @@ double learn_with(const Spans& spans, const std::vector<double>& wakes, LearntCo
 
 }  // namespace
 
-double jackknife_within(const std::vector<double>& others) {
-  const auto n = static_cast<double>(others.size());
+double jackknife_half_width(const std::vector<double>& estimates) {
+  const auto n = static_cast<double>(estimates.size());
   double mean = 0;
-  for (const double o : others) mean += o / n;
+  for (const double o : estimates) mean += o / n;
   double squares = 0;
-  for (const double o : others) squares += (o - mean) * (o - mean);
+  for (const double o : estimates) squares += (o - mean) * (o - mean);
   return 2 * std::sqrt(squares * (n - 1) / n);
 }
 
-double share_that_waits(double load, std::uint32_t cores) {
+double erlang_wait_probability(double load, std::uint32_t cores) {
   if (load >= cores) return 1;
   double blocked = 1;
   for (std::uint32_t c = 1; c <= cores; ++c) blocked = load * blocked / (c + load * blocked);
   return blocked / (1 - load / cores * (1 - blocked));
 }
 
-void learn_means(const Spans& spans, std::uint32_t cores, LearntCosts& costs) {
+void calibrate_mean_costs(const Spans& spans, std::uint32_t cores, CalibratedCosts& costs) {
   std::vector<double> wakes;
   for (const MeasuredSpan& s : spans) {
-    wakes.push_back(s.rate() * (1 - share_that_waits(s.processor_s / s.seconds, cores)));
+    wakes.push_back(s.rate() * (1 - erlang_wait_probability(s.processor_s / s.seconds, cores)));
   }
-  LearntCosts woken = costs;
-  const double left_by_waking = learn_with(spans, wakes, woken);
-  const double left = learn_with(spans, std::vector<double>(spans.size(), 1), costs);
+  CalibratedCosts with_wake = costs;
+  const double wake_residual = fit_read_write_costs(spans, wakes, with_wake);
+  const double background_residual =
+      fit_read_write_costs(spans, std::vector<double>(spans.size(), 1), costs);
   costs.background = std::exchange(costs.wake, {}).us * 1e-6;
   double cheapest_us = INFINITY;
-  for (const LearntCost& request : {woken.reads.request, woken.writes.request}) {
+  for (const CostEstimate& request : {with_wake.reads.request, with_wake.writes.request}) {
     if (request.known) cheapest_us = std::min(cheapest_us, request.us);
   }
-  if (woken.wake.us > cheapest_us / 20 && woken.wake.us <= cheapest_us &&
-      left_by_waking < 4 * left + 1e-12) {
-    costs = woken;
+  if (with_wake.wake.us > cheapest_us / 20 && with_wake.wake.us <= cheapest_us &&
+      wake_residual < 4 * background_residual + 1e-12) {
+    costs = with_wake;
   }
 }
 

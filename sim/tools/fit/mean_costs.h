@@ -6,20 +6,26 @@
 
 namespace shardsim {
 
-/// The mean costs that explain the processor time best. If the server says how long it worked on
-/// reads and on writes, these times tell them apart; if nothing does, they cost the same. Their ±
-/// is twice the standard error that leaving out a part of the spans after the other gives.
+/// Fits the mean costs to the CPU time by non-negative least squares, with jackknife intervals.
+/// Reads and writes are separated by the server's own per-operation times if it reports them, and
+/// get equal costs if nothing separates them.
 ///
-/// Requests cost more at low loads. That is what waking a core costs, if it comes to between a
-/// twentieth of a request's cost and all of it. Otherwise a part of the cores is busy at any load;
-/// also if that explains the measurements twice as closely.
-void learn_means(const std::vector<MeasuredSpan>& spans, std::uint32_t cores, LearntCosts& costs);
+/// Requests cost more at low loads. This is modeled as the cost of waking a core if that comes to
+/// between 5% and 100% of a request's cost. Otherwise, or if it halves the residual, it is modeled
+/// as constant background CPU use.
+void calibrate_mean_costs(const std::vector<MeasuredSpan>& spans, std::uint32_t cores,
+                          CalibratedCosts& costs);
 
-/// The part of the requests that finds all cores busy, if they come at random and keep `load` cores
-/// busy on average (Erlang's formula).
-double share_that_waits(double load, std::uint32_t cores);
+/// Erlang C: the probability that a request finds all cores busy, for Poisson arrivals that keep
+/// `load` cores busy on average.
+double erlang_wait_probability(double load, std::uint32_t cores);
 
-/// Twice the standard error of an estimate, by what it is when a part after the other is left out.
-double jackknife_within(const std::vector<double>& others);
+/// Twice the jackknife standard error, given the leave-one-out estimates.
+double jackknife_half_width(const std::vector<double>& estimates);
+
+// Compatibility aliases.
+inline constexpr auto& learn_means = calibrate_mean_costs;
+inline constexpr auto& share_that_waits = erlang_wait_probability;
+inline constexpr auto& jackknife_within = jackknife_half_width;
 
 }  // namespace shardsim

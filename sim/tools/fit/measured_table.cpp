@@ -18,17 +18,17 @@ namespace {
 using Role = MeasuredRole;
 using Names = std::vector<std::string>;
 
-/// `words` have a blank before and behind each.
-bool is_one(std::string_view word, std::string_view words) {
+/// `words` has a space before and after each word.
+bool is_listed_word(std::string_view word, std::string_view words) {
   return words.find(fmt::format(" {} ", word)) != words.npos;
 }
 bool has_any(const Names& names, std::string_view words) {
-  return std::ranges::any_of(names, [&](const std::string& n) { return is_one(n, words); });
+  return std::ranges::any_of(names, [&](const std::string& n) { return is_listed_word(n, words); });
 }
 
 constexpr std::string_view kSecond = " s sec second ";
 
-double unit_named(const Names& words) {
+double seconds_per_unit(const Names& words) {
   static constexpr std::array<std::pair<std::string_view, double>, 4> kUnits{
       {{" ns nsec nanosecond ", 1e-9},
        {" us usec microsecond \xc2\xb5s \xce\xbcs ", 1e-6},
@@ -40,8 +40,7 @@ double unit_named(const Names& words) {
   return 0;
 }
 
-/// The words of a column's name. Those for a quantile are all like "p99", which people also write
-/// as 99%, as 99th and as "99 percentile".
+/// The words of a column's name, with "99%", "99th" and "99 percentile" normalized to "p99".
 Names words_of_column(std::string name) {
   const std::size_t point = name.find("99.9");
   if (point != name.npos) name.erase(point + 2, 1);
@@ -63,18 +62,18 @@ Names words_of_column(std::string name) {
 
 }  // namespace
 
-MeasuredTable::Column MeasuredTable::column_of(const std::string& name) {
+MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
   const Names words = words_of_column(name);
-  Column column{.seconds = unit_named(words)};
+  Column column{.seconds = seconds_per_unit(words)};
   const auto is = [&](Role role) {
     column.role = role;
     return column;
   };
-  // A number of requests has no further word: requests_failed, request_id and request_bytes have.
+  // A request count has no other word in its name, unlike requests_failed or request_id.
   constexpr std::string_view kCounted = " request req call transaction message count ";
   const bool each = std::ranges::all_of(words, [&](const std::string& word) {
-    return is_one(word, kCounted) || is_one(word, kSecond) ||
-           is_one(word, " number of no total all per op ops operation query querie ");
+    return is_listed_word(word, kCounted) || is_listed_word(word, kSecond) ||
+           is_listed_word(word, " number of no total all per op ops operation query querie ");
   });
   const bool per_second = has_any(words, kSecond) && words.size() > 1;
   const bool counted =
@@ -89,7 +88,7 @@ MeasuredTable::Column MeasuredTable::column_of(const std::string& name) {
     Role role;
     std::string_view words;
   };
-  // The first that fits: "average response size" is no latency.
+  // The first match wins, so "average response size" is not a latency.
   static constexpr std::array kRoles{
       Words{Role::other,
             " min max minimum maximum stddev stdev deviation fail failed failure error code status "
@@ -123,30 +122,30 @@ MeasuredTable::Column MeasuredTable::column_of(const std::string& name) {
   return is(time ? Role::time : Role::none);
 }
 
-MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& question)
+MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& options)
     : reader_(file, file, "table of measurements", {}), file_(file) {
   const Names& names = reader_.columns();
-  for (const std::string& name : names) columns_.push_back(column_of(name));
-  know_statements();
-  know_processor();
-  look_at_rows();
-  const auto become = [&](Role role, Role wanted) {
-    if (has(role) && !has(wanted)) columns_[place(role)].role = wanted;
+  for (const std::string& name : names) columns_.push_back(classify_column(name));
+  detect_statements();
+  choose_cpu_columns();
+  sample_rows();
+  const auto reassign = [&](Role role, Role wanted) {
+    if (has(role) && !has(wanted)) columns_[index_of(role)].role = wanted;
   };
   if (!has_spans()) {
-    if (!has(Role::processor)) become(Role::length, Role::latency);  // a request's own duration
-  } else if (has(Role::latency) && columns_[place(Role::latency)].seconds > 0) {
-    become(Role::latency, Role::mean);
+    if (!has(Role::processor)) reassign(Role::length, Role::latency);  // a request's own duration
+  } else if (has(Role::latency) && columns_[index_of(Role::latency)].seconds > 0) {
+    reassign(Role::latency, Role::mean);
   }
-  // A total that grows from row to row, beside what was done in each second, is not needed.
+  // A cumulative total is redundant beside a per-second throughput.
   if (has(Role::time) && has(Role::requests) && has(Role::throughput) &&
       has_any(words_in(name(Role::requests)), " total ")) {
-    columns_[place(Role::requests)].role = Role::other;
+    columns_[index_of(Role::requests)].role = Role::other;
   }
-  for (const auto& [column, role] : {std::pair{question.time, Role::time},
-                                     {question.latency, Role::latency},
-                                     {question.size, Role::size},
-                                     {question.operation, Role::operation}}) {
+  for (const auto& [column, role] : {std::pair{options.time, Role::time},
+                                     {options.latency, Role::latency},
+                                     {options.size, Role::size},
+                                     {options.operation, Role::operation}}) {
     if (column.empty()) continue;
     for (Column& c : columns_) {
       if (c.role == role) c.role = Role::other;
@@ -161,7 +160,7 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& quest
   if (has(Role::time)) times_ = TimeColumn{unit_in_name(name(Role::time))};
 }
 
-void MeasuredTable::know_statements() {
+void MeasuredTable::detect_statements() {
   statements_ = has_name("calls") && (has_name("total_exec_time") || has_name("total_time"));
   if (!statements_) return;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
@@ -178,8 +177,8 @@ void MeasuredTable::know_statements() {
   }
 }
 
-/// Where a column has all processor time, those with parts of it are not needed.
-void MeasuredTable::know_processor() {
+/// Ignores the user and system CPU columns if another column has the total.
+void MeasuredTable::choose_cpu_columns() {
   std::vector<Column*> parts;
   bool whole = false;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
@@ -195,10 +194,10 @@ void MeasuredTable::know_processor() {
   }
 }
 
-/// Learns from the first rows what the marks in numbers mean, and which unit latencies have.
-void MeasuredTable::look_at_rows() {
+/// Infers the decimal mark and the latency unit from the first rows.
+void MeasuredTable::sample_rows() {
   constexpr int kRows = 1000;
-  for (int row = 0; row < kRows && reader_.next() != TableReader::RunRecord::end; ++row) {
+  for (int row = 0; row < kRows && reader_.next() != TableReader::Found::end; ++row) {
     const auto fields = reader_.fields();
     for (std::size_t i = 0; i < std::min(fields.size(), columns_.size()); ++i) {
       Column& column = columns_[i];
@@ -215,7 +214,7 @@ void MeasuredTable::look_at_rows() {
   numbers_.learn(reader_.separator() == ',' ? "0.5" : "");
   numbers_.end_learning();
   reader_.rewind();
-  // Load generators write whole milliseconds, or seconds with decimals, and don't say so.
+  // Load generators write whole milliseconds or fractional seconds, without a unit.
   double usual = 0;
   for (const Column& c : columns_) {
     const bool latency = c.role == Role::latency || c.role == Role::mean || c.role == Role::p50;
@@ -234,8 +233,10 @@ bool MeasuredTable::has_spans() const {
 }
 
 bool MeasuredTable::is_measurement() const {
-  // No trace of keys has a p99, or a mean latency beside the load, whatever else is in the file.
-  const auto has_time = [&](Role role) { return has(role) && columns_[place(role)].seconds > 0; };
+  // A key trace never has a p99, or a mean latency beside a load column.
+  const auto has_time = [&](Role role) {
+    return has(role) && columns_[index_of(role)].seconds > 0;
+  };
   const bool load = has(Role::requests) || has(Role::rate) || has(Role::throughput);
   if (statements_ || has(Role::p99) || (load && (has_time(Role::mean) || has_time(Role::p50)))) {
     return true;
@@ -249,18 +250,17 @@ bool MeasuredTable::is_measurement() const {
 
 bool MeasuredTable::next() {
   while (true) {
-    const TableReader::RunRecord found = reader_.next();
-    if (found == TableReader::RunRecord::end) return false;
-    if (found == TableReader::RunRecord::row) break;
+    const TableReader::Found found = reader_.next();
+    if (found == TableReader::Found::end) return false;
+    if (found == TableReader::Found::row) break;
   }
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Role role = columns_[i].role;
     const std::string_view text = trimmed_field(reader_.fields()[i]);
     if (role <= Role::time || role == Role::operation || !text.starts_with('-')) continue;
     if (text.find_first_of("0123456789") != 1) continue;
-    throw UsageError(
-        fmt::format("{}, line {}: \"{}\" is {}, and nothing that is measured is below 0", file_,
-                    reader_.line(), reader_.columns()[i], text));
+    throw UsageError(fmt::format("{}, line {}: \"{}\" is {}, but measurements can't be negative",
+                                 file_, reader_.line(), reader_.columns()[i], text));
   }
   return true;
 }
@@ -286,13 +286,13 @@ MeasuredTable::Field MeasuredTable::field(std::size_t column) const {
   const std::string_view text = trimmed_field(reader_.fields()[column]);
   const std::size_t end = text.find_last_of("0123456789") + 1;
   const std::string_view unit = trimmed_field(text.substr(end));
-  const double seconds = unit.empty() ? 0 : unit_named(words_in(unit));
+  const double seconds = unit.empty() ? 0 : seconds_per_unit(words_in(unit));
   if (end == 0 || (!unit.empty() && seconds == 0 && unit != "%")) return {};
   double number = 0;
   using Outcome = NumberColumn::Outcome;
   Outcome read = numbers_.read(text.substr(0, end), number);
   if (read == Outcome::undecided && columns_[column].role >= Role::requests) {
-    read = NumberColumn{}.read(text.substr(0, end), number);  // nobody counts in thousandths
+    read = NumberColumn{}.read(text.substr(0, end), number);  // counts have no decimals
   }
   if (read == Outcome::undecided) {
     throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", file_,
@@ -304,12 +304,12 @@ MeasuredTable::Field MeasuredTable::field(std::size_t column) const {
 }
 
 double MeasuredTable::number(Role role, double otherwise) const {
-  const std::size_t at = place(role);
+  const std::size_t at = index_of(role);
   return at < columns_.size() ? field(at).number.value_or(kNotMeasured) : otherwise;
 }
 
 std::string_view MeasuredTable::text(Role role) const {
-  const std::size_t at = place(role);
+  const std::size_t at = index_of(role);
   return at < columns_.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
 }
 
@@ -321,12 +321,12 @@ double MeasuredTable::time_in(std::size_t column, double usual) const {
   const std::string& name = reader_.columns()[column];
   if (unit > 0) return *found.number * unit;
   throw UsageError(
-      fmt::format("{}: the column \"{}\" does not say its unit; call it {}_ms, {}_us or {}_s",
-                  file_, name, name, name, name));
+      fmt::format("{}: the column \"{}\" has no unit; rename it to {}_ms, {}_us or {}_s", file_,
+                  name, name, name, name));
 }
 
 double MeasuredTable::time(Role role, double usual) const {
-  const std::size_t at = place(role);
+  const std::size_t at = index_of(role);
   return at < columns_.size() ? time_in(at, usual) : kNotMeasured;
 }
 
@@ -339,7 +339,7 @@ double MeasuredTable::processor_s() const {
 }
 
 double MeasuredTable::moment() {
-  const std::size_t at = place(Role::time);
+  const std::size_t at = index_of(Role::time);
   std::int64_t ns = 0;
   if (at >= columns_.size() || reader_.read_field(times_, at, ns) != TimeColumn::Outcome::time) {
     return kNotMeasured;
@@ -356,10 +356,9 @@ double MeasuredTable::kib() const {
 std::string MeasuredTable::assumed_unit() const {
   for (const Role role : {Role::latency, Role::mean, Role::p50}) {
     if (!has(role)) continue;
-    const Column& c = columns_[place(role)];
-    if (c.seconds == 0 || unit_named(words_of_column(name(role))) > 0) continue;
-    return fmt::format("\"{}\" is taken for {}", name(role),
-                       c.seconds == 1 ? "seconds" : "milliseconds");
+    const Column& c = columns_[index_of(role)];
+    if (c.seconds == 0 || seconds_per_unit(words_of_column(name(role))) > 0) continue;
+    return fmt::format("\"{}\" is in {}", name(role), c.seconds == 1 ? "seconds" : "milliseconds");
   }
   return "";
 }
@@ -368,7 +367,7 @@ std::string MeasuredTable::names() const {
   return fmt::format("{}", fmt::join(reader_.columns(), ", "));
 }
 
-std::size_t MeasuredTable::place(Role role) const {
+std::size_t MeasuredTable::index_of(Role role) const {
   return static_cast<std::size_t>(std::ranges::find(columns_, role, &Column::role) -
                                   columns_.begin());
 }

@@ -13,10 +13,10 @@
 
 namespace shardsim {
 
-/// What a column of a table with measurements has.
+/// The meaning of a column in a table of measurements.
 enum class MeasuredRole : std::uint8_t {
   none,
-  other,  ///< something that measurements have, and that is not needed
+  other,  ///< a recognized column that calibration does not use
   time,
   length,
   latency,
@@ -27,7 +27,7 @@ enum class MeasuredRole : std::uint8_t {
   p99,
   p999,
   processor,
-  processor_share,  ///< the part of the time that the processor was busy
+  processor_share,  ///< CPU utilization
   requests,
   rate,
   throughput,
@@ -36,72 +36,74 @@ enum class MeasuredRole : std::uint8_t {
   operation,
 };
 
-/// A table with measurements, whose columns are known by the words of their names.
+/// A table of measurements, whose columns are recognized by the words in their names.
 class MeasuredTable {
  public:
   using Role = MeasuredRole;
 
-  MeasuredTable(const std::string& file, const MeasuredFiles& question);
+  MeasuredTable(const std::string& file, const MeasuredFiles& options);
 
-  /// Whether the table was written from PostgreSQL's view pg_stat_statements.
+  /// Whether the table is a dump of PostgreSQL's pg_stat_statements.
   bool statements() const { return statements_; }
-  /// Whether each row stands for a span of time, rather than for a request.
+  /// Whether each row is a time interval rather than a request.
   bool has_spans() const;
-  /// Whether it has latencies or processor time, and nothing that would make it a trace of keys.
+  /// Whether the table has latencies or CPU time, and is not a trace of keys.
   bool is_measurement() const;
 
-  /// Reads the next row. Throws if a number is below 0: none that was measured is.
+  /// Reads the next row. Throws UsageError for a negative measurement.
   bool next();
-  /// Throws if a column with latencies or processor time has words alone.
+  /// Throws UsageError if a latency or CPU column has only text.
   void check_columns() const;
-  /// Whether the row sums up others, as load generators write it.
+  /// Whether the row is a load generator's total of other rows.
   bool is_total() const;
 
-  bool has(Role role) const { return place(role) < columns_.size(); }
-  /// The number of the row in the first column with this role.
+  bool has(Role role) const { return index_of(role) < columns_.size(); }
+  /// The row's value in the first column with this role.
   double number(Role role, double otherwise = kNotMeasured) const;
   std::string_view text(Role role) const;
-  /// The time in a row, in seconds. A column such as `latency_ms` names its unit, or the field does
-  /// (0.4 ms). Without either it is `usual`, or refused if that is 0.
+  /// The row's duration in seconds. The unit comes from the field ("0.4 ms") or the column name
+  /// (`latency_ms`), and otherwise is `usual` seconds. Throws UsageError if that is 0.
   double time(Role role, double usual = 0) const;
-  /// The processor's time in seconds, which some tables have in two columns: of users and system.
+  /// The row's CPU time in seconds; user and system columns are summed.
   double processor_s() const;
+  /// The row's timestamp in seconds; NaN if it has none.
   double moment();
   bool since_1970() const { return times_.since_1970(); }
   double kib() const;
   /// The name of the first column with this role.
-  const std::string& name(Role role) const { return reader_.columns()[place(role)]; }
+  const std::string& name(Role role) const { return reader_.columns()[index_of(role)]; }
+  /// All column names, for messages.
   std::string names() const;
-  /// Says which unit latencies were taken to have, if no name tells it.
+  /// Describes the assumed latency unit; empty if the column's name states it.
   std::string assumed_unit() const;
 
  private:
   struct Column {
     Role role{};
-    double seconds{};     ///< the unit of a time; 0 if nothing tells it
-    bool of_generator{};  ///< whether a load generator calls its latencies so
+    double seconds{};     ///< the time unit; 0 if unknown
+    bool of_generator{};  ///< whether it has a load generator's name for latency
     bool has_numbers{};   ///< in the first rows
     bool has_decimals{};
-    std::string word{};  ///< the first text that is no number
+    std::string word{};  ///< the first non-numeric field
   };
   struct Field {
     std::optional<double> number{};
-    double seconds{};  ///< the unit behind the number; 0 if there is none
+    double seconds{};  ///< the field's own time unit; 0 if it has none
   };
 
-  static Column column_of(const std::string& name);
-  void know_statements();
-  void know_processor();
-  void look_at_rows();
+  static Column classify_column(const std::string& name);
+  void detect_statements();
+  void choose_cpu_columns();
+  void sample_rows();
   Field field(std::size_t column) const;
   double time_in(std::size_t column, double usual) const;
-  std::size_t place(Role role) const;
+  std::size_t index_of(Role role) const;
   bool has_name(std::string_view name) const;
 
   TableReader reader_;
   std::string file_;
   std::vector<Column> columns_;
-  NumberColumn numbers_{false};  ///< a file has the same marks in all columns
+  NumberColumn numbers_{false};  ///< all columns share the decimal and grouping marks
   TimeColumn times_{TimeUnit::s};
   bool statements_{};
 };

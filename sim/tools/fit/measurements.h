@@ -9,12 +9,12 @@ namespace shardsim {
 
 inline constexpr double kNotMeasured = std::numeric_limits<double>::quiet_NaN();
 
-/// What all requests of one kind asked for together.
+/// Totals over the reads or the writes of a span.
 struct MeasuredWork {
   double requests{};
   double records{};
   double kib{};
-  double busy_s{};  ///< how long the server says that it worked on them; 0 if it doesn't say
+  double busy_s{};  ///< execution time that the server reports; 0 if it reports none
 };
 
 /// Latencies in microseconds.
@@ -27,48 +27,47 @@ struct MeasuredLatency {
   double p95{kNotMeasured};
 };
 
-/// What somebody measured at a running database, from one moment to another.
+/// The measurements of a real database over one time interval.
 struct MeasuredSpan {
   std::string operation{};           ///< its name in the file; empty if there were several
-  double start_s{kNotMeasured};      ///< since 1970, or since any other moment
+  double start_s{kNotMeasured};      ///< since the Unix epoch, or any other origin
   double seconds{};                  ///< its length
-  double processor_s{kNotMeasured};  ///< processor time of the server
-  bool of_statements{};              ///< that time is the one in which its statements ran
+  double processor_s{kNotMeasured};  ///< the server's CPU time
+  bool of_statements{};              ///< that time is statement execution time (pg_stat_statements)
   MeasuredWork reads{};
   MeasuredWork writes{};
   MeasuredLatency latency{};
-  /// Those of reads and of writes alone, where a log of requests has both.
+  /// Separate latencies, if a request log has both reads and writes.
   MeasuredLatency read_latency{};
   MeasuredLatency write_latency{};
-  bool steady{true};                ///< its load did not change, as far as a log of requests tells
-  double done_per_s{kNotMeasured};  ///< answers a second, where the file has them beside the load
+  bool steady{true};                ///< false if a request log shows a change of load
+  double done_per_s{kNotMeasured};  ///< throughput, if the file has it beside the offered load
 
   double requests() const { return reads.requests + writes.requests; }
   double rate() const { return requests() / seconds; }
 };
 
-/// Files with measurements, and what the user says of them. Columns without a name are found by
-/// their names.
+/// Files with measurements, and the user's options. Columns that are left empty here are detected.
 struct MeasuredFiles {
   std::vector<std::string> files{};
   std::string time{};
   std::string latency{};
   std::string size{};
   std::string operation{};
-  bool writes{};           ///< requests write where the files don't tell
-  std::uint32_t cores{1};  ///< that the measured server may use
-  /// Keep the operations of a log apart, and also spans that don't say how many requests they had.
-  /// Otherwise a span has all requests of its time.
+  bool writes{};           ///< requests of unknown type count as writes
+  std::uint32_t cores{1};  ///< cores available to the measured server
+  /// Give each operation of a log its own spans, and keep spans without a request count. Otherwise
+  /// a span has all requests of its time.
   bool apart{};
 };
 
-/// Whether a file has latencies or processor time, and nothing that would make it a trace of keys.
+/// Whether a file has latencies or CPU time, and is not a trace of keys.
 bool is_measurement(const std::string& file);
 
-/// Reads the measurements of all files together. Requests of a log are counted in the spans whose
-/// processor time another file has. `how_read` gets what the reader assumed, in words. Throws
-/// UsageError, which says what is missing.
-std::vector<MeasuredSpan> read_measurements(const MeasuredFiles& question,
+/// Reads and merges the measurements of all files. A log's requests are assigned to the spans for
+/// which another file has CPU time. `how_read` receives the assumed latency unit, if any. Throws
+/// UsageError, saying what is missing.
+std::vector<MeasuredSpan> read_measurements(const MeasuredFiles& options,
                                             std::string* how_read = nullptr);
 
 }  // namespace shardsim

@@ -11,11 +11,11 @@ namespace shardsim {
 
 namespace {
 
-/// A span must have so many requests that its p99 rests on twenty.
-constexpr std::size_t kFewest = 2000;
-constexpr std::size_t kMostSpans = 100;
+/// With this many requests, twenty are above a span's p99.
+constexpr std::size_t kMinSpanRequests = 2000;
+constexpr std::size_t kMaxLogSpans = 100;
 
-MeasuredLatency quantiles(std::vector<float> latencies) {
+MeasuredLatency latency_statistics(std::vector<float> latencies) {
   if (latencies.empty()) return {};
   std::ranges::sort(latencies);
   const auto at = [&](double q) -> double {
@@ -51,16 +51,15 @@ void add_requests(MeasuredSpan& span, std::span<const LoggedRequest> requests,
       requests, [&](const LoggedRequest& r) { return r.operation == requests.front().operation; });
   if (one && !requests.empty()) span.operation = operations[requests.front().operation];
   if (!std::isnan(span.latency.p50)) return;
-  span.latency = quantiles(std::move(latencies));
-  // Less than a fifth are too few for a p99.
+  span.latency = latency_statistics(std::move(latencies));
+  // Separate read and write latencies need at least a fifth of the requests each.
   if (5 * std::min(reads.size(), writes.size()) < requests.size()) return;
-  span.read_latency = quantiles(std::move(reads));
-  span.write_latency = quantiles(std::move(writes));
+  span.read_latency = latency_statistics(std::move(reads));
+  span.write_latency = latency_statistics(std::move(writes));
 }
 
-/// Whether the load changed within a span, such as from one run of a load generator to the next.
-/// Its halves then have numbers of requests that differ by more than a tenth, and more than by
-/// chance.
+/// Whether the load changed within a span, as between two runs of a load generator: the request
+/// counts of its halves differ by more than 10% and by more than four standard deviations.
 bool load_changed(const MeasuredSpan& span, std::span<const LoggedRequest> requests) {
   const auto half = std::ranges::lower_bound(requests, span.start_s + span.seconds / 2, {},
                                              &LoggedRequest::time_s);
@@ -70,8 +69,8 @@ bool load_changed(const MeasuredSpan& span, std::span<const LoggedRequest> reque
          std::max(0.1 * std::max(first, second), 4 * std::sqrt(first + second));
 }
 
-/// The unit of times that are all whole minutes or seconds, as web servers write them; otherwise 0.
-double unit_of_times(std::span<const LoggedRequest> requests) {
+/// 60 or 1 if all timestamps are whole minutes or seconds, as in access logs; otherwise 0.
+double timestamp_resolution(std::span<const LoggedRequest> requests) {
   for (const double unit : {60.0, 1.0}) {
     if (std::ranges::all_of(
             requests, [&](const LoggedRequest& r) { return std::fmod(r.time_s, unit) == 0; })) {
@@ -87,12 +86,12 @@ void sort_by_time(RequestsLog& log) { std::ranges::sort(log.requests, {}, &Logge
 
 std::uint32_t RequestsLog::operation(std::string_view name) {
   const auto found = std::ranges::find(operations, name);
-  const auto place = static_cast<std::uint32_t>(found - operations.begin());
+  const auto index = static_cast<std::uint32_t>(found - operations.begin());
   if (found == operations.end()) operations.emplace_back(name);
-  return place;
+  return index;
 }
 
-std::vector<MeasuredSpan> spans_of(RequestsLog log, bool apart) {
+std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart) {
   std::vector<MeasuredSpan> spans;
   if (log.requests.empty()) return spans;
   if (apart && log.operations.size() > 1) {
@@ -103,18 +102,19 @@ std::vector<MeasuredSpan> spans_of(RequestsLog log, bool apart) {
         r.operation = 0;
         one.requests.push_back(r);
       }
-      const std::vector<MeasuredSpan> its = spans_of(std::move(one), false);
-      spans.insert(spans.end(), its.begin(), its.end());
+      const std::vector<MeasuredSpan> own_spans = split_into_spans(std::move(one), false);
+      spans.insert(spans.end(), own_spans.begin(), own_spans.end());
     }
     return spans;
   }
   sort_by_time(log);
   const double first = log.requests.front().time_s;
-  const double unit = unit_of_times(log.requests);
+  const double unit = timestamp_resolution(log.requests);
   const double length = std::max(log.requests.back().time_s + unit - first, 1e-3);
-  std::size_t parts = std::clamp<std::size_t>(log.requests.size() / kFewest, 1, kMostSpans);
+  std::size_t parts =
+      std::clamp<std::size_t>(log.requests.size() / kMinSpanRequests, 1, kMaxLogSpans);
   double part = length / static_cast<double>(parts);
-  if (unit > 0) {  // each half of a part has whole units
+  if (unit > 0) {  // each half of a span covers whole units
     part = 2 * unit * std::ceil(part / (2 * unit));
     parts = static_cast<std::size_t>(std::ceil(length / part));
   }
@@ -134,17 +134,18 @@ std::vector<MeasuredSpan> spans_of(RequestsLog log, bool apart) {
   return spans;
 }
 
-void count_in(std::vector<MeasuredSpan>& spans, RequestsLog log) {
+void add_log_to_spans(std::vector<MeasuredSpan>& spans, RequestsLog log) {
   sort_by_time(log);
   for (MeasuredSpan& span : spans) {
-    const auto place = [&](double time) {
+    const auto first_at = [&](double time) {
       return std::ranges::lower_bound(log.requests, time, {}, &LoggedRequest::time_s);
     };
-    add_requests(span, {place(span.start_s), place(span.start_s + span.seconds)}, log.operations);
+    add_requests(span, {first_at(span.start_s), first_at(span.start_s + span.seconds)},
+                 log.operations);
   }
 }
 
-bool writes_by_name(std::string_view operation, bool otherwise) {
+bool is_write_operation(std::string_view operation, bool otherwise) {
   static constexpr std::array<std::string_view, 40> kWrites{
       "put",    "set",    "write",  "insert", "update", "delete", "upsert", "post",
       "patch",  "append", "add",    "push",   "incr",   "decr",   "mset",   "hset",

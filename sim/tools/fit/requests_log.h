@@ -9,31 +9,36 @@
 
 namespace shardsim {
 
-/// A request of a log.
 struct LoggedRequest {
   double time_s{};
   float latency_us{};
   float records{1};
   float kib{};
   bool writes{};
-  std::uint32_t operation{};  ///< the place of its name in RequestsLog::operations
+  std::uint32_t operation{};  ///< index into RequestsLog::operations
 };
 
 struct RequestsLog {
   std::vector<LoggedRequest> requests{};
   std::vector<std::string> operations{};
 
+  /// The index of an operation, which is added if it is new.
   std::uint32_t operation(std::string_view name);
 };
 
-/// The spans of a log: equal parts of its time, with enough requests in each to tell a p99.
-std::vector<MeasuredSpan> spans_of(RequestsLog log, bool apart);
+/// Splits a log into spans of equal length, each with enough requests for a p99. With `apart`, each
+/// operation gets its own spans.
+std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart);
 
-/// Counts the requests of a log in spans that have no requests of their own, and gives latencies to
-/// those that have none.
-void count_in(std::vector<MeasuredSpan>& spans, RequestsLog log);
+/// Fills in the request counts and latencies that spans lack from the log's requests in their time.
+void add_log_to_spans(std::vector<MeasuredSpan>& spans, RequestsLog log);
 
-/// Whether an operation writes, by its name or the first word of its SQL.
-bool writes_by_name(std::string_view operation, bool otherwise);
+/// Whether an operation writes, by its name or its SQL verb; `otherwise` if it is not recognized.
+bool is_write_operation(std::string_view operation, bool otherwise);
+
+// Compatibility aliases.
+inline constexpr auto& spans_of = split_into_spans;
+inline constexpr auto& count_in = add_log_to_spans;
+inline constexpr auto& writes_by_name = is_write_operation;
 
 }  // namespace shardsim

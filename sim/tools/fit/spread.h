@@ -8,33 +8,39 @@
 
 namespace shardsim {
 
-/// What was measured at one load, perhaps several times.
+/// The measurements at one load level.
 struct MeasuredLoad {
   double rate{};
-  double mean_us{};  ///< what a request costs a core that need not be woken
+  double mean_us{};  ///< mean CPU time per request, without waking a core
   double p50_us{};   ///< the median of the measurements
   std::vector<MeasuredLatency> latencies{};
 };
 
-/// Finds the spread of `work`, a part of `costs`, with which simulated latencies come closest to
-/// all measured ones, and the way with which the median at the first load agrees. With
-/// `find_pauses` it finds the pauses too; otherwise it takes those of `costs`.
+/// Calibrates the cv of `work`, a member of `costs`, so that simulated latencies best match all
+/// measured ones, and its round-trip time so that the p50 matches at the first load. With
+/// `find_pauses` it also calibrates the pauses; otherwise it uses those of `costs`.
 ///
-/// Costs vary no more than exponential ones: what is slower than they explain is a pause.
-void learn_spread(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
-                  const Registries& registries, bool find_pauses, LearntCosts& costs,
-                  LearntWork& work);
+/// The cv is at most 1, as for exponential costs; longer tails are attributed to pauses.
+void calibrate_variability(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
+                           const Registries& registries, bool find_pauses, CalibratedCosts& costs,
+                           CalibratedWork& work);
 
-/// Finds the log for which writes wait, if they have the same way as reads: its flush makes the
-/// simulated median agree, and its stalls what spread and pauses leave of the p99. Reads and writes
-/// must have been through learn_spread(); the writes then have the way of the reads.
-void learn_log(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
-               const Registries& registries, LearntCosts& costs);
+/// Calibrates the write-ahead log, assuming that writes have the round-trip time of reads: the
+/// flush time matches the p50, and stalls explain what variability and pauses leave of the p99.
+/// Requires calibrate_variability() for both reads and writes.
+void calibrate_log(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
+                   const Registries& registries, CalibratedCosts& costs);
 
-/// What pauses make of the latencies of a run without any, whose cores were so busy.
-MeasuredLatency with_pauses(const MeasuredLatency& run, double busy, const LearntPauses& pauses);
+/// Adds the effect of pauses to the latencies of a run without pauses, at CPU utilization `busy`.
+MeasuredLatency with_pauses(const MeasuredLatency& run, double busy,
+                            const CalibratedPauses& pauses);
 
-/// The log for which writes wait so long in the mean, if they come at random.
-LearntLog log_by_wait(double writes_per_s, double waited_us, double within_us);
+/// The log that causes this mean wait under Poisson arrivals.
+CalibratedLog log_from_mean_wait(double writes_per_s, double waited_us, double within_us);
+
+// Compatibility aliases.
+inline constexpr auto& learn_spread = calibrate_variability;
+inline constexpr auto& learn_log = calibrate_log;
+inline constexpr auto& log_by_wait = log_from_mean_wait;
 
 }  // namespace shardsim

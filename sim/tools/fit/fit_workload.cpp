@@ -1,0 +1,78 @@
+#include "sim/tools/fit/fit_workload.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/config/nearest.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/records/names.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/setup_document.h"
+
+namespace shardsim {
+
+const SystemKind* system_by_name(const std::string& name, const Registries& registries) {
+  if (name.empty()) return nullptr;
+  std::vector<std::string_view> names;
+  for (const SystemKind* system : registries.systems) {
+    if (system->name == name) return system;
+    names.push_back(system->name);
+  }
+  throw UsageError(fmt::format("--system: there is no \"{}\"; one of {}{}", name,
+                               fmt::join(names, ", "), did_you_mean(name, names)));
+}
+
+std::vector<std::string> key_column_words(const SystemKind* chosen, const Registries& registries) {
+  std::vector<std::vector<std::string>> all;
+  std::vector<std::string> best_first;
+  for (const SystemKind* system : registries.systems) {
+    all.push_back(words_in(system->tables.keys));
+    if (system == chosen) best_first = all.back();
+  }
+  for (std::size_t i = 0; i < 20; ++i) {
+    for (const std::vector<std::string>& words : all) {
+      if (i < words.size()) best_first.push_back(words[i]);
+    }
+  }
+  return best_first;
+}
+
+Document write_fitted_config(const FileFacts& facts, const SystemKind* system,
+                             const FitChoices& choices, const Registries& registries) {
+  if (system == nullptr) system = detect_system(facts, choices.file, registries);
+  if (system == nullptr) {
+    std::string message =
+        choices.file +
+        ": the column names don't identify a system, so no config was written; choose one of";
+    for (const SystemKind* s : registries.systems) {
+      message += fmt::format("\n  --system {:<12} {}", s->name, s->summary);
+    }
+    throw UsageError(message);
+  }
+  const bool config_reads_file =
+      choices.replay || facts.kind == FileKind::followers || facts.kind == FileKind::videos;
+  if (choices.file == "-" && config_reads_file) {
+    throw UsageError(
+        "-: the config must read the data again, so save standard input to a file first");
+  }
+  if (!facts.times && (choices.replay || choices.whole)) {
+    throw UsageError(fmt::format("{}: {} needs timestamps, and the file has none", choices.file,
+                                 choices.replay ? "--replay" : "--whole"));
+  }
+  const FittedConfig fitted = fitted_config(facts, *system, choices, registries);
+  // Parsed before it is written, so that no input can produce an invalid config.
+  const ConfigFile config = config_from_text(fitted.text, choices.config, {}, registries);
+  write_atomically(choices.config, fitted.text);
+  const std::string path = shell_word(choices.config);
+  return setup_document(config, {})
+      .value("Rate", fitted.note)
+      .value("Mix", assumed_mix(facts, *system))
+      .gap()
+      .summary(fmt::format("Wrote {}: system {}, {}", choices.config, system->name,
+                           count_of(choices.nodes, "node")))
+      .verbatim("  shardsim run " + path + "       # compares designs")
+      .verbatim("  shardsim capacity " + path + "  # finds the max throughput");
+}
+
+}  // namespace shardsim

@@ -1,0 +1,159 @@
+#include "sim/tools/fit/server_counters.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <map>
+
+#include "sim/config/parse_double.h"
+#include "sim/engine/error.h"
+#include "sim/tools/fit/requests_log.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Whether a Redis command or SQL statement accesses data, unlike transaction control and
+/// monitoring.
+bool is_data_request(std::string_view operation) {
+  static constexpr std::string_view kCommands{
+      " info ping config client cluster hello auth command select dbsize latency slowlog psync "
+      "replconf echo time memory monitor multi exec "};
+  static constexpr std::string_view kStatements{
+      " begin commit end rollback start set savepoint release show discard deallocate close listen "
+      "reset "};
+  const std::size_t end = std::min(operation.find_first_of(" |;"), operation.size());
+  std::string first{" "};
+  for (const char c : operation.substr(0, end)) first += static_cast<char>(std::tolower(c));
+  first += ' ';
+  const bool command = end == operation.size() || operation[end] == '|';
+  const bool other =
+      (command && kCommands.find(first) != kCommands.npos) ||
+      (kStatements.find(first) != kStatements.npos && first != (command ? " set " : ""));
+  return !other && operation.find("pg_stat_") == operation.npos;
+}
+
+}  // namespace
+
+double leading_number(std::string_view text) {
+  double number = kNotMeasured;
+  parse_double(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+std::vector<MeasuredSpan> spans_between_snapshots(const std::vector<CounterSnapshot>& counters,
+                                                  const std::string& file) {
+  std::vector<MeasuredSpan> spans;
+  for (std::size_t i = 1; i < counters.size(); ++i) {
+    const CounterSnapshot& a = counters[i - 1];
+    const CounterSnapshot& b = counters[i];
+    const auto since = [](const MeasuredWork& x, const MeasuredWork& y) -> MeasuredWork {
+      return {y.requests - x.requests, y.records - x.records, y.kib - x.kib, y.busy_s - x.busy_s};
+    };
+    MeasuredSpan span{.start_s = a.time_s,
+                      .seconds = b.time_s - a.time_s,
+                      .processor_s = b.processor_s - a.processor_s,
+                      .reads = since(a.reads, b.reads),
+                      .writes = since(a.writes, b.writes)};
+    const bool same_start = span.processor_s >= 0 && span.reads.requests >= 0;
+    if (span.seconds > 0 && same_start) spans.push_back(std::move(span));
+  }
+  if (spans.empty()) {
+    throw UsageError(
+        fmt::format("{}: one snapshot of the counters gives no rates; append snapshots to the file "
+                    "repeatedly, such as every 10 seconds",
+                    file));
+  }
+  return spans;
+}
+
+std::vector<CounterSnapshot> read_redis_info(LineReader& lines) {
+  std::vector<CounterSnapshot> all;
+  double looked_up = 0;
+  for (TextLine line; lines.next(line);) {
+    const std::string_view text = line.text();
+    const std::size_t colon = text.find(':');
+    if (colon == text.npos) continue;
+    const std::string_view name = text.substr(0, colon);
+    const std::string_view value = text.substr(colon + 1);
+    if (name == "redis_version") {
+      all.emplace_back();
+      looked_up = 0;
+    }
+    if (all.empty()) continue;
+    CounterSnapshot& now = all.back();
+    const double number = leading_number(value);
+    constexpr double kKib = 1024;
+    if (name == "server_time_usec") now.time_s = number * 1e-6;
+    if (name == "uptime_in_seconds" && std::isnan(now.time_s)) now.time_s = number;
+    if (name == "used_cpu_sys" || name == "used_cpu_user") now.processor_s += number;
+    if (name == "keyspace_hits" || name == "keyspace_misses") looked_up += number;
+    // The totals include replication traffic.
+    if (name == "total_net_output_bytes") now.reads.kib += number / kKib;
+    if (name == "total_net_repl_output_bytes") now.reads.kib -= number / kKib;
+    if (name == "total_net_input_bytes") now.writes.kib += number / kKib;
+    if (name == "total_net_repl_input_bytes") now.writes.kib -= number / kKib;
+    constexpr std::string_view kCommand = "cmdstat_";
+    const std::size_t usec = value.find("usec=");
+    if (!name.starts_with(kCommand) || !value.starts_with("calls=") || usec == value.npos) continue;
+    const std::string_view command = name.substr(kCommand.size());
+    if (!is_data_request(command)) continue;
+    MeasuredWork& work = is_write_operation(command, false) ? now.writes : now.reads;
+    work.requests += leading_number(value.substr(6));
+    work.busy_s += leading_number(value.substr(usec + 5)) * 1e-6;
+    now.writes.records = now.writes.requests;
+    // A multi-key read counts one lookup per key.
+    now.reads.records = std::max(now.reads.requests, looked_up);
+  }
+  return all;
+}
+
+std::vector<CounterSnapshot> read_node_exporter(LineReader& lines) {
+  std::vector<CounterSnapshot> all{{}};
+  for (TextLine line; lines.next(line);) {
+    const std::string_view text = line.text();
+    const std::size_t blank = text.rfind(' ');
+    if (text.starts_with('#') || blank == text.npos) continue;
+    const double value = leading_number(text.substr(blank + 1));
+    if (text.starts_with("node_cpu_seconds_total{")) {
+      // Metrics are sorted by name, so node_time_seconds ends a scrape.
+      if (!std::isnan(all.back().time_s)) all.emplace_back();
+      const auto is = [&](std::string_view mode) { return text.find(mode) != text.npos; };
+      if (!is("\"idle\"") && !is("\"iowait\"") && !is("\"steal\"")) all.back().processor_s += value;
+    } else if (text.starts_with("node_time_seconds ")) {
+      all.back().time_s = value;
+    }
+  }
+  return all;
+}
+
+std::vector<CounterSnapshot> read_statements(MeasuredTable& table, const std::string& file) {
+  if (!table.has(MeasuredRole::time)) {
+    throw UsageError(
+        fmt::format("{}: the counters have no timestamps; dump them repeatedly with SELECT now(), "
+                    "* FROM pg_stat_statements",
+                    file));
+  }
+  std::map<double, CounterSnapshot> moments;
+  while (table.next()) {
+    const double time = table.moment();
+    const double calls = table.number(MeasuredRole::requests);
+    const double busy_s = table.processor_s();
+    const std::string_view statement = table.text(MeasuredRole::operation);
+    if (std::isnan(time + calls + busy_s) || !is_data_request(statement)) continue;
+    CounterSnapshot& now = moments[time];
+    now.time_s = time;
+    now.processor_s += busy_s;
+    MeasuredWork& work = is_write_operation(statement, false) ? now.writes : now.reads;
+    work.requests += calls;
+    work.busy_s += busy_s;
+    work.records += std::max(table.number(MeasuredRole::records, calls), calls);
+  }
+  std::vector<CounterSnapshot> counters;
+  for (const auto& [time, now] : moments) counters.push_back(now);
+  return counters;
+}
+
+}  // namespace shardsim

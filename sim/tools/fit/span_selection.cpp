@@ -1,0 +1,167 @@
+#include "sim/tools/fit/span_selection.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sim/config/readable.h"
+#include "sim/engine/error.h"
+#include "sim/tools/output/metric_text.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr double kMaxCalibrationLoad = 0.9;   ///< above it, batching makes requests cheaper
+constexpr double kMaxPredictableLoad = 0.85;  ///< above it, latencies are unpredictable
+constexpr double kSameLoad = 0.85;            ///< rates within this factor are one load level
+
+using Spans = std::vector<MeasuredSpan>;
+
+std::string whole_percent(double part) { return fmt::format("{:.0f}%", 100 * part); }
+
+constexpr const char* kMeasuringAdvice =
+    "measure at 20%, 40% and 60% of the server's max throughput";
+
+[[noreturn]] void throw_single_load_level(const std::string& file, const std::string& load) {
+  throw UsageError(
+      fmt::format("{}: all measurements have about the same load, {}, so request costs can't be "
+                  "separated from background work; {}",
+                  file, load, kMeasuringAdvice));
+}
+
+/// Throws if the CPU utilizations are unsuitable for calibration.
+void check_utilizations(const Spans& spans, std::uint32_t cores, const std::string& file) {
+  double min_load = INFINITY;
+  double max_load = 0;
+  for (const MeasuredSpan& s : spans) {
+    min_load = std::min(min_load, span_utilization(s, cores));
+    max_load = std::max(max_load, span_utilization(s, cores));
+  }
+  if (max_load > 1.1) {
+    throw UsageError(
+        fmt::format("{}: the CPU time amounts to {:.1f} cores, but --cores says {}; give the "
+                    "number of cores that the server may use",
+                    file, max_load * cores, cores));
+  }
+  if (min_load > kMaxPredictableLoad) {
+    throw UsageError(
+        fmt::format("{}: all measurements are above 85% CPU utilization ({} to {}), where "
+                    "latencies are unpredictable; {}",
+                    file, whole_percent(min_load), whole_percent(max_load), kMeasuringAdvice));
+  }
+  if (max_load < kMinCalibrationLoad) {
+    throw UsageError(
+        fmt::format("{}: CPU utilization is at most {}, and a request costs up to twice as much on "
+                    "an idle server as under load; {}{}",
+                    file, whole_percent(max_load), kMeasuringAdvice,
+                    cores > 1 ? fmt::format(", or give fewer --cores than {}", cores) : ""));
+  }
+  if (max_load < 1.2 * min_load)
+    throw_single_load_level(
+        file, whole_percent(span_median(
+                  spans, [&](const MeasuredSpan& s) { return span_utilization(s, cores); })) +
+                  " CPU utilization");
+}
+
+}  // namespace
+
+double span_utilization(const MeasuredSpan& s, std::uint32_t cores) {
+  return s.processor_s / s.seconds / cores;
+}
+
+double median_value(std::vector<double> values) {
+  if (values.empty()) return kNotMeasured;
+  std::ranges::sort(values);
+  return (values[(values.size() - 1) / 2] + values[values.size() / 2]) / 2;
+}
+
+Spans highest_load_spans(const Spans& spans) {
+  double max_load = 0;
+  for (const MeasuredSpan& s : spans) max_load = std::max(max_load, s.rate());
+  Spans found;
+  for (const MeasuredSpan& s : spans) {
+    if (s.rate() >= kSameLoad * max_load) found.push_back(s);
+  }
+  return found;
+}
+
+Spans spans_at_typical_load(const Spans& spans, std::uint32_t cores, const std::string& file) {
+  check_utilizations(spans, cores, file);
+  std::map<std::string, double> max_load;
+  for (const MeasuredSpan& s : spans) {
+    double& busy = max_load[s.operation];
+    busy = std::max(busy, span_utilization(s, cores));
+  }
+  Spans found;
+  for (const MeasuredSpan& s : spans) {
+    const double busy = span_utilization(s, cores);
+    const double min_load = std::min(kMinCalibrationLoad, max_load[s.operation] / 2);
+    if (busy >= min_load && busy <= kMaxCalibrationLoad) found.push_back(s);
+  }
+  if (found.empty()) {
+    throw UsageError(fmt::format(
+        "{}: no measurement has a CPU utilization of {} to {}, where costs are typical; {}", file,
+        whole_percent(kMinCalibrationLoad), whole_percent(kMaxCalibrationLoad), kMeasuringAdvice));
+  }
+  return found;
+}
+
+std::vector<Spans> hold_out_highest_loads(Spans& spans) {
+  std::map<std::string, Spans> by_operation;
+  for (const MeasuredSpan& s : spans) {
+    const double records = (s.reads.records + s.writes.records) / s.requests();
+    by_operation[fmt::format("{}/{:.1f}", s.operation, records)].push_back(s);
+  }
+  std::vector<Spans> taken;
+  Spans left;
+  for (const auto& [name, all] : by_operation) {
+    const Spans highest = highest_load_spans(all);
+    double max_load = 0;
+    for (const MeasuredSpan& s : highest) max_load = std::max(max_load, s.rate());
+    Spans lower;
+    for (const MeasuredSpan& s : all) {
+      if (s.rate() < kSameLoad * max_load) lower.push_back(s);
+    }
+    const bool two = !lower.empty() && highest_load_spans(lower).size() < lower.size();
+    if (two) taken.push_back(highest);
+    const Spans& stay = two ? lower : all;
+    left.insert(left.end(), stay.begin(), stay.end());
+  }
+  spans = std::move(left);
+  return taken;
+}
+
+Spans spans_with_latencies(Spans spans, const std::string& file) {
+  std::erase_if(spans, [](const MeasuredSpan& s) { return std::isnan(s.latency.mean); });
+  if (spans.empty()) {
+    throw UsageError(
+        fmt::format("{}: without CPU time, calibration needs the mean latency at several loads; "
+                    "add a column such as mean_us, or the server's CPU time in seconds (cpu_s)",
+                    file));
+  }
+  if (span_median(spans, [](const MeasuredSpan& s) { return s.latency.p50; }) == 0) {
+    throw UsageError(
+        fmt::format("{}: more than half of the latencies are 0, so their unit is too coarse; write "
+                    "them in microseconds",
+                    file));
+  }
+  // A span in which the load changed represents neither load, but is kept if most are like it.
+  if (2 * std::ranges::count(spans, true, &MeasuredSpan::steady) > std::ssize(spans)) {
+    std::erase_if(spans, [](const MeasuredSpan& s) { return !s.steady; });
+  }
+  if (spans.size() == 1) {
+    throw UsageError(
+        fmt::format("{}: there is only one measurement, of {} requests, but calibration needs "
+                    "several loads; {}, with at least 2,000 requests each",
+                    file, readable_count(spans[0].requests()), kMeasuringAdvice));
+  }
+  const Spans highest = highest_load_spans(spans);
+  if (highest.size() == spans.size()) {
+    throw_single_load_level(file, format_rate(highest[0].rate()));
+  }
+  return spans;
+}
+
+}  // namespace shardsim
