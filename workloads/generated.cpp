@@ -99,6 +99,28 @@ double Generated::expected_until(Time t) const {
   return workloads::mean_rate(config_.arrivals, passed).per_second * seconds(passed);
 }
 
+std::vector<RatePeriod> Generated::rate_periods(Duration run) const {
+  constexpr std::size_t kMaxPeriods = 16'384;
+  const ArrivalsConfig& c = config_.arrivals;
+  if (c.process != ArrivalProcess::on_off) return {};
+  const Duration on = std::max(c.on.mean(), Duration{1});
+  const Duration off = std::max(c.off.mean(), Duration{1});
+  const double burst_factor = seconds(on + off) / (seconds(on) + c.off_ratio * seconds(off));
+  std::vector<RatePeriod> periods;
+  for (Time from = kStart; from < kStart + run && periods.size() < kMaxPeriods;) {
+    const bool burst = periods.size() % 2 == 0;
+    const Time to = std::min(from + (burst ? on : off), kStart + run);
+    const double mean = (expected_until(to) - expected_until(from)) / seconds(to - from);
+    periods.push_back({from, to, mean * burst_factor * (burst ? 1 : c.off_ratio)});
+    from = to;
+  }
+  return periods;
+}
+
+bool Generated::hottest_key_is_newest() const {
+  return config_.keys.distribution == KeyDistribution::latest && mix_.share(insert_op_) > 0;
+}
+
 void Generated::skip_to(Time t) {
   const double inserts = mix_.share(insert_op_);
   if (inserts > 0) {

@@ -43,12 +43,15 @@ class Generated final : public Workload {
   bool next(Request& request) override;
   std::string_view needs_every_request() const override;
   double expected_until(Time t) const override;
+  /// For on_off arrivals: bursts and pauses of their mean length.
+  std::vector<RatePeriod> rate_periods(Duration run) const override;
   void skip_to(Time t) override;
   std::uint32_t closed_loop_clients() const override;
   Duration think_time(RequestId request) const override;
   void draw(Request& request) override;
   std::optional<std::uint64_t> last_rank() const override;
   const Popularity& popularity() const override { return popularity_; }
+  bool hottest_key_is_newest() const override;
   double key_count() const override { return static_cast<double>(config_.keys.count); }
   double records() const override {
     return static_cast<double>(wrapped_ ? space_.capacity() : newest_ + 1);

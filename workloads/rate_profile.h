@@ -27,6 +27,8 @@ class RateProfile {
   std::uint64_t rows() const { return rows_; }
   std::int64_t first_ns() const { return first_ns_; }
   std::int64_t last_ns() const { return last_ns_; }
+  /// The current width of the histogram's windows; one of kWidths.
+  std::int64_t window_ns() const { return width(); }
   /// The timestamp resolution: the unit of which nearly all timestamps are multiples.
   std::int64_t rounded_to_ns() const;
 

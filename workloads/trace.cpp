@@ -157,6 +157,29 @@ std::vector<FileRead> Replay::files_read() const {
                describe_replayed_part()}};
 }
 
+std::vector<RatePeriod> Replay::rate_periods(Duration run) const {
+  constexpr std::int64_t kMaxPeriods = 16'384;
+  const std::int64_t length = std::min(replayed_ns(), summary_.last_ns - from_ns_);
+  // Periods shorter than the timestamp resolution would show peaks that are not replayed.
+  const std::int64_t min_width =
+      std::max({summary_.rate.window_ns(), summary_.resolution_ns, length / kMaxPeriods});
+  const auto wide_enough = std::ranges::lower_bound(RateProfile::kWidths, min_width);
+  if (wide_enough == RateProfile::kWidths.end()) return {};
+  const std::int64_t width = *wide_enough;
+  const double speed = config_.trace.speed;
+  const auto run_time = [&](std::int64_t offset_ns) {
+    const double ns = std::max(0.0, static_cast<double>(offset_ns)) / speed;
+    return kStart + Duration{round_capped(ns, run.count())};
+  };
+  std::vector<RatePeriod> periods;
+  for (std::int64_t offset = -(from_ns_ % width); offset <= length; offset += width) {
+    const double rows = summary_.rate.rows_in(from_ns_ + offset, width);
+    periods.push_back(
+        {run_time(offset), run_time(offset + width), rows * speed / seconds(Duration{width})});
+  }
+  return periods;
+}
+
 std::int64_t Replay::loop_period_ns() const {
   const std::int64_t span = rounded_time(summary_.last_ns) - rounded_time(summary_.first_ns);
   const std::int64_t gap =

@@ -77,6 +77,8 @@ class Replay final : public Workload {
   std::string name_of(const Key& key) const override;
   Bytes mean_value_size() const override;
   Rate mean_rate() const override;
+  /// The rate of the replayed rows, up to the first repetition.
+  std::vector<RatePeriod> rate_periods(Duration run) const override;
   std::vector<double> operation_shares() const override;
   double mean_rows() const override { return config_.scan_length.mean(); }
   double mean_keys() const override { return config_.multi_keys; }

@@ -98,8 +98,6 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
   std::vector<TraceSummary::Word> words;
   bool all_keys_tracked = true;
   ResolutionDetector resolution;
-  const bool peak = config.peak_rate.per_second > 0 || config.from == TraceFrom::busiest ||
-                    config.repeat_after > Duration{0};
   for (;;) {
     const TraceReader::Found found = reader.next(row);
     if (found == TraceReader::Found::end) break;
@@ -111,7 +109,7 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
     if (s.rows == 0) s.first_ns = row.time_ns;
     if (s.rows > 0 && row.time_ns == s.last_ns) s.equal_times = true;
     resolution.add(row.time_ns);
-    if (peak) s.rate.add(row.time_ns);
+    s.rate.add(row.time_ns);
     s.last_ns = row.time_ns;
     ++s.rows;
     if (row.operation) ++s.operations[row.operation->index()];

@@ -34,7 +34,7 @@ struct TraceSummary {
   /// decimal fraction of a second that divides at least 99% of the timestamps, so that outliers do
   /// not matter. If all timestamps are 0, this is the column's unit.
   std::int64_t resolution_ns{};
-  RateProfile rate{};  ///< filled only for `peak_rate`, `repeat_after` and `from: busiest`
+  RateProfile rate{};  ///< rows over time
   double keys{};
   /// Length of the prefix that all keys share; see KeySketch::position_of.
   std::size_t common_prefix{};

@@ -178,6 +178,14 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     report.busiest_consumer =
         consumer_context_.cost_per_event() * static_cast<std::int64_t>(max_events);
   }
+  std::vector<Duration> consumer_demand() const override {
+    const Time first_detection = kStart + EventPartitioner::kHeavyClientInterval;
+    if (config_.detects_heavy_clients() && cluster_.simulation().now() <= first_detection)
+      return {};
+    std::vector<Duration> all;
+    for (const PartitionConsumer& c : consumers_) all.push_back(c.demand());
+    return all;
+  }
   void describe_metrics(MetricSink& sink) const override {
     EventCounts counts = counts_;
     counts.heavy_clients = partitioner_.heavy_clients();

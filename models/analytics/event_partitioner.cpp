@@ -41,8 +41,6 @@ std::uint64_t EventSource::draw_page(const Request& r) const {
 
 namespace {
 
-constexpr Duration kHeavyClientInterval = std::chrono::seconds{1};
-
 // With this many counters, the Space-Saving error is at most an eighth of the heavy-client
 // threshold.
 std::size_t heavy_sketch_counters(const AnalyticsConfig& c) {

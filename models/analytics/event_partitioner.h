@@ -104,6 +104,9 @@ std::uint32_t heavy_client_partition_count(const AnalyticsConfig& config,
 /// choices are not enough", ICDE 2016.
 class EventPartitioner {
  public:
+  /// The time between two detections of heavy clients.
+  static constexpr Duration kHeavyClientInterval = std::chrono::seconds{1};
+
   EventPartitioner(const AnalyticsConfig& config, std::uint64_t seed);
 
   /// Returns the partition for a new event. `now` never decreases from call to call.

@@ -13,6 +13,13 @@ Duration ConsumerContext::cost_per_event() const {
          costs.scan_row.mean() * config.panes() + costs.reading(event_size);
 }
 
+Duration PartitionConsumer::demand() const {
+  const double speed = node_ == kNoNode ? 1 : shared_.cluster[node_].setup().speed;
+  const double ns = static_cast<double>(shared_.cost_per_event().count()) *
+                    static_cast<double>(events_read_ + sums_.unread());
+  return Duration{round_capped(ns / speed, Durations::kLongest.count())};
+}
+
 void PartitionConsumer::append(const LoggedEvent& event) {
   sums_.append(event);
   shared_.counts.lag.begin(event.stored);

@@ -119,6 +119,8 @@ class alignas(64) PartitionConsumer {
   std::uint64_t first_needed() const { return sums_.needed(); }
   /// How many events the consumer has read so far.
   std::uint64_t events_read() const { return events_read_; }
+  /// The CPU time that all events appended so far need on the consumer's current node.
+  Duration demand() const;
   /// See PartitionSums::unpublished_panes().
   void unpublished_panes(Time ended, std::vector<Time>& first_events) const {
     sums_.unpublished_panes(ended, first_events);

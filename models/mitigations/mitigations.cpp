@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 #include "models/mitigations/mitigation.h"
 #include "sim/cluster/cluster.h"
@@ -108,6 +109,27 @@ Treatment MitigationsConfig::treatment(double share) const {
     all.writes *= one.writes;
   }
   return all;
+}
+
+Treatment MitigationsConfig::spreading(double share) const {
+  // At most one mitigation spreads keys; see validate().
+  for (const KindAndFactory& entry : factories_) {
+    const Treatment one = entry.factory->treatment(share);
+    if (std::isfinite(one.names)) return one;
+  }
+  return {};
+}
+
+bool MitigationsConfig::routers_answer_reads() const {
+  return std::ranges::any_of(factories_, [](const KindAndFactory& entry) {
+    return built_in_mitigations()[entry.kind]->seam == MitigationSeam::router &&
+           std::isinf(entry.factory->treatment(1).names);
+  });
+}
+
+bool MitigationsConfig::has(const MitigationKind& kind) const {
+  return std::ranges::any_of(chosen_,
+                             [&](std::size_t i) { return built_in_mitigations()[i] == &kind; });
 }
 
 Mitigations::Mitigations(const MitigationsConfig& config, Cluster& cluster, RouterStep& end,

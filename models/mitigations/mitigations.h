@@ -35,6 +35,11 @@ class MitigationsConfig {
   double memory(std::uint32_t zones, double keys) const;
   /// The combined Treatment of a key with this share of the traffic.
   Treatment treatment(double share) const;
+  /// Like treatment(), but only of the mitigations that spread a key over several keys.
+  Treatment spreading(double share) const;
+  /// Whether routers answer some reads themselves, as a cache does.
+  bool routers_answer_reads() const;
+  bool has(const MitigationKind& kind) const;
 
  private:
   friend class Mitigations;

@@ -571,6 +571,21 @@ class OrdersFactory final : public StoreFactory {
     reject_per_key_settings(f, "orders", "orders", {.capacity = true});
   }
   void describe_own(Fields& f) override { f.add(config_); }
+  /// Every table is charged for every write, so the primary table (0) stands for all of them.
+  CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
+    CapacityUse use = StoreFactory::capacity_use(operation, workload);
+    const std::string_view name = system_operations_[operation].name;
+    OrdersBy by = OrdersBy::order;
+    if (name == "list") by = OrdersBy::customer;
+    if (name == "range" || name == "batch") by = OrdersBy::time;
+    const bool by_shard_id = by == OrdersBy::order && config_.order_ids == OrderIds::with_shard;
+    const bool indexed =
+        by != config_.partition_by && config_.index(by) != OrderIndex::local && !by_shard_id;
+    use.read_table = indexed ? 1 + static_cast<std::size_t>(by) : 0;
+    use.by_workload_key = config_.partition_by == OrdersBy::customer && !config_.split.on &&
+                          (name == "place" || name == "list");
+    return use;
+  }
   std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
     return OrdersConfig::remedies(cluster);
   }

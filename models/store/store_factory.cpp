@@ -38,6 +38,36 @@ std::string StoreFactory::store_needs_every_request(bool faults) const {
   return {};
 }
 
+CapacityUse StoreFactory::capacity_use(std::size_t operation, const Workload& workload) const {
+  const Operation& op = system_operations_[operation];
+  CapacityUse use{.size = workload.mean_value_size(),
+                  .accesses = op.several ? workload.mean_keys() : 1,
+                  .by_workload_key = !op.new_key};
+  if (op.access == Access::scan) {
+    const auto* derived = dynamic_cast<const DerivedWorkload*>(&workload);
+    const double rows =
+        derived == nullptr
+            ? workload.mean_rows()
+            : derived->mean_rows_of(OperationId{static_cast<std::uint8_t>(operation)});
+    use.size =
+        Bytes{round_capped(static_cast<double>(use.size.count) * rows, Sizes::kLargest.count)};
+  }
+  return use;
+}
+
+std::vector<Problem> StoreFactory::warnings(const Workload& workload, Duration duration,
+                                            bool data_moves) const {
+  std::vector<Problem> all = SystemFactory::warnings(workload, duration, data_moves);
+  std::vector<CapacityUse> uses;
+  for (std::size_t op = 0; op < system_operations_.size(); ++op) {
+    uses.push_back(capacity_use(op, workload));
+  }
+  std::ranges::move(
+      capacity_warnings(store_.mitigations, workload, system_operations_, uses, duration),
+      std::back_inserter(all));
+  return all;
+}
+
 void StoreFactory::reject_per_key_settings(Fields& f, std::string_view system,
                                            std::string_view records, Allowed allowed) const {
   f.without_effect("key_scheme", fmt::format("{} have their own partition key (/{}/partition_by)",

@@ -2,6 +2,7 @@
 
 #include <concepts>
 
+#include "models/store/capacity_check.h"
 #include "models/store/store_config.h"
 #include "sim/cluster/system_kind.h"
 
@@ -31,6 +32,7 @@ class StoreFactory : public SystemFactory {
 
   void describe(Fields& f, const ClusterConfig& cluster) override { store_.describe(f, cluster); }
   void set_base_folder(const std::string& folder) override { store_.shards.folder = folder; }
+  void set_operations(std::span<const Operation> all) override { system_operations_ = all; }
   std::vector<std::string> node_names() const override {
     const std::shared_ptr<const ShardList> list = store_.listed();
     return list == nullptr ? std::vector<std::string>{} : list->nodes;
@@ -38,6 +40,9 @@ class StoreFactory : public SystemFactory {
   std::vector<std::string> objections(const ClusterConfig& cluster) const override {
     return store_.objections(cluster);
   }
+  /// Warns if the workload exceeds /store/capacity. An override should include these warnings.
+  std::vector<Problem> warnings(const Workload& workload, Duration duration,
+                                bool data_moves) const override;
   Duration effects_last() const override {
     return store_.mitigations.effects_last().value_or(Duration{0});
   }
@@ -67,6 +72,9 @@ class StoreFactory : public SystemFactory {
     static_cast<void>(cluster);
     return {};
   }
+  /// How an operation uses provisioned capacity. The default fits a system with one table whose
+  /// partition key is the workload's key.
+  virtual CapacityUse capacity_use(std::size_t operation, const Workload& workload) const;
   /// The store's constraints on time sampling; a system adds its own.
   SampleRules store_rules(bool faults) const {
     return {store_needs_every_request(faults), StoreFactory::effects_last()};
@@ -85,6 +93,7 @@ class StoreFactory : public SystemFactory {
                                Allowed allowed) const;
 
   StoreConfig store_;
+  std::span<const Operation> system_operations_;
 
   // Compatibility aliases.
   void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,

@@ -374,7 +374,9 @@ class TimeSeriesFactory final : public StoreFactory {
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
                                 bool data_moves) const override {
-    return config_.warnings(workload, duration, data_moves);
+    std::vector<Problem> all = StoreFactory::warnings(workload, duration, data_moves);
+    for (Problem& p : config_.warnings(workload, duration, data_moves)) all.push_back(std::move(p));
+    return all;
   }
 
  private:

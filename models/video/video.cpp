@@ -450,6 +450,20 @@ class VideoFactory final : public StoreFactory {
   std::string content_hash() const override {
     return config_.catalogue.on ? hash_of_file(path(), config_.catalogue.file) : std::string{};
   }
+  /// Tables: 0 for videos, 1 for view counters, and one per list. A list counts as one small read.
+  CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
+    const Operation& op = system_operations_[operation];
+    if (op.name == "view") {
+      return {.size = config_.view_batch == Duration{0} ? VideoConfig::kCounter : Bytes{},
+              .write_table = 1,
+              .by_workload_key = config_.counter_shards == 1};
+    }
+    if (op.access == Access::scan)
+      return {.size = VideoConfig::kEntry, .read_table = 2 + operation};
+    CapacityUse use = StoreFactory::capacity_use(operation, workload);
+    use.by_workload_key = use.by_workload_key && config_.partition_by == VideosBy::video;
+    return use;
+  }
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return VideoConfig::remedies();
   }

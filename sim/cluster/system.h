@@ -55,6 +55,10 @@ class System {
   virtual void begin_measurement() {}
   /// The present number of partitions, for metrics.
   virtual std::size_t partitions() const = 0;
+  /// For pilot runs, by log consumer: the CPU time needed for all events appended so far, read or
+  /// not. Unlike SystemReport::busiest_consumer, it keeps growing with the load of a saturated
+  /// consumer. Empty without a log, or while the partitioning has yet to adapt to the load.
+  virtual std::vector<Duration> consumer_demand() const { return {}; }
   /// Fills in the statistics that are common to all replicated systems.
   virtual void report(SystemReport& report) const = 0;
   /// Describes metrics that only this system has, with their values; see

@@ -102,6 +102,8 @@ class SystemFactory {
   virtual void describe(Fields& fields, const ClusterConfig& cluster) = 0;
   /// Called before describe_own(), since defaults may depend on the cluster.
   virtual void set_cluster(const ClusterConfig& cluster) { static_cast<void>(cluster); }
+  /// Called once after construction, with SystemKind::operations.
+  virtual void set_operations(std::span<const Operation> all) { static_cast<void>(all); }
   /// Describes the settings of the section that has the system's name, where there is one.
   virtual void describe_own(Fields& fields) { static_cast<void>(fields); }
   /// Sets the folder that relative paths of files start from: that of the config file.

@@ -43,6 +43,13 @@ struct Popularity {
   double top(double n) const;
 };
 
+/// A period of a run with a constant request rate.
+struct RatePeriod {
+  Time from{};
+  Time to{};
+  double per_s{};
+};
+
 /// The run parameters from which a workload is built.
 struct WorkloadInput {
   std::uint64_t seed{};
@@ -73,6 +80,13 @@ class Workload {
   virtual double expected_until(Time t) const {
     return mean_rate().per_second * seconds(t - kStart);
   }
+  /// The request rate of a run of length `run`, as consecutive periods, if it has peaks that
+  /// expected_until() averages out (bursts, traces); empty otherwise. May cover only the start of
+  /// the run.
+  virtual std::vector<RatePeriod> rate_periods(Duration run) const {
+    static_cast<void>(run);
+    return {};
+  }
   /// Skips the requests before `t` and discards any request drawn ahead; next() continues from `t`.
   virtual void skip_to(Time t) { static_cast<void>(t); }
 
@@ -88,6 +102,8 @@ class Workload {
 
   /// The expected popularity of the keys; without groups where it is not known before the run.
   virtual const Popularity& popularity() const = 0;
+  /// Whether the most popular key changes with every insert, so that no key stays hot.
+  virtual bool hottest_key_is_newest() const { return false; }
   /// The number of keys: as configured, or the distinct keys of a trace.
   virtual double key_count() const = 0;
   /// The current number of records: the initial ones plus inserts.
@@ -157,10 +173,14 @@ class DerivedWorkload : public Workload {
   std::string_view needs_every_request() const override { return base_->needs_every_request(); }
   double expected_until(Time t) const override { return base_->expected_until(t); }
   void skip_to(Time t) override { base_->skip_to(t); }
+  std::vector<RatePeriod> rate_periods(Duration run) const override {
+    return base_->rate_periods(run);
+  }
   std::uint32_t closed_loop_clients() const override { return base_->closed_loop_clients(); }
   Duration think_time(RequestId r) const override { return base_->think_time(r); }
   std::optional<std::uint64_t> last_rank() const override { return base_->last_rank(); }
   const Popularity& popularity() const override { return base_->popularity(); }
+  bool hottest_key_is_newest() const override { return base_->hottest_key_is_newest(); }
   double key_count() const override { return base_->key_count(); }
   std::optional<Key> key(std::uint64_t i) const override { return base_->key(i); }
   std::vector<std::uint64_t> sorted_positions() const override { return base_->sorted_positions(); }

@@ -96,6 +96,14 @@ std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
   return found;
 }
 
+std::vector<RatePeriod> LoadCurve::periods() const {
+  std::vector<RatePeriod> all;
+  for (std::size_t i = 0; i < rates_.size() && bin_start(i) < end_; ++i) {
+    all.push_back({bin_start(i), bin_start(i + 1), rates_[i]});
+  }
+  return all;
+}
+
 Problem overload_problem(const Overload& o, const OverloadedCluster& c) {
   const double capacity = kSuggestedUtilization * c.carried_per_s;
   const std::string peak =
@@ -136,6 +144,35 @@ PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
     }
   }
   return all;
+}
+
+std::vector<RatePeriod> offered_rates(const Workload& workload, Duration run) {
+  std::vector<RatePeriod> periods = workload.rate_periods(run);
+  if (periods.empty()) periods = LoadCurve{workload, run}.periods();
+  return periods;
+}
+
+SaturatingPeak worst_saturating_peak(const Scenario& e, const std::vector<RatePeriod>& rates,
+                                     double max_throughput) {
+  const std::vector<CoreCapacity> changes = core_capacity_steps(e);
+  std::size_t change = 0;
+  SaturatingPeak worst;
+  SaturatingPeak current;
+  for (const RatePeriod& period : rates) {
+    while (change + 1 < changes.size() && changes[change + 1].from <= period.from) ++change;
+    // An overload that comes from removing nodes is not a rate peak.
+    const double capacity =
+        max_throughput * std::max(1.0, changes[change].servers / changes[0].servers);
+    if (current.wait_s <= 0) current = {.from = period.from};
+    current.to = period.to;
+    current.wait_s += (period.per_s / capacity - 1) * seconds(period.to - period.from);
+    if (period.per_s > current.peak_per_s) {
+      current.peak_per_s = period.per_s;
+      current.max_throughput = capacity;
+    }
+    if (current.wait_s > worst.wait_s) worst = current;
+  }
+  return worst;
 }
 
 }  // namespace shardsim

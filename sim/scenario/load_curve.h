@@ -4,13 +4,13 @@
 #include <optional>
 #include <vector>
 
+#include "sim/cluster/workload.h"
 #include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
 
 class Scenario;
-class Workload;
 
 /// A period in which the request rate exceeds the cluster's max throughput.
 struct Overload {
@@ -29,6 +29,8 @@ class LoadCurve {
   double rate_at(Time t) const { return rates_[bin_of(t)]; }
   /// The next period, from `t` on, in which the request rate exceeds `per_s`. O(bins).
   std::optional<Overload> next_above(double per_s, Time t) const;
+  /// All bins, in order.
+  std::vector<RatePeriod> periods() const;
 
  private:
   std::size_t bin_of(Time t) const;
@@ -62,6 +64,23 @@ struct PredictedOverload {
 /// after membership changes and resizes it is assumed to scale with the total number of cores.
 PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
                                    double carried_per_s);
+
+/// The workload's request rate over a run, including bursts and the peaks of a trace.
+std::vector<RatePeriod> offered_rates(const Workload& workload, Duration run);
+
+/// A rate peak that builds up a backlog at the most loaded node.
+struct SaturatingPeak {
+  Time from{};  ///< when the backlog begins to grow
+  Time to{};    ///< when the backlog is largest
+  double peak_per_s{};
+  double max_throughput{};  ///< at the time of the highest rate
+  double wait_s{};          ///< the longest queueing delay, if no request were dropped
+};
+/// The peak with the longest queueing delay, by a fluid model: the backlog grows by the rate above
+/// the max throughput, and drains by the rate below it. `max_throughput` is that of the initial
+/// cluster, and grows with added cores as in predict_overload(). `wait_s` is 0 without such a peak.
+SaturatingPeak worst_saturating_peak(const Scenario& e, const std::vector<RatePeriod>& rates,
+                                     double max_throughput);
 
 // Compatibility aliases.
 using ForeseenOverload = PredictedOverload;

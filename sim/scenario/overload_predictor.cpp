@@ -41,6 +41,11 @@ double NodeWork::max_over_mean() const {
   return mean > 0 ? max_busy_ns() / mean : 1;
 }
 
+double NodeWork::max_throughput_of(std::size_t node) const {
+  const bool works = node < busy_ns_.size() && busy_ns_[node] > 0;
+  return works ? requests_ * 1e9 / busy_ns_[node] : std::numeric_limits<double>::infinity();
+}
+
 double NodeWork::max_throughput() const {
   if (!(max_busy_ns() > 0)) return std::numeric_limits<double>::infinity();
   return 1e9 * requests_ / max_busy_ns();

@@ -28,6 +28,8 @@ class NodeWork {
   /// Max throughput: the request rate that saturates the most loaded node. Infinite without
   /// samples.
   double max_throughput() const;
+  /// The request rate that saturates this node. Infinite if it has no samples or no work.
+  double max_throughput_of(std::size_t node) const;
 
   // Compatibility aliases.
   void begin_anew() { reset(); }

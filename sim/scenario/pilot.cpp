@@ -86,6 +86,8 @@ struct PilotSnapshot {
   NodeWork::Busy servers{};
   NodeWork::Busy disks{};
   NodeWork::Busy interfaces{};
+  NodeWork::Busy consumers{};
+  double jobs{};  ///< jobs started on all nodes
 };
 
 NodeWork work_between(const NodeWork::Busy& before, const NodeWork::Busy& after, double requests) {
@@ -123,7 +125,7 @@ class PilotRun {
     clients_.start(end);
     // Each step doubles the simulated time, so the cost of the first requests, with cold caches and
     // no adaptation, has little weight in the result.
-    std::vector<PilotSnapshot> snapshots{PilotSnapshot{}};
+    std::vector<PilotSnapshot> snapshots{PilotSnapshot{.consumers = consumer_demand()}};
     bool surged = false;
     for (Duration length{1000};; length *= 2) {
       const Time until = std::min(end, kStart + length);
@@ -179,10 +181,18 @@ class PilotRun {
     return snapshot();
   }
 
+  NodeWork::Busy consumer_demand() const {
+    NodeWork::Busy all;
+    for (const Duration d : system_->consumer_demand())
+      all.push_back(static_cast<double>(d.count()));
+    return all;
+  }
+
   PilotSnapshot snapshot() const {
     PilotSnapshot now{.at = simulation_.now(),
                       .requests = log_.sent,
-                      .events = static_cast<double>(simulation_.events())};
+                      .events = static_cast<double>(simulation_.events()),
+                      .consumers = consumer_demand()};
     const double bits_per_ns = scenario_.cluster.network.bandwidth.bits_per_second * 1e-9;
     const StorageShared* storage = cluster_.storage();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
@@ -190,6 +200,7 @@ class PilotRun {
       const NodeCounters counters = node.counters();
       const double servers = node.setup().servers / (real_capacity_ ? 1.0 : kPilotOverprovisioning);
       now.servers.push_back(static_cast<double>(counters.busy_ns) / servers);
+      now.jobs += static_cast<double>(counters.jobs);
       if (storage != nullptr && i < storage->disk_busy.size()) {
         now.disks.push_back(static_cast<double>(storage->disk_busy[i].count()) /
                             scenario_.cluster.node.storage.places);
@@ -209,6 +220,13 @@ class PilotRun {
     t.servers = work_between(a.servers, b.servers, requests);
     t.disks = work_between(a.disks, b.disks, requests);
     t.interfaces = work_between(a.interfaces, b.interfaces, requests);
+    if (!b.consumers.empty() && a.consumers.size() == b.consumers.size()) {
+      t.consumers = work_between(a.consumers, b.consumers, requests);
+    }
+    const double jobs_per_node = std::max(1.0, b.jobs - a.jobs) / scenario_.cluster.nodes;
+    const double seconds_per_job = t.servers.mean_ns() * 1e-9 * requests / jobs_per_node;
+    t.full_queue_s = scenario_.cluster.node.queue * seconds_per_job;
+    t.load_aware_routing = system_->watches_nodes();
     t.rate = requests / seconds(b.at - a.at);
     if (workload_.closed_loop_clients() == 0) {
       t.rate = workload_.expected_until(kStart + scenario_.duration) / seconds(scenario_.duration);

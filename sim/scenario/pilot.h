@@ -32,6 +32,11 @@ struct Pilot {
   std::vector<double> too_late{};
   double build_s{};       ///< host CPU seconds to build the cluster
   double each_event_s{};  ///< host CPU seconds per simulated event
+  /// CPU time per request of each log consumer. Not part of max_throughput(), since requests do not
+  /// wait for consumers.
+  NodeWork consumers{};
+  double full_queue_s{};      ///< time that an average node needs to work off a full queue
+  bool load_aware_routing{};  ///< whether replica selection avoids loaded nodes
 
   /// Max throughput: the request rate that saturates the first CPU, disk or network interface.
   /// Infinite without measurements.

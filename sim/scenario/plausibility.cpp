@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <iterator>
 
 #include "sim/config/readable.h"
+#include "sim/scenario/load_checks.h"
 #include "sim/scenario/run.h"
 
 namespace shardsim {
@@ -14,10 +16,6 @@ namespace shardsim {
 namespace {
 
 constexpr double kLongRunSeconds = 60;
-// Above this load imbalance (max/mean), adding nodes helps little.
-constexpr double kImbalanceThreshold = 1.5;
-
-std::string percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
 
 /// The input of every check below: the scenario and its estimated load.
 struct PlausibilityInput {
@@ -25,14 +23,6 @@ struct PlausibilityInput {
   const Workload& workload;
   const RunEstimate& run;
   const Pilot& pilot;
-  /// The hottest key's share of the requests; 0 if unknown.
-  double hottest_key_share() const {
-    const auto& groups = workload.popularity().groups;
-    return groups.empty() ? 0 : groups.front().share_each;
-  }
-  double hottest_key_replicas() const {
-    return std::min<double>(e.store().copies_of_key(hottest_key_share()), e.cluster.nodes);
-  }
 };
 
 Problem note(std::string setting, std::string what, std::string instead = {}) {
@@ -42,8 +32,7 @@ Problem warning(std::string setting, std::string what, std::string instead = {})
   return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
 }
 
-// Each check below appends its findings to `found`. Load checks are skipped for closed-loop
-// clients, whose request rate is not known in advance.
+// Each check below appends its findings to `found`.
 
 void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Scenario& e = p.e;
@@ -75,59 +64,8 @@ void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& fou
   }
 }
 
-/// Warns if the CPU, disk or network interface of the most loaded node is saturated, or if the
-/// cluster is nearly idle.
-void check_node_utilization(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const Pilot& t = p.pilot;
-  if (p.workload.closed_loop_clients() > 0 || !std::isfinite(t.max_throughput())) return;
-  // The trace may be shorter than the run. Nodes are only busy while it has requests.
-  const auto length = p.workload.length();
-  const double playing = length ? std::min(1.0, seconds(*length) / seconds(p.e.duration)) : 1;
-  const double rate = t.rate / playing;
-  const std::string pace = p.workload.pace().first;
-  const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
-  if (busy(t.disks) >= 1) {
-    found.push_back(warning(
-        "/cluster/node/memory",
-        fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
-                    percent(busy(t.disks))),
-        "more memory, or more /cluster/nodes"));
-  }
-  if (busy(t.interfaces) >= 1) {
-    found.push_back(warning(
-        "/cluster/network/bandwidth",
-        fmt::format("the most loaded network interface is saturated: it would need {} utilization",
-                    percent(busy(t.interfaces))),
-        "more bandwidth"));
-  }
-  const double mean = rate * t.servers.mean_ns() * 1e-9;
-  const double peak = busy(t.servers);
-  if (mean >= 1) {
-    found.push_back(
-        warning(pace,
-                fmt::format("the cluster is overloaded: nodes would need {} CPU utilization on "
-                            "average, so queues grow until they are full",
-                            percent(mean)),
-                "a lower request rate, or more /cluster/nodes"));
-  } else if (peak >= 1) {
-    const bool due_to_hot_key =
-        p.hottest_key_share() * p.e.cluster.nodes > kImbalanceThreshold * p.hottest_key_replicas();
-    const std::string why = due_to_hot_key
-                                ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
-                                              100 * p.hottest_key_share())
-                                : std::string{};
-    found.push_back(warning(due_to_hot_key ? "/workload/keys" : pace,
-                            fmt::format("the most loaded node would need {} CPU utilization, "
-                                        "against a mean of {}{}: its queue grows until it is full",
-                                        percent(peak), percent(mean), why),
-                            "a lower request rate, or better load balance"));
-  } else if (peak < 0.01) {
-    found.push_back(warning(pace,
-                            fmt::format("CPU utilization is at most {:.2g}%: there is no queueing, "
-                                        "so the results say little about behavior under load",
-                                        100 * peak),
-                            "a higher request rate"));
-  }
+void check_load(const PlausibilityInput& p, std::vector<Problem>& found) {
+  std::ranges::move(load_warnings(p.e, p.workload, p.pilot), std::back_inserter(found));
 }
 
 /// Warns of operations that exceed the client timeout even without queueing.
@@ -209,19 +147,8 @@ void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
                                       : "")));
 }
 
-/// Notes that placement alone can't balance the load: with more than (replicas / key share) nodes,
-/// one replica of the hottest key already exceeds the mean load per node.
 void check_skew(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const double share = p.hottest_key_share();
-  const double replicas = p.hottest_key_replicas();
-  const double imbalance = p.pilot.servers.max_over_mean();
-  if (p.e.cluster.nodes * share <= replicas || imbalance < kImbalanceThreshold) return;
-  found.push_back(
-      note("/workload/keys",
-           fmt::format(
-               "the hottest key has {:.3g}% of the requests, and {} nodes have a replica: the most "
-               "loaded node has {:.2g} times the mean load, and placement alone can't balance it",
-               100 * share, replicas, imbalance)));
+  if (auto skew = hot_key_note(p.e, p.workload, p.pilot)) found.push_back(std::move(*skew));
 }
 
 void check_run_cost(const PlausibilityInput& p, std::vector<Problem>& found) {
@@ -281,7 +208,7 @@ void check_files(const PlausibilityInput& p, std::vector<Problem>& found) {
 
 /// Findings are printed in this order.
 constexpr std::array kChecks{
-    check_files,          check_replication_factor, check_length_of_trace, check_node_utilization,
+    check_files,          check_replication_factor, check_length_of_trace, check_load,
     check_client_timeout, check_percentile_samples, check_sampling,        check_skew,
     check_system,         check_run_cost,           check_new_keys,        check_warmup};
 

@@ -19,8 +19,8 @@ std::vector<std::string> too_slow_for_clients(const Scenario& scenario, const Pi
 
 /// The warnings and notes that users should see before they trust a scenario's results, such as
 /// overloaded nodes or too few requests for a percentile. They are based on a pilot run;
-/// plausibility.cpp lists the checks. Throws UsageError if the workload can't be built or the run
-/// needs too much memory.
+/// plausibility.cpp and load_checks.h list the checks. Throws UsageError if the workload can't be
+/// built or the run needs too much memory.
 std::vector<Problem> scenario_warnings(const Scenario& scenario);
 /// Also stores the run's estimated time and memory in `run`.
 std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& run);

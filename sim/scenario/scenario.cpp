@@ -27,6 +27,7 @@ void Scenario::choose_store() {
   store_ = system().make(registries_->placements);
   store_->set_base_folder(base_folder_);
   store_operations_ = system().operations;
+  store_->set_operations(store_operations_);
   workload_->set_key_exponent(system().key_exponent);
   cluster.node.set_database(database_named(system().database));
 }

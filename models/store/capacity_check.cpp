@@ -1,0 +1,131 @@
+#include "models/store/capacity_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "sim/config/readable.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The demand for read units or for write units on one table, in units/s.
+struct UnitDemand {
+  double total{};
+  double hottest_key{};
+};
+
+/// A token bucket of the capacity model, and the demand on it.
+struct UnitLimit {
+  std::string setting;
+  std::string consumer;  ///< what needs the units: "the table"
+  double demand{};       ///< units/s
+  double limit{};        ///< units/s
+  const char* limit_name{};
+  double saved_s{};  ///< the bucket's initial content, in seconds of `limit`
+  std::string instead;
+
+  double seconds_until_throttled() const { return limit * saved_s / (demand - limit); }
+};
+
+/// The demand by table, for reads or for writes.
+std::map<std::size_t, UnitDemand> unit_demand(const MitigationsConfig& config,
+                                              const Workload& workload,
+                                              std::span<const Operation> operations,
+                                              std::span<const CapacityUse> uses, bool reads) {
+  const auto& groups = workload.popularity().groups;
+  const double hot_share =
+      groups.empty() || workload.hottest_key_is_newest() ? 0 : groups.front().share_each;
+  const Treatment spread = config.spreading(hot_share);
+  const double share_per_name = hot_share * (reads ? spread.reads : spread.writes) / spread.names;
+  const std::vector<double> shares = workload.operation_shares();
+  std::map<std::size_t, UnitDemand> tables;
+  for (std::size_t op = 0; op < uses.size(); ++op) {
+    const CapacityUse& use = uses[op];
+    const Access access = operations[op].access;
+    const bool charged = reads ? access != Access::write
+                               : access == Access::write || access == Access::read_and_write;
+    if (!charged || use.size.count == 0) continue;
+    // The hit rate of a cache is not known in advance.
+    if (access == Access::read && config.routers_answer_reads()) continue;
+    const double units = reads ? Capacity::read_units(use.size, config.capacity().consistent_reads)
+                               : Capacity::write_units(use.size);
+    const double per_s = workload.mean_rate().per_second * shares[op] * use.accesses * units;
+    UnitDemand& table = tables[reads ? use.read_table : use.write_table];
+    table.total += per_s;
+    if (use.by_workload_key) table.hottest_key += per_s * share_per_name;
+  }
+  return tables;
+}
+
+/// The limits that a table's demand for read units or write units is subject to.
+std::vector<UnitLimit> unit_limits(const MitigationsConfig& config, const UnitDemand& demand,
+                                   bool reads) {
+  const CapacityConfig& c = config.capacity();
+  const char* const kind = reads ? "read" : "write";
+  const double quota = (reads ? c.read_units : c.write_units).per_second;
+  const double hardware = (reads ? c.partition_read_units : c.partition_write_units).per_second;
+  const std::string quota_setting = fmt::format("/store/capacity/{}_units", kind);
+  const std::string hardware_setting = fmt::format("/store/capacity/partition_{}_units", kind);
+  const double partition = demand.hottest_key + (demand.total - demand.hottest_key) / c.partitions;
+  // The bucket of the hardware limit holds one second of units.
+  std::vector<UnitLimit> all{
+      {quota_setting, "the table", demand.total, quota, "its provisioned", seconds(c.saved),
+       fmt::format("more than {}/s, or a lower request rate", readable_count(demand.total))},
+      {hardware_setting, "the hottest key", demand.hottest_key, hardware, "a partition's limit of",
+       1,
+       reads ? "cache or replicate the key (/store/mitigations); more partitions do not help"
+             : "salt the key; more partitions do not help"}};
+  if (demand.hottest_key <= hardware && !config.has(mitigation::split_for_heat)) {
+    all.push_back({hardware_setting, "the most loaded partition", partition, hardware,
+                   "a partition's limit of", 1, "more /store/capacity/partitions"});
+  }
+  if (demand.total <= quota && !config.has(mitigation::adaptive_capacity)) {
+    all.push_back({quota_setting, "the partition with the hottest key", partition,
+                   quota / c.partitions, "its share of", seconds(c.saved),
+                   fmt::format("more than {}/s, or adaptive_capacity (/store/mitigations)",
+                               readable_count(partition * c.partitions))});
+  }
+  return all;
+}
+
+}  // namespace
+
+std::vector<Problem> capacity_warnings(const MitigationsConfig& config, const Workload& workload,
+                                       std::span<const Operation> operations,
+                                       std::span<const CapacityUse> uses, Duration duration) {
+  std::vector<Problem> found;
+  if (!config.limits_capacity()) return found;
+  const double run_s = seconds(std::min(duration, workload.length().value_or(duration)));
+  for (const bool reads : {true, false}) {
+    std::optional<UnitLimit> first;  // the limit that throttles first
+    for (const auto& [table, demand] : unit_demand(config, workload, operations, uses, reads)) {
+      for (const UnitLimit& l : unit_limits(config, demand, reads)) {
+        // The margin keeps rounding errors from flagging a demand that equals its limit.
+        if (l.demand <= l.limit * (1 + 1e-9)) continue;
+        if (!first || l.seconds_until_throttled() < first->seconds_until_throttled()) first = l;
+      }
+    }
+    if (!first) continue;
+    const double after_s = first->seconds_until_throttled();
+    const bool throttled = after_s < run_s;
+    const std::string when =
+        after_s > 0 ? "after about " + readable_seconds(after_s) : std::string{"from the start"};
+    found.push_back(
+        {throttled ? Problem::Kind::warning : Problem::Kind::note, first->setting,
+         fmt::format("{} needs {} {} units/s, more than {} {}/s: {} {}", first->consumer,
+                     readable_count(first->demand), reads ? "read" : "write", first->limit_name,
+                     readable_count(first->limit),
+                     throttled ? "requests are throttled"
+                               : "burst capacity lasts for this run, but would run out",
+                     when),
+         first->instead});
+  }
+  return found;
+}
+
+}  // namespace shardsim

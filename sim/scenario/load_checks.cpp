@@ -1,0 +1,261 @@
+#include "sim/scenario/load_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <string>
+
+#include "sim/config/readable.h"
+#include "sim/scenario/load_curve.h"
+#include "sim/scenario/scenario.h"
+
+namespace shardsim {
+
+namespace {
+
+// Above this load imbalance (max/mean), adding nodes helps little.
+constexpr double kImbalanceThreshold = 1.5;
+
+std::string percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
+
+Problem load_warning(std::string setting, std::string what, std::string instead) {
+  return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
+}
+
+struct LoadCheckInput {
+  const Scenario& e;
+  const Workload& workload;
+  const Pilot& pilot;
+  /// The mean request rate while there are requests; a trace may be shorter than the run.
+  double rate() const {
+    const auto length = workload.length();
+    return pilot.rate / (length ? std::min(1.0, seconds(*length) / seconds(e.duration)) : 1);
+  }
+  /// The hottest key's share of the requests; 0 if unknown.
+  double hottest_key_share() const {
+    const auto& groups = workload.popularity().groups;
+    return groups.empty() ? 0 : groups.front().share_each;
+  }
+  double hottest_key_replicas() const {
+    return std::min<double>(e.store().copies_of_key(hottest_key_share()), e.cluster.nodes);
+  }
+};
+
+/// Warns if the CPU, disk or network interface of the most loaded node is saturated, or if the
+/// cluster is nearly idle.
+void check_node_utilization(const LoadCheckInput& p, std::vector<Problem>& found) {
+  const Pilot& t = p.pilot;
+  const double rate = p.rate();
+  const std::string pace = p.workload.pace().first;
+  const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
+  if (busy(t.disks) >= 1) {
+    found.push_back(load_warning(
+        "/cluster/node/memory",
+        fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
+                    percent(busy(t.disks))),
+        "more memory, or more /cluster/nodes"));
+  }
+  if (busy(t.interfaces) >= 1) {
+    found.push_back(load_warning(
+        "/cluster/network/bandwidth",
+        fmt::format("the most loaded network interface is saturated: it would need {} utilization",
+                    percent(busy(t.interfaces))),
+        "more bandwidth"));
+  }
+  const double mean = rate * t.servers.mean_ns() * 1e-9;
+  const double peak = busy(t.servers);
+  if (mean >= 1) {
+    found.push_back(load_warning(
+        pace,
+        fmt::format("the cluster is overloaded: nodes would need {} CPU utilization on "
+                    "average, so queues grow until they are full",
+                    percent(mean)),
+        "a lower request rate, or more /cluster/nodes"));
+  } else if (peak >= 1) {
+    const bool due_to_hot_key =
+        p.hottest_key_share() * p.e.cluster.nodes > kImbalanceThreshold * p.hottest_key_replicas();
+    const std::string why = due_to_hot_key
+                                ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
+                                              100 * p.hottest_key_share())
+                                : std::string{};
+    found.push_back(
+        load_warning(due_to_hot_key ? "/workload/keys" : pace,
+                     fmt::format("the most loaded node would need {} CPU utilization, "
+                                 "against a mean of {}{}: its queue grows until it is full",
+                                 percent(peak), percent(mean), why),
+                     "a lower request rate, or better load balance"));
+  } else if (peak < 0.01) {
+    found.push_back(
+        load_warning(pace,
+                     fmt::format("CPU utilization is at most {:.2g}%: there is no queueing, "
+                                 "so the results say little about behavior under load",
+                                 100 * peak),
+                     "a higher request rate"));
+  }
+}
+
+/// The longest queueing delay at a node's CPU before the node rejects or sheds requests.
+double max_cpu_wait_s(const LoadCheckInput& p) {
+  const QueueConfig& queue = p.e.cluster.node.discipline;
+  return queue.shedding == Shedding::codel ? std::min(p.pilot.full_queue_s, seconds(queue.interval))
+                                           : p.pilot.full_queue_s;
+}
+
+/// Warns of a rate peak whose backlog exceeds a node's queue or the client timeout.
+void check_rate_peaks(const LoadCheckInput& p, const std::vector<RatePeriod>& rates,
+                      std::vector<Problem>& found) {
+  const Pilot& t = p.pilot;
+  if (p.rate() >= t.max_throughput()) return;  // check_node_utilization() has warned
+  const double timeout_s = seconds(p.e.clients.timeout);
+  struct Resource {
+    const char* name;
+    double max_throughput;
+    double max_wait_s;
+  };
+  // Load-aware routing can at best spread a peak evenly over the nodes.
+  const double rebalanced = t.load_aware_routing ? t.servers.max_over_mean() : 1;
+  for (const Resource& r :
+       {Resource{"CPU", t.servers.max_throughput() * rebalanced, max_cpu_wait_s(p)},
+        Resource{"disk", t.disks.max_throughput(), timeout_s},
+        Resource{"network interface", t.interfaces.max_throughput(), timeout_s}}) {
+    if (!std::isfinite(r.max_throughput)) continue;
+    const SaturatingPeak peak = worst_saturating_peak(p.e, rates, r.max_throughput);
+    if (peak.wait_s <= std::min(r.max_wait_s, timeout_s)) continue;
+    found.push_back(load_warning(
+        p.workload.pace().first,
+        fmt::format("the rate peaks at {}/s, but the {} of the most loaded node saturates at {}/s: "
+                    "from {} into the run its queue grows for {}, and requests {}",
+                    readable_count(peak.peak_per_s), r.name, readable_count(peak.max_throughput),
+                    readable_seconds(seconds(peak.from - kStart)),
+                    readable_seconds(seconds(peak.to - peak.from)),
+                    r.max_wait_s < timeout_s ? "are rejected" : "time out"),
+        "a lower or shorter peak, or more /cluster/nodes"));
+    return;
+  }
+}
+
+/// The mean request rate from `from` to `to`; 0 if `rates` cover none of that time.
+double mean_rate_between(const std::vector<RatePeriod>& rates, Time from, Time to) {
+  double requests = 0;
+  double covered_s = 0;
+  for (const RatePeriod& period : rates) {
+    const double overlap_s = seconds(std::min(period.to, to) - std::max(period.from, from));
+    if (overlap_s <= 0) continue;
+    requests += period.per_s * overlap_s;
+    covered_s += overlap_s;
+  }
+  return covered_s > 0 ? requests / covered_s : 0;
+}
+
+/// When the slowdown of `node` by `slow` ends: by its duration, a later event, or the run's end.
+Time end_of_slowdown(const Scenario& e, const EventConfig& slow, std::uint32_t node) {
+  Duration end = slow.lasting ? std::min(e.duration, slow.at + *slow.lasting) : e.duration;
+  for (const EventConfig& later : e.events) {
+    if (later.at >= slow.at && std::ranges::count(later.restore, node) > 0) {
+      end = std::min(end, later.at);
+    }
+  }
+  return kStart + end;
+}
+
+/// The mechanism by which requests can avoid a slow node; null if there is none.
+const char* slow_node_bypass(const LoadCheckInput& p) {
+  if (p.e.store().replicas() < 2 || p.e.cluster.nodes < 2) return nullptr;
+  if (p.pilot.load_aware_routing) return "load-aware replica choice";
+  if (!p.e.clients.hedge.on) return nullptr;
+  const std::vector<double> shares = p.workload.operation_shares();
+  for (std::size_t op = 0; op < shares.size(); ++op) {
+    const Access access = p.e.system().operations[op].access;
+    if (shares[op] > 0 && (access == Access::read || access == Access::scan)) return "hedged reads";
+  }
+  return nullptr;
+}
+
+/// Reports each `slow` event that saturates a node, naming the most loaded of its nodes. Nodes that
+/// join during the run are not in the pilot run, and are skipped.
+void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& rates,
+                      std::vector<Problem>& found) {
+  for (std::size_t i = 0; i < p.e.events.size(); ++i) {
+    const EventConfig& event = p.e.events[i];
+    const double factor = event.factor.value_or(1);
+    double utilization = 0;  // without the slowdown
+    std::uint32_t most_loaded = 0;
+    for (const std::uint32_t node : event.slow) {
+      const double rate =
+          mean_rate_between(rates, kStart + event.at, end_of_slowdown(p.e, event, node));
+      const double own = rate / std::min(p.pilot.servers.max_throughput_of(node),
+                                         p.pilot.disks.max_throughput_of(node));
+      if (own <= utilization) continue;
+      utilization = own;
+      most_loaded = node;
+    }
+    // A node that is saturated anyway is reported by the other checks.
+    if (utilization >= 1 || utilization * factor < 1) continue;
+    const std::string setting = fmt::format("/events/{}/factor", i);
+    const std::string what =
+        fmt::format("node {} is at {} utilization and would need {} when {:g} times slower",
+                    most_loaded, percent(utilization), percent(utilization * factor), factor);
+    if (const char* bypass = slow_node_bypass(p)) {
+      found.push_back({Problem::Kind::note, setting,
+                       fmt::format("{}, but requests may avoid it by {}", what, bypass)});
+      continue;
+    }
+    const bool replicated = p.e.store().replicas() > 1;
+    found.push_back(
+        load_warning(setting, what + ": its queue grows while it is slow",
+                     fmt::format("a factor below {:.3g} or a lower request rate{}", 1 / utilization,
+                                 replicated ? "; hedged reads (/clients/hedge) or a load-aware "
+                                              "/store/replication/replica_choice may avoid the node"
+                                            : "")));
+  }
+}
+
+/// Warns if the most loaded log consumer can't keep up with its partition.
+void check_consumers(const LoadCheckInput& p, std::vector<Problem>& found) {
+  const NodeWork& consumers = p.pilot.consumers;
+  const double utilization = p.rate() / consumers.max_throughput();
+  if (utilization < 1) return;
+  const double mean = utilization / consumers.max_over_mean();
+  const bool skewed = mean < 1 && consumers.max_over_mean() > kImbalanceThreshold;
+  found.push_back(load_warning(
+      skewed ? "/workload/keys" : p.workload.pace().first,
+      fmt::format("the most loaded log consumer needs {} of its one core, against a mean of {}: "
+                  "its lag keeps growing, although no request fails for it",
+                  percent(utilization), percent(mean)),
+      fmt::format("a rate below {}/s, or {} (/{})", readable_count(consumers.max_throughput()),
+                  skewed ? "a partition key that spreads hot keys" : "more partitions",
+                  p.e.system().name)));
+}
+
+}  // namespace
+
+std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& workload,
+                                   const Pilot& pilot) {
+  std::vector<Problem> found;
+  if (workload.closed_loop_clients() > 0 || !std::isfinite(pilot.max_throughput())) return found;
+  const LoadCheckInput input{scenario, workload, pilot};
+  const std::vector<RatePeriod> rates = offered_rates(workload, scenario.duration);
+  check_node_utilization(input, found);
+  check_rate_peaks(input, rates, found);
+  check_slow_nodes(input, rates, found);
+  check_consumers(input, found);
+  return found;
+}
+
+std::optional<Problem> hot_key_note(const Scenario& scenario, const Workload& workload,
+                                    const Pilot& pilot) {
+  const LoadCheckInput p{scenario, workload, pilot};
+  const double share = p.hottest_key_share();
+  const double replicas = p.hottest_key_replicas();
+  const double imbalance = pilot.servers.max_over_mean();
+  if (scenario.cluster.nodes * share <= replicas || imbalance < kImbalanceThreshold) return {};
+  return Problem{
+      Problem::Kind::note, "/workload/keys",
+      fmt::format(
+          "the hottest key has {:.3g}% of the requests, and {} nodes have a replica: the most "
+          "loaded node has {:.2g} times the mean load, and placement alone can't balance it",
+          100 * share, replicas, imbalance)};
+}
+
+}  // namespace shardsim
