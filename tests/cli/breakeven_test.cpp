@@ -1,16 +1,16 @@
-// Goal: `breakeven` finds the value from which another strategy is the best, where a closed form
-// has it.
+// Goal: `breakeven` finds crossovers that are known in closed form.
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "sim/tools/output/metric_labels.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
 namespace {
 
-TEST(Breakeven, OfLocalAndGlobalIndexesIsWhereTheirJobsAreAsMany) {
+TEST(Breakeven, LocalAndGlobalIndexesCrossAtEqualNodeRequests) {
   const InFreshFolder folder{"breakeven"};
   std::ofstream{"c.json"} << R"({ "system": "video", "duration": "3s", "cluster": { "nodes": 25 },
     "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -25,20 +25,20 @@ TEST(Breakeven, OfLocalAndGlobalIndexesIsWhereTheirJobsAreAsMany) {
   ASSERT_EQ(turns.size(), 1u) << said.out;
   EXPECT_EQ(turns[0]["before"], "local");
   EXPECT_EQ(turns[0]["after"], "global");
-  // q lists an upload are 25 q + 1 jobs where all of 25 partitions are asked, q + 1 + 10 where an
-  // index has each of 10 tags. Equal where q = 10 / 24. Of 36,000 requests the share of lists is
-  // known to 0.003 (one standard deviation), which moves q by 0.007.
+  // With q tag queries per upload, a local index costs 25 q + 1 node requests (scatter-gather), and
+  // a global one q + 1 + 10 (10 tags). They are equal at q = 10 / 24. With 36,000 requests the
+  // share of queries has a standard deviation of 0.003, which moves q by 0.007.
   const double q = 10.0 / 24;
   EXPECT_NEAR(turns[0]["at"].get<double>(), q, 5 * 0.007);
   EXPECT_LT(turns[0]["low"], turns[0]["at"]);
   EXPECT_GT(turns[0]["high"], turns[0]["at"]);
 }
 
-TEST(Breakeven, TakesTheHighestAvailabilityForTheBestAndWholeNumbersForCopies) {
+TEST(Breakeven, PrefersHigherAvailabilityAndKeepsQuorumsIntegral) {
   const InFreshFolder folder{"breakeven_availability"};
-  // A zone with 4 of 12 nodes is out. If copies are spread over zones, each key has lost one of
+  // A zone with 4 of 12 nodes is out. If replicas are spread over zones, each key has lost one of
   // three: reads of all three fail, and others don't. Spread over nodes, 4 of 220 choices have lost
-  // all copies, 52 have lost two or more, and 164 have lost any.
+  // all replicas, 52 have lost two or more, and 164 have lost any.
   std::ofstream{"c.json"} << R"({ "duration": "2s",
     "cluster": { "nodes": 12, "failure_detection": "10ms" },
     "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "get": 1 },
@@ -59,11 +59,13 @@ TEST(Breakeven, TakesTheHighestAvailabilityForTheBestAndWholeNumbersForCopies) {
   EXPECT_EQ(turns[0]["before"], "zone");
   EXPECT_EQ(turns[0]["after"], "node");
   for (const char* value : {"low", "at", "high"}) EXPECT_EQ(turns[0][value], 2) << value;
-  const std::string answer = say(asked).out;
-  EXPECT_NE(answer.find("zone has the highest availability"), std::string::npos) << answer;
+  json.back() = "--quiet";
+  EXPECT_EQ(say(json).out, "Crossover at read_quorum 2: zone has the highest " +
+                               metric_label("/metrics/replication/availability") +
+                               " up to there, node above\n");
 }
 
-TEST(Breakeven, OverTwoSettingsIsAMapOfTheBest) {
+TEST(Breakeven, TwoSettingsGiveAMapOfTheBestDesign) {
   const InFreshFolder folder{"breakeven_map"};
   // A read from a quorum saves the work of the third replica, whatever else a request costs.
   std::ofstream{"c.json"} << R"({ "duration": "300ms", "cluster": { "nodes": 10 },
@@ -87,10 +89,12 @@ TEST(Breakeven, OverTwoSettingsIsAMapOfTheBest) {
   ASSERT_EQ(found["rows"].size(), 5u);
   EXPECT_EQ(found["rows"][4]["second_at"], 0.9);
   EXPECT_EQ(found["rows"][0]["values"][4]["at"], 9);
+  json.back() = "--format=csv";
+  EXPECT_TRUE(say(json).out.starts_with("\"get, by nodes\",5,6,7,8,9,turns at\n0.8,quorum"));
 }
 
-// Searches compute the metric `chance` only where somebody asks for it, since it takes long.
-TEST(Breakeven, KnowsHowUnevenAnIdealHashIs) {
+// Searches compute the metric `chance` only on request, because it is expensive.
+TEST(Breakeven, ComputesTheRandomHashBaselineOnRequest) {
   const InFreshFolder folder{"breakeven_chance"};
   std::ofstream{"c.json"} << R"({ "duration": "100ms", "workload": { "keys": {
       "distribution": "uniform" } },
@@ -105,20 +109,20 @@ TEST(Breakeven, KnowsHowUnevenAnIdealHashIs) {
   }
 }
 
-TEST(Breakeven, SaysWhatIsWrongWithItsRange) {
+TEST(Breakeven, RejectsInvalidRangesAndSingleDesigns) {
   const InFreshFolder folder{"bad_breakeven"};
   std::ofstream{"one.json"} << R"({ "duration": "1s" })";
   const auto error = [](const char* over) {
     return say({"breakeven", "one.json", "--over", over}).err;
   };
   EXPECT_EQ(error("cluster.nodes"),
-            "shardsim: error: --over: \"cluster.nodes\" names no setting and two values; as in "
+            "shardsim: error: --over: \"cluster.nodes\" must be a setting and a range, such as "
             "workload.mix.scan=0.01..0.5 or clients.timeout=5ms..1s\n");
   EXPECT_EQ(error("cluster.nodes=20..10"),
-            "shardsim: error: --over: 20 is not below 10, and there is nothing in between\n");
-  EXPECT_EQ(error("cluster.nodes=10..20"),
-            "shardsim: error: one.json: there is one point, and nothing to compare it with; give "
-            "the config a /sweep of strategies\n");
+            "shardsim: error: --over: the range is empty: 20 is not below 10\n");
+  EXPECT_EQ(
+      error("cluster.nodes=10..20"),
+      "shardsim: error: one.json: there is only one design; add a /sweep to compare several\n");
   EXPECT_EQ(error("cluster.nods=10..20"),
             "shardsim: error: --set: /cluster/nods: there is no such setting; did you mean "
             "\"nodes\"?\n");

@@ -1,9 +1,7 @@
-// Goal: `capacity` finds the load at which an objective no longer holds, or at which nobody has
-// time left, and says how certain that is and what breaks. Method: random configs run at the load
-// that it names and just beyond it; one server with exponential
-// service, M/M/1, whose 99th percentile is ln 100 / (mu - lambda): it stays below t up to lambda =
-// mu - ln 100 / t. It has no time left at lambda = mu. Nodes that all have a copy of each key share
-// its load.
+// Goal: `capacity` finds the load at which the SLO is missed or a resource saturates, with a
+// correct confidence interval and cause. Method: random configs run just below and above the limit.
+// One M/M/1 server has a p99 of ln 100 / (mu - lambda), which stays below t up to lambda = mu - ln
+// 100 / t, and saturates at lambda = mu. Fully replicated nodes share load evenly.
 #include "sim/tools/search/capacity.h"
 
 #include <fmt/format.h>
@@ -19,7 +17,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/capacity_document.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -42,7 +40,7 @@ std::string one_server(const std::string& duration, std::uint64_t seed, const st
 
 const double kTrueRate = 1000 - std::log(100) / 0.02;
 
-TEST(CapacitySlow, HoldsTheTrueRateOfAServerAsOftenAsItSays) {
+TEST(CapacitySlow, IntervalCoversTheTrueMaxThroughputOfOneServer) {
   const CapacityOptions options{
       .objective = read_objective({"ops.get.p99 < 20ms"}, "test", built_in()),
       .seeds = 4,
@@ -51,14 +49,14 @@ TEST(CapacitySlow, HoldsTheTrueRateOfAServerAsOftenAsItSays) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const ConfigFile config =
         config_from_text(one_server("40s", 1000 * seed, ""), "c.json", {}, built_in());
-    const Figure rate = capacities(config, options).points.front().limit;
+    const Estimate rate = capacities(config, options).points.front().limit;
     covered += std::abs(rate.value - kTrueRate) <= rate.within ? 1 : 0;
   }
   // Of 50 events of probability 0.95, at least 38 happen, except once in a million.
   EXPECT_GE(covered, 38u);
 }
 
-TEST(Capacity, ComparesStrategiesAndNamesWhatEndsThem) {
+TEST(Capacity, RanksDesignsAndNamesTheMissedSlo) {
   const InFreshFolder folder{"capacity"};
   std::ofstream{"c.json"} << one_server("10s", 1, R"(, "objective": ["ops.get.p99 < 20ms"],
     "sweep": { "grid": { "/cluster/nodes": [1, 4] } })");
@@ -80,10 +78,13 @@ TEST(Capacity, ComparesStrategiesAndNamesWhatEndsThem) {
 
   const std::string answer =
       say({"capacity", "c.json", "--quiet", "--seeds", "2", "--set", "duration=4s"}).out;
-  EXPECT_TRUE(answer.starts_with("With nodes 4 the cluster carries the most, ")) << answer;
+  // Two seeds may be too few for a significant winner, but the leader is the same.
+  EXPECT_TRUE(answer.starts_with("Details for: nodes 4\n")) << answer;
+  EXPECT_NE(answer.find(" by max throughput within the SLO"), std::string::npos) << answer;
+  EXPECT_NE(answer.find(": nodes 4 ("), std::string::npos) << answer;
 }
 
-TEST(Capacity, FindsTheFewestNodesThatCarryARate) {
+TEST(Capacity, FindsTheFewestNodesForARate) {
   const InFreshFolder folder{"nodes"};
   std::ofstream{"c.json"} << one_server("10s", 1, R"(, "objective": ["ops.get.p99 < 20ms"])");
   const auto nodes = [](const std::string& rate) {
@@ -94,7 +95,7 @@ TEST(Capacity, FindsTheFewestNodesThatCarryARate) {
   EXPECT_EQ(nodes(fmt::format("{:.0f}/s", 0.9 * kTrueRate))["value"], 1);
   const auto of_three_thousand = nodes("3k/s");
   const auto found = of_three_thousand["value"].get<double>();
-  EXPECT_GT(found, 3000 / kTrueRate);  // evenly loaded nodes would be as many as this
+  EXPECT_GT(found, 3000 / kTrueRate);  // the size needed with an even load
   const auto p99 = [](std::uint32_t n) {
     const Spoken said = say({"run", "c.json", "--json", "--set", "workload.arrivals.rate=3k/s",
                              "--set", fmt::format("cluster.nodes={}", n)});
@@ -108,38 +109,37 @@ TEST(Capacity, FindsTheFewestNodesThatCarryARate) {
   EXPECT_LE(p99(2 * n).get<double>(), 20'000);
 }
 
-/// A config of any system, with other keys, nodes and copies each time.
+/// A config with a random system, key space, cluster size and replication factor.
 std::string any_config(std::mt19937_64& draw) {
   const auto one_of = [&draw](const auto&... choices) {
     const std::array<std::string, sizeof...(choices)> all{choices...};
     return all[draw() % all.size()];
   };
-  const std::string copies = one_of("1", "3");
+  const std::string replicas = one_of("1", "3");
   return fmt::format(R"({{ "system": "{}", "seed": {}, "duration": "4s", "warmup": "1s",
     "cluster": {{ "nodes": {}, "node": {{ "servers": {} }} }},
     "store": {{ "replication": {{ "replicas": {}, "read_quorum": 1, "write_quorum": {} }} }},
     "workload": {{ "arrivals": {{ "rate": "2k/s" }},
                    "keys": {{ "count": {}, "distribution": {{ "zipf": {} }} }} }} }})",
                      one_of("kv_store", "orders", "time_series", "video"), draw() % 1'000'000,
-                     one_of("4", "6", "9"), one_of("1", "2"), copies, copies,
+                     one_of("4", "6", "9"), one_of("1", "2"), replicas, replicas,
                      one_of("1000", "50000"), one_of("0.5", "0.99", "1.4"));
 }
 
-/// Whether hardly any request fails in a run and everybody has time left.
+/// Whether a run has an error rate of at most 0.1% and no saturated resource.
 bool holds(const std::string& config, double rate, std::uint32_t nodes) {
   const ConfigFile file = config_from_text(config, "c.json",
                                            {.set = {fmt::format("workload.arrivals.rate={}", rate),
                                                     fmt::format("cluster.nodes={}", nodes)},
                                             .seed = {}},
                                            built_in());
-  const Numbers run = numbers_of(run_scenario(file.scenario(0)).metrics);
-  return run.at("/metrics/requests/latency_us/never_fraction") <= 0.001 &&
-         busiest_part(run).busy < 0.99;
+  const MetricValues run{numbers_of(run_scenario(file.scenario(0)).metrics)};
+  return run[kErrorRate] <= 0.001 && busiest_part(run).busy < 0.99;
 }
 
-// How busy a part is varies between runs of 20,000 requests by some 0.5% as a standard deviation. A
-// twentieth is ten of these.
-TEST(CapacitySlow, HoldsAtItsLimitAndNotBeyondInAnyConfig) {
+// Utilization varies by about 0.5% (one standard deviation) between runs of 20,000 requests, so the
+// 5% margin is ten standard deviations.
+TEST(CapacitySlow, RandomConfigsPassBelowTheLimitAndFailAbove) {
   // Some configs take minutes, so the seed is fixed, as that of properties is.
   const char* const other = std::getenv("RANDOM_SEED");
   const std::uint64_t seed = other != nullptr ? std::stoull(other) : 1;
@@ -160,16 +160,16 @@ TEST(CapacitySlow, HoldsAtItsLimitAndNotBeyondInAnyConfig) {
     if (!found.error.empty()) continue;  // a single key may be too much for any node
     EXPECT_GT(found.nodes, now / 2);
     EXPECT_TRUE(holds(text, 0.95 * 1.5 * rate, found.nodes)) << found.nodes;
-    if (found.breaks_first.empty()) continue;  // there are as many nodes as copies
+    if (found.breaks_first.empty()) continue;  // the size equals the replication factor
     EXPECT_FALSE(holds(text, 1.05 * 1.5 * rate, found.nodes - 1)) << found.nodes;
   }
 }
 
-/// Nodes with one server, of which each has a copy of every key. A get asks one of them, for 1 ms
-/// on average.
-std::string full_copies(std::uint32_t nodes, std::uint32_t quorum, const std::string& more = "") {
+/// Single-core nodes that each hold a replica of every key. A get takes 1 ms on average.
+std::string fully_replicated(std::uint32_t nodes, std::uint32_t quorum,
+                             const std::string& more = "") {
   return fmt::format(R"({{
-    "name": "full_copies", "duration": "40s",
+    "name": "fully_replicated", "duration": "40s",
     "cluster": {{ "nodes": {0}, "node": {{ "servers": 1, "service": {{
         "coordinate": "0s", "get": {{ "exponential": "1ms" }}, "read_kib": "0s" }} }} }},
     "store": {{ "replication": {{ "replicas": {0}, "read_quorum": {1}, "write_quorum": {1},
@@ -179,7 +179,7 @@ std::string full_copies(std::uint32_t nodes, std::uint32_t quorum, const std::st
                      nodes, quorum, more);
 }
 
-nlohmann::json capacity_json(const std::vector<std::string>& more) {
+nlohmann::json run_capacity_json(const std::vector<std::string>& more) {
   std::vector<std::string> arguments{"capacity", "c.json", "--json"};
   arguments.insert(arguments.end(), more.begin(), more.end());
   const Spoken said = say(std::move(arguments));
@@ -189,13 +189,13 @@ nlohmann::json capacity_json(const std::vector<std::string>& more) {
 
 // Under each seed 50,000 gets tell the mean service time to within 0.45% as a standard deviation,
 // and the share of the busiest of three nodes is above a third by as little.
-TEST(Capacity, WithoutAnObjectiveIsWhereANodeHasNoTimeLeft) {
+TEST(Capacity, WithoutAnSloIsTheSaturationPoint) {
   const InFreshFolder folder{"time_left"};
-  std::ofstream{"c.json"} << full_copies(3, 1);
-  const auto found = capacity_json({});
+  std::ofstream{"c.json"} << fully_replicated(3, 1);
+  const auto found = run_capacity_json({});
   const auto& only = found["strategies"][0];
   EXPECT_NEAR(only["rate_per_s"]["value"].get<double>(), 3000, 100);
-  EXPECT_EQ(only["breaks_first"], "the busiest node has no time left");
+  EXPECT_EQ(only["breaks_first"], "the most loaded node is saturated");
   const Spoken run = say({"run", "c.json", "--json", "--set", "workload.arrivals.rate=1500/s"});
   const auto carried = nlohmann::json::parse(run.out)["metrics"]["hotspot"]["carried_per_s"];
   EXPECT_NEAR(carried.get<double>(), 3000, 150) << "run says the same";
@@ -203,34 +203,39 @@ TEST(Capacity, WithoutAnObjectiveIsWhereANodeHasNoTimeLeft) {
   ASSERT_EQ(found["costs"].size(), 1u);
   EXPECT_EQ(found["costs"][0]["setting"], "/cluster/node/service/get");
   EXPECT_NEAR(found["costs"][0]["rate_if_twice"].get<double>(), 0.5, 0.03);
+  EXPECT_NEAR(found["headroom"].get<double>(), 3000 / 600.0 - 1, 0.2);
+  EXPECT_EQ(found["even_load_nodes"], 3);
+  EXPECT_TRUE(found["summary"].back().get<std::string>().starts_with("Max throughput: "));
+  EXPECT_TRUE(found["answer"].get<std::string>().ends_with(" ops/s."));
 }
 
-TEST(CapacitySlow, CountsNodesThatAreDownForGood) {
+TEST(CapacitySlow, SpareNodesServeNoLoad) {
   const InFreshFolder folder{"spare"};
-  std::ofstream{"c.json"} << full_copies(3, 1);
+  std::ofstream{"c.json"} << fully_replicated(3, 1);
   const auto rate = [](const char* spare) {
-    return capacity_json({"--spare", spare})["strategies"][0]["rate_per_s"]["value"].get<double>();
+    return run_capacity_json({"--spare", spare})["strategies"][0]["rate_per_s"]["value"]
+        .get<double>();
   };
   EXPECT_NEAR(rate("1"), 2000, 100);
   EXPECT_NEAR(rate("2"), 1000, 50);
   EXPECT_NEAR(rate("zone"), 2000, 100) << "three nodes in three zones";
   // Gets need two answers, and with two nodes down there is one.
-  std::ofstream{"c.json"} << full_copies(3, 2);
+  std::ofstream{"c.json"} << fully_replicated(3, 2);
   const Spoken none = say({"capacity", "c.json", "-q", "--spare", "2"});
   EXPECT_EQ(none.status, 3);
-  EXPECT_TRUE(none.out.starts_with("Even at ")) << none.out;
+  EXPECT_TRUE(none.out.starts_with("No result: even at ")) << none.out;
   EXPECT_TRUE(
-      none.out.ends_with("/s more than 0.1% of the requests fail, since the copies that "
-                         "answer are down (/store/replication).\n"))
+      none.out.ends_with(" ops/s, the error rate exceeds 0.1%, because too few replicas are "
+                         "up (/store/replication)\n"))
       << none.out;
 }
 
-TEST(CapacitySlow, RecommendsNoFewerNodesThanCopiesAndShowsTheirLoad) {
+TEST(CapacitySlow, SizeIsAtLeastTheReplicationFactorAndHasItsUtilization) {
   const InFreshFolder folder{"sizes"};
   std::ofstream{"c.json"} << R"({ "cluster": { "nodes": 6 },
     "workload": { "arrivals": { "rate": "4k/s" } } })";
   for (const char* rate : {"1k/s", "40k/s"}) {
-    const auto found = capacity_json({"--rate", rate, "--seeds", "3"});
+    const auto found = run_capacity_json({"--rate", rate, "--seeds", "3"});
     const auto& only = found["strategies"][0];
     const auto nodes = only["nodes"]["value"].get<std::uint32_t>();
     EXPECT_GE(nodes, 3u);
@@ -244,9 +249,86 @@ TEST(CapacitySlow, RecommendsNoFewerNodesThanCopiesAndShowsTheirLoad) {
   }
 }
 
-TEST(Capacity, RefusesToSpareWhatIsNotThere) {
+// Three single-core nodes, one of them dead, serve 1,800 gets/s of 1 ms each.
+TEST(Capacity, HeadroomAndMeanCpuLeaveOutDeadNodes) {
+  const ConfigFile config = config_from_text(fully_replicated(3, 1), "c.json", {}, built_in());
+  const CapacityOptions options{.rate = Rate{1800}, .seeds = 2, .spare = {1}, .explain = false};
+  const Capacities found = capacities(config, options);
+  const SustainedLoad& only = found.points[0];
+  EXPECT_NEAR(only.live_utilization, 0.9, 0.03);
+  EXPECT_NEAR(only.mean_utilisation, 0.6, 0.02);
+  EXPECT_NEAR(only.headroom, 1 / 0.9 - 1, 0.04);
+  const std::vector<std::string> lines = capacity_document(config, found, options).summary_lines();
+  ASSERT_EQ(lines.size(), 3u);
+  EXPECT_TRUE(lines[0].ends_with("until the most loaded node saturates (tight)")) << lines[0];
+  EXPECT_EQ(lines[1], "Even load: 3 nodes would do; the imbalance is below 10%");
+  EXPECT_EQ(lines[2], "Fewest nodes for 1.80k ops/s with 1 node down: 3 nodes");
+}
+
+TEST(Capacity, EvenLoadNamesKeySkewOnlyWhereKeysAreSkewed) {
+  const auto even_load = [](const char* distribution) {
+    const ConfigFile config = config_from_text(
+        fmt::format(R"({{ "duration": "1s", "cluster": {{ "nodes": 12, "node": {{ "servers": 1,
+                          "service": {{ "coordinate": "0s", "get": "20ms" }} }} }},
+          "store": {{ "placement": {{ "strategy": "ring", "virtual_nodes": 1 }},
+                      "replication": {{ "replicas": 1, "read_quorum": 1, "write_quorum": 1 }} }},
+          "clients": {{ "timeout": "10s" }},
+          "workload": {{ "arrivals": {{ "rate": "50/s" }}, "mix": {{ "get": 1 }},
+                         "keys": {{ "count": "10k", "distribution": {} }} }} }})",
+                    distribution),
+        "c.json", {}, built_in());
+    const CapacityOptions options{.seeds = 2, .explain = false};
+    const Capacities found = capacities(config, options);
+    const SustainedLoad& only = found.points[0];
+    EXPECT_EQ(only.even_load_nodes, std::ceil(12 / only.imbalance()));
+    return capacity_document(config, found, options).summary_lines().at(1);
+  };
+  const std::string skewed = even_load(R"({"zipf": 1.4})");
+  EXPECT_NE(skewed.find("from key skew (hottest key "), std::string::npos) << skewed;
+  const std::string uniform = even_load(R"("uniform")");
+  EXPECT_TRUE(uniform.ends_with("comes from placement (/store/placement)")) << uniform;
+}
+
+/// The last summary line for the designs "ring" and "jump" with these limits under two seeds.
+std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
+                              std::optional<Rate> rate = {}) {
+  const ConfigFile config = config_from_text(
+      R"({ "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } } })", "c.json", {},
+      built_in());
+  Capacities found;
+  for (std::size_t i = 0; i < limits.size(); ++i) {
+    SustainedLoad& c = found.points.emplace_back();
+    c.values = config.points[i * config.replications].values;
+    c.limits.values = limits[i];
+    c.limit = mean_of(c.limits, kDefaultAlpha);
+    if (rate) c.nodes = static_cast<std::uint32_t>(std::ranges::max(limits[i]));
+  }
+  return capacity_document(config, found, {.rate = rate, .seeds = 2}).summary_lines().back();
+}
+
+TEST(Capacity, RanksByTheRuleOfRun) {
+  EXPECT_EQ(verdict_on_limits({{{100e3, 100e3}, {200e3, 200e3}}}),
+            "Best by max throughput: jump (200k ops/s), 2.00x ring (100k ops/s)");
+  EXPECT_EQ(verdict_on_limits({{{104e3, 104e3}, {100e3, 100e3}}}),
+            "Tie by max throughput, within 10%: ring (104k ops/s); jump (100k ops/s)");
+  const std::string noisy = verdict_on_limits({{{100e3, 200e3}, {130e3, 110e3}}});
+  EXPECT_TRUE(noisy.starts_with("Inconclusive by max throughput with 2 seeds: ring")) << noisy;
+  EXPECT_TRUE(noisy.ends_with("; try --seeds 8")) << noisy;
+}
+
+TEST(Capacity, RanksClusterSizesByTheSameRule) {
+  const std::string begin = "Fewest nodes for 400k ops/s: ";
+  EXPECT_EQ(verdict_on_limits({{{29, 30}, {19, 20}}}, Rate{400e3}),
+            begin + "jump (20 nodes), ahead of ring (30 nodes)");
+  EXPECT_EQ(verdict_on_limits({{{30, 30}, {31, 31}}}, Rate{400e3}),
+            begin + "tie, within 10%: ring (30 nodes); jump (31 nodes)");
+  EXPECT_EQ(verdict_on_limits({{{20, 30}, {24, 22}}}, Rate{400e3}),
+            begin + "inconclusive with 2 seeds: jump (24 nodes); ring (30 nodes); try --seeds 8");
+}
+
+TEST(Capacity, RejectsASpareThatLeavesNoNodes) {
   const InFreshFolder folder{"spare_refused"};
-  std::ofstream{"c.json"} << full_copies(3, 1);
+  std::ofstream{"c.json"} << fully_replicated(3, 1);
   const auto error = [](const char* spare, const char* set = "seed=1") {
     return say({"capacity", "c.json", "--spare", spare, "--set", set}).err;
   };
@@ -254,29 +336,28 @@ TEST(Capacity, RefusesToSpareWhatIsNotThere) {
             "shardsim: error: --spare: 3 nodes can't be down: the cluster has 3 (/cluster/nodes); "
             "at most 2\n");
   EXPECT_EQ(error("none"),
-            "shardsim: error: --spare: \"none\" is neither a number of nodes, at least 1, nor "
-            "zone\n");
+            "shardsim: error: --spare: \"none\" must be a positive number of nodes or \"zone\"\n");
   EXPECT_EQ(error("zone", "cluster.topology.zones=1"),
-            "shardsim: error: --spare: the only zone can't be down; at least 2 "
+            "shardsim: error: --spare: a zone failure needs at least 2 zones with nodes "
             "(/cluster/topology/zones, /cluster/nodes)\n");
 }
 
-TEST(Capacity, SaysWhereNothingMeetsTheObjectiveAndWhereNothingBreaksIt) {
+TEST(Capacity, ReportsAnSloThatIsNeverOrAlwaysMet) {
   const InFreshFolder folder{"no_capacity"};
   std::ofstream{"c.json"} << one_server("3s", 1, "");
   const Spoken nothing =
       say({"capacity", "c.json", "-q", "--seeds", "2", "--objective", "ops.get.p99 < 1us"});
   EXPECT_EQ(nothing.status, 3);
-  EXPECT_TRUE(nothing.out.starts_with("Nothing meets the objective: even at ")) << nothing.out;
-  EXPECT_TRUE(nothing.out.ends_with("/s the p99 latency of get reaches 1.00us.\n")) << nothing.out;
+  EXPECT_TRUE(nothing.out.starts_with("No result: the SLO is missed even at ")) << nothing.out;
+  EXPECT_TRUE(nothing.out.ends_with("/s: the p99 latency of get reaches 1.00us\n")) << nothing.out;
   const Spoken everything =
       say({"capacity", "c.json", "-q", "--seeds", "2", "--objective", "ops.get.offered > 1"});
-  EXPECT_EQ(everything.out, "No load breaks the objective.\n");
+  EXPECT_EQ(everything.out, "No result: every rate tried meets the SLO\n");
   // A latency does not show one second of overload, but it would show an hour.
   const Spoken full = say({"capacity", "c.json", "--json", "--objective", "ops.get.p99 < 9s"});
   const auto found = nlohmann::json::parse(full.out)["strategies"][0];
   EXPECT_LT(found["rate_per_s"]["value"], 1100);
-  EXPECT_TRUE(found["breaks_first"].get<std::string>().starts_with("the busiest node has no time"));
+  EXPECT_TRUE(found["breaks_first"].get<std::string>().starts_with("the most loaded node is sat"));
   EXPECT_EQ(say({"capacity", "c.json", "--objective", "ops.gett.p99 < 9s"}).err,
             "shardsim: error: --objective: no request is a \"gett\"; one of get; did you mean "
             "\"get\"?\n");
@@ -291,21 +372,21 @@ std::string one_node(const char* arrivals, const char* events) {
                      arrivals, events);
 }
 
-// A node that takes twice as long carries half, and one that is away for a moment loses what comes
-// then at any rate.
-TEST(Capacity, IsFoundUnderTheConfigsOwnEvents) {
+// A node that is twice as slow halves max throughput. A short crash fails the same share of
+// requests at any rate, so it does not lower it.
+TEST(Capacity, IncludesTheEventsOfTheConfig) {
   const InFreshFolder folder{"capacity_events"};
-  const auto carried = [](const char* event) {
+  const auto max_throughput = [](const char* event) {
     std::ofstream{"c.json"} << one_node(R"({"rate": "100/s"})", event);
-    const auto found = capacity_json({"--seeds", "2"});
+    const auto found = run_capacity_json({"--seeds", "2"});
     return found["strategies"][0]["rate_per_s"]["value"].get<double>();
   };
-  EXPECT_NEAR(carried(R"({"at": "0s", "slow": [0], "factor": 2, "for": "1h"})"), 500, 25);
-  EXPECT_NEAR(carried(R"({"at": "5s", "crash": [0], "for": "2s"})"), 1000, 100);
+  EXPECT_NEAR(max_throughput(R"({"at": "0s", "slow": [0], "factor": 2, "for": "1h"})"), 500, 25);
+  EXPECT_NEAR(max_throughput(R"({"at": "5s", "crash": [0], "for": "2s"})"), 1000, 100);
 }
 
 // With an event, each run takes the whole day.
-TEST(Capacity, SaysBeforeALongSearchHowLongItTakes) {
+TEST(Capacity, AnnouncesTheEstimatedTimeOfALongSearch) {
   const ConfigFile config = config_from_text(
       R"({ "duration": "24h", "events": [{ "at": "1h", "crash": [0], "for": "1s" }] })", "c.json",
       {}, built_in());
@@ -314,20 +395,21 @@ TEST(Capacity, SaysBeforeALongSearchHowLongItTakes) {
     capacities(config, options);
     FAIL() << "it said nothing";
   } catch (const RunError& said) {
-    EXPECT_TRUE(std::string{said.what()}.starts_with("This takes about ")) << said.what();
+    EXPECT_TRUE(std::string{said.what()}.starts_with("Estimated time: ")) << said.what();
   }
 }
 
-TEST(Capacity, OfClientsThatWaitIsTheRateThatTheClusterCarries) {
+TEST(Capacity, ReplacesClosedLoopClientsWithOpenLoopArrivals) {
   const InFreshFolder folder{"capacity_closed"};
   std::ofstream{"c.json"} << one_node(R"({"process": "closed_loop", "clients": 3})", "");
-  const auto found = capacity_json({"--seeds", "2"});
+  const auto found = run_capacity_json({"--seeds", "2"});
   EXPECT_NEAR(found["strategies"][0]["rate_per_s"]["value"].get<double>(), 1000, 50);
-  EXPECT_NE(say({"capacity", "c.json", "--seeds", "2"}).out.find("requests come at a rate"),
+  EXPECT_TRUE(found["headroom"].is_null()) << "a closed loop has no configured rate";
+  EXPECT_NE(say({"capacity", "c.json", "--seeds", "2"}).out.find("open-loop arrivals replace"),
             std::string::npos);
 }
 
-TEST(Capacity, RefusesWhatHasNoRate) {
+TEST(Capacity, RejectsConfigsWithoutARateAndInvalidOptions) {
   const InFreshFolder folder{"capacity_refused"};
   std::ofstream{"lab.json"} << R"({ "system": "lab" })";
   std::ofstream{"loop.json"} << R"({ "workload": { "arrivals": { "process": "closed_loop" } } })";
@@ -337,13 +419,14 @@ TEST(Capacity, RefusesWhatHasNoRate) {
     EXPECT_EQ(said.status, 2);
     return said.err;
   };
-  EXPECT_EQ(error({"lab.json"}),
-            "shardsim: error: lab.json: a study of the lab has no requests and so no capacity\n");
+  EXPECT_EQ(
+      error({"lab.json"}),
+      "shardsim: error: lab.json: a lab study has no requests, so it has no max throughput\n");
   std::ofstream{"t.csv"} << "time,key\n0,a\n1,b\n";
   std::ofstream{"trace.json"} << R"({ "workload": { "trace": { "file": "t.csv",
     "columns": { "key": "key" } } } })";
   const std::string no_times = error({"trace.json"});
-  EXPECT_NE(no_times.find("/workload/trace/columns/time: name the column that has the times"),
+  EXPECT_NE(no_times.find("/workload/trace/columns/time: name the timestamp column"),
             std::string::npos)
       << no_times;
   EXPECT_EQ(error({"loop.json", "--rate", "many"}),
@@ -354,7 +437,7 @@ TEST(Capacity, RefusesWhatHasNoRate) {
             "shardsim: error: --objective: ops.get.p99: must be a metric, <, > or =, and a bound, "
             "such as \"ops.get.p99 < 20ms\"\n");
   EXPECT_EQ(error({"loop.json", "--objective", "failed < many"}),
-            "shardsim: error: --objective: failed < many: \"many\" is no share; such as 0.1%\n");
+            "shardsim: error: --objective: failed < many: \"many\" is not a share such as 0.1%\n");
 }
 
 }  // namespace

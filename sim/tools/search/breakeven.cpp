@@ -15,35 +15,33 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kValues = 5;  ///< at how many values of the setting all points run
-/// How many values are tried between two neighbouring ones of these, at most.
-constexpr std::size_t kCloser = 5;
+constexpr std::size_t kGridValues = 5;  ///< values of the setting at which all designs run
+constexpr std::size_t kMaxBisections = 5;
 
-/// How much worse one point is than another: their difference as a share of the larger mean, from
-/// -1 to 1.
-struct Gap {
+/// How much worse one design is than another, relative to the larger mean: from -1 to 1.
+struct RelativeGap {
   double value{};
   double within{};
-  bool sure() const { return std::abs(value) > within; }
+  bool significant() const { return std::abs(value) > within; }
 };
 
-class TurnSearch {
+class CrossoverSearch {
  public:
-  TurnSearch(const LoadWith& load, const BreakevenOptions& options)
+  CrossoverSearch(const LoadWith& load, const BreakevenOptions& options)
       : load_(load),
         options_(options),
-        whole_(needs_whole_numbers()),
+        integer_(is_integer_setting()),
         runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {}
 
   std::vector<double> values() const {
-    const auto [from, to, closer] = std::tuple{options_.from, options_.to, kValues - 1};
-    // If the largest value is more than ten times the smallest, the values grow by equal factors
-    // and not by equal steps.
-    const bool factors = from > 0 && to / from > 10;
+    const double from = options_.from;
+    const double to = options_.to;
+    const bool logarithmic = from > 0 && to / from > 10;
     std::vector<double> all;
-    for (std::size_t i = 0; i <= closer; ++i) {
-      const double part = static_cast<double>(i) / static_cast<double>(closer);
-      const double value = factors ? from * std::pow(to / from, part) : from + part * (to - from);
+    for (std::size_t i = 0; i < kGridValues; ++i) {
+      const double part = static_cast<double>(i) / (kGridValues - 1);
+      const double value =
+          logarithmic ? from * std::pow(to / from, part) : from + part * (to - from);
       all.push_back(rounded(value));
     }
     all.erase(std::unique(all.begin(), all.end()), all.end());
@@ -53,9 +51,8 @@ class TurnSearch {
     return rounded(a > 0 && b / a > 2 ? std::sqrt(a * b) : (a + b) / 2);
   }
 
-  /// Runs some of the points under all seeds, with this value of the setting. Returns the metric of
-  /// each point.
-  std::vector<Series> at(double value, const std::vector<std::size_t>& points) {
+  /// Runs these points at one value of the setting, and returns the metric indexed by point.
+  std::vector<Series> measure(double value, const std::vector<std::size_t>& points) {
     const ConfigFile config = load_(setting(value)).repeated(options_.seeds);
     std::vector<RunRequest> wanted;
     for (const std::size_t p : points) {
@@ -77,22 +74,21 @@ class TurnSearch {
     }
     return all;
   }
-  /// Sets how many runs there will be, approximately, for the progress.
   void plan_runs(double runs) { runner_.plan_runs(runs); }
 
-  /// Finds the value of the setting at which two points are equally good. `gaps` must have two
-  /// values: the lowest, at which one point is better, and the highest, at which the other is.
-  void narrow(Turn& turn, std::size_t before, std::size_t after, std::map<double, Gap> gaps) {
+  /// Locates the crossover of two points. `before` must be better at the lowest value in `gaps`,
+  /// and `after` at the highest.
+  void bisect(Crossover& turn, std::size_t before, std::size_t after,
+              std::map<double, RelativeGap> gaps) {
     double low = gaps.begin()->first;
     double high = gaps.rbegin()->first;
-    for (std::size_t i = 0; i < kCloser; ++i) {
+    for (std::size_t i = 0; i < kMaxBisections; ++i) {
       const double value = middle(low, high);
       if (value <= low || value >= high) break;
-      const std::vector<Series> found = at(value, {before, after});
-      const Gap gap = gap_of(found[before], found[after]);
+      const std::vector<Series> found = measure(value, {before, after});
+      const RelativeGap gap = gap_of(found[before], found[after]);
       gaps[value] = gap;
-      // At this value the seeds can't tell the points apart, so closer values would not help.
-      if (!gap.sure()) break;
+      if (!gap.significant()) break;  // closer values would only measure noise
       (gap.value < 0 ? low : high) = value;
     }
     turn.low = last_before(crossing(gaps, +1), gaps.begin()->first);
@@ -101,7 +97,7 @@ class TurnSearch {
   }
 
   /// How much worse point `a` is than point `b`; negative if it is better.
-  Gap gap_of(const Series& a, const Series& b) const {
+  RelativeGap gap_of(const Series& a, const Series& b) const {
     const double sign = more_is_better() ? -1 : 1;
     const double mean_a = mean_of(a, kDefaultAlpha).value;
     const double mean_b = mean_of(b, kDefaultAlpha).value;
@@ -117,16 +113,14 @@ class TurnSearch {
   bool more_is_better() const { return shardsim::more_is_better(options_.metric); }
 
  private:
-  /// If the setting takes only whole numbers, the last of them below the crossing, but not one
-  /// below `first`. Else the crossing itself.
+  /// For an integer setting, the largest integer below the crossing, but at least `first`.
   double last_before(double crossing, double first) const {
-    return whole_ ? std::max(std::ceil(crossing) - 1, first) : crossing;
+    return integer_ ? std::max(std::ceil(crossing) - 1, first) : crossing;
   }
   std::string setting(double value) const { return setting_option(options_, value); }
-  double rounded(double value) const { return whole_ ? std::round(value) : value; }
-  /// Whether the setting takes only whole numbers: the config is an error with a fraction, and
-  /// right with the whole number next to it.
-  bool needs_whole_numbers() const {
+  double rounded(double value) const { return integer_ ? std::round(value) : value; }
+  /// Whether the config is invalid with a fraction and valid with the integer next to it.
+  bool is_integer_setting() const {
     const double middle = std::floor((options_.from + options_.to) / 2);
     try {
       load_(setting(middle + 0.5));
@@ -137,10 +131,9 @@ class TurnSearch {
       return true;
     }
   }
-  /// The value of the setting at which the gap becomes positive, by linear interpolation. To get
-  /// the limits of the uncertain range, `intervals` times the uncertainty is added to the gap.
-  static double crossing(const std::map<double, Gap>& gaps, double intervals) {
-    const auto of = [&](const Gap& g) { return g.value + intervals * g.within; };
+  /// Interpolates the value at which the gap plus `intervals` half-widths becomes positive.
+  static double crossing(const std::map<double, RelativeGap>& gaps, double intervals) {
+    const auto of = [&](const RelativeGap& g) { return g.value + intervals * g.within; };
     auto last = gaps.begin();
     if (of(last->second) >= 0) return last->first;
     for (auto next = std::next(last); next != gaps.end(); last = next++) {
@@ -153,7 +146,7 @@ class TurnSearch {
 
   const LoadWith& load_;
   const BreakevenOptions& options_;
-  bool whole_;
+  bool integer_;
   Runner runner_;
 };
 
@@ -166,53 +159,49 @@ std::string setting_option(const BreakevenOptions& options, double value) {
 }
 
 std::vector<double> values_along(const LoadWith& load, const BreakevenOptions& options) {
-  return TurnSearch{load, options}.values();
+  return CrossoverSearch{load, options}.values();
 }
 
 Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
-  TurnSearch search{load, options};
-  Breakeven all{.more_is_better = search.more_is_better(),
-                .points = {},
-                .values = search.values(),
-                .figures = {},
-                .turns = {}};
+  CrossoverSearch search{load, options};
+  Breakeven all;
+  all.more_is_better = search.more_is_better();
+  all.values = search.values();
   const ConfigFile first = load(setting_option(options, all.values.front()));
   for (const Problem& p : first.without_effect) {
     if (p.setting == options.setting) throw UsageError(p);
   }
   if (first.replications > 1) {
     throw UsageError(
-        fmt::format("{}: /replications: the seeds are --seeds here; leave it out", first.file));
+        fmt::format("{}: /replications: breakeven takes --seeds instead; remove it", first.file));
   }
-  std::vector<std::size_t> everyone;
+  std::vector<std::size_t> designs;
   for (const Point& p : first.points) {
-    everyone.push_back(all.points.size());
+    designs.push_back(all.points.size());
     all.points.push_back(p.values);
     std::erase_if(all.points.back(), [&](const auto& v) { return v.first == options.setting; });
   }
-  if (everyone.size() < 2) {
+  if (designs.size() < 2) {
     throw UsageError(
-        fmt::format("{}: there is one point, and nothing to compare it with; give the "
-                    "config a /sweep of strategies",
-                    first.file));
+        fmt::format("{}: there is only one design; add a /sweep to compare several", first.file));
   }
   search.plan_runs(static_cast<double>(options.seeds) *
-                   static_cast<double>(everyone.size() * all.values.size() + 2 * kCloser));
+                   static_cast<double>(designs.size() * all.values.size() + 2 * kMaxBisections));
 
   std::vector<std::vector<Series>> series;
   for (const double value : all.values) {
-    series.push_back(search.at(value, everyone));
-    std::vector<Estimate>& figures = all.figures.emplace_back();
-    for (const Series& s : series.back()) figures.push_back(mean_of(s, kDefaultAlpha));
-    if (std::ranges::all_of(figures, [](const Estimate& f) { return std::isnan(f.value); })) {
-      throw UsageError(fmt::format("{}: no point has the metric {}; shardsim list metrics has all",
+    series.push_back(search.measure(value, designs));
+    std::vector<Estimate>& means = all.figures.emplace_back();
+    for (const Series& s : series.back()) means.push_back(mean_of(s, kDefaultAlpha));
+    if (std::ranges::all_of(means, [](const Estimate& f) { return std::isnan(f.value); })) {
+      throw UsageError(fmt::format("{}: no design has the metric {}; see shardsim list metrics",
                                    first.file, options.metric));
     }
   }
 
   const auto better = [&](std::size_t at, std::size_t a, std::size_t b) {
-    const Gap gap = search.gap_of(series[at][a], series[at][b]);
-    return gap.sure() && gap.value < 0;
+    const RelativeGap gap = search.gap_of(series[at][a], series[at][b]);
+    return gap.significant() && gap.value < 0;
   };
   const auto better_before = [&](std::size_t at, std::size_t a, std::size_t b) {
     for (std::size_t i = 0; i < at; ++i) {
@@ -222,7 +211,7 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
   };
   const auto best_at = [&](std::size_t at) {
     std::size_t best = 0;
-    for (std::size_t p = 1; p < everyone.size(); ++p) {
+    for (std::size_t p = 1; p < designs.size(); ++p) {
       if (search.gap_of(series[at][p], series[at][best]).value < 0) best = p;
     }
     return best;
@@ -231,26 +220,41 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
   std::size_t since = 0;  // the last value at which the leader is the best
   for (std::size_t i = 1; i < all.values.size(); ++i) {
     const std::size_t best = best_at(i);
-    if (best == leader || !better(i, best, leader)) {
-      if (best == leader) since = i;
-      continue;
+    if (best != leader && !better(i, best, leader)) continue;
+    // A first leader that was never significantly better led by chance.
+    if (best != leader && (!all.turns.empty() || better_before(i, leader, best))) {
+      std::map<double, RelativeGap> gaps;
+      for (std::size_t j = since; j <= i; ++j) {
+        gaps[all.values[j]] = search.gap_of(series[j][leader], series[j][best]);
+      }
+      Crossover turn{.before = all.points[leader], .after = all.points[best]};
+      search.bisect(turn, leader, best, std::move(gaps));
+      all.turns.push_back(std::move(turn));
     }
-    if (all.turns.empty() && !better_before(i, leader, best)) {
-      leader = best;  // it may have been the best from the first value on
-      since = i;
-      continue;
-    }
-    std::map<double, Gap> gaps;
-    for (std::size_t j = since; j <= i; ++j) {
-      gaps[all.values[j]] = search.gap_of(series[j][leader], series[j][best]);
-    }
-    Turn turn{.before = all.points[leader], .after = all.points[best]};
-    search.narrow(turn, leader, best, std::move(gaps));
-    all.turns.push_back(std::move(turn));
     leader = best;
     since = i;
   }
   return all;
+}
+
+BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::string> set)>& load,
+                           const BreakevenOptions& options,
+                           const std::optional<BreakevenOptions>& second) {
+  const LoadWith load_one = [&](const std::string& set) { return load({set}); };
+  if (!second) return {options, second, {{0, breakeven_of(load_one, options)}}};
+  BreakevenMap map{options, second};
+  const std::vector<double> values = values_along(load_one, *second);
+  BreakevenOptions of_row = options;
+  of_row.progress = [&](double share) {
+    const double done = static_cast<double>(map.rows.size()) + share;
+    if (options.progress) options.progress(done / static_cast<double>(values.size()));
+  };
+  for (const double value : values) {
+    const std::string fixed = setting_option(*second, value);
+    const LoadWith load_both = [&](const std::string& set) { return load({fixed, set}); };
+    map.rows.push_back({value, breakeven_of(load_both, of_row)});
+  }
+  return map;
 }
 
 }  // namespace shardsim

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,25 +12,22 @@
 namespace shardsim {
 
 struct BreakevenOptions {
-  /// The JSON pointer of the setting, whose values must be numbers or durations.
-  std::string setting;
-  double from{};           ///< the lowest value of the setting
-  double to{};             ///< the highest value of the setting
-  bool time{};             ///< the setting is a duration, which is in seconds here
-  std::string metric;      ///< the metric by which points are compared, as a JSON pointer
-  std::uint32_t seeds{5};  ///< how many runs each point has at each value
-  std::uint32_t jobs{0};   ///< how many threads to use; 0 for one per core
-  /// Receives the part that is done, from any thread; may be empty.
-  std::function<void(double share)> progress{};
+  std::string setting;     ///< the JSON pointer of a numeric or duration setting
+  double from{};           ///< its lowest value
+  double to{};             ///< its highest value
+  bool time{};             ///< the setting is a duration; values are in seconds
+  std::string metric;      ///< the JSON pointer of the metric that ranks the designs
+  std::uint32_t seeds{5};  ///< runs per design and value
+  std::uint32_t jobs{0};   ///< threads; 0 for one per core
+  std::function<void(double share)> progress{};  ///< called from any thread; may be empty
 };
 
-/// A value of the setting at which another point becomes the best.
-struct Turn {
-  Selection before;  ///< the point that is the best at lower values
-  Selection after;   ///< the point that is the best at higher values
-  /// At the value `at` the means of both points are equal. Between `low` and `high` the seeds can't
-  /// tell which of the two is better. If the setting takes only whole numbers, each of the three is
-  /// the last whole number below that value.
+/// A value of the setting at which another design becomes the best.
+struct Crossover {
+  Selection before;  ///< the best design at lower values
+  Selection after;   ///< the best design at higher values
+  /// The two means are equal at `at`, and do not differ significantly from `low` to `high`. For an
+  /// integer setting, each is the largest integer below that value.
   double low{};
   double at{};
   double high{};
@@ -38,29 +36,41 @@ struct Turn {
 struct Breakeven {
   bool more_is_better{};
   std::vector<Selection> points;
-  /// The values of the setting at which all points have run.
-  std::vector<double> values;
-  /// The metric by value and then by point, with 95% confidence intervals.
-  std::vector<std::vector<Estimate>> figures;
-  /// All changes of the best point, in the order of the setting's values.
-  std::vector<Turn> turns;
+  std::vector<double> values;                  ///< of the setting; see values_along()
+  std::vector<std::vector<Estimate>> figures;  ///< the metric, by value and then by point
+  std::vector<Crossover> turns;                ///< in ascending order
 };
 
 /// The setting with a value, in the form that --set takes: "/a/b=1.5", "/a/c=20ms".
 std::string setting_option(const BreakevenOptions& options, double value);
 
-/// A function that reads the config with one more setting, which has the form "/a/b=1.5".
+/// Loads the config with one more override from setting_option().
 using LoadWith = std::function<ConfigFile(const std::string& set)>;
 
-/// Finds the values of a setting at which another point of a config becomes the best. All points
-/// run at a few values, under the same seeds. If two neighbouring values have different best
-/// points, and not just by chance, these two points run at closer and closer values in between.
-/// This ends when their difference is within the uncertainty. Throws UsageError if there are no
-/// points to compare, or if no point has the metric.
+/// Finds the crossovers of a config's designs along a setting. All designs run at a few values
+/// under the same seeds. Where the best design changes significantly, the two designs are bisected
+/// until their difference is no longer significant. Throws UsageError if there is only one design,
+/// or if none has the metric.
 Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options);
 
-/// The values of the setting at which all points run, from the lowest to the highest. If the
-/// setting takes only whole numbers, they are whole.
+/// The ascending values at which all designs run; integers if the setting needs them.
 std::vector<double> values_along(const LoadWith& load, const BreakevenOptions& options);
+
+/// Searches along one setting, repeated for each value of an optional second setting.
+struct BreakevenMap {
+  struct Row {
+    double second_at{};
+    Breakeven found;
+  };
+  BreakevenOptions options;
+  std::optional<BreakevenOptions> second{};
+  std::vector<Row> rows{};  ///< a single one without a second setting
+};
+BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::string> set)>& load,
+                           const BreakevenOptions& options,
+                           const std::optional<BreakevenOptions>& second);
+
+// Compatibility aliases.
+using Turn = Crossover;
 
 }  // namespace shardsim

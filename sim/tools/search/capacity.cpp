@@ -6,7 +6,6 @@
 #include <cmath>
 
 #include "sim/config/quantities.h"
-#include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
 #include "sim/scenario/machine.h"
@@ -20,191 +19,187 @@ namespace shardsim {
 
 namespace {
 
-constexpr const char* kServices = "/cluster/node/service";
-/// Processor time that all runs should take together, in seconds: half a minute on two cores.
-constexpr double kSearchTakes = 50;
-/// How many runs a search takes for each point and seed, about.
-constexpr double kRunsWithObjective = 10;
+/// The CPU time budget of all runs together, in seconds: half a minute on two cores.
+constexpr double kCapacityBudgetS = 50;
+/// The typical number of runs per design and seed in a search with an SLO.
+constexpr double kRunsPerSloSearch = 10;
 
-/// Throws UsageError if the cluster can't lose what it should be able to lose.
-void check_spare(const Spare& spare, const Scenario& e) {
-  const std::uint32_t nodes = e.cluster.nodes;
-  if (spare.nodes >= nodes) {
-    throw UsageError(fmt::format(
-        "--spare: {} node{} can't be down: the cluster has {} (/cluster/nodes); at most {}",
-        spare.nodes, spare.nodes == 1 ? "" : "s", nodes, nodes - 1));
-  }
-  if (spare.zone && std::min(e.cluster.topology.regions * e.cluster.topology.zones, nodes) < 2) {
+/// Throws UsageError if no node would survive the failure.
+void check_spare(const Spare& spare, const ClusterConfig& cluster) {
+  if (spare.nodes >= cluster.nodes) {
     throw UsageError(
-        "--spare: the only zone can't be down; at least 2 (/cluster/topology/zones, "
+        fmt::format("--spare: {} can't be down: the cluster has {} (/cluster/nodes); at most {}",
+                    count_of(spare.nodes, "node"), cluster.nodes, cluster.nodes - 1));
+  }
+  const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
+  if (spare.zone && std::min(zones, cluster.nodes) < 2) {
+    throw UsageError(
+        "--spare: a zone failure needs at least 2 zones with nodes (/cluster/topology/zones, "
         "/cluster/nodes)");
   }
 }
 
-std::vector<CostEffect> costs_of(const ServiceConfig& s) {
+std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
   return {{"coordinate", "coordinating a request", s.coordinate.mean()},
           {"get", "reading a record", s.get.mean()},
-          {"multi_get", "reading a further record of a message", s.multi_get.mean()},
+          {"multi_get", "reading each additional record of a message", s.multi_get.mean()},
           {"put", "writing a record", s.put.mean()},
-          {"multi_put", "writing a further record of a message", s.multi_put.mean()},
+          {"multi_put", "writing each additional record of a message", s.multi_put.mean()},
           {"append", "appending a record to a log", s.append.mean()},
-          {"scan", "finding the start of a scan", s.scan.mean()},
-          {"multi_scan", "finding a further start in the same message", s.multi_scan.mean()},
+          {"scan", "the seek of a scan", s.scan.mean()},
+          {"multi_scan", "each additional seek of a message", s.multi_scan.mean()},
           {"scan_row", "a row of a scan", s.scan_row.mean()},
           {"read_kib", "reading a KiB", s.read_kib},
           {"write_kib", "writing a KiB", s.write_kib}};
 }
 
-/// Where a point's clients wait for each answer: its config with requests that come at a rate,
-/// since the question is how many of them the cluster carries.
-std::optional<JsonValue> at_a_rate(JsonValue config, const Scenario& e) {
-  if (e.study() != nullptr || workload_of(e)->closed_loop_clients() == 0) return {};
+/// Replaces closed-loop clients with open-loop arrivals. Returns false if there are none.
+bool make_open_loop(JsonValue& config, const Scenario& e) {
+  if (e.study() != nullptr || workload_of(e)->closed_loop_clients() == 0) return false;
   JsonValue arrivals = JsonValue::of_object();
   arrivals.members.emplace_back(
       "rate", JsonValue::of_number(fmt::format("{}", std::max(1.0, estimate(e).pilot.rate))));
   set_value(config, "/workload/arrivals", std::move(arrivals));
-  return config;
+  return true;
 }
 
-class CapacityQuestion {
+class CapacitySearch {
+  using Searches = std::vector<LimitSearch>;
+
  public:
-  CapacityQuestion(const ConfigFile& config, const CapacityOptions& options)
+  CapacitySearch(const ConfigFile& config, const CapacityOptions& options)
       : config_(config),
         options_(options),
         rate_(options.rate ? options.rate->per_second : 0),
-        runs_(options.objective.empty() ? kRunsPerSearch : kRunsWithObjective),
+        runs_(options.objective.empty() ? kRunsPerSearch : kRunsPerSloSearch),
         runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
       const Scenario e = config.scenario(i);
-      if (e.study() == nullptr) check_spare(options.spare, e);
-      const std::optional<JsonValue> changed = at_a_rate(config.points[i].config, e);
-      waiting_clients_ = waiting_clients_ || changed;
-      const JsonValue& of_point = changed ? *changed : config.points[i].config;
-      designs_.push_back(
-          {.point = i,
-           .config = of_point,
-           .dial = LoadProbe{of_point, config.file, config.folder, *config.registries},
-           .copies = static_cast<std::uint32_t>(e.store().replicas())});
+      if (e.study() == nullptr) check_spare(options.spare, e.cluster);
+      JsonValue open_loop = config.points[i].config;
+      const bool closed_loop = make_open_loop(open_loop, e);
+      designs_.push_back({i, open_loop,
+                          LoadProbe{open_loop, config.file, config.folder, *config.registries},
+                          static_cast<std::uint32_t>(e.store().replicas()), closed_loop});
     }
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
     runner_.plan_runs((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
-    run_takes_s_ = kSearchTakes / (searches * runs_);
+    run_takes_s_ = kCapacityBudgetS / (searches * runs_);
   }
 
   Capacities find() {
     Capacities all;
-    all.waiting_clients = waiting_clients_;
+    all.waiting_clients = std::ranges::any_of(designs_, &Design::closed_loop);
     for (const Expectation& e : options_.objective) all.objective.push_back(objective_text(e));
-    // The designs are searched side by side under the first seed, so that all cores have work.
-    std::vector<LimitSearch> firsts;
+    // The first seed's searches of all designs run in parallel, to keep all cores busy.
+    Searches firsts;
     for (Design& d : designs_) {
-      d.even = d.dial.foreseen();
+      d.evenness = d.probe.predicted_evenness();
       firsts.push_back(first_search_of(d));
     }
-    const bool telling = options_.tell && warn(firsts);
+    const bool is_long = options_.tell && announce_if_long(firsts);
     search(firsts);
     for (std::size_t i = 0; i < designs_.size(); ++i) {
       all.points.push_back(limit_of(designs_[i], std::move(firsts[i])));
-      if (telling) options_.tell(text_of(all.points.back()));
+      if (is_long) options_.tell(progress_line(all.points.back()));
     }
-    compare(all);
+    find_best(all);
     if (all.best == designs_.size() || !options_.explain) return all;
-    constexpr double kShort = 0.2;
-    run_takes_s_ = std::min(run_takes_s_, kShort);
+    constexpr double kShortRunS = 0.2;
+    run_takes_s_ = std::min(run_takes_s_, kShortRunS);
     const Design& best = designs_[all.best];
     const SustainedLoad& limit = all.points[all.best];
-    // What is found out besides must be cheap, or the answer would come late.
-    constexpr double kCheap = 1e8;
-    const auto cheap = [this] { return runner_.events() < kCheap; };
-    if (cheap() && !options_.spare.any() && best.dial.steady())
-      all.one_down = with_one_down(best, limit);
-    if (cheap()) all.sizes = other_sizes(best, options_.rate ? limit.nodes : best.dial.nodes());
+    // The extra searches are skipped once they would delay the answer.
+    constexpr double kMaxEvents = 1e8;
+    const auto cheap = [this] { return runner_.events() < kMaxEvents; };
+    const bool all_up = !options_.spare.any() && best.probe.steady();
+    if (cheap() && all_up) all.one_down = size_with_one_down(best, limit);
+    if (cheap()) all.sizes = other_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
     if (cheap() && !options_.rate) all.costs = cost_effects(best, limit);
     return all;
   }
 
  private:
   struct Design {
-    std::size_t point;  ///< its number in the config, in which points may be repeated
+    std::size_t point;  ///< the index of its first replication in the config
     JsonValue config;
-    LoadProbe dial;
-    std::uint32_t copies;        ///< how many copies there are of each record
-    std::vector<double> even{};  ///< see LoadProbe::foreseen()
+    LoadProbe probe;
+    std::uint32_t replicas;
+    bool closed_loop;
+    std::vector<double> evenness{};  ///< see LoadProbe::predicted_evenness()
   };
 
-  /// Says how long the searches take, if that is long. Returns whether it is.
-  bool warn(const std::vector<LimitSearch>& firsts) {
+  /// Reports the estimated wall time if it exceeds 30 s, and returns whether it does.
+  bool announce_if_long(const Searches& firsts) {
     const LimitSearches searches{options_.objective, run_takes_s_, runner_};
-    double takes_s = 0;
-    for (const LimitSearch& s : firsts) takes_s += options_.seeds * runs_ * searches.takes_s(s);
-    takes_s /= static_cast<double>(effective_thread_count(options_.jobs));
-    constexpr double kLong = 30;
-    if (takes_s <= kLong) return false;
-    options_.tell(fmt::format(
-        "This takes about {}: {} under {} seeds. Fewer seeds take less.", readable_seconds(takes_s),
-        designs_.size() == 1 ? "a search" : fmt::format("{} searches", designs_.size()),
-        options_.seeds));
+    double wall_s = 0;
+    for (const LimitSearch& s : firsts) wall_s += options_.seeds * runs_ * searches.takes_s(s);
+    wall_s /= static_cast<double>(effective_thread_count(options_.jobs));
+    constexpr double kLongS = 30;
+    if (wall_s <= kLongS) return false;
+    options_.tell(fmt::format("Estimated time: {} for {} with {} seeds; fewer --seeds take less",
+                              format_duration(std::round(wall_s)),
+                              count_of(static_cast<double>(designs_.size()), "design"),
+                              options_.seeds));
     return true;
   }
-  std::string text_of(const SustainedLoad& c) const {
+  std::string progress_line(const SustainedLoad& c) const {
     const std::string found = !c.error.empty() ? c.error
-                              : options_.rate  ? fmt::format("{} nodes", c.nodes)
-                                               : readable_figure("rate_per_s", c.limit);
+                              : options_.rate  ? count_of(c.nodes, "node")
+                                               : format_estimate(kMaxThroughput, c.limit);
     return c.values.empty() ? found : selection_text(c.values) + ": " + found;
   }
 
-  void search(std::vector<LimitSearch>& all) {
-    LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
-  }
-  /// Repeats a search that has ended under the other seeds, as `like` says. They begin where it
-  /// ended, or where the predicted imbalance of the nodes says that they differ from it.
-  std::vector<LimitSearch> under_all_seeds(LimitSearch ended, const LimitSearch& like,
-                                           std::uint32_t seeds, const std::vector<double>& even) {
+  void search(Searches& all) { LimitSearches{options_.objective, run_takes_s_, runner_}.run(all); }
+
+  /// Repeats the first seed's finished search under the other seeds, from the template `like`. Each
+  /// starts at the first seed's limit, scaled by its own predicted evenness.
+  Searches search_other_seeds(LimitSearch ended, const LimitSearch& like, std::uint32_t seeds,
+                              const std::vector<double>& even) {
     const bool found = ended.holds && (ended.breaks || like.rate > 0);
-    std::vector<LimitSearch> first{std::move(ended)};
-    std::vector<LimitSearch> others(found ? seeds - 1 : 0, like);
+    Searches first{std::move(ended)};
+    Searches others(found ? seeds - 1 : 0, like);
     for (std::uint32_t seed = 1; seed <= others.size(); ++seed) {
       LimitSearch& s = others[seed - 1];
       s.seed = seed;
       s.next = first[0].holds->load;
       if (s.rate == 0 && seed < even.size()) s.next *= even[seed] / even[0];
-      constexpr double kNear = 1.03;
-      s.step = s.rate == 0 ? kNear : 1;
+      constexpr double kSmallStep = 1.03;
+      s.step = s.rate == 0 ? kSmallStep : 1;
     }
     search(others);
     std::ranges::move(others, std::back_inserter(first));
     return first;
   }
 
-  std::uint32_t least_nodes(const Design& d, const Spare& spare) const {
-    return std::max({d.copies, spare.nodes + 1, spare.zone ? 2U : 1U});
+  std::uint32_t min_cluster_size(const Design& d, const Spare& spare) const {
+    return std::max({d.replicas, spare.nodes + 1, spare.zone ? 2U : 1U});
   }
   LimitSearch search_of(const Design& d, const Spare& spare, double rate) const {
-    LimitSearch s{.design = fmt::format("{}", d.point), .dial = &d.dial, .spare = spare};
+    LimitSearch s{.design = fmt::format("{}", d.point), .dial = &d.probe, .spare = spare};
     s.rate = rate;
-    s.nodes = rate > 0 ? least_nodes(d, spare) : d.dial.nodes();
+    s.nodes = rate > 0 ? min_cluster_size(d, spare) : d.probe.nodes();
     return s;
   }
 
   LimitSearch first_search_of(const Design& d) const {
     LimitSearch like = search_of(d, options_.spare, rate_);
-    // So many nodes would be busy all the time if all had the same load.
-    const double fewest = std::ceil(rate_ / d.dial.full() * d.dial.nodes());
-    constexpr double kLeastBusy = 0.03;
-    like.most_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kLeastBusy);
-    like.most_nodes = std::max<double>(like.most_nodes, d.dial.nodes());  // known to be valid
-    constexpr double kBelow = 0.9;
-    like.next = options_.rate ? std::max<double>(fewest, like.nodes)
-                              : kBelow * (d.even.empty() ? 0.7 : d.even[0]) * d.dial.full();
+    // With an even load, this many nodes would be fully utilized.
+    const double fewest = std::ceil(rate_ / d.probe.full() * d.probe.nodes());
+    constexpr double kMinUtilization = 0.03;
+    like.most_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kMinUtilization);
+    like.most_nodes = std::max<double>(like.most_nodes, d.probe.nodes());  // known to be valid
+    const double below_limit = 0.9 * (d.evenness.empty() ? 0.7 : d.evenness[0]) * d.probe.full();
+    like.next = options_.rate ? std::max<double>(fewest, like.nodes) : below_limit;
     return like;
   }
 
-  /// `first` is the search under the first seed, which has ended.
+  /// `first` is the first seed's finished search.
   SustainedLoad limit_of(const Design& d, LimitSearch first) {
     SustainedLoad c;
     c.values = config_.points[d.point].values;
-    std::vector<LimitSearch> seeds =
-        under_all_seeds(std::move(first), first_search_of(d), options_.seeds, d.even);
+    Searches seeds =
+        search_other_seeds(std::move(first), first_search_of(d), options_.seeds, d.evenness);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
@@ -212,64 +207,91 @@ class CapacityQuestion {
       return c;
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.holds->load);
-    if (!options_.rate) c.limits.foreseen = d.even;
+    if (!options_.rate) c.limits.foreseen = d.evenness;
     c.limit = mean_of(c.limits, kDefaultAlpha);
-    if (options_.rate) {
-      c.nodes = enough_under_all(seeds);
-      if (c.nodes == 0) c.error = "no number of nodes was enough under every seed";
+    if (options_.rate) c.nodes = size_for_all_seeds(seeds);
+    if (options_.rate && c.nodes == 0) {
+      c.error = "no cluster size sufficed under every seed";
+      return c;
     }
+    summarize_runs(d, seeds, c);
+    add_even_load(d, c);
+    return c;
+  }
+
+  void summarize_runs(const Design& d, const Searches& seeds, SustainedLoad& c) const {
     const auto n = static_cast<double>(seeds.size());
+    double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
-      if (!s.holds) continue;
-      c.hottest_utilisation += s.holds->hottest / n;
-      c.mean_utilisation += s.holds->mean / n;
+      const MetricValues& run = *s.holds->metrics;
+      c.hottest_utilisation += run[kMaxUtilization] / n;
+      c.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
+      c.live_utilization += run[kMeanUtilization] / n;
+      bottleneck += busiest_part(run).busy / n;
       if (!c.breaks_first.empty() || !s.breaks) continue;
       c.breaks_first = s.breaks->breaks;
       c.limited_by_config = s.breaks->invalid;
     }
-    return c;
+    c.metrics = *seeds[0].holds->metrics;
+    if (options_.rate) {
+      c.headroom = std::max(0.0, 1 / bottleneck - 1);
+    } else if (!d.closed_loop) {
+      c.headroom = c.limit.value / d.probe.rate() - 1;
+    }
   }
 
-  /// The fewest nodes that are enough under every seed; 0 if a few attempts find none. Each number
-  /// of nodes has another placement, more or less even by luck, so each is run under every seed.
-  std::uint32_t enough_under_all(std::vector<LimitSearch>& seeds) {
+  void add_even_load(const Design& d, SustainedLoad& c) const {
+    const double nodes = options_.rate ? c.nodes : d.probe.nodes();
+    const double live = c.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
+    double even = c.imbalance() > 1 ? std::ceil(live / c.imbalance()) : live;
+    const TopologyConfig& topology = d.probe.topology();
+    const double zones = std::min<double>(topology.regions * topology.zones, nodes);
+    if (options_.spare.zone) even = std::ceil(even * zones / (zones - 1));
+    even += options_.spare.nodes;
+    c.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
+                                 min_cluster_size(d, options_.spare));
+    c.hot_key_share = c.metrics.value_or("/metrics/workload/top_1_share/expected",
+                                         c.metrics["/metrics/hotspot/key/hottest/0/share"]);
+    c.hot_key_excess = c.hot_key_share * (live / d.replicas - 1);
+  }
+
+  /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
+  /// is not monotonic in the size, so a candidate size runs under every seed.
+  std::uint32_t size_for_all_seeds(Searches& seeds) {
     constexpr int kTries = 6;
     for (int i = 0; i < kTries; ++i) {
-      double most = 0;
-      for (const LimitSearch& s : seeds) most = std::max(most, s.holds ? s.holds->load : 0);
+      double largest = 0;
+      for (const LimitSearch& s : seeds) largest = std::max(largest, s.holds ? s.holds->load : 0);
       bool all = true;
       for (LimitSearch& s : seeds) {
-        if (s.holds && s.holds->load == most) continue;
+        if (s.holds && s.holds->load == largest) continue;
         all = false;
-        s.next = most;
+        s.next = largest;
         s.holds.reset();
-        if (!s.breaks || s.breaks->load < most - 1) {
-          s.breaks = LoadOutcome{.load = most - 1, .beyond = 1};
+        if (!s.breaks || s.breaks->load < largest - 1) {
+          s.breaks = LoadOutcome{.load = largest - 1, .beyond = 1};
         }
         s.step = 1;
       }
-      if (all) return static_cast<std::uint32_t>(most);
+      if (all) return static_cast<std::uint32_t>(largest);
       search(seeds);
     }
     return 0;
   }
 
   std::string why_no_limit(const LimitSearch& s) const {
-    if (s.holds) return "no load breaks the objective";
-    const std::string tried = options_.rate
-                                  ? fmt::format("even with {:.0f} nodes", s.breaks->load)
-                                  : "even at " + readable_metric("rate_per_s", s.breaks->load);
-    if (!options_.objective.empty()) {
-      return fmt::format("nothing meets the objective: {} {}", tried, s.breaks->breaks);
-    }
-    return fmt::format("{} {}{}", tried, s.breaks->breaks,
-                       options_.spare.any() ? ", since the copies that answer are down "
-                                              "(/store/replication)"
-                                            : "");
+    const bool has_slo = !options_.objective.empty();
+    if (s.holds) return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
+    const std::string load = options_.rate ? "with " + count_of(s.breaks->load, "node")
+                                           : "at " + format_rate(s.breaks->load);
+    if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, s.breaks->breaks);
+    return fmt::format(
+        "even {}, {}{}", load, s.breaks->breaks,
+        options_.spare.any() ? ", because too few replicas are up (/store/replication)" : "");
   }
 
-  /// Finds the best point, and the letters that tell which points differ.
-  void compare(Capacities& all) const {
+  /// Sets `best` and the significance letters.
+  void find_best(Capacities& all) const {
     std::vector<Series> series;
     std::vector<std::size_t> of;
     all.best = designs_.size();
@@ -288,11 +310,10 @@ class CapacityQuestion {
     return a.nodes != b.nodes ? a.nodes < b.nodes : a.limit.value < b.limit.value;
   }
 
-  /// Finds how many nodes a design needs to carry its load with any one of them down, unless that
-  /// takes more than twice as many.
-  std::optional<OneDown> with_one_down(const Design& d, const SustainedLoad& c) {
-    const std::uint32_t now = options_.rate ? c.nodes : d.dial.nodes();
-    std::vector<LimitSearch> seeds;
+  /// Searches up to about twice the current size.
+  std::optional<OneDown> size_with_one_down(const Design& d, const SustainedLoad& c) {
+    const std::uint32_t now = options_.rate ? c.nodes : d.probe.nodes();
+    Searches seeds;
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
       LimitSearch& s = seeds.emplace_back(
           search_of(d, {.nodes = 1}, options_.rate ? rate_ : c.limits.values[seed]));
@@ -303,26 +324,26 @@ class CapacityQuestion {
     }
     search(seeds);
     if (!std::ranges::all_of(seeds, [](const auto& s) { return s.holds.has_value(); })) return {};
-    const std::uint32_t nodes = enough_under_all(seeds);
+    const std::uint32_t nodes = size_for_all_seeds(seeds);
     if (nodes == 0) return {};
     return OneDown{.nodes = nodes, .more = nodes - now};
   }
 
-  /// Copies in three zones, or a hot key, may leave a further node without effect.
+  /// One replica per zone, or a hot key, can make an added node useless.
   std::vector<OtherSize> other_sizes(const Design& d, std::uint32_t now) {
     constexpr std::uint32_t kSeeds = 2;
-    constexpr std::uint32_t kMore = 4;
+    constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
-    for (std::uint32_t nodes = now; nodes <= now + kMore; ++nodes) {
+    for (std::uint32_t nodes = now; nodes <= now + kMaxAdded; ++nodes) {
       LimitSearch like = search_of(d, options_.spare, 0);
       like.nodes = nodes;
       like.next =
-          all.empty() ? 0.5 * d.dial.full() * nodes / d.dial.nodes() : all.back().rate_per_s;
-      std::vector<LimitSearch> first{like};
+          all.empty() ? 0.5 * d.probe.full() * nodes / d.probe.nodes() : all.back().rate_per_s;
+      Searches first{like};
       search(first);
       double sum = 0;
       for (const LimitSearch& s :
-           under_all_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
+           search_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
         if (!s.holds || !s.breaks) return {};
         sum += s.holds->load;
       }
@@ -334,38 +355,38 @@ class CapacityQuestion {
     return all.size() > 2 ? all : std::vector<OtherSize>{};
   }
 
-  /// The costs on which the limit of a design depends by more than 3%, the most important first.
-  /// Each is doubled in a search of its own under the first seed.
+  /// Doubles each service time in a search of its own, under the first seed, and returns those that
+  /// lower max throughput by more than 3%.
   std::vector<CostEffect> cost_effects(const Design& d, const SustainedLoad& c) {
-    constexpr double kWorthNaming = 0.97;
+    constexpr double kRelevantFactor = 0.97;
     const Scenario e = config_.scenario(d.point);
     const ServiceConfig& now = e.cluster.node.service;
-    std::vector<CostEffect> costs = costs_of(now);
+    std::vector<CostEffect> costs = service_times_of(now);
     std::erase_if(costs, [](const CostEffect& cost) {
       return cost.cost <= Duration{0} || cost.cost > std::chrono::hours{1};  // it may be infinite
     });
-    // These follow from `get` and `put` unless they are set, and only one cost is to change.
+    // These default to values derived from others. Pin them, so that only one changes at a time.
     JsonValue fixed = d.config;
     for (const auto& [name, cost] :
          {std::pair{"multi_get", &now.multi_get}, std::pair{"multi_put", &now.multi_put},
           std::pair{"append", &now.append}, std::pair{"multi_scan", &now.multi_scan}}) {
-      set_value(fixed, fmt::format("{}/{}", kServices, name), json_of(*cost));
+      set_value(fixed, fmt::format("{}/{}", kServiceTimesSetting, name), json_of(*cost));
     }
-    // The first search is that without a change.
-    std::vector<LoadProbe> dials;
-    dials.reserve(costs.size() + 1);
-    std::vector<LimitSearch> searches;
+    // The first search is the unchanged baseline.
+    std::vector<LoadProbe> probes;
+    probes.reserve(costs.size() + 1);
+    Searches searches;
     for (std::size_t i = 0; i <= costs.size(); ++i) {
       JsonValue changed = fixed;
       if (i > 0) {
-        set_value(changed, fmt::format("{}/{}", kServices, costs[i - 1].name),
-                  JsonValue::of_string(shardsim::text_of(2 * costs[i - 1].cost)));
+        set_value(changed, fmt::format("{}/{}", kServiceTimesSetting, costs[i - 1].name),
+                  JsonValue::of_string(text_of(2 * costs[i - 1].cost)));
       }
-      dials.emplace_back(changed, config_.file, config_.folder, *config_.registries);
+      probes.emplace_back(changed, config_.file, config_.folder, *config_.registries);
       LimitSearch& s = searches.emplace_back(search_of(d, options_.spare, 0));
       s.design += fmt::format(" cost {}", i);
-      s.dial = &dials.back();
-      s.next = kWorthNaming * c.limits.values.front();
+      s.dial = &probes.back();
+      s.next = kRelevantFactor * c.limits.values.front();
     }
     search(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;
@@ -373,25 +394,24 @@ class CapacityQuestion {
       const auto& limit = searches[i + 1].holds;
       costs[i].if_twice = limit ? limit->load / before : 1;
     }
-    std::erase_if(costs, [](const CostEffect& cost) { return cost.if_twice >= kWorthNaming; });
+    std::erase_if(costs, [](const CostEffect& cost) { return cost.if_twice >= kRelevantFactor; });
     std::ranges::sort(costs, {}, &CostEffect::if_twice);
     return costs;
   }
 
   const ConfigFile& config_;
   const CapacityOptions& options_;
-  double rate_;  ///< for which nodes are sought; 0 if the rate is
-  double runs_;  ///< how many each search takes, about
+  double rate_;  ///< the rate to size the cluster for; 0 in a search for max throughput
+  double runs_;  ///< the typical number of runs per search
   Runner runner_;
   std::vector<Design> designs_;
-  double run_takes_s_{};
-  bool waiting_clients_{};
+  double run_takes_s_{};  ///< the CPU time budget of a run
 };
 
 }  // namespace
 
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options) {
-  return CapacityQuestion{config, options}.find();
+  return CapacitySearch{config, options}.find();
 }
 
 }  // namespace shardsim

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -8,11 +9,17 @@
 
 #include "sim/engine/units.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/runs/metric_values.h"
 #include "sim/tools/stats/statistics.h"
+
+// The searches of `shardsim capacity`. A design's limit is its max throughput, or the fewest nodes
+// that sustain a given rate.
 
 namespace shardsim {
 
-/// What a cluster must be able to lose: some nodes, or its largest zone.
+inline constexpr const char* kServiceTimesSetting = "/cluster/node/service";
+
+/// A permanent worst-case failure that the cluster must survive: some nodes, or its largest zone.
 struct Spare {
   std::uint32_t nodes{};
   bool zone{};
@@ -20,93 +27,89 @@ struct Spare {
 };
 
 struct CapacityOptions {
-  /// The bounds that points must keep to. If there are none, hardly any request may fail, and each
-  /// node, network interface, disk and consumer must have time left.
+  /// The SLO. Without one, the error rate must be at most 0.1%, and no node, network interface,
+  /// disk or consumer may be saturated.
   std::vector<Expectation> objective{};
-  /// If set, find the fewest nodes that are enough for this rate, instead of the highest rate.
-  std::optional<Rate> rate{};
+  std::optional<Rate> rate{};  ///< if set, search for the fewest nodes that sustain this rate
   std::uint32_t seeds{5};
-  std::uint32_t jobs{0};  ///< how many threads to use; 0 for one per core
-  /// Receives the part that is done, from any thread; may be empty.
-  std::function<void(double share)> progress{};
-  /// What is down for good while the cluster carries its load.
+  std::uint32_t jobs{0};                         ///< threads; 0 for one per core
+  std::function<void(double share)> progress{};  ///< called from any thread; may be empty
   Spare spare{};
-  /// Also find what Capacities says of the best point alone, which takes runs of their own.
-  bool explain{true};
-  /// Receives a line before a search that takes longer than half a minute, and then each limit as
-  /// soon as it is known; may be empty.
+  bool explain{true};  ///< also search for `one_down`, `sizes` and `costs` of Capacities
+  /// For searches of over 30 s: receives the estimated time, then each limit. May be empty.
   std::function<void(const std::string& line)> tell{};
 };
 
-/// The highest rate that a point can sustain, or the fewest nodes that it needs.
+/// The limit of one design. Utilizations are means over the seeds, measured at the limit.
 struct SustainedLoad {
-  Selection values;  ///< the values of the swept settings at the point
-  /// For each seed: the limit in requests per second, or the number of nodes.
-  Series limits;
-  Estimate limit;            ///< the mean of these limits, with a 95% confidence interval
-  std::string letters;       ///< points that share no letter differ; see significance_letters()
-  std::string breaks_first;  ///< what happens beyond the limit: "the p99 latency of get reaches …"
-  double hottest_utilisation{};  ///< the utilisation of the busiest node at the limit
-  double mean_utilisation{};     ///< the mean utilisation of all nodes at the limit
-  /// Why there is no limit, as a part of a sentence; empty if there is one.
-  std::string error;
-  /// If nodes were sought: the fewest that are enough under every seed. The utilisations are those
-  /// of a cluster of this size.
-  std::uint32_t nodes{};
-  /// Fewer nodes might do, but the config is invalid with them; `breaks_first` says why.
-  bool limited_by_config{};
+  Selection values;          ///< the values of the swept settings
+  Series limits;             ///< per seed: requests/s, or the number of nodes
+  Estimate limit;            ///< their mean, with a 95% confidence interval
+  std::string letters;       ///< see significance_letters()
+  std::string breaks_first;  ///< what happens beyond the limit: "the p99 latency … reaches …"
+  double hottest_utilisation{};  ///< CPU utilization of the most loaded node
+  double mean_utilisation{};     ///< mean CPU utilization of all nodes, including dead ones
+  std::string error;             ///< why no limit was found; empty otherwise
+  std::uint32_t nodes{};         ///< with a rate: the fewest nodes that suffice under every seed
+  bool limited_by_config{};      ///< the config is invalid with fewer nodes; see `breaks_first`
+  double live_utilization{};     ///< mean CPU utilization of the serving nodes
+  /// The relative load increase from the given rate to saturation, or else from the configured rate
+  /// to the limit. NaN where a closed loop has no configured rate.
+  double headroom{NAN};
+  /// The cluster size that would have the same max CPU utilization if the load were even.
+  std::uint32_t even_load_nodes{};
+  double hot_key_share{};   ///< the hottest key's share of the requests
+  double hot_key_excess{};  ///< what that key adds to the imbalance, spread over its replicas
+  MetricValues metrics{};   ///< of the first seed's run at the limit
+
+  double imbalance() const { return hottest_utilisation / live_utilization; }
 };
 
-/// How many nodes it takes to carry as much with one of them down for good.
+/// The cluster size that sustains the same load with any one node down.
 struct OneDown {
   std::uint32_t nodes{};
-  std::uint32_t more{};  ///< how many more nodes that is
+  std::uint32_t more{};  ///< the nodes added
 };
 
-/// How much a cluster of another size carries.
+/// The max throughput of a cluster of another size.
 struct OtherSize {
   std::uint32_t nodes{};
   double rate_per_s{};
-  bool helps{};  ///< the further nodes bring at least a third of what as many bring on average
+  bool helps{};  ///< the added nodes achieve at least a third of linear scaling
 };
 
-/// How much the load that a point carries depends on what some work costs a node.
+/// The sensitivity of max throughput to one service time.
 struct CostEffect {
   std::string name;   ///< of the setting in /cluster/node/service: "scan_row"
-  std::string what;   ///< the work, for a sentence: "a row of a scan"
-  Duration cost{};    ///< the mean of the setting
-  double if_twice{};  ///< the load that is carried at twice the cost, over that at `cost`
+  std::string what;   ///< its description: "a row of a scan"
+  Duration cost{};    ///< its mean
+  double if_twice{};  ///< the factor by which max throughput changes if `cost` doubles
 };
 
 struct Capacities {
   std::vector<SustainedLoad> points;
-  /// The bounds as sentences: "the p99 latency of get is at most 20ms". Empty if there are none.
-  std::vector<std::string> objective;
-  /// Clients of the config wait for each answer. Their requests came at a rate instead.
-  bool waiting_clients{};
-  /// The best of `points`: that with the highest rate or the fewest nodes. As many as there are
-  /// points if none has a limit.
+  std::vector<std::string> objective;  ///< see objective_text(); empty without an SLO
+  bool waiting_clients{};              ///< closed-loop clients were replaced by open-loop arrivals
+  /// The point with the highest rate or the fewest nodes; points.size() if none has a limit. The
+  /// members below describe this point, and are empty if the main search was expensive.
   std::size_t best{};
-  /// For the best point, unless CapacityOptions::spare says what is down. Empty if twice as many
-  /// nodes are not enough, or if the search took long already.
+  /// Also empty with CapacityOptions::spare, or if twice the nodes do not suffice.
   std::optional<OneDown> one_down{};
-  /// The best point with its number of nodes, and then with one more each up to the first number
-  /// that helps. Empty if one more node does.
+  /// The current size, then larger ones up to the first that helps. Empty if one more node helps.
   std::vector<OtherSize> sizes{};
-  /// For the best point, if a rate was sought: the costs on which it depends most.
+  /// Without CapacityOptions::rate: the service times that matter, the most important first.
   std::vector<CostEffect> costs{};
 };
 
-/// Finds the highest arrival rate that each point can sustain, or with CapacityOptions::rate the
-/// fewest nodes that are enough for that rate, but not fewer than there are copies of a record.
+/// Finds each point's max throughput or, with CapacityOptions::rate, the fewest nodes that sustain
+/// the rate, but at least the replication factor.
 ///
-/// Each seed has its own limit. A search ends with two neighbours that were both run: a rate that
-/// holds, and one not 1% higher that does not; or a number of nodes that is enough, and one node
-/// less. The result is the mean of the rates, or the fewest nodes that are enough under every seed.
-/// The predicted imbalance of the nodes makes that mean more precise (as a control variate).
+/// Each seed has its own search. It ends when a passing and a failing run differ by at most 1% of
+/// the rate, or by one node. The result is the mean rate, with the predicted imbalance as a control
+/// variate, or the fewest nodes that suffice under every seed.
 ///
-/// Throws UsageError if the rate of the config's requests can't be changed (see LoadProbe), and if
-/// more nodes would be down than there are.
+/// Throws UsageError if the request rate cannot be changed (see LoadProbe), or if no node would
+/// survive CapacityOptions::spare.
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options);
 
 }  // namespace shardsim

@@ -7,34 +7,33 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
 namespace {
 
-/// The neighbours at which a search ends differ by no more than this factor, or by one node.
-constexpr double kNeighbours = 1.01;
-/// Loads that are tried one after the other differ by no more than this factor.
-constexpr double kWidest = 4;
-// The search tries no rates outside of these limits. They are shares of the rate that would keep
-// all servers busy.
-constexpr double kLeastLoad = 0.002;
-constexpr double kMostLoad = 3;
-/// The next number of nodes to try.
-void next_nodes(LimitSearch& s) {
-  const double least = s.nodes;
+/// A search ends when the bracket is this narrow, or one node wide.
+constexpr double kFinalBracket = 1.01;
+/// The largest factor between consecutive loads.
+constexpr double kMaxLoadStep = 4;
+// The range of rates to try, as multiples of LoadProbe::full().
+constexpr double kMinSearchLoad = 0.002;
+constexpr double kMaxSearchLoad = 3;
+
+void choose_next_size(LimitSearch& s) {
+  const double minimum = s.nodes;
   if (!s.holds) {
     s.next = std::max(std::round(s.breaks->load * s.step), s.breaks->load + 1);
-    s.step = std::min(s.step * s.step, kWidest);
+    s.step = std::min(s.step * s.step, kMaxLoadStep);
     if (s.next > s.most_nodes) s.next = s.breaks->load < s.most_nodes ? s.most_nodes : 0;
   } else if (!s.breaks) {
-    s.next = s.holds->load <= least ? 0 : std::max(least, s.holds->load - std::exp2(s.between++));
+    s.next =
+        s.holds->load <= minimum ? 0 : std::max(minimum, s.holds->load - std::exp2(s.between++));
   } else {
     const double gap = s.holds->load - s.breaks->load;
-    const bool neighbours = gap <= std::max(1.0, (kNeighbours - 1) * s.breaks->load);
-    s.next = neighbours ? 0 : s.breaks->load + std::floor(gap / 2);
+    const bool narrow = gap <= std::max(1.0, (kFinalBracket - 1) * s.breaks->load);
+    s.next = narrow ? 0 : s.breaks->load + std::floor(gap / 2);
   }
 }
 
@@ -43,12 +42,12 @@ void next_nodes(LimitSearch& s) {
 LimitSearches::LimitSearches(const std::vector<Expectation>& objective, double run_takes_s,
                              Runner& runner)
     : objective_(objective),
-      time_counts_(objective.empty()),
+      saturation_fails_(objective.empty()),
       run_takes_s_(run_takes_s),
       runner_(runner) {
   for (const Expectation& e : objective) {
     metrics_.push_back(e.metric);
-    time_counts_ = time_counts_ || e.metric.find("/latency_us/") != std::string::npos;
+    saturation_fails_ = saturation_fails_ || e.metric.find("/latency_us/") != std::string::npos;
   }
   for (std::size_t i = 0; i < 10; ++i) {
     metrics_.push_back(fmt::format("/metrics/hotspot/node/hottest/{}/id", i));
@@ -66,7 +65,7 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
           {.id = fmt::format("{} {} {} {} {} {}", s.design, s.spare.nodes, s.spare.zone, s.rate,
                              s.rate > 0 ? 0 : s.nodes, s.next),
            .replication = s.seed,
-           .run = [this, &s](const RunOptions& options) { return run_one(s, options); }});
+           .run = [this, &s](const RunOptions& options) { return run_next(s, options); }});
     }
     if (active.empty()) return;
     const std::vector<const RunRecord*> found = runner_.run(wanted);
@@ -74,14 +73,13 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
       LimitSearch& s = *active[i];
       const RunRecord& f = *found[i];
       if (f.error.empty()) {
-        learn(s, outcome(s.next, f.metrics, s.unavoidable));
+        advance(s, evaluate(s, f.metrics));
       } else if (f.status == RunStatus::invalid_config && s.rate > 0 && s.next < s.dial->nodes()) {
         // A smaller cluster may lack a node that an event names. That says nothing about its load.
-        learn(s, {.load = s.next,
-                  .beyond = HUGE_VAL,
-                  .breaks = fmt::format("the config is invalid ({})", f.error),
-                  .hottest = std::nan(""),
-                  .invalid = true});
+        advance(s, {.load = s.next,
+                    .beyond = HUGE_VAL,
+                    .breaks = fmt::format("the config is invalid ({})", f.error),
+                    .invalid = true});
       } else {
         throw_error(f);
       }
@@ -94,25 +92,25 @@ double LimitSearches::takes_s(const LimitSearch& s) const {
   Scenario e = scenario(s, rate, s.dial->nodes(), {}, 1);
   const double requests = rate * (e.stationary() ? seconds(e.duration) : s.dial->sending_s(rate));
   return run_overhead_s(std::move(e), {.chance = false, .stored = false}) +
-         requests * s.dial->request_takes_s();
+         requests * s.dial->request_cpu_s();
 }
 
-RunRecord LimitSearches::run_one(LimitSearch& s, const RunOptions& options) const {
+RunRecord LimitSearches::run_next(LimitSearch& s, const RunOptions& options) const {
   const double rate = s.rate > 0 ? s.rate : s.next;
   const std::uint32_t nodes = s.rate > 0 ? static_cast<std::uint32_t>(s.next) : s.nodes;
   auto down = s.down.find(nodes);
   if (down == s.down.end()) {
-    down = s.down.emplace(nodes, unlucky(s, rate, nodes, options)).first;
+    down = s.down.emplace(nodes, worst_failure(s, rate, nodes, options)).first;
   }
   if (objective_.empty() && !s.spare.any() && !s.dial->steady() && !s.unavoidable) {
-    constexpr double kLow = 0.2;
-    s.unavoidable = s.dial->run(kLow * s.dial->full(), s.seed).metrics[kErrorRate];
+    constexpr double kLowLoad = 0.2;
+    s.unavoidable = s.dial->run(kLowLoad * s.dial->full(), s.seed).metrics[kErrorRate];
   }
   return simulate(scenario(s, rate, nodes, down->second, 1), options, metrics_);
 }
 
-/// The scenario of a run that takes `part` of the usual time. Where nodes are down for good and
-/// there is no objective, nothing else happens to the cluster.
+/// The scenario of a run with `part` of the usual length. With a spare and no SLO, the config's own
+/// events, faults and autoscaling are dropped.
 Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_t nodes,
                                  const LimitSearch::Down& down, double part) const {
   Scenario e = s.dial->scenario(rate, nodes, s.seed);
@@ -122,20 +120,20 @@ Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_
     e.cluster.autoscaling.on = false;
   }
   if (e.stationary()) {
-    constexpr double kFewestRequests = 3'000;
-    constexpr double kEnough = 300'000;
+    constexpr double kMinRequests = 3'000;
+    constexpr double kMaxRequests = 300'000;
     const double requests =
-        part * std::clamp(run_takes_s_ / s.dial->request_takes_s(), kFewestRequests, kEnough);
-    // In two seconds, what happens once a second has happened. The first is not measured, because
-    // systems still learn then who sends the most, and which nodes are down. At a low rate, a run
-    // takes no longer than the point's own one, or ten seconds.
+        part * std::clamp(run_takes_s_ / s.dial->request_cpu_s(), kMinRequests, kMaxRequests);
+    // Two measured seconds cover once-a-second background work. In the warmup second, systems
+    // detect hot keys and dead nodes. At low rates the length is capped by the config's own, or by
+    // 10 s.
     const double longest = std::max(s.dial->sending_s(rate), 10.0);
     double whole = std::min(requests / rate, std::max(3.0, requests / 3 / rate));
     double warmup = std::min(1.0, whole / 3);
     whole = std::min(whole, warmup + longest);
-    if (const double most = s.dial->sending_s(rate); s.dial->trace() && whole > most) {
-      warmup = down.nodes.empty() && down.zone.empty() ? 0 : most / 4;
-      whole = most;
+    if (const double trace_s = s.dial->sending_s(rate); s.dial->trace() && whole > trace_s) {
+      warmup = down.nodes.empty() && down.zone.empty() ? 0 : trace_s / 4;
+      whole = trace_s;
     }
     e.warmup = Duration{std::llround(warmup * 1e9)};
     e.duration = Duration{std::llround(whole * 1e9)};
@@ -149,14 +147,14 @@ Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_
   return e;
 }
 
-/// Chooses what is down. Of the busiest nodes, each is tried, and that one goes down whose loss
-/// leaves another node the busiest; further nodes are chosen one after the other in the same way.
-/// Of several largest zones, each is tried.
-LimitSearch::Down LimitSearches::unlucky(const LimitSearch& s, double rate, std::uint32_t nodes,
-                                         const RunOptions& options) const {
-  constexpr double kToCompare = 0.15;
+/// Chooses the failure that causes the highest utilization: one of the largest zones, or greedily
+/// one of the most loaded nodes after another.
+LimitSearch::Down LimitSearches::worst_failure(const LimitSearch& s, double rate,
+                                               std::uint32_t nodes,
+                                               const RunOptions& options) const {
+  constexpr double kTrialLength = 0.15;
   const auto run = [&](const LimitSearch::Down& down) {
-    return simulate(scenario(s, rate, nodes, down, kToCompare), options, metrics_).metrics;
+    return simulate(scenario(s, rate, nodes, down, kTrialLength), options, metrics_).metrics;
   };
   const auto worst = [&](const std::vector<LimitSearch::Down>& tried) {
     if (tried.size() == 1) return tried.front();
@@ -165,103 +163,98 @@ LimitSearch::Down LimitSearches::unlucky(const LimitSearch& s, double rate, std:
   };
   std::vector<LimitSearch::Down> tried;
   if (s.spare.zone) {
-    // Nodes are dealt to the zones in turn. So the first zones have one more, if any has.
-    const TopologyConfig& places = s.dial->places();
-    const std::uint32_t zones = places.regions * places.zones;
+    // Nodes are assigned to zones round-robin, so the first zones are the largest.
+    const TopologyConfig& topology = s.dial->topology();
+    const std::uint32_t zones = topology.regions * topology.zones;
     for (std::uint32_t z = 0; z < (nodes % zones == 0 ? zones : nodes % zones); ++z) {
-      tried.push_back({.zone = fmt::format("region{}/zone{}", z / places.zones, z % places.zones)});
+      tried.push_back(
+          {.zone = fmt::format("region{}/zone{}", z / topology.zones, z % topology.zones)});
     }
     return worst(tried);
   }
   LimitSearch::Down down;
   while (down.nodes.size() < s.spare.nodes) {
-    // The hottest keys are on the busiest nodes, and whoever else has a copy of such a key gets
-    // more to do when one of these nodes is lost.
-    constexpr std::size_t kTried = 4;
+    // The most loaded nodes hold the hottest keys, whose other replicas take over their load.
+    constexpr std::size_t kCandidates = 4;
     const MetricValues now = run(down);
     tried.clear();
     for (const std::string& metric : metrics_) {
       const auto id = now.find(metric);
-      if (!metric.ends_with("/id") || !id || tried.size() == kTried) continue;
+      if (!metric.ends_with("/id") || !id || tried.size() == kCandidates) continue;
       const auto node = static_cast<std::uint32_t>(*id);
       if (std::ranges::find(down.nodes, node) != down.nodes.end()) continue;
       tried.push_back(down);
       tried.back().nodes.push_back(node);
     }
-    if (tried.empty()) break;  // nobody has any load, since all requests fail
+    if (tried.empty()) break;  // all requests fail, so no node has load
     down = worst(tried);
   }
   return down;
 }
 
-LoadOutcome LimitSearches::outcome(double load, const MetricValues& run,
-                                   std::optional<double> unavoidable) const {
-  const bool some_fail = unavoidable && *unavoidable > kUsualFailures / 10;
-  std::vector<Expectation> few(1);
-  few[0].metric = kFailedShare;
-  // How many requests an event meets is a matter of chance, so half as many again are no sign.
-  few[0].at_most = kUsualFailures + (some_fail ? 1.5 * *unavoidable : 0);
-  LoadOutcome o{.load = load,
-                .beyond = -HUGE_VAL,
-                .hottest = run[kMaxUtilization],
-                .mean = run[kMeanUtilization]};
-  for (const Expectation& e : objective_.empty() ? few : objective_) {
+LoadOutcome LimitSearches::evaluate(const LimitSearch& s, const MetricValues& run) const {
+  const bool events_fail = s.unavoidable && *s.unavoidable > kUsualFailures / 10;
+  std::vector<Expectation> default_slo(1);
+  default_slo[0].metric = kFailedShare;
+  // The number of requests that an event hits is random, so 1.5 times the baseline is tolerated.
+  default_slo[0].at_most = kUsualFailures + (events_fail ? 1.5 * *s.unavoidable : 0);
+  LoadOutcome o{.load = s.next, .beyond = -HUGE_VAL, .metrics = &run};
+  for (const Expectation& e : objective_.empty() ? default_slo : objective_) {
     const double used = std::log(slo_usage(e, run));
     if (used <= o.beyond) continue;
     o.beyond = used;
-    o.breaks = some_fail                  ? "clearly more requests fail than at a low rate"
-               : objective_.empty()       ? "more than 0.1% of the requests fail"
+    o.breaks = events_fail                ? "the error rate exceeds 1.5x that at low load"
+               : objective_.empty()       ? "the error rate exceeds 0.1%"
                : e.metric == kFailedShare ? "more than " + breach_text(e)
                                           : breach_text(e);
   }
-  const BusiestPart part = busiest_part(run);
-  const double full = std::log(part.busy / kSaturated);
-  if (time_counts_ && full > std::min(o.beyond, 0.0)) {
-    o.beyond = std::max(o.beyond, full);
-    o.breaks = fmt::format("the busiest {} has no time left", part.name);
+  const BusiestPart bottleneck = busiest_part(run);
+  const double saturation = std::log(bottleneck.busy / kSaturated);
+  if (saturation_fails_ && saturation > std::min(o.beyond, 0.0)) {
+    o.beyond = std::max(o.beyond, saturation);
+    o.breaks = fmt::format("the most loaded {} is saturated", bottleneck.name);
   }
   return o;
 }
 
-void LimitSearches::learn(LimitSearch& s, LoadOutcome o) const {
-  // Where nodes have time, and many more of them hardly help, no number of nodes does.
-  constexpr double kIdle = 0.5;
-  const bool hopeless = s.rate > 0 && !s.holds && s.breaks && o.hottest < kIdle &&
+void LimitSearches::advance(LimitSearch& s, LoadOutcome o) const {
+  // If nodes are not saturated and adding more barely helps, no cluster size meets the SLO.
+  const bool idle = o.metrics != nullptr && (*o.metrics)[kMaxUtilization] < 0.5;
+  const bool hopeless = s.rate > 0 && !s.holds && s.breaks && idle &&
                         o.load > 1.5 * s.breaks->load && o.beyond > 0.95 * s.breaks->beyond;
   (o.holds() ? s.holds : s.breaks) = std::move(o);
   if (hopeless) {
     s.next = 0;
   } else if (s.rate > 0) {
-    next_nodes(s);
+    choose_next_size(s);
   } else {
-    next_rate(s);
+    choose_next_rate(s);
   }
 }
 
-/// The next rate to try. How busy everybody is grows in proportion to the rate. So without an
-/// objective, a rate that holds tells where the limit is, if that is a matter of time.
-void LimitSearches::next_rate(LimitSearch& s) const {
+/// Utilization is proportional to the rate, so without an SLO a passing run predicts the limit.
+/// Steps to that prediction alternate with bisection.
+void LimitSearches::choose_next_rate(LimitSearch& s) const {
   if (!s.holds) {
     s.next = s.breaks->load / s.step;
-    s.step = std::min(s.step * s.step, kWidest);
-    if (s.next < kLeastLoad * s.dial->full()) s.next = 0;
+    s.step = std::min(s.step * s.step, kMaxLoadStep);
+    if (s.next < kMinSearchLoad * s.dial->full()) s.next = 0;
     return;
   }
   const double low = s.holds->load;
-  constexpr double kBeside = 1.003;
-  constexpr double kNear = 1.008;
-  constexpr double kMost = 4;
-  const double foreseen = low * std::min(std::exp(-s.holds->beyond) * kBeside, kMost);
+  constexpr double kOvershoot = 1.003;
+  constexpr double kMinStep = 1.008;
+  const double predicted = low * std::min(std::exp(-s.holds->beyond) * kOvershoot, kMaxLoadStep);
   if (!s.breaks) {
-    s.next = objective_.empty() ? std::max(foreseen, low * kNear) : low * s.step;
-    s.step = std::min(s.step * s.step, kWidest);
-    if (low > kMostLoad * s.dial->full()) s.next = 0;
+    s.next = objective_.empty() ? std::max(predicted, low * kMinStep) : low * s.step;
+    s.step = std::min(s.step * s.step, kMaxLoadStep);
+    if (low > kMaxSearchLoad * s.dial->full()) s.next = 0;
     return;
   }
   const double high = s.breaks->load;
-  const bool jumps = objective_.empty() && high > low * kNear * kNear && s.between++ % 2 == 0;
-  s.next = jumps ? std::clamp(foreseen, low * kNear, high / kNear) : std::sqrt(low * high);
-  if (high <= low * kNeighbours) s.next = 0;
+  const bool jumps = objective_.empty() && high > low * kMinStep * kMinStep && s.between++ % 2 == 0;
+  s.next = jumps ? std::clamp(predicted, low * kMinStep, high / kMinStep) : std::sqrt(low * high);
+  if (high <= low * kFinalBracket) s.next = 0;
 }
 
 }  // namespace shardsim

@@ -6,7 +6,6 @@
 #include <array>
 #include <cmath>
 #include <span>
-#include <string_view>
 
 #include "sim/config/json_value.h"
 #include "sim/tools/runs/runner.h"
@@ -16,19 +15,15 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kSeeds = 3;
-/// Shares of the limit. They are close to each other where latencies rise.
-constexpr std::array kLoads{0.1, 0.35, 0.6, 0.75, 0.85, 0.92, 0.97, 1.0, 1.03, 1.08, 1.15};
+constexpr std::size_t kCurveSeeds = 3;
+/// Fractions of max throughput, denser where latency rises.
+constexpr std::array kCurveLoads{0.1, 0.35, 0.6, 0.75, 0.85, 0.92, 0.97, 1.0, 1.03, 1.08, 1.15};
 
-bool is_shown(std::string_view metric) {
-  return metric.starts_with("/metrics/ops/") &&
-         (metric.ends_with("/latency_us/p50") || metric.ends_with("/latency_us/p99"));
-}
-
-Numbers medians(std::span<const Numbers> runs) {
+Numbers median_latencies(std::span<const Numbers> runs) {
   Numbers all;
   for (const auto& [metric, unused] : runs[0]) {
-    if (!is_shown(metric)) continue;
+    const bool shown = metric.ends_with("/latency_us/p50") || metric.ends_with("/latency_us/p99");
+    if (!shown || !metric.starts_with("/metrics/ops/")) continue;
     std::vector<double> values;
     for (const Numbers& run : runs) {
       const auto found = run.find(metric);
@@ -46,23 +41,24 @@ Numbers medians(std::span<const Numbers> runs) {
 std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const std::vector<LoadLimit>& limits,
                                                 const LoadCurveOptions& options) {
-  std::vector<LoadProbe> dials;
+  std::vector<LoadProbe> probes;
   for (const LoadLimit& limit : limits) {
     JsonValue changed = config.points[limit.point].config;
     if (!options.events) {
-      for (const char* list : {"/events", "/faults"})
+      for (const char* list : {"/events", "/faults"}) {
         set_value(changed, list, parse_json("[]", ""));
+      }
     }
-    dials.emplace_back(changed, config.file, config.folder, *config.registries);
+    probes.emplace_back(changed, config.file, config.folder, *config.registries);
   }
-  const std::size_t seeds = limits.empty() ? 1 : std::min(kSeeds, limits[0].seeds.size());
+  const std::size_t seeds = limits.empty() ? 1 : std::min(kCurveSeeds, limits[0].seeds.size());
   std::vector<RunRequest> requests;
   for (std::size_t design = 0; design < limits.size(); ++design) {
-    for (const double load : kLoads) {
+    for (const double load : kCurveLoads) {
       for (std::uint32_t seed = 0; seed < seeds; ++seed) {
         requests.push_back(
             {fmt::format("{} {}", design, load), seed, [&, design, load, seed](const RunOptions&) {
-               return dials[design].run(load * limits[design].seeds[seed], seed);
+               return probes[design].run(load * limits[design].seeds[seed], seed);
              }});
       }
     }
@@ -76,10 +72,10 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
   }
   std::vector<std::vector<LoadPoint>> curves(limits.size());
   for (std::size_t i = 0; i < runs.size(); i += seeds) {
-    const std::size_t design = i / seeds / kLoads.size();
+    const std::size_t design = i / seeds / kCurveLoads.size();
     curves[design].push_back(
-        {.rate_per_s = kLoads[i / seeds % kLoads.size()] * limits[design].rate_per_s,
-         .latencies = medians({&runs[i], seeds})});
+        {.rate_per_s = kCurveLoads[i / seeds % kCurveLoads.size()] * limits[design].rate_per_s,
+         .latencies = median_latencies({&runs[i], seeds})});
   }
   return curves;
 }

@@ -9,7 +9,7 @@
 
 namespace shardsim {
 
-/// How long requests take under one load.
+/// A point of a latency-throughput curve.
 struct LoadPoint {
   double rate_per_s{};
   /// The p50 and p99 latency of each operation, by JSON pointer: the median over the seeds.
@@ -18,20 +18,19 @@ struct LoadPoint {
 
 struct LoadCurveOptions {
   bool events{};                                 ///< also run the config's events and faults
-  std::uint32_t jobs{};                          ///< how many threads to use; 0 for one per core
-  std::function<void(double share)> progress{};  ///< receives the part that is done; may be empty
+  std::uint32_t jobs{};                          ///< threads; 0 for one per core
+  std::function<void(double share)> progress{};  ///< called from any thread; may be empty
 };
 
-/// A point of a config with the load that it carries.
+/// A design and its max throughput.
 struct LoadLimit {
-  std::size_t point{};          ///< its number in the config
-  double rate_per_s{};          ///< the limit, as SustainedLoad has it
-  std::vector<double> seeds{};  ///< the limit under each seed
+  std::size_t point{};          ///< the index in the config's points
+  double rate_per_s{};          ///< the mean over the seeds
+  std::vector<double> seeds{};  ///< the value under each seed
 };
 
-/// Runs points of a config at loads from a tenth of their limits to a little beyond them, under up
-/// to three seeds each. Each seed places keys anew and so has a limit of its own: a point runs at
-/// the same share of it under each.
+/// Runs each design at 10% to 115% of its max throughput under up to three seeds. Placement depends
+/// on the seed, so each seed runs at that fraction of its own max throughput.
 std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const std::vector<LoadLimit>& limits,
                                                 const LoadCurveOptions& options);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 
 #include "sim/config/quantities.h"
@@ -19,11 +18,10 @@ namespace shardsim {
 namespace {
 
 constexpr std::string_view kRateSetting = "/workload/arrivals/rate";
-constexpr std::string_view kSpeed = "/workload/trace/speed";
-constexpr std::string_view kRepeatAfter = "/workload/trace/repeat_after";
-constexpr std::string_view kNodes = "/cluster/nodes";
+constexpr std::string_view kTraceSpeedSetting = "/workload/trace/speed";
+constexpr std::string_view kTraceRepeatSetting = "/workload/trace/repeat_after";
 
-Scenario read_whole_scenario(const JsonValue& config, const std::string& file,
+Scenario read_valid_scenario(const JsonValue& config, const std::string& file,
                              const std::string& folder, const Registries& registries) {
   auto [scenario, report] = read_scenario(config, file, folder, registries);
   if (!report.errors.empty()) throw UsageError(report.errors);
@@ -38,48 +36,46 @@ LoadProbe::LoadProbe(const ConfigFile& config, std::size_t point)
 LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
                      const Registries& registries)
     : file_(file), folder_(folder), registries_(&registries) {
-  Scenario scenario = read_whole_scenario(config, file, folder, registries);
+  Scenario scenario = read_valid_scenario(config, file, folder, registries);
   if (scenario.study() != nullptr) {
     throw UsageError(
-        fmt::format("{}: a study of the lab has no requests and so no capacity", file));
+        fmt::format("{}: a lab study has no requests, so it has no max throughput", file));
   }
   seed_ = scenario.seed;
   nodes_ = scenario.cluster.nodes;
   steady_ = scenario.stationary();
-  places_ = scenario.cluster.topology;
+  topology_ = scenario.cluster.topology;
   resolved_ = parse_json(resolved_config(scenario), file);
   const std::unique_ptr<Workload> workload = workload_of(scenario);
   const auto [pace, value] = workload->pace();
-  trace_ = pace == kSpeed;
+  trace_ = pace == kTraceSpeedSetting;
   speed_ = value;
   if (workload->closed_loop_clients() > 0 || value_at(resolved_, pace) == nullptr) {
     throw UsageError(
-        fmt::format("{}: requests come from waiting clients, so there is no {} to change; give one "
-                    "for this question",
-                    file, kRateSetting));
+        fmt::format("{}: closed-loop clients have no rate to vary; set {}", file, kRateSetting));
   }
   // A trace may end before the run does.
   const double run_s = seconds(scenario.duration);
   sending_s_ = std::min(run_s, seconds(workload->length().value_or(scenario.duration)));
   rate_ = workload->mean_rate().per_second * run_s / sending_s_;
-  if (const JsonValue* own = trace_ ? value_at(resolved_, kRepeatAfter) : nullptr) {
+  if (const JsonValue* own = trace_ ? value_at(resolved_, kTraceRepeatSetting) : nullptr) {
     repeat_after_s_ = seconds(parse_duration(*own).value.value_or(Duration{0}));
     if (!steady_ && workload->length()) repeat_after_s_ = sending_s_;
   }
   const RunEstimate e = estimate(scenario, *workload);
   full_ = e.mean_utilisation > 0 ? workload->mean_rate().per_second / e.mean_utilisation : 0;
-  request_takes_s_ = e.reference_s / std::max(e.requests, 1.0);
+  request_cpu_s_ = e.reference_s / std::max(e.requests, 1.0);
   if (!(full_ > 0)) {
     throw UsageError(
-        fmt::format("{}: no request costs a node any work, so nothing limits the rate "
+        fmt::format("{}: all service times are zero, so throughput is unlimited "
                     "(/cluster/node/service)",
                     file));
   }
 }
 
-std::vector<double> LoadProbe::foreseen() const {
-  Scenario scenario = read_whole_scenario(resolved_, file_, folder_, *registries_);
-  std::vector<double> evenness = predicted_skews(scenario, kForeseen);
+std::vector<double> LoadProbe::predicted_evenness() const {
+  Scenario scenario = read_valid_scenario(resolved_, file_, folder_, *registries_);
+  std::vector<double> evenness = predicted_skews(scenario, kSkewPredictions);
   for (double& skew : evenness) skew = 1 / skew;
   return evenness;
 }
@@ -90,20 +86,20 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
     set_value(changed, pointer, JsonValue::of_number(fmt::format("{}", number)));
   };
   if (trace_) {
-    set(kSpeed, speed_ * rate / rate_);
-    // Events have fixed times, so the run keeps its length. The rows of the point's own run repeat
-    // to fill it; otherwise idle time after the trace would lower the utilization.
+    set(kTraceSpeedSetting, speed_ * rate / rate_);
+    // Events have fixed times, so the run keeps its length. The configured part of the trace
+    // repeats to fill it; otherwise idle time after the trace would lower the utilization.
     const double part_s = repeat_after_s_ * rate_ / rate;
     if (part_s > 0) {
       const Duration part{std::max<std::int64_t>(1, std::llround(std::min(part_s, 1e9) * 1e9))};
-      set_value(changed, kRepeatAfter, JsonValue::of_string(text_of(part)));
+      set_value(changed, kTraceRepeatSetting, JsonValue::of_string(text_of(part)));
     }
   } else {
     set(kRateSetting, rate);
   }
-  set(kNodes, nodes);
+  set("/cluster/nodes", nodes);
   set("/seed", replication_seed(seed_, replication));
-  Scenario scenario = read_whole_scenario(changed, file_, folder_, *registries_);
+  Scenario scenario = read_valid_scenario(changed, file_, folder_, *registries_);
   const std::vector<Problem> wrong = scenario.problems();
   if (!wrong.empty()) throw UsageError(wrong);
   return scenario;
@@ -112,14 +108,14 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
 RunRecord LoadProbe::run(double rate, std::uint32_t replication) const {
   Scenario scenario = this->scenario(rate, nodes_, replication);
   if (steady_) {
-    // In two seconds, what happens once a second has happened, such as the writing of counts. The
-    // first second is not measured, because systems still learn then who sends the most.
+    // Two measured seconds cover once-a-second background work, such as flushing counters. In the
+    // warmup second, systems detect hot keys.
     constexpr double kRequests = 50'000;
     const double warmup = std::min(1.0, kRequests / rate);
     const double whole = warmup + std::max(kRequests / rate, std::min(2.0, 2 * kRequests / rate));
-    const double most = sending_s(rate);
+    const double max_s = sending_s(rate);
     const auto duration = [&](double s) {
-      return Duration{static_cast<std::int64_t>(s * std::min(1.0, most / whole) * 1e9)};
+      return Duration{static_cast<std::int64_t>(s * std::min(1.0, max_s / whole) * 1e9)};
     };
     scenario.warmup = duration(warmup);
     scenario.duration = duration(whole);

@@ -1,0 +1,297 @@
+#include "sim/tools/search/capacity_document.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "sim/config/readable.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/slo.h"
+
+namespace shardsim {
+
+namespace {
+
+class CapacityWriter {
+ public:
+  CapacityWriter(const ConfigFile& config, const Capacities& found, const CapacityOptions& options)
+      : config_(config), found_(found), options_(options) {
+    rank();
+  }
+
+  Document write() && {
+    std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
+    if (options_.rate) searched.emplace_back("/cluster/nodes");
+    const bool any_limit = found_.best < found_.points.size();
+    doc_ = setup_document(config_, found_.points[any_limit ? found_.best : 0].metrics, searched);
+    write_criteria();
+    doc_.gap().table(table(false), TableIn::all_but_csv).table(table(true), TableIn::csv);
+    doc_.note(count_of(options_.seeds, "seed") + (options_.rate
+                                                      ? "; each size suffices under all of them"
+                                                      : "; ± is a 95% confidence interval"));
+    doc_.gap();
+    if (any_limit) write_details(found_.points[found_.best]);
+    doc_.gap();
+    for (const SustainedLoad& c : found_.points) {
+      if (c.error.empty()) continue;
+      doc_.summary(fmt::format("No result{}: {}", several() ? " for " + design_name(c.values) : "",
+                               c.error));
+    }
+    if (any_limit) options_.rate ? write_fewest_nodes() : write_max_throughput();
+    return std::move(doc_);
+  }
+
+ private:
+  static constexpr const char* kNodeCount = "/metrics/hotspot/serving_nodes/count";
+
+  bool several() const { return found_.points.size() > 1; }
+
+  std::string limit_title() const {
+    return options_.objective.empty() ? "max throughput" : "max throughput within the SLO";
+  }
+
+  std::string with_spare() const {
+    const Spare& spare = options_.spare;
+    if (!spare.any()) return {};
+    return fmt::format(" with {} down", spare.zone ? "a zone" : count_of(spare.nodes, "node"));
+  }
+
+  /// Ranks the designs by the rule of `run`, with one record per seed's limit. Node counts are
+  /// shifted so that their mean is the size that suffices under all seeds, as in the table.
+  void rank() {
+    const char* metric = options_.rate ? kNodeCount : kMaxThroughput;
+    for (const SustainedLoad& c : found_.points) {
+      const std::size_t first = records_.size();
+      for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
+        records_.push_back({.point = c.values, .seed = seed, .status = RunStatus::ok});
+        if (!c.error.empty()) continue;
+        const double shift = options_.rate ? c.nodes - c.limit.value : 0;
+        records_.back().metrics.set(metric, c.limits.values[seed] + shift);
+      }
+      for (const double evenness : c.limits.foreseen) {
+        records_[first].predicted_imbalance.push_back(1 / evenness);
+      }
+    }
+    ranking_ = rank_designs(
+        records_,
+        {.matters = config_.matters, .rank_by = metric, .higher_is_better = !options_.rate});
+  }
+
+  void write_criteria() {
+    std::vector<std::string> slo;
+    for (const Expectation& part : options_.objective) slo.push_back(slo_text(part));
+    doc_.text(slo.empty() ? "SLO: none, so the limit is saturation or an error rate of 0.1%"
+                          : fmt::format("SLO: {}", fmt::join(slo, ", ")));
+    if (options_.spare.any()) {
+      doc_.text(fmt::format("Failure: permanent and worst-case, among the {}{}",
+                            options_.spare.zone ? "largest zones" : "four most loaded nodes",
+                            config_.first->stationary() || has_events()
+                                ? ""
+                                : "; the config's events and faults are left out"));
+    }
+    if (found_.waiting_clients) doc_.text("Load: open-loop arrivals replace closed-loop clients");
+  }
+
+  /// Whether the runs had events or faults of the config; see LimitSearches::scenario().
+  bool has_events() const {
+    return !config_.first->stationary() && !(options_.spare.any() && options_.objective.empty());
+  }
+
+  /// The values of the swept settings, then the limit and the utilizations. CSV has the released
+  /// columns and the config's order; other formats have the best design first.
+  DataTable table(bool csv) const {
+    std::vector<std::string> swept = config_.swept_settings();
+    if (std::ranges::count(swept, kPointName) > 0) swept = {std::string{kPointName}};
+    DataTable table;
+    for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
+    table.columns.push_back(options_.rate ? TableColumn{"nodes", Align::right}
+                                          : TableColumn{limit_title(), Align::right, "requests/s"});
+    table.columns.push_back({"max CPU", Align::right, "busiest node"});
+    table.columns.push_back({"mean CPU", Align::right, "mean node"});
+    if (!csv) table.columns.push_back({"imbalance", Align::right});
+    const auto add_row = [&](const SustainedLoad& c) {
+      std::vector<TableCell>& row = table.rows.emplace_back();
+      for (const std::string& setting : swept) {
+        const std::string* value = selected_value(c.values, setting);
+        row.emplace_back(value == nullptr ? "-" : value_text(*value));
+      }
+      std::ranges::move(result_cells(c, csv), std::back_inserter(row));
+    };
+    if (csv || ranking_.conditions_only) {
+      std::ranges::for_each(found_.points, add_row);
+      return table;
+    }
+    for (const RankedGroup& g : ranking_.groups) {
+      for (const std::size_t d : g.order) {
+        const auto record = static_cast<std::size_t>(ranking_.points[d].runs[0] - records_.data());
+        add_row(found_.points[record / options_.seeds]);
+      }
+    }
+    return table;
+  }
+
+  std::vector<TableCell> result_cells(const SustainedLoad& c, bool csv) const {
+    if (!c.error.empty()) return {"-"};
+    TableCell limit = NumberCell{kMaxThroughput, c.limit, c.letters};
+    if (options_.rate) {
+      limit = fmt::format("{}{}", c.nodes, csv && !c.letters.empty() ? " " + c.letters : "");
+    }
+    if (csv) {
+      return {limit, readable_percent(c.hottest_utilisation) + " busy",
+              readable_percent(c.mean_utilisation)};
+    }
+    return {limit, NumberCell{kMaxUtilization, {c.hottest_utilisation}},
+            NumberCell{kMeanUtilization, {c.live_utilization}},
+            NumberCell{kImbalance, {c.imbalance()}}};
+  }
+
+  void write_details(const SustainedLoad& best) {
+    if (several()) doc_.value("Details for", design_name(best.values), Verbosity::quiet);
+    doc_.value(
+        "Limit",
+        best.breaks_first.empty()
+            ? "the minimum size for the replication factor and spare nodes"
+            : (options_.rate ? "with one node fewer, " : "at a higher rate, ") + best.breaks_first,
+        best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
+    doc_.value("Headroom", headroom(best), Verbosity::quiet);
+    doc_.value("Even load", even_load(best), Verbosity::quiet);
+    if (const auto& down = found_.one_down) {
+      doc_.value("One node down", down->more == 0
+                                      ? "the same load needs no more nodes"
+                                      : fmt::format("the same load needs {} ({} more)",
+                                                    count_of(down->nodes, "node"), down->more));
+    }
+    doc_.value("Other sizes", other_sizes()).value("Sensitivity", sensitivity(best));
+  }
+
+  std::string headroom(const SustainedLoad& c) const {
+    constexpr double kTight = 0.2;
+    if (!std::isfinite(c.headroom)) return {};
+    const char* remark = c.headroom < 0 ? " (overloaded)" : c.headroom < kTight ? " (tight)" : "";
+    if (options_.rate) {
+      return fmt::format("{} more load until the most loaded {} saturates{}",
+                         format_percent(c.headroom), busiest_part(c.metrics).name, remark);
+    }
+    return fmt::format("the limit is {}x the configured {}{}", readable_ratio(1 + c.headroom),
+                       format_rate(c.limit.value / (1 + c.headroom)), remark);
+  }
+
+  std::string even_load(const SustainedLoad& c) const {
+    const std::string nodes = count_of(c.even_load_nodes, "node") + " would do";
+    constexpr double kBalanced = 1.1;
+    if (!(c.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
+    std::vector<std::string> causes;
+    constexpr double kRelevantPart = 0.2;
+    const bool skewed = c.hot_key_excess > kRelevantPart * (c.imbalance() - 1);
+    if (skewed) {
+      const bool trace = value_at(config_.points[0].config, "/workload/trace/file") != nullptr;
+      causes.push_back(fmt::format("key skew (hottest key {}; /workload/{})",
+                                   format_percent(c.hot_key_share),
+                                   trace ? "trace" : "keys/distribution"));
+    }
+    // Placement is no cause where the imbalance is close to its lower bound for any placement.
+    const bool unavoidable = kBalanced * c.metrics["/metrics/hotspot/node/best"] >
+                             c.metrics["/metrics/hotspot/node/max_over_mean"];
+    if (!skewed || !unavoidable) causes.emplace_back("placement (/store/placement)");
+    if (has_events()) causes.emplace_back("possibly events or faults");
+    return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
+  }
+
+  /// "7 to 8 nodes add little throughput over 6; 9 nodes add 50.1%".
+  std::string other_sizes() const {
+    const std::vector<OtherSize>& sizes = found_.sizes;
+    if (sizes.empty()) return {};
+    const OtherSize& last = sizes.back();
+    const std::uint32_t plateau_end = last.nodes - (last.helps ? 1 : 0);
+    const std::string gain = format_percent(last.rate_per_s / sizes[0].rate_per_s - 1);
+    return fmt::format("{}{} nodes add little throughput over {}{}", sizes[1].nodes,
+                       plateau_end > sizes[1].nodes ? fmt::format(" to {}", plateau_end) : "",
+                       sizes[0].nodes,
+                       last.helps ? fmt::format("; {} nodes add {}", last.nodes, gain) : "");
+  }
+
+  std::string sensitivity(const SustainedLoad& best) const {
+    constexpr std::size_t kMaxListed = 3;
+    std::vector<std::string> effects;
+    for (const CostEffect& c : found_.costs) {
+      if (effects.size() == kMaxListed) break;
+      effects.push_back(fmt::format("{} if {} ({}, {}) doubles",
+                                    format_rate(best.limit.value * c.if_twice), c.name, c.what,
+                                    format_duration(seconds(c.cost))));
+    }
+    if (effects.empty()) return {};
+    return fmt::format("{}; see {}", fmt::join(effects, "; "), kServiceTimesSetting);
+  }
+
+  void write_max_throughput() {
+    std::string title = limit_title() + with_spare();
+    if (!several()) {
+      title[0] = static_cast<char>(std::toupper(title[0]));
+      doc_.summary(title + ": " + labeled_estimate(kMaxThroughput, found_.points[0].limit));
+      return;
+    }
+    // The summary of `run`, with this command's name for the limit and its option for seeds.
+    for (std::string line : summarize(ranking_).lines) {
+      const auto replace = [&line](std::string_view from, std::string_view to) {
+        if (const auto at = line.find(from); at != line.npos) line.replace(at, from.size(), to);
+      };
+      replace("max throughput", title);
+      replace("--set replications=", "--seeds ");
+      doc_.summary(line);
+    }
+  }
+
+  void write_fewest_nodes() {
+    for (const RankedGroup& g : ranking_.groups) {
+      if (ranking_.flags[g.order[0]] != DesignFlag::none) continue;  // no design has a result
+      doc_.summary(fmt::format("{}Fewest nodes for {}{}: {}",
+                               g.conditions.empty() ? "" : "[" + design_name(g.conditions) + "] ",
+                               format_rate(options_.rate->per_second), with_spare(),
+                               fewest_nodes(g)));
+    }
+  }
+
+  std::string fewest_nodes(const RankedGroup& g) const {
+    const auto sizes = [&](const std::vector<std::size_t>& designs) {
+      std::vector<std::string> items;
+      for (const std::size_t d : designs) {
+        if (ranking_.flags[d] != DesignFlag::none) continue;
+        const PointRuns& p = ranking_.points[d];
+        const std::string nodes = count_of(std::round(p.mean(kNodeCount)), "node");
+        items.push_back(several() ? design_name(p.values, g.conditions) + " (" + nodes + ")"
+                                  : nodes);
+      }
+      return fmt::format("{}", fmt::join(items, "; "));
+    };
+    const Contest& c = g.contest;
+    if (!c.rival) return sizes(g.order);
+    if (c.result == Contest::Result::winner) {
+      return sizes(c.leaders) + ", ahead of " + sizes({*c.rival});
+    }
+    if (c.result == Contest::Result::tie) {
+      return fmt::format("tie, within {:g}%: {}", 100 * config_.matters, sizes(c.leaders));
+    }
+    return fmt::format("inconclusive with {} seeds: {}; try --seeds {}", options_.seeds,
+                       sizes(c.leaders), 4 * options_.seeds);
+  }
+
+  const ConfigFile& config_;
+  const Capacities& found_;
+  const CapacityOptions& options_;
+  std::vector<RunRecord> records_;  ///< `ranking_` points into them
+  Ranking ranking_;
+  Document doc_;
+};
+
+}  // namespace
+
+Document capacity_document(const ConfigFile& config, const Capacities& found,
+                           const CapacityOptions& options) {
+  return CapacityWriter{config, found, options}.write();
+}
+
+}  // namespace shardsim
