@@ -46,17 +46,17 @@ std::optional<std::string> apply_rename(std::string_view pointer, const Renamed&
   return result.append(pointer);
 }
 
-/// Collects the settings in `value` that use a deprecated name. `at` is the JSON pointer of
+/// Collects the settings in `value` that are set under an alias. `at` is the JSON pointer of
 /// `value`.
-void find_deprecated_names(const JsonValue& value, const std::string& at,
-                           std::vector<Renamed>& found) {
+void find_aliased_names(const JsonValue& value, const std::string& at,
+                        std::vector<Renamed>& found) {
   const auto look = [&](const std::string& step, const JsonValue& inner) {
     std::string pointer = fmt::format("{}/{}", at, step);
     std::string now = with_current_name(pointer, renamed_settings());
     if (now != pointer) {
       found.push_back({std::move(pointer), std::move(now)});
     } else {
-      find_deprecated_names(inner, pointer, found);
+      find_aliased_names(inner, pointer, found);
     }
   };
   for (const auto& [name, inner] : value.members) look(pointer_step(name), inner);
@@ -75,14 +75,24 @@ std::string with_current_name(std::string pointer, std::span<const Renamed> name
 }
 
 std::vector<Renamed>& renamed_settings() {
-  static std::vector<Renamed> names;
+  // These are aliases in the field's usual terms; none is deprecated. The last two targets are
+  // shorthands, which sim/tools/config/shorthands.h expands.
+  static std::vector<Renamed> names{
+      {"/cluster/node/cores", "/cluster/node/servers"},
+      {"/cluster/classes/<index>/cores", "/cluster/classes/<index>/servers"},
+      {"/events/<index>/cores", "/events/<index>/servers"},
+      {"/slo", "/objective"},
+      {"/consistency", "/store/replication/consistency"},
+      {"/store/consistency", "/store/replication/consistency"},
+      {"/data_size", "/workload/data_size"},
+      {"/store/data_size", "/workload/data_size"},
+  };
   return names;
 }
 
 void apply_setting_renames(JsonValue& config, const std::string& file) {
-  if (renamed_settings().empty()) return;
   std::vector<Renamed> found;
-  find_deprecated_names(config, "", found);
+  find_aliased_names(config, "", found);
   for (const Renamed& name : found) {
     const std::size_t last = name.before.rfind('/');
     auto& siblings = const_cast<JsonValue*>(value_at(config, name.before.substr(0, last)))->members;
@@ -91,9 +101,8 @@ void apply_setting_renames(JsonValue& config, const std::string& file) {
     });
     if (old_member == siblings.end()) continue;
     if (value_at(config, name.now) != nullptr) {
-      throw UsageError(
-          fmt::format("{}: {}: is a deprecated alias of {}, which is also set; keep only one",
-                      source_of(old_member->second, file), name.before, name.now));
+      throw UsageError(fmt::format("{}: {}: is an alias of {}, which is also set; keep only one",
+                                   source_of(old_member->second, file), name.before, name.now));
     }
     JsonValue value = std::move(old_member->second);
     siblings.erase(old_member);

@@ -1,5 +1,5 @@
-// Goal: a strange name or path neither loses a computed answer nor ends the program without a
-// message. Method: the commands get such names at each place that takes one.
+// Goal: a strange name or path neither loses a result nor ends the program without a
+// message. Method: each argument that takes a name or path gets such values.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
@@ -52,7 +52,7 @@ TEST_F(Abuse, NamesThatAreNotUtf8LoseNoResult) {
   }
 }
 
-TEST_F(Abuse, ATraceWhoseHeaderIsNotUtf8IsToldOfBeforeTheRun) {
+TEST_F(Abuse, NonUtf8TraceHeaderIsReportedBeforeTheRun) {
   std::ofstream{"t.csv"} << "time," << kLatin1 << "\n1,a\n";
   const Spoken s = say({"run", "tiny.json", "--set", R"(sweep={"list": [{"/seed": 1},
     {"/workload": {"trace": {"file": "t.csv", "columns": {"time": "time", "key": "key"}}}}]})"});
@@ -61,13 +61,14 @@ TEST_F(Abuse, ATraceWhoseHeaderIsNotUtf8IsToldOfBeforeTheRun) {
   EXPECT_FALSE(std::filesystem::exists("results"));
 }
 
-TEST_F(Abuse, AFileWithoutAnEndIsNoConfig) {
+TEST_F(Abuse, EndlessFileIsRejected) {
   const Spoken s = say({"check", "/dev/zero"});
   EXPECT_EQ(s.status, 2);
-  EXPECT_EQ(s.err, "shardsim: error: /dev/zero: more than 1 MiB: no config or result\n");
+  EXPECT_EQ(s.err,
+            "shardsim: error: /dev/zero: more than 1 MiB, too large for a config or result\n");
 }
 
-TEST_F(Abuse, PathsThatCantBeFollowedAreToldOf) {
+TEST_F(Abuse, UnusablePathsAreReported) {
   std::filesystem::create_symlink("loop", "loop");
   const std::string long_name(300, 'a');
   std::filesystem::create_directory("folder");
@@ -93,7 +94,7 @@ TEST_F(Abuse, PathsThatCantBeFollowedAreToldOf) {
       const std::string all = fmt::format("{}: {}", fmt::join(command, " "), s.err);
       EXPECT_TRUE(s.status == 1 || s.status == 2) << all;
       EXPECT_EQ(s.out, "") << all;
-      EXPECT_EQ(s.err.find("was not expected"), std::string::npos) << all;
+      EXPECT_EQ(s.err.find("internal error"), std::string::npos) << all;
       EXPECT_EQ(s.err.find("shardsim: error: "), 0u) << all;
     }
   }

@@ -1,5 +1,5 @@
-// Mistakes of users, each with the complete answer: the place, the error, what is allowed, and the
-// nearest name. Nothing runs and nothing is written.
+// Invalid configs and commands, each with its complete error message: the location, the problem,
+// the allowed values and the nearest name. Nothing runs and nothing is written.
 
 #include <gtest/gtest.h>
 
@@ -14,18 +14,18 @@ namespace {
 
 class BadConfigs : public testing::TestWithParam<BadConfig> {};
 
-TEST_P(BadConfigs, AreAnsweredInFull) { expect_answered_in_full(GetParam()); }
+TEST_P(BadConfigs, GetTheCompleteErrorMessage) { expect_answered_in_full(GetParam()); }
 
 // clang-format off
 const BadConfig kBadConfigs[] = {
     {"empty file", R"x()x",
-     {R"x(c.json:1: not JSON: there is nothing in it)x"}},
+     {R"x(c.json:1: not JSON: the input is empty)x"}},
     {"no JSON", R"x(hello)x",
-     {R"x(c.json:1: not JSON: hello is not a value; text stands in double quotes, other words are true, false and null
+     {R"x(c.json:1: not JSON: hello is not a value; strings need double quotes; the only bare words are true, false and null
   hello
   ^)x"}},
     {"unclosed object", R"x({"name": "a")x",
-     {R"x(c.json:1: not JSON: it ends before the object that begins on line 1 is closed; "}" is missing
+     {R"x(c.json:1: not JSON: unexpected end of input: the object that begins on line 1 is not closed; "}" is missing
   {"name": "a"
               ^)x"}},
     {"missing comma", R"x({"name": "a" "seed": 1})x",
@@ -33,15 +33,15 @@ const BadConfig kBadConfigs[] = {
   {"name": "a" "seed": 1}
                ^)x"}},
     {"trailing comma", R"x({"name": "a",})x",
-     {R"x(c.json:1: not JSON: the comma before this has nothing behind it; take it away
+     {R"x(c.json:1: not JSON: extra comma before this; remove it
   {"name": "a",}
                ^)x"}},
     {"unclosed text", R"x({"name": "a})x",
-     {R"x(c.json:1: not JSON: the text that begins here has no closing " on its line
+     {R"x(c.json:1: not JSON: the string that starts here has no closing " on its line
   {"name": "a}
            ^)x"}},
     {"text after the end", R"x({} {})x",
-     {R"x(c.json:1: not JSON: something stands behind the end
+     {R"x(c.json:1: not JSON: unexpected content after the top-level value
   {} {}
      ^)x"}},
     {"a list", R"x([1])x",
@@ -50,11 +50,11 @@ const BadConfig kBadConfigs[] = {
      {R"x(c.json:1: a config is an object: { … })x"}},
     {"key twice", R"x({"seed": 1,
  "seed": 2})x",
-     {R"x(c.json:2: "seed" stands twice in one object (first on line 1); keep one)x"}},
+     {R"x(c.json:2: "seed" is a duplicate key (first on line 1); keep one)x"}},
     {"key twice deep", R"x({"cluster": {"nodes": 1, "nodes": 2}})x",
-     {R"x(c.json:1: "nodes" stands twice in one object (first on line 1); keep one)x"}},
+     {R"x(c.json:1: "nodes" is a duplicate key (first on line 1); keep one)x"}},
     {"NaN", R"x({"cluster": {"network": {"loss": NaN}}})x",
-     {R"x(c.json:1: not JSON: NaN is not a value; text stands in double quotes, other words are true, false and null
+     {R"x(c.json:1: not JSON: NaN is not a value; strings need double quotes; the only bare words are true, false and null
   {"cluster": {"network": {"loss": NaN}}}
                                    ^)x"}},
     {"unknown key", R"x({"sead": 1})x",
@@ -62,11 +62,11 @@ const BadConfig kBadConfigs[] = {
     {"unknown key deep", R"x({"cluster": {"node": {"server": 4}}})x",
      {R"x(c.json:1: /cluster/node/server: there is no such setting; did you mean "servers"?)x"}},
     {"unknown key far from any", R"x({"zebra": 1})x",
-     {R"x(c.json:1: /zebra: there is no such setting; there are sweep, replications, source, answer, objective, matters, show, expect, name, question, accept, system, seed, duration, warmup, detail, cluster, time_series, feed, video, analytics, orders, store, workload, clients, metrics, events, faults, lab)x"}},
+     {R"x(c.json:1: /zebra: there is no such setting; there are sweep, replications, source, answer, objective, rank_by, matters, show, expect, name, question, accept, system, seed, duration, warmup, detail, cluster, time_series, feed, video, analytics, orders, store, workload, clients, metrics, events, faults, lab)x"}},
     {"text for a number", R"x({"seed": "one"})x",
      {R"x(c.json:1: /seed: "one" is not a whole number such as 1000, "10k" or "1G"; at least 0)x"}},
     {"number for text", R"x({"name": 3})x",
-     {R"x(c.json:1: /name: 3 is not text in quotes)x"}},
+     {R"x(c.json:1: /name: 3 is not a quoted string)x"}},
     {"number for an object", R"x({"cluster": 3})x",
      {R"x(c.json:1: /cluster: 3 is not an object { … }; did you mean { "nodes": 3 }?)x"}},
     {"object for a list", R"x({"events": {}})x",
@@ -133,28 +133,28 @@ const BadConfig kBadConfigs[] = {
      {R"x(c.json:1: /workload/mix: all shares of the mix are 0; give at least one operation a share above 0, out of get, put, insert, scan, read_modify_write, multi_get, multi_put)x"}},
     {"unknown operation", R"x({"workload": {"mix": {"gte": 1}}})x",
      {R"x(c.json:1: /workload/mix/gte: there is no "gte"; one of "get", "put", "insert", "scan", "read_modify_write", "multi_get", "multi_put"; did you mean "get"?)x"}},
-    {"metric of an operation that no request is", R"x({"expect": [{"metric": "/metrics/ops/scan/latency_us/p99", "at_most": 1}]})x",
+    {"metric of an operation outside the mix", R"x({"expect": [{"metric": "/metrics/ops/scan/latency_us/p99", "at_most": 1}]})x",
      {R"x(c.json:1: /expect/0/metric: no request is a "scan" (/workload/mix); one of get, put)x"}},
-    {"metric of a move's operation that no request is", R"x({"workload": {"mix": {"scan": 1}}, "expect": [{"metric": "/metrics/rebalance/operations/0/p99_us/get/during", "at_most": 1}]})x",
+    {"rebalancing metric of an operation outside the mix", R"x({"workload": {"mix": {"scan": 1}}, "expect": [{"metric": "/metrics/rebalance/operations/0/p99_us/get/during", "at_most": 1}]})x",
      {R"x(c.json:1: /expect/0/metric: no request is a "get" (/workload/mix); one of scan)x"}},
     {"negative share", R"x({"workload": {"mix": {"get": -1}}})x",
      {R"x(c.json:1: /workload/mix/get: -1 is out of range; at least 0)x"}},
     {"unknown preset", R"x({"workload": {"preset": "ycsb_z"}})x",
      {R"x(c.json:1: /workload/preset: there is no "ycsb_z"; one of "none", "ycsb_a", "ycsb_b", "ycsb_c", "ycsb_d", "ycsb_e", "ycsb_f"; did you mean "ycsb_a"?)x"}},
     {"trace without a file", R"x({"workload": {"trace": {}}})x",
-     {R"x(c.json:1: /workload/trace/file: name the file that has the trace)x"}},
+     {R"x(c.json:1: /workload/trace/file: give the path of the trace file)x"}},
     {"unknown system", R"x({"system": "kv_stor"})x",
      {R"x(c.json:1: /system: there is no "kv_stor"; one of "kv_store", "time_series", "feed", "video", "analytics", "orders", "lab"; did you mean "kv_store"?)x"}},
     {"index of what does not exist", R"x({"system": "orders", "orders": {"by_colour": "global"}})x",
      {R"x(c.json:1: /orders/by_colour: there is no such setting)x"}},
     {"shard number that an id can't carry", R"x({"system": "orders", "cluster": {"nodes": 100}, "orders": {"order_ids": "with_shard", "shard_bits": 4}})x",
-     {R"x(c.json:1: /orders/shard_bits: an id with 4 bits for its shard names 16 shards, fewer than the 100 nodes; at least 7)x"}},
+     {R"x(c.json:1: /orders/shard_bits: 4 shard bits give 16 shards, fewer than the 100 nodes; at least 7)x"}},
     {"commit over one table", R"x({"system": "orders", "orders": {"commit": "two_phase"}})x",
-     {R"x(c.json:1: /orders/commit: an order is written to one table, so there is nothing to agree on; "one_by_one", or an index that is "global")x"}},
+     {R"x(c.json:1: /orders/commit: two-phase commit needs at least two synchronous tables; "one_by_one", or an index that is "global")x"}},
     {"shard in an id that decides the place", R"x({"system": "orders", "orders": {"partition_by": "order", "order_ids": "with_shard"}})x",
-     {R"x(c.json:1: /orders/order_ids: orders that are partitioned by their ids are in the shard that the whole id gives; "random" or "time_ordered", or partition_by "customer" or "time")x"}},
+     {R"x(c.json:1: /orders/order_ids: with partitioning by order id, the whole id determines the shard; "random" or "time_ordered", or partition_by "customer" or "time")x"}},
     {"mitigations of keys for orders", R"x({"system": "orders", "store": {"mitigations": ["salting"]}})x",
-     {R"x(c.json:1: /store/mitigations: they know keys, not orders; "system": "kv_store" has them)x"}},
+     {R"x(c.json:1: /store/mitigations: mitigations act on keys, not on orders; only "system": "kv_store" supports them)x"}},
     {"unknown strategy", R"x({"store": {"placement": {"strategy": "rng"}}})x",
      {R"x(c.json:1: /store/placement/strategy: there is no "rng"; one of "modulo", "ring", "ketama", "jump", "rendezvous", "multi_probe", "maglev", "anchor", "dx", "memento", "bounded_load", "straw2", "slots", "range", "directory"; did you mean "ring"?)x"}},
     {"number for a strategy", R"x({"store": {"placement": {"strategy": 3}}})x",
@@ -168,11 +168,11 @@ const BadConfig kBadConfigs[] = {
     {"too many replicas", R"x({"store": {"replication": {"replicas": 99}}})x",
      {R"x(c.json:1: /store/replication/replicas: 99 is out of range; 1 to 8)x"}},
     {"weights under modulo", R"x({"cluster": {"nodes": 4, "classes": [{"count": 1, "weight": 2}]}, "store": {"placement": "modulo"}})x",
-     {R"x(c.json:1: /store/placement: "modulo" gives every node the same share and can't follow weights; give all nodes one weight (/cluster/node/weight, /cluster/classes), or choose a strategy that can, such as "ring", "rendezvous" or "straw2")x"}},
+     {R"x(c.json:1: /store/placement: "modulo" does not support node weights; give all nodes the same weight (/cluster/node/weight, /cluster/classes), or choose a weighted strategy such as "ring", "rendezvous" or "straw2")x"}},
     {"weights under jump", R"x({"cluster": {"nodes": 4, "classes": [{"count": 1, "weight": 2}]}, "store": {"placement": "jump"}})x",
-     {R"x(c.json:1: /store/placement: "jump" gives every node the same share and can't follow weights; give all nodes one weight (/cluster/node/weight, /cluster/classes), or choose a strategy that can, such as "ring", "rendezvous" or "straw2")x"}},
+     {R"x(c.json:1: /store/placement: "jump" does not support node weights; give all nodes the same weight (/cluster/node/weight, /cluster/classes), or choose a weighted strategy such as "ring", "rendezvous" or "straw2")x"}},
     {"another weight joins", R"x({"cluster": {"nodes": 4, "classes": [{"count": 4, "weight": 2}]}, "store": {"placement": "modulo"}, "events": [{"at": "1s", "add_nodes": 1}]})x",
-     {R"x(c.json:1: /store/placement: "modulo" gives every node the same share and can't follow weights; give all nodes one weight (/cluster/node/weight, /cluster/classes), or choose a strategy that can, such as "ring", "rendezvous" or "straw2" (once the nodes that /events adds have joined))x"}},
+     {R"x(c.json:1: /store/placement: "modulo" does not support node weights; give all nodes the same weight (/cluster/node/weight, /cluster/classes), or choose a weighted strategy such as "ring", "rendezvous" or "straw2" (once the nodes that /events adds have joined))x"}},
     {"quorum above the replicas", R"x({"store": {"replication": {"replicas": 3, "read_quorum": 4}}})x",
      {R"x(c.json:1: /store/replication/read_quorum: a read_quorum of 4 can't be met by 3 replicas (/store/replication/replicas); at most 3)x"}},
     {"quorum above the nodes", R"x({"cluster": {"nodes": 2}, "store": {"replication": {"replicas": 3, "write_quorum": 3}}})x",
@@ -220,11 +220,11 @@ const BadConfig kBadConfigs[] = {
     {"swept list is empty", R"x({"sweep": {"grid": {"/cluster/nodes": []}}})x",
      {R"x(c.json:1: /sweep/grid: /cluster/nodes has no values; at least one)x"}},
     {"swept value that is there twice", R"x({"sweep": {"grid": {"/seed": [1, 2], "/cluster/nodes": [5, 10, 5]}}})x",
-     {R"x(c.json:1: /sweep: /seed 1, /cluster/nodes 5 is there twice; once is enough)x"}},
+     {R"x(c.json:1: /sweep: /seed 1, /cluster/nodes 5 is listed twice; list it once)x"}},
     {"swept value out of range", R"x({"sweep": {"grid": {"/cluster/nodes": [10, 0]}}})x",
      {R"x(c.json:1: /cluster/nodes: 0 is out of range; 1 to 1000000)x"}},
     {"zip of two lengths", R"x({"sweep": {"zip": {"/cluster/nodes": [10, 20], "/seed": [1]}}})x",
-     {R"x(c.json:1: /sweep/zip: /seed has 1 value and /cluster/nodes has 2 values; lists of one length are taken together)x"}},
+     {R"x(c.json:1: /sweep/zip: /seed has 1 value and /cluster/nodes has 2 values; zipped lists must have the same length)x"}},
     {"list of no objects", R"x({"sweep": {"list": [1]}})x",
      {R"x(c.json:1: /sweep/list/0: must be an object of pointers with values)x"}},
     {"no replications", R"x({"replications": 0})x",
@@ -247,13 +247,13 @@ const BadConfig kBadConfigs[] = {
     {"expect with a multiple of text", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "at_most_times": "5ms", "than": {"/seed": 1}}], "sweep": {"grid": {"/seed": [1, 2]}}})x",
      {R"x(c.json:1: /expect/0/at_most_times: must be a number)x"}},
     {"times without than", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "at_most_times": 1}]})x",
-     {R"x(c.json:1: /expect/0: a bound in times needs "than": of which points)x"}},
-    {"of no point", R"x({"sweep": {"grid": {"/cluster/nodes": [10, 20]}}, "expect": [{"metric": "ops.get.latency_us.p99", "of": {"/cluster/nodes": 30}, "at_most": 1}]})x",
+     {R"x(c.json:1: /expect/0: a ratio bound needs "than", the points to compare with)x"}},
+    {"expectation that selects no point", R"x({"sweep": {"grid": {"/cluster/nodes": [10, 20]}}, "expect": [{"metric": "ops.get.latency_us.p99", "of": {"/cluster/nodes": 30}, "at_most": 1}]})x",
      {R"x(c.json:1: /expect/0/of: no point has 30 at /cluster/nodes; one of 10, 20)x"}},
-    {"of what is not swept", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "of": {"/cluster/nodes": 10}, "at_most": 1}]})x",
+    {"expectation that selects an unswept setting", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "of": {"/cluster/nodes": 10}, "at_most": 1}]})x",
      {R"x(c.json:1: /expect/0/of: /cluster/nodes is not swept)x"}},
     {"bounds that exclude each other", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "at_most": 1, "at_least": 2}]})x",
-     {R"x(c.json:1: /expect/0: nothing is at most 1 and at least 2)x"}},
+     {R"x(c.json:1: /expect/0: no value is at most 1 and at least 2)x"}},
     {"three things at once", R"x({"sead": 1,
  "cluster": {"nodes": 0},
  "clients": {"retries": 1000}})x",
@@ -265,54 +265,54 @@ const BadConfig kBadConfigs[] = {
     {"mistyped expect", R"x({"expct": []})x",
      {R"x(c.json:1: /expct: there is no such setting; did you mean "expect"?)x"}},
     {"planner without a map", R"x({"store": {"rebalance": {"planner": "greedy"}}})x",
-     {R"x(c.json:1: /store/rebalance/planner: "greedy" says for each partition where it lies, but with "ring" (/store/placement/strategy) that follows from the members alone; "slots", "range" or "directory" keep a map, or take the planner "minimal")x"}},
+     {R"x(c.json:1: /store/rebalance/planner: the planner "greedy" needs a partition map, but "ring" (/store/placement/strategy) computes placement from the membership alone; use "slots", "range" or "directory", or the planner "minimal")x"}},
     {"minimal by load", R"x({"store": {"rebalance": {"by": "load"}}})x",
-     {R"x(c.json:1: /store/rebalance/by: the planner "minimal" (/store/rebalance/planner) acts on changes of membership alone; "greedy" or "threshold" look at storage and load)x"}},
+     {R"x(c.json:1: /store/rebalance/by: the planner "minimal" (/store/rebalance/planner) acts only on membership changes; use "greedy" or "threshold" to balance storage or load)x"}},
     {"minimal with splits", R"x({"store": {"rebalance": {"split": {}}}})x",
-     {R"x(c.json:1: /store/rebalance/split: the planner "minimal" (/store/rebalance/planner) takes partitions as the placement strategy has them; "greedy" or "threshold" keep a map in which they can be cut)x"}},
+     {R"x(c.json:1: /store/rebalance/split: the planner "minimal" (/store/rebalance/planner) can't split or merge partitions; use "greedy" or "threshold")x"}},
     {"splits of nothing", R"x({"store": {"placement": "range", "rebalance": {"planner": "threshold", "split": {"above_rate": 0, "above_bytes": 0}}}})x",
-     {R"x(c.json:1: /store/rebalance/split/above_rate: with above_bytes and above_processor_time of 0 too nothing is ever split; set one of them)x"}},
+     {R"x(c.json:1: /store/rebalance/split/above_rate: above_bytes, above_rate and above_processor_time are all 0, so nothing is ever split; set one of them)x"}},
     {"merges of everything", R"x({"store": {"placement": "range", "rebalance": {"planner": "threshold", "merge": {"below_bytes": 0}}}})x",
-     {R"x(c.json:1: /store/rebalance/merge/below_rate: with below_bytes of 0 too all partitions would be merged; set one of them)x"}},
+     {R"x(c.json:1: /store/rebalance/merge/below_rate: below_bytes and below_rate are both 0, so all partitions would be merged; set one of them)x"}},
     {"raft of two", R"x({"store": {"replication": {"scheme": "raft", "replicas": 2}}})x",
-     {R"x(c.json:1: /store/replication/replicas: a majority of 2 is 2, so raft stops as soon as either is down; 1, or 3 or more)x"}},
+     {R"x(c.json:1: /store/replication/replicas: a majority of 2 is 2, so raft stops as soon as either replica is down; use 1, or 3 or more)x"}},
     {"election time-outs the wrong way round", R"x({"store": {"replication": {"scheme": "raft", "election_timeout_min": "400ms"}}})x",
      {R"x(c.json:1: /store/replication/election_timeout_max: 300 ms is below election_timeout_min; at least 400 ms)x"}},
     {"heartbeat above the election time-out", R"x({"store": {"replication": {"scheme": "raft", "heartbeat": "200ms"}}})x",
-     {R"x(c.json:1: /store/replication/heartbeat: followers would ask for votes between two heartbeats 200 ms apart; below the election_timeout_min of 150 ms)x"}},
+     {R"x(c.json:1: /store/replication/heartbeat: followers would start elections between heartbeats 200 ms apart; use less than the election_timeout_min of 150 ms)x"}},
     {"staleness below the heartbeat", R"x({"store": {"replication": {"scheme": "primary_backup", "reads": "follower", "max_staleness": "20ms"}}})x",
-     {R"x(c.json:1: /store/replication/max_staleness: a follower hears from an idle leader every 50 ms (/store/replication/heartbeat), so it would forward nearly all reads; more than that)x"}},
+     {R"x(c.json:1: /store/replication/max_staleness: an idle leader sends a heartbeat only every 50 ms (/store/replication/heartbeat), so followers would forward nearly all reads; use more than that)x"}},
     {"crash of a node twice", R"x({"events": [{"at": "1s", "crash": [3, 4, 3]}]})x",
-     {R"x(c.json:1: /events/0/crash: node 3 stands twice; once is enough)x"}},
+     {R"x(c.json:1: /events/0/crash: node 3 is listed twice; list it once)x"}},
     {"pause of no node", R"x({"events": [{"at": "1s", "pause": [10]}]})x",
      {R"x(c.json:1: /events/0/pause: there is no node 10 at that time; nodes are numbered 0 to 9)x"}},
     {"node cut off after it left", R"x({"events": [{"at": "2s", "cut_off": [3]}, {"at": "1s", "remove": [3]}]})x",
-     {R"x(c.json:1: /events/0/cut_off: node 3 has left the cluster before)x"}},
+     {R"x(c.json:1: /events/0/cut_off: node 3 has already left the cluster)x"}},
     {"outage of no zone", R"x({"events": [{"at": "1s", "outage": ["region0/zone3"]}]})x",
-     {R"x(c.json:1: /events/0/outage: there are 3 zones, numbered from 0, so no "zone3" in "region0/zone3"; places are written "region0", "region0/zone1" or "region0/zone1/rack2")x"}},
+     {R"x(c.json:1: /events/0/outage: there are 3 zones, numbered from 0, so no "zone3" in "region0/zone3"; failure domains are written "region0", "region0/zone1" or "region0/zone1/rack2")x"}},
     {"outage of a node", R"x({"events": [{"at": "1s", "outage": [7]}]})x",
-     {R"x(c.json:1: /events/0/outage: no such place "7" in "7"; places are written "region0", "region0/zone1" or "region0/zone1/rack2")x"}},
-    {"outage where nobody is", R"x({"cluster": {"nodes": 4}, "events": [{"at": "1s", "outage": ["region0/zone2/rack3"]}]})x",
-     {R"x(c.json:1: /events/0/outage: no node stands in "region0/zone2/rack3"; a place with nodes)x"}},
+     {R"x(c.json:1: /events/0/outage: unknown failure domain "7" in "7"; failure domains are written "region0", "region0/zone1" or "region0/zone1/rack2")x"}},
+    {"outage of an empty rack", R"x({"cluster": {"nodes": 4}, "events": [{"at": "1s", "outage": ["region0/zone2/rack3"]}]})x",
+     {R"x(c.json:1: /events/0/outage: "region0/zone2/rack3" has no nodes; choose a region, zone or rack with nodes)x"}},
     {"outage of a zone and its rack", R"x({"events": [{"at": "1s", "outage": ["region0/zone2", "region0/zone2/rack0"]}]})x",
-     {R"x(c.json:1: /events/0/outage: "region0/zone2/rack0" lies in a place that is named before; once is enough)x"}},
-    {"place that is no name", R"x({"events": [{"at": "1s", "outage": [true]}]})x",
+     {R"x(c.json:1: /events/0/outage: "region0/zone2/rack0" overlaps with an earlier entry; list it once)x"}},
+    {"failure domain that is not a name", R"x({"events": [{"at": "1s", "outage": [true]}]})x",
      {R"x(c.json:1: /events/0/outage/0: true is neither a name in quotes nor a whole number)x"}},
-    {"place that is no list", R"x({"events": [{"at": "1s", "partition": {"from": "region0"}}]})x",
+    {"failure domains that are not a list", R"x({"events": [{"at": "1s", "partition": {"from": "region0"}}]})x",
      {R"x(c.json:1: /events/0/partition/from: "region0" is not a list; did you mean ["region0"]?)x"}},
-    {"partition of nobody", R"x({"events": [{"at": "1s", "partition": {"to": [1]}}]})x",
+    {"partition without a side", R"x({"events": [{"at": "1s", "partition": {"to": [1]}}]})x",
      {R"x(c.json:1: /events/0/partition/from: a partition needs a side, such as ["region0/zone1"] or [3, 17])x"}},
     {"partition whose zones overlap", R"x({"events": [{"at": "1s", "partition": {"from": ["region0/zone1"], "to": ["region0"]}}]})x",
-     {R"x(c.json:1: /events/0/partition/to: "region0" overlaps with the other side; one side each)x"}},
+     {R"x(c.json:1: /events/0/partition/to: "region0" overlaps with the other side; the sides must be disjoint)x"}},
     {"partition with a node on both sides", R"x({"events": [{"at": "1s", "partition": {"from": ["region0/zone1"], "to": [0, 1]}}]})x",
-     {R"x(c.json:1: /events/0/partition/to: node 1 is on the other side too; one side each)x"}},
+     {R"x(c.json:1: /events/0/partition/to: node 1 is on the other side too; put it on one side only)x"}},
     {"partition with a node twice on a side", R"x({"events": [{"at": "1s", "partition": {"from": ["region0/zone1", 4], "to": [0]}}]})x",
-     {R"x(c.json:1: /events/0/partition/from: node 4 stands twice; once is enough)x"}},
+     {R"x(c.json:1: /events/0/partition/from: node 4 is listed twice; list it once)x"}},
     {"partition with a node that is not there", R"x({"events": [{"at": "1s", "partition": {"from": [10], "to": ["region0/zone0/rack9"]}}]})x",
      {R"x(c.json:1: /events/0/partition/from: there is no node 10 at that time; nodes are numbered 0 to 9)x",
-      R"x(c.json:1: /events/0/partition/to: there are 4 racks, numbered from 0, so no "rack9" in "region0/zone0/rack9"; places are written "region0", "region0/zone1" or "region0/zone1/rack2")x"}},
+      R"x(c.json:1: /events/0/partition/to: there are 4 racks, numbered from 0, so no "rack9" in "region0/zone0/rack9"; failure domains are written "region0", "region0/zone1" or "region0/zone1/rack2")x"}},
     {"loss of everything", R"x({"events": [{"at": "1s", "loss": 1}]})x",
-     {R"x(c.json:1: /events/0/loss: a network that loses everything is a partition or nodes that are cut_off, which detectors see; below 1)x"}},
+     {R"x(c.json:1: /events/0/loss: for total loss use partition or cut_off, which failure detectors notice; below 1)x"}},
     {"loss of nothing", R"x({"events": [{"at": "1s", "loss": 0}]})x",
      {R"x(c.json:1: /events/0/loss: 0 is out of range; above 0 and at most 1)x"}},
     {"random fault without its times", R"x({"faults": [{"of": "rack"}]})x",
@@ -335,9 +335,9 @@ const BadConfig kBadConfigs[] = {
     {"detector that never hears", R"x({"cluster": {"detector": "phi_accrual", "network": {"loss": 1}}})x",
      {R"x(c.json:1: /cluster/network/loss: all heartbeats are lost; below 1)x"}},
     {"a mitigation twice", R"x({"store": {"mitigations": ["coalescing", "coalescing"]}})x",
-     {R"x(c.json:1: /store/mitigations/1: coalescing stands in the list already (/store/mitigations/0); once is enough)x"}},
+     {R"x(c.json:1: /store/mitigations/1: coalescing is already in the list (/store/mitigations/0); remove the duplicate)x"}},
     {"salting and copies", R"x({"store": {"mitigations": ["key_copies", "salting"]}})x",
-     {R"x(c.json:1: /store/mitigations/1: a hot key is either spread over its names (salting) or copied to them (key_copies); one of them)x"}},
+     {R"x(c.json:1: /store/mitigations/1: salting and key_copies can't be combined; use only one of them)x"}},
     {"adaptive capacity without capacity", R"x({"store": {"mitigations": ["adaptive_capacity"]}})x",
      {R"x(c.json:1: /store/mitigations/0: adaptive_capacity divides provisioned capacity, and there is none; give /store/capacity)x"}},
     {"unknown mitigation", R"x({"store": {"mitigations": ["front_cash"]}})x",
@@ -347,8 +347,8 @@ const BadConfig kBadConfigs[] = {
     {"one salt", R"x({"store": {"mitigations": [{"kind": "salting", "salts": 1, "hot": {"share": 2}}]}})x",
      {R"x(c.json:1: /store/mitigations/0/salts: 1 is out of range; 2 to 64)x",
       R"x(c.json:1: /store/mitigations/0/hot/share: 2 is out of range; 0.0001 to 1)x"}},
-    {"more saved than kept", R"x({"store": {"capacity": {"burst": "10s", "saved": "20s"}}})x",
-     {R"x(c.json:1: /store/capacity/saved: a partition keeps what it did not use in 10s (/store/capacity/burst); at most that)x"}},
+    {"saved capacity above the burst window", R"x({"store": {"capacity": {"burst": "10s", "saved": "20s"}}})x",
+     {R"x(c.json:1: /store/capacity/saved: a partition retains unused units for only 10s (/store/capacity/burst); use at most that)x"}},
     {"no capacity", R"x({"store": {"capacity": {"read_units": 0, "partitions": 0}}})x",
      {R"x(c.json:1: /store/capacity/read_units: 0 is out of range; above 0/s)x",
       R"x(c.json:1: /store/capacity/partitions: 0 is out of range; 1 to 1000000)x"}},
@@ -363,12 +363,12 @@ const BadConfig kBadConfigs[] = {
      {R"x(c.json:1: /store/replication/hint_throttle: 0 is out of range; at least 1B)x"}},
     {"mixture of one", R"x({"cluster": {"network": {"jitter": {"mixture": [{"share": 1, "of": "1ms"}]}}}})x",
      {R"x(c.json:1: /cluster/network/jitter: a mixture needs two parts or more, [{ "share": p, "of": … }, …], not [{"share": 1, "of": "1ms"}])x"}},
-    {"nobody to keep hints", R"x({"cluster": {"nodes": 3}, "store": {"replication": {"hinted_handoff": true}}})x",
+    {"no spare node for hints", R"x({"cluster": {"nodes": 3}, "store": {"replication": {"hinted_handoff": true}}})x",
      {R"x(c.json:1: /store/replication/hinted_handoff: 3 nodes are all replicas of every key, and none is left to keep hints (/cluster/nodes); at least 4)x"}},
     {"a hedge after the time-out", R"x({"clients": {"timeout": "50ms", "hedge": {"after": "50ms"}}})x",
-     {R"x(c.json:1: /clients/hedge/after: the first attempt is given up before (/clients/timeout); less)x"}},
+     {R"x(c.json:1: /clients/hedge/after: the first attempt times out before the hedge is sent; use less than /clients/timeout)x"}},
     {"a budget of nothing", R"x({"clients": {"retry_budget": {"share": 0, "minimum": 0}}})x",
-     {R"x(c.json:1: /clients/retry_budget/share: a budget of nothing allows no retry: say so by /clients/retries 0)x"}},
+     {R"x(c.json:1: /clients/retry_budget/share: an empty budget allows no retries; set /clients/retries to 0 instead)x"}},
     {"a hedge that is a word", R"x({"clients": {"hedge": "p95"}})x",
      {R"x(c.json:1: /clients/hedge: "p95" is not an object { … })x"}},
     {"a breaker without a failure", R"x({"clients": {"circuit_breaker": {"failures": 0}}})x",
@@ -378,18 +378,18 @@ const BadConfig kBadConfigs[] = {
     {"a target above the interval", R"x({"cluster": {"node": {"shedding": "codel", "codel_target": "200ms"}}})x",
      {R"x(c.json:1: /cluster/node/codel_target: the target must not be longer than codel_interval)x"}},
     {"a cut under primary_backup", R"x({"store": {"replication": {"scheme": "primary_backup"}}, "events": [{"at": "1s", "partition": {"from": [1]}}, {"at": "2s", "cut_off": [2]}]})x",
-     {R"x(c.json:1: /events/0/partition: a primary and its backups have no majority that says which side goes on; crash or pause nodes instead, or take the scheme "raft" (/store/replication/scheme))x",
-      R"x(c.json:1: /events/1/cut_off: a primary and its backups have no majority that says which side goes on; crash or pause nodes instead, or take the scheme "raft" (/store/replication/scheme))x"}},
+     {R"x(c.json:1: /events/0/partition: primary_backup has no majority to decide which side of a network partition continues; crash or pause nodes instead, or use the scheme "raft" (/store/replication/scheme))x",
+      R"x(c.json:1: /events/1/cut_off: primary_backup has no majority to decide which side of a network partition continues; crash or pause nodes instead, or use the scheme "raft" (/store/replication/scheme))x"}},
     {"random cuts under primary_backup", R"x({"store": {"replication": {"scheme": "primary_backup"}}, "faults": [{"what": "cut_off", "mtbf": "1d", "mttr": "1min"}]})x",
-     {R"x(c.json:1: /faults/0/what: a primary and its backups have no majority that says which side goes on; crash or pause nodes instead, or take the scheme "raft" (/store/replication/scheme))x"}},
-    {"a decommission below the copies", R"x({"cluster": {"nodes": 4}, "events": [{"at": "1s", "remove": [0]}, {"at": "2s", "remove": [1]}]})x",
-     {R"x(c.json:1: /events/1/remove: 2 nodes would be left for 3 copies of each record (/store/replication/replicas); at least 3)x"}},
-    {"autoscaling below the copies", R"x({"cluster": {"autoscaling": {"min_nodes": 2}}})x",
-     {R"x(c.json:1: /cluster/autoscaling/min_nodes: 2 nodes can't hold 3 copies of each record (/store/replication/replicas); at least 3)x"}},
-    {"autoscaling between none", R"x({"cluster": {"autoscaling": {"min_nodes": 9, "max_nodes": 8}}})x",
-     {R"x(c.json:1: /cluster/autoscaling/min_nodes: 9 at least and 8 at most (/cluster/autoscaling/max_nodes) is none; at most 8)x"}},
+     {R"x(c.json:1: /faults/0/what: primary_backup has no majority to decide which side of a network partition continues; crash or pause nodes instead, or use the scheme "raft" (/store/replication/scheme))x"}},
+    {"a decommission below the replication factor", R"x({"cluster": {"nodes": 4}, "events": [{"at": "1s", "remove": [0]}, {"at": "2s", "remove": [1]}]})x",
+     {R"x(c.json:1: /events/1/remove: 2 nodes would be left for a replication factor of 3 (/store/replication/replicas); at least 3)x"}},
+    {"autoscaling below the replication factor", R"x({"cluster": {"autoscaling": {"min_nodes": 2}}})x",
+     {R"x(c.json:1: /cluster/autoscaling/min_nodes: 2 nodes can't hold 3 replicas of each record (/store/replication/replicas); at least 3)x"}},
+    {"autoscaling minimum above the maximum", R"x({"cluster": {"autoscaling": {"min_nodes": 9, "max_nodes": 8}}})x",
+     {R"x(c.json:1: /cluster/autoscaling/min_nodes: the minimum of 9 exceeds the maximum of 8 (/cluster/autoscaling/max_nodes); at most 8)x"}},
     {"nodes that join an autoscaled cluster", R"x({"cluster": {"autoscaling": {}}, "events": [{"at": "1s", "add_nodes": 1}]})x",
-     {R"x(c.json:1: /events/0/add_nodes: the cluster grows and shrinks by itself (/cluster/autoscaling); one of the two)x"}},
+     {R"x(c.json:1: /events/0/add_nodes: scheduled membership changes conflict with autoscaling (/cluster/autoscaling); use only one of the two)x"}},
 };
 // clang-format on
 
@@ -402,7 +402,7 @@ struct BadCommand {
   std::string err;
 };
 
-TEST(BadCommands, AreAnsweredInFull) {
+TEST(BadCommands, GetTheCompleteErrorMessageAndWriteNothing) {
   const InFreshFolder folder{"bad_commands"};
   std::filesystem::create_directory("folder");
   std::ofstream{"file"} << "x";
@@ -420,7 +420,7 @@ TEST(BadCommands, AreAnsweredInFull) {
      R"x(shardsim: error: there is no option --sed; did you mean "--set"? (see shardsim --help)
 )x"},
     {"no config", {"run"}, 2,
-     R"x(shardsim: error: run: give a config or a result file, or a ready config's name (see shardsim --help)
+     R"x(shardsim: error: run: give a config file, a result file or the name of a built-in scenario (see shardsim --help)
 )x"},
     {"a config without a command", {"good.json"}, 2,
      R"x(shardsim: error: there is no command "good.json"; one of run, sweep, why, capacity, breakeven, advise, compare, report, partition, fit, check, list, explain, schema, completion, man; did you mean "shardsim run good.json"? (see shardsim --help)
@@ -445,7 +445,7 @@ shardsim: error: --set: /expect/0: needs a bound: at_most, at_least, equals, at_
      R"x(shardsim: error: folder: is a folder, not a file
 )x"},
     {"no JSON", {"run", "file"}, 2,
-     R"x(shardsim: error: file:1: not JSON: x is not a value; text stands in double quotes, other words are true, false and null
+     R"x(shardsim: error: file:1: not JSON: x is not a value; strings need double quotes; the only bare words are true, false and null
   x
   ^
 )x"},
@@ -484,7 +484,7 @@ shardsim: error: --set: /cluster/nodes: 0 is out of range; 1 to 1000000
      R"x(shardsim: error: list: there is no list of "placement"; one of systems, studies, placements, workloads, configs, metrics, gallery; did you mean "placements"?
 )x"},
     {"unknown name", {"explain", "rign"}, 2,
-     R"x(shardsim: error: explain: nothing is called "rign"; shardsim list shows names; did you mean "ring"?
+     R"x(shardsim: error: explain: nothing matches "rign"; shardsim list shows names; did you mean "ring"?
 )x"},
     {"unknown schema", {"schema", "results"}, 2,
      R"x(shardsim: error: schema: there is no schema of "results"; one of config, result; did you mean "result"?

@@ -1,4 +1,4 @@
-// Mistakes in what /cluster/node says of log, memory and disk: the message comes before the run,
+// Invalid log, memory and disk settings in /cluster/node: the message comes before the run,
 // and says what to change.
 
 #include <gtest/gtest.h>
@@ -16,18 +16,18 @@ struct Mistake {
   const char* answer;
 };
 
-TEST(BadStorage, IsAnsweredWithWhatToChange) {
+TEST(BadStorage, ErrorSaysWhatToChange) {
   const InFreshFolder folder{"bad_storage"};
   // Each of 10 nodes has 300,000 records of 1 KiB.
   constexpr Mistake kMistakes[] = {
       {R"("disk": {})",
-       "/cluster/node/disk: all records are in memory, so nothing would ever be read"},
+       "/cluster/node/disk: all records are in memory, so the disk would never be read"},
       {R"("log": {"flush": "-1us"})", "/cluster/node/log/flush: \"-1us\""},
       {R"("log": {"stall": "2s", "stall_every": "1s"})",
-       "/cluster/node/log/stall: the log would stand still for ever"},
-      {R"("memory": 100, "disk": {})", "/cluster/node/memory: 100 B are less than one record"},
+       "/cluster/node/log/stall: the log would be stalled forever"},
+      {R"("memory": 100, "disk": {})", "/cluster/node/memory: 100 B is less than one record"},
       {R"("memory": "100MB")",
-       "/cluster/node/memory: it has room for 95.4 MiB, and a node has 293 MiB"},
+       "/cluster/node/memory: memory holds 95.4 MiB, but each node stores 293 MiB"},
   };
   for (const Mistake& m : kMistakes) {
     std::ofstream{"bad.json"}
@@ -42,9 +42,9 @@ TEST(BadStorage, IsAnsweredWithWhatToChange) {
 }
 
 // Each of nine nodes has a third of the million records of 1 KiB, and room for 200 MB of them, or
-// 58.6%. It is asked for 10,000 / 3 a second, and the disk takes 10 ms for each that is missing: it
-// would have to be busy for 1380% of the time. Nodes differ by some percent.
-TEST(BadStorage, IsDoubtedWhereTheDiskCantKeepUp) {
+// 58.6%. It gets 10,000 / 3 reads/s, and each cache miss takes 10 ms, so the disk would need 1380%
+// utilization. Nodes differ by a few percent.
+TEST(BadStorage, SaturatedDiskGetsAWarning) {
   const InFreshFolder folder{"slow_disk"};
   std::ofstream{"slow.json"} << R"({"duration": "10s",
     "cluster": {"nodes": 9, "node": {"memory": "200MB", "disk": {"read": "10ms", "places": 1}}},
@@ -53,8 +53,7 @@ TEST(BadStorage, IsDoubtedWhereTheDiskCantKeepUp) {
                  "arrivals": {"rate": "10k/s"}, "mix": {"get": 1}}})";
   const Spoken said = say({"check", "slow.json"});
   const std::string before =
-      "/cluster/node/memory: memory lacks so many records that the busiest "
-      "disk would have to be ";
+      "/cluster/node/memory: cache misses saturate the most loaded disk: it would need ";
   const std::size_t at = said.err.find(before);
   ASSERT_NE(at, std::string::npos) << said.err;
   EXPECT_NEAR(std::stod(said.err.substr(at + before.size())), 1380, 70) << said.err;

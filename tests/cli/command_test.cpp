@@ -42,30 +42,30 @@ std::string last_line(const std::string& text) {
   return text.substr(begin + 1, end - begin);
 }
 
-TEST_F(Commands, RunWritesAResultAndEndsWithTheAnswer) {
+TEST_F(Commands, RunWritesAResultAndEndsWithTheSummary) {
   const Spoken s = say({"run", "small.json"});
   EXPECT_EQ(s.status, 0) << s.err;
-  EXPECT_NE(s.out.find("\nAs expected: the p50 latency of get is "), std::string::npos) << s.out;
-  EXPECT_EQ(s.out.back(), '\n');
-  EXPECT_EQ(last_line(s.out).back(), '.');
+  EXPECT_NE(s.out.find("\nExpectation passed: the p50 latency of get is "), std::string::npos)
+      << s.out;
+  EXPECT_TRUE(s.out.ends_with("100ms)\n")) << s.out;
   const std::string text = read_whole("results/small.json");
   EXPECT_TRUE(is_result(text));
   EXPECT_NE(s.out.find("Result: results/small.json\n"), std::string::npos);
 }
 
-TEST_F(Commands, ARunFindsAReadyConfigByItsNameAndAnyFileBehindTwoDashes) {
+TEST_F(Commands, RunFindsScenariosByNameAndFilesAfterTwoDashes) {
   std::filesystem::create_directories("configs/kv_store");
   std::filesystem::create_directories("configs/gallery");
   std::filesystem::copy("small.json", "configs/kv_store/first.json");
-  EXPECT_EQ(say({"run", "small", "-q"}).status, 0) << "what it calls itself";
-  EXPECT_EQ(say({"check", "first", "-q"}).status, 0) << "its file";
+  EXPECT_EQ(say({"run", "small", "-q"}).status, 0) << "by its name";
+  EXPECT_EQ(say({"check", "first", "-q"}).status, 0) << "by its file name";
   EXPECT_EQ(say({"check", "kv_store/first.json", "-q"}).status, 0);
   EXPECT_EQ(say({"run", "smal"}).err,
             "shardsim: error: smal: there is no such file; did you mean \"small\"?\n");
   std::filesystem::copy("small.json", "configs/gallery/first.json");
   std::filesystem::rename("small.json", "other.json");
   EXPECT_EQ(say({"run", "small"}).err,
-            "shardsim: error: small: there is more than one; name it by its path: "
+            "shardsim: error: small: the name is ambiguous; use one of these paths: "
             "configs/gallery/first.json, configs/kv_store/first.json\n");
   std::filesystem::rename("other.json", "small.json");
   std::filesystem::copy("small.json", "-odd.json");
@@ -78,24 +78,24 @@ TEST_F(Commands, SummaryFitsTheTerminal) {
   for (std::string line; std::getline(lines, line);) EXPECT_LE(display_width(line), 80U) << line;
 }
 
-TEST_F(Commands, AResultRunsAgainToTheSameBytes) {
+TEST_F(Commands, RerunOfAResultIsBitIdentical) {
   say({"run", "small.json"});
   const std::string before = read_whole("results/small.json");
   const Spoken s = say({"run", "results/small.json"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.err, "");
-  EXPECT_EQ(last_line(s.out), "the metrics are the same bytes as in the earlier result");
+  EXPECT_EQ(last_line(s.out), "the metrics are bit-identical to the earlier result");
   EXPECT_EQ(read_whole("results/small.json"), before);
 }
 
-TEST_F(Commands, AResultWhoseMetricsWereEditedIsToldOf) {
+TEST_F(Commands, RerunReportsEditedMetrics) {
   say({"run", "small.json"});
   std::string text = read_whole("results/small.json");
   const std::string key = "\"end_s\": 0.3";
   const std::size_t at = text.find(key);
   ASSERT_NE(at, std::string::npos);
   text.replace(at, key.size(), "\"end_s\": 0.4");
-  write_whole("edited.json", text);
+  write_atomically("edited.json", text);
   const Spoken s = say({"run", "edited.json"});
   EXPECT_EQ(s.status, 1);
   EXPECT_EQ(last_line(s.out),
@@ -103,7 +103,7 @@ TEST_F(Commands, AResultWhoseMetricsWereEditedIsToldOf) {
             "before, 0.3 now");
 }
 
-TEST_F(Commands, AResultOfAnEarlierModelRunsAgainAndSaysWhatDiffers) {
+TEST_F(Commands, RerunOfAnOlderModelVersionListsTheDifferences) {
   say({"run", "small.json"});
   std::string text = read_whole("results/small.json");
   const auto replace = [&text](const std::string& what, const std::string& by) {
@@ -112,26 +112,26 @@ TEST_F(Commands, AResultOfAnEarlierModelRunsAgainAndSaysWhatDiffers) {
     text.replace(at, what.size(), by);
   };
   replace(fmt::format("\"model\": {},\n", kModelVersion), "");
-  write_whole("same.json", text);
+  write_atomically("same.json", text);
   const Spoken same = say({"run", "same.json"});
   EXPECT_EQ(same.status, 0) << same.err;
-  EXPECT_EQ(last_line(same.out), "the metrics are the same bytes as in the earlier result");
+  EXPECT_EQ(last_line(same.out), "the metrics are bit-identical to the earlier result");
 
   const std::string p99 = "/metrics/ops/get/latency_us/p99";
   const double now = numbers_of(*member_text(text, "metrics")).at(p99);
   nlohmann::ordered_json earlier = nlohmann::ordered_json::parse(text);
   earlier["metrics"]["ops"]["get"]["latency_us"]["p99"] = 2 * now;
-  write_whole("earlier.json", earlier.dump());
+  write_atomically("earlier.json", earlier.dump());
   const Spoken s = say({"run", "earlier.json"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_TRUE(s.out.ends_with(fmt::format(
-      "The earlier result is by model {} of shardsim, this one by model {}, which simulates the "
+      "The earlier result is from model version {}, this one from version {}, which simulates the "
       "same config differently:\n  ops.get.latency_us.p99: {}, now {}\n",
       kUnnamedModelVersion, kModelVersion, readable_us(2 * now), readable_us(now))))
       << s.out;
 }
 
-TEST_F(Commands, AResultOfATraceRunsAgainWhereverItWasWritten) {
+TEST_F(Commands, RerunFindsItsTraceFromAnyResultFolder) {
   std::filesystem::create_directories("configs");
   std::ofstream{"configs/trace.csv"} << "1,a,1,10,1,get,0\n2,b,1,10,1,set,0\n";
   std::ofstream{"configs/traced.json"} << R"({
@@ -149,20 +149,20 @@ TEST_F(Commands, AResultOfATraceRunsAgainWhereverItWasWritten) {
     const Spoken s = say({"run", file});
     EXPECT_EQ(s.status, 0) << file << s.err;
     EXPECT_EQ(s.err, "") << file;
-    EXPECT_EQ(last_line(s.out), "the metrics are the same bytes as in the earlier result") << file;
+    EXPECT_EQ(last_line(s.out), "the metrics are bit-identical to the earlier result") << file;
   }
 }
 
-TEST_F(Commands, ATraceWithRoundedTimesIsSaidToBeSpread) {
+TEST_F(Commands, RoundedTimestampsAndBadRowsOfATraceAreNoted) {
   std::ofstream{"t.csv"} << "1,a,1,10,1,get,0\n1,b,1,10,1,set,0\n2,a,1,10,1,get,0\nx\n";
   const std::vector<std::string> run{
       "run",         "small.json", "--set",
       "duration=3s", "--set",      R"(workload={"trace": {"file": "t.csv", "bad_rows": "skip"}})"};
   const Spoken s = say(run);
   const std::string notes =
-      "  Rows of the trace share times, which are rounded to 1 s: their requests came\n"
-      "  at random moments of it (/workload/trace/equal_times).\n"
-      "  Rows of the trace that can't be read and were left out: 1.\n";
+      "  The trace's timestamps are rounded to 1s, so requests with equal times were\n"
+      "  spread at random over that interval (/workload/trace/equal_times).\n"
+      "  Unreadable rows of the trace were skipped: 1.\n";
   EXPECT_NE(s.out.find(notes), std::string::npos) << s.out << s.err;
   const auto result = nlohmann::json::parse(read_whole("results/small.json"));
   EXPECT_EQ(result["metrics"]["workload"]["spread_over_s"], 1);
@@ -174,7 +174,7 @@ TEST_F(Commands, ATraceWithRoundedTimesIsSaidToBeSpread) {
 
 // The config in a result has every setting, also those without effect, and gives no warnings for
 // them. Settings of the command line still do.
-TEST_F(Commands, AResultRunsAgainWithoutWarningsButThoseOfItsOverrides) {
+TEST_F(Commands, RerunWarnsOnlyOfOverridesWithoutEffect) {
   say({"run", "small.json"});
   EXPECT_EQ(say({"run", "results/small.json"}).err, "");
   EXPECT_EQ(say({"run", "results/small.json", "--out", "other.json", "--set", "clients.retries=0",
@@ -198,47 +198,47 @@ TEST_F(Commands, AFailedExpectationExitsWithThreeAndKeepsTheResult) {
       say({"run", "small.json", "--set",
            R"(expect=[{"metric": "ops.get.latency_us.p50", "at_most": 1}])", "--out", "r.json"});
   EXPECT_EQ(s.status, 3);
-  EXPECT_EQ(s.out.find("Yes: "), std::string::npos);
-  EXPECT_NE(s.out.find("\nNot as expected: the p50 latency of get is "), std::string::npos);
+  EXPECT_EQ(s.out.find("Expectation passed"), std::string::npos);
+  EXPECT_NE(s.out.find("\nExpectation failed: the p50 latency of get is "), std::string::npos);
   EXPECT_TRUE(std::filesystem::exists("r.json"));
 }
 
-TEST_F(Commands, TheLastLineNamesWhatFailed) {
+TEST_F(Commands, TheLastLinesReportTheErrorRate) {
   const std::vector<std::string> outage{
-      "run",   "small.json",
-      "--set", R"(events=[{"at": "100ms", "crash": [0, 1, 2, 3, 4]}])",
-      "--set", "clients.timeout=10ms",
-      "--set", "clients.retries=0"};
+      "run",    "small.json",
+      "--set",  R"(events=[{"at": "100ms", "crash": [0, 1, 2, 3, 4]}])",
+      "--set",  "clients.timeout=10ms",
+      "--set",  "clients.retries=0",
+      "--quiet"};
   const std::string one = say(outage).out;
   // The cluster is up for the first 100 of 300 ms.
   EXPECT_NE(
-      one.find("\nNot as expected: the p50 latency of get is never, since more than half failed"),
+      one.find(
+          "\nExpectation failed: the p50 latency of get is never, since more than half failed"),
       std::string::npos)
       << one;
-  EXPECT_EQ(last_line(one).substr(last_line(one).find('%')), "% of the requests failed.");
+  EXPECT_TRUE(std::regex_search(one, std::regex{R"(Summary: .*, errors 6\d\.\d%)"})) << one;
   std::vector<std::string> compared = outage;
-  for (const char* more : {"--quiet", "--set", R"(sweep={"grid": {"/cluster/nodes": [5, 500]}})"}) {
-    compared.emplace_back(more);
-  }
+  compared.insert(compared.end(), {"--set", R"(sweep={"grid": {"/cluster/nodes": [5, 500]}})"});
   const std::string two = say(compared).out;
-  EXPECT_NE(two.find("% of the requests failed with nodes 5"), std::string::npos) << two;
-  EXPECT_NE(two.find("% of the requests failed"), std::string::npos) << two;
+  EXPECT_TRUE(std::regex_search(two, std::regex{R"([Ee]rrors.*nodes 5 \(6\d\.\d%\))"})) << two;
 }
 
-TEST_F(Commands, TheLastLineAnswersForTheOnePointThatIsLeft) {
+TEST_F(Commands, TheLastLineSummarizesASweepOfOnePoint) {
   const Spoken one = say({"run", "small.json", "--quiet", "--set", "expect=[]", "--set",
                           R"(sweep={"grid": {"/cluster/nodes": [5]}})"});
-  EXPECT_EQ(one.out.substr(0, 32), "With nodes 5 the cluster carries") << one.out;
+  EXPECT_TRUE(one.out.starts_with("Summary: max throughput ")) << one.out;
 }
 
-TEST_F(Commands, TheLastLineOfARunNamesWhatTakesTenTimesAsLong) {
+TEST_F(Commands, TheLastLineFollowsATableWithARareSlowOperation) {
   std::ofstream{"scans.json"} << R"({ "duration": "2s", "cluster": { "nodes": 12 }, "workload": {
     "mix": { "get": 0.999, "scan": 0.001 }, "scan_length": { "constant": 20000 } } })";
-  const std::string last = say({"run", "scans.json", "--quiet"}).out;
-  EXPECT_EQ(last.substr(0, 54), "Get takes at most 2.60ms for 99 of 100 requests, scan ") << last;
+  const std::string out = say({"run", "scans.json"}).out;
+  EXPECT_TRUE(std::regex_search(out, std::regex{R"(\n  get .* 2\.60ms .*\n  scan .*ms)"})) << out;
+  EXPECT_LT(out.find("\n  scan "), out.find("\nSummary: p99 ")) << out;
 }
 
-TEST_F(Commands, AFolderThatCantBeMadeIsToldOfBeforeTheRun) {
+TEST_F(Commands, UnwritableFolderIsReportedBeforeTheRun) {
   const Spoken s =
       say({"run", "small.json", "--set", "duration=100h", "--out", "/proc/none/r.json"});
   EXPECT_EQ(s.status, 1);
@@ -246,10 +246,10 @@ TEST_F(Commands, AFolderThatCantBeMadeIsToldOfBeforeTheRun) {
   EXPECT_EQ(s.err, "shardsim: error: /proc/none: can't be written: No such file or directory\n");
 }
 
-TEST_F(Commands, QuietPrintsTheAnswerOnly) {
+TEST_F(Commands, QuietPrintsOnlyTheSummary) {
   const Spoken s = say({"run", "small.json", "--quiet"});
-  EXPECT_TRUE(s.out.starts_with("As expected: ")) << s.out;
-  EXPECT_EQ(s.out.find('\n'), s.out.size() - 1);
+  EXPECT_TRUE(std::regex_match(s.out, std::regex{"Summary: .*\nExpectation passed: .*\n"}))
+      << s.out;
   EXPECT_EQ(s.err, "");
 }
 
@@ -264,7 +264,7 @@ TEST_F(Commands, CsvWritesTables) {
   EXPECT_EQ(read_whole("tables/operations.csv").substr(0, 9), "operation");
 }
 
-TEST_F(Commands, ASweepIsWrittenIntoAFolderAndJudged) {
+TEST_F(Commands, SweepWritesAFolderAndChecksExpectations) {
   const Spoken s = say(
       {"sweep", "small.json", "--set", R"(sweep={"grid": {"/cluster/nodes": [5, 6]}})", "-j", "2"});
   EXPECT_EQ(s.status, 0) << s.err;
@@ -283,7 +283,7 @@ TEST_F(Commands, CheckPassesAndEstimates) {
   EXPECT_FALSE(std::filesystem::exists("results"));
 }
 
-TEST_F(Commands, CheckStrictTakesASettingWithoutEffectForAnError) {
+TEST_F(Commands, CheckStrictRejectsASettingWithoutEffect) {
   const std::vector<std::string> arguments{
       "check", "small.json", "--set", "clients.retries=0", "--set", "clients.backoff=1s", "-q"};
   const std::string text =
@@ -298,7 +298,7 @@ TEST_F(Commands, CheckStrictTakesASettingWithoutEffectForAnError) {
   EXPECT_NE(s.err.find("shardsim: error: " + text), std::string::npos) << s.err;
 }
 
-TEST_F(Commands, CheckResolvedSaysWhereEachValueCameFrom) {
+TEST_F(Commands, CheckResolvedShowsTheOriginOfEachValue) {
   const Spoken s = say({"check", "small.json", "--resolved", "--set", "seed=5"});
   std::string line;
   bool given = false;
@@ -312,9 +312,9 @@ TEST_F(Commands, CheckResolvedSaysWhereEachValueCameFrom) {
   EXPECT_TRUE(given && fallen_back && set) << s.out;
 }
 
-// Copies are spread over the widest kind of place of which there are enough for all copies, unless
+// Replicas are spread over the widest kind of failure domain that has enough members, unless
 // the config names another.
-TEST_F(Commands, CheckResolvedShowsOverWhichPlacesCopiesAreSpread) {
+TEST_F(Commands, CheckResolvedShowsTheDefaultFailureDomain) {
   const auto spread = [](std::vector<std::string> settings) {
     std::vector<std::string> arguments{"check", "small.json", "--resolved"};
     for (std::string& s : settings) arguments.insert(arguments.end(), {"--set", std::move(s)});
@@ -335,7 +335,7 @@ TEST_F(Commands, CheckResolvedShowsOverWhichPlacesCopiesAreSpread) {
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", "store.replication.spread=rack"}), "rack");
 }
 
-TEST_F(Commands, CheckStrictRefusesASpreadOverOnePlace) {
+TEST_F(Commands, CheckStrictRejectsASpreadOverOneZone) {
   const Spoken s =
       say({"check", "small.json", "--strict", "-q", "--set", "store.replication.replicas=3",
            "--set", "cluster.topology.zones=1", "--set", "store.replication.spread=zone"});
@@ -346,19 +346,18 @@ TEST_F(Commands, CheckStrictRefusesASpreadOverOnePlace) {
       << s.err;
 }
 
-TEST_F(Commands, CheckWarnsOfMoreCopiesThanNodes) {
+TEST_F(Commands, CheckWarnsOfMoreReplicasThanNodes) {
   const Spoken s = say({"check", "small.json", "--set", "store.replication.replicas=6"});
-  EXPECT_NE(
-      s.err.find("shardsim: warning: --set: /store/replication/replicas: 6 copies on "
-                 "distinct nodes need as many nodes (/cluster/nodes): each record has only 5; "
-                 "at most 5\n"),
-      std::string::npos)
+  EXPECT_NE(s.err.find("shardsim: warning: --set: /store/replication/replicas: replication factor "
+                       "6 exceeds the number of nodes (/cluster/nodes): each record has only 5; "
+                       "at most 5\n"),
+            std::string::npos)
       << s.err;
 }
 
-// 1,000 requests a second for 100 KB on 10 nodes, 3 copies: 30 MB/s a node, where an interface has
-// 125; of scans each row goes to the coordinator and on, 50 rows each: 1 GB/s a node.
-TEST_F(Commands, CheckCountsRowsWhereThereAreScansAlone) {
+// 1,000 gets/s of 100 KB on 10 nodes with RF 3 need 30 MB/s per node, and an interface has 125.
+// Scans of 50 rows, each sent to the coordinator and on to the client, need 1 GB/s per node.
+TEST_F(Commands, CheckCountsScanRowsInTheNetworkLoad) {
   const auto warns = [](const char* mix) {
     const Spoken s = say({"check", "small.json", "--set", "cluster.nodes=10", "--set",
                           "workload.arrivals.rate=1000", "--set", "workload.value_size=100KB",

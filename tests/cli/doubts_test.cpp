@@ -1,4 +1,4 @@
-// Goal: doubts about an answer stand beside the answer, unless the config accepts them. `check`
+// Goal: warnings are shown with the results, unless the config accepts them. `check`
 // refuses the same configs as `run`, in the same words.
 
 #include <fmt/format.h>
@@ -35,7 +35,7 @@ class Doubts : public testing::Test {
   InFreshFolder folder_;
 };
 
-TEST_F(Doubts, AreErrorsUnderStrict) {
+TEST_F(Doubts, StrictTurnsWarningsIntoErrors) {
   const Spoken lax = say({"check", "few.json"});
   EXPECT_EQ(lax.status, 0);
   EXPECT_NE(lax.err.find("shardsim: warning: few.json:2: /duration: about 20 measured get"),
@@ -49,7 +49,7 @@ TEST_F(Doubts, AreErrorsUnderStrict) {
 }
 
 // A folder in place of the result's file ends the command before it simulates.
-TEST_F(Doubts, ARunSaysBeforeItBeginsThatItTakesLong) {
+TEST_F(Doubts, LongRunIsAnnouncedBeforeItStarts) {
   const auto said = [](const std::string& duration) {
     return say({"run", "few.json", "--out", ".", "--set", "workload.arrivals.rate=20k/s", "--set",
                 "duration=" + duration})
@@ -61,46 +61,50 @@ TEST_F(Doubts, ARunSaysBeforeItBeginsThatItTakesLong) {
   EXPECT_TRUE(said("10s").starts_with("shardsim: error: --out"));
 }
 
-TEST_F(Doubts, ASweepGivesItsRecommendationAfterOneRunOfEachPoint) {
+TEST_F(Doubts, SweepReportsAnInterimSummaryAfterOneSeed) {
   ConfigFile config = config_from_text(
       R"({"duration": "1s", "workload": {"arrivals": {"rate": "5k/s"}, "keys": {"count": 1000}},
           "sweep": {"grid": {"/cluster/node/servers": [1, 8]}}})",
       "servers.json", {}, built_in());
   std::vector<std::string> said;
-  run_until_decided(config, {.folder = "servers",
-                             .so_far = [&](const std::string& text) { said.push_back(text); }});
+  execute_sweep_until_settled(config, {.folder = "servers", .so_far = [&](const std::string& text) {
+                                         said.push_back(text);
+                                       }});
   ASSERT_EQ(said.size(), 1u);
-  EXPECT_NE(said[0].find("servers 8"), std::string::npos) << said[0];
+  EXPECT_NE(
+      said[0].find("Smallest cluster without saturation or errors (no SLO is set): servers 1 "),
+      std::string::npos)
+      << said[0];
   EXPECT_GT(config.replications, 1u);
 }
 
-TEST_F(Doubts, StandBesideTheAnswerAndInItsFiles) {
+TEST_F(Doubts, WarningsAppearInTheOutputAndInResultFiles) {
   const std::string said = say({"run", "few.json"}).out;
-  const std::size_t doubtful = said.find("\nDoubtful\n  ! /workload/arrivals/rate: the nodes are ");
-  EXPECT_NE(doubtful, std::string::npos) << said;
-  EXPECT_LT(doubtful, said.find("\nResult: "));
+  const std::size_t warning = said.find("\nWarning: /workload/arrivals/rate: CPU utilization is ");
+  EXPECT_NE(warning, std::string::npos) << said;
+  EXPECT_LT(warning, said.find("\nResult: "));
   const auto result = nlohmann::json::parse(read_whole("results/few.json"));
   ASSERT_EQ(result["doubts"].size(), 2U);
   EXPECT_EQ(result["doubts"][1]["setting"], "/duration");
 
   const Spoken sweep =
       say({"run", "few.json", "--set", R"(sweep={"grid": {"/cluster/nodes": [5, 6]}})"});
-  EXPECT_NE(sweep.out.find("\nDoubtful\n"), std::string::npos) << sweep.out;
+  EXPECT_NE(sweep.out.find("\nWarning: "), std::string::npos) << sweep.out;
   const auto summary = nlohmann::json::parse(read_whole("results/few/summary.json"));
   EXPECT_EQ(summary["doubts"][0]["point"]["/cluster/nodes"], 5);
 }
 
-TEST_F(Doubts, AreNotRepeatedWhereTheConfigAcceptsThem) {
+TEST_F(Doubts, AcceptSuppressesWarnings) {
   std::ofstream{"accepts.json"} << accepting(R"(["/duration", "workload.arrivals.rate"])");
   const Spoken strict = say({"check", "accepts.json", "--strict"});
   EXPECT_EQ(strict.status, 0) << strict.err;
   EXPECT_EQ(strict.err, "");
-  EXPECT_EQ(say({"run", "accepts.json"}).out.find("Doubtful"), std::string::npos);
-  // The doubt is not reported when the result runs again, either.
-  EXPECT_EQ(say({"run", "results/few.json"}).out.find("Doubtful"), std::string::npos);
+  EXPECT_EQ(say({"run", "accepts.json"}).out.find("Warning:"), std::string::npos);
+  // The warning is not reported when the result runs again, either.
+  EXPECT_EQ(say({"run", "results/few.json"}).out.find("Warning:"), std::string::npos);
 }
 
-TEST_F(Doubts, ThatAreAcceptedNeedNotArise) {
+TEST_F(Doubts, AcceptNeedsAKnownSettingButNoWarning) {
   std::ofstream{"none.json"} << accepting(R"(["/workload/keys", "/duration"])");
   EXPECT_EQ(say({"check", "none.json"}).status, 0);
   EXPECT_EQ(say({"run", "none.json"}).status, 0);
@@ -111,9 +115,9 @@ TEST_F(Doubts, ThatAreAcceptedNeedNotArise) {
             "mean \"/workload/keys\"?\n");
 }
 
-TEST_F(Doubts, SayWithTheAnswerWhereNewRecordsLie) {
+TEST_F(Doubts, SummaryStatesTheAssumedOrderOfNewKeys) {
   std::ofstream{"new.json"} << R"({"duration": "100ms", "workload": {"mix": {"insert": 1}}})";
-  const char* assumed = "new records lie at the end of the key order (/workload/keys/new_keys)";
+  const char* assumed = "new keys sort last, as sequential ids do (/workload/keys/new_keys)";
   EXPECT_NE(say({"run", "new.json", "-q"}).out.find(assumed), std::string::npos);
   const std::string nodes = R"(sweep={"grid": {"/cluster/nodes": [5, 6]}})";
   EXPECT_NE(say({"run", "new.json", "-q", "--set", nodes}).out.find(assumed), std::string::npos);
@@ -124,8 +128,8 @@ TEST_F(Doubts, SayWithTheAnswerWhereNewRecordsLie) {
 }
 
 // The hottest key has 7% of the requests. On 3 of 60 nodes, each of them would have 1.6 times the
-// mean; under 64 names it may be on all of them.
-TEST_F(Doubts, KnowThatCopiesOfAHotKeyShareItsLoad) {
+// mean; with 64 salted copies it may be on all of them.
+TEST_F(Doubts, HotKeyReplicationRemovesTheSkewNote) {
   std::ofstream{"hot.json"} << R"({"cluster": {"nodes": 60}, "store": {"placement": "rendezvous"},
       "workload": {"arrivals": {"rate": "10k/s"}, "mix": {"get": 1}, "keys": {"count": 100000}}})";
   const std::string copies = R"(store.mitigations=[{"kind": "key_copies", "salts": 64}])";
@@ -134,7 +138,7 @@ TEST_F(Doubts, KnowThatCopiesOfAHotKeyShareItsLoad) {
             std::string::npos);
 }
 
-TEST_F(Doubts, CheckSaysHowOftenPointsRun) {
+TEST_F(Doubts, CheckEstimatesTheNumberOfRuns) {
   std::ofstream{"two.json"} << R"({"duration": "1s", "workload": {"arrivals": {"rate": "100k/s"}},
       "cluster": {"nodes": 50}, "sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}}})";
   // Two points take 200,000 requests, and the budget is 6 million.
@@ -143,8 +147,31 @@ TEST_F(Doubts, CheckSaysHowOftenPointsRun) {
             std::string::npos);
 }
 
+TEST_F(Doubts, CheckNamesOnlyTheUncheckedPartsThatTheConfigHas) {
+  const auto second_line = [](const std::string& members, const char* flag = "--seed=1") {
+    std::ofstream{"c.json"} << R"({"duration": "1s", )" << members << "}";
+    const Spoken s = say({"check", "c.json", flag});
+    EXPECT_EQ(s.status, 0) << s.err;
+    return s.out.substr(s.out.find('\n') + 1);
+  };
+  const std::string eventful = R"("slo": ["p99 < 20ms"],
+      "store": {"placement": "slots", "rebalance": {"planner": "greedy", "by": "load"}},
+      "events": [{"at": "100ms", "crash": [1]}, {"at": "200ms", "partition": {"from": [2]}},
+                 {"at": "300ms", "add_nodes": 1}, {"at": "400ms", "crash": [3]}],
+      "faults": [{"mtbf": "1d", "mttr": "1s"}])";
+  EXPECT_EQ(second_line(eventful),
+            "Not checked: the effect of crashes, network partitions, rebalancing, random faults "
+            "and planners; the SLO (run the config)\n");
+  EXPECT_EQ(second_line(eventful, "--quiet"), "");
+  EXPECT_EQ(second_line(R"("system": "analytics")"),
+            "Not checked: background backlog (run the config)\n");
+  EXPECT_EQ(second_line(R"("sweep": {"grid": {"/events": [[], [{"at": "1ms", "pause": [1]}]]}})"),
+            "Not checked: the effect of pauses (run the config)\n");
+  EXPECT_EQ(second_line(R"("seed": 2)"), "");
+}
+
 // Every other point has nodes that are overloaded.
-TEST_F(Doubts, AreSoughtAtAHundredPointsOfALargeSweep) {
+TEST_F(Doubts, LargeSweepIsCheckedAtAHundredPoints) {
   std::string seeds = "0";
   for (int seed = 1; seed < 100; ++seed) seeds += fmt::format(", {}", seed);
   std::ofstream{"many.json"} << fmt::format(R"({{"duration": "10ms", "replications": 1,
@@ -154,12 +181,12 @@ TEST_F(Doubts, AreSoughtAtAHundredPointsOfALargeSweep) {
   const Spoken said = say({"check", "many.json"});
   EXPECT_NE(said.err.find("note: many.json: /sweep: 100 of the 200 points"), std::string::npos)
       << said.err;
-  EXPECT_NE(said.err.find("would have to be"), std::string::npos) << said.err;
+  EXPECT_NE(said.err.find("would need"), std::string::npos) << said.err;
   EXPECT_NE(said.out.find("; 200 runs, about "), std::string::npos) << said.out;
 }
 
 // To fill this table takes several seconds, and `check` takes a hundredth of one.
-TEST_F(Doubts, AreFoundWithoutFillingALargeTable) {
+TEST_F(Doubts, CheckDoesNotBuildALargeMaglevTable) {
   std::ofstream{"large.json"} << R"({"duration": "100ms", "cluster": {"nodes": 200},
       "store": {"placement": {"strategy": "maglev", "table_size": 16777213}}})";
   const double begun = cpu_seconds();
@@ -172,11 +199,11 @@ struct Refused {
   const char* error;
 };
 
-TEST_F(Doubts, HaveTheirSettingAndPlaceApartFromTheirWords) {
+TEST_F(Doubts, WarningHasSeparateSettingLocationAndFix) {
   const ConfigFile config = config_from_text(
       "{\"cluster\": {\"nodes\": 4},\n\"store\": {\"replication\": {\"replicas\": 5}}}", "c.json",
       {}, built_in());
-  const Doubt first = doubts_of(config).at(0);
+  const ConfigWarning first = config_warnings(config).at(0);
   EXPECT_EQ(first.kind, Problem::Kind::warning);
   EXPECT_EQ(first.place, "c.json:2");
   EXPECT_EQ(first.setting, "/store/replication/replicas");
@@ -184,14 +211,14 @@ TEST_F(Doubts, HaveTheirSettingAndPlaceApartFromTheirWords) {
   EXPECT_EQ(first.instead, "at most 4");
 }
 
-TEST_F(Doubts, AnErrorOfASystemKeepsItsSettingBesideATrace) {
+TEST_F(Doubts, SystemErrorIsNotAttributedToTheTrace) {
   std::ofstream{"t.csv"} << "t,k\n0,a\n1,b\n";
   const ConfigFile config = config_from_text(
       R"({"workload": {"trace": {"file": "t.csv", "columns": {"time": "t", "key": "k"}}},
           "system": "feed", "feed": {"graph": {"file": "/none/such.csv"}}})",
       "c.json", {}, built_in());
   try {
-    doubts_of(config);
+    config_warnings(config);
     ADD_FAILURE() << "a graph that is not there was taken";
   } catch (const UsageError& e) {
     ASSERT_EQ(e.problems().size(), 1U) << e.what();
@@ -207,11 +234,12 @@ TEST_F(Doubts, CheckRefusesWhatRunRefuses) {
   const Refused table[] = {
       {R"({"cluster": {"topology": {"links": [{"from": "region0", "to": "region7"}]}}})",
        "/cluster/topology/links/0/to: there is one region, \"region0\", so no \"region7\" in "
-       "\"region7\"; places are written \"region0\", \"region0/zone1\" or \"region0/zone1/rack2\""},
+       "\"region7\"; failure domains are written \"region0\", \"region0/zone1\" or "
+       "\"region0/zone1/rack2\""},
       {R"({"workload": {"trace": {"file": "none.csv"}}})",
        "/workload/trace/file: none.csv: there is no such file"},
       {R"({"system": "lab", "lab": {"study": "placements", "key_file": "empty.txt"}})",
-       "/lab/key_file: empty.txt: there is no key in it; one key a line"},
+       "/lab/key_file: empty.txt: the file has no keys; expected one key per line"},
       {R"({"duration": "1ms", "sweep": {"list": [{"/seed": 1}, {"/workload/trace": {"file": "none.csv"}}]}})",
        "/workload/trace/file: none.csv: there is no such file"},
   };
@@ -227,41 +255,42 @@ TEST_F(Doubts, CheckRefusesWhatRunRefuses) {
   EXPECT_FALSE(std::filesystem::exists("results")) << "nothing runs while anything is wrong";
 }
 
-TEST_F(Doubts, ATraceIsAsLongAsItsRun) {
+TEST_F(Doubts, TraceLongerOrShorterThanTheRunGetsAWarning) {
   std::ofstream trace{"t.csv"};
   trace << "time,key\n";
   for (int i = 0; i <= 40'000; ++i) trace << fmt::format("{},k{}\n", 0.002 * i, i % 100);
   trace.close();
   std::ofstream{"c.json"} << R"({ "cluster": { "nodes": 3 }, "workload": { "mix": { "get": 1 },
     "trace": { "file": "t.csv", "columns": { "time": "time", "key": "key" } } } })";
-  const auto doubts = [](const char* duration) {
+  const auto warnings = [](const char* duration) {
     return say({"check", "c.json", "--set", fmt::format("duration={}", duration)}).err;
   };
-  const auto expect = [&](const char* duration, const char* doubt) {
-    const std::string all = doubts(duration);
-    EXPECT_NE(all.find(doubt), std::string::npos) << all;
+  const auto expect = [&](const char* duration, const char* warning) {
+    const std::string all = warnings(duration);
+    EXPECT_NE(all.find(warning), std::string::npos) << all;
   };
   expect("8s",
-         "/duration: the run takes only the first 10.0% of its trace; 81s takes all, and "
-         "/workload/trace/from \"busiest\" its busiest time");
+         "/duration: the run replays only the first 10.0% of its trace; 81s replays all of it, and "
+         "/workload/trace/from \"busiest\" selects its peak period");
   expect("800s", "/duration: the trace ends after 80.0s, and nodes are idle from then on");
-  EXPECT_EQ(doubts("81s").find("/duration: the"), std::string::npos);
+  EXPECT_EQ(warnings("81s").find("/duration: the"), std::string::npos);
 }
 
-TEST_F(Doubts, ALargeClientIsNoneWhereItsEventsAreSpread) {
+TEST_F(Doubts, LargeClientIsNoHotKeyIfItsEventsAreSpread) {
   std::ofstream{"events.json"} << R"({ "system": "analytics", "duration": "10s",
     "cluster": { "nodes": 12, "node": { "service": { "append": { "exponential": "250us" } } } },
     "workload": { "arrivals": { "rate": "20k/s" }, "keys": { "count": "10k",
               "distribution": { "hotspot": { "hot_keys": 0.0001, "hot_requests": 0.9 } } } } })";
-  const auto doubts = [](const char* key) {
+  const auto warnings = [](const char* key) {
     return say({"check", "events.json", "--set", std::string{"analytics.partition_by="} + key}).err;
   };
-  EXPECT_NE(doubts("client").find("the hottest key has"), std::string::npos) << doubts("client");
-  EXPECT_EQ(doubts("page").find("the hottest key"), std::string::npos) << doubts("page");
-  EXPECT_EQ(doubts("w_choices").find("the hottest key"), std::string::npos);
+  EXPECT_NE(warnings("client").find("the hottest key has"), std::string::npos)
+      << warnings("client");
+  EXPECT_EQ(warnings("page").find("the hottest key"), std::string::npos) << warnings("page");
+  EXPECT_EQ(warnings("w_choices").find("the hottest key"), std::string::npos);
 }
 
-TEST_F(Doubts, AFaultInAListIsReportedAtItsLine) {
+TEST_F(Doubts, ErrorInAListIsReportedAtItsLine) {
   std::ofstream{"c.json"} << "{\"store\": {\n\"mitigations\": [\n\"adaptive_capacity\"]}}";
   EXPECT_EQ(
       say({"check", "c.json"}).err,

@@ -1,5 +1,5 @@
-// Goal: the ready configs are found from any folder, with the program alone. Method: the working
-// directory is an empty folder, and nothing leads from there to the source.
+// Goal: the built-in scenarios are found from any folder, with the program alone. Method: the
+// working directory is an empty folder, and nothing leads from there to the source.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -22,40 +22,41 @@ class EmbeddedConfigs : public testing::Test {
   InFreshFolder folder_{"embedded"};
 };
 
-TEST_F(EmbeddedConfigs, AreThoseOfTheSource) {
+TEST_F(EmbeddedConfigs, MatchTheSourceTree) {
   std::size_t configs = 0;
   for (const EmbeddedFile& file : embedded_files()) {
     EXPECT_EQ(file.text, read_whole(std::filesystem::path{SHARDSIM_SOURCE_DIR} / file.path));
     if (file.path.starts_with("configs/")) ++configs;
   }
-  EXPECT_EQ(configs, ready_configs().size());
+  EXPECT_EQ(configs, built_in_scenarios().size());
   EXPECT_GT(configs, 100u);
 }
 
-TEST_F(EmbeddedConfigs, RunByTheirNameAndByTheirPath) {
+TEST_F(EmbeddedConfigs, AreFoundByNameAndByPath) {
   for (const char* name : {"hot_keys", "kv_store/hot_keys", "configs/kv_store/hot_keys.json"}) {
     const Spoken said = say({"check", name});
     EXPECT_EQ(said.status, 0) << said.err;
   }
 }
 
-TEST_F(EmbeddedConfigs, HaveTheirDataAndSoDoTheirResults) {
+TEST_F(EmbeddedConfigs, UnpackTheirDataForRunsAndReruns) {
   ASSERT_EQ(say({"run", "flights_trace", "-q", "--out", "one.json"}).status, 0);
   std::filesystem::remove_all("cache");
   const Spoken said = say({"run", "one.json", "--out", "two.json"});
   EXPECT_EQ(said.status, 0) << said.err;
-  EXPECT_NE(said.out.find("same"), std::string::npos) << said.out;
+  EXPECT_NE(said.out.find("bit-identical"), std::string::npos) << said.out;
 }
 
-TEST_F(EmbeddedConfigs, ComeAfterAFileOfTheSameName) {
+TEST_F(EmbeddedConfigs, AreShadowedByAFileOfTheSameName) {
   std::ofstream{"hot_keys.json"} << R"({ "question": "Is this mine?" })";
-  EXPECT_EQ(config_meant("hot_keys"), "hot_keys.json");
+  EXPECT_EQ(resolve_config_path("hot_keys"), "hot_keys.json");
   EXPECT_NE(
       say({"check", "hot_keys"})
-          .err.find("shardsim: note: hot_keys is the file hot_keys.json here; the ready config "
-                    "is configs/kv_store/hot_keys.json\n"),
+          .err.find(
+              "shardsim: note: hot_keys is the file hot_keys.json here; the built-in scenario "
+              "is configs/kv_store/hot_keys.json\n"),
       std::string::npos);
-  EXPECT_EQ(say({"check", "./hot_keys.json"}).err.find("ready config"), std::string::npos);
+  EXPECT_EQ(say({"check", "./hot_keys.json"}).err.find("built-in scenario"), std::string::npos);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // Goal: the estimates of `check` are within a factor of two for events and memory. Method: small
-// configs, each with much of one thing, run; their events are counted, and the kernel reports their
-// peak memory.
+// configs, each large in one dimension, are run; their events are counted, and the kernel reports
+// their peak memory.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <malloc.h>
@@ -111,8 +111,8 @@ double resident_bytes() {
   return resident * static_cast<double>(sysconf(_SC_PAGESIZE));
 }
 
-/// By how much the memory of a process grows at most that runs the scenario.
-double taken_by_run(const Scenario& scenario) {
+/// The peak growth in memory of a process that runs the scenario.
+double peak_memory_growth(const Scenario& scenario) {
   const double before = resident_bytes();
   const pid_t process = fork();
   if (process == 0) {
@@ -134,16 +134,16 @@ TEST_P(EstimatedMemory, IsWithinAFactorOfTwo) {
   if (kSanitized) GTEST_SKIP() << "a sanitizer's memory grows as well";
   const Scenario scenario = scenario_of(GetParam());
   malloc_trim(0);  // what earlier runs have left would be used again
-  const double grown = taken_by_run(scenario);
+  const double grown = peak_memory_growth(scenario);
   double estimated = 0;
   for (const MemoryUse& use : estimate(scenario).memory) estimated += use.bytes;
-  EXPECT_GT(grown, 1e7) << "else it says nothing";
+  EXPECT_GT(grown, 1e7) << "too small to be meaningful";
   EXPECT_GT(estimated, grown / 2);
   EXPECT_LT(estimated, grown * 2);
 }
 
-/// Two hours at 20,000 requests a second, and 20 minutes of them at 200,000. A get and a put take
-/// nodes 3 x 200 us and more, so 20 nodes with 4 servers each can't serve more than 133,000.
+/// Two hours at 20k ops/s, with a peak of 200k ops/s for 20 minutes. A request takes at least 3 x
+/// 200 us of CPU time, so 20 nodes with 4 cores saturate below 133k ops/s.
 Case evening(const std::string& settings) {
   return {"evening", R"("duration": "2h", "cluster": {"nodes": 20,
       "node": {"service": {"get": "200us", "put": "200us"}}}, "workload": {"arrivals": {"rate":
@@ -157,16 +157,17 @@ TEST(EstimatedOverload, IsSimulatedCompletelyInALongRun) {
   EXPECT_GT(estimate(e).requests, 240e6);
   EXPECT_LT(estimate(e).requests, 300e6);
   std::string why;
-  for (const Problem& f : doubts_about(e)) {
+  for (const Problem& f : scenario_warnings(e)) {
     if (f.kind == Problem::Kind::long_run) why += f.text();
   }
   EXPECT_TRUE(why.starts_with("/workload/arrivals/rate: the run takes about ")) << why;
-  EXPECT_NE(why.find("from 30m 00s of the run on, up to 200k/s come"), std::string::npos) << why;
+  EXPECT_NE(why.find("from 30m 00s into the run, the rate reaches 200k/s"), std::string::npos)
+      << why;
   EXPECT_NE(why.find("with more /cluster/nodes"), std::string::npos) << why;
   EXPECT_EQ(why.find("\"all\""), std::string::npos) << why;
 }
 
-// Ten thousand equal parts of these runs are no whole nanoseconds.
+// These durations are not divisible into 10,000 steps of whole nanoseconds.
 TEST(EstimatedOverload, EndsWithTheRun) {
   for (const char* duration : {"30min", "1h", "90min", "3h", "3600000000001ns"}) {
     const Scenario e = scenario_of({duration, fmt::format(R"("duration": "{}",
@@ -192,13 +193,13 @@ TEST(EstimatedOverload, EndsWhenNodesJoinOrBecomeLarger) {
   EXPECT_NEAR(requests(R"({"at": "40min", "add_nodes": 40})"), 120e6, 24e6);
 }
 
-TEST(EstimatedTime, KnowsRangesInCopysets) {
+TEST(EstimatedTime, SupportsRangePlacementWithCopysets) {
   const Scenario scenario = scenario_of({"ranges", R"("system": "orders", "store": {
       "placement": "range", "replication": {"replica_sets": "copysets"}})"});
   EXPECT_GT(estimate(scenario).reference_s, 0);
 }
 
-TEST(EstimatedMemoryOfClasses, IsByTheWeightsThatNodesHave) {
+TEST(EstimatedMemoryOfClasses, UsesTheWeightsOfTheClasses) {
   const Scenario scenario =
       scenario_of({"classes", R"("cluster": {"nodes": 3, "node": {"weight": 1000000},
                                  "classes": [{"name": "all", "count": 3, "weight": 1}]},

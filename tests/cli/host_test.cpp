@@ -28,17 +28,18 @@ TEST(Host, DefaultThreadCountFollowsCpuAffinity) {
     CPU_ZERO(&one);
     CPU_SET(static_cast<std::size_t>(sched_getcpu()), &one);
     ASSERT_EQ(sched_setaffinity(0, sizeof one, &one), 0);
-    EXPECT_EQ(useful_threads(0), 1U);
+    EXPECT_EQ(effective_thread_count(0), 1U);
   }}.join();
 }
 
 TEST(Host, PageCacheCountsAsFreeContainerMemory) {
   const InFreshFolder folder{"cgroup"};
-  write_whole("memory.max", "1000\n");
-  write_whole("memory.current", "990\n");
-  write_whole("memory.stat", "anon 100\nfile 890\nshmem 90\ninactive_file 500\nactive_file 300\n");
+  write_atomically("memory.max", "1000\n");
+  write_atomically("memory.current", "990\n");
+  write_atomically("memory.stat",
+                   "anon 100\nfile 890\nshmem 90\ninactive_file 500\nactive_file 300\n");
   EXPECT_EQ(cgroup_memory_left("."), 810U);
-  write_whole("memory.max", "max\n");
+  write_atomically("memory.max", "max\n");
   EXPECT_EQ(cgroup_memory_left("."), std::nullopt);
 }
 
@@ -71,8 +72,8 @@ TEST(Host, SourceTreeIsFixedAtBuildTime) {
   EXPECT_EQ(source_folder(), SHARDSIM_SOURCE_DIR);
   // A copy inside another project takes none of that project's files.
   const InFreshFolder folder{"vendored"};
-  write_whole("report/bundle.js", "");
-  write_whole("results/reference/gallery/copysets.json", "not a reference");
+  write_atomically("report/bundle.js", "");
+  write_atomically("results/reference/gallery/copysets.json", "not a reference");
   std::filesystem::create_directories("vendor/bin");
   std::filesystem::copy_file(SHARDSIM_BINARY, "vendor/bin/shardsim");
   EXPECT_EQ(std::system("cd vendor && bin/shardsim list gallery >listed 2>&1"), 0)

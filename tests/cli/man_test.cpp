@@ -33,7 +33,7 @@ TEST(Man, HasEveryCommandWithItsSummaryAndOptions) {
   }
 }
 
-TEST(Man, TakesNoTextForACommandOfGroff) {
+TEST(Man, EscapesTextThatLooksLikeAGroffCommand) {
   std::istringstream page{say({"man"}).out};
   const std::regex known{R"(\.(TH|SH|SS|TP|PP|RS|RE|nf|fi|B|I)( .*)?)"};
   for (std::string line; std::getline(page, line);) {

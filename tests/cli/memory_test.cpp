@@ -23,7 +23,7 @@ struct Ended {
   int status{};
   std::string said;
 };
-Ended run_with_little(const std::string& config) {
+Ended run_with_memory_limit(const std::string& config) {
   std::ofstream{"config.json"} << config;
   const pid_t process = fork();
   if (process == 0) {
@@ -41,28 +41,29 @@ Ended run_with_little(const std::string& config) {
   return {WEXITSTATUS(status), std::string{std::istreambuf_iterator<char>{said}, {}}};
 }
 
-TEST(Memory, ThatAQueueOutgrowsEndsTheRunWithAWord) {
+TEST(Memory, OutOfMemoryEndsTheRunWithAMessage) {
   if (kSanitized) GTEST_SKIP() << "sanitizers take more memory than any limit would leave";
   const InFreshFolder folder{"memory"};
-  // The check before the run can't foresee that all nodes stand still.
-  const Ended ended = run_with_little(R"({"name": "flood", "duration": "1h",
+  // The check before the run can't predict that all nodes stall.
+  const Ended ended = run_with_memory_limit(R"({"name": "flood", "duration": "1h",
     "cluster": {"nodes": 5, "node": {"servers": 64, "queue": 100000000}},
     "clients": {"timeout": "2h"},
     "events": [{"at": "1ms", "slow": [0, 1, 2, 3, 4], "factor": 1000000}],
     "workload": {"arrivals": {"rate": "50k/s"}, "keys": {"count": 1000}}})");
   EXPECT_EQ(ended.status, 1);
   EXPECT_EQ(ended.said,
-            "shardsim: error: the run needs more memory than there is: ever more requests wait "
-            "(less /workload/arrivals/rate, a smaller /cluster/node/queue, a shorter "
+            "shardsim: error: the run is out of memory: the request backlog keeps growing (try a "
+            "lower /workload/arrivals/rate, a smaller /cluster/node/queue, a shorter "
             "/clients/timeout)\n");
   EXPECT_FALSE(std::filesystem::exists("results/flood.json"));
 }
 
-TEST(Memory, WhatCantBeIsRefusedByTheSettingThatTakesMost) {
+TEST(Memory, OversizedConfigIsRefusedNamingTheLargestSetting) {
   if (kSanitized) GTEST_SKIP() << "sanitizers take more memory than any limit would leave";
   const InFreshFolder folder{"much_memory"};
   const auto refusal = [](const std::string& settings) {
-    const Ended ended = run_with_little(R"({"name": "much", "duration": "1s", )" + settings + "}");
+    const Ended ended =
+        run_with_memory_limit(R"({"name": "much", "duration": "1s", )" + settings + "}");
     EXPECT_EQ(ended.status, 2) << ended.said;
     return ended.said.substr(0, ended.said.find(" need"));
   };
@@ -74,10 +75,11 @@ TEST(Memory, WhatCantBeIsRefusedByTheSettingThatTakesMost) {
   EXPECT_EQ(refusal(R"("store": {"placement": {"strategy": "ring", "virtual_nodes": 20000}},
                        "cluster": {"nodes": 1000})"),
             "shardsim: error: config.json:1: /store/placement: 20.0M partitions");
-  EXPECT_EQ(refusal(R"("workload": {"keys": {"count": "10M"}},
+  EXPECT_EQ(
+      refusal(R"("workload": {"keys": {"count": "10M"}},
                        "store": {"mitigations": [{"kind": "front_cache", "entries": "10M"}]})"),
-            "shardsim: error: config.json:2: /store/mitigations: what is kept for each of 3 client "
-            "zones");
+      "shardsim: error: config.json:2: /store/mitigations: mitigation state for each of 3 client "
+      "zones");
   EXPECT_EQ(refusal(R"("workload": {"keys": {"count": "10G"}},
                        "store": {"placement": {"strategy": "slots"}, "rebalance":
                          {"planner": "threshold", "interval": "10ms",

@@ -1,4 +1,4 @@
-// Goal: messages are easy to read on a terminal and to take apart elsewhere.
+// Goal: messages are easy to read on a terminal and to parse in a pipe.
 #include <gtest/gtest.h>
 
 #include <sstream>
@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(Messages, BreakBetweenWordsOnATerminalAlone) {
+TEST(Messages, AreWrappedOnlyOnATerminal) {
   std::ostringstream err;
   Terminal t{.out = err, .err = err, .width = 24};
   tell(t, "error: a.json: there is no such file");

@@ -1,6 +1,6 @@
-// Mistakes of people who know the field but not shardsim: names at the wrong place or from other
+// Mistakes of people who know the field but not shardsim: settings at the wrong path or from other
 // systems, values in the notation of other tools, and JSON with the syntax of other languages. Each
-// complete answer leads to the right config.
+// error message leads to the right config.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -17,7 +17,7 @@ namespace {
 
 class Newcomers : public testing::TestWithParam<BadConfig> {};
 
-TEST_P(Newcomers, AreLedToWhatIsRight) { expect_answered_in_full(GetParam()); }
+TEST_P(Newcomers, GetAnErrorThatSuggestsTheFix) { expect_answered_in_full(GetParam()); }
 
 // clang-format off
 const BadConfig kNewcomers[] = {
@@ -75,7 +75,7 @@ const BadConfig kNewcomers[] = {
     {"list of one without brackets", R"x({"store": {"mitigations": "front_cache"}})x",
      {R"x(c.json:1: /store/mitigations: "front_cache" is not a list; did you mean ["front_cache"]?)x"}},
     {"true in quotes", R"x({"store": {"replication": {"hinted_handoff": "true"}}})x",
-     {R"x(c.json:1: /store/replication/hinted_handoff: "true" is not true or false, which stand without quotes)x"}},
+     {R"x(c.json:1: /store/replication/hinted_handoff: "true" is not true or false; remove the quotes)x"}},
     {"an event by other words", R"x({"events": [{"time": "5s", "kill": [3]}]})x",
      {R"x(c.json:1: /events/0/at: an event does one thing, this one does nothing; one of add_nodes, remove, crash, outage, pause, slow, cut_off, partition, loss, restore or resize)x",
       R"x(c.json:1: /events/0/time: there is no such setting; did you mean "at"?)x",
@@ -101,7 +101,7 @@ const BadConfig kNewcomers[] = {
     {"metric that leaves out a step", R"x({"expect": [{"metric": "ops.put.completed.p99", "at_most": "20ms"}]})x",
      {R"x(c.json:1: /expect/0/metric: there is no metric /metrics/ops/put/completed/p99; see shardsim list metrics; did you mean "/metrics/ops/put/latency_us/completed/p99"?)x"}},
     {"bound of a text", R"x({"expect": [{"metric": "rebalance.operations.0.cause", "equals": 1}]})x",
-     {R"x(c.json:1: /expect/0/metric: /metrics/rebalance/operations/0/cause is no number)x"}},
+     {R"x(c.json:1: /expect/0/metric: /metrics/rebalance/operations/0/cause is not a number)x"}},
     {"bound in another unit", R"x({"expect": [{"metric": "ops.get.latency_us.p99", "at_most": "20MB"}]})x",
      {R"x(c.json:1: /expect/0/at_most: "20MB" is not a duration such as "200us", "5ms", "60s", "2min" or "1h"; the metric's unit is us)x"}},
     {"bound of a list", R"x({"expect": [{"metric": "rebalance.moved_bytes", "at_most": [1]}]})x",
@@ -110,14 +110,14 @@ const BadConfig kNewcomers[] = {
   "seed": 1,
   'name': 'a'
 })x",
-     {R"x(c.json:3: not JSON: text stands in double quotes, not in single ones
+     {R"x(c.json:3: not JSON: strings need double quotes, not single quotes
     'name': 'a'
     ^)x"}},
     {"a key without quotes", R"x({
   "seed": 1,
   name: "a"
 })x",
-     {R"x(c.json:3: not JSON: a key stands in double quotes: "name"
+     {R"x(c.json:3: not JSON: keys need double quotes: "name"
     name: "a"
     ^)x"}},
     {"a comment with a hash", R"x({
@@ -137,7 +137,7 @@ const BadConfig kNewcomers[] = {
     {"curly quotes", R"x({
   “seed”: 1
 })x",
-     {R"x(c.json:2: not JSON: text stands in straight double quotes, not in “
+     {R"x(c.json:2: not JSON: strings need straight double quotes, not “
     “seed”: 1
     ^)x"}},
     {"a semicolon", R"x({
@@ -150,14 +150,14 @@ const BadConfig kNewcomers[] = {
     {"a unit without quotes", R"x({
   "duration": 60s
 })x",
-     {R"x(c.json:2: not JSON: a value with a unit stands in double quotes: "60s"
+     {R"x(c.json:2: not JSON: a value with a unit needs double quotes: "60s"
     "duration": 60s
                 ^)x"}},
     {"a line without comma and quotes", R"x({
   "seed": 1
   name: "a"
 })x",
-     {R"x(c.json:3: not JSON: a comma is missing before this, and a key stands in double quotes
+     {R"x(c.json:3: not JSON: a comma is missing before this, and keys need double quotes
     name: "a"
     ^)x"}},
 };
@@ -166,15 +166,17 @@ const BadConfig kNewcomers[] = {
 INSTANTIATE_TEST_SUITE_P(, Newcomers, testing::ValuesIn(kNewcomers), &name_of_config);
 
 // Every suggestion must be a name that exists.
-TEST(OtherNames, AreOfThingsThatAreHere) {
-  for (const OtherName& name : other_names()) {
-    EXPECT_EQ(say({"explain", std::string{name.ours}}).status, 0) << name.ours;
+TEST(OtherNames, SuggestOnlyNamesThatExist) {
+  for (const NameSynonym& name : name_synonyms()) {
+    const Spoken s = say({"explain", std::string{name.ours}});
+    EXPECT_EQ(s.status, 0) << name.ours;
+    EXPECT_FALSE(s.out.starts_with(fmt::format("{} (search results)", name.ours))) << name.ours;
   }
 }
 
-TEST(Traces, EndTheRunWhereNoDurationIsSet) {
+TEST(Traces, EndTheRunIfNoDurationIsSet) {
   const InFreshFolder folder{"short_trace"};
-  std::ofstream{"t.csv"} << "t,k\n0,a\n1,b\n2,a\n";  // and a second that the last row stands for
+  std::ofstream{"t.csv"} << "t,k\n0,a\n1,b\n2,a\n";  // the last row covers one more second
   const auto duration = [](const std::string& settings, const std::string& trace) {
     const std::string text = fmt::format(
         R"({{{} "workload": {{"trace": {{"file": "t.csv", "columns": {{"time": "t", "key": "k"}} {}}}}}}})",

@@ -30,7 +30,7 @@ std::string complaint(const std::string& text, std::vector<std::string> set) {
   }
 }
 
-/// "ring 10, jump 10": what the points really run with.
+/// "ring 10, jump 10": the strategy and the node count of each point.
 std::string points_of(const ConfigFile& c) {
   std::string all;
   for (std::size_t i = 0; i < c.points.size(); ++i) {
@@ -45,7 +45,7 @@ std::string points_of(const ConfigFile& c) {
   return all;
 }
 
-TEST(Override, OfASweptSettingHoldsAtEveryPointAndEqualPointsAreOne) {
+TEST(Override, PinsASweptSettingAndMergesEqualPoints) {
   const std::string grid =
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"], "/cluster/nodes": [10, 20]}}})";
   const std::string zip =
@@ -62,7 +62,7 @@ TEST(Override, OfASweptSettingHoldsAtEveryPointAndEqualPointsAreOne) {
             "modulo 10, modulo 20");
 }
 
-TEST(Override, OfWhatIsAboveOrBelowASweptSettingHoldsToo) {
+TEST(Override, AppliesToParentsAndChildrenOfASweptSetting) {
   const std::string inside =
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}}})";
   EXPECT_EQ(points_of(overridden(inside, {"store.placement=modulo"})), "modulo 10");
@@ -73,7 +73,7 @@ TEST(Override, OfWhatIsAboveOrBelowASweptSettingHoldsToo) {
   EXPECT_EQ(c.points[0].values[0].second, R"({"strategy": "ring", "virtual_nodes": 7})");
 }
 
-TEST(Override, OfTheSeedHoldsWhereSeedsAreSwept) {
+TEST(Override, SeedOptionPinsASweptSeed) {
   const std::string seeds =
       R"({"sweep": {"grid": {"/seed": [1, 2, 3], "/cluster/nodes": [10, 20]}}, "replications": 2})";
   const ConfigFile c = overridden(seeds, {}, "9");
@@ -83,12 +83,12 @@ TEST(Override, OfTheSeedHoldsWhereSeedsAreSwept) {
   EXPECT_EQ(c.scenario(2).seed, 9U);
 }
 
-TEST(Override, OfASettingThatTheCommandLineSweepsIsRefused) {
+TEST(Override, SettingAndSweepingOnTheCommandLineIsAnError) {
   EXPECT_EQ(complaint("{}", {R"(sweep={"grid": {"/cluster/nodes": [10, 20]}})", "cluster.nodes=7"}),
-            "--set: /cluster/nodes: --set sweeps it as well; one of the two");
+            "--set: /cluster/nodes: --set also sweeps it; keep only one");
 }
 
-TEST(Override, LeavesOutExpectationsOfPointsThatItTookAwayAndSaysSo) {
+TEST(Override, SkipsExpectationsOfRemovedPointsWithAWarning) {
   const std::string text = R"({
     "sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}},
     "expect": [
@@ -100,7 +100,7 @@ TEST(Override, LeavesOutExpectationsOfPointsThatItTookAwayAndSaysSo) {
   EXPECT_EQ(texts_of(c.without_effect),
             std::vector<std::string>{
                 "c.json:5: /expect/1/than: no point has \"jump\" at /store/placement/strategy; one "
-                "of \"ring\"; it is not judged, since --set took these points away"});
+                "of \"ring\"; the expectation is skipped, since --set removed these points"});
   // A selection that matched no point before is still an error.
   EXPECT_EQ(complaint(R"({"sweep": {"grid": {"/cluster/nodes": [10, 20]}}, "expect": [
                           {"metric": "ops.get.latency_us.p99", "of": {"/cluster/nodes": 30},
@@ -109,7 +109,7 @@ TEST(Override, LeavesOutExpectationsOfPointsThatItTookAwayAndSaysSo) {
             "c.json:2: /expect/0/of: no point has 30 at /cluster/nodes; one of 10");
 }
 
-TEST(Override, ReachesIntoShortForms) {
+TEST(Override, ExpandsShortFormsOnItsPath) {
   const ConfigFile ring =
       overridden(R"({"store": {"placement": "ring"}})", {"store.placement.virtual_nodes=7"});
   EXPECT_EQ(compact(*value_at(ring.points[0].config, "/store/placement")),
@@ -132,9 +132,9 @@ TEST(Override, ReachesIntoShortForms) {
   EXPECT_EQ(compact(*value_at(mix.points[0].config, "/workload/mix")), R"({"get": 1, "put": 0.5})");
 }
 
-TEST(Override, OfOneSweptSettingByAnotherIsRefused) {
+TEST(Override, SweptSettingThatOverwritesAnotherIsAnError) {
   EXPECT_EQ(complaint(R"({"sweep": {"grid": {"/seed": [1, 2]}, "zip": {"/seed": [3]}}})", {}),
-            "c.json:1: /sweep: /seed is swept twice; once is enough");
+            "c.json:1: /sweep: /seed is swept twice; sweep it once");
   EXPECT_EQ(complaint(R"({"sweep": {"grid": {"/store/placement/virtual_nodes": [7, 8],
                                              "/store/placement": ["ring"]}}})",
                       {}),
@@ -142,8 +142,8 @@ TEST(Override, OfOneSweptSettingByAnotherIsRefused) {
             "swept before it; put it first");
 }
 
-// A swept value has its own line, and a reason may name another member: it is one setting.
-TEST(Override, ASettingWithoutEffectIsToldOfWhateverEachPointSaysOfIt) {
+// The line and the reason of the warning may differ between points, but it is one setting.
+TEST(Override, SweptSettingWithoutEffectGetsOneWarning) {
   const ConfigFile c =
       overridden(R"({"clients": {"retries": 0}, "sweep": {"grid": {"/clients/backoff": [
       "1ms",
@@ -152,7 +152,7 @@ TEST(Override, ASettingWithoutEffectIsToldOfWhateverEachPointSaysOfIt) {
   EXPECT_EQ(c.without_effect.size(), 1U);
 }
 
-TEST(Override, OfOneShareLeavesTheOtherOperations) {
+TEST(Override, OneShareOfTheMixKeepsTheOthers) {
   const InFreshFolder folder{"mix_override"};
   std::ofstream{"c.json"} << R"({ "system": "orders", "duration": "1s", "cluster": { "nodes": 4 },
     "workload": { "arrivals": { "rate": "1k/s" } } })";

@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(Parameters, OfAPlacementOutliveTheResolvedConfig) {
+TEST(Parameters, PlacementParametersSurviveResolvingTheConfig) {
   const ConfigFile config =
       config_from_text(R"({"store": {"placement": {"strategy": "ring", "virtual_nodes": 16}}})",
                        "c.json", {}, built_in());

@@ -1,5 +1,5 @@
-// Goal: a trace says which faults there were, and why a client tried again. Method: a run in which
-// one node of three crashes for a while, as a viewer reads its file.
+// Goal: a trace shows the faults of a run and the reason for each retry. Method: a run in which
+// one node of three crashes for a while.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -12,7 +12,7 @@
 namespace shardsim {
 namespace {
 
-TEST(TraceFaults, AreMarkedFromBeginningToEndAndGiveTheReasonOfARetry) {
+TEST(TraceFaults, TraceShowsFaultIntervalsAndRetryReasons) {
   const InFreshFolder folder{"trace_faults"};
   std::ofstream{"c.json"} << R"({
     "duration": "2s", "cluster": { "nodes": 3 },

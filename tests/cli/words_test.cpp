@@ -1,5 +1,5 @@
 // The commands that tell users which names there are: explain, list, schema and completion. They
-// know each setting, metric and word, and each title that a screen shows.
+// know each setting, metric and value, each column title, and the terms of the field.
 
 #include <gtest/gtest.h>
 
@@ -15,7 +15,9 @@
 #include "sim/config/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metrics_json.h"
+#include "sim/tools/help/glossary.h"
 #include "sim/tools/help/settings.h"
+#include "sim/tools/runs/metric_values.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -27,6 +29,13 @@ class Words : public testing::Test {
     std::ofstream{"small.json"} << R"({ "question": "How long does a get take?",
       "duration": "300ms", "cluster": {"nodes": 5}, "workload": {"arrivals": {"rate": "5k/s"}} })";
   }
+
+  /// Whether `explain` knows the name itself, rather than merely finding it in descriptions.
+  static bool has_own_entry(const std::string& name) {
+    const Spoken s = say({"explain", "--json", name});
+    return s.status == 0 && nlohmann::json::parse(s.out)[0]["kind"] != "search results";
+  }
+
   InFreshFolder folder_;
 };
 
@@ -40,7 +49,7 @@ TEST_F(Words, ListsAreOneLineEachAndNamesAreExplained) {
     EXPECT_EQ(lines, json.size()) << what;
     for (const auto& item : json) {
       const std::string name = item["name"];
-      EXPECT_EQ(say({"explain", name}).status, 0) << name;
+      EXPECT_TRUE(has_own_entry(name)) << name;
     }
   }
 }
@@ -48,15 +57,15 @@ TEST_F(Words, ListsAreOneLineEachAndNamesAreExplained) {
 TEST_F(Words, EveryMetricAndSettingIsExplained) {
   for (const auto& item : nlohmann::json::parse(say({"list", "metrics", "--json"}).out)) {
     const std::string name = item["name"];
-    EXPECT_EQ(say({"explain", name}).status, 0) << name;
+    EXPECT_TRUE(has_own_entry(name)) << name;
   }
   for (const char* name : {"cluster.node.queue", "/cluster/node/queue", "sweep", "expect",
                            "cluster.network", "ops.get.latency_us.p99"}) {
-    EXPECT_EQ(say({"explain", name}).status, 0) << name;
+    EXPECT_TRUE(has_own_entry(name)) << name;
   }
 }
 
-TEST_F(Words, ExplainKnowsEveryLastNameOfASettingOrMetricAndEveryWord) {
+TEST_F(Words, ExplainKnowsEveryLastNameOfASettingOrMetricAndEveryValue) {
   std::set<std::string> names;
   for (const FieldRow& r : setting_rows(built_in())) {
     names.insert(r.pointer.substr(r.pointer.rfind('/') + 1));
@@ -69,23 +78,22 @@ TEST_F(Words, ExplainKnowsEveryLastNameOfASettingOrMetricAndEveryWord) {
   }
   names.erase("#");  // a list's index
   ASSERT_TRUE(names.contains("virtual_nodes") && names.contains("best"));
-  for (const std::string& name : names) EXPECT_EQ(say({"explain", name}).status, 0) << name;
+  for (const std::string& name : names) EXPECT_TRUE(has_own_entry(name)) << name;
 }
 
-/// The titles of the columns in the source files of all commands, and those that tables of results
-/// have.
-std::set<std::string> titles_on_screens() {
+/// The literal column titles in the sources of the tools, and the headers of some CSV tables.
+std::set<std::string> all_column_titles() {
   std::set<std::string> titles;
-  const std::regex column{R"re(\{"([^"{}]+)"(, (TextTable::)?(Side::)?k?[rR]ight)?\})re"};
+  const std::regex column{R"re(\{"([a-z][^"{}\n]*)"(\}|, Align::))re"};
   for (const auto& file :
-       std::filesystem::directory_iterator{SHARDSIM_SOURCE_DIR "/sim/tools/cli"}) {
+       std::filesystem::recursive_directory_iterator{SHARDSIM_SOURCE_DIR "/sim/tools"}) {
+    if (file.path().extension() != ".cpp") continue;
     const std::string text = read_whole(file.path());
-    if (text.find("TextTable") == std::string::npos) continue;
+    if (text.find("DataTable") == std::string::npos) continue;
     for (std::sregex_iterator at{text.begin(), text.end(), column}, end; at != end; ++at) {
-      if ((*at)[1].str().front() != '/') titles.insert((*at)[1]);
+      titles.insert((*at)[1]);
     }
   }
-  titles.erase("results");  // the folder, which is written like a title
   for (const std::vector<std::string>& command : std::vector<std::vector<std::string>>{
            {"run", "small.json", "--out", "one.json"},
            {"run", "small.json", "--out", "sweep", "--set", "replications=2"},
@@ -102,64 +110,133 @@ std::set<std::string> titles_on_screens() {
   return titles;
 }
 
-TEST_F(Words, ExplainKnowsEveryWordThatAScreenShows) {
-  const std::set<std::string> titles = titles_on_screens();
-  for (const char* word : {"of the limit", "least", "max/mean", "p99.9", "change"}) {
+TEST_F(Words, ExplainKnowsEveryColumnTitle) {
+  const std::set<std::string> titles = all_column_titles();
+  for (const char* word : {"crossover", "read fan-out", "max CPU", "p99.9", "change"}) {
     EXPECT_TRUE(titles.contains(word)) << word;
   }
   for (const std::string& title : titles) {
-    EXPECT_EQ(say({"explain", title}).status, 0) << title;
+    EXPECT_TRUE(has_own_entry(title)) << title;
   }
-  for (const char* word : {"node max/mean", "get p99", "requests/s", "±", "never",
+  for (const char* word : {"of the limit", "max/mean", "imbalance (max/mean)", "random hash",
+                           "lower bound", "ideal (1/n)", "between existing nodes", "salted writes",
+                           "ops/s", "node max/mean", "get p99", "requests/s", "±", "never",
                            "runs with unavailable > 0", "get p99, worst of 20 runs"}) {
-    EXPECT_EQ(say({"explain", word}).status, 0) << word;
+    EXPECT_TRUE(has_own_entry(word)) << word;
+  }
+  for (const auto& [metric, label] : kHeadlineLabels) {
+    EXPECT_NE(say({"explain", std::string{label}}).out.find(" (headline metric)\n"),
+              std::string::npos)
+        << label;
   }
   EXPECT_NE(say({"explain", "least"}).out.find("smallest share that has to move"),
             std::string::npos);
 }
 
-TEST_F(Words, ExplainShowsTheUsualMixOfEachSystem) {
+TEST_F(Words, ExplainShowsTheDefaultMixOfEachSystem) {
   const std::string text = say({"explain", "workload.mix"}).out;
   EXPECT_NE(text.find("\"kv_store\": get 0.95, put 0.05, insert 0,"), std::string::npos) << text;
   EXPECT_NE(text.find("\"orders\": place 0.2, get 0.31, list 0.25,"), std::string::npos) << text;
   EXPECT_EQ(text.find("default"), std::string::npos) << text;
 }
 
-TEST_F(Words, ExplainShowsWhatIsInASettingByItsLastWord) {
+TEST_F(Words, ExplainFindsAnObjectsMembersByItsLastName) {
   const std::string text = say({"explain", "log"}).out;
   EXPECT_EQ(text.find("/cluster/node/log (setting)\n"), 0U) << text;
-  EXPECT_NE(text.find("  cluster.node.log.flush  "), std::string::npos) << text;
+  EXPECT_NE(text.find("\ncluster.node.log.flush: "), std::string::npos) << text;
 }
 
-TEST_F(Words, ExplainSaysWhatAParameterAMetricAndAWordAre) {
+TEST_F(Words, ExplainDescribesASettingAMetricAndAValue) {
   EXPECT_EQ(say({"explain", "virtual_nodes"}).out,
             "virtual_nodes (settings)\n"
             "\n"
-            "  store.placement.virtual_nodes  whole number, 1 to 65536, default 128\n"
-            "      Points on the ring that a node of weight 1 owns; others in proportion to\n"
-            "      their weight.\n"
-            "  lab.strategies.#.virtual_nodes  whole number, 1 to 65536, default 128\n"
-            "      Points on the ring that a node of weight 1 owns; others in proportion to\n"
-            "      their weight.\n");
+            "store.placement.virtual_nodes: whole number, 1 to 65536, default 128\n"
+            "  Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node\n"
+            "  weight.\n"
+            "lab.strategies.#.virtual_nodes: whole number, 1 to 65536, default 128\n"
+            "  Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node\n"
+            "  weight.\n");
   EXPECT_EQ(say({"explain", "chance"}).out,
             "chance (metrics)\n"
             "\n"
-            "  hotspot.node.chance, hotspot.node_requests.chance, hotspot.partition.chance,\n"
-            "  hotspot.key.chance, hotspot.storage.chance, strategies.<index>.keys.chance,\n"
-            "  strategies.<index>.load.chance, strategies.<index>.salted_load.chance\n"
-            "      The max_over_mean that an ideal hash shows by luck, on average. (ratio, at\n"
-            "      least 1)\n");
+            "hotspot.node.chance, hotspot.node_requests.chance, hotspot.partition.chance,\n"
+            "hotspot.key.chance, hotspot.storage.chance\n"
+            "  Random-hash baseline: the expected max_over_mean of an ideal hash function.\n"
+            "  (ratio, at least 1)\n"
+            "strategies.<index>.keys.chance, strategies.<index>.load.chance,\n"
+            "strategies.<index>.salted_load.chance\n"
+            "  Expected max_over_mean under a random hash. (ratio, at least 1)\n");
   EXPECT_EQ(say({"explain", "dashboard"}).out,
             "dashboard (operation of time_series)\n"
-            "  read the last minutes of many devices\n"
+            "  read the recent points of many devices\n"
             "\n"
             "dashboard (operation of analytics)\n"
-            "  read a client's counts\n");
-  EXPECT_NE(say({"explain", "max_over_mean"}).out.find("  hotspot.node.max_over_mean, "),
+            "  read a client's aggregated counts\n");
+  EXPECT_NE(say({"explain", "max_over_mean"}).out.find("\nhotspot.node.max_over_mean, "),
             std::string::npos);
-  EXPECT_EQ(say({"explain", "quorum"}).out,
-            "quorum (word of store.replication.read_from)\n"
-            "  ask read_quorum replicas, the coordinator first and others at random\n");
+  const std::string value = say({"explain", "quorum"}).out;
+  EXPECT_TRUE(
+      value.starts_with("quorum (value of store.replication.read_from)\n"
+                        "  contact only read_quorum replicas: the coordinator, then others by\n"
+                        "  replica_choice\n"
+                        "\n"))
+      << value;
+}
+
+TEST_F(Words, ExplainFindsSettingsMetricsAndScenariosByTermAndProduct) {
+  const std::pair<const char*, const char*> expected[] = {
+      {"SLO", "/objective"},
+      {"vnode", "store.placement.virtual_nodes"},
+      {"VNODES", "store.placement.virtual_nodes"},
+      {"consistency level", "store.replication.consistency"},
+      {"hot partition", "hotspot.partition.max_over_mean"},
+      {"hot partitions", "shardsim run "},
+      {"hot key", "kv_store/hot_keys.json"},
+      {"tail latency", "requests.latency_us.p99"},
+      {"throughput", "requests.goodput_per_s"},
+      {"max throughput", "hotspot.carried_per_s"},
+      {"QPS", "workload.arrivals.rate"},
+      {"Replication Factor", "store.replication.replicas"},
+      {"saturation", "hotspot.node.max"},
+      {"shard", "store.placement"},
+      {"sharding", "store.key_scheme"},
+      {"skew", "zipf.exponent"},
+      {"rebalancing", "store.rebalance.throttle"},
+      {"warning", "accept: "},
+      {"within", "half-width"},
+      {"dynamodb", "gallery/quota_split.json"},
+      {"Cassandra", "cluster.node.database"},
+      {"redis", "\"slots\""},
+      {"PostgreSQL", "cluster.node.database"},
+      {"kafka", "analytics.partition_by"}};
+  for (const auto& [query, part] : expected) {
+    const Spoken s = say({"explain", query});
+    EXPECT_NE(s.out.find(part), std::string::npos) << query << "\n" << s.out << s.err;
+  }
+  EXPECT_EQ(say({"explain", "hot", "partition"}).out, say({"explain", "hot partition"}).out);
+  EXPECT_EQ(say({"explain", "RING"}).out, say({"explain", "ring"}).out);
+  const Spoken sharding = say({"explain", "sharding"});
+  EXPECT_EQ((sharding.out + sharding.err).find("shedding"), std::string::npos);
+}
+
+TEST_F(Words, ExplainLimitsSearchResultsAndDoesNotSearchForPaths) {
+  const auto results = nlohmann::json::parse(say({"explain", "--json", "of", "the"}).out).back();
+  EXPECT_EQ(results["kind"], "search results");
+  EXPECT_LE(results["settings"].size(), 6U);
+  EXPECT_EQ(results["metrics"].size(), 3U);
+  EXPECT_EQ(say({"explain", "store.replication.quorum"}).status, 2);
+  EXPECT_EQ(say({"explain", "hot", "zebra"}).status, 2);
+}
+
+TEST_F(Words, GlossaryRefersOnlyToExistingSettingsAndMetrics) {
+  std::set<std::string> known;
+  for (const FieldRow& r : setting_rows(built_in())) known.insert(r.pointer);
+  for (const MetricName& m : metric_names(built_in())) known.insert("/metrics" + m.pointer);
+  for (const GlossaryEntry& entry : glossary()) {
+    for (const std::string_view pointer : entry.references) {
+      EXPECT_TRUE(known.contains(std::string{pointer})) << pointer;
+    }
+  }
 }
 
 TEST_F(Words, ExplainGivesRangeDefaultTheoryAndSource) {
@@ -173,7 +250,7 @@ TEST_F(Words, ExplainGivesRangeDefaultTheoryAndSource) {
 TEST_F(Words, ListConfigsShowsTheirQuestions) {
   std::filesystem::create_directories("configs/kv_store");
   std::filesystem::copy("small.json", "configs/kv_store/small.json");
-  // Beside those inside the program, which are there in any folder.
+  // The embedded scenarios are listed too.
   const std::string text = say({"list", "configs"}).out;
   const std::size_t line = text.find("\nconfigs/kv_store/small.json ");
   ASSERT_NE(line, std::string::npos) << text;
@@ -197,7 +274,7 @@ TEST_F(Words, CompletionKnowsSettingsAndNames) {
     const std::string text = say({"completion", shell}).out;
     EXPECT_NE(text.find("cluster.node.queue"), std::string::npos);
     EXPECT_NE(text.find("rendezvous"), std::string::npos);
-    write_whole("script", text);
+    write_atomically("script", text);
     EXPECT_EQ(std::system("bash -n script"), 0);
     if (shell == std::string_view{"zsh"} && std::system("command -v zsh >/dev/null") == 0) {
       EXPECT_EQ(std::system("zsh -n script"), 0);
@@ -208,10 +285,10 @@ TEST_F(Words, CompletionKnowsSettingsAndNames) {
 TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
   // A shell that completes these words prints what it offers.
   const auto offered = [](const std::string& words, int position) {
-    write_whole("script", say({"completion", "bash"}).out);
-    write_whole("ask", "source ./script\nCOMP_WORDS=(" + words +
-                           ")\nCOMP_CWORD=" + std::to_string(position) + "\n_shardsim\n" +
-                           "printf '%s\\n' \"${COMPREPLY[@]}\" >offered\n");
+    write_atomically("script", say({"completion", "bash"}).out);
+    write_atomically("ask", "source ./script\nCOMP_WORDS=(" + words +
+                                ")\nCOMP_CWORD=" + std::to_string(position) + "\n_shardsim\n" +
+                                "printf '%s\\n' \"${COMPREPLY[@]}\" >offered\n");
     EXPECT_EQ(std::system("bash ask"), 0);
     return "\n" + read_whole("offered");
   };

@@ -1,6 +1,5 @@
-// Goal: users may write the earlier name of a setting or a metric wherever they write the present
-// one. Method: names of this test's own, added to the lists of renamed ones, and the metrics that
-// were renamed before the release.
+// Goal: users may write the old name of a setting or a metric wherever they write the current one.
+// Method: aliases that this test adds, and the metrics that were renamed before the release.
 #include "sim/config/renamed.h"
 
 #include <gtest/gtest.h>
@@ -18,8 +17,7 @@
 namespace shardsim {
 namespace {
 
-/// Two settings that had other names: /ring_size was /cluster/nodes, and what is /store/replication
-/// was /store/copying.
+/// Adds two aliases: /ring_size for /cluster/nodes, and /store/copying for /store/replication.
 class RenamedSettings : public testing::Test {
  protected:
   RenamedSettings() : before_(renamed_settings()) {
@@ -56,24 +54,24 @@ TEST_F(RenamedSettings, AreSwept) {
   EXPECT_EQ(setting_text(c.points[0], "/store/replication/replicas"), "2");
 }
 
-TEST_F(RenamedSettings, AreRefusedBesideTheirPresentNames) {
+TEST_F(RenamedSettings, ConflictWithTheirCurrentNames) {
   try {
     config("{\n\"ring_size\": 7, \"cluster\": {\"nodes\": 8}}");
     FAIL() << "accepted";
   } catch (const UsageError& e) {
-    EXPECT_EQ(e.what(), std::string{"c.json:2: /ring_size: is an earlier name of /cluster/nodes, "
-                                    "which is set as well; one of the two"});
+    EXPECT_EQ(e.what(), std::string{"c.json:2: /ring_size: is an alias of /cluster/nodes, which is "
+                                    "also set; keep only one"});
   }
 }
 
 TEST_F(RenamedSettings, AreExplained) {
   const Spoken s = say({"explain", "ring_size"});
   EXPECT_EQ(s.status, 0) << s.err;
-  EXPECT_TRUE(s.out.starts_with("ring_size is called cluster.nodes now.\n\n/cluster/nodes"))
+  EXPECT_TRUE(s.out.starts_with("ring_size is an alias of cluster.nodes.\n\n/cluster/nodes"))
       << s.out;
 }
 
-TEST(RenamedMetrics, HaveThePresentNameWhicheverIsWritten) {
+TEST(RenamedMetrics, ResolveToTheirCurrentNames) {
   const std::vector<std::pair<std::string, std::string>> names{
       {"rebalance.keys_moved_fraction", "/metrics/rebalance/keys_moved_over_all"},
       {"/metrics/rebalance/least_fraction", "/metrics/rebalance/least_over_all"},
@@ -90,7 +88,7 @@ TEST(RenamedMetrics, HaveThePresentNameWhicheverIsWritten) {
 
 TEST(RenamedMetrics, AreUnderstoodWhereverAMetricIsWritten) {
   const InFreshFolder folder{"renamed_metrics"};
-  write_whole("c.json", R"({
+  write_atomically("c.json", R"({
     "duration": "2s", "cluster": {"nodes": 5}, "events": [{"at": "1s", "add_nodes": 1}],
     "workload": {"arrivals": {"rate": "1k/s"}, "keys": {"count": 1000}},
     "sweep": {"grid": {"/store/placement/strategy": ["ring", "modulo"]}},
@@ -114,26 +112,26 @@ TEST(RenamedMetrics, AreUnderstoodWhereverAMetricIsWritten) {
 
 TEST(RenamedMetrics, AreExplained) {
   const std::string text = say({"explain", "rebalance.keys_moved_fraction"}).out;
-  EXPECT_TRUE(
-      text.starts_with("rebalance.keys_moved_fraction is called "
-                       "rebalance.keys_moved_over_all now.\n\n"
-                       "rebalance.keys_moved_over_all (metric"))
+  EXPECT_TRUE(text.starts_with(
+      "rebalance.keys_moved_fraction is an alias of rebalance.keys_moved_over_all.\n\n"
+      "rebalance.keys_moved_over_all (metric"))
       << text;
   const Spoken step = say({"explain", "with_failures"});
   EXPECT_EQ(step.status, 0) << step.err;
-  EXPECT_TRUE(step.out.starts_with("with_failures is called requests.latency_us now.\n"))
+  EXPECT_TRUE(step.out.starts_with("with_failures is an alias of requests.latency_us.\n"))
       << step.out;
 }
 
-TEST(RenamedMetrics, OfAResultThatCountedFailuresApartHaveTheirPresentMeaning) {
-  const Numbers now = with_present_names({{"/metrics/ops/get/latency_us/p99", 1},
-                                          {"/metrics/ops/get/latency_us/with_failures/p99", 2},
-                                          {"/metrics/rebalance/least_fraction", 3}});
+TEST(RenamedMetrics, OldLatenciesWithoutFailuresMapToCompleted) {
+  const Numbers now =
+      with_current_metric_names({{"/metrics/ops/get/latency_us/p99", 1},
+                                 {"/metrics/ops/get/latency_us/with_failures/p99", 2},
+                                 {"/metrics/rebalance/least_fraction", 3}});
   EXPECT_EQ(now, (Numbers{{"/metrics/ops/get/latency_us/completed/p99", 1},
                           {"/metrics/ops/get/latency_us/p99", 2},
                           {"/metrics/rebalance/least_over_all", 3}}));
   const Numbers present{{"/metrics/ops/get/latency_us/p99", 1}};
-  EXPECT_EQ(with_present_names(present), present);
+  EXPECT_EQ(with_current_metric_names(present), present);
 }
 
 }  // namespace

@@ -12,7 +12,7 @@ class App;
 
 namespace shardsim {
 
-/// What every command gets when it runs.
+/// The context in which a command runs.
 struct Session {
   const Registries& registries;
   const Terminal& terminal;
@@ -33,12 +33,12 @@ inline constexpr int kRunFailed = 1;
 inline constexpr int kBadUsage = 2;
 inline constexpr int kExpectFailed = 3;
 
-/// A command, such as `shardsim run`. Its source file has its options and what it does.
+/// A command, such as `shardsim run`. Its source file holds only options and dispatch.
 ///
 /// To add a command, write `foo_command.cpp` beside this file, which defines `const Command
 /// commands::foo`, and add the line `COMMAND(foo)` to commands.inc.
 struct Command {
-  /// A function that executes the command. It prints the answer on the terminal's `out`, notes and
+  /// Executes the command. It prints its output on the terminal's `out`, notes and
   /// progress on its `err`, and returns the exit status. It may throw UsageError and RunError,
   /// which run_command() prints.
   using Run = std::function<int(const Session&)>;
@@ -50,9 +50,8 @@ struct Command {
   Run (*add_options)(CLI::App& command);
 };
 
-/// A function for Command::add_options, if the arguments of the command are a struct. The struct's
-/// own `add_options` binds its members to options. When the command line has been read, `Execute`
-/// gets the struct.
+/// Implements Command::add_options for a struct of arguments. `Arguments::add_options` binds its
+/// members to options, and `Execute` receives the parsed struct.
 template <class Arguments, int (*Execute)(const Session&, const Arguments&)>
 Command::Run add_options(CLI::App& command) {
   auto arguments = std::make_shared<Arguments>();

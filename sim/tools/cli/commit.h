@@ -4,8 +4,7 @@
 
 namespace shardsim {
 
-/// The beginning of the hash of the git commit from which this program was built; empty where the
-/// build could not know it. cmake/commit.cmake writes the source.
+/// The short hash of the git commit of this build; empty if unknown. See cmake/commit.cmake.
 std::string_view commit();
 
 }  // namespace shardsim

@@ -11,38 +11,37 @@
 #include <thread>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/sweep/run_sweep.h"
+#include "sim/tools/sweep/shared_sweep.h"
 
 namespace shardsim {
 
 namespace {
 
-std::atomic<bool> ends_by_itself{false};
+std::atomic<bool> graceful_interrupt{false};
 std::atomic<int> first_signal{0};
 
-void wait_for(sigset_t signals) {
+void handle_signals(sigset_t signals) {
   int signal = 0;
   do {
     if (sigwait(&signals, &signal) != 0) return;
-  } while (ends_by_itself && first_signal.exchange(signal) == 0);
-  files_being_written().lock();  // this is never unlocked, so that no other file is begun
-  if (this_rank() == 0) {        // of the processes that mpirun has started, only one speaks
+  } while (graceful_interrupt && first_signal.exchange(signal) == 0);
+  files_being_written().lock();  // never unlocked, so that no further write starts
+  if (this_rank() == 0) {        // under mpirun, only one process prints
     const std::string last = last_written();
-    const std::string word =
+    const std::string message =
         std::string{isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : ""} + "shardsim: interrupted: " +
         (last.empty() ? "nothing was written" : "what was written last is " + last) + "\n";
-    static_cast<void>(!::write(STDERR_FILENO, word.data(), word.size()));
+    static_cast<void>(!::write(STDERR_FILENO, message.data(), message.size()));
   }
   ::_exit(128 + signal);
 }
 
 }  // namespace
 
-void end_on_interrupt() {
+void exit_on_interrupt() {
   static std::once_flag once;
   std::call_once(once, [] {
-    std::signal(SIGXFSZ,
-                SIG_IGN);  // a file above the limit of the shell is an error, as a full disk is
+    std::signal(SIGXFSZ, SIG_IGN);  // exceeding `ulimit -f` becomes a write error
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGINT);
@@ -51,23 +50,22 @@ void end_on_interrupt() {
     // thread receives them.
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     try {
-      std::thread(wait_for, signals).detach();
-    } catch (const std::system_error&) {  // no thread can be started: then signals end the process
-                                          // without a message
+      std::thread(handle_signals, signals).detach();
+    } catch (const std::system_error&) {  // no thread: signals keep their default action
       pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
     }
   });
 }
 
-EndsByItself::EndsByItself() {
+GracefulInterrupt::GracefulInterrupt() {
   first_signal = 0;
-  ends_by_itself = true;
+  graceful_interrupt = true;
 }
 
-EndsByItself::~EndsByItself() { ends_by_itself = false; }
+GracefulInterrupt::~GracefulInterrupt() { graceful_interrupt = false; }
 
-bool EndsByItself::asked() const { return first_signal != 0; }
+bool GracefulInterrupt::requested() const { return first_signal != 0; }
 
-int EndsByItself::status() const { return asked() ? 128 + first_signal : 0; }
+int GracefulInterrupt::status() const { return requested() ? 128 + first_signal : 0; }
 
 }  // namespace shardsim

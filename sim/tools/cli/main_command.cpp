@@ -32,18 +32,18 @@ constexpr const char* kExamples = R"(Examples:
   shardsim run configs/kv_store/add_node.json --set cluster.nodes=50 --seed 7
   shardsim fit orders.csv
   shardsim why my_config.json
-  shardsim capacity hot_keys --objective 'ops.get.p99 < 20ms'
+  shardsim capacity hot_keys --slo 'ops.get.p99 < 20ms'
   shardsim report results/hot_keys
   shardsim partition --strategies modulo,ring,jump --add 1
   shardsim check my_config.json --resolved
   shardsim list placements
   shardsim explain ring
 
-Exit status: 0 good; 1 the run failed; 2 bad usage or config; 3 an expect failed.)";
+Exit status: 0 success; 1 the run failed; 2 bad usage or config; 3 an expectation failed.)";
 
-/// Handles two conventions that the library CLI11 lacks. After "--" all arguments are files, even
+/// Handles two conventions that CLI11 lacks. After "--" all arguments are files, even
 /// if their names begin with a dash. And `help` and `version` mean --help and --version.
-void take_conventions(std::vector<std::string>& arguments) {
+void normalize_arguments(std::vector<std::string>& arguments) {
   if (!arguments.empty() && (arguments[0] == "help" || arguments[0] == "version")) {
     arguments[0].insert(0, "--");
   }
@@ -54,10 +54,9 @@ void take_conventions(std::vector<std::string>& arguments) {
   }
 }
 
-/// Turns an error of the library CLI11 into a message for users. It suggests a name in place of an
-/// unknown one, and describes an argument that is missing.
-std::string in_our_words(const CLI::App& app, const std::vector<std::string>& arguments,
-                         const CLI::ParseError& error) {
+/// Rewords a CLI11 error: suggests a name for an unknown one, and describes a missing argument.
+std::string parse_error_message(const CLI::App& app, const std::vector<std::string>& arguments,
+                                const CLI::ParseError& error) {
   std::vector<std::string> names;
   for (const CLI::App* command : app.get_subcommands({})) names.push_back(command->get_name());
   if (arguments.empty()) return fmt::format("name a command; one of {}", fmt::join(names, ", "));
@@ -65,21 +64,22 @@ std::string in_our_words(const CLI::App& app, const std::vector<std::string>& ar
   const bool known = std::ranges::find(names, first) != names.end();
   if (!known && !first.starts_with('-')) {
     const std::string hint = did_you_mean(first, names);
-    const std::vector<ReadyConfig> ready =
-        hint.empty() ? ready_configs() : std::vector<ReadyConfig>{};
-    const bool config = first.ends_with(".json") ||
-                        std::ranges::find(ready, first, &ReadyConfig::name) != ready.end();
+    const std::vector<BuiltInScenario> scenarios =
+        hint.empty() ? built_in_scenarios() : std::vector<BuiltInScenario>{};
+    const bool config =
+        first.ends_with(".json") ||
+        std::ranges::find(scenarios, first, &BuiltInScenario::name) != scenarios.end();
     return fmt::format("there is no command \"{}\"; one of {}{}", first, fmt::join(names, ", "),
                        config ? fmt::format("; did you mean \"shardsim run {}\"?", first) : hint);
   }
   if (dynamic_cast<const CLI::RequiredError*>(&error) != nullptr && known) {
     const std::string what = error.what();
-    const CLI::Option* lacking =
+    const CLI::Option* missing =
         app.get_subcommand(first)->get_option_no_throw(what.substr(0, what.find(' ')));
-    if (lacking != nullptr) {
-      std::string what_is_lacking = lacking->get_description();
-      what_is_lacking[0] = static_cast<char>(std::tolower(what_is_lacking[0]));
-      return fmt::format("{}: give {}", first, what_is_lacking);
+    if (missing != nullptr) {
+      std::string description = missing->get_description();
+      description[0] = static_cast<char>(std::tolower(description[0]));
+      return fmt::format("{}: give {}", first, description);
     }
   }
   if (dynamic_cast<const CLI::ExtrasError*>(&error) == nullptr) return error.what();
@@ -148,7 +148,8 @@ class CommandLine {
   }
 
  private:
-  CLI::App app_{"Simulates a sharded cluster: how to partition, and what goes hot.", "shardsim"};
+  CLI::App app_{"Simulates sharded clusters: partitioning, hot keys, rebalancing and failures.",
+                "shardsim"};
   std::vector<std::pair<const CLI::App*, Command::Run>> runs_;
 };
 
@@ -158,12 +159,8 @@ int fail(const Terminal& terminal, const std::string& message, int status) {
   return status;
 }
 
-/// Begins the message for exceptions that nothing else handles, so that the program never ends
-/// without a message.
-constexpr const char* kUnexpected = "an error that was not expected: ";
-
 int parse_and_run(std::vector<std::string> arguments, const Session& session) {
-  take_conventions(arguments);
+  normalize_arguments(arguments);
   CommandLine line;
   const Terminal& terminal = session.terminal;
   const std::vector<std::string> given = arguments;
@@ -177,11 +174,12 @@ int parse_and_run(std::vector<std::string> arguments, const Session& session) {
     terminal.out << version_and_commit() << "\n";
     return kGood;
   } catch (const CLI::ParseError& e) {
-    return fail(terminal, in_our_words(line.app(), given, e) + " (see shardsim --help)", kBadUsage);
+    return fail(terminal, parse_error_message(line.app(), given, e) + " (see shardsim --help)",
+                kBadUsage);
   }
   const int status = line.run(session);
   terminal.out.flush();
-  // A full disk or a closed pipe behind the output is an error, even if the command succeeded.
+  // Output to a full disk or a closed pipe is an error, even if the command succeeded.
   if (!terminal.out) return fail(terminal, "the output can't be written", kRunFailed);
   return status;
 }
@@ -210,16 +208,16 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
   } catch (const RunError& e) {
     return fail(terminal, e.what(), kRunFailed);
   } catch (const std::bad_alloc&) {
-    return fail(terminal, "this needs more memory than there is", kRunFailed);
+    return fail(terminal, "out of memory", kRunFailed);
   } catch (const std::exception& e) {
-    return fail(terminal, fmt::format("{}{}", kUnexpected, e.what()), kRunFailed);
+    return fail(terminal, fmt::format("internal error: {}", e.what()), kRunFailed);
   } catch (...) {
-    return fail(terminal, fmt::format("{}it has no words", kUnexpected), kRunFailed);
+    return fail(terminal, "internal error: unknown exception", kRunFailed);
   }
 }
 
 int run_command(int argc, char** argv, const Registries& registries) {
-  end_on_interrupt();
+  exit_on_interrupt();
   limit_memory();
   const std::vector<std::string> arguments(argv + (argc > 0 ? 1 : 0), argv + argc);
   return run_command(arguments, registries, process_terminal());

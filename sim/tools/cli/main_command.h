@@ -8,9 +8,9 @@
 
 namespace shardsim {
 
-/// The whole command line: reads the arguments, runs the command that they name, and prints each
-/// error on a line as "shardsim: error: …". Returns the exit status: 0 good, 1 the run failed, 2
-/// bad usage or config, 3 an expectation failed. Ctrl-C ends the process with 130.
+/// Parses the command line, runs the command, and prints each error as "shardsim: error: …".
+/// Returns the exit status: 0 success, 1 the run failed, 2 bad usage or config, 3 an expectation
+/// failed. Ctrl-C ends the process with 130.
 ///
 /// Under `mpirun` or `srun` each task runs its own command; tasks with the same sweep share it.
 int run_command(int argc, char** argv, const Registries& registries);

@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 #include <cctype>
+#include <map>
 #include <ostream>
 #include <sstream>
 
@@ -13,39 +14,16 @@ namespace shardsim {
 
 namespace {
 
-/// Escapes a text for groff, which otherwise takes some characters for commands or for typographic
-/// quotes and dashes.
-std::string for_groff(std::string_view text) {
-  std::string safe;
-  if (text.starts_with('.')) safe = "\\&";
-  for (const char c : text) {
-    switch (c) {
-      case '\\':
-        safe += "\\e";
-        break;
-      case '-':
-        safe += "\\-";
-        break;
-      case '\'':
-        safe += "\\(aq";
-        break;
-      case '`':
-        safe += "\\(ga";
-        break;
-      case '^':
-        safe += "\\(ha";
-        break;
-      case '~':
-        safe += "\\(ti";
-        break;
-      default:
-        safe += c;
-    }
-  }
+/// Escapes the characters that groff would read as commands, or print as typographic ones.
+std::string escape_groff(std::string_view text) {
+  static const std::map<char, std::string> kEscapes{{'\\', "\\e"},  {'-', "\\-"},   {'\'', "\\(aq"},
+                                                    {'`', "\\(ga"}, {'^', "\\(ha"}, {'~', "\\(ti"}};
+  std::string safe = text.starts_with('.') ? "\\&" : "";
+  for (const char c : text) safe += kEscapes.contains(c) ? kEscapes.at(c) : std::string{c};
   return safe;
 }
 
-/// The text below the options in --help: examples are indented there, and keep their lines here.
+/// Prints the footer of --help. Its indented lines are examples, which are not refilled.
 void print_footer(const std::string& footer, std::ostream& out) {
   std::istringstream lines{footer};
   bool example = false;
@@ -55,12 +33,12 @@ void print_footer(const std::string& footer, std::ostream& out) {
     if (!indented && example) out << ".fi\n.RE\n";
     if (!indented && !line.empty()) out << ".PP\n";
     example = indented;
-    if (!line.empty()) out << for_groff(indented ? line.substr(2) : line) << "\n";
+    if (!line.empty()) out << escape_groff(indented ? line.substr(2) : line) << "\n";
   }
   if (example) out << ".fi\n.RE\n";
 }
 
-/// The value of an option, such as N; empty for a flag. CLI11 appends what a value must be.
+/// The placeholder of an option's value, such as N, without CLI11's validator; empty for a flag.
 std::string value_name(const CLI::Option& option) {
   if (option.get_items_expected_max() == 0) return {};
   const std::string type = option.get_type_name();
@@ -72,18 +50,18 @@ void print_option(const CLI::Option& o, std::ostream& out) {
   for (const std::string& name : o.get_snames()) names.push_back("-" + name);
   for (const std::string& name : o.get_lnames()) names.push_back("--" + name);
   if (o.get_positional()) names = {o.get_name(true)};
-  out << ".TP\n\\fB" << for_groff(fmt::format("{}", fmt::join(names, ", "))) << "\\fR";
+  out << ".TP\n\\fB" << escape_groff(fmt::format("{}", fmt::join(names, ", "))) << "\\fR";
   const std::string value = o.get_positional() ? std::string{} : value_name(o);
-  if (!value.empty()) out << " \\fI" << for_groff(value) << "\\fR";
-  out << "\n" << for_groff(o.get_description()) << "\n";
+  if (!value.empty()) out << " \\fI" << escape_groff(value) << "\\fR";
+  out << "\n" << escape_groff(o.get_description()) << "\n";
 }
 
-/// First the arguments, then the options.
+/// Prints the positional arguments, then the options.
 void print_options(const CLI::App& command, std::ostream& out) {
   for (const bool arguments : {true, false}) {
     for (const CLI::Option* o : command.get_options()) {
-      const bool said = o == command.get_help_ptr() && command.get_parent() != nullptr;
-      if (o->get_positional() == arguments && !said) print_option(*o, out);
+      const bool inherited = o == command.get_help_ptr() && command.get_parent() != nullptr;
+      if (o->get_positional() == arguments && !inherited) print_option(*o, out);
     }
   }
 }
@@ -96,18 +74,18 @@ void print_command(const CLI::App& command, std::ostream& out) {
     arguments += " " + (o->get_required() ? name : "[" + name + "]");
   }
   out << fmt::format(".SS \"shardsim {} [options]{}\"\n{}.\n", command.get_name(), arguments,
-                     for_groff(command.get_description()));
+                     escape_groff(command.get_description()));
   print_options(command, out);
   print_footer(command.get_footer(), out);
 }
 
-/// Prints the manual page. It has what --help says of the program and of each command.
+/// Prints the manual page. It has the --help texts of the program and of each command.
 void print_manual(const CLI::App& program, std::ostream& out) {
-  std::string what = program.get_description();
-  what[0] = static_cast<char>(std::tolower(what[0]));
-  if (what.ends_with('.')) what.pop_back();
+  std::string description = program.get_description();
+  description[0] = static_cast<char>(std::tolower(description[0]));
+  if (description.ends_with('.')) description.pop_back();
   out << fmt::format(".TH SHARDSIM 1 \"\" \"shardsim {}\" \"User Commands\"\n", kVersion)
-      << ".SH NAME\nshardsim \\- " << for_groff(what) << "\n"
+      << ".SH NAME\nshardsim \\- " << escape_groff(description) << "\n"
       << ".SH SYNOPSIS\n.B shardsim\n.I command\n[options] [arguments]\n"
       << ".SH OPTIONS\n";
   print_options(program, out);
@@ -117,7 +95,7 @@ void print_manual(const CLI::App& program, std::ostream& out) {
   print_footer(program.get_footer(), out);
 }
 
-Command::Run add_no_options(CLI::App& command) {
+Command::Run add_man_options(CLI::App& command) {
   return [&command](const Session& session) {
     print_manual(*command.get_parent(), session.terminal.out);
     return kGood;
@@ -127,9 +105,9 @@ Command::Run add_no_options(CLI::App& command) {
 }  // namespace
 
 constinit const Command commands::man{.name = "man",
-                                      .summary = "Print the manual page, which has all of --help",
+                                      .summary = "Print the manual page",
                                       .examples = R"(Example:
   shardsim man | man -l -)",
-                                      .add_options = &add_no_options};
+                                      .add_options = &add_man_options};
 
 }  // namespace shardsim

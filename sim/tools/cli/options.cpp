@@ -6,45 +6,44 @@
 
 namespace shardsim {
 
-void add_config_argument(CLI::App& command, std::string& config, const char* meaning) {
-  command.add_option("config", config, meaning)->required()->type_name("");
+void add_config_argument(CLI::App& command, std::string& config, const char* help) {
+  command.add_option("config", config, help)->required()->type_name("");
 }
 
 void add_overrides(CLI::App& command, std::vector<std::string>& set,
                    std::optional<std::string>& seed) {
-  command
-      .add_option("--set", set,
-                  "Override a setting: a.b=value or /a/b=value; may be given many times")
+  command.add_option("--set", set, "Override a setting: a.b=value or /a/b=value; repeatable")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
   command.add_option("--seed", seed, "Override the config's seed")->type_name("N");
 }
 
-void add_jobs_option(CLI::App& command, std::uint32_t& jobs, const char* meaning) {
-  command.add_option("-j,--jobs", jobs, meaning)->type_name("N")->check(CLI::Range(1, 4096));
+void add_jobs_option(CLI::App& command, std::uint32_t& jobs, const char* help) {
+  command.add_option("-j,--jobs", jobs, help)->type_name("N")->check(CLI::Range(1, 4096));
 }
 
 void add_objective_option(CLI::App& command, std::vector<std::string>& objective,
-                          const char* usual) {
+                          const char* default_slo) {
   command
-      .add_option("--slo,--objective", objective,
-                  fmt::format("What must hold, such as 'ops.get.p99 < 20ms'; may be given many "
-                              "times [the config's; else {}]",
-                              usual))
+      .add_option(
+          "--slo,--objective", objective,
+          fmt::format(
+              "The SLO, such as 'ops.get.p99 < 20ms'; repeatable [the config's, or else {}]",
+              default_slo))
       ->type_name("TEXT")
       ->allow_extra_args(false);
 }
 
-void add_budget_option(CLI::App& command, std::optional<double>& budget, const char* meaning) {
-  command.add_option("--budget", budget, meaning)->type_name("N")->check([](const std::string& n) {
+void add_budget_option(CLI::App& command, std::optional<double>& budget, const char* help) {
+  command.add_option("--budget", budget, help)->type_name("N")->check([](const std::string& n) {
     const bool number = n.find_first_not_of("0123456789.e+") == std::string::npos &&
                         n.find_first_of("123456789") != std::string::npos;
-    return number ? "" : "\"" + n + "\" is no number of requests; at least 1";
+    return number ? "" : "\"" + n + "\" is not a number of requests; at least 1";
   });
 }
 
 void add_report_option(CLI::App& command, std::string& file) {
-  command.add_option("-o,--out", file, "Also write a file of which `report` makes a figure")
+  command.add_option("-o,--out", file, "Also write a file that `report` can chart")
       ->type_name("FILE");
 }
 
@@ -54,8 +53,8 @@ void add_verbose_option(CLI::App& command, bool& verbose) {
 }
 
 void add_format_option(CLI::App& command) {
-  constexpr const char* kMeaning = "Print the table alone: markdown, latex or csv";
-  command.add_option("--format", kMeaning)
+  constexpr const char* kHelp = "Print only the table, as markdown, latex or csv";
+  command.add_option("--format", kHelp)
       ->type_name("WORD")
       ->check(CLI::IsMember({"markdown", "latex", "csv"}));
 }
@@ -68,15 +67,13 @@ TableFormat table_format(const CLI::App& command) {
   return word == "latex" ? TableFormat::latex : TableFormat::csv;
 }
 
-void SearchArguments::add_search_options(CLI::App& command, const char* meaning_of_seeds) {
-  command.add_option("--seeds", seeds, meaning_of_seeds)
-      ->type_name("N")
-      ->check(CLI::Range(2, 1000));
-  add_jobs_option(command, jobs, "Threads [one a core]");
+void SearchArguments::add_search_options(CLI::App& command, const char* seeds_help) {
+  command.add_option("--seeds", seeds, seeds_help)->type_name("N")->check(CLI::Range(2, 1000));
+  add_jobs_option(command, jobs, "Threads [one per core]");
   add_format_option(command);
   add_verbose_option(command, verbose);
   command.add_flag("--json", json, "Print JSON instead of a table");
-  command.add_flag("-q,--quiet", quiet, "Print the answer only, and no progress");
+  command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
 }
 
 }  // namespace shardsim

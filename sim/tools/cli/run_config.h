@@ -27,10 +27,10 @@ struct RunArguments {
   std::optional<double> budget;
   /// The file for a trace of some requests; if empty, none is written.
   std::string trace_out;
-  bool live{false};  ///< print the load of the nodes while the run goes on
+  bool live{false};  ///< print node utilization during the run
 
   // Only `sweep` has the next options.
-  bool once{false};
+  bool once{false};               ///< add no seeds beyond `replications`
   std::vector<std::string> over;  ///< further settings that are swept, as "SETTING=VALUE,VALUE"
   /// The part of the points that this process runs: "2/8" is the second eighth; empty for all.
   std::string shard;
@@ -44,7 +44,7 @@ struct RunArguments {
   void add_options(CLI::App& command);
 };
 
-/// Runs a config, prints the answer and writes the results. Returns the exit status.
+/// Runs a config, prints the summary and writes the results. Returns the exit status.
 int run_config(const Session& session, const RunArguments& arguments);
 
 }  // namespace shardsim

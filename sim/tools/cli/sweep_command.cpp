@@ -9,15 +9,14 @@ namespace {
 struct SweepArguments : RunArguments {
   SweepArguments() { once = true; }
   void add_options(CLI::App& c) {
-    c.add_option("--over", over, "Sweep a setting over these values; may be given many times")
+    c.add_option("--over", over, "Sweep a setting over these values; repeatable")
         ->type_name("KEY=V,V,...")
         ->allow_extra_args(false);
-    c.add_option("--shard", shard,
-                 "Run one of N equal parts of the points, as a job of an array on many machines")
+    c.add_option("--shard", shard, "Run part I of N of the points, as one task of a job array")
         ->type_name("I/N");
-    c.add_flag("--merge", merge,
-               "Run nothing: write the index and the answer of what such jobs have run, or say "
-               "what is missing");
+    c.add_flag(
+        "--merge", merge,
+        "Combine the results of --shard jobs without running anything, or list the missing ones");
     RunArguments::add_options(c);
   }
 };
@@ -33,7 +32,7 @@ constinit const Command commands::sweep{
     .summary = "Run each point of a config's sweep once",
     .examples = R"(Examples:
   shardsim sweep config.json --over /cluster/nodes=10,20,40 --over /seed=1,2,3
-  shardsim sweep hot_keys --over store.replication.replicas=3,5 --out results/copies
+  shardsim sweep hot_keys --over store.replication.replicas=3,5 --out results/rf
   shardsim sweep config.json --shard $SLURM_ARRAY_TASK_ID/8 --out /shared/results
   shardsim sweep config.json --merge --out /shared/results
   mpirun -n 64 shardsim sweep config.json --out /shared/results)",

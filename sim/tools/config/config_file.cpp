@@ -12,6 +12,7 @@
 #include "sim/records/text_reader.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_reader.h"
+#include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/stats/slo.h"
@@ -24,13 +25,12 @@ std::string folder_of(const std::string& file) {
   return std::filesystem::path{file}.parent_path().string();
 }
 
-/// The folder of the config from which a result was made. The result stores it as a path that
-/// starts from the result's own folder.
+/// The folder of the config that produced a result, which stores it relative to its own folder.
 std::string original_folder(const JsonValue& result, const std::string& file) {
   const JsonValue* run = result.find("run");
-  const JsonValue* way = run == nullptr ? nullptr : run->find("config_folder");
+  const JsonValue* relative = run == nullptr ? nullptr : run->find("config_folder");
   const std::filesystem::path own{folder_of(file)};
-  return way == nullptr ? own.string() : (own / way->text).lexically_normal().string();
+  return relative == nullptr ? own.string() : (own / relative->text).lexically_normal().string();
 }
 
 }  // namespace
@@ -47,11 +47,11 @@ Point replicated(const Point& first, std::uint32_t replication) {
 
 ReadScenario read_scenario(const JsonValue& config, const std::string& file,
                            const std::string& folder, const Registries& registries,
-                           const SettingHints* signposts) {
+                           const SettingHints* hints) {
   Scenario scenario{registries};
   scenario.set_base_folder(folder);
   ReadReport report = read_fields(
-      config, file, [&](Fields& f) { f.add(scenario); }, signposts);
+      config, file, [&](Fields& f) { f.add(scenario); }, hints);
   return {std::move(scenario), std::move(report)};
 }
 
@@ -72,15 +72,15 @@ std::string file_name(const std::string& name) {
                        c == '_' || c == '-' || c == '.';
     safe += plain ? c : '_';
   }
-  constexpr std::size_t kLongest = 200;  // a file system's limit is 255
-  if (safe.size() > kLongest) safe.resize(kLongest);
+  constexpr std::size_t kMaxLength = 200;  // a file system's limit is 255
+  if (safe.size() > kMaxLength) safe.resize(kMaxLength);
   return safe.empty() || safe.front() == '.' ? "_" + safe : safe;
 }
 
 void give_default_name(const std::string& file, JsonValue& config) {
   if (!config.is_object() || config.find("name") != nullptr) return;
   const std::filesystem::path path{file};
-  // If the path can't be looked up, it is no regular file. A pipe gives the config no name.
+  // A config from a pipe has no meaningful file name.
   std::error_code unknown;
   const bool named = std::filesystem::is_regular_file(path, unknown);
   JsonValue name = JsonValue::of_string(named ? file_name(path.stem().string()) : "unnamed");
@@ -96,7 +96,7 @@ Problem located(Problem problem, const JsonValue& config, const std::string& fil
 }
 
 ConfigFile ConfigFile::repeated(std::uint32_t times) const {
-  SHARDSIM_CHECK(replications == 1, "each point is there once");
+  SHARDSIM_CHECK(replications == 1, "the config has no replications yet");
   ConfigFile more = *this;
   more.replications = times;
   more.points.clear();
@@ -108,7 +108,7 @@ ConfigFile ConfigFile::repeated(std::uint32_t times) const {
 
 std::vector<std::string> ConfigFile::requested_metrics() const {
   std::vector<std::string> names;
-  for (const std::string& figure : answer.metrics()) names.push_back(shown_metric(figure));
+  for (const std::string& metric : answer.metrics()) names.push_back(shown_metric(metric));
   for (const Expectation& e : expectations) names.push_back(e.metric);
   for (const std::string& column : show) names.push_back(shown_metric(column));
   if (!rank_by.empty()) names.push_back(shown_metric(rank_by));
@@ -155,19 +155,41 @@ std::vector<std::string> ConfigFile::swept_settings() const {
   return settings;
 }
 
-std::string setting_text(const Point& point, const std::string& setting) {
+std::vector<std::string> ConfigFile::varying_settings() const {
+  std::vector<std::string> settings = swept_settings();
+  for (const std::string target : kShorthandTargets) {
+    const auto differs = [&](const Point& p) {
+      return setting_text(p, target) != setting_text(points.front(), target);
+    };
+    const bool listed = std::ranges::find(settings, target) != settings.end();
+    if (!listed && std::ranges::any_of(points, differs)) settings.push_back(target);
+  }
+  return settings;
+}
+
+std::optional<JsonValue> setting_value(const Point& point, const std::string& setting) {
   const JsonValue* value = value_at(point.config, setting);
-  return value == nullptr ? "" : value_text(compact(*value));
+  // Shorthands are expanded in the point's config, also inside a swept object.
+  const std::string* swept = selected_value(point.values, setting);
+  if (swept != nullptr && (value == nullptr || mentions_shorthand(*swept))) {
+    return parse_json(*swept, setting);
+  }
+  return value == nullptr ? std::nullopt : std::optional{*value};
+}
+
+std::string setting_text(const Point& point, const std::string& setting) {
+  const std::optional<JsonValue> value = setting_value(point, setting);
+  return value ? value_text(compact(*value)) : "";
 }
 
 std::string ConfigFile::folder_from(const std::filesystem::path& other) const {
-  const auto whole = [](const std::filesystem::path& p) {
+  const auto canonical_path = [](const std::filesystem::path& p) {
     std::error_code error;
     const std::filesystem::path there = std::filesystem::absolute(p.empty() ? "." : p, error);
     const std::filesystem::path canonical = std::filesystem::weakly_canonical(there, error);
     return error ? there.lexically_normal() : canonical;
   };
-  return whole(folder).lexically_relative(whole(other)).generic_string();
+  return canonical_path(folder).lexically_relative(canonical_path(other)).generic_string();
 }
 
 ConfigFile config_from_text(const std::string& text, const std::string& file,
@@ -180,8 +202,7 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   config.overridden = overrides.changes_settings() || overrides.seed;
   if (is_result(text)) {
     config.resolved = true;
-    // The result's metrics are kept to compare them with a new run. If the command line has changed
-    // the config, they would differ anyway.
+    // A rerun is compared with the stored metrics, unless the command line changes the config.
     if (!config.overridden) config.earlier_metrics = std::string{*member_text(text, "metrics")};
     config.earlier_model = model_version_of(text);
     config.folder = original_folder(root, file);
@@ -210,9 +231,10 @@ ConfigFile load_config(const std::string& path, const ConfigOverrides& overrides
                        const Registries& registries) {
   const std::string text = as_utf8(read_whole(path));
   mark_as_read(std::filesystem::path{path});
-  constexpr std::size_t kMost = std::size_t{8} << 20;
-  if (text.size() > kMost && !is_result(text)) {
-    throw UsageError(fmt::format("{}: is longer than {} MiB: no config", path, kMost >> 20));
+  constexpr std::size_t kMaxBytes = std::size_t{8} << 20;
+  if (text.size() > kMaxBytes && !is_result(text)) {
+    throw UsageError(
+        fmt::format("{}: more than {} MiB, too large for a config", path, kMaxBytes >> 20));
   }
   return config_from_text(text, path, overrides, registries);
 }

@@ -17,8 +17,7 @@
 
 namespace shardsim {
 
-/// One run of a config. Its own config has no sweep, no expectations, nor any other setting that
-/// concerns several runs.
+/// One run of a config. Its own config has no TopSettings, and its shorthands are expanded.
 struct Point {
   JsonValue config;
   Selection values;  ///< the values of the swept settings, in the order of the config
@@ -32,17 +31,18 @@ struct Point {
 /// The point with the seed of its n-th replication.
 Point replicated(const Point& first, std::uint32_t replication);
 
-/// The value that a point has for a setting, as tables show it. Empty if the point's config does
-/// not set it.
+/// A point's value of a setting or of a swept shorthand; nullopt if it sets neither.
+std::optional<JsonValue> setting_value(const Point& point, const std::string& setting);
+/// That value as tables show it; empty if there is none.
 std::string setting_text(const Point& point, const std::string& setting);
 
-/// A config file that was read and checked, and has no errors.
+/// A validated config, expanded into its runs.
 ///
 /// `sweep` has up to three blocks, and every combination of their values is a point: `grid` (every
 /// combination of its lists), `zip` (lists of one length, taken together) and `list` (values
-/// written out point by point). Points stand in the order of the config: the first pointer of a
-/// grid changes slowest, the replication fastest. If the command line sets a setting, it has that
-/// value at every point, whatever the sweep says.
+/// written out point by point). Points are in the order of the config: the first setting of a grid
+/// changes slowest, the replication fastest. A value from the command line overrides the sweep at
+/// every point.
 struct ConfigFile {
   std::string file;
   std::string folder;  ///< the folder from which relative paths in the config start
@@ -51,27 +51,23 @@ struct ConfigFile {
   /// The whole config as JSON text, and what the command line has set in it, as SETTING=VALUE.
   std::string text{};
   std::vector<std::string> set{};
-  std::string source;  ///< the publication whose figures `expect` repeats; may be empty
+  std::string source;  ///< the publication whose results `expect` reproduces; may be empty
   std::vector<Point> points;
-  /// The scenario of the first point, which was made to check the config. A single run needs no
-  /// other. Only one thread may use it; scenario() makes a new one for each thread.
+  /// The scenario of the first point. It is not thread-safe; scenario() makes a new one.
   std::shared_ptr<Scenario> first;
   std::uint32_t replications{1};
-  /// The config says how often points run; otherwise they run as often as it takes to compare them.
+  /// The config sets `replications`; otherwise `run` adds seeds until the result is settled.
   bool replications_given{};
   bool resolved{};    ///< the config is that of a result, with a value for every setting
   bool overridden{};  ///< the command line has changed a setting
   bool swept{};       ///< there is a sweep or replications: results go into a folder
   std::vector<Expectation> expectations;
-  /// What the columns of tables show, as names of ShownMetric. If empty, compared_metrics()
-  /// chooses.
+  /// The columns of tables, as names of ShownMetric; empty for the default.
   std::vector<std::string> show;
-  AnswerTemplate answer;               ///< the config's own words, for when all expectations hold
-  std::vector<std::string> objective;  ///< the config's objective, as texts for read_objective()
+  AnswerTemplate answer;               ///< the author's answer, printed if all expectations pass
+  std::vector<std::string> objective;  ///< the SLO, as texts for read_objective()
   double matters{RankingCriteria{}.matters};  ///< see RankingCriteria
-  /// Warnings about settings that no point can use, and about expectations for points that the
-  /// command line has removed. A result's config has all settings, so for it there are only
-  /// warnings about settings from the command line.
+  /// Warnings about settings that have no effect at any point, and about skipped expectations.
   std::vector<Problem> without_effect;
   std::optional<std::string> earlier_metrics;  ///< if the file is a result: its metrics
   int earlier_model{};                         ///< the model version that gave `earlier_metrics`
@@ -83,10 +79,9 @@ struct ConfigFile {
   /// ConfigOverrides::built_in has dropped the expectations.
   std::vector<std::string> expected_metrics{};
 
-  /// Reads the scenario of a point, in order to run it. Several threads may do so at once.
+  /// Reads the scenario of a point. Thread-safe.
   Scenario scenario(std::size_t point) const;
-  /// The scenario of a point, to be looked at and not run. It does not read that of the first
-  /// point again, so only one thread may call this.
+  /// The scenario of a point, for inspection only. It reuses `first`, so it is not thread-safe.
   std::shared_ptr<const Scenario> known_scenario(std::size_t point) const;
   std::size_t runs() const { return points.size(); }
   /// The metrics that `answer`, `expect`, `show`, `objective` and `rank_by` name.
@@ -98,11 +93,12 @@ struct ConfigFile {
   /// The same config with every point repeated `times` times, under different seeds. The config
   /// must have a single replication so far.
   ConfigFile repeated(std::uint32_t times) const;
-  /// The settings that any point sets, in the order in which they first appear. They are the first
-  /// columns of tables. The points of a `list` may set different ones.
+  /// The settings that the sweep sets at any point, in order of first appearance.
   std::vector<std::string> swept_settings() const;
-  /// The path that leads from the folder `other` to `folder`. A result stores it instead of an
-  /// absolute path, so that its config still runs when both folders have moved together.
+  /// swept_settings(), and the settings that differ between points because of a shorthand.
+  std::vector<std::string> varying_settings() const;
+  /// The relative path from `other` to `folder`. Results store it, so that they can be rerun after
+  /// both folders have moved together.
   std::string folder_from(const std::filesystem::path& other) const;
 
   // Compatibility aliases.
@@ -114,7 +110,7 @@ struct ConfigFile {
   RankingCriteria demands() const { return ranking_criteria(); }
 };
 
-/// Reads a config or a result file. Throws UsageError with all that is wrong, each message once.
+/// Reads a config or a result file. Throws UsageError with all distinct errors.
 ConfigFile load_config(const std::string& path, const ConfigOverrides& overrides,
                        const Registries& registries);
 
@@ -132,16 +128,16 @@ struct ReadScenario {
 /// `folder`.
 ReadScenario read_scenario(const JsonValue& config, const std::string& file,
                            const std::string& folder, const Registries& registries,
-                           const SettingHints* signposts = nullptr);
+                           const SettingHints* hints = nullptr);
 
-/// Turns a config's name into one that a file can have.
+/// Sanitizes a config's name for use as a file name.
 std::string file_name(const std::string& name);
 
 /// Names a config that has no `name` after its file.
 void give_default_name(const std::string& file, JsonValue& config);
 
-/// The problem with the place where its setting got its value: "file:line", or an option. For a
-/// setting that the config leaves out, that is the place of the nearest section around it.
+/// Sets the source location of a problem: the "file:line" or the option of its setting or, if the
+/// config omits the setting, of the nearest enclosing section.
 Problem located(Problem problem, const JsonValue& config, const std::string& file);
 
 }  // namespace shardsim

@@ -4,34 +4,31 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <chrono>
+#include <cmath>
 #include <map>
 #include <set>
 
 #include "sim/config/nearest.h"
 #include "sim/config/renamed.h"
 #include "sim/engine/error.h"
-#include "sim/scenario/run.h"
+#include "sim/tools/config/input_defaults.h"
 #include "sim/tools/config/known_names.h"
+#include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/shown_metric.h"
-#include "sim/tools/config/sweep_points.h"
 #include "sim/tools/config/top_settings.h"
 
 namespace shardsim {
 
 namespace {
 
-/// Moves the settings that concern several runs, such as `sweep` and `expect`, out of a config's
-/// root and returns them. TopSettings lists them.
+/// Removes the members that TopSettings declares from a config's root, and returns them.
 JsonValue take_top_settings(JsonValue& root) {
   const std::vector<std::string> names = names_of_fields<TopSettings>();
   JsonValue top = JsonValue::of_object();
-  std::vector<std::pair<std::string, JsonValue>> rest;
-  for (auto& member : root.members) {
+  for (auto& member : std::exchange(root.members, {})) {
     const bool is_top = std::ranges::find(names, member.first) != names.end();
-    (is_top ? top.members : rest).push_back(std::move(member));
+    (is_top ? top : root).members.push_back(std::move(member));
   }
-  root.members = std::move(rest);
   return top;
 }
 
@@ -41,9 +38,8 @@ class ConfigReader {
                std::vector<Problem>& errors)
       : config_(config),
         known_(*config.registries, root),
+        options_(overrides),
         overrides_(override_values(overrides, errors)),
-        any_size_(overrides.any_size),
-        built_in_(overrides.built_in && overrides.changes_settings()),
         errors_(errors) {}
 
   void read(JsonValue root) {
@@ -52,59 +48,65 @@ class ConfigReader {
     const JsonValue top_object = take_top_settings(root);
     const auto top = settings_in<TopSettings>(top_object);
     if (top.source != nullptr) config_.source = text(*top.source, "/source");
-    if (top.objective != nullptr) check_objective(*top.objective);
+    if (top.objective != nullptr) read_slo(*top.objective);
     if (top.matters != nullptr) read_matters(*top.matters);
     if (top.answer != nullptr && answer_applies()) {
       config_.answer = AnswerTemplate{text(*top.answer, "/answer")};
     }
     if (top.replications != nullptr) read_replications(*top.replications);
     config_.swept = top.sweep != nullptr || config_.replications > 1;
-    if (top.sweep != nullptr) check_size(*top.sweep);
-    std::vector<Problem> wrong;
-    std::vector<SweepValues> combinations = sweep_points(top.sweep, config_.file, wrong);
+    if (top.sweep != nullptr) check_sweep_size(*top.sweep);
+    const std::size_t earlier_errors = errors_.size();
+    std::vector<SweepValues> combinations = sweep_points(top.sweep, config_.file, errors_);
+    const Registries& registries = *config_.registries;
     if (top.expect != nullptr) {
-      config_.expectations =
-          read_expectations(*top.expect, config_.file, *config_.registries, wrong);
+      config_.expectations = read_expectations(*top.expect, config_.file, registries, errors_);
     }
     if (top.show != nullptr) {
-      config_.show = read_metrics(*top.show, "/show", config_.file, *config_.registries, wrong);
+      config_.show = read_metrics(*top.show, "/show", config_.file, registries, errors_);
     }
-    if (top.rank_by != nullptr) read_rank_by(*top.rank_by, wrong);
-    drop_unknown_settings(combinations, wrong);
-    errors_.insert(errors_.end(), wrong.begin(), wrong.end());
+    if (top.rank_by != nullptr) read_rank_by(*top.rank_by);
+    drop_unknown_settings(combinations);
+    const bool names_are_valid = errors_.size() == earlier_errors;
     find_pins(combinations);
     for (const SweepValues& values : combinations) add_point(root, values);
     refuse_unused_lab(root);
-    report_without_effect();
-    if (!wrong.empty()) return;
-    check_expected(combinations);
+    warn_of_unused_settings();
+    if (!names_are_valid) return;
+    check_expectation_targets(combinations);
     if (top.show != nullptr) check_show(*top.show);
     if (top.rank_by != nullptr) check_rank_by(*top.rank_by);
     if (!config_.answer.empty()) check_answer(*top.answer);
   }
 
  private:
-  std::string place(const JsonValue& value) const { return source_of(value, config_.file); }
+  std::string location(const JsonValue& value) const { return source_of(value, config_.file); }
+
   void refuse(const JsonValue& value, std::string setting, std::string what,
               std::string instead = {}) {
-    errors_.push_back({.setting = std::move(setting),
-                       .what = std::move(what),
-                       .instead = std::move(instead),
-                       .place = place(value)});
+    errors_.push_back({Problem::Kind::error, std::move(setting), std::move(what),
+                       std::move(instead), location(value)});
   }
 
-  /// Sets a value in a config, as the section `by` wants it.
+  void warn_unless_swept(const JsonValue& value, const char* setting, const char* why) {
+    if (config_.swept) return;
+    config_.without_effect.push_back({Problem::Kind::warning, setting,
+                                      fmt::format("it changes nothing here: {}", why), "",
+                                      location(value)});
+  }
+
+  /// Sets a value in a config. An error is attributed to the setting `section`.
   void set(JsonValue& config, const std::string& pointer, const JsonValue& value,
-           const std::string& by = {}) {
+           const std::string& section = {}) {
     try {
       known_.set(config, pointer, value);
       apply_setting_renames(config, config_.file);
     } catch (const UsageError& e) {
-      refuse(value, by, e.what());
+      refuse(value, section, e.what());
     }
   }
 
-  /// Removes keys that no config can have. The error for each suggests the most similar key.
+  /// Removes unknown top-level keys. The error for each suggests the most similar key.
   void refuse_unknown_keys(JsonValue& root) {
     std::vector<std::string> names = names_of_fields<TopSettings>();
     std::ranges::copy(known_.top_names(), std::back_inserter(names));
@@ -124,146 +126,131 @@ class ConfigReader {
     return value.text;
   }
 
-  void check_objective(const JsonValue& value) {
+  void read_slo(const JsonValue& value) {
     if (!value.is_array() || value.elements.empty()) {
       return refuse(value, "/objective",
                     "must be a list such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]");
     }
     for (const JsonValue& v : value.elements) config_.objective.push_back(text(v, "/objective"));
     try {
-      read_objective(config_.objective, place(value), *config_.registries);
+      read_objective(config_.objective, location(value), *config_.registries);
     } catch (const UsageError& e) {
       errors_.insert(errors_.end(), e.problems().begin(), e.problems().end());
     }
   }
 
   void read_matters(const JsonValue& value) {
-    const double part = value.is_number() ? value.number() : -1;
-    if (part >= 0 && part < 1) {
-      config_.matters = part;
-    } else {
-      refuse(value, "/matters", compact(value) + " is not a part from 0 to below 1, such as 0.1");
-    }
+    config_.matters = value.is_number() ? value.number() : -1;
+    if (config_.matters >= 0 && config_.matters < 1) return;
+    refuse(value, "/matters", compact(value) + " is not a fraction from 0 to below 1, such as 0.1");
   }
 
-  void read_rank_by(JsonValue value, std::vector<Problem>& wrong) {
+  void read_rank_by(JsonValue value) {
     for (const std::string_view direction : {"highest ", "lowest "}) {
       if (!value.text.starts_with(direction)) continue;
       config_.higher_is_better = direction == "highest ";
       value.text.erase(0, direction.size());
     }
     config_.rank_by =
-        read_shown_metric(value, "/rank_by", config_.file, *config_.registries, wrong);
+        read_shown_metric(value, "/rank_by", config_.file, *config_.registries, errors_);
     if (config_.rank_by == kFailedShare) config_.rank_by = kErrorRate;
   }
 
-  void check_rank_by(const JsonValue& value) {
-    // A built-in scenario's metric may no longer exist after --set; the default ranking applies.
-    if (built_in_ && value.origin.empty() &&
-        !metrics_.objection(shown_metric(config_.rank_by)).empty()) {
-      config_.rank_by.clear();
-      return;
-    }
-    check_metric(shown_metric(config_.rank_by), place(value) + ": /rank_by");
-    if (config_.swept) return;
-    config_.without_effect.push_back(
-        {.kind = Problem::Kind::warning,
-         .setting = "/rank_by",
-         .what = "it changes nothing here: a single run has no designs to rank",
-         .place = place(value)});
-  }
-
   void read_replications(const JsonValue& value) {
-    constexpr double kMost = 10'000;
     const double n = value.is_number() ? value.number() : 0;
-    if (!(n >= 1 && n <= kMost) || n != static_cast<double>(static_cast<std::uint32_t>(n))) {
-      return refuse(
-          value, "/replications",
-          fmt::format("{} is not a whole number from 1 to {:.0f}", compact(value), kMost));
+    if (!(n >= 1 && n <= 10'000) || n != std::floor(n)) {
+      return refuse(value, "/replications",
+                    compact(value) + " is not a whole number from 1 to 10000");
     }
     config_.replications = static_cast<std::uint32_t>(n);
     config_.replications_given = true;
   }
 
-  /// Refuses a sweep with more runs than people usually want, because only reading their configs
-  /// would take minutes.
-  void check_size(const JsonValue& sweep) {
-    constexpr double kSeldomMore = 100'000;
+  /// Refuses a very large sweep at once, because merely reading its points would take minutes.
+  void check_sweep_size(const JsonValue& sweep) {
+    constexpr double kMaxRuns = 100'000;
     const double runs = sweep_size(sweep) * config_.replications;
-    if (any_size_ || runs <= kSeldomMore) return;
+    if (options_.any_size || runs <= kMaxRuns) return;
     refuse(sweep, "/sweep", fmt::format("makes {:.0f} runs", runs),
            "sweep fewer values, or --yes runs them");
     throw UsageError(errors_);
   }
 
-  /// Removes values for settings that don't exist from `combinations`, and adds an error for each.
-  void drop_unknown_settings(std::vector<SweepValues>& combinations, std::vector<Problem>& wrong) {
-    std::map<std::string, bool> known;
+  /// Removes the values of unknown settings from `combinations`, with one error per setting.
+  void drop_unknown_settings(std::vector<SweepValues>& combinations) {
+    std::map<std::string, bool> exists;
     for (SweepValues& values : combinations) {
       std::erase_if(values, [&](const auto& value) {
-        const auto [at, fresh] = known.emplace(value.first, false);
-        if (fresh) {
-          at->second = known_.has(value.first);
-          if (!at->second) {
-            wrong.push_back({.setting = "/sweep",
-                             .what = fmt::format("there is no setting {}{}", value.first,
-                                                 known_.hint(value.first)),
-                             .place = place(value.second)});
-          }
-        }
-        return !at->second;
+        const auto [entry, is_new] = exists.try_emplace(value.first);
+        if (is_new) entry->second = check_setting_name(value.first, value.second, "/sweep");
+        return !entry->second;
       });
     }
   }
 
-  /// Finds settings that both the sweep and the command line set. The value from the command line
-  /// wins at every point.
+  /// Whether the setting exists. If not, reports an error for the setting `at`.
+  bool check_setting_name(const std::string& pointer, const JsonValue& value, std::string at) {
+    if (known_.has(pointer)) return true;
+    refuse(value, std::move(at),
+           fmt::format("there is no setting {}{}", pointer, known_.hint(pointer)));
+    return false;
+  }
+
   void find_pins(const std::vector<SweepValues>& combinations) {
-    for (const auto& [pointer, value] : overrides_) {
+    for (const auto& override_value : overrides_) {
+      const std::string& pointer = override_value.first;
+      const auto overlaps = [&](const auto& v) {
+        return is_within(v.first, pointer) || is_within(pointer, v.first);
+      };
+      const auto linked = [&](const auto& v) { return linked_by_shorthand(v.first, pointer); };
       for (const SweepValues& values : combinations) {
-        const auto swept = std::ranges::find_if(values, [&](const auto& v) {
-          return is_within(v.first, pointer) || is_within(pointer, v.first);
-        });
-        if (swept == values.end()) continue;
-        if (!swept->second.origin.empty()) {
-          refuse(value, pointer, swept->second.origin + " sweeps it as well", "one of the two");
+        const auto swept = std::ranges::find_if(values, overlaps);
+        if (swept == values.end() && std::ranges::none_of(values, linked)) continue;
+        if (swept != values.end() && !swept->second.origin.empty()) {
+          refuse(override_value.second, pointer, swept->second.origin + " also sweeps it",
+                 "keep only one");
         }
-        pins_.emplace_back(pointer, value);
+        pins_.push_back(override_value);
         break;
       }
     }
   }
 
   /// Reads and checks one combination of the sweep, and adds its replications to the points.
-  void add_point(const JsonValue& root, const SweepValues& values) {
+  void add_point(const JsonValue& root, SweepValues values) {
+    // A point's name may no longer describe it once a swept setting is pinned.
+    if (!pins_.empty()) std::erase_if(values, [](const auto& v) { return v.first == kPointName; });
     JsonValue config = root;
-    for (const auto& [pointer, value] : values) {
-      // A name may be untrue of a point in which the command line has set something.
-      if (pointer != kPointName || pins_.empty()) set(config, pointer, value, "/sweep");
-    }
+    for (const auto& [pointer, value] : values) set(config, pointer, value, "/sweep");
     for (const auto& [pointer, value] : pins_) set(config, pointer, value);
-    // Some combinations may differ only in settings that the command line has fixed. They are now
-    // the same point, which runs once.
-    if (!pins_.empty() && !seen_.insert(compact(config)).second) return;
     Selection selection;
     for (const auto& [pointer, value] : values) {
-      if (pointer == kPointName && !pins_.empty()) continue;
       const JsonValue* now = pins_.empty() ? &value : value_at(config, pointer);
       if (now != nullptr) selection.emplace_back(pointer, compact(*now));
     }
-    auto [scenario, report] = read_scenario(config, config_.file, config_.folder,
-                                            *config_.registries, &known_.signposts());
+    std::ranges::move(expand_shorthands(config, values, config_), std::back_inserter(errors_));
+    if (!pins_.empty()) {
+      // Combinations that differ only in pinned settings are the same point, which runs once.
+      if (!seen_.insert(compact(config)).second) return;
+      for (auto& [pointer, text] : selection) {  // a pinned shorthand overrides swept numbers
+        const JsonValue* now = value_at(config, pointer);
+        if (now != nullptr && now->is_number()) text = now->text;
+      }
+    }
+    auto [scenario, report] =
+        read_scenario(config, config_.file, config_.folder, *config_.registries, &known_.hints());
     errors_.insert(errors_.end(), report.errors.begin(), report.errors.end());
-    ++combinations_;
-    note_without_effect(report);
+    for (const Problem& p : report.without_effect) unused_[p.setting].add(p);
     if (report.errors.empty()) {
       for (Problem& p : scenario.problems()) {
         errors_.push_back(located(std::move(p), config, config_.file));
       }
-      take_keys_of_files(config, scenario);
-      end_with_trace(config, scenario);
+      input_defaults_.apply(config, scenario);
     }
-    check_accepted(config, scenario);
+    for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
+      const std::string at = fmt::format("/accept/{}", i);
+      check_setting_name(as_pointer(scenario.accept[i]), *value_at(config, at), at);
+    }
     has_study_ = has_study_ || scenario.study() != nullptr;
     if (!config_.expectations.empty() || !config_.answer.empty() || !config_.show.empty() ||
         !config_.rank_by.empty()) {
@@ -274,11 +261,11 @@ class ConfigReader {
     const Point first{
         .config = config,
         .values = selection,
-        .replication = 0,
         .seed = scenario.seed,
         .cores = static_cast<double>(scenario.cluster.nodes) * scenario.cluster.node.servers,
         .closed_loop = process != report.values.end() && process->value == R"("closed_loop")",
         .stationary = scenario.study() == nullptr && scenario.stationary()};
+    selections_.push_back(selection);
     for (std::uint32_t r = 0; r < config_.replications; ++r) {
       config_.points.push_back(replicated(first, r));
     }
@@ -290,130 +277,52 @@ class ConfigReader {
     }
   }
 
-  /// Counts at how many points a setting has no effect, since only a setting that no point can use
-  /// gives a warning. The line and the reason may differ from point to point, so they are counted
-  /// by setting.
-  void note_without_effect(const ReadReport& report) {
-    for (const Problem& p : report.without_effect) {
-      ++without_effect_.emplace(p.setting, Unused{p, 0}).first->second.points;
-    }
-  }
-  void report_without_effect() {
-    for (const auto& [setting, unused] : without_effect_) {
-      // The config of a result has every setting, used or not. So only settings from the command
-      // line give a warning there.
-      const bool given = !config_.resolved || unused.problem.place == "--set";
-      if (given && unused.points == combinations_) config_.without_effect.push_back(unused.problem);
-    }
-  }
-
-  /// Makes a run without a `duration` end soon after its trace. Otherwise nodes would be idle after
-  /// the trace, and their mean utilisation would be too low. If the trace is longer than the
-  /// default duration, the run ends before the trace does.
-  void end_with_trace(JsonValue& config, Scenario& scenario) {
-    const JsonValue* workload = config.find("workload");
-    if (workload == nullptr || workload->find("trace") == nullptr ||
-        config.find("duration") != nullptr) {
-      return;
-    }
-    const auto [known, first] = trace_lengths_.try_emplace(compact(*workload));
-    if (first) {
-      try {
-        known->second = workload_of(scenario)->length();
-      } catch (const UsageError&) {  // doubts_of() and the run report what is wrong with the trace
+  /// Warns of settings that have no effect at any point. The config of a result has every setting,
+  /// so there only those from the command line count.
+  void warn_of_unused_settings() {
+    for (const auto& [setting, unused] : unused_) {
+      const bool given = !config_.resolved || unused.first.place == "--set";
+      if (given && unused.points == selections_.size()) {
+        config_.without_effect.push_back(unused.first);
       }
     }
-    if (!known->second) return;
-    constexpr Duration kLastAnswers = std::chrono::milliseconds{100};
-    const auto end = std::chrono::ceil<std::chrono::milliseconds>(*known->second + kLastAnswers);
-    if (end >= scenario.duration) return;
-    // The run can't be shortened if the config has events or a warm-up that last longer than the
-    // trace.
-    change(config, scenario, "/duration", JsonValue::of_string(fmt::format("{}ms", end.count())));
   }
 
-  /// Gives a workload as many keys as the user's own file has, unless the config says how many.
-  void take_keys_of_files(JsonValue& config, Scenario& scenario) {
-    constexpr const char* kCount = "/workload/keys/count";
-    if (scenario.study() != nullptr || value_at(config, kCount) != nullptr ||
-        value_at(config, "/workload/trace") != nullptr) {
-      return;
-    }
-    std::optional<std::uint64_t> keys;
-    try {
-      keys = scenario.store().keys_in_files();
-    } catch (const UsageError&) {  // doubts_of() and the run report what is wrong with the file
-    }
-    if (keys) change(config, scenario, kCount, JsonValue::of_number(fmt::format("{}", *keys)));
-  }
-
-  /// Changes a setting and reads the config again. If it is wrong then, it stays as it was.
-  void change(JsonValue& config, Scenario& scenario, const char* setting, JsonValue value) {
-    JsonValue changed = config;
-    set_value(changed, setting, std::move(value));
-    auto [other, report] =
-        read_scenario(changed, config_.file, config_.folder, *config_.registries);
-    if (!report.errors.empty() || !other.problems().empty()) return;
-    config = std::move(changed);
-    scenario = std::move(other);
-  }
-
-  void check_accepted(const JsonValue& config, const Scenario& scenario) {
-    for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
-      const std::string pointer = as_pointer(scenario.accept[i]);
-      if (known_.has(pointer)) continue;
-      const std::string at = fmt::format("/accept/{}", i);
-      refuse(*value_at(config, at), at,
-             fmt::format("there is no setting {}{}", pointer, known_.hint(pointer)));
-    }
-  }
-
-  /// Refuses a `lab` section if the config chooses another system. Its author wants a study, but
-  /// would get the simulation of a store.
+  /// A `lab` section under another system would silently simulate a store instead of the study.
   void refuse_unused_lab(const JsonValue& root) {
     const JsonValue* lab = root.find(kLab.name);
     if (lab == nullptr || config_.resolved || has_study_) return;
     refuse(*lab, "/lab", "studies need \"system\": \"lab\"", "set it, or leave this section out");
   }
 
-  /// The values of the swept settings at each point. Replications of a point are left out.
-  std::vector<Selection> selections() const {
-    std::vector<Selection> all;
-    for (const Point& p : config_.points) {
-      if (p.replication == 0) all.push_back(p.values);
-    }
-    return all;
+  void check_metric(const std::string& metric, const std::string& where) {
+    std::string error = metrics_.validate(metric);
+    if (!error.empty()) errors_.push_back({.what = std::move(error), .place = where});
   }
 
-  void check_expected(const std::vector<SweepValues>& combinations) {
+  /// Checks that the metrics and the points that the expectations name exist.
+  void check_expectation_targets(const std::vector<SweepValues>& combinations) {
     for (const Expectation& e : config_.expectations) check_metric(e.metric, e.where + "/metric");
-    const std::vector<Selection> points = selections();
-    if (!pins_.empty()) drop_pinned_expectations(combinations, points);
-    for (std::string& text : unmatched_selections(config_.expectations, points)) {
+    if (!pins_.empty()) drop_pinned_expectations(combinations);
+    for (std::string& text : unmatched_selections(config_.expectations, selections_)) {
       errors_.push_back({.what = std::move(text)});
     }
   }
-  void check_metric(const std::string& metric, const std::string& where) {
-    const std::string objection = metrics_.objection(metric);
-    if (!objection.empty()) errors_.push_back({.what = objection, .place = where});
-  }
 
-  /// Drops expectations for points that the command line has removed. They can't be judged, but the
-  /// config itself is right.
-  void drop_pinned_expectations(const std::vector<SweepValues>& combinations,
-                                const std::vector<Selection>& points) {
+  /// Drops, with a warning, the expectations about points that the command line has removed.
+  void drop_pinned_expectations(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) {
       Selection& one = written.emplace_back();
       for (const auto& [pointer, value] : values) one.emplace_back(pointer, compact(value));
     }
     std::erase_if(config_.expectations, [&](const Expectation& e) {
-      const std::vector<std::string> lacking = unmatched_selections({&e, 1}, points);
-      if (lacking.empty() || !unmatched_selections({&e, 1}, written).empty()) return false;
+      const std::vector<std::string> missing = unmatched_selections({&e, 1}, selections_);
+      if (missing.empty() || !unmatched_selections({&e, 1}, written).empty()) return false;
       config_.without_effect.push_back(
           {.kind = Problem::Kind::warning,
-           .what = lacking.front(),
-           .instead = fmt::format("it is not judged, since {} took these points away",
+           .what = missing.front(),
+           .instead = fmt::format("the expectation is skipped, since {} removed these points",
                                   pins_.front().second.origin)});
       return true;
     });
@@ -422,55 +331,62 @@ class ConfigReader {
   void check_show(const JsonValue& show) {
     for (std::size_t i = 0; i < config_.show.size(); ++i) {
       check_metric(shown_metric(config_.show[i]),
-                   fmt::format("{}: /show/{}", place(show.elements[i]), i));
+                   fmt::format("{}: /show/{}", location(show.elements[i]), i));
     }
-    if (config_.swept) return;
-    config_.without_effect.push_back(
-        {.kind = Problem::Kind::warning,
-         .setting = "/show",
-         .what = "it changes nothing here: a single run has no table of points",
-         .place = place(show)});
+    warn_unless_swept(show, "/show", "a single run has no table of points");
   }
 
-  /// Whether the config's own text may be the answer. The text may be untrue if the command line
-  /// changes more than seeds and replications.
+  void check_rank_by(const JsonValue& value) {
+    const std::string metric = shown_metric(config_.rank_by);
+    // A built-in scenario's metric may no longer exist after --set; the default ranking applies.
+    if (options_.built_in && options_.changes_settings() && value.origin.empty() &&
+        !metrics_.validate(metric).empty()) {
+      return config_.rank_by.clear();
+    }
+    check_metric(metric, location(value) + ": /rank_by");
+    warn_unless_swept(value, "/rank_by", "a single run has no designs to rank");
+  }
+
+  /// The config's `answer` may be false if the command line changes what is simulated.
   bool answer_applies() const {
     return std::ranges::all_of(overrides_, [](const auto& value) {
       return value.first == "/seed" || value.first == "/replications" || value.first == "/rank_by";
     });
   }
+
   void check_answer(const JsonValue& answer) {
-    std::vector<std::string> wrong =
-        config_.answer.objections(config_.expectations.size(), selections());
-    for (const std::string& figure : config_.answer.metrics()) {
-      if (std::string text = metrics_.unknown(shown_metric(figure)); !text.empty()) {
-        wrong.push_back(std::move(text));
-      }
+    std::vector<std::string> errors =
+        config_.answer.objections(config_.expectations.size(), selections_);
+    for (const std::string& metric : config_.answer.metrics()) {
+      errors.push_back(metrics_.validate_name(shown_metric(metric)));
     }
-    for (std::string& text : wrong) refuse(answer, "/answer", std::move(text));
+    for (std::string& error : errors) {
+      if (!error.empty()) refuse(answer, "/answer", std::move(error));
+    }
   }
 
-  /// A warning about a setting without effect, and the number of points to which it applies.
-  struct Unused {
-    Problem problem;
+  /// The number of points at which a setting has no effect, and the warning at the first one.
+  struct UnusedSetting {
+    Problem first;
     std::size_t points{};
+    void add(const Problem& warning) {
+      if (points++ == 0) first = warning;
+    }
   };
 
   ConfigFile& config_;
   KnownSettings known_;
+  const ConfigOverrides& options_;
   SweepValues overrides_;
-  SweepValues pins_;  ///< values from the command line for settings that the sweep also sets
-  bool any_size_;     ///< a sweep may have very many runs; see ConfigOverrides
-  bool built_in_;     ///< a built-in scenario with changed settings
+  /// The overrides of settings that the sweep also sets. They win at every point.
+  SweepValues pins_;
   std::vector<Problem>& errors_;
-  NamedMetrics metrics_;
-  bool has_study_{};            ///< some point is a study of the lab
-  std::size_t combinations_{};  ///< how many combinations of the sweep were read
-  std::set<std::string> seen_;  ///< the configs of all points so far as text, to find equal ones
-  /// For each workload, as text: how long its trace is.
-  std::map<std::string, std::optional<Duration>> trace_lengths_;
-  /// For each setting: the warning that it has no effect.
-  std::map<std::string, Unused> without_effect_;
+  InputDefaults input_defaults_{config_};
+  KnownMetrics metrics_;
+  bool has_study_{};
+  std::vector<Selection> selections_;  ///< the swept values of each point, without replications
+  std::set<std::string> seen_;         ///< the configs of the points so far, to find duplicates
+  std::map<std::string, UnusedSetting> unused_;
 };
 
 }  // namespace

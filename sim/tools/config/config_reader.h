@@ -5,8 +5,8 @@
 namespace shardsim {
 
 /// Reads the root object of a config into `config`, whose file, folder and registries must be set.
-/// Expands the sweep and its replications into points, and checks every point, the expectations and
-/// all else. Appends errors to `errors`; if there are any, `config` must not be used.
+/// Expands the sweep and its replications into points, and validates everything. Appends errors to
+/// `errors`; if there are any, `config` must not be used.
 void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors);
 

@@ -36,8 +36,9 @@ class ExpectReader {
     e.where = fmt::format("{}: {}", source_of(entry, file_), at);
     if (entry.is_string()) return read_short(std::move(e), entry, at);
     if (!entry.is_object()) {
-      wrong(entry, at,
-            "must be an object with a \"metric\" and a bound, or text like \"ops.get.p99 < 20ms\"");
+      refuse(
+          entry, at,
+          "must be an object with a \"metric\" and a bound, or text like \"ops.get.p99 < 20ms\"");
       return e;
     }
     const auto known = settings_in<ExpectSettings>(entry);
@@ -46,28 +47,29 @@ class ExpectReader {
     for (const auto& [name, value] : entry.members) {
       if (&value != known.metric) read_key(e, known, name, value, fmt::format("{}/{}", at, name));
     }
-    check_whole(e, known, entry, at);
+    check_bounds(e, known, entry, at);
     return e;
   }
   /// The JSON pointer of the metric that `value` names.
   std::string metric(const JsonValue& value, const std::string& at) {
     if (!value.is_string()) {
-      wrong(value, at, "must be text, a metric's name");
+      refuse(value, at, "must be text, a metric's name");
       return {};
     }
     if (value.text == kFailedShare) return kFailedShare;
     std::string pointer = named_metric(value.text);
     if (const std::string* unit = unit_of(pointer)) {
       if (*unit == "text" || *unit == "flag") {
-        wrong(value, at, fmt::format("{} is no number", pointer));
+        refuse(value, at, fmt::format("{} is not a number", pointer));
       }
       return pointer;
     }
-    const auto meant = nearest_path(pointer, known_);
-    wrong(value, at,
-          fmt::format(
-              "there is no metric {}; see shardsim list metrics{}", pointer,
-              meant ? fmt::format("; did you mean \"{}\"?", example_metric(*meant, pointer)) : ""));
+    const auto suggestion = nearest_path(pointer, known_);
+    refuse(value, at,
+           fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
+                       suggestion ? fmt::format("; did you mean \"{}\"?",
+                                                example_metric(*suggestion, pointer))
+                                  : ""));
     return pointer;
   }
   /// The name of the ShownMetric that a column of a table shows.
@@ -79,8 +81,8 @@ class ExpectReader {
     if (shown.worst) written = trimmed(written.substr(kWorst.size()));
     const std::optional<MetricBound> condition = split_metric_bound(written);
     if (shown.worst && condition) {
-      wrong(value, at,
-            "shows the worst of the runs, or in how many of them something holds; not both");
+      refuse(value, at,
+             "can show either the worst run or the share of runs that meet a condition, not both");
       return {};
     }
     JsonValue name = value;
@@ -93,7 +95,7 @@ class ExpectReader {
     }
     return shown.name();
   }
-  void wrong(const JsonValue& value, const std::string& at, const std::string& what) {
+  void refuse(const JsonValue& value, const std::string& at, const std::string& what) {
     errors_.push_back({.setting = at, .what = what, .place = source_of(value, file_)});
   }
 
@@ -102,7 +104,7 @@ class ExpectReader {
   Expectation read_short(Expectation e, const JsonValue& entry, const std::string& at) {
     const std::optional<MetricBound> parts = split_metric_bound(entry.text);
     if (!parts) {
-      wrong(entry, at, "must be a metric, <, > or =, and a bound, such as \"ops.get.p99 < 20ms\"");
+      refuse(entry, at, "must be a metric, <, > or =, and a bound, such as \"ops.get.p99 < 20ms\"");
       return e;
     }
     JsonValue name = entry;
@@ -122,17 +124,17 @@ class ExpectReader {
     value.text = std::move(text);
     return value;
   }
-  /// Reads a part of a whole, such as 0.001 or "0.1%".
+  /// Reads a fraction, such as 0.001 or "0.1%".
   std::optional<double> share(const JsonValue& value, const std::string& at) {
     const bool percent = value.text.ends_with('%');
     const JsonValue number =
         number_or_text(value, percent ? value.text.substr(0, value.text.size() - 1) : value.text);
     if (number.is_number()) return number.number() / (percent ? 100 : 1);
-    wrong(value, at, fmt::format("\"{}\" is no share; such as 0.1%", value.text));
+    refuse(value, at, fmt::format("\"{}\" is not a share such as 0.1%", value.text));
     return {};
   }
 
-  /// What a bound was taken for if it lacks a unit and its metric is a time; otherwise empty.
+  /// For a bound on a time without a unit, a note on the assumed unit; otherwise empty.
   std::string assumed_unit(const JsonValue& value, const std::string& metric) const {
     const std::string* unit = unit_of(metric);
     if (unit == nullptr || !value.is_number() || value.number() == 0) return {};
@@ -163,28 +165,28 @@ class ExpectReader {
       e.published = published(value, at);
     } else {
       const std::vector<std::string> names = names_of_fields<ExpectSettings>();
-      wrong(value, at,
-            fmt::format("there is no such key; one of {}{}", fmt::join(names, ", "),
-                        did_you_mean(name, names)));
+      refuse(value, at,
+             fmt::format("there is no such key; one of {}{}", fmt::join(names, ", "),
+                         did_you_mean(name, names)));
     }
   }
-  /// The unit of a metric; null where there is no such metric.
+  /// The unit of a metric; null if there is no such metric.
   const std::string* unit_of(const std::string& metric) const {
-    const auto is_it = [&](const std::string& k) { return metric_matches_pattern(metric, k); };
-    const auto known = std::ranges::find_if(known_, is_it);
+    const auto matches = [&](const std::string& k) { return metric_matches_pattern(metric, k); };
+    const auto known = std::ranges::find_if(known_, matches);
     return known == known_.end() ? nullptr
                                  : &units_[static_cast<std::size_t>(known - known_.begin())];
   }
-  /// An example of a metric that fits `pattern`, for a message. The names of operations and the
-  /// like come from `written`, as far as it has them.
+  /// An example of a metric that fits `pattern`, for a message. Wildcards are filled in from
+  /// `written` where possible.
   std::string example_metric(std::string_view pattern, std::string_view written) const {
     const std::vector<std::string> steps = pointer_steps(written);
     const std::vector<std::string> all = pointer_steps(pattern);
     std::string name;
     for (std::size_t i = 0; i < all.size(); ++i) {
-      const bool there = i + 1 < steps.size();
+      const bool is_written = i + 1 < steps.size();
       name += "/" + (!all[i].starts_with('<')  ? all[i]
-                     : there                   ? steps[i]
+                     : is_written              ? steps[i]
                      : all[i] == "<operation>" ? operation_
                                                : "0");
     }
@@ -192,12 +194,12 @@ class ExpectReader {
   }
   std::optional<double> number(const JsonValue& value, const std::string& at) {
     if (!value.is_number()) {
-      wrong(value, at, "must be a number");
+      refuse(value, at, "must be a number");
       return {};
     }
     return value.number();
   }
-  /// Reads a bound and converts it to the metric's unit. A plain number is in that unit already; a
+  /// Reads a bound and converts it to the metric's unit. A bare number is in that unit already; a
   /// text has a unit of its own.
   std::optional<double> bound(const JsonValue& value, const std::string& at,
                               const std::string& metric) {
@@ -207,10 +209,10 @@ class ExpectReader {
     if (known == nullptr) return {};  // metric() has already reported that there is no such metric
     const std::string& unit = *known;
     Parsed<double> read;
-    double per = 1;
+    double divisor = 1;
     if (unit == "us" || unit == "s" || unit == "hours") {
       read = parse_nanoseconds(value);
-      per = unit == "us" ? 1e3 : unit == "s" ? 1e9 : 3.6e12;
+      divisor = unit == "us" ? 1e3 : unit == "s" ? 1e9 : 3.6e12;
     } else if (unit == "bytes") {
       read = parse_byte_count(value);
     } else if (unit == "1/s") {
@@ -219,26 +221,26 @@ class ExpectReader {
     } else {
       read = parse_real(value);
     }
-    if (read.value) return *read.value / per;
-    wrong(value, at, fmt::format("{}; the metric's unit is {}", read.wrong.text(), unit));
+    if (read.value) return *read.value / divisor;
+    refuse(value, at, fmt::format("{}; the metric's unit is {}", read.wrong.text(), unit));
     return {};
   }
   std::optional<Published> published(const JsonValue& value, const std::string& at) {
-    const JsonValue* figure = value.find("value");
+    const JsonValue* number_value = value.find("value");
     const JsonValue* in = value.find("in");
-    if (figure == nullptr || in == nullptr || value.members.size() != 2 || !figure->is_number() ||
-        !in->is_string()) {
-      wrong(value, at, "must be { \"value\": a number, \"in\": the table, figure or formula }");
+    if (number_value == nullptr || in == nullptr || value.members.size() != 2 ||
+        !number_value->is_number() || !in->is_string()) {
+      refuse(value, at, "must be { \"value\": a number, \"in\": the table, figure or formula }");
       return {};
     }
-    return Published{.value = figure->number(), .in = in->text};
+    return Published{.value = number_value->number(), .in = in->text};
   }
   Selection selection(const JsonValue& value, const std::string& at) {
     Selection s;
     if (!value.is_object() || value.members.empty()) {
-      wrong(value, at,
-            "must be an object of swept pointers with values, such as "
-            "{\"/store/placement/strategy\": \"ring\"}");
+      refuse(value, at,
+             "must be an object of swept pointers with values, such as "
+             "{\"/store/placement/strategy\": \"ring\"}");
       return s;
     }
     for (const auto& [pointer, wanted] : value.members) {
@@ -246,28 +248,29 @@ class ExpectReader {
     }
     return s;
   }
-  void check_whole(const Expectation& e, const ExpectSettings& given, const JsonValue& entry,
-                   const std::string& at) {
-    if (given.metric == nullptr) wrong(entry, at, "needs a \"metric\"");
-    const bool plain = given.at_most || given.at_least || given.equals;
-    const bool times = given.at_most_times || given.at_least_times;
-    if (!plain && !times) {
-      wrong(entry, at, "needs a bound: at_most, at_least, equals, at_most_times or at_least_times");
+  void check_bounds(const Expectation& e, const ExpectSettings& given, const JsonValue& entry,
+                    const std::string& at) {
+    if (given.metric == nullptr) refuse(entry, at, "needs a \"metric\"");
+    const bool absolute = given.at_most || given.at_least || given.equals;
+    const bool ratio = given.at_most_times || given.at_least_times;
+    if (!absolute && !ratio) {
+      refuse(entry, at,
+             "needs a bound: at_most, at_least, equals, at_most_times or at_least_times");
     }
-    if (times && given.than == nullptr) {
-      wrong(entry, at, "a bound in times needs \"than\": of which points");
+    if (ratio && given.than == nullptr) {
+      refuse(entry, at, "a ratio bound needs \"than\", the points to compare with");
     }
-    if (!times && given.than != nullptr) {
-      wrong(entry, at,
-            "\"than\" needs a bound in times: at_most_times or at_least_times (1 for no more or "
-            "no less)");
+    if (!ratio && given.than != nullptr) {
+      refuse(entry, at,
+             "\"than\" needs a ratio bound: at_most_times or at_least_times (1 for no more or no "
+             "less)");
     }
-    if (plain && times) {
-      wrong(entry, at, "has a plain bound and one in times; make them two entries");
+    if (absolute && ratio) {
+      refuse(entry, at, "has both an absolute and a ratio bound; use two entries");
     }
     if (e.at_most && e.at_least && *e.at_most < *e.at_least) {
-      wrong(entry, at,
-            fmt::format("nothing is at most {} and at least {}", *e.at_most, *e.at_least));
+      refuse(entry, at,
+             fmt::format("no value is at most {} and at least {}", *e.at_most, *e.at_least));
     }
   }
 
@@ -286,7 +289,7 @@ std::vector<std::string> read_metrics(const JsonValue& list, const std::string& 
   ExpectReader reader{file, registries, errors};
   std::vector<std::string> columns;
   if (!list.is_array() || list.elements.empty()) {
-    reader.wrong(list, at, "must be a list of metrics, such as [\"ops.get.p99\"]");
+    reader.refuse(list, at, "must be a list of metrics, such as [\"ops.get.p99\"]");
     return columns;
   }
   for (std::size_t i = 0; i < list.elements.size(); ++i) {
@@ -325,7 +328,7 @@ std::vector<Expectation> read_expectations(const JsonValue& list, const std::str
   ExpectReader reader{file, registries, errors};
   std::vector<Expectation> all;
   if (!list.is_array()) {
-    reader.wrong(list, "/expect", "must be a list of expectations");
+    reader.refuse(list, "/expect", "must be a list of expectations");
     return all;
   }
   for (std::size_t i = 0; i < list.elements.size(); ++i) {

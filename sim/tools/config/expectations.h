@@ -12,10 +12,10 @@ namespace shardsim {
 
 struct JsonValue;
 
-/// A figure from a publication, with which a metric is compared.
+/// A published value with which a metric is compared.
 struct Published {
   double value{};
-  std::string in;  ///< where it stands: a table or figure of the config's `source`, or a formula
+  std::string in;  ///< its location: a table or figure of the config's `source`, or a formula
 };
 
 /// One entry of a config's `expect`: a bound on a metric, or on its ratio to the same metric at
@@ -35,8 +35,8 @@ struct Expectation {
   std::optional<double> equals;
   /// The published value in the metric's unit, or a ratio if the bound is one.
   std::optional<Published> published;
-  std::string where;  ///< the entry's place for messages: "file:line: /expect/0"
-  /// If a bound on a time has no unit, what it was taken for: "20 was taken as 20 µs".
+  std::string where;  ///< the entry's location for messages: "file:line: /expect/0"
+  /// The assumed unit of a bare bound on a time: "20 was taken as 20 µs".
   std::string assumed{};
 };
 
@@ -45,9 +45,8 @@ std::vector<Expectation> read_expectations(const JsonValue& list, const std::str
                                            const Registries& registries,
                                            std::vector<Problem>& errors);
 
-/// Reads a list of what columns show, such as a config's `show`, and returns it as names of
-/// ShownMetric. `at` is the pointer of the list itself, for the messages that are appended to
-/// `errors`.
+/// Reads a list of table columns, such as a config's `show`, as names of ShownMetric. Errors are
+/// appended to `errors`, under the list's pointer `at`.
 std::vector<std::string> read_metrics(const JsonValue& list, const std::string& at,
                                       const std::string& file, const Registries& registries,
                                       std::vector<Problem>& errors);
@@ -57,7 +56,7 @@ std::string read_shown_metric(const JsonValue& value, const std::string& at,
                               const std::string& file, const Registries& registries,
                               std::vector<Problem>& errors);
 
-/// Reads an objective: the bounds that a system must not exceed, such as "ops.get.p99 < 20ms" or
+/// Reads an SLO: bounds such as "ops.get.p99 < 20ms" or
 /// "failed < 0.1%". Throws UsageError, whose messages say that the texts came from `origin`.
 std::vector<Expectation> read_objective(const std::vector<std::string>& texts,
                                         const std::string& origin, const Registries& registries);

@@ -22,12 +22,12 @@ namespace shardsim {
 
 namespace {
 
-/// Below this folder the embedded files have the same paths as in the source. Its name is in the
-/// results of embedded configs.
+/// Embedded files are unpacked below this folder, with their paths in the source tree. Results of
+/// embedded configs store its name.
 constexpr std::string_view kUnpackedFolder = "shardsim/embedded";
 
-/// Folders that may take the files, the best first.
-std::vector<std::filesystem::path> folders_for_files() {
+/// Candidate cache folders, in order of preference.
+std::vector<std::filesystem::path> cache_folders() {
   std::vector<std::filesystem::path> all;
   const auto add = [&all](const char* variable, const char* below) {
     const char* value = std::getenv(variable);
@@ -40,9 +40,9 @@ std::vector<std::filesystem::path> folders_for_files() {
   return all;
 }
 
-/// Writes these files, unless they are there already, and returns their folder.
-std::filesystem::path write_below_cache(const std::vector<EmbeddedFile>& files) {
-  const std::vector<std::filesystem::path> folders = folders_for_files();
+/// Writes the files to the first writable cache folder, and returns that folder.
+std::filesystem::path write_to_cache(const std::vector<EmbeddedFile>& files) {
+  const std::vector<std::filesystem::path> folders = cache_folders();
   for (const std::filesystem::path& outer : folders) {
     std::filesystem::path folder = outer / kUnpackedFolder;
     try {
@@ -60,7 +60,7 @@ std::filesystem::path write_below_cache(const std::vector<EmbeddedFile>& files) 
   return {};
 }
 
-/// The values of all members "file" in a config.
+/// Collects the values of all members named "file".
 void add_named_files(const JsonValue& value, std::vector<std::string>& files) {
   for (const auto& [name, member] : value.members) {
     if (name == "file" && member.is_string()) files.push_back(member.text);
@@ -77,7 +77,7 @@ const EmbeddedFile* embedded_file(std::string_view path) {
 
 }  // namespace
 
-std::filesystem::path unpacked(const EmbeddedFile& config) {
+std::filesystem::path unpack_scenario(const EmbeddedFile& config) {
   const std::filesystem::path path{config.path};
   std::vector<std::string> named;
   add_named_files(parse_json(config.text, path.string()), named);
@@ -86,14 +86,14 @@ std::filesystem::path unpacked(const EmbeddedFile& config) {
     const std::string needed = (path.parent_path() / name).lexically_normal().generic_string();
     const EmbeddedFile* file = embedded_file(needed);
     if (file == nullptr) {
-      throw UsageError(fmt::format(
-          "{}: needs {}, which is too large to be a part of this program; get the source of "
-          "shardsim, and run the config in its folder",
-          config.path, needed));
+      throw UsageError(
+          fmt::format("{}: needs {}, which is too large to be embedded; run the config from a "
+                      "checkout of shardsim",
+                      config.path, needed));
     }
     files.push_back(*file);
   }
-  return write_below_cache(files) / path;
+  return write_to_cache(files) / path;
 }
 
 void unpack_data_for(std::string_view text) {
@@ -102,22 +102,24 @@ void unpack_data_for(std::string_view text) {
   for (const EmbeddedFile& f : embedded_files()) {
     if (!f.path.starts_with("configs/")) data.push_back(f);
   }
-  write_below_cache(data);
+  write_to_cache(data);
 }
 
 namespace {
 
-/// The name and the question of a config. If the config can't be read, it still gets a name, so
-/// that it is listed.
-ReadyConfig ready_config(const std::filesystem::path& path, std::string_view text) {
-  ReadyConfig ready{path.string(), path.stem().string(), {}};
+/// A config that cannot be parsed is still listed, under the name of its file.
+BuiltInScenario describe_built_in(const std::filesystem::path& path, std::string_view text) {
+  BuiltInScenario scenario{path.string(), path.stem().string(), {}};
   try {
-    const JsonValue config = parse_json(text, path.string());
-    if (const JsonValue* name = config.find("name")) ready.name = name->text;
-    if (const JsonValue* question = config.find("question")) ready.question = question->text;
-  } catch (const UsageError&) {  // the name of the file is enough
+    for (const auto& [key, value] : parse_json(text, path.string()).members) {
+      if (key == "name") scenario.name = value.text;
+      if (key == "question") scenario.question = value.text;
+      if (key == "answer") scenario.answer = value.text;
+      if (key == "source") scenario.source = value.text;
+    }
+  } catch (const UsageError&) {
   }
-  return ready;
+  return scenario;
 }
 
 std::string text_if_readable(const std::filesystem::path& path) {
@@ -128,34 +130,33 @@ std::string text_if_readable(const std::filesystem::path& path) {
   }
 }
 
-bool folder_is_chosen() {
+bool configs_folder_is_set() {
   const char* named = std::getenv("SHARDSIM_CONFIGS");
   return named != nullptr && *named != '\0';
 }
 
-/// The configs inside the program, unless `folder` has a file in the same place.
-void add_embedded(const std::filesystem::path& folder, std::vector<ReadyConfig>& all) {
+/// Adds the embedded configs, except those that a file in `folder` shadows.
+void add_embedded(const std::filesystem::path& folder, std::vector<BuiltInScenario>& all) {
   std::error_code ignored;
   for (const EmbeddedFile& file : embedded_files()) {
     constexpr std::string_view kConfigs = "configs/";
     if (!file.path.starts_with(kConfigs)) continue;
     const std::filesystem::path same = folder / file.path.substr(kConfigs.size());
     if (!folder.empty() && std::filesystem::exists(same, ignored)) continue;
-    all.push_back(ready_config(file.path, file.text));
+    all.push_back(describe_built_in(file.path, file.text));
   }
 }
 
-/// The path of a ready config that can be read.
+/// A path at which a built-in scenario can be read; an embedded one is unpacked first.
 std::string readable_path(const std::string& path) {
   std::error_code ignored;
   if (std::filesystem::exists(path, ignored)) return path;
-  const auto files = embedded_files();
-  const auto file = std::ranges::find(files, path, &EmbeddedFile::path);
-  return file == files.end() ? path : unpacked(*file).string();
+  const EmbeddedFile* file = embedded_file(path);
+  return file == nullptr ? path : unpack_scenario(*file).string();
 }
 
 /// Whether a path ends in `written`, with or without ".json".
-bool ends_in(std::string path, const std::string& written) {
+bool path_ends_with(std::string path, const std::string& written) {
   if (!written.ends_with(".json")) path.resize(path.size() - std::string_view{".json"}.size());
   return path == written || path.ends_with("/" + written);
 }
@@ -163,15 +164,15 @@ bool ends_in(std::string path, const std::string& written) {
 }  // namespace
 
 std::filesystem::path configs_folder() {
-  if (folder_is_chosen()) return std::getenv("SHARDSIM_CONFIGS");
+  if (configs_folder_is_set()) return std::getenv("SHARDSIM_CONFIGS");
   std::error_code ignored;
   if (std::filesystem::is_directory("configs", ignored)) return "configs";
   const std::filesystem::path installed = installed_folder() / "configs";
   return std::filesystem::is_directory(installed, ignored) ? installed : std::filesystem::path{};
 }
 
-std::vector<ReadyConfig> ready_configs() {
-  std::vector<ReadyConfig> all;
+std::vector<BuiltInScenario> built_in_scenarios() {
+  std::vector<BuiltInScenario> all;
   const std::filesystem::path folder = configs_folder();
   std::error_code error;
   std::error_code ignored;
@@ -179,30 +180,29 @@ std::vector<ReadyConfig> ready_configs() {
        !error && at != std::filesystem::recursive_directory_iterator{}; at.increment(error)) {
     if (!at->is_regular_file(ignored) || at->path().extension() != ".json") continue;
     if (at->path().filename().string().ends_with(".schema.json")) continue;
-    all.push_back(ready_config(at->path(), text_if_readable(at->path())));
+    all.push_back(describe_built_in(at->path(), text_if_readable(at->path())));
   }
-  if (!folder_is_chosen()) add_embedded(folder, all);
-  std::ranges::sort(all, {}, &ReadyConfig::path);
+  if (!configs_folder_is_set()) add_embedded(folder, all);
+  std::ranges::sort(all, {}, &BuiltInScenario::path);
   return all;
 }
 
 namespace {
 
-/// The ready configs that `written` may mean: those with this name, or else those whose path ends
-/// like this.
-std::vector<std::string> ready_paths(const std::string& written,
-                                     const std::vector<ReadyConfig>& ready) {
-  std::vector<std::string> called;
-  std::vector<std::string> ending;
-  for (const ReadyConfig& c : ready) {
-    if (c.name == written) called.push_back(c.path);
-    if (ends_in(c.path, written)) ending.push_back(c.path);
+/// The paths of the built-in scenarios named `written`, or else of those whose path ends in it.
+std::vector<std::string> matching_built_ins(const std::string& written,
+                                            const std::vector<BuiltInScenario>& scenarios) {
+  std::vector<std::string> by_name;
+  std::vector<std::string> by_path;
+  for (const BuiltInScenario& c : scenarios) {
+    if (c.name == written) by_name.push_back(c.path);
+    if (path_ends_with(c.path, written)) by_path.push_back(c.path);
   }
-  return called.empty() ? ending : called;
+  return by_name.empty() ? by_path : by_name;
 }
 
 /// The file that `written` names, with or without ".json"; empty if there is none.
-std::string file_meant(const std::string& written) {
+std::string existing_config_file(const std::string& written) {
   std::error_code ignored;
   for (const std::string& file : {written, written + ".json"}) {
     if (std::filesystem::exists(file, ignored) && !std::filesystem::is_directory(file, ignored)) {
@@ -215,33 +215,35 @@ std::string file_meant(const std::string& written) {
 }  // namespace
 
 bool names_built_in(const std::string& written) {
-  return file_meant(written).empty() && !ready_paths(written, ready_configs()).empty();
+  return existing_config_file(written).empty() &&
+         !matching_built_ins(written, built_in_scenarios()).empty();
 }
 
-std::string config_meant(const std::string& written, const Terminal* notes) {
+std::string resolve_config_path(const std::string& written, const Terminal* notes) {
   std::error_code ignored;
-  std::string file = file_meant(written);
+  std::string file = existing_config_file(written);
   const bool plain = written.find('/') == std::string::npos && !written.ends_with(".json");
   if (!file.empty()) {
     if (std::filesystem::is_regular_file(file, ignored)) unpack_data_for(read_whole(file));
     if (!plain || notes == nullptr) return file;
-    const std::vector<std::string> others = ready_paths(written, ready_configs());
+    const std::vector<std::string> others = matching_built_ins(written, built_in_scenarios());
     if (!others.empty()) {
-      notes->err << fmt::format("shardsim: note: {} is the file {} here; the ready config is {}\n",
-                                written, file, others.front());
+      notes->err << fmt::format(
+          "shardsim: note: {} is the file {} here; the built-in scenario is {}\n", written, file,
+          others.front());
     }
     return file;
   }
-  const std::vector<ReadyConfig> ready = ready_configs();
-  const std::vector<std::string> meant = ready_paths(written, ready);
-  if (meant.size() == 1) return readable_path(meant.front());
-  if (meant.size() > 1) {
-    throw UsageError(fmt::format("{}: there is more than one; name it by its path: {}", written,
-                                 fmt::join(meant, ", ")));
+  const std::vector<BuiltInScenario> scenarios = built_in_scenarios();
+  const std::vector<std::string> matches = matching_built_ins(written, scenarios);
+  if (matches.size() == 1) return readable_path(matches.front());
+  if (matches.size() > 1) {
+    throw UsageError(fmt::format("{}: the name is ambiguous; use one of these paths: {}", written,
+                                 fmt::join(matches, ", ")));
   }
   if (std::filesystem::exists(written, ignored)) return written;  // a folder
   std::vector<std::string> names;
-  for (const ReadyConfig& c : ready) names.insert(names.end(), {c.name, c.path});
+  for (const BuiltInScenario& c : scenarios) names.insert(names.end(), {c.name, c.path});
   const std::string hint = did_you_mean(written, names);
   if (hint.empty()) return written;  // reading this file then reports the error
   throw UsageError(fmt::format("{}: there is no such file{}", written, hint));

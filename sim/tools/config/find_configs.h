@@ -10,44 +10,49 @@
 
 namespace shardsim {
 
-/// Writes an embedded config, and the data files that it names, below the user's folder for such
-/// files, and returns the path of the config there. So it is read, and its results run again, like
-/// any other. The folder is `shardsim` in $XDG_CACHE_HOME or in ~/.cache, or else one for
-/// temporary files. Throws UsageError if the config needs a file that was too large to embed.
-std::filesystem::path unpacked(const EmbeddedFile& config);
-
-/// Writes the data files of embedded configs where a result made from such a config looks for them,
-/// if `text` is such a result.
-void unpack_data_for(std::string_view text);
-
 struct Terminal;
 
-/// The folder of the configs that come with shardsim (ready configs). It is $SHARDSIM_CONFIGS, or
-/// else `configs/` in the working directory, or else the folder that was installed with this
-/// command. Empty if none of them exists; the ready configs are then those inside the program.
+/// Writes an embedded config and its data files to a cache folder, and returns the config's path,
+/// so that it is read and rerun like any file. The folder is `shardsim` in $XDG_CACHE_HOME,
+/// ~/.cache or the temporary folder. Throws UsageError if a data file was too large to embed.
+std::filesystem::path unpack_scenario(const EmbeddedFile& config);
+
+/// If `text` is the result of an embedded config, restores the data files that a rerun needs.
+void unpack_data_for(std::string_view text);
+
+/// The folder of the built-in scenarios: $SHARDSIM_CONFIGS, or else `configs/` in the working
+/// directory, or else the installed folder. Empty if none exists; the embedded configs remain.
 std::filesystem::path configs_folder();
 
-struct ReadyConfig {
-  /// The path of the file. If the config is inside the program, its path in the source; then
-  /// config_meant() returns a path that can be read.
+/// A config that ships with shardsim.
+struct BuiltInScenario {
+  /// For an embedded config, its path in the source tree; see resolve_config_path().
   std::string path;
-  /// The name that the config gives itself, or else that of the file without its ending.
-  std::string name;
-  std::string question;  ///< empty where the file can't be read
+  std::string name;      ///< the config's `name`, or else the stem of its file name
+  std::string question;  ///< empty if the file cannot be parsed
+  std::string answer{};
+  std::string source{};
 };
 
-/// All ready configs, ordered by path: those below configs_folder(), and those inside the program
-/// that are not there. $SHARDSIM_CONFIGS has all of them, if it is set.
-std::vector<ReadyConfig> ready_configs();
+/// The configs below configs_folder() and, unless $SHARDSIM_CONFIGS is set, the embedded ones,
+/// ordered by path.
+std::vector<BuiltInScenario> built_in_scenarios();
 
-/// Finds the config file that a user means by `written`. It may be the path of a file, with or
-/// without ".json", the name of a ready config ("hot_keys"), or the end of its path
-/// ("gallery/copysets"). A file comes before a ready config. If `notes` is given and both exist, a
-/// note there says which one was taken. Throws UsageError if several configs match. Also throws if
-/// none does, and suggests the most similar name.
-std::string config_meant(const std::string& written, const Terminal* notes = nullptr);
+/// The readable path for a config argument: a file, with or without ".json", or else a built-in
+/// scenario's name ("hot_keys") or path suffix ("gallery/copysets"). If a file shadows a built-in
+/// scenario, a note goes to `notes`. Throws UsageError if the name is ambiguous or misspelled.
+std::string resolve_config_path(const std::string& written, const Terminal* notes = nullptr);
 
-/// Whether config_meant() takes `written` for the name of a built-in scenario rather than a path.
+/// Whether resolve_config_path() takes `written` for the name of a built-in scenario rather than a
+/// path.
 bool names_built_in(const std::string& written);
+
+// Compatibility aliases.
+using ReadyConfig = BuiltInScenario;
+inline constexpr auto& ready_configs = built_in_scenarios;
+inline constexpr auto& unpacked = unpack_scenario;
+inline std::string config_meant(const std::string& written, const Terminal* notes = nullptr) {
+  return resolve_config_path(written, notes);
+}
 
 }  // namespace shardsim

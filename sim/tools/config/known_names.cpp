@@ -9,34 +9,22 @@
 #include "sim/config/nearest.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/sweep_points.h"
 
 namespace shardsim {
 
 namespace {
 
-std::vector<std::string> all_pointers(const std::vector<FieldRow>& rows) {
-  std::vector<std::string> pointers;
-  for (const FieldRow& r : rows) pointers.push_back(r.pointer);
-  return pointers;
+std::vector<FieldRow> rows_of_a_run(const Registries& registries) {
+  std::vector<FieldRow> rows = field_rows(Scenario::all_settings(registries));
+  std::ranges::move(shorthand_rows(), std::back_inserter(rows));
+  return rows;
 }
 
-/// Settings in which users write keys that no description lists: the operations in
-/// "/workload/mix/get", and the parts of a distribution.
-std::vector<std::string> open_pointers(const std::vector<FieldRow>& rows) {
-  std::vector<std::string> pointers;
-  for (const FieldRow& r : rows) {
-    if (r.type.starts_with("shares") || r.type.find("distribution") != std::string::npos) {
-      pointers.push_back(r.pointer);
-    }
-  }
-  return pointers;
-}
-
-/// The settings that a hint may name: those of the lab or of a simulated system, and of the systems
-/// only the one that the config chooses.
-std::vector<FieldRow> useful_rows(std::vector<FieldRow> rows, const JsonValue& config,
-                                  const Registries& registries) {
+/// Drops the settings of systems that the config does not choose.
+std::vector<FieldRow> rows_for_hints(std::vector<FieldRow> rows, const JsonValue& config,
+                                     const Registries& registries) {
   const JsonValue* system = config.find("system");
   const bool lab = system != nullptr && system->text == kLab.name;
   for (const SystemKind* other : registries.systems) {
@@ -56,21 +44,27 @@ std::vector<FieldRow> useful_rows(std::vector<FieldRow> rows, const JsonValue& c
 }  // namespace
 
 KnownSettings::KnownSettings(const Registries& registries, const JsonValue& config)
-    : KnownSettings(registries, config, field_rows(Scenario::all_settings(registries))) {}
+    : KnownSettings(registries, config, rows_of_a_run(registries)) {}
 
 KnownSettings::KnownSettings(const Registries& registries, const JsonValue& config,
                              std::vector<FieldRow> rows)
     : registries_(registries),
-      pointers_(all_pointers(rows)),
-      open_(open_pointers(rows)),
-      signposts_(useful_rows(std::move(rows), config, registries)) {}
+      open_{kConsistencySetting},
+      hints_(rows_for_hints(rows, config, registries)) {
+  for (FieldRow& r : rows) {
+    if (r.type.starts_with("shares") || r.type.find("distribution") != std::string::npos) {
+      open_.push_back(r.pointer);
+    }
+    pointers_.push_back(std::move(r.pointer));
+  }
+}
 
 bool KnownSettings::has(const std::string& pointer) const {
-  const auto is_it = [&](const std::string& p) { return pointer_matches(p, pointer); };
+  const auto matches = [&](const std::string& p) { return pointer_matches(p, pointer); };
   const auto is_above = [&](const std::string& p) {
     return pointer.size() > p.size() && is_within(pointer, p);
   };
-  return std::ranges::any_of(pointers_, is_it) || std::ranges::any_of(open_, is_above);
+  return std::ranges::any_of(pointers_, matches) || std::ranges::any_of(open_, is_above);
 }
 
 std::vector<std::string> KnownSettings::top_names() const {
@@ -83,14 +77,15 @@ std::vector<std::string> KnownSettings::top_names() const {
 
 void KnownSettings::set(JsonValue& config, const std::string& pointer,
                         const JsonValue& value) const {
-  signposts_.write_out(config, pointer);
-  write_out_mix(config, pointer);
+  split_consistency(config, pointer);
+  hints_.expand_short_forms(config, pointer);
+  insert_default_mix(config, pointer);
   set_value(config, pointer, value);
 }
 
-/// If the user sets the share of a single operation, the others should keep their default shares.
-/// So this writes the system's default mix into a config that has none.
-void KnownSettings::write_out_mix(JsonValue& config, std::string_view pointer) const {
+/// Writes the system's default mix into a config that has none, so that setting the share of one
+/// operation keeps the shares of the others.
+void KnownSettings::insert_default_mix(JsonValue& config, std::string_view pointer) const {
   constexpr std::string_view kMix = "/workload/mix";
   if (!is_within(pointer, kMix) || pointer == kMix) return;
   for (const std::string_view other :
@@ -110,7 +105,7 @@ void KnownSettings::write_out_mix(JsonValue& config, std::string_view pointer) c
   }
 }
 
-void NamedMetrics::add(const Scenario& scenario) {
+void KnownMetrics::add(const Scenario& scenario) {
   for (const Operation& o : scenario.operations()) {
     operations_.emplace(o.name);
     if (scenario.workload().may_have(o.name)) requested_.emplace(o.name);
@@ -126,16 +121,16 @@ void NamedMetrics::add(const Scenario& scenario) {
   }
 }
 
-std::string NamedMetrics::unknown(const std::string& metric) const {
-  const auto is_it = [&](const std::string& m) { return metric_matches_pattern(metric, m); };
-  if (std::ranges::any_of(metrics_, is_it)) return {};
+std::string KnownMetrics::validate_name(const std::string& metric) const {
+  const auto matches = [&](const std::string& m) { return metric_matches_pattern(metric, m); };
+  if (std::ranges::any_of(metrics_, matches)) return {};
   return fmt::format("{} is no metric of {}{}", metric, kinds_text(),
                      did_you_mean_path(metric, metrics_));
 }
 
-std::string NamedMetrics::objection(const std::string& named) const {
+std::string KnownMetrics::validate(const std::string& named) const {
   const std::string metric = named == kFailedShare ? "/metrics/requests/failed/total" : named;
-  if (std::string text = unknown(metric); !text.empty()) return text;
+  if (std::string text = validate_name(metric); !text.empty()) return text;
   const std::vector<std::string> steps = pointer_steps(metric);
   const auto absent = std::ranges::find_if(steps, [&](const std::string& step) {
     return operations_.contains(step) && !requested_.contains(step);
@@ -149,7 +144,7 @@ std::string NamedMetrics::objection(const std::string& named) const {
                      fmt::join(operations_, ", "), did_you_mean(steps[2], operations_));
 }
 
-std::string NamedMetrics::kinds_text() const {
+std::string KnownMetrics::kinds_text() const {
   std::string text;
   for (const std::string& kind : kinds_) {
     text += (text.empty() ? "" : " or ") +

@@ -13,50 +13,52 @@
 
 namespace shardsim {
 
-/// All settings that a run can have. With these, the pointers in sweeps and options are checked.
+/// All settings of a run, against which the pointers in sweeps and options are validated.
 class KnownSettings {
  public:
-  /// `config` decides which settings the hints suggest: for a study those of studies, otherwise
-  /// those of simulated systems.
+  /// Hints suggest only settings of the system that `config` chooses.
   KnownSettings(const Registries& registries, const JsonValue& config);
 
-  /// Whether a setting exists at the pointer, or users may write keys of their own there, as in the
-  /// mix of operations.
+  /// Whether the pointer is a setting, or a free-form key inside one, as in the operation mix.
   bool has(const std::string& pointer) const;
   /// The names directly below the root of a config, such as "cluster".
   std::vector<std::string> top_names() const;
   /// "; did you mean …?" for a pointer that names no setting; empty if no setting is similar.
-  std::string hint(const std::string& pointer) const { return signposts_.to(pointer); }
-  const SettingHints& signposts() const { return signposts_; }
+  std::string hint(const std::string& pointer) const { return hints_.hint_for_key(pointer); }
+  const SettingHints& hints() const { return hints_; }
 
-  /// Sets a value in a config. A short form on the way, such as "ring", first becomes an object, so
-  /// that the settings beside the new value keep theirs. Throws UsageError if the pointer leads
-  /// through a plain value.
+  /// Sets a value in a config. A short form on the path, such as "ring", first becomes an object,
+  /// so that sibling settings keep their values. Throws UsageError if the path crosses a scalar.
   void set(JsonValue& config, const std::string& pointer, const JsonValue& value) const;
+
+  // Compatibility aliases.
+  const SettingHints& signposts() const { return hints_; }
 
  private:
   KnownSettings(const Registries& registries, const JsonValue& config, std::vector<FieldRow> rows);
-  void write_out_mix(JsonValue& config, std::string_view pointer) const;
+  void insert_default_mix(JsonValue& config, std::string_view pointer) const;
 
   const Registries& registries_;
   std::vector<std::string> pointers_;
-  std::vector<std::string> open_;  ///< settings in which users write keys of their own
-  SettingHints signposts_;
+  std::vector<std::string> open_;  ///< settings with free-form keys
+  SettingHints hints_;
 };
 
-/// The metrics that the results of a config will have. With these, the names of metrics in the
-/// config are checked.
-class NamedMetrics {
+/// The metrics that the results of a config will have, against which metric names are validated.
+class KnownMetrics {
  public:
   /// Adds the metrics that the result of this point will have. A study has metrics of its own and
   /// none of a simulated system.
   void add(const Scenario& scenario);
 
-  /// Says what is wrong with the name of a metric. Either no result has it, or it is about an
-  /// operation for which no requests are sent. Empty if the name is right.
-  std::string objection(const std::string& metric) const;
-  /// Says only whether no result can have the metric, for lists in which metrics may be missing.
-  std::string unknown(const std::string& metric) const;
+  /// The error if no result has the metric or the workload lacks its operation; otherwise empty.
+  std::string validate(const std::string& metric) const;
+  /// The same, but accepts operations that the workload lacks.
+  std::string validate_name(const std::string& metric) const;
+
+  // Compatibility aliases.
+  std::string objection(const std::string& metric) const { return validate(metric); }
+  std::string unknown(const std::string& metric) const { return validate_name(metric); }
 
  private:
   std::string kinds_text() const;
@@ -70,5 +72,8 @@ class NamedMetrics {
   /// The operations for which some point's workload has requests.
   std::set<std::string> requested_;
 };
+
+// Compatibility aliases.
+using NamedMetrics = KnownMetrics;
 
 }  // namespace shardsim

@@ -11,8 +11,8 @@ namespace shardsim {
 /// JSON pointers, and values are compact JSON text.
 using Selection = std::vector<std::pair<std::string, std::string>>;
 
-/// The setting that names a point of a sweep. Where it has a value, sentences and tables call the
-/// point so; otherwise by the settings in which the points differ.
+/// The setting that names a point of a sweep. Points without a name are labeled by their swept
+/// settings.
 inline constexpr std::string_view kPointName = "/name";
 
 /// The selection's value for a setting; null where the selection does not name the setting.
@@ -22,7 +22,7 @@ const std::string* selected_value(const Selection& selection, std::string_view p
 /// literally.
 bool same_value(std::string_view a, std::string_view b);
 
-// The functions below write values for sentences and tables.
+// Labels for summaries and tables.
 
 /// Writes a JSON value without quotes and braces: `ring` for "ring", `front cache, entries 1000`
 /// for { "kind": "front_cache", "entries": 1000 }, `none` for an empty list.
@@ -31,7 +31,7 @@ std::string value_text(std::string_view json);
 /// Writes a selection in short, as in "ring, nodes 20, after 5ms". A quantity follows the name of
 /// its setting; a word stands alone. A point with a name is called by it.
 std::string selection_text(const Selection& selection);
-/// That text, or several of them, in a sentence: "with 3 replicas", or "at 3h".
+/// Prefixes such a label with its preposition: "with 3 replicas", or "at 3h".
 std::string with_point(const std::string& text);
 
 /// Writes a selection with the name of every setting, as in "strategy ring, nodes 20".

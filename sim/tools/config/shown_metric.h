@@ -5,7 +5,7 @@
 
 namespace shardsim {
 
-/// What a column says about the values that a metric has in the runs of a point. Its name is one of
+/// How a table column aggregates a metric over the runs of a point. Its name is one of
 ///
 ///   /metrics/requests/latency_us/p99           their mean
 ///   worst /metrics/requests/latency_us/p99     the worst of them
@@ -30,14 +30,13 @@ ShownMetric parse_shown_metric(std::string_view name);
 /// such as "max_throughput" or "errors".
 std::string named_metric(std::string_view written);
 
-/// The name for what users write in short, as in "worst ops.get.p99" or "ops.get.p99 > 20ms".
-/// Nothing is checked.
+/// Expands a short form such as "worst ops.get.p99" or "ops.get.p99 > 20ms", without validation.
 std::string shown_name(std::string_view written);
 
 /// The JSON pointer of the metric that a column is about.
 std::string shown_metric(std::string_view name);
 
-/// Whether a column tells more with every run, as a share of the runs or the worst of them does.
+/// Whether the column is a share of the runs or their worst value, which need many seeds.
 bool needs_many_runs(std::string_view name);
 
 }  // namespace shardsim

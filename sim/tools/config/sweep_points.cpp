@@ -22,7 +22,7 @@ class SweepReader {
   std::vector<SweepValues> read(const JsonValue& sweep) {
     std::vector<SweepValues> points{{}};
     if (!sweep.is_object()) {
-      wrong(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
+      refuse(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
       return points;
     }
     const auto known = settings_in<SweepSettings>(sweep);
@@ -41,11 +41,11 @@ class SweepReader {
       }
     }
     if (sweep.members.empty()) {
-      wrong(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
+      refuse(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
     }
-    check_repetition(points);
+    check_duplicates(points);
     if (known.names != nullptr) name_points(points, *known.names, sweep);
-    for (const SweepValues& values : points) check_order(values);
+    for (const SweepValues& values : points) check_overwrites(values);
     return points;
   }
 
@@ -54,22 +54,22 @@ class SweepReader {
     const std::vector<std::string> known = names_of_fields<SweepSettings>();
     const std::string all = fmt::format("{}", fmt::join(known, ", "));
     if (value.is_array()) {
-      wrong(value, "/sweep",
-            fmt::format("there is no \"{}\"; one of {}; did you mean {{ \"grid\": {{ \"{}\": {} }} "
-                        "}}?",
-                        name, all, name, compact(value)));
+      refuse(
+          value, "/sweep",
+          fmt::format("there is no \"{}\"; one of {}; did you mean {{ \"grid\": {{ \"{}\": {} }} "
+                      "}}?",
+                      name, all, name, compact(value)));
     } else {
-      wrong(value, at,
-            fmt::format("there is no such key; one of {}{}", all, did_you_mean(name, known)));
+      refuse(value, at,
+             fmt::format("there is no such key; one of {}{}", all, did_you_mean(name, known)));
     }
   }
-  /// Gives each point its name. If the command line has changed the sweep, the names fit no more
-  /// and are left out.
+  /// Names the points, unless the command line has changed the sweep and made the names stale.
   void name_points(std::vector<SweepValues>& points, const JsonValue& names,
                    const JsonValue& sweep) {
     const bool texts =
         names.is_array() && std::ranges::all_of(names.elements, &JsonValue::is_string);
-    if (!texts) return wrong(names, "/sweep/names", "must be a list of texts");
+    if (!texts) return refuse(names, "/sweep/names", "must be a list of texts");
     for (const auto& [name, block] : sweep.members) {
       if (std::ranges::any_of(block.members,
                               [](const auto& m) { return !m.second.origin.empty(); })) {
@@ -77,36 +77,37 @@ class SweepReader {
       }
     }
     if (names.elements.size() != points.size()) {
-      return wrong(names, "/sweep/names",
-                   fmt::format("has {} names for {} point{}; each needs one", names.elements.size(),
-                               points.size(), points.size() == 1 ? "" : "s"));
+      return refuse(
+          names, "/sweep/names",
+          fmt::format("has {} names for {} point{}; each needs one", names.elements.size(),
+                      points.size(), points.size() == 1 ? "" : "s"));
     }
     std::set<std::string> seen;
     for (std::size_t i = 0; i < points.size(); ++i) {
       const JsonValue& name = names.elements[i];
       if (!seen.insert(name.text).second) {
-        return wrong(name, "/sweep/names", fmt::format("two points are called {}", compact(name)));
+        return refuse(name, "/sweep/names", fmt::format("two points are called {}", compact(name)));
       }
       points[i].emplace_back(std::string{kPointName}, name);
     }
   }
   /// Refuses a sweep in which a later value would overwrite an earlier one.
-  void check_order(const SweepValues& values) {
+  void check_overwrites(const SweepValues& values) {
     for (std::size_t i = 1; i < values.size(); ++i) {
       for (std::size_t before = 0; before < i; ++before) {
         const auto& [pointer, value] = values[i];
         if (!is_within(values[before].first, pointer) || !replaced_.insert(pointer).second)
           continue;
-        wrong(value, "/sweep",
-              values[before].first == pointer
-                  ? fmt::format("{} is swept twice; once is enough", pointer)
-                  : fmt::format("{} replaces {}, which is swept before it; put it first", pointer,
-                                values[before].first));
+        refuse(value, "/sweep",
+               values[before].first == pointer
+                   ? fmt::format("{} is swept twice; sweep it once", pointer)
+                   : fmt::format("{} replaces {}, which is swept before it; put it first", pointer,
+                                 values[before].first));
       }
     }
   }
   /// Refuses a sweep with two equal points, since their results would have the same name.
-  void check_repetition(const std::vector<SweepValues>& points) {
+  void check_duplicates(const std::vector<SweepValues>& points) {
     std::set<std::string> seen;
     for (const SweepValues& values : points) {
       std::string point;
@@ -114,11 +115,11 @@ class SweepReader {
         point += fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, compact(value));
       }
       if (seen.insert(point).second) continue;
-      return wrong(values.back().second, "/sweep",
-                   fmt::format("{} is there twice; once is enough", point));
+      return refuse(values.back().second, "/sweep",
+                    fmt::format("{} is listed twice; list it once", point));
     }
   }
-  void wrong(const JsonValue& value, const std::string& at, const std::string& what) {
+  void refuse(const JsonValue& value, const std::string& at, const std::string& what) {
     errors_.push_back({.setting = at, .what = what, .place = source_of(value, file_)});
   }
   static void multiply(std::vector<SweepValues>& points, const std::vector<SweepValues>& by) {
@@ -137,30 +138,30 @@ class SweepReader {
   const std::vector<JsonValue>* values(const std::string& pointer, const JsonValue& value,
                                        const std::string& at) {
     if (!value.is_array()) {
-      wrong(value, at, pointer + " must have a list of values");
+      refuse(value, at, pointer + " must have a list of values");
       return nullptr;
     }
     if (value.elements.empty()) {
-      wrong(value, at, pointer + " has no values; at least one");
+      refuse(value, at, pointer + " has no values; at least one");
       return nullptr;
     }
     return &value.elements;
   }
-  static std::string values_word(std::size_t n) {
+  static std::string value_count_text(std::size_t n) {
     return fmt::format("{} {}", n, n == 1 ? "value" : "values");
   }
-  bool usable(const JsonValue& block, const std::string& at) {
+  bool check_block(const JsonValue& block, const std::string& at) {
     if (!block.is_object()) {
-      wrong(block, at,
-            "must be an object of pointers with lists of values, such as "
-            "{\"/cluster/nodes\": [10, 20]}");
+      refuse(block, at,
+             "must be an object of pointers with lists of values, such as "
+             "{\"/cluster/nodes\": [10, 20]}");
       return false;
     }
-    if (block.members.empty()) wrong(block, at, "sweeps nothing; at least one pointer");
+    if (block.members.empty()) refuse(block, at, "sweeps nothing; at least one pointer");
     return !block.members.empty();
   }
   std::vector<SweepValues> grid(const JsonValue& block, const std::string& at) {
-    if (!usable(block, at)) return {};
+    if (!check_block(block, at)) return {};
     std::vector<SweepValues> points{{}};
     for (const auto& [pointer, value] : block.members) {
       const auto* list = values(pointer, value, at);
@@ -172,7 +173,7 @@ class SweepReader {
     return points;
   }
   std::vector<SweepValues> zip(const JsonValue& block, const std::string& at) {
-    if (!usable(block, at)) return {};
+    if (!check_block(block, at)) return {};
     std::vector<SweepValues> points;
     const std::string& first = block.members.front().first;
     for (const auto& [pointer, value] : block.members) {
@@ -180,9 +181,10 @@ class SweepReader {
       if (list == nullptr) continue;
       if (points.empty()) points.resize(list->size());
       if (list->size() != points.size()) {
-        wrong(value, at,
-              fmt::format("{} has {} and {} has {}; lists of one length are taken together",
-                          pointer, values_word(list->size()), first, values_word(points.size())));
+        refuse(
+            value, at,
+            fmt::format("{} has {} and {} has {}; zipped lists must have the same length", pointer,
+                        value_count_text(list->size()), first, value_count_text(points.size())));
         continue;
       }
       for (std::size_t i = 0; i < list->size(); ++i)
@@ -193,14 +195,14 @@ class SweepReader {
   std::vector<SweepValues> list(const JsonValue& block, const std::string& at) {
     std::vector<SweepValues> points;
     if (!block.is_array() || block.elements.empty()) {
-      wrong(block, at, "must be a list of points, such as [{\"/cluster/nodes\": 10}]");
+      refuse(block, at, "must be a list of points, such as [{\"/cluster/nodes\": 10}]");
       return points;
     }
     for (std::size_t i = 0; i < block.elements.size(); ++i) {
       const JsonValue& element = block.elements[i];
       const std::string here = fmt::format("{}/{}", at, i);
       if (!element.is_object() || element.members.empty()) {
-        wrong(element, here, "must be an object of pointers with values");
+        refuse(element, here, "must be an object of pointers with values");
         continue;
       }
       SweepValues point;
@@ -214,7 +216,7 @@ class SweepReader {
 
   const std::string& file_;
   std::vector<Problem>& errors_;
-  /// Pointers for which check_order() has reported an error already.
+  /// Pointers for which check_overwrites() has reported an error already.
   std::set<std::string> replaced_;
 };
 
@@ -226,16 +228,16 @@ bool is_within(std::string_view inner, std::string_view outer) {
 
 double sweep_size(const JsonValue& sweep) {
   double size = 1;
-  const auto times = [&size](const JsonValue& list) {
+  const auto multiply_by = [&size](const JsonValue& list) {
     size *= static_cast<double>(std::max<std::size_t>(1, list.elements.size()));
   };
   const auto blocks = settings_in<SweepSettings>(sweep);
-  if (blocks.list != nullptr) times(*blocks.list);
+  if (blocks.list != nullptr) multiply_by(*blocks.list);
   if (blocks.zip != nullptr && !blocks.zip->members.empty()) {
-    times(blocks.zip->members.front().second);
+    multiply_by(blocks.zip->members.front().second);
   }
   if (blocks.grid != nullptr) {
-    for (const auto& [pointer, values] : blocks.grid->members) times(values);
+    for (const auto& [pointer, values] : blocks.grid->members) multiply_by(values);
   }
   return size;
 }

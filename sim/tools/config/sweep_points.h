@@ -14,15 +14,14 @@ namespace shardsim {
 /// config.
 using SweepValues = std::vector<std::pair<std::string, JsonValue>>;
 
-/// How many combinations a sweep has. This is computed without building them.
+/// The number of combinations of a sweep, computed without building them.
 double sweep_size(const JsonValue& sweep);
 
 /// Whether the pointer `inner` names the same value as `outer`, or a value inside it.
 bool is_within(std::string_view inner, std::string_view outer);
 
-/// All combinations of a `sweep`: every one in `grid` with every one in `zip` and in `list`, in the
-/// order in which the config has these. If `sweep` is null, there is a single combination that sets
-/// nothing. Appends errors to `errors`.
+/// The Cartesian product of the `grid`, `zip` and `list` of a sweep, in the order of the config. A
+/// null `sweep` gives one empty combination. Appends errors to `errors`.
 std::vector<SweepValues> sweep_points(const JsonValue* sweep, const std::string& file,
                                       std::vector<Problem>& errors);
 
@@ -50,8 +49,7 @@ SweepValues override_values(const ConfigOverrides& overrides, std::vector<Proble
 /// a word. Messages about the value name `option` as its origin.
 JsonValue option_value(const std::string& text, const std::string& option);
 
-/// Sets the origin of a value and of everything inside it. Messages about the value then name
-/// `origin`.
+/// Sets the origin that messages name for a value and everything inside it.
 void set_origin(JsonValue& value, const std::string& origin);
 
 }  // namespace shardsim

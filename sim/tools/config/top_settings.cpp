@@ -44,7 +44,7 @@ constexpr JsonForm kPublished{.type = "object", .schema = R"({"type": "object",
                   "properties": {"value": {"type": "number"}, "in": {"type": "string"}},
                   "required": ["value", "in"], "additionalProperties": false})"};
 
-/// Describes the fields of a struct of which there is no object, for their names and meanings.
+/// Declares the fields of a default-constructed struct, for `explain` and the schema.
 template <DescribesFields Struct>
 void describe_blank(Fields& f) {
   Struct blank;
@@ -58,44 +58,47 @@ void SweepSettings::describe(Fields& f) {
          "Settings with lists of values, as in { \"/cluster/nodes\": [10, 20] }; every "
          "combination is a point.");
   f.json("zip", zip, kValueLists,
-         "Settings with lists of values of one length, which are taken together.");
-  f.json("list", list, kSelections, "Points written out: settings with a value each.");
+         "Settings with lists of equal length; the n-th values form the n-th point.");
+  f.json("list", list, kSelections, "Explicit points, each an object of settings and values.");
   f.json("names", names, kTexts,
-         "What tables and sentences call the points, in their order, such as [\"no hedging\", "
-         "\"hedged\"]; left out: the values in which they differ.");
+         "Labels of the points in their order, such as [\"no hedging\", \"hedged\"]. Default: "
+         "their swept values.");
 }
 
 void ExpectSettings::describe(Fields& f) {
   f.json("metric", metric, kText,
-         "\"/metrics/ops/get/latency_us/p99\", or dotted and short: ops.get.p99. \"failed\" is "
-         "the share of requests that did.");
+         "\"/metrics/ops/get/latency_us/p99\", or dotted and short: ops.get.p99. \"failed\" is the "
+         "error rate.");
   f.json("of", of, kSelection,
-         "Swept settings with a value each: the points that it is about; left out: all.");
-  f.json("than", than, kSelection, "The same of the points that each of those is compared with.");
+         "Selects the points that must meet the bound, by values of swept settings. Default: all "
+         "points.");
+  f.json("than", than, kSelection, "Selects the baseline points of a ratio bound in the same way.");
   f.json("at_most", at_most, kBound,
-         "In the metric's unit, or with a unit: 20000 or \"20ms\" for a latency in microseconds.");
-  f.json("at_least", at_least, kBound, "The same from below.");
-  f.json("equals", equals, kBound, "The same from both sides.");
-  f.json("at_most_times", at_most_times, kNumber, "So many times what `than` has.");
-  f.json("at_least_times", at_least_times, kNumber, "The same from below.");
+         "Upper bound, in the metric's unit or with a unit: 20000 or \"20ms\" for a latency in "
+         "microseconds.");
+  f.json("at_least", at_least, kBound, "Lower bound, written like at_most.");
+  f.json("equals", equals, kBound, "Exact value, written like at_most.");
+  f.json("at_most_times", at_most_times, kNumber,
+         "Upper bound on the ratio to the point of `than`.");
+  f.json("at_least_times", at_least_times, kNumber,
+         "Lower bound on the ratio to the point of `than`.");
   f.json("published", published, kPublished,
-         "The figure that the bound is around (\"value\"), and where it stands (\"in\"): a table "
-         "or figure of `source`, a closed form, an independent program.");
+         "The published \"value\" that the bound checks, and its location (\"in\"): a table or "
+         "figure of `source`, a closed form, or an independent program.");
 }
 
 void TopSettings::describe(Fields& f) {
   f.json("sweep", sweep, kSweep,
-         "Points to run: \"grid\", \"zip\" and \"list\" say which; they multiply. \"names\" names "
+         "The points to run: all combinations of \"grid\", \"zip\" and \"list\". \"names\" labels "
          "them.",
          describe_blank<SweepSettings>);
-  f.json("replications", replications, kReplications,
-         "Runs of each point, each under a seed of its own.");
+  f.json("replications", replications, kReplications, "Runs of each point, with different seeds.");
   f.json("source", source, kTextOrNothing,
-         "The paper or document whose published figures `expect` repeats.");
+         "The paper or document whose published results `expect` reproduces.");
   f.json("answer", answer, kTextOrNothing,
-         "The answer in words, for when all that is expected comes true. Figures are filled in: "
-         "{0} is what the first expectation measured, {ops.get.p99 with ring} a metric where the "
-         "sweep has that value.");
+         "The conclusion, printed if all expectations pass. {0} is replaced by the value that the "
+         "first expectation measured, and {ops.get.p99 with ring} by a metric at the point with "
+         "that swept value.");
   f.json("objective", objective, kTexts,
          "The SLO, such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]. `run` reports whether it "
          "is met and ranks designs that miss it last; `capacity` and `advise` search within it.");
@@ -108,14 +111,12 @@ void TopSettings::describe(Fields& f) {
          "The relative difference below which two designs tie. Default: 0.1.");
   f.json("show", show, kTexts,
          "The columns of a sweep's table; they do not affect the ranking. Each is the mean of a "
-         "metric "
-         "over a point's runs (\"ops.get.p99\"), its worst value (\"worst ops.get.p99\"), or the "
-         "share "
-         "of runs in which a condition holds (\"failed.unavailable > 0\").");
+         "metric over a point's runs (\"ops.get.p99\"), its worst value (\"worst ops.get.p99\"), "
+         "or the share of runs in which a condition holds (\"failed.unavailable > 0\").");
   f.json("expect", expect, kExpect,
-         "What must come out: a \"metric\" with a bound (at_most, at_least, equals), or with one "
-         "in times (at_most_times, at_least_times) \"of\" some points of the sweep \"than\" "
-         "others; or in short \"ops.get.p99 < 20ms\". A failed one gives exit status 3.",
+         "Assertions on the results, such as \"ops.get.p99 < 20ms\". An object has a \"metric\" "
+         "and a bound (at_most, at_least, equals), or a bound on the ratio (at_most_times, "
+         "at_least_times) between the points \"of\" and \"than\". A failure gives exit status 3.",
          describe_blank<ExpectSettings>);
 }
 

@@ -10,9 +10,8 @@
 
 namespace shardsim {
 
-// These are the settings of a config that concern several runs: which points there are, and what is
-// expected of them. Scenario has all other settings, which describe a single run. Each member is
-// the JSON as it stands in the config, or null if the config has none.
+// The settings that span several runs: the sweep, the SLO, the ranking and the expectations.
+// Scenario has those of a single run. Each member is the raw JSON, or null if it is not set.
 
 struct TopSettings {
   const JsonValue* sweep{};  ///< read by sweep_points()
@@ -52,8 +51,7 @@ struct ExpectSettings {
   void describe(Fields& f);
 };
 
-/// Reads the members of `object` into one of these structs. Keys that the struct does not have are
-/// ignored; the caller can find them with names_of_fields().
+/// Reads the members of `object` into one of these structs. Unknown keys are ignored.
 template <DescribesFields Struct>
 Struct settings_in(const JsonValue& object) {
   Struct settings;
@@ -61,8 +59,7 @@ Struct settings_in(const JsonValue& object) {
   return settings;
 }
 
-/// The keys that a config may use for the fields of one of these structs, in the order of the
-/// struct.
+/// The config keys of one of these structs, in declaration order.
 template <DescribesFields Struct>
 std::vector<std::string> names_of_fields() {
   Struct blank;

@@ -14,71 +14,73 @@ namespace shardsim {
 
 namespace {
 
-/// What a doubt is about: its text without the figures, which differ from point to point.
-std::string without_figures(std::string text) {
+/// Identifies a warning across points, whose numbers differ.
+std::string without_numbers(std::string text) {
   std::erase_if(text, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
   return text;
 }
 
-/// Each point that is looked at takes a pilot run, of up to a fifth of a second.
-constexpr std::size_t kMostLookedAt = 100;
+/// Each checked point needs a pilot run of up to 0.2 s.
+constexpr std::size_t kMaxCheckedPoints = 100;
 
-/// Says which of so many points are looked at: the first, the last, and others in steps of the
-/// golden section. Even steps could meet the same value of a grid's last setting each time.
-std::vector<bool> looked_at(std::size_t points) {
+/// Selects the first point, the last, and others at a golden-ratio stride. A round stride could hit
+/// the same value of a grid's last setting every time.
+std::vector<bool> sample_of_points(std::size_t points) {
   std::vector<bool> chosen(points);
   chosen.back() = true;
   auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(points - 1));
   while (std::gcd(step, points - 1) != 1) ++step;
-  for (std::size_t i = 0; i + 1 < kMostLookedAt; ++i) chosen[i * step % (points - 1)] = true;
+  for (std::size_t i = 0; i + 1 < kMaxCheckedPoints; ++i) chosen[i * step % (points - 1)] = true;
   return chosen;
 }
 
-class Review {
+class WarningCollector {
  public:
-  Review(const ConfigFile& config, std::vector<RunEstimate>& runs) : config_(config), runs_(runs) {}
+  WarningCollector(const ConfigFile& config, std::vector<RunEstimate>& runs)
+      : config_(config), runs_(runs) {}
 
-  std::vector<Doubt> take() {
+  std::vector<ConfigWarning> collect() {
     const std::size_t points = config_.points.size() / config_.replications;
-    const bool all = points <= kMostLookedAt || config_.first->study() != nullptr;
-    const std::vector<bool> chosen = all ? std::vector<bool>(points, true) : looked_at(points);
+    const bool all = points <= kMaxCheckedPoints || config_.first->study() != nullptr;
+    const std::vector<bool> chosen =
+        all ? std::vector<bool>(points, true) : sample_of_points(points);
     for (std::size_t i = 0; i < points; ++i) {
       const std::size_t run = i * config_.replications;
       if (chosen[i]) {
-        look_at(config_.points[run], *config_.known_scenario(run));
+        check_point(config_.points[run], *config_.known_scenario(run));
       } else {
         runs_.push_back(runs_.back());
       }
     }
-    if (!all) say_how_many(points);
+    if (!all) note_sampling(points);
     if (!errors_.empty()) throw UsageError(errors_);
     for (const auto& [about, where] : reported_) {
-      if (where.further == 0) continue;
-      Doubt& d = doubts_[where.doubt];
-      (d.instead.empty() ? d.what : d.instead) += fmt::format(
-          "; it is much the same at {} more point{}", where.further, where.further > 1 ? "s" : "");
+      if (where.similar == 0) continue;
+      ConfigWarning& d = warnings_[where.index];
+      (d.instead.empty() ? d.what : d.instead) +=
+          fmt::format("; similar at {} more point{}", where.similar, where.similar > 1 ? "s" : "");
     }
-    for (Doubt& d : doubts_) {
+    for (ConfigWarning& d : warnings_) {
       d.finding = {d.kind, d.setting, d.sentence()};
       d.said = d.text();
     }
-    return std::move(doubts_);
+    return std::move(warnings_);
   }
 
  private:
-  void look_at(const Point& point, const Scenario& scenario) {
+  void check_point(const Point& point, const Scenario& scenario) {
     try {
       for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
         const auto is_it = [&](const std::string& a) { return as_pointer(a) == p.setting; };
         if (std::ranges::any_of(scenario.accept, is_it)) continue;
         const std::string text = p.text();
         const auto [first, is_new] =
-            reported_.try_emplace(without_figures(text), Reported{doubts_.size(), text});
+            reported_.try_emplace(without_numbers(text), Reported{warnings_.size(), text});
         if (!is_new) {
-          first->second.further += text == first->second.text ? 0 : 1;
+          first->second.similar += text == first->second.text ? 0 : 1;
           continue;
         }
-        doubts_.push_back({located(std::move(p), point.config, config_.file), point.values});
+        warnings_.push_back({located(std::move(p), point.config, config_.file), point.values});
       }
     } catch (const UsageError& e) {
       for (const Problem& p : e.problems()) refuse(point, p);
@@ -89,8 +91,8 @@ class Review {
 
   void refuse(const Point& point, Problem p) {
     if (p.setting.empty()) {
-      // Earlier systems throw a text in the form of their objections. The path of a file may look
-      // like its setting, but begins with no section of the config.
+      // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
+      // not start with a section of the config.
       Problem objection = parse_objection(p.what);
       const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
       if (value_at(point.config, section) != nullptr) {
@@ -98,47 +100,48 @@ class Review {
         p.what = std::move(objection.what);
       }
     }
-    // Readers of files know no settings. So an error without one is about the file of the config.
+    // File readers do not know settings, so an error without one belongs to the input file.
     for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
       if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
     }
     errors_.push_back(located(std::move(p), point.config, config_.file));
   }
 
-  void say_how_many(std::size_t points) {
+  void note_sampling(std::size_t points) {
     const std::string text = fmt::format(
-        "{} of the {} points, from all over the sweep, were tried for a moment: the others may "
-        "have doubts of their own, and are taken to need as much time; --set checks any one",
-        kMostLookedAt, points);
-    doubts_.push_back({{Problem::Kind::note, "/sweep", text, "", config_.file}});
+        "{} of the {} points were sampled: the others may have other warnings, and are assumed to "
+        "take as long; --set checks a specific point",
+        kMaxCheckedPoints, points);
+    warnings_.push_back({{Problem::Kind::note, "/sweep", text, "", config_.file}});
   }
 
   const ConfigFile& config_;
   std::vector<RunEstimate>& runs_;
-  std::vector<Doubt> doubts_;
+  std::vector<ConfigWarning> warnings_;
   std::vector<Problem> errors_;
   struct Reported {
-    std::size_t doubt{};
+    std::size_t index{};
     std::string text{};
-    std::size_t further{};  ///< points with other figures
+    std::size_t similar{};  ///< further points with the same warning but other numbers
   };
   std::map<std::string, Reported> reported_;
 };
 
 }  // namespace
 
-std::vector<Doubt> doubts_of(const ConfigFile& config) {
+std::vector<ConfigWarning> config_warnings(const ConfigFile& config) {
   std::vector<RunEstimate> runs;
-  return doubts_of(config, runs);
+  return config_warnings(config, runs);
 }
 
-std::vector<Doubt> doubts_of(const ConfigFile& config, std::vector<RunEstimate>& runs) {
-  return Review{config, runs}.take();
+std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
+                                           std::vector<RunEstimate>& runs) {
+  return WarningCollector{config, runs}.collect();
 }
 
-std::string doubts_json(std::span<const Doubt> doubts) {
+std::string warnings_json(std::span<const ConfigWarning> warnings) {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
-  for (const Doubt& d : doubts) {
+  for (const ConfigWarning& d : warnings) {
     if (d.kind != Problem::Kind::warning) continue;
     nlohmann::ordered_json point = nlohmann::ordered_json::object();
     for (const auto& [pointer, value] : d.point) {

@@ -11,7 +11,7 @@ namespace shardsim {
 
 struct ConfigFile;
 
-/// A Problem in the form that earlier programs read.
+/// Compatibility form of a Problem, which released programs read.
 struct Finding {
   using Kind = Problem::Kind;
   Kind kind{Kind::note};
@@ -19,24 +19,32 @@ struct Finding {
   std::string text{};
 };
 
-/// Something doubtful in a config that is no error, such as overloaded nodes. If several
-/// points have it, it is reported for the first one, which says how many differ in figures.
-struct Doubt : Problem {
+/// A warning or note about a valid config, such as overloaded nodes. If several points of a sweep
+/// have it, it is reported once, for the first one.
+struct ConfigWarning : Problem {
   Selection point{};  ///< the values of the swept settings at that point
-  // For earlier programs: the problem once more, and its text().
+  // Compatibility: a copy of the problem, and its text().
   Finding finding{};
   std::string said{};
 };
 
-/// Looks for doubtful settings in a config, in the order of its points. Those that its `accept`
-/// names are left out. This builds each point's workload as a run would, and throws UsageError with
-/// all that is impossible, so `check` and `run` refuse the same configs. Of more than a hundred
-/// points, a hundred are looked at, and a note says so.
-std::vector<Doubt> doubts_of(const ConfigFile& config);
-/// The same, and appends what a run of each point takes.
-std::vector<Doubt> doubts_of(const ConfigFile& config, std::vector<RunEstimate>& runs);
+/// The warnings and notes of a config in the order of its points, except those about settings that
+/// `accept` names. It builds each point's workload as a run would and throws UsageError with all
+/// errors, so `check` and `run` refuse the same configs. It samples 100 points of a larger sweep.
+std::vector<ConfigWarning> config_warnings(const ConfigFile& config);
+/// Also appends the estimated cost of each point's run to `runs`.
+std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
+                                           std::vector<RunEstimate>& runs);
 
-/// The doubts that are warnings, as a JSON list of { "setting", "text", "point" }.
-std::string doubts_json(std::span<const Doubt> doubts);
+/// The warnings, without the notes, as a JSON list of { "setting", "text", "point" }.
+std::string warnings_json(std::span<const ConfigWarning> warnings);
+
+// Compatibility aliases.
+using Doubt = ConfigWarning;
+inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return config_warnings(c); }
+inline std::vector<Doubt> doubts_of(const ConfigFile& c, std::vector<RunEstimate>& runs) {
+  return config_warnings(c, runs);
+}
+inline constexpr auto& doubts_json = warnings_json;
 
 }  // namespace shardsim

@@ -1,146 +1,83 @@
 #include "sim/tools/help/explainer.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
-#include <span>
-#include <string_view>
 
 #include "sim/metrics/metric_path.h"
+#include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/help/glossary.h"
 #include "sim/tools/help/settings.h"
-#include "sim/tools/output/metric_text.h"
+#include "sim/tools/help/text_search.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 
-/// A word that tables or sentences show, and that is no name of a setting or of a metric.
-struct ScreenWord {
-  std::string_view word;
-  std::string_view where;  ///< the command that shows it
-  std::string_view meaning;
-};
-
-/// These words, for `explain`. Titles of metrics, such as "node max/mean", are not among them:
-/// their descriptions have them.
-std::span<const ScreenWord> screen_words();
-
-std::span<const ScreenWord> screen_words() {
-  static constexpr auto kWords = std::to_array<ScreenWord>({
-      {"±", "run", "Half the width of a 95% interval: the mean over all seeds lies within it."},
-      {"max/mean", "partition", "What the fullest node has, over the mean of all nodes."},
-      {"cv", "partition", "The standard deviation of what the nodes have, over their mean."},
-      {"min", "partition", "The share of the emptiest node."},
-      {"max", "partition", "The share of the fullest node."},
-      {"keys moved", "partition", "The share of the keys that get another node."},
-      {"exact", "partition",
-       "The share of the whole key space that moves, computed and not counted; keys are a sample."},
-      {"least", "partition", "The smallest share that has to move for all nodes to have the same."},
-      {"load", "partition", "The share of the requests whose keys moved, or that a node gets."},
-      {"load, salted", "partition", "The load after hot keys were spread over several names."},
-      {"between survivors", "partition",
-       "The share of the keys that moved between nodes that were there before and after."},
-      {"between others", "partition",
-       "The share of the keys that moved between nodes whose weights stayed the same."},
-      {"new weights", "partition", "What moves when nodes get other weights."},
-      {"cost", "partition", "What a strategy costs: memory, and the time of a look-up."},
-      {"memory", "partition", "What the tables of a strategy take on each machine that looks up."},
-      {"a look-up, on this machine", "partition", "How long it took to find the node of a key."},
-      {"hottest keys", "partition", "The keys with the most requests."},
-      {"share of the load", "partition", "The share of all requests that a key gets."},
-      {"of each salt", "partition", "The same of each name that salting gives a hot key."},
-      {"names a read asks", "partition", "Under how many names a read looks a salted key up."},
-      {"p99.9", "run", "999 of 1,000 requests took at most this long."},
-      {"never", "run",
-       "So many requests failed, or were open at the end, that the percentile falls on one of "
-       "them."},
-      {"hottest node", "run", "The node that is busy for the largest part of the time."},
-      {"coolest node", "run", "The node that is busy for the smallest part of the time."},
-      {"median node", "run", "Half of the nodes are busier."},
-      {"busiest node", "capacity",
-       "For how much of the time the busiest node is busy at the load that was found."},
-      {"mean node", "capacity", "For how much of the time a node is busy then, on average."},
-      {"requests/s", "capacity",
-       "The highest rate at which the objective holds; without one, the rate up to which every "
-       "node, network interface and consumer has time left."},
-      {"remedies", "advise",
-       "What was tried, alone or together; \"as it is\" is the config itself."},
-      {"of the limit", "advise",
-       "What was measured, over what the objective allows: the objective holds up to 1."},
-      {"breaks first", "advise", "The part of the objective that is nearest to its limit."},
-      {"node-hours", "advise", "The time of all nodes together, against the config as it is."},
-      {"worth its cost", "advise",
-       "A star where no other does clearly better and costs no more in any way."},
-      {"turns at", "breakeven", "The value from which on another point is the best."},
-      {"before", "compare", "The baseline's mean over its runs."},
-      {"after", "compare", "The other result's mean over its runs."},
-      {"change", "compare",
-       "By how much the mean changed, with its 95% interval; \"can't tell\" if that may be luck."},
-      {"can't tell", "compare", "The runs differ by no more than luck explains: run more of them."},
-      {"slowest", "why", "The slowest requests of the run."},
-      {"took", "why", "The time from the intended start of a request to its answer."},
-      {"client", "why", "How long the request waited at its client before it was sent."},
-      {"at", "why", "When the request was to start, or the point of the sweep."},
-      {"point", "why", "The point of the sweep in which the request ran."},
-      {"published", "list gallery", "The figure in the publication."},
-      {"measured", "list gallery", "The figure that shardsim measures."},
-      {"allowed", "list gallery", "The bounds that the config sets for the measured figure."},
-      {"from", "list gallery",
-       "The table, the figure or the formula; or what gave a setting its value."},
-      {"predicted", "compare", "The figure of the simulated run, beside one from a real system."},
-      {"difference", "compare", "How far the predicted figure is from the measured one."},
-      {"measurements differ by", "compare",
-       "How far two measurements of the same load are apart: no prediction can be surer."},
-      {"throughput", "compare", "Requests that were answered, a second."},
-      {"costs", "fit",
-       "The processor time that a message, a record or a KiB takes, with its error."},
-      {"in the config", "fit", "The setting that has this cost."},
-      {"busy", "fit", "The part of the time for which the server's processors worked."},
-      {"metric", "compare",
-       "The short title of what was measured; list metrics has the full names."},
-      {"setting", "check", "The name that a config uses."},
-      {"value", "check", "What the setting is in this config."},
-      {"operation", "explain", "What a client asks of the system."},
-      {"error", "sweep", "Why a run failed: a column of index.csv."},
-  });
-  return kWords;
-}
-
 namespace {
 
-/// The settings below `pointer`, with their full pointers.
-std::vector<FieldRow> rows_below(const std::vector<FieldRow>& rows, std::string_view pointer) {
-  std::vector<FieldRow> below;
-  for (const FieldRow& r : rows) {
-    if (r.pointer.size() > pointer.size() && r.pointer.starts_with(pointer) &&
-        r.pointer[pointer.size()] == '/') {
-      below.push_back(r);
+std::vector<FieldRow> rows_below(std::vector<FieldRow> rows, const std::string& pointer) {
+  std::erase_if(rows, [&](const FieldRow& r) { return !r.pointer.starts_with(pointer + "/"); });
+  return rows;
+}
+
+/// Whether `pointer` contains the whole segments `part`, such as "/best" or "/node/best".
+bool contains_segments(const std::string& pointer, std::string_view part) {
+  return (pointer + "/").find(std::string{part} + "/") != std::string::npos;
+}
+
+/// The setting or metric of which `name` is an alias, or empty. With `by_suffix`, `name` may be the
+/// end of the alias.
+std::string alias_target(std::string name, bool by_suffix) {
+  std::ranges::replace(name, '.', '/');
+  const std::string pointer = name.starts_with('/') ? name : "/" + name;
+  const std::string now = current_metric_name(with_current_name(pointer, renamed_settings()));
+  if (now != pointer) return dotted_name(now);
+  for (const auto* aliases : {&renamed_settings(), &renamed_metrics()}) {
+    for (const Renamed& r : *aliases) {
+      if (by_suffix && r.before.ends_with(pointer)) return dotted_name(r.now);
     }
   }
-  return below;
+  return {};
 }
 
-/// Whether the steps of `name`, such as "/best" or "/node/best", occur one after the other in
-/// `pointer`.
-bool holds(std::string_view pointer, std::string_view name) {
-  for (std::size_t at = pointer.find(name); at != std::string_view::npos;
-       at = pointer.find(name, at + 1)) {
-    const std::size_t end = at + name.size();
-    if (end == pointer.size() || pointer[end] == '/') return true;
+/// Whether a column title fits a pattern: "get p99" fits "<operation> p99".
+bool title_matches(std::string_view pattern, std::string_view title) {
+  while (!pattern.empty() && !title.empty()) {
+    const std::size_t one = std::min(pattern.find(' '), pattern.size());
+    const std::size_t other = std::min(title.find(' '), title.size());
+    if (lowercase(pattern.substr(0, one)) != title.substr(0, other) && !pattern.starts_with('<')) {
+      return false;
+    }
+    pattern.remove_prefix(std::min(one + 1, pattern.size()));
+    title.remove_prefix(std::min(other + 1, title.size()));
   }
-  return false;
+  return pattern.empty() && title.empty();
 }
 
-/// The settings of a part of the workload, such as "zipf". They have its name as a step of their
-/// pointer.
-std::vector<FieldRow> rows_of_part(const std::vector<FieldRow>& rows, std::string_view name) {
-  std::vector<FieldRow> found;
-  const std::string step = fmt::format("/{}", name);
-  for (const FieldRow& r : rows) {
-    if (holds(r.pointer, step)) found.push_back(r);
+/// The row of `workload.mix`, with the default mix of each system as its options.
+FieldRow mix_by_system(const FieldRow& mix, const Registries& registries) {
+  FieldRow row{mix.pointer, "shares", "", "", mix.meaning};
+  for (const SystemKind* s : registries.systems) {
+    double total = 0;
+    for (const Operation& o : s->operations) total += o.share;
+    std::vector<std::string> shares;
+    for (const Operation& o : s->operations) {
+      shares.push_back(fmt::format("{} {:.4g}", o.name, o.share / total));
+    }
+    row.options.emplace_back(s->name, fmt::format("{}", fmt::join(shares, ", ")));
   }
-  return found;
+  return row;
+}
+
+/// The explanation of a placement strategy, system, study or workload part.
+template <class Kind>
+Explanation explain_registered(const Kind& k, std::string kind, std::vector<FieldRow> settings) {
+  return {std::string{k.name},   std::move(kind),       std::string{k.summary},
+          std::string{k.theory}, std::string{k.source}, std::move(settings)};
 }
 
 }  // namespace
@@ -150,28 +87,44 @@ Explainer::Explainer(const Registries& registries)
       rows_(setting_rows(registries)),
       metrics_(metric_names(registries)) {}
 
-std::vector<Explanation> Explainer::explain(const std::string& name) const {
-  std::vector<Explanation> found;
+std::vector<Explanation> Explainer::explain(const std::string& query) const {
+  const std::string name = lowercase(query);
+  Explanations found = by_name(query);
+  if (found.empty() && name != query) found = by_name(name);
+  const std::string target = alias_target(name, found.empty());
+  if (found.empty() && !target.empty()) found = by_name(target);
+  const bool is_name = !found.empty();
+  if (is_name && !found.back().example.empty()) return found;  // the example must come last
+
+  const bool is_headline = add_headline_metric(name, found);
+  if (is_name && !target.empty()) {
+    found.front().alias_note = fmt::format("{} is an alias of {}.", query, target);
+  }
+  if (!is_name && !is_headline) add_column_title(name, found);
+  if (!is_name) add_values(name, found);
+  add_glossary(name, !is_name, found);
+  // A misspelled path gets a suggestion rather than search results.
+  const bool is_path = name.find(' ') == name.npos && name.find_first_of("./") != name.npos;
+  if (is_name || is_path) return found;
+  Explanation results = search_descriptions(query, rows_, metrics_, found);
+  if (!results.settings.empty() || !results.metrics.empty() || !results.scenarios.empty()) {
+    found.push_back(std::move(results));
+  }
+  return found;
+}
+
+std::vector<Explanation> Explainer::by_name(const std::string& name) const {
+  Explanations found;
   for (const PlacementStrategy* p : registries_.placements) {
     if (p->name != name) continue;
     const auto factory = p->make();
-    found.push_back({std::string{p->name}, "placement strategy", std::string{p->summary},
-                     std::string{p->theory}, std::string{p->source},
-                     field_rows([&](Fields& f) { factory->describe(f); })});
+    found.push_back(explain_registered(*p, "placement strategy",
+                                       field_rows([&](Fields& f) { factory->describe(f); })));
   }
   for (const SystemKind* s : registries_.systems) {
     if (s->name != name) continue;
-    found.push_back({std::string{s->name},
-                     "system",
-                     std::string{s->summary},
-                     std::string{s->theory},
-                     std::string{s->source},
-                     settings_of(*s),
-                     own_metric_names(*s),
-                     {s->operations.begin(), s->operations.end()},
-                     std::string{s->example}});
-    return found;  // the system's settings and metrics have the same name and are in its
-                   // explanation
+    found.push_back(explain_system(*s));
+    return found;  // this includes the settings and metrics of the same name
   }
   for (const SystemKind* s : registries_.systems) {
     for (const Operation& o : s->operations) {
@@ -179,211 +132,180 @@ std::vector<Explanation> Explainer::explain(const std::string& name) const {
       found.push_back({name, fmt::format("operation of {}", s->name), std::string{o.meaning}});
     }
   }
-  add_lab(name, found);
+  add_studies(name, found);
   for (const WorkloadPart& w : registries_.workload_parts) {
     if (w.name != name) continue;
-    found.push_back({std::string{w.name}, std::string{w.kind} + " of a workload",
-                     std::string{w.summary}, std::string{w.theory}, std::string{w.source},
-                     rows_of_part(rows_, w.name)});
+    std::vector<FieldRow> own = rows_;
+    std::erase_if(own,
+                  [&](const FieldRow& r) { return !contains_segments(r.pointer, "/" + name); });
+    found.push_back(explain_registered(w, fmt::format("{} of a workload", w.kind), std::move(own)));
   }
-  if (!add_setting(name, found) && found.empty()) add_settings(name, found);
+  if (!add_setting(name, found) && found.empty()) add_settings_by_suffix(name, found);
   add_metrics(name, found);
-  if (found.empty()) add_titles(name, found);
-  if (found.empty()) add_shown_figure(name, found);
-  if (found.empty()) add_words(name, found);
-  for (const ScreenWord& w : screen_words()) {
-    if (w.word != name) continue;
-    found.push_back({name, fmt::format("shown by {}", w.where), std::string{w.meaning}});
-  }
   return found;
 }
 
 std::vector<std::string> Explainer::names() const {
-  std::vector<std::string> all;
-  all.reserve(2 * (rows_.size() + metrics_.size()));  // an estimate of their number
-  for (const PlacementStrategy* p : registries_.placements) all.emplace_back(p->name);
-  for (const SystemKind* s : registries_.systems) all.emplace_back(s->name);
-  if (!registries_.studies.empty()) all.emplace_back(kLab.name);
-  for (const StudyKind* s : registries_.studies) all.emplace_back(s->name);
-  for (const WorkloadPart& w : registries_.workload_parts) all.emplace_back(w.name);
+  std::vector<std::string> all = top_level_names(registries_);
   for (const FieldRow& r : rows_) {
-    all.push_back(dotted(r.pointer));
     all.push_back(r.pointer.substr(r.pointer.rfind('/') + 1));
-    for (const auto& [word, meaning] : r.options) all.push_back(word);
+    for (const auto& [value, meaning] : r.options) all.push_back(value);
   }
   for (const MetricName& m : metrics_) {
     all.push_back(dotted_name(m.pointer));
     all.push_back(m.pointer.substr(m.pointer.rfind('/') + 1));
   }
-  for (const ScreenWord& w : screen_words()) all.emplace_back(w.word);
+  for (const auto& [metric, label] : kHeadlineLabels) all.emplace_back(label);
+  for (const GlossaryEntry& e : glossary()) all.insert(all.end(), e.terms.begin(), e.terms.end());
   return all;
 }
 
-bool Explainer::named(const std::string& pattern, const std::string& written) {
-  return metric_matches_pattern(metric_pointer(written), "/metrics" + pattern);
-}
-
-std::vector<FieldRow> Explainer::settings_of(const SystemKind& system) const {
-  std::vector<FieldRow> all =
-      rows_below(rows_, system.has_settings ? fmt::format("/{}", system.name) : "/store");
+Explanation Explainer::explain_system(const SystemKind& system) const {
+  Explanation e = explain_registered(
+      system, "system",
+      rows_below(rows_, system.has_settings ? fmt::format("/{}", system.name) : "/store"));
   for (const FieldRow& r : rows_) {
     if (r.pointer != "/cluster/node/database") continue;
-    all.push_back(r);
-    all.back().default_value = fmt::format("\"{}\"", system.database);
+    e.settings.emplace_back(r).default_value = fmt::format("\"{}\"", system.database);
   }
-  return all;
+  e.metrics = own_metric_names(system);
+  e.operations.assign(system.operations.begin(), system.operations.end());
+  e.example = system.example;
+  return e;
 }
 
-void Explainer::add_lab(const std::string& name, std::vector<Explanation>& found) const {
-  std::string all;
+void Explainer::add_studies(const std::string& name, Explanations& found) const {
+  std::vector<std::string_view> studies;
   for (const StudyKind* s : registries_.studies) {
-    all += fmt::format("{}{}", all.empty() ? "" : ", ", s->name);
+    studies.push_back(s->name);
     if (s->name != name) continue;
     const auto study = s->make(registries_.placements);
-    found.push_back({std::string{s->name}, "study of the lab", std::string{s->summary},
-                     std::string{s->theory}, std::string{s->source},
-                     field_rows([&](Fields& f) { study->describe(f); }),
-                     metric_names(registries_, *s)});
+    found.push_back(explain_registered(*s, "study of the lab",
+                                       field_rows([&](Fields& f) { study->describe(f); })));
+    found.back().metrics = metric_names(registries_, *s);
   }
-  if (all.empty() || name != kLab.name) return;
-  found.push_back({std::string{kLab.name}, "system", std::string{kLab.meaning},
-                   "Its studies: " + all + ". A config chooses one by /lab/study."});
+  if (studies.empty() || name != kLab.name) return;
+  found.push_back({name, "system", std::string{kLab.meaning},
+                   fmt::format("/lab/study chooses one of: {}.", fmt::join(studies, ", "))});
 }
 
-bool Explainer::add_setting(const std::string& name, std::vector<Explanation>& found) const {
+bool Explainer::add_setting(const std::string& name, Explanations& found) const {
   const std::size_t before = found.size();
+  const std::string pointer = as_pointer(name);
   for (const FieldRow& r : rows_) {
-    if (r.pointer != as_pointer(name)) continue;
-    std::vector<FieldRow> members =
-        rows_below(rows_, r.pointer + "/#");  // the settings of the objects in a list
-    if (members.empty()) members = rows_below(rows_, r.pointer);
-    const auto steps = [](const FieldRow& m) { return std::ranges::count(m.pointer, '/'); };
+    if (r.pointer != pointer) continue;
+    std::vector<FieldRow> members = rows_below(rows_, pointer + "/#");  // of a list's elements
+    if (members.empty()) members = rows_below(rows_, pointer);
     if (members.empty()) members.push_back(r);
-    const auto fewest = steps(std::ranges::min(members, {}, steps));
-    std::erase_if(members, [&](const FieldRow& m) { return steps(m) > fewest; });
-    if (r.pointer == "/workload/mix") members = {mix_by_system(r)};
-    found.push_back({r.pointer, "setting", r.meaning, {}, {}, std::move(members)});
+    const auto depth = [](const FieldRow& m) { return std::ranges::count(m.pointer, '/'); };
+    const auto min_depth = depth(std::ranges::min(members, {}, depth));
+    std::erase_if(members, [&](const FieldRow& m) { return depth(m) > min_depth; });
+    if (pointer == "/workload/mix") members = {mix_by_system(r, registries_)};
+    found.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
   }
   return found.size() > before;
 }
 
-FieldRow Explainer::mix_by_system(FieldRow mix) const {
-  mix.type = "shares";
-  mix.range.clear();
-  mix.default_value.clear();
-  mix.options.clear();
-  for (const SystemKind* s : registries_.systems) {
-    std::string usual;
-    double all = 0;
-    for (const Operation& o : s->operations) all += o.share;
-    for (const Operation& o : s->operations) {
-      usual += fmt::format("{}{} {:.4g}", usual.empty() ? "" : ", ", o.name, o.share / all);
-    }
-    mix.options.emplace_back(std::string{s->name}, usual);
-  }
-  return mix;
-}
-
-void Explainer::add_settings(const std::string& name, std::vector<Explanation>& found) const {
-  const std::string pointer = as_pointer(name);
-  std::vector<FieldRow> rows = rows_below(rows_, pointer);
-  if (rows.empty()) {
-    // Alternatives have rows with the same pointer, one after the other; an object is shown once.
-    const std::string* shown = nullptr;
-    for (const FieldRow& r : rows_) {
-      if (!r.pointer.ends_with(pointer)) continue;
-      const bool object = !rows_below(rows_, r.pointer).empty();
-      if (!object) rows.push_back(r);
-      if (object && (shown == nullptr || *shown != r.pointer)) add_setting(r.pointer, found);
-      shown = &r.pointer;
-    }
-  }
-  // Several alternatives, such as placement strategies, may have the same setting. It is shown
-  // only once.
-  std::vector<FieldRow> once;
-  for (FieldRow& r : rows) {
+void Explainer::add_settings_by_suffix(const std::string& name, Explanations& found) const {
+  const std::string suffix = as_pointer(name);
+  std::vector<FieldRow> rows;
+  std::string last_object;
+  // Alternatives, such as placement strategies, may declare the same setting; it is shown once.
+  for (const FieldRow& r : rows_) {
+    if (!r.pointer.ends_with(suffix) && !r.pointer.starts_with(suffix + "/")) continue;
     const auto same = [&](const FieldRow& o) {
       return o.pointer == r.pointer && o.range == r.range && o.meaning == r.meaning &&
              o.default_value == r.default_value;
     };
-    if (std::ranges::none_of(once, same)) once.push_back(std::move(r));
+    if (rows_below(rows_, r.pointer).empty()) {
+      if (std::ranges::none_of(rows, same)) rows.push_back(r);
+    } else if (std::exchange(last_object, r.pointer) != r.pointer) {
+      add_setting(r.pointer, found);
+    }
   }
-  rows = std::move(once);
   if (rows.empty()) return;
-  const char* kind = rows.size() == 1 ? "setting" : "settings";
-  found.push_back({dotted(pointer), kind, "", {}, {}, std::move(rows)});
+  found.push_back({dotted(suffix), rows.size() == 1 ? "setting" : "settings", "", {}, {}, rows});
 }
 
-void Explainer::add_metrics(const std::string& name, std::vector<Explanation>& found) const {
-  std::vector<MetricName> some;
+void Explainer::add_metrics(const std::string& name, Explanations& found) const {
   const std::string pointer = metric_pointer(name);
-  const std::string_view steps = std::string_view{pointer}.substr(
-      pointer.starts_with("/metrics/") ? std::string_view{"/metrics"}.size() : 0);
-  // A single word may be the full name of one metric and the last step of many others.
-  const bool whole = name.find_first_of("./") != std::string::npos;
+  const std::string part = pointer.substr(pointer.starts_with("/metrics/") ? 8 : 0);
+  std::vector<MetricName> matches;
   const MetricName* exact = nullptr;
   for (const MetricName& m : metrics_) {
-    const bool it = dotted_name(m.pointer) == name || m.pointer == name || named(m.pointer, name);
-    if (it && exact == nullptr) exact = &m;
-    if (it || holds(m.pointer, steps)) some.push_back(m);
+    const bool is_exact = dotted_name(m.pointer) == name || m.pointer == name ||
+                          metric_matches_pattern(pointer, "/metrics" + m.pointer);
+    if (is_exact && exact == nullptr) exact = &m;
+    if (is_exact || contains_segments(m.pointer, part)) matches.push_back(m);
   }
-  if (exact != nullptr && (whole || some.size() == 1)) {
+  // A single word may be the full name of one metric and the last segment of many others.
+  if (exact != nullptr && (name.find_first_of("./") != name.npos || matches.size() == 1)) {
     found.push_back(
         {dotted_name(exact->pointer), "metric, in " + exact->unit_and_range(), exact->meaning});
-    return;
+  } else if (!matches.empty()) {
+    found.push_back({name, matches.size() == 1 ? "metric" : "metrics", "", {}, {}, {}, matches});
   }
-  if (some.empty()) return;
-  const char* kind = some.size() == 1 ? "metric" : "metrics";
-  found.push_back({name, kind, "", {}, {}, {}, std::move(some)});
 }
 
-bool Explainer::is_title(std::string_view pattern, std::string_view title) {
-  while (!pattern.empty() && !title.empty()) {
-    const std::size_t one = std::min(pattern.find(' '), pattern.size());
-    const std::size_t other = std::min(title.find(' '), title.size());
-    if (pattern.substr(0, one) != title.substr(0, other) && !pattern.starts_with('<')) {
-      return false;
+bool Explainer::add_headline_metric(const std::string& name, Explanations& found) const {
+  for (const auto& [pointer, label] : kHeadlineLabels) {
+    if (search_key(label) != search_key(name)) continue;
+    for (const MetricName& m : metrics_) {
+      if ("/metrics" + m.pointer != pointer) continue;
+      found.insert(found.begin(), {std::string{label}, "headline metric", "", {}, {}, {}, {m}});
+      return true;
     }
-    pattern.remove_prefix(std::min(one + 1, pattern.size()));
-    title.remove_prefix(std::min(other + 1, title.size()));
   }
-  return pattern.empty() && title.empty();
+  return false;
 }
 
-void Explainer::add_titles(const std::string& written, std::vector<Explanation>& found) const {
+void Explainer::add_column_title(const std::string& name, Explanations& found) const {
   // "keys moved (first)" is the title "keys moved" of the first entry of a list.
-  const std::string name =
-      written.substr(0, written.ends_with(')') ? written.find(" (") : written.npos);
-  std::vector<MetricName> shown;
-  for (const MetricName& m : metrics_) {
-    const bool title = is_title(m.title.empty() ? m.usual_title : m.title, name);
-    if (title || is_title(m.heading, name)) shown.push_back(m);
+  const std::size_t worst = name.find(", worst ");
+  const std::string title = name.substr(0, name.ends_with(')') ? name.find(" (") : worst);
+  std::vector<MetricName> matches;
+  std::ranges::copy_if(metrics_, std::back_inserter(matches), [&](const MetricName& m) {
+    return title_matches(m.title.empty() ? m.usual_title : m.title, title) ||
+           title_matches(m.heading, title);
+  });
+  if (!matches.empty() && !title.empty()) {
+    found.push_back({title, "column title", "", {}, {}, {}, std::move(matches)});
   }
-  if (!shown.empty()) {
-    const char* kind = shown.size() == 1 ? "title of a metric" : "title of metrics";
-    found.push_back({name, kind, "", {}, {}, {}, std::move(shown)});
-  }
-}
-
-void Explainer::add_shown_figure(const std::string& name, std::vector<Explanation>& found) const {
   if (name.starts_with("runs with ")) {
     found.push_back({name, "column of a sweep's table",
-                     "The share of a point's runs in which this holds, with its 95% interval. An "
-                     "entry of `show` such as \"failed.unavailable > 0\" makes it."});
+                     "The share of a point's runs that meet this condition, with its 95% "
+                     "confidence interval. In `show`: \"failed.unavailable > 0\"."});
+  } else if (worst != name.npos) {
+    found.push_back({name, "column of a sweep's table",
+                     "The worst value in any run of the point. In `show`: \"worst ops.get.p99\"."});
   }
-  const std::size_t worst = name.find(", worst ");
-  if (worst == std::string::npos) return;
-  add_titles(name.substr(0, worst), found);
-  found.push_back(
-      {name, "column of a sweep's table",
-       "The worst that the metric was in any run of the point. An entry of `show` such as "
-       "\"worst ops.get.p99\" makes it."});
 }
 
-void Explainer::add_words(const std::string& name, std::vector<Explanation>& found) const {
+void Explainer::add_values(const std::string& name, Explanations& found) const {
   for (const FieldRow& r : rows_) {
-    for (const auto& [word, meaning] : r.options) {
-      if (word == name) found.push_back({word, "word of " + dotted(r.pointer), meaning});
+    for (const auto& [value, meaning] : r.options) {
+      if (lowercase(value) != name) continue;
+      found.push_back({value, "value of " + dotted(r.pointer), meaning});
+    }
+  }
+}
+
+void Explainer::add_glossary(const std::string& name, bool with_references,
+                             Explanations& found) const {
+  const std::string key = search_key(name);
+  for (const GlossaryEntry& entry : glossary()) {
+    const auto term = std::ranges::find_if(entry.terms, [&](std::string_view t) {
+      return t == name || (!key.empty() && search_key(t) == key);
+    });
+    if (term == entry.terms.end()) continue;
+    found.push_back({std::string{*term}, "term", std::string{entry.meaning}});
+    for (const std::string_view pointer : entry.references) {
+      if (!with_references) break;
+      const auto row = std::ranges::find(rows_, pointer, &FieldRow::pointer);
+      if (row != rows_.end()) found.back().settings.push_back(*row);
+      for (const MetricName& m : metrics_) {
+        if ("/metrics" + m.pointer == pointer) found.back().metrics.push_back(m);
+      }
     }
   }
 }

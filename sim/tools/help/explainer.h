@@ -7,10 +7,11 @@
 #include "sim/config/explain.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/scenario/registries.h"
+#include "sim/tools/config/find_configs.h"
 
 namespace shardsim {
 
-/// All that shardsim can say about a name.
+/// One entry of the output of `explain`.
 struct Explanation {
   std::string name;
   std::string kind;
@@ -20,58 +21,50 @@ struct Explanation {
   std::vector<FieldRow> settings{};
   std::vector<MetricName> metrics{};
   std::vector<Operation> operations{};
-  std::string example{};  ///< a complete config that can be run
+  std::string example{};  ///< a complete, runnable config
+  std::vector<BuiltInScenario> scenarios{};
+  std::string alias_note{};  ///< "cores is an alias of cluster.node.servers."; usually empty
 };
 
-/// Finds what names and words mean that configs, results and screens have.
+/// Looks up names and terms, ignoring case, by one rule:
+///
+/// 1. The name or alias of a strategy, system, study, operation, workload part, setting or metric
+///    is explained as such. One name may have several meanings: "range" is a placement strategy and
+///    a distribution.
+/// 2. Anything else is looked up among column titles and the values of settings, and then searched
+///    for in descriptions and built-in scenarios; see search_descriptions().
+///
+/// In both cases, a headline label or a glossary entry of that name is explained too.
 class Explainer {
  public:
   explicit Explainer(const Registries& registries);
 
-  /// Explains everything that has this name: "range", for example, is a placement strategy and also
-  /// a distribution.
-  std::vector<Explanation> explain(const std::string& name) const;
+  /// Empty if nothing matches.
+  std::vector<Explanation> explain(const std::string& query) const;
 
+  /// The candidates for "did you mean".
   std::vector<std::string> names() const;
 
  private:
-  /// Whether `written` names a metric that the pattern describes, as "/ops/<operation>/offered"
-  /// describes "ops.get.offered".
-  static bool named(const std::string& pattern, const std::string& written);
+  using Explanations = std::vector<Explanation>;
 
-  /// The settings of a system, or those of the store if the system has none of its own.
-  std::vector<FieldRow> settings_of(const SystemKind& system) const;
-
-  void add_lab(const std::string& name, std::vector<Explanation>& found) const;
-
-  /// Adds the setting with this full name. If it is an object, adds the settings in it. Returns
-  /// false if there is no such setting.
-  bool add_setting(const std::string& name, std::vector<Explanation>& found) const;
-
-  /// The shares of operations differ between systems, so this lists the default shares of each
-  /// system.
-  FieldRow mix_by_system(FieldRow mix) const;
-
-  /// Adds the settings below `name`. If there are none, adds all settings whose name ends like
-  /// this, such as "virtual_nodes". If one of these is an object, adds the settings in it.
-  void add_settings(const std::string& name, std::vector<Explanation>& found) const;
-
-  /// Adds the metric with this full name. If there is none, adds all metrics whose names contain
-  /// it, such as "best" or "hotspot.node".
-  void add_metrics(const std::string& name, std::vector<Explanation>& found) const;
-
-  /// Whether a column has this title if it shows the metric: "get p99" for "<operation> p99".
-  static bool is_title(std::string_view pattern, std::string_view title);
-
-  /// Adds the metrics that are shown under this title, such as "node max/mean".
-  void add_titles(const std::string& name, std::vector<Explanation>& found) const;
-
-  /// Adds what the title of a column says that shows a share of the runs, or the worst of them.
-  void add_shown_figure(const std::string& name, std::vector<Explanation>& found) const;
-
-  /// Adds the settings that accept this word as a value, as store.replication.read_from accepts
-  /// "quorum".
-  void add_words(const std::string& name, std::vector<Explanation>& found) const;
+  Explanations by_name(const std::string& name) const;
+  Explanation explain_system(const SystemKind& system) const;
+  void add_studies(const std::string& name, Explanations& found) const;
+  /// Adds the setting with this full name, or the members of such an object. Returns whether the
+  /// setting exists.
+  bool add_setting(const std::string& name, Explanations& found) const;
+  /// Adds the settings whose path ends in `name`, such as "virtual_nodes".
+  void add_settings_by_suffix(const std::string& name, Explanations& found) const;
+  /// Adds the metric with this full name, or else those whose path contains it: "hotspot.node".
+  void add_metrics(const std::string& name, Explanations& found) const;
+  /// Adds the metric with this label of kHeadlineLabels. Returns whether there is one.
+  bool add_headline_metric(const std::string& name, Explanations& found) const;
+  /// Adds the metrics that have this column title, such as "get p99, worst of 20 runs".
+  void add_column_title(const std::string& name, Explanations& found) const;
+  /// Adds the settings that accept this value, as store.replication.read_from accepts "quorum".
+  void add_values(const std::string& name, Explanations& found) const;
+  void add_glossary(const std::string& name, bool with_references, Explanations& found) const;
 
   const Registries& registries_;
   std::vector<FieldRow> rows_;

@@ -4,11 +4,13 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
-#include "sim/config/reader.h"
+#include "sim/config/quantities.h"
+#include "sim/config/renamed.h"
 #include "sim/config/schema.h"
-#include "sim/scenario/scenario.h"
+#include "sim/metrics/metric_path.h"
+#include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/top_settings.h"
-#include "sim/tools/output/table.h"
+#include "sim/tools/help/lists.h"
 
 namespace shardsim {
 
@@ -19,13 +21,39 @@ void describe_top(Fields& f) {
   f.add(blank);
 }
 
+/// The location of a setting in the JSON Schema of configs.
+nlohmann::ordered_json::json_pointer schema_location(std::string_view setting) {
+  std::string location;
+  for (const std::string& step : pointer_steps(setting)) {
+    location += step.starts_with('<') ? "/items" : "/properties/" + step;
+  }
+  return nlohmann::ordered_json::json_pointer{location};
+}
+
+nlohmann::ordered_json shorthand_schema(const FieldRow& row) {
+  using Json = nlohmann::ordered_json;
+  if (row.pointer == kDataSizeSetting) {
+    return {{"type", Json::array({"string", "integer"})},
+            {"pattern", text_pattern("size")},
+            {"description", row.meaning}};
+  }
+  // Editors complete the names in `enum`; the pattern accepts them in any case.
+  const Json level = Json::parse(R"json({"anyOf": [{"enum": ["ONE", "QUORUM", "ALL"]},
+      {"type": "string", "pattern": "^([Oo][Nn][Ee]|[Qq][Uu][Oo][Rr][Uu][Mm]|[Aa][Ll][Ll])$"}]})json");
+  Json both{{"type", "object"}, {"additionalProperties", false}, {"minProperties", 1}};
+  for (const char* key : {"reads", "writes", "read", "write"}) both["properties"][key] = level;
+  return {{"anyOf", Json::array({level, both})}, {"description", row.meaning}};
+}
+
 }  // namespace
 
 std::vector<FieldRow> setting_rows(const Registries& registries) {
-  return field_rows([&](Fields& f) {
+  std::vector<FieldRow> rows = field_rows([&](Fields& f) {
     Scenario::all_settings(registries)(f);
     describe_top(f);
   });
+  std::ranges::move(shorthand_rows(), std::back_inserter(rows));
+  return rows;
 }
 
 std::vector<std::string> setting_names(const Registries& registries) {
@@ -34,6 +62,22 @@ std::vector<std::string> setting_names(const Registries& registries) {
     std::string name = dotted(r.pointer);
     if (std::ranges::find(names, name) == names.end()) names.push_back(std::move(name));
   }
+  for (const Renamed& alias : renamed_settings()) {
+    std::string name;
+    for (const std::string& step : pointer_steps(alias.before)) {
+      name += (name.empty() ? "" : ".") + (step.starts_with('<') ? "#" : step);
+    }
+    names.push_back(std::move(name));
+  }
+  return names;
+}
+
+std::vector<std::string> top_level_names(const Registries& registries) {
+  std::vector<std::string> names;
+  for (const char* list : {"placements", "systems", "studies", "workloads"}) {
+    for (ListEntry& e : list_entries(list, registries)) names.push_back(std::move(e.name));
+  }
+  std::ranges::move(setting_names(registries), std::back_inserter(names));
   return names;
 }
 
@@ -44,22 +88,31 @@ std::string dotted(std::string_view pointer) {
   return name;
 }
 
-std::string resolved_table(const ConfigFile& config, const Terminal& terminal) {
-  const ReadReport report =
-      read_scenario(config.points.front().config, config.file, config.folder, *config.registries)
-          .report;
-  TextTable table{{{"setting"}, {"value"}, {"from"}}};
-  for (const ResolvedValue& v : report.values) table.row({v.pointer, v.value, v.origin});
-  Terminal wide{terminal};
-  wide.width = 10'000;  // a value that is cut off would be useless
-  return table.text(wide);
+Document resolved_document(const ConfigFile& config) {
+  const ReadScenario read =
+      read_scenario(config.points.front().config, config.file, config.folder, *config.registries);
+  DataTable table{{{"setting"}, {"value"}, {"from"}}};
+  for (const ResolvedValue& v : read.report.values) {
+    table.rows.push_back({v.pointer, v.value, v.origin});
+  }
+  return unabridged_table(std::move(table));
 }
 
 std::string schema_of_configs(const Registries& registries) {
-  const auto parsed = [](const std::string& text) { return nlohmann::ordered_json::parse(text); };
-  nlohmann::ordered_json schema = parsed(config_schema("A config of shardsim", "config.schema.json",
-                                                       Scenario::all_settings(registries)));
-  schema["properties"].update(parsed(config_schema("", "", describe_top))["properties"]);
+  using Json = nlohmann::ordered_json;
+  Json schema = Json::parse(config_schema("A config of shardsim", "config.schema.json",
+                                          Scenario::all_settings(registries)));
+  schema["properties"].update(Json::parse(config_schema("", "", describe_top))["properties"]);
+  for (const FieldRow& row : shorthand_rows()) {
+    schema[schema_location(row.pointer)] = shorthand_schema(row);
+  }
+  for (const Renamed& alias : renamed_settings()) {
+    if (!schema.contains(schema_location(alias.now))) continue;
+    Json copy = schema[schema_location(alias.now)];
+    copy.erase("default");
+    copy["description"] = "Alias of " + alias.now + ". " + copy.value("description", "");
+    schema[schema_location(alias.before)] = std::move(copy);
+  }
   return json_text(schema, 2) + "\n";
 }
 

@@ -7,25 +7,26 @@
 #include "sim/config/explain.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/output/document.h"
 
 namespace shardsim {
 
-/// All settings that a config can have. This includes those that concern several runs, such as
-/// `sweep`.
+/// All settings that a config can have, including TopSettings and shorthands, without aliases.
 std::vector<FieldRow> setting_rows(const Registries& registries);
 
-/// The names of all settings in dotted form ("cluster.node.queue"), in the order of setting_rows().
+/// The dotted names ("cluster.node.queue") of setting_rows(), followed by their aliases.
 std::vector<std::string> setting_names(const Registries& registries);
+
+/// The names of all strategies, systems, studies and workload parts, and setting_names().
+std::vector<std::string> top_level_names(const Registries& registries);
 
 /// Turns the JSON pointer "/cluster/node/queue" into "cluster.node.queue".
 std::string dotted(std::string_view pointer);
 
-/// A table with the value of every setting at the config's first point, and where the value came
-/// from.
-std::string resolved_table(const ConfigFile& config, const Terminal& terminal);
+/// The value of every setting at the config's first point, and its origin.
+Document resolved_document(const ConfigFile& config);
 
-/// The JSON Schema of configs.
+/// The JSON Schema of configs, including shorthands and aliases.
 std::string schema_of_configs(const Registries& registries);
 
 }  // namespace shardsim

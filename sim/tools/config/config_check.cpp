@@ -1,0 +1,173 @@
+#include "sim/tools/config/config_check.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <functional>
+#include <nlohmann/json.hpp>
+#include <numeric>
+
+#include "sim/config/readable.h"
+#include "sim/engine/threads.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/sweep/run_sweep.h"
+
+namespace shardsim {
+
+namespace {
+
+void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimate>& points,
+                          ConfigCheck& check) {
+  // In a sweep of short runs, computing the metrics at the end of each run takes most of the time.
+  const bool short_runs =
+      config.runs() > 1 && points.front().reference_s < 1 && points.front().pilot.build_s < 0.1;
+  const double overhead_s = short_runs ? run_overhead_s(config.scenario(0), {}) : 0;
+  ConfigCost& cost = *check.cost;
+  std::vector<double> seconds;
+  std::vector<double> bytes;
+  for (const RunEstimate& point : points) {
+    const double search_s = max_throughput_search_s(config, seconds.size());
+    seconds.insert(seconds.end(), config.replications, point.takes_s + overhead_s + search_s);
+    bytes.insert(bytes.end(), config.replications, point.memory_bytes);
+    cost.events += config.replications * point.events;
+  }
+  cost.cores = std::min<std::size_t>(effective_thread_count(0), seconds.size());
+  const double total_s = std::accumulate(seconds.begin(), seconds.end(), 0.0);
+  cost.wall_s = std::max(total_s / static_cast<double>(cost.cores), std::ranges::max(seconds));
+  std::ranges::sort(bytes, std::greater{});
+  bytes.resize(cost.cores);
+  cost.memory_bytes = std::accumulate(bytes.begin(), bytes.end(), 0.0);
+}
+
+/// The changes to the cluster during a run that the pilot run does not cover.
+std::vector<std::string_view> unchecked_changes(const Scenario& scenario) {
+  std::vector<std::string_view> changes;
+  for (const EventConfig& e : scenario.events) {
+    if (!e.crash.empty() || !e.outage.empty()) changes.emplace_back("crashes");
+    if (!e.pause.empty()) changes.emplace_back("pauses");
+    if (e.has_partition || !e.cut_off.empty()) changes.emplace_back("network partitions");
+    if (e.loss) changes.emplace_back("packet loss");
+    if (!e.resize.empty()) changes.emplace_back("resizing");
+    if (e.add_nodes || !e.remove.empty()) changes.emplace_back("rebalancing");
+  }
+  if (!scenario.faults.empty()) changes.emplace_back("random faults");
+  if (scenario.cluster.autoscaling.on) changes.emplace_back("autoscaling");
+  if (scenario.store().has_planner()) changes.emplace_back("planners");
+  return changes;
+}
+
+std::vector<std::string> unchecked_parts(const ConfigFile& config) {
+  std::vector<std::string_view> changes;
+  std::vector<const SystemKind*> systems;
+  const auto add_once = [](auto& list, const auto& item) {
+    if (std::ranges::find(list, item) == list.end()) list.push_back(item);
+  };
+  for (std::size_t run = 0; run < config.runs(); run += config.replications) {
+    const std::shared_ptr<const Scenario> scenario = config.known_scenario(run);
+    if (scenario->study() != nullptr) continue;
+    for (const std::string_view change : unchecked_changes(*scenario)) add_once(changes, change);
+    add_once(systems, &scenario->system());
+  }
+  std::vector<std::string> parts;
+  if (!changes.empty()) {
+    parts.push_back(fmt::format("the effect of {}{}{}",
+                                fmt::join(changes.begin(), changes.end() - 1, ", "),
+                                changes.size() > 1 ? " and " : "", changes.back()));
+  }
+  if (std::ranges::any_of(config.points, &Point::closed_loop)) {
+    parts.emplace_back("utilization in a closed loop");
+  }
+  for (const SystemKind* system : systems) {
+    for (const MetricName& metric : own_metric_names(*system)) {
+      if (metric.background != Background::none) add_once(parts, "background backlog");
+    }
+  }
+  if (!config.expectations.empty()) parts.emplace_back("the expectations");
+  if (!config.objective.empty()) parts.emplace_back("the SLO");
+  return parts;
+}
+
+std::string range_or_value(const std::string& low, const std::string& high) {
+  return low == high ? low : low + " to " + high;
+}
+
+std::string config_cost_text(const ConfigCheck& check) {
+  if (!check.cost) return "no estimate of a study's time and memory";
+  const ConfigCost& cost = *check.cost;
+  return fmt::format("about {}{} and {}",
+                     range_or_value(readable_seconds(cost.wall_s * check.min_passes),
+                                    readable_seconds(cost.wall_s * check.max_passes)),
+                     cost.cores > 1 ? fmt::format(" on {} cores", cost.cores) : "",
+                     readable_bytes(cost.memory_bytes));
+}
+
+}  // namespace
+
+std::size_t ConfigCheck::count(Problem::Kind kind) const {
+  return static_cast<std::size_t>(
+      std::ranges::count(findings, severity_name({.kind = kind}), severity_name));
+}
+
+void check_config(const ConfigFile& config, ConfigCheck& check) {
+  check.runs = config.runs();
+  for (const Problem& p : config.without_effect) check.findings.push_back({p});
+  std::vector<RunEstimate> points;
+  std::ranges::move(config_warnings(config, points), std::back_inserter(check.findings));
+  check.not_checked = unchecked_parts(config);
+  if (!config.replications_given) {
+    double requests = 0;
+    for (const RunEstimate& point : points) requests += point.requests;
+    check.max_passes = max_replications(config.points.size(), requests);
+    check.min_passes = looks_until(check.max_passes).front();
+  }
+  if (config.first->study() != nullptr) return check.cost.reset();
+  estimate_config_cost(config, points, check);
+}
+
+std::string_view severity_name(const Problem& problem) {
+  if (problem.kind == Problem::Kind::error) return "error";
+  return problem.kind == Problem::Kind::warning ? "warning" : "note";
+}
+
+std::string finding_text(const ConfigWarning& finding) {
+  const std::string point = full_selection_text(finding.point);
+  return point.empty() ? finding.text() : fmt::format("{} ({})", finding.text(), point);
+}
+
+Document check_document(const ConfigCheck& check) {
+  const auto warnings = static_cast<double>(check.count(Problem::Kind::warning));
+  const std::size_t max_runs = check.runs * check.max_passes;
+  Document doc;
+  doc.verbatim(fmt::format(
+      "{}: {}, {}; {} {}, {}", check.file,
+      warnings == 0 ? "no warning" : count_of(warnings, "warning"),
+      count_of(static_cast<double>(check.count(Problem::Kind::note)), "note"),
+      range_or_value(std::to_string(check.runs * check.min_passes), std::to_string(max_runs)),
+      max_runs == 1 ? "run" : "runs", config_cost_text(check)));
+  if (check.not_checked.empty()) return doc;
+  return doc.verbatim(
+      fmt::format("Not checked: {} (run the config)", fmt::join(check.not_checked, "; ")));
+}
+
+nlohmann::ordered_json check_json(const ConfigCheck& check) {
+  nlohmann::ordered_json findings = nlohmann::ordered_json::array();
+  for (const ConfigWarning& f : check.findings) {
+    findings.push_back({{"kind", severity_name(f)}, {"text", finding_text(f)}});
+  }
+  nlohmann::ordered_json estimate;
+  if (check.cost) {
+    estimate = {{"wall_s", check.cost->wall_s * check.min_passes},
+                {"most_wall_s", check.cost->wall_s * check.max_passes},
+                {"cores", check.cost->cores},
+                {"memory_bytes", check.cost->memory_bytes},
+                {"events", check.cost->events}};
+  }
+  return {{"config", check.file},
+          {"findings", findings},
+          {"runs", check.runs},
+          {"estimate", estimate},
+          {"not_checked", check.not_checked}};
+}
+
+}  // namespace shardsim

@@ -1,0 +1,224 @@
+#include "sim/tools/config/shorthands.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <optional>
+
+#include "sim/config/quantities.h"
+#include "sim/config/readable.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr const char* kReadQuorumSetting = kShorthandTargets[0];
+constexpr const char* kWriteQuorumSetting = kShorthandTargets[1];
+constexpr const char* kReadFromSetting = kShorthandTargets[2];
+constexpr const char* kKeyCountSetting = kShorthandTargets[3];
+
+/// Removes a setting from a config and returns its value.
+std::optional<JsonValue> take_setting(JsonValue& config, std::string_view pointer) {
+  const JsonValue* found = value_at(config, pointer);
+  if (found == nullptr) return {};
+  JsonValue value = *found;
+  const std::size_t slash = pointer.rfind('/');
+  std::erase_if(const_cast<JsonValue*>(value_at(config, pointer.substr(0, slash)))->members,
+                [&](const auto& member) { return member.first == pointer.substr(slash + 1); });
+  return value;
+}
+
+/// `value` with the source location of `source`, so that messages point to the shorthand.
+JsonValue located_like(JsonValue value, const JsonValue& source) {
+  value.line = source.line;
+  value.origin = source.origin;
+  return value;
+}
+
+/// The number of replicas that a consistency level waits for; 0 if the level is unknown.
+std::uint64_t quorum_of_level(std::string level, std::uint64_t replicas) {
+  for (char& c : level) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  if (level == "ONE") return 1;
+  if (level == "QUORUM") return replicas / 2 + 1;
+  return level == "ALL" ? replicas : 0;
+}
+
+class ShorthandExpander {
+ public:
+  /// `point` must no longer have the shorthands. Errors in it are ignored, because the caller reads
+  /// it again after the expansion.
+  ShorthandExpander(JsonValue& point, const SweepValues& swept, const ConfigFile& config)
+      : point_(point),
+        swept_(swept),
+        file_(config.file),
+        values_(read_scenario(point, config.file, config.folder, *config.registries).report.values),
+        replicas_(parse_count(resolved("/store/replication/replicas")).value.value_or(1)) {}
+
+  void expand_consistency(const JsonValue& value) {
+    const JsonValue scheme = resolved("/store/replication/scheme");
+    if (scheme.text != "leaderless") {
+      return refuse(kConsistencySetting, value, "consistency levels need leaderless replication",
+                    scheme.is_null() ? "this system has no replicated store"
+                                     : fmt::format("the scheme \"{}\" has a leader, so use "
+                                                   "/store/replication/reads instead",
+                                                   scheme.text));
+    }
+    if (value.members.empty()) {
+      set_level(kConsistencySetting, value, kReadQuorumSetting);
+      set_level(kConsistencySetting, value, kWriteQuorumSetting);
+    }
+    for (const auto& [name, level] : value.members) {
+      const std::string at = fmt::format("{}/{}", kConsistencySetting, pointer_step(name));
+      if (name == "reads" || name == "read") {
+        set_level(at, level, kReadQuorumSetting);
+      } else if (name == "writes" || name == "write") {
+        set_level(at, level, kWriteQuorumSetting);
+      } else {
+        refuse(at, level, "there is no such key", "one of reads, writes");
+      }
+    }
+    set_read_from();
+  }
+
+  void expand_data_size(const JsonValue& value) {
+    const bool has_trace = value_at(point_, "/workload/trace") != nullptr;
+    if (has_trace || resolved("/system").text != "kv_store") {
+      return refuse(kDataSizeSetting, value,
+                    has_trace ? "a trace has its own keys (/workload/trace)"
+                              : "only \"system\": \"kv_store\" supports it",
+                    "remove it");
+    }
+    const Parsed<Bytes> size = parse_bytes(value);
+    if (!size.value) return refuse(kDataSizeSetting, value, size.wrong.what, size.wrong.instead);
+    const Parsed<Sizes> sizes = parse_sizes(resolved("/workload/value_size"));
+    if (!sizes.value) return;  // the workload has no value size, which the reader reports
+    const double mean = std::clamp(std::round(sizes.value->bytes().mean()), 1.0, 1e15);
+    const double per_key = mean * static_cast<double>(replicas_);
+    const double keys = static_cast<double>(size.value->count) / per_key;
+    if (keys < 1) {
+      return refuse(kDataSizeSetting, value, compact(value) + " is less than one replicated record",
+                    "at least " + readable_bytes(per_key));
+    }
+    set_target(kDataSizeSetting, value, kKeyCountSetting,
+               JsonValue::of_number(fmt::format("{:.0f}", keys)));
+  }
+
+  std::vector<Problem> take_errors() { return std::move(errors_); }
+
+ private:
+  enum class Source : std::uint8_t { file, sweep, command_line };
+
+  /// The value of a setting, or its default. Null if the point has no such setting.
+  JsonValue resolved(std::string_view setting) const {
+    const auto found = std::ranges::find(values_, setting, &ResolvedValue::pointer);
+    return found == values_.end() ? JsonValue{} : parse_json(found->value, file_);
+  }
+
+  Source source(std::string_view setting, const JsonValue& value) const {
+    if (!value.origin.empty()) return Source::command_line;
+    const auto covers = [&](const auto& swept) { return is_within(setting, swept.first); };
+    return std::ranges::any_of(swept_, covers) ? Source::sweep : Source::file;
+  }
+
+  void refuse(std::string setting, const JsonValue& value, std::string what, std::string instead) {
+    errors_.push_back({.setting = std::move(setting),
+                       .what = std::move(what),
+                       .instead = std::move(instead),
+                       .place = source_of(value, file_)});
+  }
+
+  /// Sets `target` for the shorthand at `at`, unless a source of higher precedence has set it.
+  void set_target(const std::string& at, const JsonValue& shorthand, std::string_view target,
+                  JsonValue value) {
+    if (const JsonValue* given = value_at(point_, target)) {
+      if (source(target, *given) > source(at, shorthand)) return;
+      if (source(target, *given) == source(at, shorthand)) {
+        return refuse(at, shorthand, fmt::format("conflicts with {}", target), "keep only one");
+      }
+    }
+    try {
+      set_value(point_, target, located_like(std::move(value), shorthand));
+    } catch (const UsageError&) {  // a section is not an object, which the reader reports
+    }
+  }
+
+  void set_level(const std::string& at, const JsonValue& level, std::string_view target) {
+    const std::uint64_t quorum = quorum_of_level(level.text, replicas_);
+    if (quorum == 0) {
+      return refuse(at, level, compact(level) + " is not a consistency level",
+                    "one of \"ONE\", \"QUORUM\", \"ALL\"");
+    }
+    set_target(at, level, target, JsonValue::of_number(fmt::format("{}", quorum)));
+    if (target == kReadQuorumSetting) read_level_ = &level;
+  }
+
+  /// As in Cassandra, a read contacts only the replicas that it waits for. If it waits for all,
+  /// read_from has no effect, and setting it would cause a warning.
+  void set_read_from() {
+    if (read_level_ == nullptr || value_at(point_, kReadFromSetting) != nullptr) return;
+    if (parse_count(*value_at(point_, kReadQuorumSetting)).value >= replicas_) return;
+    set_value(point_, kReadFromSetting, located_like(JsonValue::of_string("quorum"), *read_level_));
+  }
+
+  JsonValue& point_;
+  const SweepValues& swept_;
+  const std::string& file_;
+  std::vector<ResolvedValue> values_;
+  std::uint64_t replicas_;
+  const JsonValue* read_level_{};  ///< null if `consistency` has no valid level for reads
+  std::vector<Problem> errors_;
+};
+
+}  // namespace
+
+std::vector<FieldRow> shorthand_rows() {
+  return {{kConsistencySetting,
+           "one of ONE, QUORUM, ALL, or { \"reads\": …, \"writes\": … }",
+           "",
+           "",
+           "Consistency level of leaderless replication. Sets read_quorum and write_quorum from "
+           "the replication factor, and read_from to \"quorum\" unless the config sets it.",
+           {{"ONE", "wait for one replica"},
+            {"QUORUM", "wait for a majority of the replicas"},
+            {"ALL", "wait for all replicas"}}},
+          {kDataSizeSetting, "size", "", "",
+           "Total stored bytes including replicas, such as \"4TB\". Sets keys.count to this size / "
+           "(mean value size x replication factor). Only for kv_store without a trace."}};
+}
+
+bool linked_by_shorthand(std::string_view a, std::string_view b) {
+  const auto sets = [](std::string_view shorthand, std::string_view target) {
+    return is_within(shorthand, kConsistencySetting)
+               ? target == kReadQuorumSetting || target == kWriteQuorumSetting
+               : shorthand == kDataSizeSetting && is_within(kKeyCountSetting, target);
+  };
+  return sets(a, b) || sets(b, a);
+}
+
+bool mentions_shorthand(std::string_view json) {
+  return json.find("\"consistency\":") != json.npos || json.find("\"data_size\":") != json.npos;
+}
+
+void split_consistency(JsonValue& config, std::string_view pointer) {
+  if (!is_within(pointer, kConsistencySetting) || pointer == kConsistencySetting) return;
+  const JsonValue* level = value_at(config, kConsistencySetting);
+  if (level == nullptr || !level->is_string()) return;
+  JsonValue both = located_like(JsonValue::of_object(), *level);
+  both.members = {{"reads", *level}, {"writes", *level}};
+  set_value(config, kConsistencySetting, std::move(both));
+}
+
+std::vector<Problem> expand_shorthands(JsonValue& point, const SweepValues& swept,
+                                       const ConfigFile& config) {
+  const std::optional<JsonValue> consistency = take_setting(point, kConsistencySetting);
+  const std::optional<JsonValue> data_size = take_setting(point, kDataSizeSetting);
+  if (!consistency && !data_size) return {};
+  ShorthandExpander expander{point, swept, config};
+  if (consistency) expander.expand_consistency(*consistency);
+  if (data_size) expander.expand_data_size(*data_size);
+  return expander.take_errors();
+}
+
+}  // namespace shardsim

@@ -1,0 +1,130 @@
+#include "sim/tools/help/completion.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include "sim/config/nearest.h"
+#include "sim/engine/error.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/settings.h"
+
+namespace shardsim {
+
+namespace {
+
+// The word lists are in single quotes, so no word may contain one.
+constexpr const char* kCompletionScript =
+    R"sh(# Adds the paths that compgen finds. With `-o filenames`, bash quotes them and ends
+# folders with a slash. With `-o default`, zsh completes paths by itself.
+_shardsim_paths() {{
+  [ -z "${{ZSH_VERSION-}}" ] || return 0
+  local found
+  while IFS= read -r found; do
+    [ -z "$found" ] || COMPREPLY+=("$found")
+  done <<<"$(compgen "$@" -- "${{cur//\\/}}")"
+}}
+_shardsim() {{
+  local cur prev options arguments
+  cur="${{COMP_WORDS[COMP_CWORD]}}"
+  prev="${{COMP_WORDS[COMP_CWORD-1]}}"
+  COMPREPLY=()
+  if [ "$COMP_CWORD" -eq 1 ]; then
+    COMPREPLY=($(compgen -W '{commands}--help --version' -- "$cur"))
+    return
+  fi
+  case "$prev" in
+    --set|--over)
+      COMPREPLY=($(compgen -S = -W '{keys}' -- "$cur"))
+      type compopt >/dev/null 2>&1 && compopt -o nospace
+      return ;;
+    --strategies) COMPREPLY=($(compgen -W 'all {strategies}' -- "$cur")); return ;;
+    --remove-order) COMPREPLY=($(compgen -W 'last first random' -- "$cur")); return ;;
+    --format) COMPREPLY=($(compgen -W 'markdown latex csv' -- "$cur")); return ;;
+    {files}) _shardsim_paths -f; return ;;
+    {folders}) _shardsim_paths -d; return ;;
+    {others}) return ;;
+  esac
+  case "${{COMP_WORDS[1]}}" in
+{cases}    *) return ;;
+  esac
+  case "$cur" in
+    -*) COMPREPLY=($(compgen -W "$options" -- "$cur")); return ;;
+  esac
+  case "$arguments" in
+    configs)
+      COMPREPLY=($(compgen -W '{configs}' -- "$cur"))
+      _shardsim_paths -d
+      _shardsim_paths -f -X '!*.json' ;;
+    files) _shardsim_paths -f ;;
+    list) COMPREPLY=($(compgen -W 'systems studies placements workloads configs metrics gallery' -- "$cur")) ;;
+    explain) COMPREPLY=($(compgen -W '{explained}' -- "$cur")) ;;
+    schema) COMPREPLY=($(compgen -W 'config result' -- "$cur")) ;;
+    completion) COMPREPLY=($(compgen -W 'bash zsh' -- "$cur")) ;;
+  esac
+}}
+complete -o {paths} -F _shardsim shardsim
+complete -o {paths} -F _shardsim ./shardsim
+)sh";
+
+/// The case of the script that completes the arguments of a command.
+std::string argument_case(const CommandSyntax::Subcommand& command) {
+  const std::set<std::string>& names = command.positional;
+  if (names.contains("config") || names.contains("configs")) return "configs";
+  if (names.contains("results") || names.contains("file")) return "files";
+  return names.empty() ? "nothing" : command.name;
+}
+
+/// The names of the built-in scenarios that need no quoting.
+std::set<std::string> plain_scenario_names() {
+  std::set<std::string> names;
+  for (const BuiltInScenario& s : built_in_scenarios()) {
+    const auto plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
+    if (std::ranges::all_of(s.name, plain)) names.insert(s.name);
+  }
+  return names;
+}
+
+}  // namespace
+
+std::string completion_script(const std::string& shell, const CommandSyntax& syntax,
+                              const Registries& registries) {
+  const bool zsh = shell == "zsh";
+  if (!zsh && shell != "bash") {
+    throw UsageError(fmt::format("completion: there is no script for \"{}\"; one of bash, zsh{}",
+                                 shell, did_you_mean(shell, std::array{"bash", "zsh"})));
+  }
+  std::string commands;
+  std::string cases;
+  for (const CommandSyntax::Subcommand& c : syntax.commands) {
+    commands += c.name + " ";
+    cases += fmt::format("    {}) options='{}'; arguments={} ;;\n", c.name,
+                         fmt::join(c.options, " "), argument_case(c));
+  }
+  std::vector<std::string> strategies;
+  for (const PlacementStrategy* p : registries.placements) strategies.emplace_back(p->name);
+  const auto join = [](const auto& words, const char* separator = " ") {
+    const std::set<std::string> sorted{words.begin(), words.end()};
+    return fmt::format("{}", fmt::join(sorted, separator));
+  };
+  const std::string title =
+      "# Completion of shardsim: source <(shardsim completion " + shell + ")\n";
+  const std::string body = fmt::format(
+      fmt::runtime(kCompletionScript), fmt::arg("commands", commands), fmt::arg("cases", cases),
+      fmt::arg("paths", zsh ? "default" : "filenames"),
+      fmt::arg("files", join(syntax.file_options, "|")),
+      fmt::arg("folders", join(syntax.folder_options, "|")),
+      fmt::arg("others", join(syntax.other_options, "|")),
+      fmt::arg("keys", join(setting_names(registries))), fmt::arg("strategies", join(strategies)),
+      fmt::arg("configs", join(plain_scenario_names())),
+      fmt::arg("explained", join(top_level_names(registries))));
+  if (!zsh) return title + body;
+  // With #compdef, zsh autoloads the script at the first completion, which the last line answers.
+  return "#compdef shardsim\n" + title + "autoload -U +X bashcompinit && bashcompinit\n" + body +
+         "[ \"$funcstack[1]\" != _shardsim ] || _bash_complete -o default -F _shardsim\n";
+}
+
+}  // namespace shardsim

@@ -1,0 +1,104 @@
+#include "sim/tools/help/explain_document.h"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "sim/tools/help/settings.h"
+#include "sim/tools/output/metric_text.h"
+
+namespace shardsim {
+
+namespace {
+
+void explain_operations(const std::vector<Operation>& operations, Document& doc) {
+  if (operations.empty()) return;
+  double total = 0;
+  for (const Operation& o : operations) total += o.share;
+  DataTable table{{{"operation"}, {""}, {"share", Align::right}}};
+  for (const Operation& o : operations) {
+    table.rows.push_back(
+        {std::string{o.name}, std::string{o.meaning}, format_percent(o.share / total)});
+  }
+  doc.gap().table(std::move(table));
+}
+
+void explain_settings(const Explanation& e, Document& doc) {
+  for (const FieldRow& r : e.settings) {
+    doc.text(fmt::format("{}: {}{}{}", dotted(r.pointer), r.type,
+                         r.range.empty() ? "" : ", " + r.range,
+                         r.default_value.empty() ? "" : ", default " + r.default_value));
+    if (r.meaning != e.summary) doc.note(r.meaning);
+    if (e.settings.size() > 1) continue;
+    for (const auto& [value, meaning] : r.options) {
+      doc.note(fmt::format("\"{}\": {}", value, meaning));
+    }
+  }
+}
+
+/// Metrics with the same description and unit share an entry.
+void explain_metrics(std::vector<MetricName> metrics, Document& doc) {
+  while (!metrics.empty()) {
+    const MetricName first = metrics.front();
+    std::string names;
+    std::erase_if(metrics, [&](const MetricName& m) {
+      const bool same = m.meaning == first.meaning && m.unit_and_range() == first.unit_and_range();
+      if (same) names += (names.empty() ? "" : ", ") + dotted_name(m.pointer);
+      return same;
+    });
+    doc.text(names).note(fmt::format("{} ({})", first.meaning, first.unit_and_range()));
+  }
+}
+
+}  // namespace
+
+Document explain_document(std::span<const Explanation> explanations) {
+  Document doc;
+  for (const Explanation& e : explanations) {
+    doc.text(e.alias_note).heading(fmt::format("{} ({})", e.name, e.kind));
+    doc.note(e.summary).note(e.theory).note(e.source.empty() ? "" : "Source: " + e.source);
+    explain_operations(e.operations, doc);
+    explain_settings(e, doc.gap());
+    explain_metrics(e.metrics, doc.gap());
+    doc.gap();
+    for (const BuiltInScenario& s : e.scenarios) {
+      doc.verbatim("shardsim run " + shell_word(s.path)).note(s.question);
+    }
+    if (e.example.empty()) continue;
+    doc.text("An example config, for shardsim run FILE:").gap().verbatim(e.example);
+  }
+  return doc;
+}
+
+nlohmann::ordered_json explain_json(std::span<const Explanation> explanations) {
+  using Json = nlohmann::ordered_json;
+  Json all = Json::array();
+  for (const Explanation& e : explanations) {
+    Json json{{"name", e.name}, {"kind", e.kind}, {"summary", e.summary}};
+    if (!e.theory.empty()) json["theory"] = e.theory;
+    if (!e.source.empty()) json["source"] = e.source;
+    json["settings"] = Json::array();
+    for (const FieldRow& r : e.settings) {
+      Json row{{"pointer", r.pointer},
+               {"type", r.type},
+               {"range", r.range},
+               {"default", r.default_value},
+               {"meaning", r.meaning}};
+      for (const auto& [value, meaning] : r.options) row["words"][value] = meaning;
+      json["settings"].push_back(std::move(row));
+    }
+    for (const Operation& o : e.operations) json["operations"][std::string{o.name}] = o.meaning;
+    if (!e.example.empty()) json["example"] = Json::parse(e.example);
+    for (const MetricName& m : e.metrics) {
+      json["metrics"].push_back(
+          {{"name", m.pointer}, {"unit", m.unit_and_range()}, {"meaning", m.meaning}});
+    }
+    for (const BuiltInScenario& s : e.scenarios) {
+      json["scenarios"].push_back({{"name", s.name}, {"path", s.path}, {"question", s.question}});
+    }
+    all.push_back(std::move(json));
+  }
+  return all;
+}
+
+}  // namespace shardsim
