@@ -1,6 +1,6 @@
-// Goal: `advise` finds the remedies that help most, and reports truly what they bring and cost.
-// Method: the config that it writes runs again by itself, and its choice is compared with the best
-// of all combinations of remedies. This file runs these without the search that is tested.
+// Goal: `advise` finds the changes that help most, and reports their effect and cost truthfully.
+// Method: the config that it writes is run on its own, and its choice is compared with the best of
+// an exhaustive search over all combinations of changes.
 #include "sim/tools/search/advise.h"
 
 #include <fmt/format.h>
@@ -25,8 +25,8 @@
 namespace shardsim {
 namespace {
 
-/// A store with one copy of each key, so that the hottest key has a single node. Of 1,000 keys by
-/// Zipf's law it has 13% of the requests, where one of 16 nodes has 6% on average.
+/// A store with RF 1, so that the hottest key is on a single node. Of 1,000 Zipf keys it gets 13%
+/// of the requests, while each of the 16 nodes gets 6% on average.
 std::string hot_key(const std::string& more) {
   return fmt::format(R"({{
     "name": "hot_key", "duration": "3s", "warmup": "500ms",
@@ -39,12 +39,12 @@ std::string hot_key(const std::string& more) {
                      more);
 }
 
-double busiest(const std::string& config) {
+double max_cpu_of(const std::string& config) {
   const Spoken said = say({"run", config, "--json"});
   return nlohmann::json::parse(said.out)["metrics"]["hotspot"]["node"]["max"];
 }
 
-TEST(Advise, WritesAConfigThatKeepsWhatItSays) {
+TEST(Advise, WrittenConfigReproducesTheReportedResult) {
   const InFreshFolder folder{"advise"};
   std::ofstream{"c.json"} << hot_key(R"(, "objective": ["hotspot.node.max < 0.7"])");
   const Spoken said = say({"advise", "c.json", "--json", "--write", "better.json"});
@@ -58,19 +58,19 @@ TEST(Advise, WritesAConfigThatKeepsWhatItSays) {
   EXPECT_EQ(before["remedies"].size(), 0u);
   EXPECT_EQ(before["kept"], 0);
   EXPECT_EQ(best["kept"], 10);
-  // The remedy needs no further node.
+  // The change adds no node.
   EXPECT_EQ(best["cost"]["node_hours"], before["cost"]["node_hours"]);
 
-  EXPECT_GT(busiest("c.json"), 0.7);
-  const double now = busiest("better.json");
-  const double said_so = best["objective"]["/metrics/hotspot/node/max"];
+  EXPECT_GT(max_cpu_of("c.json"), 0.7);
+  const double now = max_cpu_of("better.json");
+  const double reported = best["objective"]["/metrics/hotspot/node/max"];
   EXPECT_LT(now, 0.7);
-  EXPECT_NEAR(now, said_so, 0.1 * said_so);
+  EXPECT_NEAR(now, reported, 0.1 * reported);
 }
 
-TEST(Advise, TakesMoreNodesOnlyWhereNothingElseHelps) {
+TEST(Advise, AddsNodesOnlyIfNothingElseHelps) {
   const InFreshFolder folder{"advise_nodes"};
-  // All keys are equally popular: no node is hot, and all have too much to do.
+  // All keys are equally popular: no node is hot, and all are overloaded.
   std::ofstream{"c.json"} << hot_key(R"(, "objective": ["hotspot.node.max < 0.7"])");
   const auto advice = [](const char* rate) {
     const Spoken said = say({"advise", "c.json", "--json", "--set", "workload.keys.count=1M",
@@ -86,7 +86,7 @@ TEST(Advise, TakesMoreNodesOnlyWhereNothingElseHelps) {
   EXPECT_NEAR(best["cost"]["node_hours"].get<double>(),
               1.5 * before["cost"]["node_hours"].get<double>(), 1e-6);
   const auto idle = advice("workload.arrivals.rate=3k/s");
-  EXPECT_TRUE(idle["answer"].get<std::string>().starts_with("Nothing has to be done")) << idle;
+  EXPECT_TRUE(idle["answer"].get<std::string>().starts_with("No change needed")) << idle;
 }
 
 /// An analytics system in which one client has nine tenths of the events, so that the partition
@@ -112,32 +112,75 @@ TEST(Advise, TriesTheValuesOfTheConfigsOwnSweep) {
   EXPECT_EQ(found["trials"].size(), 3u);
 }
 
-TEST(Advise, PrintsEachFindingAndThenTheBestWithGainsAndCosts) {
+TEST(Advise, PrintsSetupImprovementsTableAndRecommendationInOrder) {
   const InFreshFolder folder{"advise_text"};
   std::ofstream{"c.json"} << kOneLargeClient;
   const std::string text = say({"advise", "c.json", "--seeds", "3"}).out;
   std::size_t at = 0;
   for (const char* part :
-       {"clients, with client\n", "Tried\n", "  partition_by w_choices: carries ", "\nThe best\n",
-        "gains: carries", "costs: ", "\nConfig: results/clients_",
-        "What helps most: partition_by w_choices: "}) {
+       {"clients: analytics", "\n  Goal ", "max throughput > ", "\n  Bottleneck ",
+        "\n  Tried partition_by w_choices: max throughput ", "\n  change ",
+        "\n  partition_by w_choices ", "\n  unchanged ", "\nConfig: results/clients_",
+        "\nUnchanged (client): ", "\nBest change: partition_by w_choices: ", "\nCost: ",
+        "\nGoal met with partition_by w_choices: "}) {
     at = text.find(part, at);
     ASSERT_NE(at, std::string::npos) << part << "\n" << text;
   }
 }
 
-TEST(Advise, SaysInTwoLinesThatNothingHasToBeDone) {
+TEST(Advise, SaysInTwoLinesThatNoChangeIsNeeded) {
   const InFreshFolder folder{"advise_idle"};
   std::ofstream{"c.json"} << R"({ "duration": "3s", "cluster": { "nodes": 6 },
                                   "workload": { "arrivals": { "rate": "4k/s" } } })";
-  const Spoken said = say({"advise", "c.json"});
+  const Spoken said = say({"advise", "c.json", "--quiet"});
   EXPECT_EQ(said.status, 0) << said.err;
-  EXPECT_TRUE(said.out.starts_with("Nothing has to be done: it carries ")) << said.out;
+  EXPECT_TRUE(said.out.starts_with("No change needed: max throughput ")) << said.out;
   EXPECT_EQ(std::ranges::count(said.out, '\n'), 2) << said.out;
   EXPECT_FALSE(std::filesystem::exists("results/c_advised.json"));
 }
 
-TEST(Advise, EndsWithinItsBudgetAndSaysHowToGoOn) {
+/// Runs `advise` on a small overloaded store without an SLO, with a budget for a few trials.
+Spoken advise_small(const std::string& more, const char* option) {
+  std::ofstream{"c.json"} << fmt::format(R"({{ "duration": "200ms", "warmup": "50ms",
+    "cluster": {{ "nodes": 4, "node": {{ "servers": 1, "service": {{ "get": "1ms" }} }} }}, {} }})",
+                                         more);
+  return say({"advise", "c.json", "--seeds", "2", "--budget", "3000", option});
+}
+constexpr const char* kClosedLoopClients =
+    R"("workload": { "arrivals": { "process": "closed_loop", "clients": 20 } })";
+
+TEST(Advise, ReportsThroughputForClosedLoopClients) {
+  const InFreshFolder folder{"advise_closed_loop"};
+  const auto found = nlohmann::json::parse(advise_small(kClosedLoopClients, "--json").out);
+  EXPECT_EQ(found["goal"], "throughput");
+  const std::string text = advise_small(kClosedLoopClients, "--verbose").out;
+  EXPECT_NE(text.find("\nUnchanged: throughput "), std::string::npos) << text;
+  EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
+}
+
+TEST(Advise, ReportsMaxCpuWhereEventsPreventExtrapolation) {
+  const InFreshFolder folder{"advise_events"};
+  const std::string text = advise_small(R"("workload": { "arrivals": { "rate": "1k/s" } },
+    "events": [{ "at": "100ms", "slow": [1], "factor": 1.2 }])",
+                                        "--verbose")
+                               .out;
+  EXPECT_NE(text.find(": max CPU "), std::string::npos) << text;
+  EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
+}
+
+TEST(Advise, CsvKeepsItsReleasedHeadersAndNames) {
+  const InFreshFolder folder{"advise_csv"};
+  const std::string csv = advise_small(kClosedLoopClients, "--format=csv").out;
+  EXPECT_TRUE(csv.starts_with("remedies,of the limit,breaks first,")) << csv;
+  EXPECT_NE(csv.find(",worth its cost\n"), std::string::npos) << csv;
+  EXPECT_NE(csv.find("\nas it is,"), std::string::npos) << csv;
+  EXPECT_EQ(released_change_name("hedged reads"), "a second attempt for slow reads");
+  EXPECT_EQ(released_change_name("salt all keys 12 ways"), "all in 12 places");
+  EXPECT_EQ(released_change_name("replication factor 5"), "5 copies");
+  EXPECT_EQ(released_change_name("24 nodes"), "24 nodes");
+}
+
+TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {
   const InFreshFolder folder{"advise_budget"};
   std::ofstream{"c.json"} << hot_key(R"(, "objective": ["hotspot.node.max < 0.001"])");
   const auto found =
@@ -146,7 +189,7 @@ TEST(Advise, EndsWithinItsBudgetAndSaysHowToGoOn) {
   EXPECT_GT(found["requests"], 30'000);
   EXPECT_LE(found["requests"], 66'000);
   const std::string text = say({"advise", "c.json", "--budget", "60000"}).out;
-  EXPECT_NE(text.find("To search longer:\n  shardsim advise c.json --budget 240000\n"),
+  EXPECT_NE(text.find("to search longer:\n  shardsim advise c.json --budget 240000\n"),
             std::string::npos)
       << text;
 }
@@ -164,89 +207,85 @@ TEST(Advise, RefusesAStudy) {
   const Spoken said = say({"advise", "lab.json"});
   EXPECT_EQ(said.status, 2);
   EXPECT_EQ(said.err,
-            "shardsim: error: lab.json: a study of the lab has no cluster to advise on; only "
-            "configs with a \"system\" do\n");
+            "shardsim: error: lab.json: a study has no cluster to change; advise needs a "
+            "\"system\"\n");
 }
 
-using Chosen = std::vector<std::size_t>;
-
-/// Every combination of up to three remedies that the config accepts, without the search that is
-/// tested.
+/// Every combination of up to three changes that gives a valid config.
 class Grid {
  public:
   Grid(const ConfigFile& config, const std::vector<Expectation>& objective)
-      : remedies_(config), objective_(objective) {
+      : changes_(config), objective_(objective) {
     for (const Expectation& e : objective) metrics_.push_back(e.metric);
-    std::vector<Chosen> all{{}};
+    std::vector<ChangeSet> all{{}};
     for (std::size_t i = 0; i < all.size(); ++i) {
       if (all[i].size() == 3) continue;
-      for (std::size_t r = all[i].empty() ? 0 : all[i].back() + 1; r < remedies_.all().size();
-           ++r) {
+      for (std::size_t r = all[i].empty() ? 0 : all[i].back() + 1; r < changes_.all().size(); ++r) {
         all.push_back(all[i]);
         all.back().push_back(r);
       }
     }
-    std::erase_if(all, [this](const Chosen& c) { return excluded(c) || !remedies_.applied(c); });
+    std::erase_if(all, [this](const ChangeSet& c) { return excluded(c) || !changes_.applied(c); });
     points_ = std::move(all);
   }
   std::size_t size() const { return points_.size(); }
 
   /// The best combination. All run under one seed, and the first ten then under eight others.
-  Chosen best() const {
-    std::vector<Chosen> first = ordered(points_, {1});
+  ChangeSet best() const {
+    std::vector<ChangeSet> first = ordered(points_, {1});
     first.resize(std::min<std::size_t>(first.size(), 10));
     return ordered(first, {10, 11, 12, 13, 14, 15, 16, 17}).front();
   }
-  Chosen named(const std::vector<std::string>& names) const {
-    Chosen chosen;
-    for (std::size_t r = 0; r < remedies_.all().size(); ++r) {
-      if (std::ranges::find(names, remedies_.all()[r].name) != names.end()) chosen.push_back(r);
+  ChangeSet named(const std::vector<std::string>& names) const {
+    ChangeSet chosen;
+    for (std::size_t r = 0; r < changes_.all().size(); ++r) {
+      if (std::ranges::find(names, changes_.all()[r].name) != names.end()) chosen.push_back(r);
     }
     return chosen;
   }
-  std::string name(const Chosen& chosen) const {
+  std::string name(const ChangeSet& chosen) const {
     std::vector<std::string> names;
-    for (const std::size_t r : chosen) names.push_back(remedies_.all()[r].name);
+    for (const std::size_t r : chosen) names.push_back(changes_.all()[r].name);
     return fmt::format("{}", fmt::join(names, " + "));
   }
-  /// How much of the limits two combinations use, under seeds that chose neither of them.
-  std::vector<double> compared(const Chosen& a, const Chosen& b) const {
+  /// The SLO usage of two combinations, under seeds that chose neither of them.
+  std::vector<double> compared(const ChangeSet& a, const ChangeSet& b) const {
     std::vector<std::uint32_t> fresh(24);
     std::iota(fresh.begin(), fresh.end(), 100U);
     return used({a, b}, fresh);
   }
 
  private:
-  std::vector<Chosen> ordered(const std::vector<Chosen>& all,
-                              const std::vector<std::uint32_t>& replications) const {
+  std::vector<ChangeSet> ordered(const std::vector<ChangeSet>& all,
+                                 const std::vector<std::uint32_t>& replications) const {
     const std::vector<double> found = used(all, replications);
     std::vector<std::size_t> order(all.size());
     std::iota(order.begin(), order.end(), 0U);
     std::ranges::stable_sort(order, {}, [&](std::size_t i) { return found[i]; });
-    std::vector<Chosen> first;
+    std::vector<ChangeSet> first;
     for (const std::size_t i : order) first.push_back(all[i]);
     return first;
   }
-  bool excluded(const Chosen& c) const {
+  bool excluded(const ChangeSet& c) const {
     for (std::size_t i = 0; i < c.size(); ++i) {
       for (std::size_t j = 0; j < i; ++j) {
-        if (remedies_.exclude(c[i], c[j])) return true;
+        if (changes_.exclude(c[i], c[j])) return true;
       }
     }
     return false;
   }
   /// The mean over these replications of the worst part of the objective.
-  std::vector<double> used(const std::vector<Chosen>& all,
+  std::vector<double> used(const std::vector<ChangeSet>& all,
                            const std::vector<std::uint32_t>& replications) const {
     std::vector<double> found(all.size());
     std::atomic<std::size_t> next{0};
-    on_threads(useful_threads(0), [&](std::size_t) {
+    on_threads(effective_thread_count(0), [&](std::size_t) {
       for (std::size_t i = next++; i < all.size(); i = next++) {
-        const ConfigFile config = remedies_.applied(all[i])->repeated(124);
+        const ConfigFile config = changes_.applied(all[i])->repeated(124);
         for (const std::uint32_t r : replications) {
-          const Numbers numbers = numbers_of(run_scenario(config.scenario(r)).metrics, metrics_);
+          const MetricValues run{numbers_of(run_scenario(config.scenario(r)).metrics, metrics_)};
           double worst = 0;
-          for (const Expectation& e : objective_) worst = std::max(worst, limit_used(e, numbers));
+          for (const Expectation& e : objective_) worst = std::max(worst, slo_usage(e, run));
           found[i] += worst / static_cast<double>(replications.size());
         }
       }
@@ -254,25 +293,25 @@ class Grid {
     return found;
   }
 
-  Remedies remedies_;
+  CandidateChanges changes_;
   const std::vector<Expectation>& objective_;
   std::vector<std::string> metrics_;
-  std::vector<Chosen> points_;
+  std::vector<ChangeSet> points_;
 };
 
-/// A ready config and the duration of its runs here, for some 20,000 requests.
+/// A built-in scenario and the duration of its runs here, for some 20,000 requests.
 struct Ready {
   const char* file;
   const char* duration;
 };
 
-/// What `advise` finds where no combination meets the objective, so that the search goes on until
-/// nothing promising is left, beside the best of the grid.
+/// The choice of `advise` against the best of the grid. No combination meets the SLO, so the search
+/// continues until nothing promising is left.
 struct Search {
   std::size_t runs;
   std::size_t points;  ///< of the grid
   std::uint32_t seeds;
-  double chosen;  ///< how much of the limits the choice of `advise` uses
+  double chosen;  ///< the SLO usage of the choice of `advise`
   double best;
 };
 Search search(const Ready& ready) {
@@ -283,8 +322,8 @@ Search search(const Ready& ready) {
                                   read_objective({"hotspot.node.max < 0.001"}, "test", built_in())};
   const Advice advice = advise_on(config, options);
   const Grid grid{config, advice.objective};
-  const Chosen chosen = grid.named(advice.trials[advice.best].remedies);
-  const Chosen best = grid.best();
+  const ChangeSet chosen = grid.named(advice.trials[advice.best].remedies);
+  const ChangeSet best = grid.best();
   const std::vector<double> used = grid.compared(chosen, best);
   fmt::print("{}: {} runs, the grid has {} points; {} uses {:.1f}, {} {:.1f}\n", config.name,
              advice.runs, grid.size(), grid.name(chosen), used[0], grid.name(best), used[1]);
@@ -293,7 +332,7 @@ Search search(const Ready& ready) {
 
 class AdviseSlow : public testing::TestWithParam<Ready> {};
 
-TEST_P(AdviseSlow, IsWithinATwentiethOfTheGridsBestInATenthOfItsRuns) {
+TEST_P(AdviseSlow, IsWithin5PercentOfExhaustiveSearchInATenthOfTheRuns) {
   const Search found = search(GetParam());
   EXPECT_LE(found.chosen, 1.05 * found.best);
   // The grid is as certain only if each of its points runs under as many seeds.

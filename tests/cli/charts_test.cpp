@@ -1,5 +1,5 @@
-// Goal: the charts of `run` are true, and fit 80 columns with and without UTF-8. Method: metrics
-// and runs for which the picture is known.
+// Goal: the charts of `run` are accurate, and fit 80 columns with and without UTF-8. Method:
+// metrics and runs for which the picture is known.
 #include "sim/tools/output/charts.h"
 
 #include <gtest/gtest.h>
@@ -54,7 +54,7 @@ Metrics latencies() {
 
 TEST(LatencyChart, HasPercentilesBesideTheirBars) {
   const std::string text = drawn(&latency_chart, latencies(), false);
-  EXPECT_EQ(lines_of(text)[1], "How long get took");
+  EXPECT_EQ(lines_of(text)[1], "Latency of get");
   const auto ends = [&](const std::string& bar, const std::string& end) {
     const std::string line = line_with(bar, text);
     EXPECT_TRUE(line.ends_with(end)) << line;
@@ -66,7 +66,7 @@ TEST(LatencyChart, HasPercentilesBesideTheirBars) {
 }
 
 // Half the requests make half a bar.
-TEST(LatencyChart, HasBarsAsLongAsTheirRequests) {
+TEST(LatencyChart, BarLengthIsProportionalToRequestCount) {
   Metrics metrics = latencies();
   metrics["requests"]["latency_us"]["histogram"] = {{90, 8000}, {900, 4000}, {9000, 2000}};
   const std::string text = drawn(&latency_chart, metrics, false);
@@ -85,18 +85,16 @@ TEST(LatencyChart, CountsFailedRequestsAsNeverAnswered) {
   EXPECT_TRUE(line_with("never", text).ends_with("50.0%  p90 p95 p99 p99.9 p99.99")) << text;
 }
 
-/// 250 places over 400 columns of 10 ms, three requests each.
+/// 250 key ranges over 400 columns of 10 ms, three requests each.
 Metrics even_map() {
   Metrics map{{"column_s", 0.01}, {"rows", 250}, {"columns", 400}};
   map["requests"] = std::vector<std::vector<int>>(250, std::vector<int>(400, 3));
   return {{"heatmap", std::move(map)}};
 }
 
-TEST(HeatStrip, HasNothingToShowWhereLoadIsEven) {
-  EXPECT_EQ(drawn(&heat_strip, even_map(), true), "");
-}
+TEST(HeatStrip, IsEmptyForAnEvenLoad) { EXPECT_EQ(drawn(&heat_strip, even_map(), true), ""); }
 
-// One place at 62% of the key space has ten times the requests of others in the second half.
+// One range at 62% of the key space has ten times the requests of others in the second half.
 TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   Metrics metrics = even_map();
   for (std::size_t column = 200; column < 400; ++column) {
@@ -114,7 +112,7 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   EXPECT_NE(drawn(&heat_strip, metrics, true).find("█"), std::string::npos);
 }
 
-TEST(Waterfall, HasEachStepWhereItsTimeIs) {
+TEST(Waterfall, PlacesEachStepAtItsStartTime) {
   const Metrics steps = Metrics::parse(R"([{"words": "first", "begin_us": 0, "end_us": 200},
     {"words": "short", "begin_us": 200, "end_us": 201}, {"words": "last", "begin_us": 201, "end_us": 1000}])");
   const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, false));
@@ -133,11 +131,11 @@ TEST(Waterfall, KeepsTheLongestOfManySteps) {
   }
   const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, true));
   EXPECT_TRUE(lines.front().starts_with("  8 ")) << lines.front();
-  EXPECT_EQ(lines.back(), "  These are the longest of 20 steps.");
+  EXPECT_EQ(lines.back(), "  The 12 longest of 20 steps");
 }
 
 // Node 1 is down in the second half; node 3 is slow all the time.
-TEST(Live, ShowsTheNodesWhileTheRunGoesOn) {
+TEST(Live, ShowsSlowAndDownNodesDuringTheRun) {
   const InFreshFolder folder{"live"};
   std::ofstream{"c.json"} << R"({
     "duration": "2s", "cluster": { "nodes": 4 },
@@ -146,11 +144,13 @@ TEST(Live, ShowsTheNodesWhileTheRunGoesOn) {
     "events": [{ "at": "0s", "slow": [3], "factor": 30 }, { "at": "1s", "crash": [1] }] })";
   const Spoken said = say({"run", "c.json", "--live"});
   ASSERT_EQ(said.status, 0) << said.err;
-  EXPECT_NE(line_with("500ms", said.err).find("█  busiest: 3"), std::string::npos) << said.err;
-  EXPECT_EQ(line_with("500ms", said.err).find('x'), std::string::npos);
+  const std::string early = line_with("500ms", said.err);
+  EXPECT_NE(early.find("█  max "), std::string::npos) << said.err;
+  EXPECT_TRUE(early.ends_with("(node 3)")) << said.err;
+  EXPECT_GT(early.find('x'), early.find("  max ")) << "no node is down yet";
   const std::string late = line_with("1.50s", said.err);
   EXPECT_EQ(late.find('x'), late.find("s ") + 3 + std::string{"▁"}.size()) << late;
-  EXPECT_TRUE(late.ends_with("; 1 gone")) << late;
+  EXPECT_TRUE(late.ends_with("; 1 down")) << late;
   EXPECT_TRUE(line_with("2.00s", said.err).starts_with("  2.00s")) << said.err;
   for (const std::string& line : lines_of(said.err)) EXPECT_LE(display_width(line), 80u) << line;
 }

@@ -101,9 +101,9 @@ TEST_P(Interrupt, EndsARunWithoutAResult) {
   EXPECT_FALSE(std::filesystem::exists("results/long.json"));
 }
 
-TEST_P(Interrupt, LetsASearchForRemediesPrintWhatItHasFound) {
+TEST_P(Interrupt, LetsAdvisePrintItsBestChangeSoFar) {
   const InFreshFolder folder{"interrupt_advise_" + std::to_string(GetParam())};
-  // The hottest key overloads its node, and no remedy can keep to such an objective.
+  // The hottest key overloads its node, and no change can meet this SLO.
   std::ofstream{"config.json"} << R"({ "name": "hot", "duration": "2s",
     "cluster": { "nodes": 8, "node": { "servers": 1 } }, "objective": ["hotspot.node.max < 0.0001"],
     "workload": { "arrivals": { "rate": "4k/s" }, "keys": { "count": 1000 } } })";
@@ -113,14 +113,14 @@ TEST_P(Interrupt, LetsASearchForRemediesPrintWhatItHasFound) {
     std::error_code unknown;
     return std::filesystem::exists("printed", unknown) ? read_whole("printed") : std::string{};
   };
-  // What it finds is there while it goes on, though the output is no terminal.
-  while (printed().find("\n  reads ask a quorum alone: ") == std::string::npos) {
+  // Improvements are flushed during the search, although stdout is not a terminal.
+  while (printed().find("\n  Tried read from a quorum only: ") == std::string::npos) {
     ASSERT_LT(std::chrono::steady_clock::now(), give_up) << printed();
     std::this_thread::sleep_for(std::chrono::milliseconds{5});
   }
   EXPECT_EQ(command.interrupted_by(GetParam()), 128 + GetParam());
   const std::string text = printed();
-  EXPECT_NE(text.find("\nThe best\n"), std::string::npos) << text;
+  EXPECT_NE(text.find("\nBest change: "), std::string::npos) << text;
   EXPECT_NE(text.find("shardsim advise"), std::string::npos) << text;
   EXPECT_TRUE(std::filesystem::exists("results/hot_advised.json"));
 }
@@ -138,7 +138,7 @@ TEST_P(Interrupt, EndsASweepAndKeepsThePointsThatHadFinished) {
   EXPECT_FALSE(std::filesystem::exists("results/long/summary.json"));
 }
 
-TEST(Interrupts, LeaveNoIndexThatTellsOfAnEarlierSweep) {
+TEST(Interrupts, LeaveNoStaleIndexOfAnEarlierSweep) {
   for (const int signal : {SIGINT, SIGKILL}) {
     const InFreshFolder folder{"interrupts_index"};
     std::ofstream{"config.json"} << kLongSweep;
@@ -154,19 +154,19 @@ TEST(Interrupts, LeaveNoIndexThatTellsOfAnEarlierSweep) {
     EXPECT_EQ(files_in("results/long"),
               (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json",
                                      "001_30ms.json", "002_40ms.json", "003_50ms.json"}));
-    // Points that are there do not run again.
+    // Cached points do not run again.
     EXPECT_EQ(read_whole("results/long/000_10ms.json"), before);
     // The next sweep that finishes removes the files of others.
     ASSERT_EQ(say({"sweep", "config.json", "--quiet", "--set", R"(sweep={"list": [{"/seed": 3}]})",
                    "--set", "duration=10ms"})
                   .status,
               0);
-    EXPECT_EQ(files_in("results/long"),
-              (std::set<std::string>{"000_seed-3.json", "index.csv", "summary.json"}));
+    EXPECT_EQ(files_in("results/long"), (std::set<std::string>{"000_seed-3.json", "index.csv",
+                                                               "points.csv", "summary.json"}));
   }
 }
 
-TEST(Interrupts, ThatKillLeaveNothingInTheWayOfTheNextSweep) {
+TEST(Interrupts, BySigkillDoNotBlockTheNextSweep) {
   const InFreshFolder folder{"killed"};
   std::ofstream{"config.json"} << kShortSweep;
   for (int i = 0; i < 5; ++i) {
@@ -178,10 +178,11 @@ TEST(Interrupts, ThatKillLeaveNothingInTheWayOfTheNextSweep) {
   const Spoken s = say({"run", "config.json", "--quiet", "--set", "replications=2"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(files_in("results/short"),
-            (std::set<std::string>{"000.json", "000_r1.json", "index.csv", "summary.json"}));
+            (std::set<std::string>{"000.json", "000_r1.json", "index.csv", "points.csv",
+                                   "summary.json"}));
 }
 
-TEST(Interrupts, LetTheNextSweepGoOnWhereTheyCameAndEndWithTheSameBytes) {
+TEST(Interrupts, LetTheNextSweepResumeWithBitIdenticalResults) {
   const InFreshFolder folder{"goes_on"};
   std::string sweep = kShortSweep;
   sweep.replace(sweep.rfind("1000"), 4, "30");
@@ -192,34 +193,35 @@ TEST(Interrupts, LetTheNextSweepGoOnWhereTheyCameAndEndWithTheSameBytes) {
     command.interrupted_by(SIGKILL);
   }
   const Spoken next = say({"sweep", "config.json"});
-  EXPECT_NE(next.out.find(" of 30 runs were there; --fresh runs them again)"), std::string::npos)
+  EXPECT_NE(next.out.find(" of 30 runs were cached; --fresh reruns them)"), std::string::npos)
       << next.out;
   const Spoken whole = say({"sweep", "config.json", "--out", "whole"});
-  EXPECT_EQ(whole.out.find("were there"), std::string::npos);
+  EXPECT_EQ(whole.out.find("were cached"), std::string::npos);
   EXPECT_EQ(read_whole("results/short/index.csv"), read_whole("whole/index.csv"));
+  EXPECT_EQ(read_whole("results/short/points.csv"), read_whole("whole/points.csv"));
   EXPECT_EQ(read_whole("results/short/summary.json"), read_whole("whole/summary.json"));
 
-  // Clocks don't matter: the program may have been installed after it wrote this result.
+  // File times do not matter: the program may have been reinstalled since it wrote this result.
   std::filesystem::last_write_time("whole/000.json", std::filesystem::file_time_type::min());
-  EXPECT_NE(say({"sweep", "config.json", "--out", "whole"}).out.find("(30 of 30 runs were there"),
+  EXPECT_NE(say({"sweep", "config.json", "--out", "whole"}).out.find("(30 of 30 runs were cached"),
             std::string::npos);
 }
 
-TEST(Interrupts, LeaveWholeFilesWheneverTheyCome) {
+TEST(Interrupts, NeverLeavePartialFiles) {
   std::set<std::size_t> counts;
   for (int i = 1; i <= 20; ++i) {
     const InFreshFolder folder{"interrupts"};
     std::ofstream{"config.json"} << kShortSweep;
     RunningCommand command;
-    // After ever more points, however fast they are, and at any moment of the next one.
+    // Interrupt after i runs, at a different moment of the next run each time.
     ASSERT_TRUE(command.until_exists("results/short/000_r" + std::to_string(i) + ".json"));
     std::this_thread::sleep_for(std::chrono::microseconds{170 * i});
     EXPECT_EQ(command.interrupted_by(SIGINT), 130);
     std::size_t results = 0;
     for (const auto& entry : std::filesystem::directory_iterator{"results/short"}) {
       const std::string name = entry.path().filename().string();
-      if (name == ".shardsim-sweep") continue;  // what the next sweep is to know
-      EXPECT_NE(name.front(), '.') << name << " is a draft";
+      if (name == ".shardsim-sweep") continue;  // the state for the next sweep
+      EXPECT_NE(name.front(), '.') << name << " is a temporary file";
       EXPECT_TRUE(is_result(read_whole(entry.path()))) << name;
       ++results;
     }

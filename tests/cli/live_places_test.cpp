@@ -1,5 +1,5 @@
-// Goal: `run --live` shows the outage of a place in a cluster that has more nodes than a line has
-// columns. Method: one of three zones goes out for the second half of a run.
+// Goal: `run --live` shows the outage of a zone in a cluster that has more nodes than a line has
+// columns. Method: one of three zones is down for the second half of a run.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -11,7 +11,7 @@
 namespace shardsim {
 namespace {
 
-TEST(LivePlaces, LeaveAGapWhileTheyAreOut) {
+TEST(LivePlaces, ZoneOutageAppearsAsAGap) {
   const InFreshFolder folder{"live_places"};
   std::ofstream{"c.json"} << R"({
     "duration": "1s", "cluster": { "nodes": 300, "topology": { "zones": 3 } },
@@ -23,7 +23,7 @@ TEST(LivePlaces, LeaveAGapWhileTheyAreOut) {
   std::istringstream lines{said.err};
   for (std::string line; std::getline(lines, line);) {
     EXPECT_LE(display_width(line), 80u) << line;
-    if (line.find("; 100 gone") == std::string::npos) continue;
+    if (line.find("; 100 down") == std::string::npos) continue;
     EXPECT_NE(line.find("xxxxxxxx"), std::string::npos) << line;
     ++gaps;
   }

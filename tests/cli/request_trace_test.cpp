@@ -1,6 +1,6 @@
-// Goal: a trace tells what happened to its requests, and opens in Perfetto. Method: runs whose
-// requests are known, against what the metrics say of the same ones; and the file read as a trace
-// viewer reads it: events in order of time, each end of a slice to the last one begun.
+// Goal: a trace records what happened to its requests, and opens in Perfetto. Method: traced
+// requests are compared with the run's metrics, and the file is read as a trace viewer reads it:
+// events in time order, with each end event closing the innermost open slice.
 #include "sim/scenario/request_trace.h"
 
 #include <gtest/gtest.h>
@@ -24,7 +24,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-/// Five busy nodes; what a test is about comes with --set.
+/// Five busy nodes; each test adds its own settings.
 constexpr const char* kBusy = R"({
   "name": "busy", "duration": "2s", "cluster": { "nodes": 5 },
   "store": { "replication": { "replicas": 3, "read_quorum": 2, "write_quorum": 2 } },
@@ -43,32 +43,32 @@ RequestTrace traced(const Scenario& e, std::size_t slowest = 20, std::size_t dra
   return trace_requests(e, notable);
 }
 
-Duration time_on(const TracedRequest& r, Stretch::On what) {
+Duration time_on(const TracedRequest& r, LatencySegment::On what) {
   Duration sum{};
-  for (const Stretch& s : stretches_of(r)) {
+  for (const LatencySegment& s : latency_segments(r)) {
     if (s.on == what) sum += s.end - s.begin;
   }
   return sum;
 }
 
-// With one copy there is one way, and the store adds its parts up by itself.
-TEST(RequestTrace, HasThePartsOfLatencyThatTheStoreCounted) {
+// With RF 1 a request has a single path, whose parts the store also sums up independently.
+TEST(RequestTrace, SegmentsMatchTheLatencyPartsOfTheStore) {
   const RequestTrace trace = traced(
       scenario({R"(store.replication={"replicas": 1, "read_quorum": 1, "write_quorum": 1})"}));
   ASSERT_GT(trace.requests.size(), 35u);
   Duration queued{};
   for (const TracedRequest& r : trace.requests) {
     const LatencyParts& parts = r.of.parts;
-    EXPECT_EQ(time_on(r, Stretch::On::network), parts.network);
-    EXPECT_EQ(time_on(r, Stretch::On::queue), parts.queue);
-    EXPECT_EQ(time_on(r, Stretch::On::service), parts.service);
-    EXPECT_EQ(time_on(r, Stretch::On::other), Duration{0});
+    EXPECT_EQ(time_on(r, LatencySegment::On::network), parts.network);
+    EXPECT_EQ(time_on(r, LatencySegment::On::queue), parts.queue);
+    EXPECT_EQ(time_on(r, LatencySegment::On::service), parts.service);
+    EXPECT_EQ(time_on(r, LatencySegment::On::other), Duration{0});
     queued += parts.queue;
   }
   EXPECT_GT(queued, Duration{0}) << "some waited";
 }
 
-TEST(RequestTrace, StretchesFillTheLatencyWhateverTheStore) {
+TEST(RequestTrace, StretchesFillTheLatencyWithoutGapsInEveryStore) {
   const std::vector<std::vector<std::string>> stores{
       {},
       {"store.replication.scheme=primary_backup"},
@@ -79,7 +79,7 @@ TEST(RequestTrace, StretchesFillTheLatencyWhateverTheStore) {
     SCOPED_TRACE(set.empty() ? "plain" : set[0]);
     for (const TracedRequest& r : traced(scenario(set)).requests) {
       Time now = r.of.request.intended_start;
-      for (const Stretch& s : stretches_of(r)) {
+      for (const LatencySegment& s : latency_segments(r)) {
         EXPECT_EQ(s.begin, now);
         EXPECT_GT(s.end, s.begin);
         now = s.end;
@@ -89,9 +89,9 @@ TEST(RequestTrace, StretchesFillTheLatencyWhateverTheStore) {
   }
 }
 
-// A write goes to each of three copies: the coordinator is one of them or none. No node has so much
-// to do that a copy still waits when the run ends.
-TEST(RequestTrace, ShowsEachCopyThatAWriteAsked) {
+// A write goes to three replicas, and the coordinator may be a fourth node. The load is low enough
+// that no replica write is still queued when the run ends.
+TEST(RequestTrace, HasAJobOnEachReplicaOfAWrite) {
   const RequestTrace trace =
       traced(scenario({"workload.mix={\"put\": 1}", "workload.arrivals.rate=5k/s"}));
   for (const TracedRequest& r : trace.requests) {
@@ -176,22 +176,22 @@ TEST(TraceOut, OpensInAViewerAndChangesNoResult) {
   EXPECT_NEAR(slowest, max, 1e-5 * max);  // metrics have six digits
 }
 
-TEST(TraceOut, LooksIntoOneRun) {
+TEST(TraceOut, RefusesStudiesSweepsAndUnwritablePaths) {
   const InFreshFolder folder{"trace_out_wrong"};
   std::ofstream{"study.json"} << R"({ "system": "lab" })";
   std::ofstream{"sweep.json"}
       << R"({ "duration": "1s", "sweep": { "grid": { "/cluster/nodes": [3, 4] } } })";
   EXPECT_EQ(say({"run", "study.json", "--live"}).err,
-            "shardsim: error: --live: study.json is a study, without nodes and requests to look "
-            "at\n");
+            "shardsim: error: --live: study.json is a study, which has no nodes or requests\n");
   EXPECT_EQ(say({"run", "sweep.json", "--trace-out", "t.json"}).err,
-            "shardsim: error: --trace-out t.json: looks into a single run, and sweep.json has 2 "
-            "points; choose one, such as the first with --set '/cluster/nodes=3'\n");
+            "shardsim: error: --trace-out t.json: needs a single run, but sweep.json has 2 "
+            "points; to choose the first, add --set " +
+                shell_word("/cluster/nodes=3") + "\n");
   EXPECT_EQ(
       say({"run", "sweep.json", "--set", "/cluster/nodes=3", "--trace-out", "sweep.json/t.json"})
           .status,
       1);
-  EXPECT_FALSE(std::filesystem::exists("results")) << "nothing runs where anything is wrong";
+  EXPECT_FALSE(std::filesystem::exists("results")) << "nothing runs after a usage error";
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace {
 struct Planted {
   Bottleneck what;
   const char* name;
-  std::vector<std::string> set;  ///< beside uniform reads of a store with one copy on 12 nodes
+  std::vector<std::string> set;  ///< overrides of a store with uniform reads, RF 1, 12 nodes
 };
 void PrintTo(const Planted& p, std::ostream* out) { *out << p.name; }
 
@@ -35,7 +35,7 @@ INSTANTIATE_TEST_SUITE_P(
                 {"workload.arrivals.rate=30k/s",
                  R"(events=[{"at": "0s", "slow": [5], "factor": 8, "for": "1h"}])"}},
         Planted{Bottleneck::uneven,
-                "FewPointsOnTheRing",
+                "FewVnodes",
                 {"workload.arrivals.rate=120k/s", "store.placement.virtual_nodes=1"}},
         Planted{Bottleneck::all_nodes, "TooFewNodes", {"workload.arrivals.rate=400k/s"}},
         Planted{Bottleneck::bursts,
@@ -43,14 +43,14 @@ INSTANTIATE_TEST_SUITE_P(
                 {R"(workload.arrivals={"process": "on_off", "rate": "20k/s", "on": "10ms",
                                        "off": "190ms", "off_ratio": 0})"}},
         Planted{Bottleneck::interface,
-                "AFullLink",
+                "ASaturatedLink",
                 {"workload.arrivals.rate=1k/s", "cluster.network.bandwidth=1Gbit/s",
                  "workload.value_size=1MB", "cluster.node.service.read_kib=0s"}},
         Planted{Bottleneck::distance,
-                "TheWay",
+                "CrossZoneLatency",
                 {"workload.arrivals.rate=1k/s", "cluster.network.cross_zone=20ms"}},
         Planted{Bottleneck::straggler,
-                "TheLastOfManyAnswers",
+                "ScatterGather",
                 {"workload.arrivals.rate=100/s", R"(workload.mix={"scan": 1})",
                  R"(cluster.node.service.scan={"exponential": "5ms"})"}},
         Planted{Bottleneck::retries,
@@ -61,11 +61,11 @@ INSTANTIATE_TEST_SUITE_P(
                 "TooFewCapacityUnits",
                 {"workload.arrivals.rate=20k/s", R"(store.capacity={"read_units": "1k/s"})"}},
         Planted{Bottleneck::timeout,
-                "WorkThatTakesLongerThanClientsWait",
+                "ServiceTimeAboveTimeout",
                 {"workload.arrivals.rate=50/s", "cluster.node.service.get=300ms",
                  "clients.timeout=200ms", "cluster.node.servers=64", "workload.mix.scan=0.5"}},
         Planted{Bottleneck::work,
-                "TheWorkItself",
+                "ServiceTime",
                 {"workload.arrivals.rate=50/s",
                  R"(cluster.node.service.get={"exponential": "20ms"})"}}),
     [](const auto& i) { return i.param.name; });
@@ -81,6 +81,9 @@ TEST_P(PlantedBottleneck, IsNamed) {
   ASSERT_EQ(said.status, 0) << said.err;
   const auto point = nlohmann::json::parse(said.out)["points"][0];
   EXPECT_EQ(point["held_back_by"], name_of(GetParam().what)) << said.out;
+  const std::string cause = point["cause"];
+  EXPECT_LE(cause.size(), 110u) << cause;
+  EXPECT_TRUE(cause.at(0) >= 'a' && cause.at(0) <= 'z') << cause;
   // The slowest requests come first, and the parts of each add up to its latency.
   ASSERT_EQ(point["slowest"].size(), 3u);
   double before = 1e18;
@@ -96,7 +99,7 @@ TEST_P(PlantedBottleneck, IsNamed) {
   }
 }
 
-/// A config with one thing wrong, and the setting that puts it right.
+/// A config with one thing wrong, and the setting that fixes it.
 struct Wrong {
   const char* name;
   const char* setting;  ///< the beginning of its pointer
@@ -126,7 +129,7 @@ INSTANTIATE_TEST_SUITE_P(
             "placement": { "strategy": "range", "partitions": 13 },
             "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
           "workload": { "arrivals": { "rate": "130k/s" }, "keys": { "distribution": "uniform" } } })"},
-        Wrong{"TooFewPointsOnTheRing", "/store/placement/virtual_nodes", R"({ "duration": "3s",
+        Wrong{"TooFewVnodes", "/store/placement/virtual_nodes", R"({ "duration": "3s",
           "cluster": { "nodes": 12 }, "store": { "placement": { "virtual_nodes": 1 },
             "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
           "workload": { "arrivals": { "rate": "120k/s" }, "keys": { "distribution": "uniform" } } })"},
@@ -146,7 +149,7 @@ INSTANTIATE_TEST_SUITE_P(
           "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
           "workload": { "arrivals": { "rate": "1k/s" }, "value_size": "1MB", "mix": { "get": 1 },
                         "keys": { "distribution": "uniform" } } })"},
-        Wrong{"ACrashWithoutCopies", "/store/replication/replicas", R"({ "duration": "3s",
+        Wrong{"ACrashWithoutReplicas", "/store/replication/replicas", R"({ "duration": "3s",
           "cluster": { "nodes": 6 }, "clients": { "timeout": "50ms" },
           "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
           "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "distribution": "uniform" } },
@@ -157,7 +160,7 @@ INSTANTIATE_TEST_SUITE_P(
           "events": [{ "at": "500ms", "crash": [0], "for": "2s" }] })"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(WrongSetting, IsNamedWithAValueThatPutsItRight) {
+TEST_P(WrongSetting, IsNamedWithAValueThatFixesIt) {
   const InFreshFolder folder{"why_setting"};
   std::ofstream{"c.json"} << GetParam().config;
   const Spoken said = say({"why", "c.json", "--json", "--requests", "0"});
@@ -166,8 +169,8 @@ TEST_P(WrongSetting, IsNamedWithAValueThatPutsItRight) {
   ASSERT_TRUE(change.is_object()) << said.out;
   const std::string setting = change["setting"];
   ASSERT_TRUE(setting.starts_with(GetParam().setting)) << said.out;
-  // With the value that it names, the trouble is gone in a whole run too.
-  const auto trouble = [](const std::vector<std::string>& set) {
+  // The suggested value also helps in a full-length run.
+  const auto errors_and_p99 = [](const std::vector<std::string>& set) {
     std::vector<std::string> command{"run", "c.json", "--json"};
     command.insert(command.end(), set.begin(), set.end());
     const auto metrics = nlohmann::json::parse(say(command).out)["metrics"];
@@ -179,13 +182,13 @@ TEST_P(WrongSetting, IsNamedWithAValueThatPutsItRight) {
   for (const auto& [other, value] : change["with"].items()) {
     set.insert(set.end(), {"--set", other + "=" + value.dump()});
   }
-  const auto before = trouble({});
-  const auto after = trouble(set);
+  const auto before = errors_and_p99({});
+  const auto after = errors_and_p99(set);
   EXPECT_TRUE(after.first < 0.5 * before.first || after.second < 0.8 * before.second)
       << before.first << " " << before.second << ", then " << after.first << " " << after.second;
 }
 
-TEST(Why, NamesAPartitionOfManyKeysThatHasTooMuchToDo) {
+TEST(Why, NamesAHotPartitionWithoutAHotKey) {
   const InFreshFolder folder{"why_partition"};
   std::ofstream{"c.json"} << R"({ "system": "orders", "duration": "2s",
     "cluster": { "nodes": 12, "node": { "database": "cassandra" } },
@@ -198,13 +201,13 @@ TEST(Why, NamesAPartitionOfManyKeysThatHasTooMuchToDo) {
       << said.out;
 }
 
-TEST(Why, SaysThatNodesWereAwayWhereTheOthersHadTooMuchToDo) {
+TEST(Why, NamesTheCrashThatOverloadsTheOtherNodes) {
   const InFreshFolder folder{"why_away"};
   std::ofstream{"c.json"} << R"({ "duration": "2s", "cluster": { "nodes": 4 },
     "clients": { "timeout": "50ms" }, "events": [{ "at": "500ms", "crash": [1, 2], "for": "1s" }],
     "workload": { "arrivals": { "rate": "30k/s" }, "keys": { "distribution": "uniform" } } })";
   const std::string said = say({"why", "c.json", "--quiet"}).out;
-  EXPECT_NE(said.find("while nodes 1 and 2 were down"), std::string::npos) << said;
+  EXPECT_NE(said.find("Bottleneck: nodes 1 and 2 down from 500ms"), std::string::npos) << said;
 }
 
 TEST(Why, NamesTheFaultDuringWhichManyRequestsFailed) {
@@ -219,48 +222,77 @@ TEST(Why, NamesTheFaultDuringWhichManyRequestsFailed) {
   const auto point = nlohmann::json::parse(said.out)["points"][0];
   EXPECT_EQ(point["held_back_by"], "fault");
   const std::string text = point["text"];
-  EXPECT_NE(text.find("% of the requests failed"), std::string::npos) << text;
-  EXPECT_NE(text.find("100% while nodes 0 and 1 were down (1.0s to 2.0s)"), std::string::npos)
+  EXPECT_NE(text.find("The error rate is "), std::string::npos) << text;
+  EXPECT_NE(text.find("Nodes 0 and 1 down from 1.00s to 2.00s (100% of failures)"),
+            std::string::npos)
       << text;
-  const std::string answer = say({"run", "c.json", "--quiet"}).out;
-  EXPECT_NE(answer.find("failed. Most of them failed while nodes 0 and 1"), std::string::npos)
-      << answer;
+  const std::string answer = say({"run", "c.json"}).out;
+  EXPECT_NE(answer.find("  nodes 0 and 1 down from 1.00s"), std::string::npos) << answer;
 }
 
-TEST(Why, DrawsWhomTheSlowestRequestWaitedFor) {
+TEST(Why, DrawsTheCriticalPathOfTheSlowestRequest) {
   const InFreshFolder folder{"why_steps"};
   std::ofstream{"c.json"} << R"({ "duration": "1s", "cluster": { "nodes": 6 },
     "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
     "workload": { "arrivals": { "rate": "200/s" }, "keys": { "distribution": "uniform" } },
     "events": [{ "at": "0s", "slow": [5], "factor": 100, "for": "1h" }] })";
   const std::string said = say({"why", "c.json"}).out;
-  const std::size_t steps = said.find("the slowest, step by step\n  message to node ");
+  const std::size_t steps = said.find("Critical path of the slowest request\n  network to node ");
   ASSERT_NE(steps, std::string::npos) << said;
-  EXPECT_LT(said.find("node 5 works on it", steps), said.find("message to the client", steps))
+  EXPECT_LT(said.find("service at node 5", steps), said.find("network to the client", steps))
       << said;
   for (const char* without : {"--quiet", "--format=csv", "--requests=0"}) {
     const Spoken other = say({"why", "c.json", without});
     EXPECT_EQ(other.status, 0) << other.err;
-    EXPECT_EQ(other.out.find("step by step"), std::string::npos) << without;
+    EXPECT_EQ(other.out.find("Critical path"), std::string::npos) << without;
   }
 }
 
-TEST(Why, SaysHowManyStillWaitedWhenTheRunEnded) {
+TEST(Why, CountsRequestsUnansweredAtTheEnd) {
   const InFreshFolder folder{"why_waiting"};
   std::ofstream{"c.json"} << R"({ "duration": "1s",
     "cluster": { "nodes": 3, "node": { "queue": 1000000, "servers": 1 } },
     "clients": { "timeout": "1000s" }, "workload": { "arrivals": { "rate": "20k/s" } } })";
   const std::string said = say({"why", "c.json", "--quiet"}).out;
-  EXPECT_NE(said.find("of the requests were still waiting when the run ended"), std::string::npos)
-      << said;
+  EXPECT_NE(said.find("requests were unanswered when the run ended"), std::string::npos) << said;
 }
 
-TEST(Why, HasNothingToSayOfStudies) {
+TEST(Why, NamesASaturatedConsumerAndAChangeThatRelievesIt) {
+  const InFreshFolder folder{"why_consumer"};
+  std::ofstream{"c.json"} << R"({ "system": "analytics", "duration": "200ms", "warmup": "50ms",
+    "cluster": { "nodes": 6 }, "workload": { "arrivals": { "rate": "150k/s" }, "mix": { "event": 1 },
+      "keys": { "count": 1000, "distribution": {
+        "hotspot": { "hot_keys": 0.001, "hot_requests": 0.9 } } } } })";
+  const Spoken said = say({"why", "c.json", "--json", "--requests", "0"});
+  ASSERT_EQ(said.status, 0) << said.err;
+  const auto point = nlohmann::json::parse(said.out)["points"][0];
+  EXPECT_EQ(point["held_back_by"], "consumer") << said.out;
+  ASSERT_TRUE(point["change"].is_object()) << said.out;
+  EXPECT_TRUE(point["change"]["setting"].get<std::string>().starts_with("/analytics/"));
+  EXPECT_LT(point["change"]["after"]["consumer"], 0.8);
+}
+
+TEST(Why, DeadNodesDoNotMakeAnEvenLoadLookSkewed) {
+  const InFreshFolder folder{"why_dead_nodes"};
+  std::ofstream{"c.json"} << R"({ "duration": "1s", "warmup": "500ms",
+    "cluster": { "nodes": 6, "failure_detection": "10ms",
+                 "node": { "servers": 1, "service": { "get": "1ms" } } },
+    "store": { "replication": { "replicas": 6, "read_quorum": 1, "write_quorum": 1,
+                                "read_from": "quorum" } },
+    "workload": { "arrivals": { "rate": "2500/s" }, "mix": { "get": 1 },
+                  "keys": { "distribution": "uniform" } },
+    "events": [{ "at": "0s", "crash": [0, 1, 2] }] })";
+  const Spoken said = say({"why", "c.json", "--json", "--requests", "0"});
+  ASSERT_EQ(said.status, 0) << said.err;
+  EXPECT_EQ(nlohmann::json::parse(said.out)["points"][0]["held_back_by"], "all_nodes") << said.out;
+}
+
+TEST(Why, RefusesAStudy) {
   const InFreshFolder folder{"why_study"};
   std::ofstream{"c.json"} << R"({ "system": "lab" })";
   EXPECT_EQ(say({"why", "c.json"}).err,
-            "shardsim: error: c.json: a study has no requests that could wait for anything; only "
-            "configs with a \"system\" do\n");
+            "shardsim: error: c.json: a study has no requests to diagnose; why needs a "
+            "\"system\"\n");
 }
 
 }  // namespace

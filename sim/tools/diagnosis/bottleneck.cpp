@@ -5,18 +5,17 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cmath>
-#include <functional>
 #include <nlohmann/json.hpp>
 #include <numeric>
-#include <span>
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/metrics/metric_path.h"
-#include "sim/metrics/run_metrics.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 
@@ -24,400 +23,373 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-double number(const Json& from, const char* pointer) {
-  const Json::json_pointer at{pointer};
-  return from.contains(at) ? number_of_json(from.at(at)).value_or(NAN) : NAN;
-}
-
-std::vector<double> numbers(const Json& from, const char* pointer) {
-  const Json::json_pointer at{pointer};
+/// The list at `pointer`, with NaN for null; empty if it is missing.
+std::vector<double> number_list(const Json& from, const char* pointer) {
   std::vector<double> all;
-  if (!from.contains(at)) return all;
-  for (const Json& x : from.at(at)) all.push_back(number_of_json(x).value_or(NAN));
+  for (const Json& x : from.value(Json::json_pointer{pointer}, Json::array())) {
+    all.push_back(number_of_json(x).value_or(NAN));
+  }
   return all;
 }
 
-/// The ids of nodes in a sentence: "node 3", "nodes 0, 1 and 7", "12 nodes".
+/// "node 3", "nodes 0, 1 and 7", "12 nodes".
 std::string nodes_text(const std::vector<std::uint32_t>& nodes) {
-  constexpr std::size_t kListed = 4;
+  constexpr std::size_t kMaxListed = 4;
   if (nodes.size() == 1) return fmt::format("node {}", nodes[0]);
-  if (nodes.size() > kListed) return fmt::format("{} nodes", nodes.size());
-  const std::vector<std::uint32_t> first(nodes.begin(), nodes.end() - 1);
-  return fmt::format("nodes {} and {}", fmt::join(first, ", "), nodes.back());
+  if (nodes.size() > kMaxListed) return fmt::format("{} nodes", nodes.size());
+  return fmt::format("nodes {} and {}", fmt::join(nodes.begin(), nodes.end() - 1, ", "),
+                     nodes.back());
 }
 
-/// What an event does to the cluster, for a sentence; empty if it makes nothing fail.
+/// "node 3 down"; empty if the event is not a fault.
 std::string fault_text(const EventConfig& e) {
-  const char* were =
-      e.crash.size() + e.pause.size() + e.cut_off.size() + e.slow.size() == 1 ? "was" : "were";
-  if (!e.crash.empty()) return fmt::format("{} {} down", nodes_text(e.crash), were);
-  if (!e.outage.empty()) return fmt::format("{} was down", fmt::join(e.outage, " and "));
-  if (!e.pause.empty()) return fmt::format("{} {} paused", nodes_text(e.pause), were);
-  if (!e.cut_off.empty()) return fmt::format("{} {} cut off", nodes_text(e.cut_off), were);
-  if (!e.slow.empty()) return fmt::format("{} {} slow", nodes_text(e.slow), were);
-  if (e.has_partition) return "the network was parted";
-  return e.loss ? "messages got lost" : "";
+  if (!e.crash.empty()) return nodes_text(e.crash) + " down";
+  if (!e.outage.empty()) return fmt::format("{} down", fmt::join(e.outage, " and "));
+  if (!e.pause.empty()) return nodes_text(e.pause) + " paused";
+  if (!e.cut_off.empty()) return nodes_text(e.cut_off) + " cut off";
+  if (!e.slow.empty()) return nodes_text(e.slow) + " slow";
+  if (e.has_partition) return "network partition";
+  return e.loss ? "message loss" : "";
 }
 
-/// A part of the latency, with the words that describe it in a sentence.
-struct LatencyShare {
-  const char* name;
+/// Whether the config makes any node slow. If it does not, a node may still take longer per
+/// request, but only because its requests differ from those of other nodes.
+bool config_slows_nodes(const Scenario& s) {
+  return std::ranges::any_of(s.cluster.classes, [](auto& c) { return c.speed.has_value(); }) ||
+         std::ranges::any_of(s.events, [](auto& e) { return !e.slow.empty(); }) ||
+         std::ranges::any_of(s.faults, [](auto& f) { return f.what == RandomFault::slow; });
+}
+
+bool config_takes_nodes_down(const Scenario& s) {
+  const auto takes_down = [](const EventConfig& e) {
+    return !e.crash.empty() || !e.outage.empty() || !e.pause.empty() || !e.cut_off.empty() ||
+           e.has_partition;
+  };
+  return std::ranges::any_of(s.events, takes_down) ||
+         std::ranges::any_of(s.faults, [](auto& f) { return f.what != RandomFault::slow; });
+}
+
+/// The last step of a metric's path, and its words in a sentence.
+struct MetricWords {
+  std::string name;
   const char* words;
 };
-constexpr std::array<LatencyShare, 6> kLatencyParts{{
-    {"queue", "waiting at nodes"},
-    {"service", "being served"},
-    {"network", "on the network"},
-    {"retry", "on attempts that failed"},
-    {"straggler", "waiting for the last of several answers"},
-    {"client_wait", "at the client, before it was sent"},
-}};
 
 class Diagnoser {
  public:
-  Diagnoser(const Json& metrics, const Scenario& scenario)
-      : metrics_(metrics),
-        scenario_(scenario),
-        copies_(static_cast<double>(scenario.store().replicas())),
-        farthest_us_(seconds(farthest(scenario.cluster)) * 1e6),
-        events_(scenario.events),
-        timeout_s_(seconds(scenario.clients.timeout)),
-        some_slow_(some_slow(scenario)),
-        some_away_(some_away(scenario)),
-        busiest_(number(metrics, "/hotspot/node/max")),
-        mean_(number(metrics, "/hotspot/node/mean")) {}
+  Diagnoser(const RunMetrics& metrics, const Scenario& scenario)
+      : m_(metrics), scenario_(scenario) {
+    const std::array<MetricWords, 6> parts{{{"queue", "queueing"},
+                                            {"service", "service time"},
+                                            {"network", "network time"},
+                                            {"retry", "failed attempts"},
+                                            {"straggler", "waiting for the slowest reply"},
+                                            {"client_wait", "waiting at the client"}}};
+    for (const MetricWords& part : parts) tail_us_ += tail_us(part.name);
+    largest_ = std::ranges::max(parts, {}, [this](auto& part) { return tail_us(part.name); });
+  }
 
-  Diagnosis all() const {
-    double whole = 0;
-    std::array<double, kLatencyParts.size()> took{};
-    for (std::size_t i = 0; i < kLatencyParts.size(); ++i) {
-      took[i] = of_slowest(kLatencyParts[i].name);
-      if (std::isfinite(took[i])) whole += took[i];
+  Diagnosis diagnose() const {
+    if (!(offered_ > 0) || (tail_us_ <= 0 && !(failed("total") > 0))) {
+      return {.text = "No request was measured.", .details = "No request was measured."};
     }
-    const double offered = number(metrics_, "/requests/offered");
-    const double failed = number(metrics_, "/requests/failed/total") / offered;
-    if (!(offered > 0) || (whole <= 0 && !(failed > 0))) {
-      return {Bottleneck::none, "No request was measured."};
+    const Finding found = main_finding();
+    std::vector<std::string> sentences{errors_sentence(), tail_sentence(), found.advice};
+    if (found.what != Bottleneck::consumer && consumer_ > kConsumerSaturated) {
+      sentences.push_back("Also saturated: a " + consumer_finding().cause + ".");
     }
-    const auto most = static_cast<std::size_t>(std::ranges::max_element(took) - took.begin());
-    const bool many_failed = failed > 0.01;
-    std::string text;
-    if (whole > 0) {
-      text = fmt::format("The slowest 1% of the {}requests took {} on average, {} of it {}.",
-                         many_failed ? "completed " : "", readable_us(whole),
-                         readable_percent(took[most] / whole), kLatencyParts[most].words);
-    }
-    // Nodes refuse requests when their queues are full, and clients may give up because of long
-    // queues. So both are signs of full queues.
-    const bool refused = number(metrics_, "/requests/failed/rejected") > 0.01 * offered;
-    const std::string_view part = kLatencyParts[most].name;
-    const double throttled = number(metrics_, "/requests/failed/throttled") / offered;
-    if (throttled > 0.01 && throttled > failed / 2) {
-      return {Bottleneck::throttled,
-              fmt::format("{}{}{} failed, most of them refused for want of capacity units. {}",
-                          text, text.empty() ? "" : " ", readable_percent(failed), of_units()),
-              of_units()};
-    }
-    if (const std::string work = many_failed ? work_beyond_time_out() : ""; !work.empty()) {
-      return {Bottleneck::timeout,
-              fmt::format("{} of the requests failed, {}. {}", readable_percent(failed),
-                          how_failed(), work),
-              work};
-    }
-    const bool queues = refused || part == "queue" || (part == "retry" && busiest_ > kFull) ||
-                        (many_failed && disk_is_full());
-    Diagnosis why = queues && !down() ? of_queues() : of_part(part);
-    why.cause = why.text;
-    why.text = (text.empty() ? "" : text + " ") + why.text;
-    const std::string fault = many_failed ? fault_of_failures() : "";
-    if ((part == "retry" || many_failed) && why.what != Bottleneck::retries && some_away_ &&
-        fault.empty()) {
-      why.text += " Some nodes were away at times, and the others had their load.";
-    }
-    // Beside the failed requests, some may have waited until the end of the run.
-    const double waiting = number(metrics_, "/requests/latency_us/never_fraction") - failed;
-    if (waiting > 0.01) {
-      why.text = fmt::format("{} of the requests were still waiting when the run ended. {}",
-                             readable_percent(number(metrics_, "/requests/in_flight") / offered),
-                             why.text);
-    }
-    if (!many_failed) return why;
-    if (!fault.empty() && why.what != Bottleneck::slow_node) {
-      why.what = Bottleneck::fault;
-      // What the completed requests waited for explains the failures only if queues were full.
-      why.cause = fmt::format("Most of them failed {}.{}", fault.substr(fault.find("while")),
-                              queues ? " " + why.cause : "");
-    }
-    why.text = fmt::format("{} of the requests failed, {}{}. {}", readable_percent(failed),
-                           how_failed(), fault, why.text);
-    return why;
+    std::erase(sentences, "");
+    const std::string details = fmt::format("{}", fmt::join(sentences, " "));
+    std::string text = found.cause + ". " + details;
+    text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+    return {found.what, text, found.cause, details};
   }
 
  private:
-  static constexpr double kFull = 0.9;
-  // How many times the mean load a partition must have to be called hot.
-  static constexpr double kMany = 10;
+  static constexpr double kNearlySaturated = 0.9;
+  /// A consumer's measured utilization stays just below 1, however far it falls behind.
+  static constexpr double kConsumerSaturated = 0.95;
+  /// From this share of the requests on, failures matter more than latency.
+  static constexpr double kManyFailures = 0.01;
 
-  static Duration farthest(const ClusterConfig& c) {
-    if (c.topology.regions > 1) return c.network.cross_region;
-    return c.topology.zones > 1 ? c.network.cross_zone : c.network.same_zone;
+  struct Finding {
+    Bottleneck what{};
+    std::string cause{};   ///< see Diagnosis::cause
+    std::string advice{};  ///< whole sentences; may be empty
+  };
+
+  /// The share of all requests that failed for this cause.
+  double failed(const std::string& cause) const {
+    return m_["/metrics/requests/failed/" + cause] / offered_;
+  }
+  bool many_failed() const { return failed("total") > kManyFailures; }
+  double tail_us(const std::string& part) const {
+    const double us = m_["/metrics/requests/latency_parts_us/slowest_1_percent/" + part];
+    return std::isfinite(us) ? us : 0;
+  }
+  /// The share of the load that the hottest "node", "partition" or "key" has.
+  double top_share(const std::string& what) const {
+    return m_["/metrics/hotspot/" + what + "/hottest/0/share"];
+  }
+  bool disk_saturated() const { return m_["/metrics/storage/disk_utilisation"] > kNearlySaturated; }
+
+  Finding main_finding() const {
+    if (failed("throttled") > std::max(kManyFailures, failed("total") / 2)) return throttling();
+    if (many_failed() && 2 * failed("timeout") >= failed("total")) {
+      const auto too_slow = too_slow_for_clients(scenario_, estimate(scenario_).pilot);
+      if (!too_slow.empty()) {
+        return {Bottleneck::timeout, "client timeout: " + too_slow[0], "Raise /clients/timeout."};
+      }
+    }
+    // Consumer lag does not show in the latency of any request.
+    if (!many_failed() && consumer_ > std::max(kConsumerSaturated, max_cpu_)) {
+      return consumer_finding();
+    }
+    // Long queues also show as rejected requests, and as retries after timeouts.
+    const std::string& part = largest_.name;
+    const bool queues = failed("rejected") > kManyFailures || part == "queue" ||
+                        (part == "retry" && max_cpu_ > kNearlySaturated) ||
+                        (many_failed() && disk_saturated());
+    const bool unavailable = failed("unavailable") > failed("total") / 2;
+    Finding found = queues && !unavailable ? queueing() : largest_tail_part();
+    const std::string fault = many_failed() ? fault_with_most_failures() : "";
+    if (fault.empty()) {
+      if ((part == "retry" || many_failed()) && found.what != Bottleneck::retries &&
+          config_takes_nodes_down(scenario_)) {
+        found.advice += found.advice.empty() ? "" : " ";
+        found.advice += "Some nodes were down at times, and the others took their load.";
+      }
+    } else if (found.what == Bottleneck::slow_node) {
+      found.advice += " Fault: " + fault + ".";
+    } else {
+      // The latency of completed requests explains the failures only if queues were full.
+      found = {Bottleneck::fault, fault,
+               queues ? "Also: " + found.cause + ". " + found.advice : ""};
+      if (found.advice.ends_with(' ')) found.advice.pop_back();
+    }
+    return found;
   }
 
-  /// Whether the config makes any node slow. If it does not, a node may still take longer per
-  /// request, but only because its requests differ from those of other nodes.
-  static bool some_slow(const Scenario& e) {
-    return std::ranges::any_of(e.cluster.classes,
-                               [](const NodeClassConfig& c) { return c.speed.has_value(); }) ||
-           std::ranges::any_of(e.events, [](const EventConfig& v) { return !v.slow.empty(); }) ||
-           std::ranges::any_of(e.faults,
-                               [](const FaultConfig& f) { return f.what == RandomFault::slow; });
+  /// The error rate with its main cause; empty if errors are rare.
+  std::string errors_sentence() const {
+    const double error_rate = m_.value_or(kErrorRate, failed("total"));
+    std::vector<std::string> causes;
+    if (many_failed()) {
+      const std::array<MetricWords, 4> all{{{"timeout", "timed out"},
+                                            {"rejected", "were rejected by full queues"},
+                                            {"throttled", "were throttled"},
+                                            {"unavailable", "found too few live replicas"}}};
+      const MetricWords top = std::ranges::max(all, {}, [this](auto& c) { return failed(c.name); });
+      causes.push_back(fmt::format("{} failed requests {}",
+                                   failed(top.name) == failed("total") ? "all" : "most",
+                                   top.words));
+    }
+    if (error_rate - failed("total") > kManyFailures) {
+      causes.push_back(readable_count(m_["/metrics/requests/in_flight"]) +
+                       " requests were unanswered when the run ended");
+    }
+    if (causes.empty()) return {};
+    return fmt::format("The error rate is {}: {}.", format_percent(error_rate),
+                       fmt::join(causes, ", and "));
   }
 
-  static bool some_away(const Scenario& e) {
-    return std::ranges::any_of(e.events,
-                               [](const EventConfig& v) {
-                                 return !v.crash.empty() || !v.outage.empty() || !v.pause.empty() ||
-                                        !v.cut_off.empty() || v.has_partition;
-                               }) ||
-           std::ranges::any_of(e.faults,
-                               [](const FaultConfig& f) { return f.what != RandomFault::slow; });
+  std::string tail_sentence() const {
+    if (tail_us_ <= 0) return {};
+    return fmt::format("The slowest 1% of {}requests average {}, of which {} is {}.",
+                       many_failed() ? "completed " : "", format_duration(tail_us_ / 1e6),
+                       format_percent(tail_us(largest_.name) / tail_us_), largest_.words);
   }
 
-  /// What the clients of most failed requests saw.
-  std::string how_failed() const {
-    constexpr std::array<LatencyShare, 4> kHow{{{"timeout", "without an answer in time"},
-                                                {"rejected", "refused by full queues"},
-                                                {"throttled", "refused for want of capacity units"},
-                                                {"unavailable", "since too few replicas were up"}}};
-    const auto count = [&](const LatencyShare& how) {
-      return number(metrics_, fmt::format("/requests/failed/{}", how.name).c_str());
-    };
-    const LatencyShare& most = *std::ranges::max_element(kHow, std::less{}, count);
-    const bool all = count(most) == number(metrics_, "/requests/failed/total");
-    return fmt::format("{} of them {}", all ? "all" : "most", most.words);
-  }
-
-  /// Names the event during which most requests failed, if they failed more than twice as often
-  /// then as at other times: ", and 98% while node 3 was down (2.0s to 5.0s)". Else empty.
-  std::string fault_of_failures() const {
-    const std::vector<double> failed = numbers(metrics_, "/timeline/failed");
-    const double interval_s = number(metrics_, "/timeline/interval_s");
-    const double all = std::accumulate(failed.begin(), failed.end(), 0.0);
-    const double run_s = number(metrics_, "/window/end_s");
-    double most = 0.5;
+  /// The event during which most failures occurred, provided that the failure rate was then more
+  /// than twice that of other times. Empty if there is none.
+  std::string fault_with_most_failures() const {
+    const std::vector<double> failures = number_list(m_.json(), "/timeline/failed");
+    const double interval_s = m_["/metrics/timeline/interval_s"];
+    const double all = std::accumulate(failures.begin(), failures.end(), 0.0);
+    const double run_s = m_["/metrics/window/end_s"];
+    double max_share = 0.5;
     std::string text;
-    for (const EventConfig& e : events_) {
-      const std::string fault = fault_text(e);
-      if (fault.empty()) continue;
+    for (const EventConfig& e : scenario_.events) {
+      if (fault_text(e).empty()) continue;
       const double from_s = seconds(e.at);
       const double to_s = e.lasting ? std::min(from_s + seconds(*e.lasting), run_s) : run_s;
+      // A client may notice a failure up to one timeout after the event.
+      const double noticed_s = to_s + seconds(scenario_.clients.timeout);
       double during = 0;
       double during_s = 0;
-      for (std::size_t i = 0; i < failed.size(); ++i) {
-        const double begins_s = interval_s * static_cast<double>(i);
-        // Clients may find out a time-out later.
-        if (begins_s + interval_s <= from_s || begins_s >= to_s + timeout_s_) continue;
-        during += failed[i];
+      for (std::size_t i = 0; i < failures.size(); ++i) {
+        const double begin_s = interval_s * static_cast<double>(i);
+        if (begin_s + interval_s <= from_s || begin_s >= noticed_s) continue;
+        during += failures[i];
         during_s += interval_s;
       }
-      const double other_s = interval_s * static_cast<double>(failed.size()) - during_s;
-      if (during <= most * all) continue;
+      const double other_s = interval_s * static_cast<double>(failures.size()) - during_s;
+      if (during <= max_share * all) continue;
       if (during < all && during * other_s <= 2 * (all - during) * during_s) continue;
-      most = during / all;
-      text = fmt::format(", and {} while {} ({} to {})", readable_percent(most), fault,
-                         readable_seconds(from_s), readable_seconds(to_s));
+      max_share = during / all;
+      text = fmt::format("{} from {} to {} ({} of failures)", fault_text(e),
+                         from_s == 0 ? "the start" : format_duration(from_s), format_duration(to_s),
+                         format_percent(max_share));
     }
     return text;
   }
 
-  /// Why requests were refused for want of units, and what helps.
-  std::string of_units() const {
-    if (2 * number(metrics_, "/capacity/throttled_while_underused") <
-        number(metrics_, "/capacity/throttled")) {
-      return "More units help, or fewer requests (/store/capacity).";
+  Finding throttling() const {
+    if (2 * m_["/metrics/capacity/throttled_while_underused"] < m_["/metrics/capacity/throttled"]) {
+      return {Bottleneck::throttled, "provisioned capacity: requests are throttled",
+              "Provision more units (/store/capacity), or lower the rate."};
     }
-    return fmt::format(
-        "The units of one partition run out while others have some left: it has {} of the "
-        "requests. A finer partition key spreads them, or salts do.",
-        readable_percent(number(metrics_, "/hotspot/partition/hottest/0/share")));
+    return {Bottleneck::throttled,
+            fmt::format("provisioned capacity of a hot partition ({} of requests)",
+                        format_percent(top_share("partition"))),
+            "Other partitions have spare units: use a finer partition key, or salting."};
   }
 
-  /// Says that the work of an operation takes longer than its clients wait; empty if none does.
-  std::string work_beyond_time_out() const {
-    if (2 * number(metrics_, "/requests/failed/timeout") <
-        number(metrics_, "/requests/failed/total")) {
-      return {};
-    }
-    const std::vector<std::string> all = too_slow_for_clients(scenario_, estimate(scenario_).pilot);
-    if (all.empty()) return {};
-    return fmt::format("The time-out is too short for the work: {} (/clients/timeout).",
-                       all.front());
+  Finding consumer_finding() const {
+    return {Bottleneck::consumer,
+            fmt::format("log consumer at {} utilization (hottest partition: {} of requests)",
+                        format_percent(consumer_), format_percent(top_share("partition"))),
+            "Consumer lag grows without bound. Each partition has one consumer, so spread the "
+            "events with salting, a finer partition key or more partitions."};
   }
 
-  double of_slowest(const char* part) const {
-    return number(metrics_,
-                  fmt::format("/requests/latency_parts_us/slowest_1_percent/{}", part).c_str());
-  }
-  bool down() const {
-    return number(metrics_, "/requests/failed/unavailable") >
-           number(metrics_, "/requests/failed/total") / 2;
-  }
-
-  std::string hottest(const char* what, const char* field) const {
-    const Json::json_pointer at{fmt::format("/hotspot/{}/hottest/0/{}", what, field)};
-    if (!metrics_.contains(at)) return "";
-    const Json& value = metrics_.at(at);
-    return value.is_string() ? value.get<std::string>() : value.dump();
-  }
-
-  bool disk_is_full() const { return number(metrics_, "/storage/disk_utilisation") > kFull; }
-  /// What jobs wait for besides servers, if that is most of their wait.
-  std::optional<Diagnosis> of_storage() const {
-    const double disk_us = number(metrics_, "/storage/disk_wait_mean_us");
-    const double misses = number(metrics_, "/storage/miss_fraction");
-    if (disk_is_full() || (misses > 0.001 && disk_us > of_slowest("queue") / 2)) {
-      return Diagnosis{
-          Bottleneck::disk,
-          fmt::format("The disk: {} of the reads don't find their record in memory, and wait {} "
-                      "for it on average. More memory helps (/cluster/node/memory), or more "
-                      "nodes.",
-                      readable_percent(misses), readable_us(disk_us))};
+  /// The disk or the write-ahead log, if jobs wait mostly for one of them and not for a core.
+  std::optional<Finding> storage_wait() const {
+    const double disk_us = m_["/metrics/storage/disk_wait_mean_us"];
+    const double misses = m_["/metrics/storage/miss_fraction"];
+    if (disk_saturated() || (misses > 0.001 && disk_us > tail_us("queue") / 2)) {
+      return Finding{Bottleneck::disk,
+                     fmt::format("disk: {} of reads miss memory and wait {} on average",
+                                 format_percent(misses), format_duration(disk_us / 1e6)),
+                     "Add memory (/cluster/node/memory) or nodes."};
     }
-    const double log_us = number(metrics_, "/storage/log_wait_mean_us");
-    if (busiest_ < kFull && log_us > number(metrics_, "/requests/latency_parts_us/all/queue") / 2) {
-      return Diagnosis{Bottleneck::log,
-                       fmt::format("The log: a write waits {} on average until it is on disk "
-                                   "(/cluster/node/log).",
-                                   readable_us(log_us))};
-    }
-    return {};
+    const double log_us = m_["/metrics/storage/log_wait_mean_us"];
+    const double queue_us = m_["/metrics/requests/latency_parts_us/all/queue"];
+    if (!(max_cpu_ < kNearlySaturated && log_us > queue_us / 2)) return {};
+    return Finding{Bottleneck::log,
+                   fmt::format("write-ahead log: writes wait {} on average for the flush",
+                               format_duration(log_us / 1e6)),
+                   "See /cluster/node/log."};
   }
 
-  Diagnosis of_queues() const {
-    if (const std::optional<Diagnosis> storage = of_storage()) return *storage;
-    const std::string node =
-        fmt::format("node {} in {}", hottest("node", "id"), hottest("node", "name"));
-    const std::string busy = fmt::format("{} is busy for {} of the time, the mean node for {}",
-                                         node, readable_percent(busiest_), readable_percent(mean_));
-    // If all nodes have about the same to do, a queue grows long only where they are really busy.
-    const bool alike = mean_ > 0.75 * busiest_;
-    if (busiest_ < (alike ? 0.7 : 0.5)) {
-      return {
-          Bottleneck::bursts,
-          fmt::format("No node is busy for more than {} of the time: requests come in bursts, or "
-                      "wait behind long ones.",
-                      readable_percent(busiest_))};
+  Finding queueing() const {
+    if (const std::optional<Finding> storage = storage_wait()) return *storage;
+    const double mean_cpu = m_[kMeanUtilization];
+    // Under an even load, long queues need a higher utilization than under a skewed one.
+    const bool even = mean_cpu > 0.75 * max_cpu_;
+    if (max_cpu_ < (even ? 0.7 : 0.5)) {
+      return {Bottleneck::bursts,
+              "queueing in bursts or behind long requests, although max CPU is " +
+                  format_percent(max_cpu_)};
     }
-    if (alike) {
-      return {
-          Bottleneck::all_nodes,
-          fmt::format("All nodes have much to do: {}. More nodes help, or fewer requests.", busy)};
+    const double id = m_["/metrics/hotspot/node/hottest/0/id"];
+    const auto on_top_node = [&](Bottleneck what, const std::string& cause, const auto& advice) {
+      return Finding{what,
+                     fmt::format("{}: node {} at {} CPU", cause, id, format_percent(max_cpu_)),
+                     fmt::format("Node {} is in {}; mean CPU is {}. {}", id,
+                                 m_.text("/metrics/hotspot/node/hottest/0/name"),
+                                 format_percent(mean_cpu), advice)};
+    };
+    if (even) {
+      return on_top_node(Bottleneck::all_nodes, "high load on all nodes",
+                         "Add nodes, or lower the rate.");
     }
-    if (const auto slow = slow_node(metrics_); slow && some_slow_) {
-      return {Bottleneck::slow_node,
-              fmt::format("A slow node: {}, and it takes {:.1f} times as long as the others for a "
-                          "request.",
-                          busy, slow->times)};
+    if (const auto slow = slow_node(m_.json()); slow && config_slows_nodes(scenario_)) {
+      return on_top_node(Bottleneck::slow_node,
+                         fmt::format("slow node ({:.1f}x the median service time)", slow->times),
+                         "Repair or replace it, or route reads around it.");
     }
-    const double key = number(metrics_, "/hotspot/key/hottest/0/share");
-    const double of_busy = number(metrics_, "/hotspot/node/hottest/0/share");
-    // The key's load is divided among its copies. If a single copy is a large part of what the
-    // busiest node does, the key is the cause.
-    if (key / copies_ > 0.4 * of_busy) {
-      return {Bottleneck::hot_key,
-              fmt::format("A hot key: {} has {} of the requests, and {}. More nodes don't help; "
-                          "copies, salts or a cache do.",
-                          hottest("key", "name"), readable_percent(key), busy)};
+    // The replicas of a key or partition share its load. It is the cause if one replica makes up a
+    // large part of the most loaded node's work.
+    const double hot_share =
+        0.4 * top_share("node") * static_cast<double>(scenario_.store().replicas());
+    const std::string key =
+        fmt::format("{} ({} of requests)", m_.text("/metrics/hotspot/key/hottest/0/name"),
+                    format_percent(top_share("key")));
+    if (top_share("key") > hot_share) {
+      return on_top_node(Bottleneck::hot_key, "hot key " + key,
+                         "More nodes do not help; hot-key replicas, salting or a cache do.");
     }
-    const double partition = number(metrics_, "/hotspot/partition/hottest/0/share");
-    if (partition / copies_ > 0.4 * of_busy &&
-        number(metrics_, "/hotspot/partition/max_over_mean") > kMany) {
-      return {Bottleneck::hot_partition,
-              fmt::format("A hot partition: one has {} of the requests, and {}. No single key does "
-                          "that ({} has {} of the requests): a finer partition key spreads them, "
-                          "or salts do.",
-                          readable_percent(partition), busy, hottest("key", "name"),
-                          readable_percent(key))};
+    const std::string no_hot_key = "No single key is the cause; the hottest is " + key + ".";
+    constexpr double kHotPartitionImbalance = 10;
+    if (top_share("partition") > hot_share &&
+        m_["/metrics/hotspot/partition/max_over_mean"] > kHotPartitionImbalance) {
+      return on_top_node(
+          Bottleneck::hot_partition,
+          fmt::format("hot partition ({} of requests)", format_percent(top_share("partition"))),
+          no_hot_key + " Use a finer partition key, or salting.");
     }
-    return {
-        Bottleneck::uneven,
-        fmt::format("The load is uneven: {}. No single key does that ({} has {} of the requests), "
-                    "but where keys are placed.",
-                    busy, hottest("key", "name"), readable_percent(key))};
+    return on_top_node(Bottleneck::uneven, "uneven placement", no_hot_key);
   }
 
-  Diagnosis of_part(std::string_view part) const {
-    if (part == "network") {
-      // A request crosses the network up to four times: to a coordinator, to a replica, and back.
-      // If it takes more than twice the time of that, distance alone can't be the reason.
-      if (of_slowest("network") > 8 * farthest_us_) {
-        return {
-            Bottleneck::interface,
-            "The way is much shorter: messages take long to pass the nodes' interfaces, or wait "
-            "for others there (/cluster/network/bandwidth), or are delayed at random "
-            "(/cluster/network/jitter)."};
-      }
-      return {Bottleneck::distance, "That is the way itself: between zones or regions, and back."};
-    }
+  /// The finding where queueing is not the cause.
+  Finding largest_tail_part() const {
+    const std::string& part = largest_.name;
+    if (part == "service") return {Bottleneck::work, "service time; no queueing"};
+    const char* const retries = "retries after timeouts: nodes were down or messages were lost";
+    if (part == "queue") return {Bottleneck::retries, retries};
+    const std::string share =
+        fmt::format(" ({} of tail latency)", format_percent(tail_us(part) / tail_us_));
+    if (part == "retry") return {Bottleneck::retries, retries + share};
+    if (part == "client_wait") return {Bottleneck::clients, "waiting at the client" + share};
     if (part == "straggler") {
-      const double touched = number(metrics_, "/requests/partitions_touched");
-      return {Bottleneck::straggler,
-              fmt::format("{}, and the last one ends the wait.",
-                          touched > 1.5
-                              ? fmt::format("A request asks {:.3g} partitions on average", touched)
-                              : std::string{"Several copies have to answer"})};
+      const double touched = m_["/metrics/requests/partitions_touched"];
+      const std::string of =
+          touched > 1.5 ? fmt::format("of {:.3g} partitions", touched) : "replica";
+      return {Bottleneck::straggler, "waiting for the slowest " + of + share};
     }
-    if (part == "retry" || part == "queue") {
-      return {Bottleneck::retries,
-              "Nodes were down, or messages got lost: clients found out by their time-outs."};
+    // A request crosses the network up to four times: to a coordinator, to a replica, and back.
+    // Distance alone cannot explain more than twice that time.
+    const ClusterConfig& c = scenario_.cluster;
+    const Duration longest_hop = c.topology.regions > 1 ? c.network.cross_region
+                                 : c.topology.zones > 1 ? c.network.cross_zone
+                                                        : c.network.same_zone;
+    if (tail_us(part) <= 8 * microseconds(longest_hop)) {
+      return {Bottleneck::distance, "network round trips" + share};
     }
-    if (part == "client_wait") {
-      return {Bottleneck::clients, "The servers have no part in that."};
-    }
-    return {Bottleneck::work, "That is the work itself: nobody stands in its way."};
+    return {Bottleneck::interface, "network bandwidth or jitter" + share,
+            "Distance explains far less; see /cluster/network/bandwidth and "
+            "/cluster/network/jitter."};
   }
 
-  const Json& metrics_;
+  const MetricValues m_;
   const Scenario& scenario_;
-  double copies_;
-  double farthest_us_;
-  std::span<const EventConfig> events_;
-  double timeout_s_;
-  bool some_slow_;
-  bool some_away_;
-  double busiest_;
-  double mean_;
+  const double offered_{m_["/metrics/requests/offered"]};
+  const double max_cpu_{m_[kMaxUtilization]};
+  const double consumer_{m_["/metrics/hotspot/consumer_max"]};
+  double tail_us_{};
+  MetricWords largest_{};  ///< the largest part of the tail latency
 };
 
 }  // namespace
 
 std::string_view name_of(Bottleneck what) {
-  constexpr std::array<std::string_view, 18> kNames{
-      "none",   "hot_key",   "slow_node", "hot_partition", "uneven",    "all_nodes",
-      "bursts", "interface", "distance",  "straggler",     "throttled", "retries",
-      "work",   "clients",   "disk",      "log",           "fault",     "timeout"};
+  constexpr std::array<std::string_view, 19> kNames{
+      "none",      "hot_key",  "slow_node", "hot_partition", "uneven",  "all_nodes", "bursts",
+      "interface", "distance", "straggler", "throttled",     "retries", "work",      "clients",
+      "disk",      "log",      "fault",     "timeout",       "consumer"};
   return kNames[static_cast<std::size_t>(what)];
 }
 
 std::optional<SlowNode> slow_node(const Json& metrics) {
-  constexpr double kSlow = 1.5;
-  const std::vector<double> busy = numbers(metrics, "/hotspot/node/loads");
-  const std::vector<double> requests = numbers(metrics, "/hotspot/node_requests/loads");
-  const Json::json_pointer by{"/hotspot/node/loads_by"};
-  if (!metrics.contains(by) || metrics.at(by) != "id" || busy.size() != requests.size()) return {};
-  std::vector<double> each;
+  constexpr double kMinSlowdown = 1.5;
+  const std::vector<double> busy = number_list(metrics, "/hotspot/node/loads");
+  const std::vector<double> requests = number_list(metrics, "/hotspot/node_requests/loads");
+  if (busy.empty() || busy.size() != requests.size()) return {};
+  if (metrics.value("/hotspot/node/loads_by"_json_pointer, Json{}) != "id") return {};
+  std::vector<double> per_request;
   for (std::size_t i = 0; i < busy.size(); ++i) {
-    if (requests[i] > 0) each.push_back(busy[i] / requests[i]);
+    if (requests[i] > 0) per_request.push_back(busy[i] / requests[i]);
   }
-  const auto id = static_cast<std::size_t>(number(metrics, "/hotspot/node/hottest/0/id"));
-  if (each.size() < 3 || id >= busy.size() || !(requests[id] > 0)) return {};
-  std::ranges::nth_element(each, each.begin() + static_cast<std::ptrdiff_t>(each.size() / 2));
-  const double times = busy[id] / requests[id] / each[each.size() / 2];
-  return times > kSlow ? std::optional{SlowNode{id, times}} : std::nullopt;
+  const std::size_t id = metrics.value("/hotspot/node/hottest/0/id"_json_pointer, busy.size());
+  if (per_request.size() < 3 || id >= busy.size() || !(requests[id] > 0)) return {};
+  std::ranges::sort(per_request);
+  const double times = busy[id] / requests[id] / per_request[per_request.size() / 2];
+  return times > kMinSlowdown ? std::optional{SlowNode{id, times}} : std::nullopt;
 }
 
 Diagnosis bottleneck_of(const RunMetrics& metrics, const Scenario& scenario) {
-  return Diagnoser{metrics.json(), scenario}.all();
+  return Diagnoser{metrics, scenario}.diagnose();
 }
 
 }  // namespace shardsim

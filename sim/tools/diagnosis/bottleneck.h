@@ -7,31 +7,36 @@
 #include <string>
 #include <string_view>
 
+// A diagnosis explains a finished run from its metrics. It finds the largest part of the tail
+// latency, which is the mean latency of the slowest 1% of the completed requests. If that part is
+// queueing, the load of nodes, partitions and keys tells which resource is saturated and why.
+
 namespace shardsim {
 
 class Scenario;
 class RunMetrics;
 
-/// The reason why the slowest requests of a run are slow.
+/// The main cause of a run's errors, tail latency or consumer lag.
 enum class Bottleneck : std::uint8_t {
   none,           ///< there were no requests
-  hot_key,        ///< one key overloads its nodes
+  hot_key,        ///< one key overloads its replicas
   slow_node,      ///< one node takes longer than others for the same work
-  hot_partition,  ///< one partition overloads its nodes, though none of its keys is hot
-  uneven,         ///< some nodes are overloaded while others are idle
+  hot_partition,  ///< one partition overloads its replicas, though none of its keys is hot
+  uneven,         ///< placement overloads some nodes while others are idle
   all_nodes,      ///< all nodes are overloaded
-  bursts,         ///< queues form now and then, though no node is busy on average
-  interface,      ///< messages wait at the nodes' network interfaces
-  distance,       ///< the network takes long because nodes and clients are far from each other
+  bursts,         ///< queues form at times, though all nodes have a low mean utilization
+  interface,      ///< messages queue at the nodes' network interfaces
+  distance,       ///< network round trips between clients and nodes dominate
   straggler,      ///< a request waits for the slowest of several replies
-  throttled,      ///< requests were refused for want of capacity units
-  retries,        ///< attempts failed and were repeated
-  work,           ///< the service itself takes the time
+  throttled,      ///< requests exceed the provisioned capacity
+  retries,        ///< attempts failed and were retried
+  work,           ///< service time dominates
   clients,        ///< requests wait at the client before they are sent
-  disk,           ///< reads wait for records that are not in memory
-  log,            ///< writes wait until they are on disk
-  fault,          ///< many requests failed while an event of the config lasted, such as a crash
-  timeout,        ///< the work takes longer than clients wait
+  disk,           ///< reads miss memory and wait for the disk
+  log,            ///< writes wait for the flush of the write-ahead log
+  fault,          ///< many requests failed during an event of the config, such as a crash
+  timeout,        ///< the service time exceeds the client timeout
+  consumer,       ///< a log consumer is saturated, so its lag grows without bound
 };
 
 /// The name of a bottleneck in JSON output, such as "hot_key".
@@ -39,24 +44,22 @@ std::string_view name_of(Bottleneck what);
 
 struct Diagnosis {
   Bottleneck what{};
-  std::string text{};   ///< a few sentences that say where the time went, and why
-  std::string cause{};  ///< those that say why, and what helps
+  std::string text{};  ///< `cause` and `details` as sentences
+  /// A lower-case phrase of up to about 110 characters: "service time; no queueing". Empty if there
+  /// were no requests.
+  std::string cause{};
+  std::string details{};  ///< sentences on the errors, the tail latency and what helps
 };
 
-/// Finds out from the metrics what made the slowest requests of a simulated system slow. If more
-/// than 1% of the requests failed, the text begins with these. Then it says on what the slowest 1%
-/// of the completed requests spent most of their time. If they waited for nodes, the load of nodes,
-/// partitions and keys shows why.
 Diagnosis bottleneck_of(const RunMetrics& metrics, const Scenario& scenario);
 
-/// The busiest node, if it takes clearly longer per request than the median node. Either the node
-/// itself is slow, or its requests differ from those of other nodes.
+/// The most loaded node, if it takes clearly longer per request than the median node. Either the
+/// node itself is slow, or its requests differ from those of other nodes.
 struct SlowNode {
   std::size_t id{};
-  double times{};  ///< its time per request, divided by that of the median node
+  double times{};  ///< its CPU time per request, divided by that of the median node
 };
-/// Finds such a node. Nullopt if the busiest node is about as fast as others, or if the metrics
-/// lack the load of each node because there are too many.
+/// Nullopt if there is no such node, or if the cluster is too large for per-node metrics.
 std::optional<SlowNode> slow_node(const nlohmann::ordered_json& metrics);
 
 }  // namespace shardsim

@@ -17,13 +17,6 @@ namespace shardsim {
 
 namespace {
 
-/// What all short runs may take together on one core, in seconds.
-constexpr double kTrialsTake = 6;
-/// A change helps if it leaves less than this share of the trouble.
-constexpr double kHelps = 0.8;
-/// Of changes that help nearly as much, the first one is taken, which is the likeliest.
-constexpr double kAsGood = 1.15;
-
 /// One point of a config as a config of its own.
 ConfigFile config_of_point(const ConfigFile& config, std::size_t point) {
   ConfigFile alone = config;
@@ -33,88 +26,84 @@ ConfigFile config_of_point(const ConfigFile& config, std::size_t point) {
   return alone;
 }
 
-Trouble trouble_in(const Numbers& numbers) {
-  Trouble t;
-  for (const auto& [name, value] : numbers) {
-    constexpr std::string_view kParts = "/metrics/requests/latency_parts_us/slowest_1_percent/";
-    if (name.starts_with(kParts) && std::isfinite(value)) t.slowest_us += value;
-    if (name == "/metrics/requests/latency_us/never_fraction") t.failed = value;
+Symptoms symptoms_of(const RunRecord& run) {
+  // A run fails if the change does not suit the config.
+  if (!run.error.empty()) return {.slowest_us = HUGE_VAL, .failed = 1, .consumer = HUGE_VAL};
+  Symptoms s{.failed = run.metrics[kErrorRate],
+             .consumer = run.metrics.value_or("/metrics/hotspot/consumer_max", 0)};
+  for (const std::string part :
+       {"client_wait", "network", "queue", "retry", "service", "straggler"}) {
+    const double us = run.metrics["/metrics/requests/latency_parts_us/slowest_1_percent/" + part];
+    if (std::isfinite(us)) s.slowest_us += us;
   }
-  return t;
+  return s;
 }
 
-/// How much of the trouble is left. Failures count if they were many.
-double left_of(const Trouble& before, const Trouble& after) {
-  constexpr double kMany = 0.01;
-  const double slow = after.slowest_us / std::max(before.slowest_us, 1e-9);
-  if (before.failed > kMany) return std::max(after.failed / before.failed, std::min(slow, 0.5));
-  // Requests that now fail instead are no help.
-  return after.failed > kMany ? HUGE_VAL : slow;
-}
-
-/// The indices of the remedies that may remove the cause, the likeliest first.
-std::vector<std::size_t> candidates(const Remedies& remedies, Bottleneck cause, std::size_t most) {
-  std::vector<std::size_t> all;
-  for (std::size_t i = 0; i < remedies.all().size(); ++i) {
-    const std::string& setting = remedies.all()[i].settings.front().first;
-    if (may_remove(cause, setting) && remedies.applied({i})) all.push_back(i);
-  }
-  all.resize(std::min(all.size(), most));
-  return all;
+/// The share of the symptom that remains after a change. Trading it for errors does not count.
+double remaining_share(Bottleneck cause, const Symptoms& before, const Symptoms& after) {
+  const double latency = after.slowest_us / std::max(before.slowest_us, 1e-9);
+  if (before.many_errors()) return std::max(after.failed / before.failed, std::min(latency, 0.5));
+  if (after.many_errors()) return HUGE_VAL;
+  return cause == Bottleneck::consumer ? after.consumer / before.consumer : latency;
 }
 
 }  // namespace
 
 std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, const Diagnosis& why,
-                                  const RunMetrics& metrics, std::size_t most_runs) {
+                                  const RunMetrics& metrics, std::size_t max_runs) {
+  constexpr double kBudgetS = 6;  // CPU time of all short runs
+  constexpr double kMaxRemaining = 0.8;
+  constexpr double kTieFactor = 1.15;  // of tied changes the first wins, which is the likeliest
   if (why.what == Bottleneck::none) return {};
   const ConfigFile alone = config_of_point(config, point);
-  std::vector<Remedy> likely = likely_remedies(alone, why, metrics);
-  std::ranges::move(usual_values(alone), std::back_inserter(likely));
-  const Remedies remedies{alone, std::move(likely)};
-  std::vector<std::size_t> tried = candidates(remedies, why.what, most_runs);
+  std::vector<CandidateChange> likely = likely_changes(alone, why, metrics);
+  std::ranges::move(changes_to_defaults(alone), std::back_inserter(likely));
+  const CandidateChanges changes{alone, std::move(likely)};
+  std::vector<std::size_t> tried;
+  for (std::size_t i = 0; i < changes.all().size() && tried.size() < max_runs; ++i) {
+    const std::string& setting = changes.all()[i].settings.front().first;
+    if (may_remove(why.what, setting) && changes.applied({i})) tried.push_back(i);
+  }
   if (tried.empty()) return {};
 
-  const ShortRun length{*alone.first, kTrialsTake / static_cast<double>(tried.size() + 1)};
-  // Runs of a large cluster can't be short, so there are fewer of them.
-  const double most = std::max(kTrialsTake / length.takes_s(), 2.0);
-  if (static_cast<double>(tried.size()) > most) tried.resize(static_cast<std::size_t>(most));
-  std::vector<RunRequest> wanted;
+  const ShortRun length{*alone.first, kBudgetS / static_cast<double>(tried.size() + 1)};
+  // Runs of a large cluster cannot be short, so there are fewer of them.
+  const double affordable = std::max(kBudgetS / length.takes_s(), 2.0);
+  if (static_cast<double>(tried.size()) > affordable)
+    tried.resize(static_cast<std::size_t>(affordable));
+  std::vector<RunRequest> requests;
   for (std::size_t i = 0; i <= tried.size(); ++i) {
-    wanted.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
-                        const auto changed = i == 0 ? alone : *remedies.applied({tried[i - 1]});
-                        return simulate(length.of(changed.scenario(0)), options);
-                      }});
+    requests.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
+                          const auto changed = i == 0 ? alone : *changes.applied({tried[i - 1]});
+                          return simulate(length.of(changed.scenario(0)), options);
+                        }});
   }
   Runner runner{{}};
-  std::vector<Trouble> found;
-  for (const RunRecord* run : runner.run(wanted)) {
-    // Where a run failed, the change does not suit the config.
-    found.push_back(run->error.empty() ? trouble_in(run->metrics.numbers())
-                                       : Trouble{.slowest_us = HUGE_VAL, .failed = 1});
+  const std::vector<const RunRecord*> runs = runner.run(requests);
+  const Symptoms before = symptoms_of(*runs[0]);
+  std::vector<double> remaining;
+  for (std::size_t i = 1; i < runs.size(); ++i) {
+    remaining.push_back(remaining_share(why.what, before, symptoms_of(*runs[i])));
   }
-
-  std::vector<double> left;
-  for (std::size_t i = 1; i < found.size(); ++i) left.push_back(left_of(found[0], found[i]));
-  const double least = *std::ranges::min_element(left);
-  if (!(least < kHelps)) return {};
-  const auto best = static_cast<std::size_t>(
-      std::ranges::find_if(left, [&](double l) { return l <= kAsGood * least && l < kHelps; }) -
-      left.begin());
-  const Remedy& remedy = remedies.all()[tried[best]];
-  const auto& [pointer, value] = remedy.settings.front();
+  const double tied = kTieFactor * std::ranges::min(remaining);
+  const auto found =
+      std::ranges::find_if(remaining, [&](double r) { return r <= tied && r < kMaxRemaining; });
+  if (found == remaining.end()) return {};
+  const auto best = static_cast<std::size_t>(found - remaining.begin());
+  const CandidateChange& change = changes.all()[tried[best]];
+  const auto& [pointer, value] = change.settings.front();
   const JsonValue resolved = parse_json(resolved_config(*alone.first), config.file);
   Culprit culprit{.pointer = pointer,
                   .now = {},
                   .instead = value,
-                  .with = Selection(remedy.settings.begin() + 1, remedy.settings.end()),
-                  .price = remedy.price,
-                  .before = found[0],
-                  .after = found[best + 1]};
-  const bool adds = pointer.ends_with("/-");  // to a list, which then is the setting to change
-  if (adds) culprit.pointer.resize(pointer.size() - 2);
+                  .with = Selection(change.settings.begin() + 1, change.settings.end()),
+                  .price = change.price,
+                  .before = before,
+                  .after = symptoms_of(*runs[best + 1])};
+  const bool appends = pointer.ends_with("/-");  // then the whole list is the setting
+  if (appends) culprit.pointer.resize(pointer.size() - 2);
   if (const JsonValue* now = value_at(resolved, culprit.pointer)) culprit.now = compact(*now);
-  if (adds) {
+  if (appends) {
     const std::string list = culprit.now.empty() ? "[]" : culprit.now;
     const std::string others = list.substr(0, list.rfind(']'));
     culprit.instead = others + (others == "[" ? "" : ", ") + value + "]";

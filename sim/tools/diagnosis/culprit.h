@@ -10,29 +10,35 @@
 
 namespace shardsim {
 
-/// How a run went, as far as a change of a setting should improve it.
-struct Trouble {
+/// The metrics of a run that a change of a setting should improve.
+struct Symptoms {
   double slowest_us{};  ///< the mean latency of the slowest 1% of the completed requests
-  double failed{};      ///< the share of the requests that failed
+  double failed{};      ///< the error rate
+  double consumer{};    ///< the utilization of the most loaded log consumer; 0 without a log
+
+  /// Whether errors matter more than latency.
+  bool many_errors() const { return failed > 0.01; }
 };
 
-/// The setting that causes what has held a run back: another value removes it.
+/// The setting that causes a run's bottleneck, and a value that removes it.
 struct Culprit {
   std::string pointer;  ///< "/store/replication/read_from"
   std::string now;      ///< its value as JSON; empty if the config has none
   std::string instead;  ///< the value to try, as JSON
   Selection with;       ///< further settings that have to change with it, such as quorums
-  std::string price;    ///< what that costs; see Remedy::price
-  // What short runs, which differ only in this setting, have shown.
-  Trouble before;
-  Trouble after;
+  std::string price;    ///< see CandidateChange::price
+  // Measured in short runs that differ only in this change.
+  Symptoms before;
+  Symptoms after;
 };
 
-/// Finds the setting that has caused `why` in a run of this point. Candidates follow from the cause
-/// and from what the run has measured, and the settings that the config has changed from their
-/// defaults are among them. Each is changed in a short run, and the one that helps most is
-/// returned. Nullopt if none takes away a fifth of the trouble. At most `most_runs` are tried.
+/// Tries up to `max_runs` candidate changes against the bottleneck of this point, each in a short
+/// run, and returns the one that helps most. The candidates include resetting settings to their
+/// defaults. Nullopt if none reduces the symptom by a fifth.
 std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, const Diagnosis& why,
-                                  const RunMetrics& metrics, std::size_t most_runs);
+                                  const RunMetrics& metrics, std::size_t max_runs);
+
+// Compatibility aliases.
+using Trouble = Symptoms;
 
 }  // namespace shardsim

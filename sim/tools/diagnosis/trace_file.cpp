@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <string>
@@ -22,16 +22,21 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::uint32_t kSlowest = 1;
-constexpr std::uint32_t kDrawn = 2;
-constexpr std::uint32_t kFaults = 3;
-constexpr std::uint32_t kFirstNode = 1000;
+// The process ids in the trace.
+constexpr std::uint32_t kSlowestProcess = 1;
+constexpr std::uint32_t kSampledProcess = 2;
+constexpr std::uint32_t kFaultsProcess = 3;
+constexpr std::uint32_t kFirstNodeProcess = 1000;
 
-/// A time in microseconds, as the file has it. Viewers round down to whole nanoseconds. Adding a
-/// fifth of a nanosecond makes sure that rounding errors don't lose a whole one.
-double stamp(Time t) { return microseconds(t - kStart) + 0.0002; }
+/// A timestamp in microseconds. Viewers round down to whole nanoseconds, so a fifth of a nanosecond
+/// is added to absorb floating-point error.
+double trace_timestamp(Time t) { return microseconds(t - kStart) + 0.0002; }
 
-/// A bar on a track of the viewer. It may contain other bars, in order of time.
+std::string endpoint_name(NodeId node) {
+  return node == kNoNode ? "the client" : fmt::format("node {}", node.value);
+}
+
+/// A bar on a track of the viewer, with nested slices in time order.
 struct Slice {
   std::string name{};
   Time begin{};
@@ -47,9 +52,9 @@ struct Track {
   std::uint32_t thread{};
 };
 
-class TraceText {
+class TraceWriter {
  public:
-  TraceText(const RequestTrace& trace, std::span<const Operation> operations)
+  TraceWriter(const RequestTrace& trace, std::span<const Operation> operations)
       : trace_(trace), operations_(operations), nodes_(trace.places.size()) {
     std::uint32_t spans = 0;
     for (const TracedRequest& r : trace.requests) {
@@ -58,20 +63,20 @@ class TraceText {
     }
   }
 
-  std::string all(const std::string& title) {
-    name_process(kSlowest, "slowest requests");
-    name_process(kDrawn, "other requests, drawn at random");
+  std::string text(const std::string& title) {
+    name_process(kSlowestProcess, "slowest requests");
+    name_process(kSampledProcess, "randomly sampled requests");
     write_faults();
     for (std::size_t i = 0; i < trace_.requests.size(); ++i) {
       write_request(i);
-      visit_nodes(i);
+      add_node_slices(i);
     }
     for (std::uint32_t n = 0; n < nodes_.size(); ++n) write_node(n);
     for (const QueueLength& q : trace_.queues) {
       write({{"ph", "C"},
              {"name", "queue"},
-             {"pid", kFirstNode + q.node.value},
-             {"ts", stamp(q.from)},
+             {"pid", kFirstNodeProcess + q.node.value},
+             {"ts", trace_timestamp(q.from)},
              {"args", {{"jobs", q.jobs}}}});
     }
     return fmt::format(
@@ -98,10 +103,10 @@ class TraceText {
     return track;
   }
   static Json event(const char* phase, Track track, Time at) {
-    return {{"ph", phase}, {"pid", track.process}, {"tid", track.thread}, {"ts", stamp(at)}};
+    return {
+        {"ph", phase}, {"pid", track.process}, {"tid", track.thread}, {"ts", trace_timestamp(at)}};
   }
-  // Writes an end of an arrow. Viewers attach it to the bar that was written last, among those that
-  // have begun.
+  /// Writes one end of an arrow (a flow event). Viewers attach it to the innermost open slice.
   void write_arrow(const char* phase, Track track, Time at, std::uint32_t id) {
     Json arrow = event(phase, track, at);
     arrow.update({{"name", "message"}, {"cat", "message"}, {"id", id}});
@@ -119,26 +124,14 @@ class TraceText {
     write(event("E", track, slice.end));
   }
 
-  static std::string node_name(NodeId node) {
-    return node == kNoNode ? "the client" : fmt::format("node {}", node.value);
-  }
   std::string name_of(const TracedRequest& r) const {
     return fmt::format("{} {}", operations_[r.of.request.operation.index()].name, r.of.key);
   }
   static std::string reason_of(Failure why) {
-    switch (why) {
-      case Failure::timeout:
-        return "no answer in time";
-      case Failure::rejected:
-        return "refused by a full queue";
-      case Failure::unavailable:
-        return "too few replicas are up";
-      case Failure::throttled:
-        return "the capacity of its partition is used up";
-      case Failure::none:
-        break;
-    }
-    return "unknown";
+    if (why == Failure::timeout) return "timeout";
+    if (why == Failure::rejected) return "rejected by a full queue";
+    if (why == Failure::unavailable) return "too few live replicas";
+    return why == Failure::throttled ? "throttled" : "unknown";
   }
   static Json args_of(const TracedRequest& r) {
     const LatencyParts& p = r.of.parts;
@@ -148,40 +141,23 @@ class TraceText {
         {"queue_us", microseconds(p.queue)},        {"service_us", microseconds(p.service)},
         {"retries_us", microseconds(p.retry)},      {"straggler_us", microseconds(p.straggler)}};
   }
-  static std::string name_of(const Stretch& s) {
-    switch (s.on) {
-      case Stretch::On::client:
-        return "client";
-      case Stretch::On::retries:
-        return "retries";
-      case Stretch::On::network:
-        return "network to " + node_name(s.node);
-      case Stretch::On::queue:
-        return "queue of " + node_name(s.node);
-      case Stretch::On::service:
-        return "service at " + node_name(s.node);
-      default:
-        return "other";
-    }
-  }
 
-  /// The number of a message, by which the viewer connects both ends of its arrow.
+  /// The flow id of a message, which connects the two ends of its arrow.
   std::uint32_t arrow(std::size_t request, std::size_t span) const {
     return first_span_[request] + static_cast<std::uint32_t>(span) + 1;
   }
-  /// Whether a message gets an arrow, which needs a bar at both of its ends.
+  /// Whether a message gets an arrow, which needs a slice at both ends.
   static bool has_arrow(const Span& s) {
     return s.kind == Span::Kind::message && s.end != kNever &&
            (s.sent_by_client() || s.cause != Span::kNone);
   }
 
-  /// Writes the track of a request. It shows the parts of the latency, and within them the times at
-  /// which the client sent or received a message. Messages that arrived after the answer come at
-  /// the end.
+  /// Writes the track of a request: its latency segments, with the client's events nested in them.
+  /// Replies that arrived after the request ended follow at the end.
   void write_request(std::size_t i) {
     const TracedRequest& r = trace_.requests[i];
     const Track track =
-        new_track(r.slowest ? kSlowest : kDrawn,
+        new_track(r.slowest ? kSlowestProcess : kSampledProcess,
                   fmt::format("{}, {}", name_of(r),
                               r.of.failure == Failure::none ? readable_us(microseconds(r.of.took()))
                                                             : "failed"));
@@ -189,57 +165,57 @@ class TraceText {
                 .begin = r.of.request.intended_start,
                 .end = r.of.end,
                 .args = args_of(r)};
-    for (const Stretch& s : latency_segments(r)) {
-      whole.parts.push_back({.name = name_of(s), .begin = s.begin, .end = s.end});
+    for (const LatencySegment& s : latency_segments(r)) {
+      whole.parts.push_back({.name = segment_label(s), .begin = s.begin, .end = s.end});
     }
     std::vector<Slice> late;
-    for (Slice& moment : moments_of(i)) {
+    for (Slice& instant : client_events(i)) {
       const auto within = std::ranges::find_if(whole.parts, [&](const Slice& s) {
-        return s.begin <= moment.begin && moment.begin < s.end;
+        return s.begin <= instant.begin && instant.begin < s.end;
       });
       if (within != whole.parts.end()) {
-        within->parts.push_back(std::move(moment));
-      } else if (moment.begin <= whole.end) {
-        whole.parts.push_back(std::move(moment));
+        within->parts.push_back(std::move(instant));
+      } else if (instant.begin <= whole.end) {
+        whole.parts.push_back(std::move(instant));
       } else {
-        late.push_back(std::move(moment));
+        late.push_back(std::move(instant));
       }
     }
     write(track, whole);
-    for (const Slice& moment : late) write(track, moment);
+    for (const Slice& instant : late) write(track, instant);
   }
 
-  std::vector<Slice> moments_of(std::size_t i) const {
+  std::vector<Slice> client_events(std::size_t i) const {
     const std::vector<Span>& spans = trace_.requests[i].spans;
-    std::vector<Slice> moments;
+    std::vector<Slice> instants;
     for (const FailedAttempt& f : trace_.requests[i].failures) {
-      moments.push_back({.name = "tries again: " + reason_of(f.why), .begin = f.at, .end = f.at});
+      instants.push_back({.name = "retry: " + reason_of(f.why), .begin = f.at, .end = f.at});
     }
     for (std::size_t m = 0; m < spans.size(); ++m) {
       const Span& s = spans[m];
       if (s.sent_by_client()) {
-        Slice sent{.name = "sent to " + node_name(s.at), .begin = s.begin, .end = s.begin};
+        Slice sent{.name = "sent to " + endpoint_name(s.at), .begin = s.begin, .end = s.begin};
         if (has_arrow(s)) sent.arrows_out.push_back(arrow(i, m));
-        moments.push_back(std::move(sent));
+        instants.push_back(std::move(sent));
       } else if (s.kind == Span::Kind::message && s.at == kNoNode && s.end != kNever) {
-        Slice heard{.name = "answer from " + node_name(s.from), .begin = s.end, .end = s.end};
-        if (has_arrow(s)) heard.arrows_in.push_back(arrow(i, m));
-        moments.push_back(std::move(heard));
+        Slice reply{.name = "reply from " + endpoint_name(s.from), .begin = s.end, .end = s.end};
+        if (has_arrow(s)) reply.arrows_in.push_back(arrow(i, m));
+        instants.push_back(std::move(reply));
       }
     }
-    std::ranges::stable_sort(moments, {}, &Slice::begin);
-    return moments;
+    std::ranges::stable_sort(instants, {}, &Slice::begin);
+    return instants;
   }
 
-  /// Adds the work for a request to the nodes that did it: each message that arrived at a node,
-  /// with the job that it started there.
-  void visit_nodes(std::size_t i) {
+  /// Adds a slice to a node for each message of the request that it received, with the job that the
+  /// message started.
+  void add_node_slices(std::size_t i) {
     const TracedRequest& r = trace_.requests[i];
     // For each span: the messages that it has caused.
     std::vector<std::vector<std::uint32_t>> sent(r.spans.size());
     // For each message: the job that it has started.
     std::vector<std::uint32_t> job(r.spans.size(), Span::kNone);
-    std::vector<bool> brought(r.spans.size());
+    std::vector<bool> started_by_message(r.spans.size());
     for (std::uint32_t k = 0; k < r.spans.size(); ++k) {
       const Span& s = r.spans[k];
       if (s.cause == Span::kNone || s.sent_by_client()) continue;
@@ -248,18 +224,19 @@ class TraceText {
       } else if (r.spans[s.cause].kind == Span::Kind::message && job[s.cause] == Span::kNone &&
                  r.spans[s.cause].end == s.begin) {
         job[s.cause] = k;
-        brought[k] = true;
+        started_by_message[k] = true;
       }
     }
     for (std::uint32_t k = 0; k < r.spans.size(); ++k) {
       const Span& s = r.spans[k];
-      if (s.at == kNoNode || s.end == kNever || brought[k]) continue;
+      if (s.at == kNoNode || s.end == kNever || started_by_message[k]) continue;
       Slice visit{.name = name_of(r), .begin = s.begin, .end = s.end};
       if (s.kind == Span::Kind::message) {
-        Slice way{.name = "network from " + node_name(s.from), .begin = s.begin, .end = s.end};
-        if (has_arrow(s)) way.arrows_in.push_back(arrow(i, k));
-        way.arrows_out = std::move(sent[k]);
-        visit.parts.push_back(std::move(way));
+        Slice transit{
+            .name = "network from " + endpoint_name(s.from), .begin = s.begin, .end = s.end};
+        if (has_arrow(s)) transit.arrows_in.push_back(arrow(i, k));
+        transit.arrows_out = std::move(sent[k]);
+        visit.parts.push_back(std::move(transit));
         if (job[k] != Span::kNone) add_job(visit, r.spans[job[k]], std::move(sent[job[k]]));
       } else {
         add_job(visit, s, std::move(sent[k]));
@@ -279,10 +256,10 @@ class TraceText {
     visit.end = job.end;
   }
 
-  /// Writes the faults that nodes and the network had, whether a traced request met them or not.
+  /// Writes all node and network faults, even those that hit no traced request.
   void write_faults() {
     if (trace_.faults.empty()) return;
-    name_process(kFaults, "faults");
+    name_process(kFaultsProcess, "faults");
     std::vector<Slice> slices;
     for (const TracedFault& f : trace_.faults) {
       Slice slice{.name = f.what, .begin = f.begin, .end = f.end};
@@ -291,21 +268,20 @@ class TraceText {
       for (const NodeId node : f.nodes) slice.args["nodes"].push_back(node.value);
       slices.push_back(std::move(slice));
     }
-    write_side_by_side(kFaults, "faults", slices);
+    write_on_tracks(kFaultsProcess, "faults", slices);
   }
 
   void write_node(std::uint32_t node) {
     std::vector<Slice>& visits = nodes_[node];
     if (visits.empty()) return;
-    const std::uint32_t process = kFirstNode + node;
+    const std::uint32_t process = kFirstNodeProcess + node;
     name_process(process, fmt::format("node {} in {}", node, trace_.places[node]));
     std::ranges::stable_sort(visits, {}, &Slice::begin);
-    write_side_by_side(process, "requests", visits);
+    write_on_tracks(process, "requests", visits);
   }
 
-  /// Writes bars, which are in order of time. Those on one track can't overlap, so there are as
-  /// many tracks as there are bars at the same time.
-  void write_side_by_side(std::uint32_t process, const char* what, std::span<const Slice> slices) {
+  /// Writes slices, given in time order, on as many tracks as it takes to avoid overlaps.
+  void write_on_tracks(std::uint32_t process, const char* what, std::span<const Slice> slices) {
     // Each track, with the time until which it is in use.
     std::vector<std::pair<Time, Track>> tracks;
     for (const Slice& slice : slices) {
@@ -313,7 +289,7 @@ class TraceText {
           std::ranges::find_if(tracks, [&](const auto& t) { return t.first <= slice.begin; });
       if (free == tracks.end()) {
         const std::string name =
-            tracks.empty() ? what : fmt::format("at the same time {}", tracks.size());
+            tracks.empty() ? what : fmt::format("concurrent {}", tracks.size());
         free = tracks.insert(free, {Time{}, new_track(process, name)});
       }
       free->first = slice.end;
@@ -332,33 +308,32 @@ class TraceText {
 
 }  // namespace
 
-std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
-                       const std::string& title) {
-  return TraceText{trace, operations}.all(title);
+std::string segment_label(const LatencySegment& s) {
+  using On = LatencySegment::On;
+  if (s.on == On::network) return "network to " + endpoint_name(s.node);
+  if (s.on == On::queue) return "queue of " + endpoint_name(s.node);
+  if (s.on == On::service) return "service at " + endpoint_name(s.node);
+  return s.on == On::client ? "client" : s.on == On::retries ? "retries" : "other";
 }
 
-void add_trace_option(CLI::App& command, std::string& file) {
-  command
-      .add_option(
-          "--trace-out", file,
-          "Write the slowest requests, and others drawn at random, step by step: a trace for "
-          "ui.perfetto.dev")
-      ->type_name("FILE");
+std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
+                       const std::string& title) {
+  return TraceWriter{trace, operations}.text(title);
 }
 
 void check_one_run(const ConfigFile& config, const std::string& option) {
   if (config.first->study() != nullptr) {
-    throw UsageError(fmt::format("{}: {} is a study, without nodes and requests to look at", option,
-                                 config.file));
+    throw UsageError(
+        fmt::format("{}: {} is a study, which has no nodes or requests", option, config.file));
   }
   if (config.points.size() > config.replications) {
     std::string first;
     for (const auto& [setting, value] : config.points[0].values) {
-      first += fmt::format(" --set '{}={}'", setting, value);
+      first += " --set " + shell_word(setting + "=" + value);
     }
-    throw UsageError(fmt::format(
-        "{}: looks into a single run, and {} has {} points; choose one, such as the first with{}",
-        option, config.file, config.points.size() / config.replications, first));
+    throw UsageError(
+        fmt::format("{}: needs a single run, but {} has {} points; to choose the first, add{}",
+                    option, config.file, config.points.size() / config.replications, first));
   }
 }
 
@@ -375,13 +350,12 @@ std::string write_trace(const Session& session, const ConfigFile& config,
                         const NotableRequests& requests, const std::string& file, bool quiet) {
   const Scenario& scenario = *config.first;
   ProgressBar progress{session.terminal, quiet};
-  const RequestTrace trace = trace_requests(scenario, requests, [&](const RunProgress& p) {
-    progress.show(seconds(p.simulated) / seconds(p.duration), 0, "trace");
-  });
+  const RequestTrace trace = trace_requests(
+      scenario, requests, [&](const RunProgress& p) { progress.show(p.part(), 0, "trace"); });
   progress.clear();
   write_atomically(file, trace_text(trace, scenario.operations(), config.name));
   const auto slowest = std::ranges::count(trace.requests, true, &TracedRequest::slowest);
-  return fmt::format("Trace: {} (the {} slowest requests and {} others; ui.perfetto.dev shows it)",
+  return fmt::format("Trace: {} (the {} slowest requests and {} others; open in ui.perfetto.dev)",
                      file, slowest, trace.requests.size() - static_cast<std::size_t>(slowest));
 }
 

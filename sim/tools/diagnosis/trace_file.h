@@ -10,28 +10,29 @@
 
 namespace shardsim {
 
-// The option --trace-out writes a trace of some requests. These functions are for the commands that
-// have it.
+// The option --trace-out, which writes a trace of the slowest requests and a random sample.
 
+/// Defined in sim/tools/cli/why_command.cpp.
 void add_trace_option(CLI::App& command, std::string& file);
 
-/// Throws UsageError unless the config has exactly one point and this point has requests. `option`
-/// is the option that needs these, for the message.
+/// Throws UsageError unless the config has exactly one point and is not a study. The message
+/// begins with `option`.
 void check_one_run(const ConfigFile& config, const std::string& option);
-/// Checks that a trace of the config is possible, see check_one_run(), and that `file` can be
-/// written.
+/// Calls check_one_run(), and checks that `file` is writable.
 void check_trace(const ConfigFile& config, const std::string& file);
 
-/// An observer for a run that picks the requests for a trace: the slowest ones, and some others
-/// drawn at random to compare them with.
+/// A run observer that picks the slowest requests, and a random sample for comparison.
 NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest = 10);
 
-/// Runs the config's point again and writes a trace of the requests that were picked. Returns a
-/// line that tells the user about the file.
+/// Reruns the config's point and writes a trace of the picked requests. Returns the output line
+/// that names the file.
 std::string write_trace(const Session& session, const ConfigFile& config,
                         const NotableRequests& requests, const std::string& file, bool quiet);
 
-/// Writes the trace in Chrome's Trace Event Format, which ui.perfetto.dev, chrome://tracing and
+/// "queue of node 3", "network to the client".
+std::string segment_label(const LatencySegment& segment);
+
+/// The trace in Chrome's Trace Event Format, which ui.perfetto.dev, chrome://tracing and
 /// speedscope can open. Each request has a track that shows the parts of its latency. Each node is
 /// shown as a process, with the length of its queue and with tracks for its work on these requests.
 /// Arrows show the messages.

@@ -13,27 +13,25 @@
 
 #include "sim/config/readable.h"
 #include "sim/metrics/histogram.h"
+#include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 
 namespace {
 
-/// A bar of the chart: the requests that took more than `above` and at most `up_to` microseconds.
+/// A bar of the chart: the requests above the previous bar, up to `up_to` microseconds.
 struct LatencyBar {
-  double above{};
   double up_to{};
   double requests{};
   std::string marks{};
 };
 
-/// The "histogram" of a result. Each pair has the upper end of a range in microseconds, and the
-/// number of requests in it.
+/// The "histogram" of a result: per bucket, its upper bound in microseconds and its count.
 using LatencyPairs = std::vector<std::array<double, 2>>;
 
-/// Makes the bars of the chart. They divide each power of ten into equal steps, but only into so
-/// many that there are few bars.
-std::vector<LatencyBar> bars_of(const LatencyPairs& pairs) {
-  constexpr int kMostBars = 14;
+/// Merges the buckets into bars on the finest log scale that needs at peak 14 bars.
+std::vector<LatencyBar> latency_bars(const LatencyPairs& pairs) {
+  constexpr int kMaxLatencyBars = 14;
   int in_decade = 20;
   int first = 0;
   int last = 0;
@@ -41,12 +39,11 @@ std::vector<LatencyBar> bars_of(const LatencyPairs& pairs) {
     in_decade = n;
     first = static_cast<int>(std::ceil(n * std::log10(pairs.front()[0]) - 1e-9));
     last = static_cast<int>(std::ceil(n * std::log10(pairs.back()[0]) - 1e-9));
-    if (last - first < kMostBars) break;
+    if (last - first < kMaxLatencyBars) break;
   }
   std::vector<LatencyBar> bars;
   for (int i = first; i <= last; ++i) {
-    const double step = 1.0 / in_decade;
-    bars.push_back({.above = std::pow(10, (i - 1) * step), .up_to = std::pow(10, i * step)});
+    bars.push_back({.up_to = std::pow(10, i * (1.0 / in_decade))});
   }
   std::size_t bar = 0;
   for (const auto& [up_to, requests] : pairs) {
@@ -56,8 +53,7 @@ std::vector<LatencyBar> bars_of(const LatencyPairs& pairs) {
   return bars;
 }
 
-/// Writes the name of each percentile beside the bar in which it lies. A percentile that equals the
-/// largest latency gets no mark. Returns the first bar that lies completely beyond the p99.
+/// Marks the bar of each percentile, unless that is the maximum. Returns the first bar above p99.
 std::size_t mark_percentiles(std::vector<LatencyBar>& bars) {
   constexpr std::array<std::pair<double, const char*>, 6> kShares{{{0.5, "p50"},
                                                                    {0.9, "p90"},
@@ -79,9 +75,8 @@ std::size_t mark_percentiles(std::vector<LatencyBar>& bars) {
   return slow;
 }
 
-/// Whose latencies the chart shows: the name of the operation if there was only one, else "all
-/// requests".
-std::string whose(const nlohmann::ordered_json& metrics) {
+/// The name of the only operation with requests, or "all requests".
+std::string charted_operation(const nlohmann::ordered_json& metrics) {
   std::string one;
   for (const auto& [name, op] : metrics.at("ops").items()) {
     if (op.at("offered").get<double>() <= 0) continue;
@@ -98,39 +93,35 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
   if (!metrics.contains(at)) return {};
   const auto pairs = metrics.at(at).get<LatencyPairs>();
   const auto failed = metrics.at("/requests/failed/total"_json_pointer).get<double>();
-  std::vector<LatencyBar> bars;
-  if (!pairs.empty()) bars = bars_of(pairs);
+  std::vector<LatencyBar> bars = pairs.empty() ? std::vector<LatencyBar>{} : latency_bars(pairs);
   if (failed > 0) bars.push_back({.up_to = INFINITY, .requests = failed});
   if (bars.empty()) return {};
   const std::size_t slow = mark_percentiles(bars);
 
   double all = 0;
-  double most = 0;
-  for (const LatencyBar& b : bars) {
-    all += b.requests;
-    most = std::max(most, b.requests);
-  }
+  for (const LatencyBar& b : bars) all += b.requests;
+  const double peak = std::ranges::max(bars, {}, &LatencyBar::requests).requests;
   constexpr std::size_t kLabel = 6;
   constexpr std::size_t kShare = 8;
   std::size_t marks = 0;
   for (const LatencyBar& b : bars) marks = std::max(marks, b.marks.size());
   const std::size_t width = t.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
-  std::string lines = heading(t, fmt::format("How long {} took", whose(metrics)));
+  std::string lines = heading(t, fmt::format("Latency of {}", charted_operation(metrics)));
   for (std::size_t i = 0; i < bars.size(); ++i) {
     const LatencyBar& b = bars[i];
-    const std::string drawn = bar(b.requests / most, width, t.utf8);
+    const std::string drawn = bar(b.requests / peak, width, t.utf8);
     const std::string gap(width - display_width(drawn), ' ');
     const Ink ink = std::isinf(b.up_to) ? Ink::red : (i >= slow ? Ink::yellow : Ink::green);
     std::string line =
         fmt::format("  {:>{}}  {}{} {:>{}}  {}", readable_us(b.up_to), kLabel, inked(t, ink, drawn),
-                    gap, b.requests > 0 ? readable_percent(b.requests / all) : "", kShare, b.marks);
+                    gap, b.requests > 0 ? format_percent(b.requests / all) : "", kShare, b.marks);
     line.erase(line.find_last_not_of(' ') + 1);
     lines += line + "\n";
   }
   return lines +
          inked(t, Ink::dim,
                fmt::format("  {:>{}}  a full bar is {} requests", "up to", kLabel,
-                           readable_count(most))) +
+                           readable_count(peak))) +
          "\n";
 }
 
@@ -145,7 +136,7 @@ struct Shade {
 constexpr std::array<Shade, 5> kShades{
     {{0.5, " ", " "}, {2, "░", "."}, {4, "▒", "+"}, {8, "▓", "%"}, {INFINITY, "█", "#"}}};
 
-std::string_view sign(const Shade& shade, const Terminal& t) {
+std::string_view shade_char(const Shade& shade, const Terminal& t) {
   return t.utf8 ? shade.utf8 : shade.ascii;
 }
 
@@ -153,45 +144,44 @@ const Shade& shade_of(double times_mean) {
   return *std::ranges::find_if(kShades, [&](const Shade& s) { return times_mean <= s.up_to; });
 }
 
-/// Divides the columns of the heat map into spans, each of which becomes a column of the picture.
-/// Returns their ends. The picture has at most `room` columns. Each span has enough requests that
-/// no place gets twice the mean load by chance alone. Columns that are left over belong to the last
-/// span.
-std::vector<std::size_t> ends_of_spans(std::size_t columns, double mean, std::size_t room) {
-  constexpr double kSure = 25;
+/// Groups the heat map's columns into at peak `room` time spans, and returns their ends. Each span
+/// has enough requests that no cell reaches twice the mean by chance. The last takes the remainder.
+std::vector<std::size_t> time_span_ends(std::size_t columns, double mean, std::size_t room) {
+  constexpr double kMinRequestsPerCell = 25;
   const std::size_t to_fit = (columns + room - 1) / room;
-  const auto to_be_sure = static_cast<std::size_t>(std::ceil(std::min(kSure / mean, 1e6)));
-  const std::size_t together = std::min(columns, std::max(to_fit, to_be_sure));
+  const auto against_noise =
+      static_cast<std::size_t>(std::ceil(std::min(kMinRequestsPerCell / mean, 1e6)));
+  const std::size_t per_span = std::min(columns, std::max(to_fit, against_noise));
   std::vector<std::size_t> ends;
-  for (std::size_t end = together; end <= columns; end += together) ends.push_back(end);
+  for (std::size_t end = per_span; end <= columns; end += per_span) ends.push_back(end);
   ends.back() = columns;
   return ends;
 }
 
 /// For each span of time, the highest load of any of these rows, as a multiple of the mean.
-std::vector<double> hottest_of_rows(std::span<const std::vector<double>> rows,
-                                    const std::vector<std::size_t>& ends, double mean) {
+std::vector<double> peak_load_per_span(std::span<const std::vector<double>> rows,
+                                       const std::vector<std::size_t>& ends, double mean) {
   std::vector<double> hottest;
   std::size_t from = 0;
   for (const std::size_t end : ends) {
-    double most = 0;
+    double peak = 0;
     for (const std::vector<double>& row : rows) {
       double sum = 0;
       for (std::size_t c = from; c < end; ++c) sum += row[c];
-      most = std::max(most, sum);
+      peak = std::max(peak, sum);
     }
-    hottest.push_back(most / (mean * static_cast<double>(end - from)));
+    hottest.push_back(peak / (mean * static_cast<double>(end - from)));
     from = end;
   }
   return hottest;
 }
 
-std::string legend(const Terminal& t) {
-  std::string text = "hottest places, times the mean: ";
+std::string heat_legend(const Terminal& t) {
+  std::string text = "peak load as a multiple of the mean: ";
   for (const Shade& s : kShades) {
     if (s.up_to < 1) continue;
-    text += std::isinf(s.up_to) ? fmt::format("{} more", sign(s, t))
-                                : fmt::format("{} up to {:g}, ", sign(s, t), s.up_to);
+    text += std::isinf(s.up_to) ? fmt::format("{} more", shade_char(s, t))
+                                : fmt::format("{} up to {:g}, ", shade_char(s, t), s.up_to);
   }
   return text;
 }
@@ -211,7 +201,7 @@ std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t)
   if (mean <= 0 || rows.size() < kLines) return {};
   const std::size_t columns = rows[0].size();
   const std::size_t room = t.width - kMargin;
-  const std::vector<std::size_t> ends = ends_of_spans(columns, mean, room);
+  const std::vector<std::size_t> ends = time_span_ends(columns, mean, room);
   const std::size_t wide = room / ends.size();
 
   std::string lines;
@@ -221,19 +211,20 @@ std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t)
     const std::size_t last = (line + 1) * rows.size() / kLines;
     lines += fmt::format("  {:>2}%  ", line * 100 / kLines);
     for (const double times :
-         hottest_of_rows(std::span{rows}.subspan(first, last - first), ends, mean)) {
+         peak_load_per_span(std::span{rows}.subspan(first, last - first), ends, mean)) {
       hottest = std::max(hottest, times);
-      for (std::size_t i = 0; i < wide; ++i) lines += sign(shade_of(times), t);
+      for (std::size_t i = 0; i < wide; ++i) lines += shade_char(shade_of(times), t);
     }
     lines += "\n";
   }
   if (hottest <= 2) return {};
   const double end_s =
       metrics.at("/heatmap/column_s"_json_pointer).get<double>() * static_cast<double>(columns);
-  const std::string end = end_s < 3600 ? readable_us(end_s * 1e6) : readable_seconds(end_s);
-  const std::string axis = fmt::format("{:{}}0s{:>{}}", "", kMargin, end, ends.size() * wide - 2);
-  return heading(t, "Requests by place in the key space, over time") + lines +
-         inked(t, Ink::dim, fmt::format("{}\n{}", axis, wrapped(legend(t), t.width, 2))) + "\n";
+  const std::string axis =
+      fmt::format("{:{}}0s{:>{}}", "", kMargin, format_duration(end_s), ends.size() * wide - 2);
+  return heading(t, "Requests by key range over time") + lines +
+         inked(t, Ink::dim, fmt::format("{}\n{}", axis, wrapped(heat_legend(t), t.width, 2))) +
+         "\n";
 }
 
 std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
@@ -251,9 +242,9 @@ std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
     shown.push_back({step.at("words").get<std::string>(), begin_us, whole_us - begin_us});
     label = std::max(label, shown.back().words.size());
   }
-  constexpr std::size_t kMostSteps = 12;
+  constexpr std::size_t kMaxSteps = 12;
   std::ranges::stable_sort(shown, std::greater{}, &Step::took_us);
-  shown.resize(std::min(shown.size(), kMostSteps));
+  shown.resize(std::min(shown.size(), kMaxSteps));
   std::ranges::stable_sort(shown, {}, &Step::begin_us);
 
   const std::size_t margin = label + 13;  // the words, and the time with its spaces
@@ -270,7 +261,7 @@ std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
                          from, inked(t, Ink::yellow, drawn));
   }
   if (shown.size() == steps.size()) return lines;
-  return lines + fmt::format("  These are the longest of {} steps.\n", steps.size());
+  return lines + fmt::format("  The {} longest of {} steps\n", shown.size(), steps.size());
 }
 
 }  // namespace shardsim

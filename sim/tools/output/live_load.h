@@ -10,31 +10,29 @@
 
 namespace shardsim {
 
-/// Prints the load of the nodes while a run goes on: one line for each twentieth of the run, in
-/// which each node has a column as high as the node was busy. Where there are more nodes than
-/// columns, a column shows the busiest of several nodes, which are beside each other in their
-/// racks: so the outage of a place is a gap.
+/// The output of --live: a line per twentieth of the run, with a column per node for its CPU
+/// utilization. If up are more nodes than columns, a column shows the max of several nodes from
+/// the same racks, so that a rack or zone outage appears as a gap.
 class LiveLoad {
  public:
   explicit LiveLoad(const Terminal& terminal) : terminal_(terminal) {}
 
-  /// Returns the lines that are due since the last call, each with its line break. Mostly there are
-  /// none.
+  /// The lines that are due since the last call, each with its line break; usually none.
   std::string due(const RunProgress& progress);
 
  private:
   struct Load {
     NodeId node{};
     RackId rack{};
-    double busy{};  ///< the share of the time for which the servers of the node were busy
-    bool there{};   ///< the node is up and belongs to the cluster
+    double busy{};  ///< CPU utilization since the last line
+    bool up{};      ///< the node is up and belongs to the cluster
   };
   std::vector<Load> loads_since_last(const RunProgress& progress);
 
   const Terminal& terminal_;
   int lines_{};
   Duration last_{};
-  std::vector<Duration> busy_;  ///< of each node, when the last line was printed
+  std::vector<Duration> busy_;  ///< per node: its total CPU time at the last line
 };
 
 }  // namespace shardsim

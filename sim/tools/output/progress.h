@@ -10,8 +10,8 @@ namespace shardsim {
 struct Terminal;
 
 /// A progress line on the terminal's stderr with a bar, the rate and the time left. It appears
-/// after half a second, changes at most ten times a second, and disappears at the end. There is
-/// none where stderr is no terminal, or with `quiet`. Several threads may use one object.
+/// after half a second, changes at most ten times a second, and disappears at the end. It is
+/// off if stderr is not a terminal, or with `quiet`. Thread-safe.
 class ProgressBar {
  public:
   ProgressBar(const Terminal& terminal, bool quiet);
@@ -25,7 +25,7 @@ class ProgressBar {
   void show(double share, double requests, const std::string& note = {});
   /// Removes the line, so that something else can be printed.
   void clear();
-  /// Prints some lines above the progress line. They are printed even if there is no progress line.
+  /// Prints lines above the progress line, even if that is off.
   void print(const std::string& lines);
 
   /// The text of the line when `seconds` have passed since the start.

@@ -4,256 +4,324 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
-#include <vector>
+#include <nlohmann/json.hpp>
 
+#include "sim/config/json_text.h"
+#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/output/table.h"
+#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/search/remedies.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
 namespace {
 
-/// A column of the table with one cost of the remedies. It shows how the cost changes against the
-/// config as it is.
-struct RemedyCostColumn {
-  const char* title;
-  double RemedyCost::*what;
-  bool absolute;  ///< show the cost itself, as a percentage, and not its change
+using Json = nlohmann::ordered_json;
+using TrialList = std::vector<const RemedyTrial*>;
 
-  std::string text(const RemedyTrial& trial, const RemedyTrial& before) const {
-    const double now = trial.cost.*what;
-    if (absolute) return readable_percent(now);
-    const double percent = std::round(100 * (now / (before.cost.*what) - 1));
-    if (std::isnan(percent)) return "-";
-    return percent == 0 ? "same" : fmt::format("{:+.0f}%", percent);
-  }
-};
-constexpr RemedyCostColumn kRemedyCosts[] = {{"node-hours", &RemedyCost::node_hours, false},
-                                             {"messages", &RemedyCost::messages, false},
-                                             {"bytes", &RemedyCost::bytes, false},
-                                             {"stale reads", &RemedyCost::stale_reads, true}};
+/// The costs that are shown relative to the unchanged config.
+constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeCosts{
+    {{"node-hours", &RemedyCost::node_hours},
+     {"messages", &RemedyCost::messages},
+     {"bytes", &RemedyCost::bytes}}};
 
-bool more_stale(const RemedyTrial& trial, const RemedyTrial& before) {
-  return trial.cost.stale_reads > before.cost.stale_reads + 1e-4;
+std::string trial_name(const RemedyTrial& t) {
+  return t.remedies.empty() ? "unchanged" : fmt::format("{}", fmt::join(t.remedies, " + "));
 }
 
-/// Says which metric of a trial is nearest to its limit, and how near: "the p99 latency of get is
-/// 12.1 ± 0.3ms, 0.605 of the limit".
-std::string state_of(const Advice& found, const RemedyTrial& t) {
-  const Expectation& part = found.objective[t.nearest];
-  const Estimate& figure = t.parts[t.nearest];
-  const std::string what =
-      part.metric == kFailedShare
-          ? readable_percent(figure.value) + " of the requests fail"
-          : fmt::format("{} is {}", phrase(part.metric), readable_figure(part.metric, figure));
-  const double own = part.at_most ? figure.value / *part.at_most : *part.at_least / figure.value;
-  std::string text =
-      fmt::format("{}, {} {} limit", what, readable_ratio(own), own > 1 ? "times the" : "of the");
-  // Under each seed another limit may be the worst one, so the mean of the worst limits can be
-  // above 1 even if the mean of this limit is not.
-  if (own < 1 && t.used.value > 1) {
-    text += fmt::format("; but on average a run has {} times what one of the limits allows",
-                        readable_ratio(t.used.value));
-  }
-  return text;
+std::string released_trial_name(RemedyTrial t) {
+  for (std::string& name : t.remedies) name = released_change_name(name);
+  return t.remedies.empty() ? "as it is" : trial_name(t);
 }
 
-/// How much a trial carries, and how that compares with the load. Empty if that is unknown because
-/// requests fail at any load.
-std::string carried_text(const Advice& so_far, const RemedyTrial& trial) {
-  const double carried = trial.parts.back().value;
-  const double load = so_far.offered_per_s;
-  if (std::isnan(carried)) return trial.failed.value > 0 ? "" : "has more to do than it can";
-  if (carried < load) {
-    return fmt::format("carries {} of {} requests/s", readable_count(carried),
-                       readable_count(load));
-  }
-  return fmt::format("carries {} requests/s, {:.1f} times the load", readable_count(carried),
-                     carried / load);
+/// "get p99 12.1 ± 0.3ms"
+std::string part_text(const Advice& advice, const RemedyTrial& t, std::size_t part) {
+  const std::string& metric = advice.objective[part].metric;
+  return metric_label(metric) + " " +
+         (std::isnan(t.parts[part].value) ? "unknown" : labeled_estimate(metric, t.parts[part]));
 }
 
-/// The first trial that meets the objective without stale reads and without a price that no metric
-/// shows, for users who won't pay these. Null where the best trial has neither.
-const RemedyTrial* without_price(const Advice& found) {
-  const RemedyTrial& before = found.trials[found.as_it_is];
-  const auto free = [&](const RemedyTrial& t) {
-    return t.prices.empty() && !more_stale(t, before);
+/// With an SLO, the metric that is closest to its bound. Otherwise the goal's metric, errors and
+/// p99: "max throughput 47.3k ops/s (2.4x the load), p99 17.4ms".
+std::string trial_text(const Advice& advice, const RemedyTrial& t) {
+  if (advice.goal == AdviceGoal::slo) return part_text(advice, t, t.nearest);
+  const bool fails = t.failed.value > kUsualFailures;
+  const double headroom = t.parts.back().value / advice.offered_per_s;
+  const bool extrapolated = advice.goal == AdviceGoal::max_throughput;
+  std::vector<std::string> items;
+  // Max throughput misleads if requests fail for another reason than overload.
+  if (!extrapolated || !fails || headroom < 1) {
+    items.push_back(part_text(advice, t, t.parts.size() - 1));
+    if (extrapolated && headroom > 0) items.back() += fmt::format(" ({:.2f}x the load)", headroom);
+  }
+  if (fails) items.push_back("errors " + format_percent(t.failed.value));
+  if (std::isfinite(t.p99_us.value)) items.push_back("p99 " + format_value(kP99, t.p99_us.value));
+  return fmt::format("{}", fmt::join(items, ", "));
+}
+
+bool has_more_stale_reads(const RemedyTrial& t, const RemedyTrial& unchanged) {
+  return t.cost.stale_reads > unchanged.cost.stale_reads + 1e-4;
+}
+
+/// "+12% messages; reads may be up to 1s stale"
+std::string trial_cost_text(const RemedyTrial& t, const RemedyTrial& unchanged) {
+  std::vector<std::string> items;
+  for (const auto& [name, cost] : kRelativeCosts) {
+    const double more = t.cost.*cost / unchanged.cost.*cost - 1;
+    if (more > 0.005) items.push_back(fmt::format("{:+.0f}% {}", 100 * more, name));
+  }
+  if (has_more_stale_reads(t, unchanged)) {
+    items.push_back(format_percent(t.cost.stale_reads) + " stale reads");
+  }
+  if (items.empty()) items.emplace_back("no more nodes, messages or bytes");
+  return fmt::format("{}{}{}", fmt::join(items, ", "), t.prices.empty() ? "" : "; ",
+                     fmt::join(t.prices, "; "));
+}
+
+/// The table of the screen, or the released one of --format csv. A cost that is the same for all
+/// rows has no column.
+DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) {
+  const RemedyTrial& unchanged = advice.trials[advice.as_it_is];
+  DataTable table{.rows = std::vector<std::vector<TableCell>>(trials.size())};
+  const auto add = [&](TableColumn column, const auto& cell) {
+    table.columns.push_back(std::move(column));
+    for (std::size_t i = 0; i < trials.size(); ++i) table.rows[i].emplace_back(cell(*trials[i]));
   };
-  if (free(found.trials[found.best])) return nullptr;
-  const auto other = std::ranges::find_if(found.trials, [&](const RemedyTrial& t) {
-    return free(t) && !t.remedies.empty() && t.seeds > 1 && t.kept == t.seeds &&
-           t.cost.node_hours <= before.cost.node_hours && t.used.value < before.used.value;
+  const auto add_cost = [&](const char* title, const auto& cell) {
+    const auto differs = [&](const RemedyTrial* t) { return cell(*t) != cell(unchanged); };
+    if (std::ranges::any_of(trials, differs)) add({title, Align::right, "", true}, cell);
+  };
+  const auto usage = [](auto& t) { return NumberCell{"", t.used, t.letters, false}; };
+  if (csv) {
+    add({"remedies"}, released_trial_name);
+    add({"of the limit"}, usage);
+    add({"breaks first"}, [&](auto& t) {
+      const std::string& metric = advice.objective[t.nearest].metric;
+      return metric == kFailedShare ? metric : column_titles({&metric, 1}).front();
+    });
+  } else {
+    add({"change"}, trial_name);
+    for (std::size_t i = 0; i < advice.objective.size(); ++i) {
+      const std::string& metric = advice.objective[i].metric;
+      add({metric_label(metric), Align::right}, [&](auto& t) {
+        return NumberCell{metric, t.parts[i], "", false};
+      });
+    }
+    if (advice.goal != AdviceGoal::slo) {
+      add({"p99", Align::right}, [](auto& t) { return NumberCell{kP99, t.p99_us, "", false}; });
+    }
+  }
+  for (const auto& cost : kRelativeCosts) {
+    add_cost(cost.first, [&](const RemedyTrial& t) -> std::string {
+      const double more = std::round(100 * (t.cost.*cost.second / unchanged.cost.*cost.second - 1));
+      return std::isnan(more) ? "-" : more == 0 ? "same" : fmt::format("{:+.0f}%", more);
+    });
+  }
+  add_cost("stale reads",
+           [&](auto& t) { return (csv ? readable_percent : format_percent)(t.cost.stale_reads); });
+  if (!csv) {
+    add({"seeds met", Align::right, "", true},
+        [](auto& t) { return fmt::format("{} of {}", t.kept, t.seeds); });
+    add({"of the limit", Align::right, "", true}, usage);
+  }
+  add({"worth its cost", Align::right, "", true}, [](auto& t) { return t.dominated ? "" : "*"; });
+  return table;
+}
+
+/// The recommended trial, up to two runners-up and the unchanged config.
+TrialList top_trials(const Advice& advice) {
+  constexpr std::size_t kMaxTop = 3;
+  const RemedyTrial* unchanged = &advice.trials[advice.as_it_is];
+  TrialList top{&advice.trials[advice.best]};
+  // Trials with several seeds come first, since a single run may have been lucky.
+  for (const bool replicated : {true, false}) {
+    for (const RemedyTrial& t : advice.trials) {
+      const bool fits = replicated ? t.seeds > 1 : t.used.value < unchanged->used.value;
+      const bool is_new = &t != unchanged && std::ranges::count(top, &t) == 0;
+      if (fits && is_new && top.size() < kMaxTop) top.push_back(&t);
+    }
+  }
+  if (top.front() != unchanged) top.push_back(unchanged);
+  return top;
+}
+
+/// If the recommended trial has stale reads or a drawback that no metric shows: the best trial that
+/// meets the objective without these. Otherwise null.
+const RemedyTrial* trial_without_drawbacks(const Advice& advice) {
+  const RemedyTrial& unchanged = advice.trials[advice.as_it_is];
+  const auto no_drawback = [&](const RemedyTrial& t) {
+    return t.prices.empty() && !has_more_stale_reads(t, unchanged);
+  };
+  if (no_drawback(advice.trials[advice.best])) return nullptr;
+  const auto other = std::ranges::find_if(advice.trials, [&](const RemedyTrial& t) {
+    return no_drawback(t) && !t.remedies.empty() && t.seeds > 1 && t.kept == t.seeds &&
+           t.cost.node_hours <= unchanged.cost.node_hours && t.used.value < unchanged.used.value;
   });
-  return other == found.trials.end() ? nullptr : &*other;
+  return other == advice.trials.end() ? nullptr : &*other;
 }
 
-std::string kept_text(const RemedyTrial& t) {
-  return fmt::format("{} of {} seeds", t.kept, t.seeds);
-}
-
-/// The other values of the sweep: "partition_by order 38.4k/s, time 19.9k/s".
-std::string others_of_sweep(const Advice& found) {
-  std::vector<std::string> others;
-  std::string setting;
-  for (const RemedyTrial& t : found.trials) {
-    if (t.remedies.empty()) continue;
-    std::string name = name_of(t);
-    const std::string first = name.substr(0, name.find(' ') + 1);
-    if (first == setting) name.erase(0, first.size());
-    setting = first;
-    const double carried = t.parts.back().value;
-    others.push_back(
-        fmt::format("{} {}", name, std::isnan(carried) ? "fails" : readable_count(carried) + "/s"));
+Document advice_summary(const ConfigFile& config, const Advice& advice) {
+  const RemedyTrial& unchanged = advice.trials[advice.as_it_is];
+  const RemedyTrial& best = advice.trials[advice.best];
+  const bool has_slo = advice.goal == AdviceGoal::slo;
+  const bool needed = has_slo ? unchanged.kept < unchanged.seeds : unchanged.used.value > 1;
+  const Selection& values = config.points.front().values;
+  Document doc;
+  doc.summary(fmt::format("{}{}: {}", needed ? "Unchanged" : "No change needed",
+                          values.empty() ? "" : " (" + selection_text(values) + ")",
+                          trial_text(advice, unchanged)));
+  if (&best != &unchanged) {
+    doc.summary(fmt::format("{} change: {}: {}", needed ? "Best" : "Optional", trial_name(best),
+                            trial_text(advice, best)))
+        .summary("Cost: " + trial_cost_text(best, unchanged));
+    if (const RemedyTrial* other = trial_without_drawbacks(advice)) {
+      doc.summary(fmt::format("Without that drawback: {}: {}; {}", trial_name(*other),
+                              trial_text(advice, *other), trial_cost_text(*other, unchanged)));
+    }
+  } else if (needed) {
+    doc.summary("No candidate change that was tried helps");
+  } else if (!has_slo && advice.swept > 0) {
+    doc.summary("No other value of the sweep is better by 10%");
+  } else if (!has_slo && std::isfinite(best.p99_us.value)) {
+    const std::string slo = "requests.latency_us.p99 < " + readable_us(best.p99_us.value / 2);
+    doc.verbatim("To halve p99: --slo " + shell_word(slo), Verbosity::quiet);
   }
-  return fmt::format("{}", fmt::join(others, ", "));
+  if (!has_slo && !needed) return doc;
+  return doc.summary(fmt::format("{} {}{}: {} of {} seeds pass", has_slo ? "SLO" : "Goal",
+                                 best.used.value <= 1 ? "met" : "missed",
+                                 &best == &unchanged ? "" : " with " + trial_name(best), best.kept,
+                                 best.seeds));
 }
 
-/// What to say if the config as it is carries its load, in two lines.
-std::string carries_already(const Advice& found, const Selection& values) {
-  const RemedyTrial& before = found.trials[found.as_it_is];
-  const RemedyTrial& best = found.trials[found.best];
-  const std::string text =
-      fmt::format("Nothing has to be done: {} {}.\n",
-                  values.empty() ? "it" : selection_text(values), carried_text(found, before));
-  if (found.best != found.as_it_is) {
-    return text + fmt::format("Better still is {}: {}.", name_of(best), gain_text(found, best));
+/// Rewrites the relative paths in a config so that they start from `folder`. A path is the value of
+/// any "file", or of a "rate" that names a table of rates.
+void rebase_config_paths(JsonValue& config, const std::filesystem::path& folder) {
+  for (auto& [name, v] : config.members) {
+    const bool is_path =
+        name == "file"
+            ? v.is_string() && v.text != "-"
+            : name == "rate" && !parse_rate_steps(v).value.value_or(RateSteps{}).file.empty();
+    if (is_path && std::filesystem::path{v.text}.is_relative()) {
+      v.text = (folder / v.text).lexically_normal().generic_string();
+    }
+    rebase_config_paths(v, folder);
   }
-  if (found.swept > 0) return text + "No better by a tenth: " + others_of_sweep(found) + ".";
-  // The objective in this hint can be typed as it stands.
-  return text + fmt::format("p99 is {}; to halve it: --objective 'requests.latency_us.p99 < {}'",
-                            readable_us(before.p99_us.value), readable_us(before.p99_us.value / 2));
-}
-
-std::string carries_answer(const Advice& found, const Selection& values) {
-  const RemedyTrial& before = found.trials[found.as_it_is];
-  const RemedyTrial& best = found.trials[found.best];
-  if (before.used.value <= 1) return carries_already(found, values);
-  const std::string now = fmt::format("As it is: {}.", gain_text(found, before));
-  if (found.best == found.as_it_is) return "Nothing that was tried helps. " + now;
-  std::string text =
-      fmt::format("What helps most: {}: {}. {}", name_of(best), gain_text(found, best), now);
-  if (best.used.value > 1) return text + " That is not enough yet.";
-  if (best.kept < best.seeds) text += fmt::format(" It is enough under {}.", kept_text(best));
-  return text;
 }
 
 }  // namespace
 
-std::string name_of(const RemedyTrial& trial) {
-  return trial.remedies.empty() ? "as it is" : fmt::format("{}", fmt::join(trial.remedies, " + "));
+Document AdviceLog::add(const Advice& so_far, const RemedyTrial& trial, bool best) {
+  constexpr std::size_t kTrialsPerNote = 10;
+  no_better_ = best ? 0 : no_better_ + 1;
+  if (!trial.remedies.empty()) {
+    if (best)
+      return Document{}.note("Tried " + trial_name(trial) + ": " + trial_text(so_far, trial));
+    if (no_better_ % kTrialsPerNote != 0) return {};
+    return Document{}.note(fmt::format("Tried {} more changes; none is better", no_better_));
+  }
+  std::vector<std::string> bounds;
+  for (const Expectation& part : so_far.objective) bounds.push_back(slo_text(part));
+  const bool has_slo = so_far.goal == AdviceGoal::slo;
+  return setup_document(config_, so_far.first_run)
+      .gap()
+      .value(has_slo ? "SLO" : "Goal",
+             fmt::format("{}{}", fmt::join(bounds, ", "), has_slo ? "" : " (--slo sets another)"))
+      .value("First run", trial_text(so_far, trial))
+      .value("Bottleneck", so_far.why.cause)
+      .value("Diagnosis", so_far.why.details, Verbosity::verbose);
 }
 
-std::string gain_text(const Advice& so_far, const RemedyTrial& trial) {
-  if (!so_far.carries) return state_of(so_far, trial);
-  std::vector<std::string> all;
-  // If requests fail for another reason than the load, what the system could carry is no gain.
-  const bool fails = trial.failed.value > kUsualFailures;
-  const std::string carried = carried_text(so_far, trial);
-  if (!carried.empty() && !(fails && trial.parts.back().value >= so_far.offered_per_s)) {
-    all.push_back(carried);
+Document advice_document(const ConfigFile& config, const Advice& advice,
+                         const std::string& arguments, const std::string& file) {
+  TrialList all;
+  for (const RemedyTrial& t : advice.trials) all.push_back(&t);
+  Document doc;
+  if (const TrialList top = top_trials(advice); all.size() > 1) {
+    doc.table(trials_table(advice, top, false), TableIn::terminal);
+    for (const RemedyTrial* t : top) {
+      for (const std::string& price : t->prices) doc.note(trial_name(*t) + ": " + price);
+    }
   }
-  if (fails) {
-    all.push_back(readable_percent(trial.failed.value) + " of the requests fail");
+  doc.heading("All trials", Verbosity::verbose)
+      .table(trials_table(advice, all, false), TableIn::all_but_csv, Verbosity::verbose)
+      .table(trials_table(advice, all, true), TableIn::csv)
+      .gap()
+      .verbatim(file.empty() ? "" : "Config: " + file);
+  if (advice.end == AdviceEnd::stopped) {
+    const bool changed = advice.best != advice.as_it_is;
+    doc.text("Stopped early; to continue:")
+        .verbatim("  shardsim advise " + (changed ? shell_word(file) : arguments));
+  } else if (advice.end == AdviceEnd::budget) {
+    doc.text(fmt::format("The budget is spent after {} simulated requests; to search longer:",
+                         readable_count(advice.requests)))
+        .verbatim(
+            fmt::format("  shardsim advise {} --budget {:.0f}", arguments, 4 * advice.budget));
   }
-  if (std::isfinite(trial.p99_us.value)) all.push_back("p99 " + readable_us(trial.p99_us.value));
-  return fmt::format("{}", fmt::join(all, "; "));
+  return doc.append(advice_summary(config, advice));
 }
 
-std::string price_text(const RemedyTrial& trial, const RemedyTrial& before) {
-  std::vector<std::string> all;
-  const auto add = [&](double RemedyCost::*what, const char* name) {
-    const double share = trial.cost.*what / before.cost.*what - 1;
-    if (share > 0.005) all.push_back(fmt::format("{:.0f}% more {}", 100 * share, name));
-  };
-  add(&RemedyCost::node_hours, "node-hours");
-  add(&RemedyCost::messages, "messages");
-  add(&RemedyCost::bytes, "bytes on the network");
-  if (more_stale(trial, before)) {
-    all.push_back(fmt::format("{} stale reads", readable_percent(trial.cost.stale_reads)));
+std::string advice_json(const ConfigFile& config, const Advice& advice, const std::string& file) {
+  // In the order of AdviceEnd and AdviceGoal.
+  constexpr std::array kEnds{"holds", "nothing left to try", "budget", "stopped"};
+  constexpr std::array kGoals{"slo", "max_throughput", "utilization", "throughput"};
+  Json objective = Json::array();
+  for (const Expectation& part : advice.objective) objective.push_back(objective_text(part));
+  Json trials = Json::array();
+  for (const RemedyTrial& t : advice.trials) {
+    Json parts = Json::object();
+    for (std::size_t i = 0; i < t.parts.size(); ++i) {
+      parts[advice.objective[i].metric] = json_of_number(t.parts[i].value);
+    }
+    trials.push_back({{"remedies", t.remedies},
+                      {"limits_used", json_of_number(t.used.value)},
+                      {"within", json_of_number(t.used.within)},
+                      {"breaks_first", advice.objective[t.nearest].metric},
+                      {"kept", t.kept},
+                      {"seeds", t.seeds},
+                      {"letters", t.letters},
+                      {"objective", std::move(parts)},
+                      {"cost",
+                       {{"node_hours", json_of_number(t.cost.node_hours)},
+                        {"messages", json_of_number(t.cost.messages)},
+                        {"bytes", json_of_number(t.cost.bytes)},
+                        {"stale_reads", json_of_number(t.cost.stale_reads)},
+                        {"besides", t.prices}}},
+                      {"dominated", t.dominated}});
   }
-  std::string text =
-      all.empty() ? "no more nodes, messages or bytes" : fmt::format("{}", fmt::join(all, ", "));
-  for (const std::string& price : trial.prices) text += "; " + price;
-  return text;
+  const Json all{{"name", config.name},
+                 {"objective", std::move(objective)},
+                 {"goal", kGoals[static_cast<std::size_t>(advice.goal)]},
+                 {"bottleneck", name_of(advice.why.what)},
+                 {"why", advice.why.text},
+                 {"best", advice.best},
+                 {"as_it_is", advice.as_it_is},
+                 {"trials", std::move(trials)},
+                 {"runs", advice.runs},
+                 {"config", file},
+                 {"requests", advice.requests},
+                 {"ended", kEnds[static_cast<std::size_t>(advice.end)]},
+                 {"answer", as_sentences(advice_summary(config, advice).summary_lines())}};
+  return json_text(all, 1) + "\n";
 }
 
-std::string trials_table(const Advice& found, const Terminal& t) {
-  constexpr auto kRight = TextTable::Side::right;
-  const RemedyTrial& before = found.trials[found.as_it_is];
-  std::vector<TextTable::Column> columns{{"remedies"}, {"of the limit", kRight}, {"breaks first"}};
-  std::vector<RemedyCostColumn> costs;
-  for (const RemedyCostColumn& c : kRemedyCosts) {
-    const auto same = [&](const RemedyTrial& trial) {
-      return c.text(trial, before) == c.text(before, before);
-    };
-    if (std::ranges::all_of(found.trials, same)) continue;
-    costs.push_back(c);
-    columns.push_back({c.title, kRight});
+std::string advised_config(const ConfigFile& config, const Advice& advice,
+                           const std::filesystem::path& file, const std::vector<std::string>& slo) {
+  JsonValue best = advice.config;
+  // `accept` may name warnings that the changes have removed, which would be a config error.
+  std::erase_if(best.members, [](const auto& member) { return member.first == "accept"; });
+  set_value(best, "/name", JsonValue::of_string(config.name + "_advised"));
+  rebase_config_paths(best, config.folder_from(file.parent_path()));
+  // The config of a single run has no SLO. With it, `advise` can continue from the new config.
+  if (!slo.empty()) {
+    JsonValue list{.kind = JsonValue::Kind::array};
+    for (const std::string& part : slo) list.elements.push_back(JsonValue::of_string(part));
+    set_value(best, "/objective", std::move(list));
   }
-  columns.push_back({"worth its cost", kRight});
-  TextTable table{columns};
-  for (const RemedyTrial& trial : found.trials) {
-    const std::string& metric = found.objective[trial.nearest].metric;
-    std::vector<std::string> row{
-        name_of(trial),
-        readable_figure("", trial.used) + (trial.letters.empty() ? "" : " " + trial.letters),
-        metric == kFailedShare
-            ? metric
-            : (t.tables == TableFormat::csv ? column_titles(std::vector{metric})
-                                            : column_headings(std::vector{metric}))
-                  .front()};
-    for (const RemedyCostColumn& c : costs) row.push_back(c.text(trial, before));
-    row.emplace_back(trial.dominated ? "" : "*");
-    table.row(std::move(row));
-  }
-  return table.folded(t, 2);
-}
-
-std::string best_trials(const Advice& found, const Terminal& t) {
-  constexpr std::size_t kBest = 3;
-  const RemedyTrial& before = found.trials[found.as_it_is];
-  std::vector<const RemedyTrial*> all{&found.trials[found.best]};
-  for (const RemedyTrial& trial : found.trials) {
-    // Those that ran under several seeds come first, since one run may have been lucky.
-    if (all.size() < kBest && &trial != all.front() && trial.seeds > 1) all.push_back(&trial);
-  }
-  for (const RemedyTrial& trial : found.trials) {
-    const bool there = std::ranges::find(all, &trial) != all.end();
-    if (all.size() < kBest && !there && trial.used.value < before.used.value) all.push_back(&trial);
-  }
-  std::erase_if(all, [](const RemedyTrial* trial) { return trial->remedies.empty(); });
-  std::string text;
-  for (const RemedyTrial* trial : all) {
-    text += wrapped(inked(t, Ink::bold, name_of(*trial)), t.width, 2) + "\n" +
-            wrapped("gains: " + gain_text(found, *trial), t.width, 4) + "\n" +
-            wrapped("costs: " + price_text(*trial, before), t.width, 4) + "\n";
-  }
-  return text;
-}
-
-std::string advice_answer(const Advice& found, const Selection& values) {
-  if (found.carries) return carries_answer(found, values);
-  const RemedyTrial& before = found.trials[found.as_it_is];
-  const RemedyTrial& best = found.trials[found.best];
-  const bool kept = before.kept == before.seeds;
-  std::string text =
-      kept ? fmt::format("Nothing has to be done: as it is, {}, at most.", state_of(found, before))
-           : fmt::format("As it is, the objective holds under {}: {}.", kept_text(before),
-                         state_of(found, before));
-  if (found.best == found.as_it_is) {
-    return kept ? text : text + " Nothing that was tried makes that better by more than 2%.";
-  }
-  text += fmt::format(" {}: {}. With it, the objective holds under {}: {}. It costs {}.",
-                      kept ? "What gives the most room" : "What helps most", name_of(best),
-                      kept_text(best), state_of(found, best), price_text(best, before));
-  if (const RemedyTrial* other = without_price(found)) {
-    text += fmt::format(" Without that price: {}, at {} of the limit, for {}.", name_of(*other),
-                        readable_ratio(other->used.value), price_text(*other, before));
-  }
-  return text;
+  return pretty(best) + "\n";
 }
 
 }  // namespace shardsim

@@ -1,33 +1,37 @@
 #pragma once
 
+#include <filesystem>
 #include <string>
+#include <vector>
 
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/search/advise.h"
 
 namespace shardsim {
 
-// What `advise` prints. `so_far` is advice that may have no trials yet.
+/// What `advise` prints while it searches, from the arguments of AdviseOptions::tried: the setup,
+/// the goal and the bottleneck, then each trial that is the best so far.
+class AdviceLog {
+ public:
+  explicit AdviceLog(const ConfigFile& config) : config_(config) {}
+  Document add(const Advice& so_far, const RemedyTrial& trial, bool best);
 
-/// What a trial is called: "front cache + 4 salts", "as it is".
-std::string name_of(const RemedyTrial& trial);
+ private:
+  const ConfigFile& config_;
+  std::size_t no_better_{};  ///< trials since the last best one
+};
 
-/// How well a trial did: "carries 47.3k requests/s, 2.4 times the load; p99 17.4ms", or how far the
-/// metric nearest to its bound is from it.
-std::string gain_text(const Advice& so_far, const RemedyTrial& trial);
+/// What `advise` prints at the end: the best trials, how to continue an unfinished search, and the
+/// recommendation. `arguments` are the shell words of the config and of the options that affect the
+/// search. `file` is the written config; it may be empty.
+Document advice_document(const ConfigFile& config, const Advice& advice,
+                         const std::string& arguments, const std::string& file);
 
-/// The costs of a trial against the config as it is: "12% more messages; a value may be a second
-/// old".
-std::string price_text(const RemedyTrial& trial, const RemedyTrial& before);
+/// The output of --json.
+std::string advice_json(const ConfigFile& config, const Advice& advice, const std::string& file);
 
-/// The table of all trials. A cost that is the same for all of them has no column.
-std::string trials_table(const Advice& found, const Terminal& t);
-
-/// The three best trials with what each gains and costs.
-std::string best_trials(const Advice& found, const Terminal& t);
-
-/// The answer in a few sentences; if nothing has to be done, in two lines. `values` are those of
-/// the config's sweep at its first point.
-std::string advice_answer(const Advice& found, const Selection& values);
+/// The text of the config with the recommended changes and the SLO, to be written to `file`.
+std::string advised_config(const ConfigFile& config, const Advice& advice,
+                           const std::filesystem::path& file, const std::vector<std::string>& slo);
 
 }  // namespace shardsim

@@ -10,18 +10,21 @@
 
 namespace shardsim {
 
-/// Changes of settings against what has held back a run of the config's first point, the most
-/// likely first. They follow from what the run has measured: which node was slow, why requests
-/// failed, how long they took. Those that the system itself offers (SystemFactory::remedies()) are
-/// not among them.
-std::vector<Remedy> likely_remedies(const ConfigFile& config, const Diagnosis& why,
-                                    const RunMetrics& metrics);
+/// Changes aimed at the bottleneck of a run of the config's first point, the most promising first.
+/// They follow from the run's metrics, such as which node was slow and why requests failed. Those
+/// that the system itself offers (SystemFactory::remedies()) are not among them.
+std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diagnosis& why,
+                                            const RunMetrics& metrics);
 
-/// Settings that the first point has changed from their defaults, each back at its default. These
-/// are settings of the store, the clients and the queues, not of the machines or the data.
-std::vector<Remedy> usual_values(const ConfigFile& config);
+/// Changes that each reset one setting of the first point to its default. They cover the store, the
+/// clients and the queues, but not the hardware or the data.
+std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config);
 
-/// Whether a change of this setting can remove the cause at all.
+/// Whether a change of this setting can remove the bottleneck at all.
 bool may_remove(Bottleneck cause, std::string_view setting);
+
+// Compatibility aliases.
+inline constexpr auto& likely_remedies = likely_changes;
+inline constexpr auto& usual_values = changes_to_defaults;
 
 }  // namespace shardsim

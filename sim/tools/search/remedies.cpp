@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 #include <filesystem>
+#include <map>
 #include <set>
 
 #include "sim/config/explain.h"
@@ -16,13 +17,12 @@ namespace shardsim {
 
 namespace {
 
-/// Messages name this as the place from which changed settings come.
+/// The source location that messages give for changed settings.
 constexpr const char* kOrigin = "advise";
 /// A pointer that ends like this appends a value to a list.
-constexpr std::string_view kNext = "/-";
+constexpr std::string_view kListAppend = "/-";
 
-/// Whether a setting is a part of the design. Others say what clients ask and what happens to the
-/// cluster, and a remedy must not change these.
+/// Whether a setting belongs to the design. A change must not touch the workload or the faults.
 bool is_design(std::string_view pointer) {
   constexpr std::array<std::string_view, 8> kGiven{kPointName, "/workload", "/events", "/faults",
                                                    "/seed",    "/duration", "/warmup", "/metrics"};
@@ -33,9 +33,9 @@ bool is_design(std::string_view pointer) {
 }
 
 /// The points of the config's sweep, as changes of the first one.
-std::vector<Remedy> swept_values(const ConfigFile& config) {
-  constexpr std::size_t kMostPoints = 24;
-  std::vector<Remedy> all;
+std::vector<CandidateChange> swept_changes(const ConfigFile& config) {
+  constexpr std::size_t kMaxSweptChanges = 24;
+  std::vector<CandidateChange> all;
   const Selection& first = config.points.front().values;
   for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
     Selection changed;
@@ -44,22 +44,23 @@ std::vector<Remedy> swept_values(const ConfigFile& config) {
       if (!is_design(pointer) || (before != nullptr && same_value(*before, value))) continue;
       changed.emplace_back(pointer, value);
     }
-    if (changed.empty() || std::ranges::find(all, changed, &Remedy::settings) != all.end()) {
+    if (changed.empty() ||
+        std::ranges::find(all, changed, &CandidateChange::settings) != all.end()) {
       continue;
     }
     all.push_back({full_selection_text(changed), changed});
   }
-  // Of a large sweep, combinations of remedies find those points that differ in several settings.
-  if (all.size() > kMostPoints) {
-    std::erase_if(all, [](const Remedy& r) { return r.settings.size() > 1; });
-    all.resize(std::min(all.size(), kMostPoints));
+  // In a large sweep, the points that differ in several settings are left to the combinations.
+  if (all.size() > kMaxSweptChanges) {
+    std::erase_if(all, [](const CandidateChange& r) { return r.settings.size() > 1; });
+    all.resize(std::min(all.size(), kMaxSweptChanges));
   }
   return all;
 }
 
-/// The other keys that the system can partition its records by.
-std::vector<Remedy> other_keys(const Scenario& scenario) {
-  std::vector<Remedy> all;
+/// Each partition key that the system supports.
+std::vector<CandidateChange> other_partition_keys(const Scenario& scenario) {
+  std::vector<CandidateChange> all;
   const std::string setting = fmt::format("/{}/partition_by", scenario.system().name);
   for (const FieldRow& row : field_rows(Scenario::all_settings(scenario.registries()))) {
     if (row.pointer != setting) continue;
@@ -71,14 +72,15 @@ std::vector<Remedy> other_keys(const Scenario& scenario) {
 }
 
 /// More and fewer partitions, wherever the config has a number of them.
-std::vector<Remedy> other_partitions(const Scenario& scenario, const JsonValue& resolved) {
-  constexpr double kTimes = 8;
-  std::vector<Remedy> all;
+std::vector<CandidateChange> other_partition_counts(const Scenario& scenario,
+                                                    const JsonValue& resolved) {
+  constexpr double kFactor = 8;
+  std::vector<CandidateChange> all;
   for (const std::string& setting : {std::string{"/store/placement/partitions"},
                                      fmt::format("/{}/partitions", scenario.system().name)}) {
     const JsonValue* now = value_at(resolved, setting);
     if (now == nullptr || !now->is_number()) continue;
-    for (const double number : {now->number() * kTimes, std::floor(now->number() / kTimes)}) {
+    for (const double number : {now->number() * kFactor, std::floor(now->number() / kFactor)}) {
       if (number < scenario.cluster.nodes) continue;
       all.push_back({fmt::format("partitions {}", number), {{setting, fmt::format("{}", number)}}});
     }
@@ -86,14 +88,14 @@ std::vector<Remedy> other_partitions(const Scenario& scenario, const JsonValue& 
   return all;
 }
 
-/// Whether nearly all records have another place once the setting has changed.
+/// Whether changing the setting moves nearly all records to other nodes.
 bool moves_data(std::string_view setting) {
   return setting.starts_with("/store/placement") || setting.ends_with("/partition_by") ||
          setting.ends_with("/partitions");
 }
 
 /// Whether one of these settings is, or contains, the other.
-bool overlap(std::string_view a, std::string_view b) {
+bool settings_overlap(std::string_view a, std::string_view b) {
   if (a.size() > b.size()) std::swap(a, b);
   return b.starts_with(a) && (a.size() == b.size() || b[a.size()] == '/');
 }
@@ -102,12 +104,11 @@ bool overlap(std::string_view a, std::string_view b) {
 
 void refuse_study(const ConfigFile& config) {
   if (config.first->study() == nullptr) return;
-  throw UsageError(fmt::format(
-      "{}: a study of the lab has no cluster to advise on; only configs with a \"system\" do",
-      config.file));
+  throw UsageError(
+      fmt::format("{}: a study has no cluster to change; advise needs a \"system\"", config.file));
 }
 
-Remedies::Remedies(const ConfigFile& config, std::vector<Remedy> likely)
+CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<CandidateChange> likely)
     : registries_(*config.registries),
       file_((std::filesystem::path{config.folder} / std::filesystem::path{config.file}.filename())
                 .string()),
@@ -115,57 +116,54 @@ Remedies::Remedies(const ConfigFile& config, std::vector<Remedy> likely)
       nodes_(config.first->cluster.nodes) {
   refuse_study(config);
   const Scenario& scenario = *config.first;
-  const std::string before = resolved_config(*config.first);
-  const auto add = [this](std::vector<Remedy> more) {
+  const std::string unchanged = resolved_config(*config.first);
+  const auto add = [this](std::vector<CandidateChange> more) {
     std::ranges::move(more, std::back_inserter(all_));
   };
-  add(swept_values(config));
+  add(swept_changes(config));
   swept_ = all_.size();
   add(std::move(likely));
   add(scenario.store().remedies(scenario.cluster));
-  add(other_keys(scenario));
-  add(other_partitions(scenario, parse_json(before, file_)));
-  for (Remedy& r : all_) {
+  add(other_partition_keys(scenario));
+  add(other_partition_counts(scenario, parse_json(unchanged, file_)));
+  for (CandidateChange& r : all_) {
     const bool moves = std::ranges::any_of(
         r.settings, [](const auto& setting) { return moves_data(setting.first); });
-    if (moves && r.price.empty()) r.price = "nearly all data has to move once";
+    if (moves && r.price.empty()) r.price = "a one-time migration of nearly all data";
   }
   const std::uint32_t more = nodes_ + (nodes_ + 1) / 2;
   all_.push_back({fmt::format("{} nodes", more), {{"/cluster/nodes", fmt::format("{}", more)}}});
-  remove_repeated(before);
+  remove_duplicates(unchanged);
 }
 
-void Remedies::remove_repeated(const std::string& before) {
-  std::set<std::string> known{before};
-  std::vector<Remedy> fresh;
+void CandidateChanges::remove_duplicates(const std::string& unchanged) {
+  std::set<std::string> known{unchanged};
+  std::vector<CandidateChange> distinct;
   std::size_t swept = 0;
   for (std::size_t i = 0; i < all_.size(); ++i) {
     const std::optional<ConfigFile> with = applied({i});
-    // One that the config refuses may still suit it together with another.
+    // A change that is invalid alone may be valid in a combination.
     if (with && !known.insert(resolved_config(*with->first)).second) continue;
     if (i < swept_) ++swept;
-    fresh.push_back(all_[i]);
+    distinct.push_back(all_[i]);
   }
-  all_ = std::move(fresh);
+  all_ = std::move(distinct);
   swept_ = swept;
 }
 
-bool Remedies::adds_nodes(std::size_t remedy) const {
-  return std::ranges::any_of(all_[remedy].settings, [this](const auto& setting) {
+bool CandidateChanges::adds_nodes(std::size_t change) const {
+  return std::ranges::any_of(all_[change].settings, [this](const auto& setting) {
     return setting.first == "/cluster/nodes" && std::stod(setting.second) > nodes_;
   });
 }
 
-ConfigFile Remedies::read(const ConfigOverrides& overrides) const {
-  return config_from_text(compact(config_), file_, overrides, registries_);
-}
-
-std::optional<ConfigFile> Remedies::applied(const std::vector<std::size_t>& chosen) const {
+std::optional<ConfigFile> CandidateChanges::applied(const ChangeSet& set) const {
   ConfigOverrides overrides;
-  for (const std::size_t i : chosen) {
+  for (const std::size_t i : set) {
     for (const auto& [pointer, json] : all_[i].settings) {
-      const bool adds = pointer.ends_with(kNext);
-      const std::string at = adds ? pointer.substr(0, pointer.size() - kNext.size()) : pointer;
+      const bool adds = pointer.ends_with(kListAppend);
+      const std::string at =
+          adds ? pointer.substr(0, pointer.size() - kListAppend.size()) : pointer;
       const auto earlier =
           std::ranges::find(overrides.values, at, &std::pair<std::string, JsonValue>::first);
       JsonValue value = option_value(json, kOrigin);
@@ -184,32 +182,70 @@ std::optional<ConfigFile> Remedies::applied(const std::vector<std::size_t>& chos
     }
   }
   try {
-    ConfigFile config = read(overrides);
-    const bool idle = std::ranges::any_of(config.without_effect,
-                                          [](const Problem& p) { return p.place == kOrigin; });
-    if (idle) return {};
+    ConfigFile config = config_from_text(compact(config_), file_, overrides, registries_);
+    const bool ineffective = std::ranges::any_of(
+        config.without_effect, [](const Problem& p) { return p.place == kOrigin; });
+    if (ineffective) return {};
     return config;
   } catch (const UsageError&) {
     return {};
   }
 }
 
-std::vector<std::string> Remedies::prices(const std::vector<std::size_t>& chosen) const {
-  std::vector<std::string> paid;
-  for (const std::size_t i : chosen) {
+std::vector<std::string> CandidateChanges::prices(const ChangeSet& set) const {
+  std::vector<std::string> distinct;
+  for (const std::size_t i : set) {
     const std::string& price = all_[i].price;
-    if (!price.empty() && std::ranges::find(paid, price) == paid.end()) paid.push_back(price);
+    if (!price.empty() && std::ranges::find(distinct, price) == distinct.end())
+      distinct.push_back(price);
   }
-  return paid;
+  return distinct;
 }
 
-bool Remedies::exclude(std::size_t a, std::size_t b) const {
+bool CandidateChanges::exclude(std::size_t a, std::size_t b) const {
   return std::ranges::any_of(all_[a].settings, [&](const auto& one) {
     return std::ranges::any_of(all_[b].settings, [&](const auto& other) {
-      const bool both_add = one.first.ends_with(kNext) && other.first.ends_with(kNext);
-      return !both_add && overlap(one.first, other.first);
+      const bool both_add = one.first.ends_with(kListAppend) && other.first.ends_with(kListAppend);
+      return !both_add && settings_overlap(one.first, other.first);
     });
   });
+}
+
+std::string released_change_name(const std::string& name) {
+  // "{}" stands for the first number in the name.
+  static const std::map<std::string, std::string> released{
+      {"salt all keys {} ways", "all in {} places"},
+      {"salt heavy clients {} ways", "large clients in {} places"},
+      {"pre-aggregation", "counts added up first"},
+      {"fan-out on read for celebrities", "fan-out on read for the most followed"},
+      {"tweet cache", "nodes keep what they fetched"},
+      {"tweets by id", "tweets by their ids"},
+      {"split large customers 16 ways", "large customers in 16 places"},
+      {"orders by id", "orders by their ids"},
+      {"salt time buckets 16 ways", "a time in 16 places"},
+      {"read from a quorum only", "reads ask a quorum alone"},
+      {"least-loaded replica", "the copy with the least to do"},
+      {"hot keys with {} replicas", "hot keys in {} copies"},
+      {"salt hot tags 16 ways", "popular tags in 16 places"},
+      {"salt creators 4 ways", "creators in 4 places"},
+      {"top-list cache", "nodes remember top lists"},
+      {"16 counter shards per video", "16 counters a video"},
+      {"batched view counts", "nodes add views up"},
+      {"longer client timeout", "clients wait longer"},
+      {"shorter client timeout", "clients give up sooner"},
+      {"read quorum of 1", "reads wait for one copy"},
+      {"nearest replica", "the nearest copy"},
+      {"hedged reads", "a second attempt for slow reads"},
+      {"replication factor {}", "{} copies"},
+      {"sloppy quorum", "hints count towards the quorum"},
+      {"faster failure detection", "nodes that are away are noticed sooner"},
+  };
+  if (released.contains(name)) return released.at(name);
+  const std::size_t begin = name.find_first_of("0123456789");
+  if (begin == std::string::npos) return name;
+  const std::string number = name.substr(begin, name.find(' ', begin) - begin);
+  const auto found = released.find(std::string{name}.replace(begin, number.size(), "{}"));
+  return found == released.end() ? name : fmt::format(fmt::runtime(found->second), number);
 }
 
 }  // namespace shardsim

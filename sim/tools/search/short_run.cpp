@@ -9,8 +9,8 @@ namespace shardsim {
 ShortRun::ShortRun(const Scenario& scenario, double takes_s)
     : whole_s_(estimate(scenario).reference_s) {
   if (!scenario.steady()) return;
-  const double second = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
-  part_ = std::min(1.0, std::max(takes_s / whole_s_, second));
+  const double min_part = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
+  part_ = std::min(1.0, std::max(takes_s / whole_s_, min_part));
 }
 
 Scenario ShortRun::of(Scenario scenario) const {
@@ -19,7 +19,7 @@ Scenario ShortRun::of(Scenario scenario) const {
     return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part_)};
   };
   scenario.duration = shorter(scenario.duration);
-  // The start of a run, with empty queues and cold caches, would count for more than before.
+  // Without a longer warm-up, empty queues and cold caches would weigh more in a shorter run.
   scenario.warmup = std::max(shorter(scenario.warmup), scenario.duration / 4);
   return scenario;
 }

@@ -1,0 +1,215 @@
+#include "sim/tools/diagnosis/why.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "sim/config/json_text.h"
+#include "sim/engine/error.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/diagnosis/trace_file.h"
+#include "sim/tools/output/charts.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/setup_document.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 6> kLatencyColumns{
+    {{"client", &LatencyParts::client_wait},
+     {"network", &LatencyParts::network},
+     {"queue", &LatencyParts::queue},
+     {"service", &LatencyParts::service},
+     {"retries", &LatencyParts::retry},
+     {"straggler", &LatencyParts::straggler}}};
+
+double request_start_s(const EndedRequest& r) { return seconds(r.request.intended_start - kStart); }
+
+/// The critical path of a request, for waterfall() and for reports.
+Json critical_path_json(const TracedRequest& request) {
+  // In the order of LatencySegment::On; a report colors the steps by these.
+  constexpr std::array kKinds{"client", "retries", "network", "queue", "service", "other"};
+  const Time start = request.of.request.intended_start;
+  Json steps = Json::array();
+  for (const LatencySegment& s : latency_segments(request)) {
+    steps.push_back({{"on", kKinds[static_cast<std::size_t>(s.on)]},
+                     {"words", segment_label(s)},
+                     {"begin_us", seconds(s.begin - start) * 1e6},
+                     {"end_us", seconds(s.end - start) * 1e6}});
+  }
+  return steps;
+}
+
+/// The slowest requests of these points. Parts of the latency that are always 0 have no column.
+DataTable slowest_table(std::span<const PointDiagnosis> points) {
+  DataTable table{{{"slowest"}, {"at", Align::right}, {"latency", Align::right, "took"}}};
+  std::vector<Duration LatencyParts::*> parts;
+  for (const auto& column : kLatencyColumns) {
+    const auto has_part = [&](const PointDiagnosis& p) {
+      return std::ranges::any_of(p.requests.slowest(),
+                                 [&](auto& r) { return r.parts.*column.second > Duration{0}; });
+    };
+    if (std::ranges::none_of(points, has_part)) continue;
+    table.columns.push_back({column.first, Align::right});
+    parts.push_back(column.second);
+  }
+  if (points.size() > 1) table.columns.push_back({"point"});
+  const auto cell = [](Duration d) { return NumberCell{kP99, {.value = seconds(d) * 1e6}}; };
+  for (const PointDiagnosis& p : points) {
+    for (const EndedRequest& r : p.requests.slowest()) {
+      std::vector<TableCell> row{
+          fmt::format("{} {}", p.operations[r.request.operation.index()].name, r.key),
+          fmt::format("{:.3f}s", request_start_s(r)), cell(r.took())};
+      for (const auto part : parts) {
+        row.push_back(r.parts.*part > Duration{0} ? TableCell{cell(r.parts.*part)} : "0");
+      }
+      if (points.size() > 1) row.emplace_back(selection_text(p.values));
+      table.rows.push_back(std::move(row));
+    }
+  }
+  return table;
+}
+
+Document culprit_document(const Culprit& c, Bottleneck bottleneck) {
+  std::string change =
+      fmt::format("{} from {} to {}", c.pointer, c.now.empty() ? "none" : c.now, c.instead);
+  for (const auto& [setting, value] : c.with) change += fmt::format(", {} to {}", setting, value);
+  const auto effect = [&](const char* label, const char* unit, double Symptoms::*what) {
+    return fmt::format("{} from {} to {} in a short run", label, format_value(unit, c.before.*what),
+                       format_value(unit, c.after.*what));
+  };
+  return Document{}
+      .value("Change", change, Verbosity::quiet)
+      .value("Effect",
+             bottleneck == Bottleneck::consumer
+                 ? effect("consumer utilization", kMaxUtilization, &Symptoms::consumer)
+             : c.before.many_errors()
+                 ? effect("errors", kErrorRate, &Symptoms::failed)
+                 : effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us),
+             Verbosity::quiet)
+      .value("Drawback", c.price, Verbosity::quiet);
+}
+
+Json culprit_json(const Culprit& c) {
+  const auto symptoms = [](const Symptoms& s) {
+    return Json{{"slowest_us", s.slowest_us}, {"failed", s.failed}, {"consumer", s.consumer}};
+  };
+  Json with = Json::object();
+  for (const auto& [setting, value] : c.with) with[setting] = Json::parse(value);
+  return {{"setting", c.pointer},
+          {"now", c.now.empty() ? Json{} : Json::parse(c.now)},
+          {"instead", Json::parse(c.instead)},
+          {"with", std::move(with)},
+          {"price", c.price},
+          {"before", symptoms(c.before)},
+          {"after", symptoms(c.after)}};
+}
+
+}  // namespace
+
+std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyOptions& options) {
+  if (config.first->study() != nullptr) {
+    throw UsageError(config.file + ": a study has no requests to diagnose; why needs a \"system\"");
+  }
+  // The points of a sweep share the short runs that look for the setting to change.
+  constexpr std::size_t kMaxShortRuns = 16;
+  const std::size_t count = config.points.size() / config.replications;
+  const std::size_t short_runs = std::max<std::size_t>(kMaxShortRuns / count, 3);
+  const double total_runs = static_cast<double>(count) * (options.trace_slowest ? 2 : 1);
+  double runs_done = 0;
+  const auto progress = [&](const RunProgress& p) {
+    options.progress((runs_done + p.part()) / total_runs);
+  };
+  std::vector<PointDiagnosis> points;
+  for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
+    const std::shared_ptr<const Scenario> scenario = config.known_scenario(i);
+    NotableRequests requests = requests_to_trace(*scenario, options.requests);
+    const RunMetrics metrics{
+        run_scenario(*scenario, {.progress = progress, .observer = &requests}).metrics};
+    ++runs_done;
+    const Diagnosis why = bottleneck_of(metrics, *scenario);
+    points.push_back({config.points[i].values, scenario->operations(), MetricValues{metrics}, why,
+                      culprit_of(config, i, why, metrics, short_runs), requests});
+    if (!options.trace_slowest || requests.slowest().empty()) continue;
+    std::optional<TracedRequest>& slowest = points.back().slowest;
+    for (const TracedRequest& r : trace_requests(*scenario, requests, progress).requests) {
+      if (r.slowest && r.of.took() > (slowest ? slowest->of.took() : Duration{0})) slowest = r;
+    }
+    ++runs_done;
+  }
+  return points;
+}
+
+Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
+                      const std::string& trace_line) {
+  Document doc = setup_document(config, points.front().metrics);
+  doc.table(slowest_table(points), TableIn::exports);
+  for (const PointDiagnosis& p : points) {
+    doc.gap().title(p.values.empty() ? "" : "With " + selection_text(p.values), Verbosity::quiet);
+    if (!p.requests.slowest().empty()) doc.table(slowest_table({&p, 1}), TableIn::terminal);
+    if (p.slowest) {
+      doc.gap().note("Critical path of the slowest request");
+      doc.chart([steps = critical_path_json(*p.slowest)](auto& t) { return waterfall(steps, t); });
+    }
+    doc.gap().verbatim(trace_line).gap();
+    doc.value("Bottleneck", p.diagnosis.cause, Verbosity::quiet);
+    doc.value("Diagnosis", p.diagnosis.details, Verbosity::quiet);
+    if (p.culprit) doc.append(culprit_document(*p.culprit, p.diagnosis.what));
+  }
+  return doc;
+}
+
+std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+  Json all = Json::array();
+  for (const PointDiagnosis& p : points) {
+    Json values = Json::object();
+    for (const auto& [setting, value] : p.values) {
+      values[setting] = Json::accept(value) ? Json::parse(value) : Json(value);
+    }
+    Json slowest = Json::array();
+    for (const EndedRequest& r : p.requests.slowest()) {
+      slowest.push_back({{"operation", p.operations[r.request.operation.index()].name},
+                         {"key", r.key},
+                         {"at_s", request_start_s(r)},
+                         {"latency_us", seconds(r.took()) * 1e6}});
+      for (const auto& [name, part] : kLatencyColumns) {
+        slowest.back()[fmt::format("{}_us", name)] = seconds(r.parts.*part) * 1e6;
+      }
+    }
+    all.push_back({{"values", std::move(values)},
+                   {"held_back_by", name_of(p.diagnosis.what)},
+                   {"cause", p.diagnosis.cause},
+                   {"text", p.diagnosis.text},
+                   {"change", p.culprit ? culprit_json(*p.culprit) : Json{}},
+                   {"slowest", std::move(slowest)}});
+  }
+  return json_text(Json{{"name", config.name}, {"points", std::move(all)}}, 1) + "\n";
+}
+
+Json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+  std::vector<std::string> answers;
+  Json slowest = Json::array();
+  for (const PointDiagnosis& p : points) {
+    const std::string point = selection_text(p.values);
+    answers.push_back((p.values.empty() ? "" : "With " + point + ": ") + p.diagnosis.text);
+    if (!p.slowest) continue;
+    const EndedRequest& r = p.slowest->of;
+    slowest.push_back({{"point", point},
+                       {"operation", p.operations[r.request.operation.index()].name},
+                       {"key", r.key},
+                       {"at_s", request_start_s(r)},
+                       {"steps", critical_path_json(*p.slowest)}});
+  }
+  return {{"name", config.name},
+          {"question", "What did the slowest request wait for?"},
+          {"answer", as_sentences(answers)},
+          {"slowest_requests", std::move(slowest)}};
+}
+
+}  // namespace shardsim

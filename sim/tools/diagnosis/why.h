@@ -1,0 +1,45 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/scenario/request_trace.h"
+#include "sim/tools/diagnosis/culprit.h"
+#include "sim/tools/output/document.h"
+#include "sim/tools/runs/metric_values.h"
+
+namespace shardsim {
+
+/// What `why` finds for one point of a config.
+struct PointDiagnosis {
+  Selection values;
+  std::span<const Operation> operations;
+  MetricValues metrics;
+  Diagnosis diagnosis;
+  std::optional<Culprit> culprit;
+  NotableRequests requests;
+  std::optional<TracedRequest> slowest{};  ///< only with WhyOptions::trace_slowest
+};
+
+struct WhyOptions {
+  std::size_t requests{};  ///< how many of the slowest requests to keep
+  bool trace_slowest{};    ///< trace the slowest request, which takes a second run
+  std::function<void(double share)> progress;
+};
+
+/// Runs and diagnoses each point under its first seed. Throws UsageError for a study.
+std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyOptions& options);
+
+/// For each point: its slowest requests, its bottleneck and the setting to change. `trace_line`
+/// names the trace file; it may be empty.
+Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
+                      const std::string& trace_line);
+/// The output of --json.
+std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> points);
+/// The content of --out; see report_file_of().
+nlohmann::ordered_json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points);
+
+}  // namespace shardsim

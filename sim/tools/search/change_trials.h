@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cmath>
+#include <map>
+#include <set>
+#include <span>
+#include <vector>
+
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/search/advise.h"
+#include "sim/tools/search/remedies.h"
+#include "sim/tools/search/short_run.h"
+
+namespace shardsim {
+
+/// A change is worth its cost only if it lowers the usage by at least this share.
+inline constexpr double kMinChangeGain = 0.02;
+
+/// The logarithm of a usage. Some trials miss the objective by a factor of a thousand, which on a
+/// linear scale would hide the differences between the others.
+double log_usage(double usage);
+
+/// Adds max throughput to the run of a stationary config that could not extrapolate it.
+void probe_max_throughput(const ConfigFile& config, RunRecord& run);
+
+/// Runs and ranks the trials of advise_on(). The first run of a trial guides the search; its runs
+/// under further seeds decide the final comparison.
+struct ChangeTrials {
+  struct Run {
+    const MetricValues* metrics{};  ///< owned by the Runner
+    double usage{};
+    std::size_t worst_part{};  ///< an index into the objective
+  };
+
+  const CandidateChanges& changes;
+  const Advice& advice;
+  const AdviseOptions& options;
+  const ShortRun& length;
+  Runner& runner;
+  std::map<ChangeSet, std::vector<Run>> runs{};
+  std::set<ChangeSet> invalid{};     ///< sets that give no valid config, or whose run failed
+  double min_first_usage{HUGE_VAL};  ///< of the last trial that was reported as the best
+  bool budget_spent{};
+
+  /// Runs each untried set once. Leaves out the last ones if the budget has no room for them.
+  void run_once(const std::vector<ChangeSet>& sets);
+  /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,
+  /// or, without running any, if the budget has no room for all.
+  bool replicate(const std::vector<ChangeSet>& sets, std::uint32_t seeds);
+
+  bool tried(const ChangeSet& set) const { return runs.contains(set) || invalid.contains(set); }
+  double first_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
+  /// All runs but the first, which is biased by the selection; the first if there is no other.
+  std::span<const Run> counted_runs(const ChangeSet& set) const;
+  /// The mean over the counted runs. Without an SLO it is the median, because a run that fails at
+  /// any rate has an arbitrarily high usage.
+  double usage(const ChangeSet& set) const;
+  /// The best first. Without an SLO, ties in usage are broken by p99 and then by fewer changes.
+  std::vector<ChangeSet> ranked(std::vector<ChangeSet> sets) const;
+  RemedyTrial result(const ChangeSet& set) const;
+
+ private:
+  void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last);
+};
+
+}  // namespace shardsim
