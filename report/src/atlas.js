@@ -62,7 +62,7 @@ function search(site, rest) {
     rest.hidden = wanted.length > 0;
     results.hidden = wanted.length === 0;
     said.textContent =
-      hits.length === 0 ? 'No question has all these words.' : `${hits.length} questions`;
+      hits.length === 0 ? 'No question matches all these words.' : `${hits.length} questions`;
     found.replaceChildren(...(wanted.length > 0 ? hits.map((hit) => hit.made) : []));
   };
   const box = element('input', {
@@ -155,7 +155,7 @@ function firstPage({ site, file, sections, published = {} }) {
         element(
           'p',
           {},
-          `${count} questions, each answered by simulations that one command runs again.`,
+          `${count} questions, each answered by a simulation that you can rerun with one command.`,
         ),
         box,
       ),

@@ -2,8 +2,8 @@
 // letters that tell which points differ.
 import { barChart } from './bar_chart.js';
 import { looksOf, marked } from './designs.js';
-import { withPoint } from './series.js';
-import { numberOf, textOf, titleOf, unitOf } from './units.js';
+import { withFlag, withPoint } from './series.js';
+import { meaningOf, numberOf, textOf, titleOf, unitOf } from './units.js';
 
 function rowsOf(section, metric) {
   return section.points
@@ -12,6 +12,7 @@ function rowsOf(section, metric) {
       const figure = p.metrics[metric.pointer];
       return {
         ...marked(p),
+        standing: p.standing,
         value: numberOf(figure.value),
         within: numberOf(figure.within),
         ends: [numberOf(figure.low), numberOf(figure.high)],
@@ -43,10 +44,11 @@ function noteOf(rows) {
   const sorted = rows.filter((r) => !Number.isNaN(r.value)).sort((a, b) => a.value - b.value);
   const [least, most] = [sorted[0], sorted.at(-1)];
   const figure = (row) => row.text.slice(0, row.text.length - row.letters.length).trim();
+  if (least === most) return `${figure(least)}.`;
   if (least.alike) {
-    return `No point is known to differ from another: all have about ${figure(least)}.`;
+    return `No significant difference: all are about ${figure(least)}.`;
   }
-  return `Least ${withPoint(least.point)}: ${figure(least)}. Most ${withPoint(most.point)}: ${figure(most)}.`;
+  return `Lowest ${withPoint(least.point)}: ${figure(least)}. Highest ${withPoint(most.point)}: ${figure(most)}.`;
 }
 
 function draw(section, rows, { pointer }, view) {
@@ -58,14 +60,14 @@ function draw(section, rows, { pointer }, view) {
   return barChart(
     {
       percent,
-      title: percent ? '' : unit || (pointer.endsWith('_over_mean') ? 'times the mean' : ''),
+      title: percent ? '' : unit || (pointer.endsWith('_over_mean') ? 'max/mean' : ''),
       rows: rows.map((r) => ({
-        name: r.point === 'result' ? '' : r.point,
+        name: r.point === 'result' ? '' : withFlag(r.point, r.standing),
         parts: [
           {
             value: (r.value || 0) * factor,
             colour: looks.get(r.first).colour,
-            told: `${r.point}: ${r.text}${r.runs > 1 ? `, of ${r.runs} runs` : ''}`,
+            told: `${r.point}: ${r.text}${r.runs > 1 ? `, ${r.runs} seeds` : ''}`,
           },
         ],
         low: end(r, 0, Math.max(0, r.value - r.within)),
@@ -86,22 +88,22 @@ export function comparisons(section) {
   return section.metrics.flatMap((metric) => {
     if (naming.test(metric.pointer)) return [];
     const rows = rowsOf(section, metric);
-    if (rows.length < 2 || alike(rows)) return [];
+    if (!metric.always_drawn && (rows.length < 2 || alike(rows))) return [];
     const title = titleOf(metric);
     const note = noteOf(rows);
     const reading = rows.some((r) => r.letters)
-      ? '± is a 95% interval; bars that share a letter can’t be told apart.'
+      ? '± is a 95% confidence interval; bars that share a letter do not differ significantly.'
       : rows.some((r) => r.within > 0)
-        ? '± is a 95% interval.'
+        ? '± is a 95% confidence interval.'
         : '';
     return [
       {
         id: metric.title,
         title,
         // Few bars say the same at a glance.
-        note: rows.length > mostAtAGlance || rows[0].alike ? note : '',
+        note: `${meaningOf(metric)} ${rows.length > mostAtAGlance || rows[0].alike ? note : ''}`.trim(),
         reading,
-        spoken: `${note} ${reading}`.trim(),
+        spoken: `${meaningOf(metric)} ${note} ${reading}`.trim(),
         rows: rows.map(({ point, value, within, letters, runs }) => ({
           point,
           value,

@@ -2,7 +2,7 @@
 // and a panel for each of the other conditions.
 import { distinct, looksOf, swept } from './designs.js';
 import { lineChart } from './line_chart.js';
-import { numberOf, titleOf, unitOf, wordsOf } from './units.js';
+import { meaningOf, numberOf, titleOf, unitOf, wordsOf } from './units.js';
 
 /** Whether a figure of these values would show a difference that decides anything. */
 function tells(values, pointer) {
@@ -61,14 +61,14 @@ export function curves(section) {
     );
     const title = titleOf(metric);
     const panels = linesOf(section, metric, factor, unit);
-    const turn = turns.length > 0 ? 'Dashed lines are where another one becomes the best.' : '';
+    const turn = turns.length > 0 ? 'Dashed lines mark crossovers, where the best design changes.' : '';
     return [
       {
         id: metric.title,
         title: `${title}, by ${wordsOf(along)}`,
         half: panels.length === 1,
-        note: turn,
-        reading: figures.some((f) => numberOf(f.within) > 0) ? 'The band is a 95% interval.' : '',
+        note: `${meaningOf(metric)} ${turn}`.trim(),
+        reading: figures.some((f) => numberOf(f.within) > 0) ? 'The band is a 95% confidence interval.' : '',
         rows: points.map((p) => ({
           [along.title]: swept(p.values[along.pointer]),
           design: p.design,

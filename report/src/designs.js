@@ -106,7 +106,7 @@ export function someOf(points, most) {
 
 /** A sentence for figures in which someOf() has left out points. */
 export const howMany = (shown, all) =>
-  shown.length < all.length ? ` Shown are ${shown.length} of ${all.length} points.` : '';
+  shown.length < all.length ? ` ${shown.length} of ${all.length} points are shown.` : '';
 
 const called = (p, name) => ({ ...p, label: name === 'result' ? '' : name, design: name });
 
@@ -142,7 +142,7 @@ export function closely(section) {
   return {
     ...section,
     points: points(most.points),
-    shown: `Shown at ${most.name}, where they differ the most.`,
+    shown: `Shown at ${most.name}, where the designs differ most.`,
   };
 }
 

@@ -71,7 +71,7 @@ export function figureElement(figure, section, note) {
         element(
           'span',
           { className: 'hint' },
-          'Shift and the wheel zoom, a double click shows all',
+          'Shift + scroll to zoom, double-click to reset',
         ),
     ),
   );

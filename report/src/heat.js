@@ -58,20 +58,20 @@ function diagnosisOf(requests) {
   const columns = requests[0].map((_, c) => hottest(requests.map((row) => row[c])));
   if (steady(requests)) {
     return Math.max(...totals) > (4 * sum(totals)) / totals.length
-      ? 'It is the hottest all the time: a hot key, or a few beside each other.'
-      : 'It is the hottest all the time.';
+      ? 'The hot spot is stationary: a hot key, or a few adjacent ones.'
+      : 'The hot spot is stationary.';
   }
-  if (!moves(columns, requests.length)) return 'Which part is the hottest changes with time.';
+  if (!moves(columns, requests.length)) return 'The hot spot shifts over time.';
   return trail(requests, columns) > 2
-    ? 'The hottest part moves through the key space: the newest keys are the hot ones.'
-    : 'The hottest part moves through the key space: a scan, which reads all keys in their order.';
+    ? 'The hot spot moves through the key space: the newest keys are hot.'
+    : 'The hot spot moves through the key space: a scan in key order.';
 }
 
 function noteOf({ requests }) {
   const totals = requests.map(sum);
   const share = (100 * Math.max(...totals)) / sum(totals);
   const even = 100 / requests.length;
-  return `The hottest ${readable(even)}% of the key space has ${readable(share)}% of the requests. ${diagnosisOf(requests)}`;
+  return `The hottest ${readable(even)}% of the key space gets ${readable(share)}% of the requests. ${diagnosisOf(requests)}`;
 }
 
 /** Whether the same part of the keys is the hottest for most of the time. */
@@ -121,7 +121,7 @@ function spec(heat, events, { width: whole, theme }) {
       y: {
         field: 'from_percent',
         type: 'quantitative',
-        title: 'place in the key space (%)',
+        title: 'position in the key space (%)',
         scale: { domain: [0, 100], nice: false },
         axis: { grid: false, tickCount: 5, minExtent: 44, maxExtent: 44 },
       },

@@ -19,8 +19,8 @@ const powers = (to) => Array.from({ length: to + 1 }, (_, i) => 2 ** i);
 const sliders = [
   { name: 'nodes', title: 'Nodes', least: 1, most: 32, limit: 1000 },
   { name: 'zipf', title: 'Skew (Zipf)', least: 0, most: 2, step: 0.01, limit: 10, own: false },
-  { name: 'salt', title: 'Salts of hot keys', steps: powers(6), least: 1, limit: 10000 },
-  { name: 'replicas', title: 'Copies', least: 1, most: 5, limit: 8 },
+  { name: 'salt', title: 'Salts per hot key', steps: powers(6), least: 1, limit: 10000 },
+  { name: 'replicas', title: 'Replication factor', least: 1, most: 5, limit: 8 },
   { name: 'keys', title: 'Keys', steps: [12, 1e2, 1e3, 1e4, 1e5, 1e6], least: 1, limit: 1e7, own: false },
 ];
 
@@ -99,13 +99,13 @@ function keysBox(take) {
     }
     box.value = lines.slice(0, lines.lastIndexOf('\n', longest) + 1 || longest);
     box.readOnly = true;
-    said.textContent = `All ${readable(lines.length / 1e6)} MB are counted; the box shows the beginning. Empty it to take others.`;
+    said.textContent = `All ${readable(lines.length / 1e6)} MB are counted; the box shows the beginning. Clear it to enter other keys.`;
   };
   const box = element('textarea', {
     rows: 6,
     spellcheck: false,
     placeholder: 'alice\nbob\nalice',
-    ariaLabel: 'Your own keys, one a line',
+    ariaLabel: 'Your own keys, one per line',
     onpaste: (event) => {
       const text = event.clipboardData.getData('text');
       if (text.length <= longest) return;
@@ -121,7 +121,7 @@ function keysBox(take) {
   });
   const empty = element('button', {
     type: 'button',
-    textContent: 'Empty',
+    textContent: 'Clear',
     onclick: () => {
       box.readOnly = false;
       file.value = '';
@@ -135,7 +135,7 @@ function keysBox(take) {
     element(
       'p',
       { className: 'source' },
-      'One a line, as often as it is asked for; or each once, with that number behind a tab or a comma. They stay in this page.',
+      'One key per line, repeated for each request; or each key once, with its request count after a tab or comma. Your keys never leave this page.',
     ),
     box,
     element('div', {}, file, empty),
@@ -146,7 +146,7 @@ function keysBox(take) {
 /** What was pasted, so that the reader sees whether numbers were taken for weights. */
 function keysOf(count, read) {
   const how = read.split(', ').slice(0, -1).join(', '); // without the number of keys
-  return `${count.toLocaleString('en')} different ${count === 1 ? 'key' : 'keys'} of yours (${how}).`;
+  return `${count.toLocaleString('en')} distinct ${count === 1 ? 'key' : 'keys'} (${how}).`;
 }
 
 /** The module's complaint without the names that settings have in files. */
@@ -160,7 +160,7 @@ function rowsOf(choice, axis) {
   const change = choice.joined && choice.nodes > 1 ? 'add' : 'remove';
   const bars = (part, of, hot) => (now) => (size) =>
     nodeBars({ shares: now[part].shares, hot: hot ? now[part].hot_shares : undefined, of, most: axis, even: true }, size);
-  const over = (part, node) => (now) => [times(now[part].max_over_mean), `the mean on the ${node} node`];
+  const over = (part, node) => (now) => [times(now[part].max_over_mean), `${node} imbalance (max/mean)`];
   const before = nodesBefore(choice);
   const joined = before < choice.nodes ? [before] : [];
   const left = before > choice.nodes ? [choice.nodes] : [];
@@ -169,7 +169,7 @@ function rowsOf(choice, axis) {
     title: `From ${before} to ${choice.nodes} nodes`,
     about: (_, changed) => [
       percent(changed[change].keys_moved_fraction),
-      `of the keys move; the least possible: ${percent(changed[change].least_fraction)}`,
+      `of the keys move; ideal: ${percent(changed[change].least_fraction)}`,
     ],
     // Of many nodes, the result has no ways, and the ring alone shows what moves.
     draw: (_, changed) =>
@@ -180,8 +180,8 @@ function rowsOf(choice, axis) {
     about: (_, changed) => [
       '',
       hasArcs(changed)
-        ? `A ring of ${changed.arcs.length} arcs. Inside are the nodes before, outside those after; what moved has its full colour.`
-        : 'All keys in a ring. Those that move are coloured.',
+        ? `${changed.arcs.length} token ranges: inner ring before, outer ring after. Ranges that moved are in full color.`
+        : 'The hash space; keys that move are colored.',
     ],
     draw: (_, changed) => (size) =>
       keyRing(
@@ -198,15 +198,15 @@ function rowsOf(choice, axis) {
   return [
     moving,
     ring,
-    { title: 'Keys', about: over('keys', 'fullest'), draw: bars('keys', 'keys') },
+    { title: 'Keys', about: over('keys', 'key'), draw: bars('keys', 'keys') },
     {
       title: 'Load',
-      about: (now) => [times(now.load.max_over_mean), `the mean on the hottest node; no placement gets below ${times(now.load.best)}`],
+      about: (now) => [times(now.load.max_over_mean), `load imbalance (max/mean); lower bound ${times(now.load.best)}`],
       draw: bars('load', 'load', true),
     },
     {
-      title: choice.salt > 1 ? `Load after salting: hot keys have ${choice.salt} names` : 'Load after salting: none yet',
-      about: over('salted_load', 'hottest'),
+      title: choice.salt > 1 ? `Writes after salting: ${choice.salt} salts per hot key` : 'Writes after salting: no salts yet',
+      about: over('salted_load', 'write'),
       draw: bars('salted_load', 'load', true),
     },
   ];
@@ -277,9 +277,9 @@ function laboratory(heading, start, note) {
     const key = [
       { colour: theme.keys, text: 'keys' },
       { colour: theme.load, text: 'load' },
-      { colour: theme.hot, text: 'load of hot keys' },
-      { colour: theme.moves, text: shown.joined ? 'moves to the new node' : 'moves from the node that left' },
-      { colour: theme.needless, text: 'moves for nothing' },
+      { colour: theme.hot, text: 'load from hot keys' },
+      { colour: theme.moves, text: shown.joined ? 'moves to the new node' : 'moves from the removed node' },
+      { colour: theme.needless, text: 'moves between existing nodes' },
     ];
     const legend = elementOf(sheet(theme, colourKey(key, width, theme)));
     legend.setAttribute('aria-hidden', 'true');
@@ -308,7 +308,7 @@ function laboratory(heading, start, note) {
     showCommand(commandsOf(choice));
     asked = { ...choice };
     worker.ask(runsOf(isMoving ? sketchOf(choice) : choice));
-    slow = setTimeout(() => say('Counting …'), 300);
+    slow = setTimeout(() => say('Computing …'), 300);
   };
   const common = sliders.map((setting) => sliderOf(setting, choice, changed));
   const ofSides = { left: sliderOf(virtualNodes('left'), choice, changed), right: sliderOf(virtualNodes('right'), choice, changed) };
@@ -339,7 +339,7 @@ function laboratory(heading, start, note) {
       textContent: title,
       onclick: () => {
         const nodes = Math.max(1, choice.nodes + by);
-        if (nodes === choice.nodes) return say('One node has to stay.');
+        if (nodes === choice.nodes) return say('At least one node must remain.');
         choice.joined = by > 0;
         choice.nodes = nodes;
         changed(false);
@@ -358,7 +358,7 @@ function laboratory(heading, start, note) {
   );
   if (!works) {
     say(
-      'This browser has no WebAssembly, or has it switched off, so the sliders can’t run anything here. Below is what they show at first. The command prints the figures for any other setting.',
+      'This browser has no WebAssembly, or it is disabled, so the sliders do not work. The charts show the default settings; run the command below for others.',
       true,
     );
   }
@@ -366,7 +366,7 @@ function laboratory(heading, start, note) {
   const made = element(
     'section',
     { id: 'laboratory_section', className: 'laboratory' },
-    element(heading, {}, 'Where do keys go, and what moves?'),
+    element(heading, {}, 'Where do keys go, and how many move?'),
     element('p', { className: 'source' }, `Move the sliders. This page runs the same code as the command below.${note}`),
     panel,
     status,
@@ -398,14 +398,14 @@ export function addLaboratory(page, sections) {
   const placed = sections.flatMap((s) => s.points).flatMap((p) => p.placed ?? []);
   const start = placed.length > 0 ? choiceOf(placed) : undefined;
   const without = [
-    placed[0]?.with?.own_keys && 'the keys of your file, which you can choose below',
-    placed[0]?.even === false && 'different weights',
+    placed[0]?.with?.own_keys && 'your key file, which you can select below',
+    placed[0]?.even === false && 'node weights',
   ].filter(Boolean);
-  const note = without.length > 0 ? ` It begins with the settings above, but without ${without.join(' and ')}.` : '';
+  const note = without.length > 0 ? ` It starts with the settings above, but without ${without.join(' and ')}.` : '';
   const made = laboratory(sections.length > 0 ? 'h2' : 'h1', start, note);
   if (!made) {
     // A page of the atlas that has nothing else.
-    if (!page.title) page.parts.push(element('p', {}, 'This page was made without the laboratory: `shardsim report --laboratory` says what that needs.'));
+    if (!page.title) page.parts.push(element('p', {}, 'This page was built without the laboratory; `shardsim report --laboratory` says what to install.'));
     return;
   }
   page.title ||= 'Laboratory';

@@ -12,7 +12,7 @@ export function startModule(compiled) {
   };
   const write = (bytes) => {
     const at = exported.room(bytes.length + 1);
-    if (at === 0) throw new Error('there is too little memory');
+    if (at === 0) throw new Error('out of memory');
     memory().set(bytes, at);
     return [at, bytes.length];
   };

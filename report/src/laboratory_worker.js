@@ -27,7 +27,7 @@ function serve(start) {
       started = null;
       // WebAssembly has an error of its own where memory ends.
       const ended = error instanceof WebAssembly.RuntimeError || error instanceof RangeError;
-      postMessage({ error: ended ? 'The page has too little memory for this.' : error.message });
+      postMessage({ error: ended ? 'The page ran out of memory.' : error.message });
     }
   };
 }
@@ -60,7 +60,7 @@ export function workerOf(packed, answered) {
     };
     worker.onerror = (event) => {
       begun = 0;
-      answered({ error: `The laboratory can't run here: ${event.message ?? 'the browser refuses it'}.` });
+      answered({ error: `The laboratory can't run here: ${event.message ?? 'the browser blocked it'}.` });
     };
   };
   const send = () => {

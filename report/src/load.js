@@ -59,7 +59,7 @@ export function loadCurves(section) {
       return {
         x: at.rate_per_s,
         y: us * factor,
-        told: `${name}, ${readable(at.rate_per_s)}/s: ${percentile} ${readable(us * shown.factor, shown.unit)}`,
+        told: `${name}, ${readable(at.rate_per_s)} ops/s: ${percentile} ${readable(us * shown.factor, shown.unit)}`,
       };
     });
   const lines = (percentile, faint) =>
@@ -78,7 +78,7 @@ export function loadCurves(section) {
       carried_per_s: numberOf(limit?.value),
     }));
   const perSecond = (value) =>
-    `${readable(value >= 1e4 ? value / 1e3 : value)}${value >= 1e4 ? 'k' : ''}/s`;
+    `${readable(value >= 1e4 ? value / 1e3 : value)}${value >= 1e4 ? 'k' : ''} ops/s`;
   const limits = load.designs
     .filter((d) => d.limit)
     .map(({ name, limit }) => {
@@ -88,7 +88,7 @@ export function loadCurves(section) {
         x,
         low,
         high,
-        text: load.designs.length > 1 ? `${name}: ${perSecond(x)}` : `carries ${perSecond(x)}`,
+        text: load.designs.length > 1 ? `${name}: ${perSecond(x)}` : `max throughput ${perSecond(x)}`,
       };
     })
     .sort((a, b) => b.x - a.x);
@@ -97,15 +97,15 @@ export function loadCurves(section) {
   return [
     {
       id: 'load',
-      title: `How long a ${operation.replaceAll('_', ' ')} takes under how much load`,
+      title: `Latency over load: ${operation.replaceAll('_', ' ')}`,
       note: [
-        'Thick lines are the p99 latency, thin ones the p50.',
+        'Thick lines are p99, thin lines p50.',
         load.designs.some((d) => d.measured) &&
-          'Lines are predicted. Points were measured: full ones are the p99, hollow ones the p50.',
+          'Lines are predicted. Points are measured: filled for p99, hollow for p50.',
         limits.length > 0 &&
-          `Below is the load that each design carries${limits.some((l) => l.high > l.low) ? ', with its 95% interval' : ''}.`,
+          `Markers below the axis show each design’s max throughput${limits.some((l) => l.high > l.low) ? ', with its 95% confidence interval' : ''}.`,
         latencies.includes(Infinity) &&
-          'At “never”, too many requests fail for that percentile; nothing is known along the dots that lead there.',
+          '“Never” means that errors make the percentile unbounded; dotted segments were not simulated.',
         ...without,
       ]
         .filter(Boolean)
@@ -119,16 +119,16 @@ export function loadCurves(section) {
           {
             height: 260,
             panels: [{ lines: [...lines('p50', true), ...lines('p99', false)] }],
-            x: { title: 'requests a second', zero: true },
+            x: { title: 'offered load (ops/s)', zero: true },
             y: { title: 'latency', unit },
             posts: load.today
-              ? [{ x: load.today, text: `the config’s rate, ${perSecond(load.today)}` }]
+              ? [{ x: load.today, text: `configured load, ${perSecond(load.today)}` }]
               : [],
             rails: bound
               ? [
                   {
                     y: bound.at_most * factor,
-                    text: `objective: ${bound.percentile} up to ${readable(bound.at_most * factor, unit)}`,
+                    text: `SLO: ${bound.percentile} < ${readable(bound.at_most * factor, unit)}`,
                   },
                 ]
               : [],

@@ -17,7 +17,7 @@ function draw(section, rows, view) {
   return barChart(
     {
       percent: true,
-      title: 'copies of keys that moved, of all',
+      title: 'share of all replicas moved',
       rows: rows.map(({ point, first, moved, least }) => ({
         name: point === 'result' ? '' : point,
         parts: [{ value: 100 * moved, colour: looks.get(first).colour }],
@@ -36,19 +36,19 @@ export function moves(section) {
   const where = rows.length > 1 ? ` ${withPoint(most.point)}` : '';
   const least =
     most.moved > 1.05 * most.least && most.least > 0
-      ? `, ${readable(most.moved / most.least)} times what had to`
+      ? `, ${readable(most.moved / most.least)}x the ideal`
       : '';
   const lines = rows.some((r) => r.least > 0)
-    ? 'Lines are at the least that had to move for even shares, since nodes joined or left.'
-    : 'Nothing had to move, since no node joined or left.';
+    ? 'Lines mark the ideal: the minimum data movement that balances the nodes after they joined or left.'
+    : 'No node joined or left, so the ideal is 0.';
   const unfinished = rows.some((r) => r.moved < 0.98 * r.least)
-    ? ' A bar that ends before its line has moved too little for even shares.'
+    ? ' A bar that ends before its line moved too little data to balance the nodes.'
     : '';
   return [
     {
       id: 'moved',
-      title: 'What moved',
-      note: `${lines} The most moved${where}: ${most.moved > 2 ? `${readable(most.moved)} times all copies` : `${readable(100 * most.moved)}% of all copies`}${least}.${unfinished}`,
+      title: 'Data moved by rebalancing',
+      note: `${lines} ${rows.length > 1 ? 'Highest' : 'Moved'}${where}: ${most.moved > 2 ? `${readable(most.moved)}x the stored data` : `${readable(100 * most.moved)}% of the data`}${least}.${unfinished}`,
       rows: rows.map(({ point, moved, least }) => ({ point, moved, least })),
       draw: (view) => draw(section, rows, view),
     },

@@ -61,7 +61,7 @@ export function nodeBars(
   const bars = nodes.map(({ share, node, hot: part }, i) =>
     told(
       mark('g', {}, bar(i, 0, share - part, theme[of]), bar(i, share - part, share, theme.hot)),
-      `node ${node}: ${percent(share)} of the ${of}${part > 0 ? `, ${percent(part)} of it for hot keys` : ''}`,
+      `node ${node}: ${percent(share)} of the ${of}${part > 0 ? `, ${percent(part)} from hot keys` : ''}`,
     ),
   );
   const grid = ticksTo(most).map((share) => [
@@ -69,7 +69,7 @@ export function nodeBars(
     mark('text', { x: left - 6, y: y(share) + 4, 'text-anchor': 'end' }, percent(share)),
   ]);
   const every = Math.ceil((widthOfText(String(nodes.length - 1)) + 6) / slot);
-  const all = `${count} nodes, fullest first`;
+  const all = `${count} nodes, largest first`;
   const names = sorted
     ? mark(
         'text',

@@ -10,8 +10,8 @@ const mostPanels = 12;
 
 const dashes = { best: '', chance: '6 4' };
 const limits = {
-  best: 'the least that any placement could have',
-  chance: 'what an ideal hash has',
+  best: 'lower bound',
+  chance: 'random hash',
 };
 
 /** The load of the hottest node. Of thousands of nodes `loads` has only quantiles, below the hottest. */
@@ -61,7 +61,7 @@ function panelOf(point, end, most, { width, height, theme }) {
           fill: theme.load,
           ...(down && { 'fill-opacity': 0.25, stroke: theme.load, 'stroke-dasharray': '3 2' }),
         }),
-        `${node === null ? `place ${rank}` : `node ${node}`}${place ? ` in ${place}` : ''}: ${readable(load)} times the mean load${down ? '; it was down for a while' : ''}`,
+        `${node === null ? `rank ${rank}` : `node ${node}`}${place ? ` in ${place}` : ''}: ${readable(load)}x the mean load${down ? '; down for part of the run' : ''}`,
       ),
     ),
     Object.entries(dashes).map(([name, dash]) => {
@@ -87,7 +87,7 @@ function panelOf(point, end, most, { width, height, theme }) {
     mark(
       'text',
       { x: left, y: top + height + (named ? 29 : 14), fill: theme.faint },
-      `${point.nodes.quantiles ? 'nodes' : `${rows.length} nodes`}, hottest first`,
+      `${point.nodes.quantiles ? 'nodes' : `${rows.length} nodes`}, most loaded first`,
     ),
   );
 }
@@ -104,7 +104,7 @@ function keyOf(points, width, theme) {
     ...(points.some((p) => p.nodes.down?.length > 0)
       ? [
           [
-            'down for a while',
+            'down for part of the run',
             {
               d: 'M2 3h20v12h-20z',
               fill: theme.load,
@@ -166,15 +166,15 @@ function noteOf(points) {
   const { best, chance } = hottest.nodes;
   const possible = [
     Number.isFinite(numberOf(best)) &&
-      `no placement could bring it below ${readable(numberOf(best))}`,
+      `lower bound ${readable(numberOf(best))}x`,
     Number.isFinite(numberOf(chance)) &&
-      `with an ideal hash it would have about ${readable(numberOf(chance))}`,
+      `random hash ${readable(numberOf(chance))}x`,
   ].filter(Boolean);
   const where = points.length > 1 ? ` ${withPoint(hottest.label)}` : '';
   const [id, place] = [hottest.nodes.ids?.[0], hottest.nodes.places?.[0]];
-  const which = id === undefined ? '' : ` (${id}${place ? ` in ${place}` : ''})`;
-  const down = hottest.nodes.down?.length > 0 ? ' Some nodes were down for a while, and the others had their load.' : '';
-  return `The hottest node${which}${where} has ${readable(hottestLoad(hottest))} times the mean load${possible.length ? `; ${possible.join(', and ')}` : ''}.${down}`;
+  const which = id === undefined ? '' : `, on node ${id}${place ? ` in ${place}` : ''}`;
+  const down = hottest.nodes.down?.length > 0 ? ' Some nodes were down for part of the run, and the others took over their load.' : '';
+  return `Load imbalance${where}: ${readable(hottestLoad(hottest))}x max/mean${which}${possible.length ? ` (${possible.join(', ')})` : ''}.${down}`;
 }
 
 /**
@@ -186,7 +186,7 @@ export function slowNodeNote(points) {
   if (!found) return '';
   const { id, times } = found.nodes.slow;
   const where = points.length > 1 ? ` ${withPoint(found.label)}` : '';
-  return ` Node ${id} is slow${where}: it takes ${readable(times)} times as long as the others for a request.`;
+  return ` Node ${id} is slow${where}: its service time is ${readable(times)}x the median.`;
 }
 
 /** The highest that this figure shows of a point. */
@@ -208,7 +208,7 @@ export function nodeLoads(section, most) {
       note:
         noteOf(points) +
         slowNodeNote(points) +
-        (section.points.some((p) => p.runs > 1) ? ' Shown is the first run of each.' : '') +
+        (section.points.some((p) => p.runs > 1) ? ' Each design’s first seed is shown.' : '') +
         howMany(points, all),
       rows: points.flatMap(rowsOf),
       draw: (view) => draw(points, most, view),

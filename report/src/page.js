@@ -8,7 +8,7 @@ import { readableSection } from './series.js';
 
 function leftOut(texts) {
   const items = texts.map((text) => element('li', {}, text));
-  return element('section', {}, element('h2', {}, 'Left out'), element('ul', {}, items));
+  return element('section', {}, element('h2', {}, 'Results that could not be read'), element('ul', {}, items));
 }
 
 /** What can't be drawn leaves the other questions their figures. */

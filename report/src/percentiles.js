@@ -36,17 +36,17 @@ function noteOf(rows) {
   const [least, ...others] = [...at].sort((a, b) => a.latency_us - b.latency_us);
   const most = others.at(-1);
   if (!most) return '';
-  const whose = `99 of 100 ${least.operation.replaceAll('_', ' ')} requests`;
-  if (least.latency_us === Infinity) return `Fewer than ${whose} complete, whichever it is. `;
+  const whose = `The p99 of ${least.operation.replaceAll('_', ' ')}`;
+  if (least.latency_us === Infinity) return `${whose} is unbounded for every design. `;
   // A difference of two percent decides nothing.
   if (most.latency_us <= 1.02 * least.latency_us) {
-    return `${whose} take at most ${timeOf(most.latency_us)}, whichever it is. `;
+    return `${whose} is about ${timeOf(most.latency_us)} for every design. `;
   }
   const worst =
     most.latency_us === Infinity
-      ? `fewer complete ${withPoint(most.point)}`
+      ? `unbounded ${withPoint(most.point)}`
       : `${timeOf(most.latency_us)} ${withPoint(most.point)}`;
-  return `${whose} take at most ${timeOf(least.latency_us)} ${withPoint(least.point)}, and ${worst}. `;
+  return `${whose} is ${timeOf(least.latency_us)} ${withPoint(least.point)}, and ${worst}. `;
 }
 
 /** Whether no percentile differs by a tenth between points: then lines would cover each other. */
@@ -86,14 +86,14 @@ export function percentiles(section) {
     {
       id: 'latency',
       title: 'Latency by percentile',
-      note: `${noteOf(rows)}Latency counts from when a request was meant to start, so queues are in it.${never ? ' “Never” means that more requests failed than the percentile leaves out.' : ''}`,
+      note: `${noteOf(rows)}Latency is measured from the intended start time, so it includes queueing.${never ? ' “Never” means that errors make the percentile unbounded.' : ''}`,
       rows,
       draw: (view) =>
         lineChart(
           {
             panels,
             x: {
-              title: 'percentile of requests',
+              title: 'percentile',
               log: false,
               ticks: shown.map((text, at) => ({ at, text })),
             },

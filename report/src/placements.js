@@ -61,7 +61,7 @@ const columnWidth = (width, columns) => (width - gap * (columns - 1)) / columns;
 const measures = [
   { name: 'keys', of: 'keys', shares: (p) => p.keys, hot: () => undefined },
   { name: 'load', of: 'load', shares: (p) => p.load, hot: (p) => p.hot },
-  { name: 'load after salting', of: 'load', shares: (p) => p.salted, hot: (p) => p.salted_hot },
+  { name: 'writes after salting', of: 'load', shares: (p) => p.salted, hot: (p) => p.salted_hot },
 ];
 
 function drawBars(points, { width, theme }) {
@@ -94,7 +94,7 @@ function drawBars(points, { width, theme }) {
     };
     return titled(
       nameOf(point),
-      `${measure.name}: at most ${percent(most(shares))}`,
+      `${measure.name}: max ${percent(most(shares))}`,
       panel,
       theme,
       nodeBars(bars, size),
@@ -107,9 +107,9 @@ function drawBars(points, { width, theme }) {
     : points.flatMap((p) => shown.map((m) => one(p, m)));
   const hot = points.some(({ placed: p }) => most(p.hot) > 0);
   const key = [
-    { colour: theme.keys, text: 'keys of the node' },
-    ...(skewed ? [{ colour: theme.load, text: 'its load' }] : []),
-    ...(hot ? [{ colour: theme.hot, text: 'the part of it for hot keys' }] : []),
+    { colour: theme.keys, text: 'share of keys' },
+    ...(skewed ? [{ colour: theme.load, text: 'share of load' }] : []),
+    ...(hot ? [{ colour: theme.hot, text: 'load from hot keys' }] : []),
   ];
   return stacked(width, [colourKey(key, width, theme), inRows(parts, columns, width)], 6);
 }
@@ -119,14 +119,14 @@ function barsNote([{ label, placed: p }], several) {
   const mean = p.even ? `The dashed line is an even share, ${percent(1 / nodes)}.` : '';
   const hot =
     p.hot_keys > 0
-      ? ` ${p.hot_keys === 1 ? 'One key is hot: it has' : `${readable(p.hot_keys)} keys are hot: each has`} at least ${percent(0.2 / nodes)} of the requests.`
+      ? ` ${p.hot_keys === 1 ? 'One key is hot: it gets' : `${readable(p.hot_keys)} keys are hot: each gets`} at least ${percent(0.2 / nodes)} of the requests.`
       : '';
   const salted = p.salted
-    ? ` Written under ${p.salts} names each, they leave the busiest node${several ? ` with ${label}` : ''} ${percent(most(p.salted))} of the load instead of ${percent(most(p.load))}, and a read asks for ${readable(p.reads_per_read)} names on average.`
-    : hot && ' With salts (--salt 8) a report shows what these change.';
+    ? ` With ${p.salts} salts per hot key, the most loaded node${several ? ` with ${label}` : ''} gets ${percent(most(p.salted))} of the writes instead of ${percent(most(p.load))}; the mean read fan-out is ${readable(p.reads_per_read)}.`
+    : hot && ' Add --salt 8 to see the effect of salting.';
   const old =
     p.hot_keys === null
-      ? ' An earlier version of shardsim wrote this result, without the part of hot keys and the ways of moving keys: run it again to see these.'
+      ? ' An earlier version of shardsim wrote this result, without hot-key shares and data movement: run it again to add them.'
       : '';
   return `${mean}${hot}${old || salted || ''}`.trim();
 }
@@ -145,7 +145,7 @@ function bars(points, all) {
   );
   return {
     id: 'keys_and_load',
-    title: 'Keys and load of each node',
+    title: 'Keys and load by node',
     note: barsNote(points, points.length > 1) + howMany(points, all),
     rows,
     draw: (view) => drawBars(points, view),
@@ -198,7 +198,7 @@ function movesOf(points, all, change) {
     const parts = shown.map((p) => {
       const words =
         `${percent(p.moved)} of the keys move` +
-        (p.needless > 0.00005 ? `, ${percent(p.needless)} for nothing` : '');
+        (p.needless > 0.00005 ? `, ${percent(p.needless)} unnecessarily` : '');
       const picture = movingKeys(
         { ...p, shares: p.placed.keys },
         { width: panel, height: 160, theme },
@@ -208,10 +208,10 @@ function movesOf(points, all, change) {
     const key = [
       {
         colour: theme.moves,
-        text: change === 'add' ? 'moves to a node that joins' : 'moves from a node that leaves',
+        text: change === 'add' ? 'moves to a new node' : 'moves from a removed node',
       },
       ...(shown.some((p) => p.needless > 0)
-        ? [{ colour: theme.needless, text: 'moves between others, for nothing' }]
+        ? [{ colour: theme.needless, text: 'moves between existing nodes' }]
         : []),
       { colour: theme.stays, text: 'stays' },
     ];
@@ -224,9 +224,9 @@ function movesOf(points, all, change) {
   return [
     {
       id,
-      title: `What moves when ${what}`,
+      title: `Data moved when ${what}`,
       note:
-        `From ${first.keys.length} ${first.keys.length === 1 ? 'node' : 'nodes'}, above, to ${first[change].nodes}, below. ` +
+        `From ${first.keys.length} ${first.keys.length === 1 ? 'node' : 'nodes'} (top) to ${first[change].nodes} (bottom). ` +
         (compared
           ? `${percent(worst.moved)} of the keys move with ${worst.label}, and ${percent(least.moved)} with ${least.label}.`
           : `${percent(least.moved)} of the keys move.`) +
@@ -276,8 +276,8 @@ function rings(points) {
       titled(nameOf(p), wordsOf(p.ring), panel, theme, keyRing(p.ring, { width: panel, theme })),
     );
     const key = [
-      { fate: 'moves', colour: theme.moves, text: 'moves to a node that joins' },
-      { fate: 'needless', colour: theme.needless, text: 'moves between others, for nothing' },
+      { fate: 'moves', colour: theme.moves, text: 'moves to a new node' },
+      { fate: 'needless', colour: theme.needless, text: 'moves between existing nodes' },
     ].filter(({ fate }) => shown.some((p) => fates(p.ring).includes(fate)));
     const drawn = inRows(parts, columns, width);
     return key.length > 0 ? stacked(width, [colourKey(key, width, theme), drawn], 6) : drawn;
@@ -291,12 +291,12 @@ function rings(points) {
   return [
     {
       id: listed ? 'each_key' : 'ring',
-      title: listed ? 'Which key is on which node' : grows ? 'The ring before and after' : 'The ring',
+      title: listed ? 'Placement of each key' : grows ? 'The ring before and after' : 'The ring',
       note: [
-        'The circle is all possible keys.',
-        listed && `Behind each key stands its node${grows ? ', and behind an arrow its new one after the join' : ''}.`,
-        arcs && 'Each arc belongs to the node whose number it has.',
-        arcs && grows && 'Inside are the nodes before, outside those after a node joined; only what it took has its full colour.',
+        'The circle is the hash space.',
+        listed && `Each key is labeled with its node${grows ? '; an arrow shows its new node after the join' : ''}.`,
+        arcs && 'Each arc is a token range, labeled with its owner.',
+        arcs && grows && 'The inner ring is before the join and the outer ring after it; ranges that moved are in full color.',
       ]
         .filter(Boolean)
         .join(' '),

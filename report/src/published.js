@@ -34,7 +34,7 @@ function spec(rows, { width, theme }) {
           x: {
             field: 'measured_over_published',
             type: 'quantitative',
-            title: 'measured over published',
+            title: 'simulated / published',
             scale: { zero: false, nice: true },
             axis: { format: '~r', tickCount: Math.floor((width - labels) / 80) },
           },
@@ -47,13 +47,13 @@ function spec(rows, { width, theme }) {
           color: {
             field: 'kind',
             sort: null,
-            title: 'published is',
+            title: 'the source gives',
             scale: { domain: ['a value', 'a limit'], range: theme.series.slice(0, 2) },
             legend: { orient: 'top' },
           },
           shape: {
             field: 'kind',
-            title: 'published is',
+            title: 'the source gives',
             scale: { domain: ['a value', 'a limit'], range: ['circle', 'triangle-right'] },
           },
           tooltip: ['config', 'what', 'published', 'measured', 'allowed', 'in'].map((field) => ({
@@ -89,7 +89,7 @@ export function publishedSummary(rows) {
   }));
   return {
     id: 'published',
-    title: `How far ${off.length} simulated values are from the published ones`,
+    title: `Deviation of ${off.length} simulated values from the published ones`,
     note: '',
     reading: '',
     spoken: counts.map(({ point, values }) => `${point}: ${values}`).join(', '),
@@ -120,8 +120,8 @@ export function publishedFigures(sections) {
   return [
     {
       id: 'published',
-      title: 'What papers say, and what is measured here',
-      note: `Of ${values.length} published values ${near} are met to within 5%; each has bounds of its own, argued for in its config. Where only a limit is published, any value beyond it is as good.`,
+      title: 'Simulated and published results',
+      note: `${near} of ${values.length} published values are reproduced within 5%; each config states and justifies its tolerance. If the source gives only a limit, any value that satisfies it passes.`,
       reading: '',
       rows: rows.map(({ kind, ...row }) => row),
       spec: (view) => spec(rows, view),

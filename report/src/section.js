@@ -13,7 +13,7 @@ function expectations(section) {
   const failed = section.expect.filter((v) => !v.passed).length;
   const title = failed
     ? `${failed} of ${items.length} expectations failed`
-    : 'What was expected, and holds';
+    : `Expectations: ${items.length} of ${items.length} passed`;
   return element(
     'details',
     { open: failed > 0 },
@@ -28,7 +28,7 @@ function doubts(section) {
   return element(
     'details',
     { open: true },
-    element('summary', {}, 'Before you trust it'),
+    element('summary', {}, 'Warnings'),
     element('ul', {}, items),
   );
 }
@@ -69,8 +69,10 @@ function tableOf(caption, columns, rows) {
 function table({ settings, metrics, points }, explained) {
   if (metrics.length === 0) return null;
   const lettered = points.some((p) => Object.values(p.metrics).some((m) => m.letters));
+  const flagged = points.some((p) => p.standing?.flag);
+  const ranked = [...points].sort((a, b) => (a.standing?.position ?? 0) - (b.standing?.position ?? 0));
   const made = tableOf(
-    'In numbers',
+    'Results',
     [
       ...settings.map((s, i) => ({
         title: wordsOf(s),
@@ -78,25 +80,30 @@ function table({ settings, metrics, points }, explained) {
         long: points.some((p) => p.names[i].length > 30),
       })),
       ...metrics.map((m) => ({ title: titleOf(m), name: m.pointer, number: true })),
+      ...(flagged ? [{ title: 'flag' }] : []),
     ],
-    points.map((p) => [...p.names, ...metrics.map((m) => textOf(p.metrics[m.pointer]))]),
+    ranked.map((p) => [
+      ...p.names,
+      ...metrics.map((m) => textOf(p.metrics[m.pointer])),
+      ...(flagged ? [p.standing?.flag ?? ''] : []),
+    ]),
   );
   if (!lettered || explained) return made;
   const letters =
-    '± is a 95% interval; values in a column that share a letter can’t be told apart.';
+    '± is a 95% confidence interval; values in a column that share a letter do not differ significantly.';
   return element('div', {}, made, element('p', { className: 'source' }, letters));
 }
 
 function published({ published: rows }) {
   if (!rows) return null; // the config repeats nobody's results
   return tableOf(
-    'Published and measured',
+    'Published and simulated values',
     [
-      { title: 'what', long: true },
+      { title: 'metric', long: true },
       { title: 'published', number: true },
-      { title: 'measured', number: true },
-      { title: 'good if' },
-      { title: 'where in the paper', long: true },
+      { title: 'simulated', number: true },
+      { title: 'tolerance' },
+      { title: 'location in the source', long: true },
     ],
     rows.map((r) => [r.what, r.published, r.measured, r.allowed, r.in]),
   );
@@ -115,7 +122,7 @@ function folded(figures, table) {
   const made = element(
     'details',
     { className: 'more', ontoggle: () => made.open && figures.forEach((f) => f.draw()) },
-    element('summary', {}, figures.length > 0 ? 'More figures' : 'All measured'),
+    element('summary', {}, figures.length > 0 ? 'More charts' : 'All results'),
     grid(figures),
     table,
   );
@@ -156,7 +163,7 @@ function figuresAndTable(section, brief) {
 function missing({ points }) {
   const all = [...new Set(points.flatMap((p) => p.missing ?? []))];
   if (all.length === 0) return null;
-  const text = `The results lack what these figures need: ${all.join(', ')}. Run them again to see these.`;
+  const text = `The results lack the data for these charts: ${all.join(', ')}. Rerun them to add it.`;
   return element('p', { className: 'source' }, text);
 }
 
@@ -164,8 +171,24 @@ function missing({ points }) {
 const questionOf = ({ question, points }) =>
   question ||
   (points.some((p) => p.placed)
-    ? 'How are keys and load spread over the nodes, and what moves?'
+    ? 'How are keys and load spread over the nodes, and how much data moves?'
     : '');
+
+/** The answer, then the ranking's summary. An answer that is only this summary appears once, as lines. */
+function answerOf({ answer, ranking }, failed) {
+  const className = failed ? 'answer failed' : 'answer';
+  const lines = ranking?.summary ?? [];
+  const authored = answer && !(lines.length > 0 && lines.every((line) => answer.includes(line)));
+  return [
+    authored && element('p', { className }, unbroken(answer)),
+    lines.length > 0 &&
+      element(
+        'ul',
+        { className: authored ? 'ranking' : `ranking ${className}` },
+        lines.map((line) => element('li', {}, unbroken(line))),
+      ),
+  ];
+}
 
 /** Builds the section of a question. `heading` is the HTML tag for the question, such as "h1". */
 export function sectionElement(section, { heading, brief = false }) {
@@ -179,8 +202,7 @@ export function sectionElement(section, { heading, brief = false }) {
       question && element('p', { className: 'name' }, section.name),
       element(heading, {}, question || section.name),
       section.source && element('p', { className: 'source' }, section.source),
-      section.answer &&
-        element('p', { className: failed ? 'answer failed' : 'answer' }, unbroken(section.answer)),
+      answerOf(section, failed),
       expectations(section),
       doubts(section),
       published(section),

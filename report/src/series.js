@@ -9,8 +9,29 @@ const plain = (text) =>
   text.replace(/([a-z])=/g, '$1 ').replace(/(?<=[a-z0-9])_(?=[a-z0-9])/g, ' ');
 
 /**
+ * The position of a point in the ranking, whether it won its group, and its flag, such as "misses SLO".
+ * Undefined if the points are not ranked. Groups without a contest keep the order of the config.
+ */
+function standingOf(ranking, index) {
+  const group = ranking?.groups?.find(({ order }) => order.includes(index));
+  if (!group) return undefined;
+  const all = ranking.groups.flatMap(({ order, result }) =>
+    result === 'none' ? [...order].sort((a, b) => a - b) : order,
+  );
+  return {
+    position: all.indexOf(index),
+    wins: group.result === 'winner' && group.leaders[0] === index,
+    flag: ranking.flags[index],
+  };
+}
+
+/** A point's name with its flag: "ring (misses SLO)". */
+export const withFlag = (name, standing) => (standing?.flag ? `${name} (${standing.flag})` : name);
+
+/**
  * The section as figures and tables show it. Points have plain words as names, unless the config names
- * them itself. Letters, which tell points apart, are left out of metrics in which no point differs.
+ * them itself. Letters, which tell points apart, are left out of metrics in which no point differs,
+ * and wherever a ranking says which points differ. Each point gets its `standing` in the ranking.
  */
 export function readableSection(section) {
   const alike = section.metrics
@@ -19,13 +40,16 @@ export function readableSection(section) {
       const all = section.points.map((p) => p.metrics[pointer]?.letters).filter(Boolean);
       return all.length > 1 && [...all[0]].some((letter) => all.every((l) => l.includes(letter)));
     });
-  const points = section.points.map((p) => ({
+  const points = section.points.map((p, i) => ({
     ...p,
+    standing: standingOf(section.ranking, i),
     ...(p.values?.['/name'] === undefined && { label: plain(p.label), names: p.names.map(plain) }),
     metrics: Object.fromEntries(
       Object.entries(p.metrics).map(([pointer, figure]) => [
         pointer,
-        alike.includes(pointer) ? { ...figure, letters: '', alike: true } : figure,
+        alike.includes(pointer)
+          ? { ...figure, letters: '', alike: true }
+          : { ...figure, ...(section.ranking && { letters: '' }) },
       ]),
     ),
   }));

@@ -16,13 +16,14 @@ function memoryOf(bytes) {
 const metric = (name) => (p) => numberOf(p.metrics[`/metrics/strategies/${name}`]?.value);
 const fullest = ({ placed: { keys, nodes } }) => Math.max(...keys) * nodes;
 
-/** What a column shows. A bar begins at `from`, which nobody can be below. */
+/** What a column shows; `title` is its header in the CSV file. A bar begins at `from`, which nobody can be below. */
 const columns = [
-  { title: 'fullest node: keys', from: 1, value: fullest, text: times },
-  { title: 'fullest node: load', from: 1, value: metric('load/max_over_mean'), text: times },
-  { title: 'moves on a join', from: 0, value: metric('add/keys_moved_fraction'), text: percent },
+  { title: 'fullest node: keys', label: 'key imbalance', from: 1, value: fullest, text: times },
+  { title: 'fullest node: load', label: 'load imbalance', from: 1, value: metric('load/max_over_mean'), text: times },
+  { title: 'moves on a join', label: 'moved on join', from: 0, value: metric('add/keys_moved_fraction'), text: percent },
   {
     title: 'moves on a leave',
+    label: 'moved on leave',
     from: 0,
     value: metric('remove/keys_moved_fraction'),
     text: percent,
@@ -35,7 +36,7 @@ function draw(points, { width, theme }) {
   const left = Math.max(...points.map((p) => 1.16 * widthOfText(p.label))) + 12;
   const beside = Math.max(1, Math.min(known.length, Math.floor((width - left + 16) / 126)));
   const wide = (width - left - 16 * (beside - 1)) / beside;
-  const column = ({ title, from, log, value, text }, x) => {
+  const column = ({ title, label = title, from, log, value, text }, x) => {
     const values = points.map(value);
     const [least, most] = [Math.min(...values), Math.max(...values)];
     const room = wide - Math.max(...values.map((v) => 1.16 * widthOfText(text(v)))) - 8;
@@ -44,7 +45,7 @@ function draw(points, { width, theme }) {
         ? 0.06 + (0.94 * Math.log(v / least)) / Math.log(most / least || 1)
         : (v - from) / (most - from || 1);
     return [
-      mark('text', { x, y: 12, fill: theme.faint }, title),
+      mark('text', { x, y: 12, fill: theme.faint }, label),
       values.map((v, i) => {
         const y = 22 + i * high;
         const long = Math.max(1, room * (Number.isFinite(part(v)) ? part(v) : 1));
@@ -63,7 +64,7 @@ function draw(points, { width, theme }) {
             }),
             mark('text', { x: x + long + 5, y: y + 14, 'font-weight': best ? 700 : 400 }, text(v)),
           ),
-          `${points[i].label}: ${title} ${text(v)}`,
+          `${points[i].label}: ${label} ${text(v)}`,
         );
       }),
     ];
@@ -99,8 +100,8 @@ function draw(points, { width, theme }) {
 export function strategies(points) {
   return {
     id: 'strategies',
-    title: 'How even, how much moves, how much memory',
-    note: 'A row for each strategy; the best of a column is bold. 1.00× is an even share.',
+    title: 'Imbalance, data moved and memory by strategy',
+    note: 'The best value of each column is bold. Imbalance is max/mean, so 1.00× is perfectly even.',
     hasNumbers: true,
     rows: points.map((p) => ({
       strategy: p.label,

@@ -8,12 +8,17 @@ function placeOf(text, answer) {
   return found ? found.index : Infinity;
 }
 
-/** The metrics of a section: first those whose figures are in its answer, in the order of the answer. */
-export function metricsByAnswer({ metrics, points, answer }) {
+/**
+ * The metrics of a section: first the one that it is ranked by, then those whose figures are in its
+ * answer, in the order of the answer.
+ */
+export function metricsByAnswer({ metrics, points, answer, ranking }) {
   const places = new Map(
     metrics.map((m) => [
       m,
-      Math.min(Infinity, ...points.map((p) => placeOf(p.metrics[m.pointer]?.text, answer ?? ''))),
+      m.pointer === ranking?.metric
+        ? -1
+        : Math.min(Infinity, ...points.map((p) => placeOf(p.metrics[m.pointer]?.text, answer ?? ''))),
     ]),
   );
   const compare = (a, b) => (places.get(a) === places.get(b) ? 0 : places.get(a) - places.get(b));

@@ -50,7 +50,7 @@ export function eventsOf(points) {
     }
     // Each point moves data at its own times, so these would not fit all.
     if (points.length > 1) continue;
-    for (const m of p.moves) all.set(`moves ${m.at_s}`, { ...m, text: `data moves: ${m.text}` });
+    for (const m of p.moves) all.set(`moves ${m.at_s}`, { ...m, text: `rebalancing: ${m.text}` });
   }
   return [...all.values()].sort((a, b) => a.at_s - b.at_s);
 }
@@ -123,7 +123,7 @@ function eventStrip(events, end, unit, width, theme, field) {
       tooltip: [
         { field: 'text', title: 'event' },
         { field: 'at', title: `from, ${unit}` },
-        { field: 'lasts', title: `for, ${unit}` },
+        { field: 'lasts', title: `duration, ${unit}` },
       ],
     },
     layer: [
@@ -306,12 +306,12 @@ function spec(section, points, view) {
   }));
   const events = atClock(eventsOf(points), size);
   const panels = [
-    { field: 'completed_per_s', title: 'completed (1/s)', height: 110 },
+    { field: 'completed_per_s', title: 'throughput (ops/s)', height: 110 },
     ...(latencies.length
       ? [{ field: 'p99', title: `p99 latency (${unit})`, height: 130, ...latency }]
       : []),
     ...(rows.some((r) => r.failed_per_s > 0)
-      ? [{ field: 'failed_per_s', title: 'failed (1/s)', height: 80 }]
+      ? [{ field: 'failed_per_s', title: 'errors (1/s)', height: 80 }]
       : []),
   ];
   panels.at(-1).last = true;
@@ -335,20 +335,20 @@ export function timeline(section) {
     points.some((p) => p.timeline.p99_us.some((us, i) => test(us, p.timeline, i)));
   const notes = [
     measured((us, { completed }, i) => us === null && completed[i] > 0) &&
-      'The p99 is measured in samples of the time, and drawn on until the next.',
-    measured((us) => us === 'Infinity') && 'At “never”, more than one request in a hundred failed.',
+      'The run is sampled; p99 holds its last value between samples.',
+    measured((us) => us === 'Infinity') && '“Never” means that more than 1% of the requests failed.',
     eventsOf(points).length > 0 &&
-      'Requests count when they end, so those that wait for a node that is down show when they time out.',
-    section.points.some((p) => p.runs > 1) && 'The lines are the first run of each.',
+      'Requests are counted when they end, so requests to a down node appear when they time out.',
+    section.points.some((p) => p.runs > 1) && 'Each design’s first seed is shown.',
     howMany(points, timed).trim(),
     eventsOf(points).length > mostEvents &&
-      `Named are the first ${mostEvents} of ${eventsOf(points).length} events.`,
+      `The first ${mostEvents} of ${eventsOf(points).length} events are labeled.`,
   ];
   return [
     {
       id: 'timeline',
       zooms: true,
-      title: 'The run over time',
+      title: 'Timeline',
       note: notes.filter(Boolean).join(' '),
       rows: rowsOf(points).map(({ first, rest, ...row }) => row),
       spec: (view) => spec(section, points, view),

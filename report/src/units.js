@@ -52,19 +52,27 @@ export function unitOf(pointer, most, rows = []) {
 }
 
 /**
- * The title for a figure of a metric: "p99 latency of get". If the metric has no phrase, its name
- * is used: "Feed: delivery lag p99".
+ * The title for a figure of a metric: its label in the terminal, "Get p99". Older data files have only
+ * a phrase, "p99 latency of get", or a name: "Feed: delivery lag p99".
  */
-export function titleOf({ phrase }) {
+export function titleOf({ label, phrase }) {
   const plain = (step) => step.replace(/_(us|s|per_s)$/, '').replaceAll('_', ' ');
   const [family, ...steps] = phrase.split('.');
   const named = steps
     .filter((step, i) => !/^\d+$/.test(step) && !/^\d+$/.test(steps[i + 1])) // leaves out the index of a list's entry, and the name of the list
     .map(plain);
-  const words = phrase.includes(' ')
-    ? phrase.replace(/^the /, '')
-    : [plain(family), named.join(' ')].filter(Boolean).join(': ');
+  const words =
+    label ??
+    (phrase.includes(' ')
+      ? phrase.replace(/^the /, '')
+      : [plain(family), named.join(' ')].filter(Boolean).join(': '));
   return /^p\d/.test(words) ? words : words[0].toUpperCase() + words.slice(1);
+}
+
+/** A sentence that spells out a metric's label; empty if the title says as much. */
+export function meaningOf({ label, phrase }) {
+  if (!label || !phrase.includes(' ') || phrase === `the ${label}`) return '';
+  return `${phrase[0].toUpperCase()}${phrase.slice(1)}.`;
 }
 
 // Names of settings that say little without the section in which they are.

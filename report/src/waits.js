@@ -19,6 +19,16 @@ const parts = {
 
 const never = 'an answer that never came';
 
+// The texts above are values of the figure's CSV file, so they stay; readers see these labels.
+const labels = {
+  [parts.client_wait]: 'client queue',
+  [parts.queue]: 'node queue',
+  [parts.service]: 'service time',
+  [parts.straggler]: 'slowest replica',
+  [never]: 'never completed',
+};
+const labelOf = (what) => labels[what] ?? what;
+
 function rowsOf(points) {
   return points.flatMap((p) =>
     p.never > 0.01
@@ -47,9 +57,9 @@ function noteOf(bars) {
   const where = points.length + lost.length > 1 ? ` ${withPoint(slowest)}` : '';
   const without =
     lost.length > 0
-      ? `With ${lost.join(' and ')}, more than 1% of the requests never came back. `
+      ? `With ${lost.join(' and ')}, more than 1% of the requests never completed. `
       : '';
-  return `${without}Means over the slowest 1% of the requests: ${readable(all * factor, unit)}${where}, ${Math.round((100 * most.mean_us) / all)}% of it for ${most.what}.`;
+  return `${without}Mean latency of the slowest 1% of the requests: ${readable(all * factor, unit)}${where}, ${Math.round((100 * most.mean_us) / all)}% of it from ${labelOf(most.what)}.`;
 }
 
 function draw(rows, view) {
@@ -68,15 +78,15 @@ function draw(rows, view) {
       .map(({ what, mean_us: us }) => ({
         value: us * factor,
         colour: colourOf(what),
-        told: `${what}: ${readable(us * factor, unit)}`,
+        told: `${labelOf(what)}: ${readable(us * factor, unit)}`,
       })),
-    text: whole(rows, point) === Infinity ? never : '',
+    text: whole(rows, point) === Infinity ? labelOf(never) : '',
   }));
   return stacked(
     width,
     [
       colourKey(
-        names.map((text) => ({ colour: colourOf(text), text })),
+        names.map((text) => ({ colour: colourOf(text), text: labelOf(text) })),
         width,
         theme,
       ),
@@ -99,10 +109,10 @@ export function waits(section) {
   return [
     {
       id: 'slowest',
-      title: 'What the slowest waited for',
+      title: 'Tail latency breakdown',
       note:
         noteOf(rows) +
-        (section.points.some((p) => p.runs > 1) ? ' Shown is the first run of each.' : '') +
+        (section.points.some((p) => p.runs > 1) ? ' Each design’s first seed is shown.' : '') +
         howMany(points, all),
       rows: rows.map(({ point, what, mean_us }) => ({ point, waited_for: what, mean_us })),
       draw: (view) => draw(rows, view),

@@ -45,7 +45,7 @@ function draw({ steps: all }, { width, theme }) {
             fill: theme.waits[waits.indexOf(s.on)],
           }),
         ),
-        `${names[i]}, from ${timeOf(s.begin_us)} after it was asked for`,
+        `${names[i]}, from ${timeOf(s.begin_us)} after the request’s start`,
       );
     }),
     [0, 0.5, 1].map((part) =>
@@ -67,7 +67,7 @@ export const waterfalls = ({ slowest_requests: requests = [] }) =>
   requests.map((request, i) => ({
     id: `waterfall_${i}`,
     title: `The slowest request${request.point ? ` with ${request.point}` : ''}: ${request.operation} ${request.key}`,
-    note: `From above to below, what it waited for, one after the other. It was asked for at ${readable(request.at_s, 's')} and took ${timeOf(request.steps.at(-1).end_us)}.`,
+    note: `The request’s critical path, from top to bottom. It started at ${readable(request.at_s, 's')} and took ${timeOf(request.steps.at(-1).end_us)}.`,
     rows: request.steps.map(({ words, begin_us, end_us }) => ({
       waited_for: words,
       begin_us,

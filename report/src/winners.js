@@ -1,6 +1,7 @@
 // Shows a sweep over two numbers as a map: which design is the best for each pair, or, of a single
 // design over rate and nodes, where the objective holds.
 import { distinct, isRate, looksOf, swept } from './designs.js';
+import { withFlag } from './series.js';
 import { colourKey, drawing, mark, placed, stacked, told } from './svg.js';
 import { widthOfText } from './style.js';
 import { numberOf, titleOf, wordsOf } from './units.js';
@@ -88,7 +89,14 @@ function draw(cells, axes, names, key, { width, theme }) {
   return stacked(width, [colourKey(key, width, theme), placed(map, 0, 0)], 6);
 }
 
-/** The best design of a place, and whether it surely is. */
+/** The design of a cell that ranks highest, and whether the ranking calls it the winner. */
+function rankedFirst(points, metric) {
+  const [best] = [...points].sort((a, b) => a.standing.position - b.standing.position);
+  const text = best.metrics[metric.pointer]?.text ?? '-';
+  return { best: best.design, text: withFlag(text, best.standing), surely: best.standing.wins };
+}
+
+/** The same for data without a ranking: that of `breakeven`, and files of earlier releases. */
 function bestOf(points, metric) {
   const sign = metric.more_is_better ? -1 : 1;
   const known = points
@@ -112,6 +120,7 @@ export function winners(section) {
   const places = axes ? placesOf(section, axes) : [];
   if (places.length < 4) return [];
   const alone = places.every((place) => place.points.length === 1);
+  const ranked = section.points.every((p) => p.standing);
   const metric = alone
     ? (section.metrics.find(({ pointer }) => pointer === section.objective?.[0].metric) ??
       section.metrics.find(({ pointer }) => /latency_us\/p99$/.test(pointer)))
@@ -129,8 +138,8 @@ export function winners(section) {
   const words = titleOf(metric);
   const what = /^p\d/.test(words) ? words : `${words[0].toLowerCase()}${words.slice(1)}`;
   const objective =
-    section.objective?.map(({ text }) => text).join(', and ') ??
-    'fewer than 1% of the requests fail; a config can have its own (`objective`)';
+    section.objective?.map(({ text }) => text).join(', ') ??
+    'errors < 1%, since the config sets no `objective`';
   const cells = places.flatMap(({ at, points }) => {
     const cell = alone
       ? {
@@ -138,16 +147,16 @@ export function winners(section) {
           text: points[0].metrics[metric.pointer]?.text ?? '-',
           surely: holds(points[0]),
         }
-      : bestOf(points, metric);
+      : (ranked ? rankedFirst : bestOf)(points, metric);
     return cell ? [{ at, ...cell }] : [];
   });
   return [
     {
       id: alone ? 'objective' : 'winners',
-      title: alone ? 'Where the objective holds' : 'Who is the best where',
+      title: alone ? 'Where the SLO is met' : 'Best design by setting',
       note: alone
-        ? `The ${what}. The objective is that ${objective}.`
-        : `The ${metric.more_is_better ? 'highest' : 'lowest'} ${what}. Pale: another one can’t be told apart from it.`,
+        ? `Cells show ${what}. SLO: ${objective}.`
+        : `Ranked by ${what}; ${(section.ranking?.higher_is_better ?? metric.more_is_better) ? 'higher' : 'lower'} is better. Pale: not a clear winner.`,
       rows: cells.map(({ at, best, text, surely }) => ({
         [axes[0].title]: at[0],
         [axes[1].title]: at[1],
@@ -159,8 +168,8 @@ export function winners(section) {
         const looks = looksOf(section, theme);
         const colours = alone
           ? [
-              { colour: theme.series[0], text: 'holds' },
-              { colour: theme.series[1], text: 'does not' },
+              { colour: theme.series[0], text: 'meets the SLO' },
+              { colour: theme.series[1], text: 'misses the SLO' },
             ]
           : [...looks]
               .filter(([name]) => cells.some((c) => c.best === name))

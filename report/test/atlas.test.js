@@ -81,7 +81,7 @@ test('the first page begins with the pictures of placements, and finds questions
   await page.type('input[type=search]', ' xyzzy');
   assert.equal(
     await page.$eval('[role=status]', (e) => e.textContent),
-    'No question has all these words.',
+    'No question matches all these words.',
   );
 });
 
@@ -108,7 +108,7 @@ test('a slider shows the point that it stands at', async () => {
     before,
   );
   const hottest = Number(point.nodes.loads[0].toPrecision(3));
-  assert.ok((await said()).startsWith(`The hottest node has ${hottest} times the mean load`));
+  assert.ok((await said()).startsWith(`Load imbalance: ${hottest}x max/mean`));
 });
 
 test('axe-core finds no serious fault', async () => {

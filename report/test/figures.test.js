@@ -17,7 +17,7 @@ import { themes } from '../src/style.js';
 import { svgText } from '../src/svg.js';
 
 const pointer = '/metrics/hotspot/node/max_over_mean';
-const metrics = [{ pointer, title: 'max', phrase: 'the hottest node over the mean' }];
+const metrics = [{ pointer, title: 'max', phrase: 'the node load imbalance (max/mean)' }];
 const view = { width: 600, theme: themes.light };
 
 /** A section with a point for each label, whose metric has this value and these letters. */
@@ -50,26 +50,26 @@ test('letters stand only where some points differ', () => {
   assert.deepEqual(lettersOf({ a: [1, 'a'], b: [1.1, 'a'] }), ['', '']);
   assert.deepEqual(lettersOf({ a: [1, 'a'], b: [1.1, 'ab'], c: [3, 'b'] }), ['a', 'ab', 'b']);
   const [figure] = comparisons(readableSection(sectionOf({ a: [1, 'a'], b: [1.1, 'a'] })));
-  assert.match(figure.note, /No point is known to differ/);
+  assert.match(figure.note, /No significant difference/);
 });
 
 test('who can’t see the bars hears which are the least and the most', () => {
   const [figure] = comparisons(readableSection(sectionOf({ a: [1, 'a'], b: [3, 'b'] })));
   assert.equal(figure.note, '');
-  assert.match(figure.spoken, /Least with a: 1 ± 0.1. Most with b: 3 ± 0.1/);
+  assert.match(figure.spoken, /Lowest with a: 1 ± 0.1. Highest with b: 3 ± 0.1/);
 });
 
 test('of thousands of nodes the hottest has its own load, not that of its quantile', () => {
   const section = sectionOf({ a: [1.58, ''] });
   section.points[0].nodes = { quantiles: true, loads: [1.48, 1, 0.5], best: 1, chance: 1.01 };
   const [figure] = nodeLoads(section);
-  assert.match(figure.note, /^The hottest node has 1.58 times the mean load/);
+  assert.match(figure.note, /^Load imbalance: 1.58x max\/mean/);
   assert.equal(figure.rows[0].load_over_mean, 1.58);
 });
 
 test('a bar that ends before the least that had to move is explained', () => {
   const moved = (over_all) => ({ label: 'a', names: ['a'], moved: { over_all, least: 0.5 } });
-  assert.match(moves({ points: [moved(0.4)] })[0].note, /too little for even shares/);
+  assert.match(moves({ points: [moved(0.4)] })[0].note, /too little data to balance the nodes/);
   assert.doesNotMatch(moves({ points: [moved(0.5)] })[0].note, /too little/);
 });
 
@@ -174,9 +174,9 @@ test('where too many requests fail for a percentile, the line is at the top, and
   assert.ok(fails[0] < slow[0], `${fails} ${slow}`);
   for (const text of [
     'never',
-    'objective: p99 up to 20 ms',
-    'the config’s rate, 100/s',
-    'slow: 220/s',
+    'SLO: p99 &lt; 20 ms',
+    'configured load, 100 ops/s',
+    'slow: 220 ops/s',
   ]) {
     assert.ok(drawn.includes(`>${text}<`), text);
   }
@@ -198,15 +198,56 @@ test('a sweep over rate and nodes shows the objective of its config, and where t
   const [load, map] = figuresOf({
     settings: [nodes, rate].map((setting) => ({ pointer: setting, title: setting })),
     metrics: [{ pointer: p99, title: 'get p99', phrase: 'the p99 latency of get' }],
-    objective: [{ metric: p99, at_most: 4000, text: 'it is at most 4ms' }],
+    objective: [{ metric: p99, at_most: 4000, text: 'get p99 < 4ms' }],
     points,
   });
-  assert.ok(svgText(load.draw(view)).includes('>objective: p99 up to 4 ms<'));
-  assert.match(map.note, /The objective is that it is at most 4ms\./);
+  assert.ok(svgText(load.draw(view)).includes('>SLO: p99 &lt; 4 ms<'));
+  assert.match(map.note, /SLO: get p99 < 4ms\./);
   assert.deepEqual(
     map.rows.map((row) => row.holds),
     [true, false, false, true, true, false],
   );
+});
+
+test('the ranked metric comes first under its label, with flags and without letters', () => {
+  const p99 = '/metrics/requests/latency_us/p99';
+  const section = sectionOf({ a: [1, 'a'], b: [3, 'b'] });
+  section.metrics = [...metrics, { pointer: p99, title: 'all p99', label: 'p99', phrase: 'the p99 latency' }];
+  section.points.forEach((p, i) => (p.metrics[p99] = { value: 9 - 5 * i, letters: 'ab'[i], text: `${9 - 5 * i}us` }));
+  section.ranking = {
+    metric: p99,
+    groups: [{ order: [1, 0], result: 'winner', leaders: [1] }],
+    flags: ['misses SLO', ''],
+  };
+  const [figure] = figuresOf(readableSection(section));
+  assert.deepEqual([figure.title, figure.note], ['p99', 'The p99 latency.']);
+  const drawn = svgText(figure.draw(view));
+  for (const text of ['a (misses SLO)', 'b', '9us', '4us']) assert.ok(drawn.includes(`>${text}<`), text);
+});
+
+test('the map of winners follows the ranking, and compares means only without one', () => {
+  // Each cell of skew and size is a group: modulo has the lowest imbalance, but misses the SLO.
+  const ranking = {
+    metric: pointer,
+    groups: [0, 1, 2, 3, 4, 5].map((i) => ({
+      order: [i + 6, i + 12, i],
+      result: i === 0 ? 'tie' : 'winner',
+      leaders: i === 0 ? [6, 12] : [i + 6],
+    })),
+    flags: grid.points.map((_, i) => (i < 6 ? 'misses SLO' : '')),
+  };
+  const cells = (section) => figuresOf(readableSection(section)).find((f) => f.id === 'winners').rows;
+  assert.deepEqual(
+    cells({ ...grid, ranking }).map(({ best, surely }) => [best, surely]),
+    [['ring', false], ...Array(5).fill(['ring', true])],
+  );
+  assert.ok(cells(grid).every(({ best }) => best === 'modulo'));
+});
+
+test('the capacity of a single design has a bar', () => {
+  const section = { ...sectionOf({ a: [5, ''] }), metrics: [{ ...metrics[0], always_drawn: true }] };
+  const [figure] = figuresOf(readableSection(section));
+  assert.ok(svgText(figure.draw(view)).includes('>5 ± 0.1<'));
 });
 
 test('of an arc that grows when a node leaves, only the new part has its full colour', () => {

@@ -29,13 +29,13 @@ test('one hot key', () => assert.match(noteFor('hot_key', zipf), /a hot key/));
 
 test('a slow node', () => {
   const events = [{ at: '0s', slow: [3], factor: 4 }];
-  assert.match(noteFor('slow', zipf, { events }), /Node 3 is slow: it takes (3\.\d+|4) times/);
+  assert.match(noteFor('slow', zipf, { events }), /Node 3 is slow: its service time is (3\.\d+|4)x/);
 });
 
 test('a moving head', () => {
   const keys = { count: 5000, distribution: 'latest', locality: 'adjacent' };
   const workload = { arrivals, keys, mix: { insert: 0.5, get: 0.5 } };
-  assert.match(noteFor('newest', workload), /moves .* the newest keys are the hot ones/);
+  assert.match(noteFor('newest', workload), /moves .* the newest keys are hot/);
 });
 
 test('a scan through all keys, between requests for any', () => {

@@ -66,7 +66,10 @@ test('texts of a config stay texts', async () => {
 });
 
 test('the table and the bars have the numbers of the result', async () => {
-  const [metric, { value }] = Object.entries(summary.compared[0].metrics).find(([name]) =>
+  // The first row is the design that ranks first, if there was a contest.
+  const [{ order, result }] = summary.ranking.groups;
+  const first = summary.compared[result === 'none' ? 0 : order[0]];
+  const [metric, { value }] = Object.entries(first.metrics).find(([name]) =>
     name.endsWith('max_over_mean'),
   );
   const column = await page.wide.$$eval(
@@ -78,6 +81,13 @@ test('the table and the bars have the numbers of the result', async () => {
   assert.equal(Number.parseFloat(cell), Number(value.toPrecision(3)));
   const texts = await page.wide.$$eval('figure svg text', (all) => all.map((t) => t.textContent));
   assert.ok(texts.includes(cell), `${cell} is in no figure`);
+});
+
+test('the summary of the ranking appears once, line by line', async () => {
+  const lines = await page.wide.$$eval('.answer, .ranking', (all) =>
+    all.map((e) => [...e.children].map((line) => line.textContent.replaceAll('\u00a0', ' '))),
+  );
+  assert.deepEqual(lines, [summary.ranking.summary]);
 });
 
 test('each figure has marks, a title and a text for who can’t see it', async () => {
@@ -197,14 +207,14 @@ test('a sweep over two numbers shows who is the best where', async () => {
   shardsim('report', 'map', '--figures', 'map_figures');
   const [svg] = readdirSync(join(folder, 'map_figures')).filter((f) => f.includes('winners'));
   const texts = readFileSync(join(folder, 'map_figures', svg), 'utf8');
-  const { compared } = JSON.parse(readFileSync(join(folder, 'map/summary.json'), 'utf8'));
-  const metric = Object.keys(compared[0].metrics)[0];
-  // Of the largest cluster with the most keys, the better one's figure is in its cell.
-  const cell = compared.filter(
-    ({ values }) => values['/cluster/nodes'] === 32 && values['/workload/keys/count'] === 100000,
-  );
+  const { compared, ranking } = JSON.parse(readFileSync(join(folder, 'map/summary.json'), 'utf8'));
+  const metric = ranking.metric;
+  // Of the largest cluster with the most keys, the cell has the value of the design ranked first.
+  const first = ranking.groups
+    .map(({ order }) => compared[order[0]])
+    .find(({ values }) => values['/cluster/nodes'] === 32 && values['/workload/keys/count'] === 100000);
   assert.equal(metric, '/metrics/hotspot/carried_per_s'); // more is better
-  const best = Math.max(...cell.map((point) => point.metrics[metric].value));
+  const best = first.metrics[metric].value;
   const digits = best.toExponential(2).replace('.', '').slice(0, 3);
   assert.match(texts, new RegExp(`[ >]${[...digits].join('[.,]?')}`));
   assert.ok(places.some((place) => texts.includes(`>${place}: `)));

@@ -1,7 +1,7 @@
-// Goal: what the atlas and `list gallery` show is what the ready configs come out as. Method: each
-// has a reference result that asks and expects the same; quick ones, one a system, run again and
-// give the same bytes (those of the gallery do in gallery_test). Where this fails after a change
-// that was meant, results/reference/make writes the references anew.
+// Goal: the atlas and `list gallery` show the actual results of the built-in scenarios. Method:
+// each has a reference result with the same question and expectations, and two quick ones are rerun
+// and must be bit-identical (gallery_test reruns the gallery). After an intended change,
+// results/reference/make rewrites the references.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -27,9 +27,9 @@ class Reference : public testing::Test {
   ~Reference() override { unsetenv("SHARDSIM_CONFIGS"); }
 };
 
-TEST_F(Reference, EveryReadyConfigHasOneThatAsksAndExpectsTheSame) {
-  for (const ReadyConfig& ready : ready_configs()) {
-    const nlohmann::ordered_json reference = reference_of(ready.path);
+TEST_F(Reference, EveryBuiltInScenarioHasOneWithItsQuestionAndExpectations) {
+  for (const BuiltInScenario& ready : built_in_scenarios()) {
+    const nlohmann::ordered_json reference = reference_result(ready.path);
     ASSERT_FALSE(reference.is_null()) << ready.path << ": results/reference/make --missing";
     const ConfigFile config = load_config(ready.path, {}, built_in());
     EXPECT_EQ(reference["name"], config.name);
@@ -42,14 +42,14 @@ TEST_F(Reference, EveryReadyConfigHasOneThatAsksAndExpectsTheSame) {
   }
 }
 
-TEST_F(Reference, HasWordsForWhatItsFiguresShow) {
+TEST_F(Reference, EveryChartedMetricHasAPhrase) {
   know_metrics([] { return metric_names(built_in()); });
-  for (const ReadyConfig& ready : ready_configs()) {
-    const auto reference = reference_of(ready.path);
+  for (const BuiltInScenario& ready : built_in_scenarios()) {
+    const auto reference = reference_result(ready.path);
     for (const auto& metric : reference["metrics"]) {
       const auto pointer = metric_of_first_strategy(metric["pointer"].get<std::string>());
       EXPECT_NE(phrase(pointer).find(' '), std::string::npos)
-          << ready.path << " shows " << pointer << ": give it words with MetricSink::called()";
+          << ready.path << " shows " << pointer << ": give it a phrase with MetricSink::called()";
     }
   }
 }
@@ -62,7 +62,7 @@ INSTANTIATE_TEST_SUITE_P(Quick, ReferenceOf, testing::Values("lab/modulo_or_ring
                            return name;
                          });
 
-TEST_P(ReferenceOf, IsWhatComesOut) {
+TEST_P(ReferenceOf, IsBitIdenticalToANewRun) {
   const InFreshFolder folder{"reference"};
   const std::string config = kSource + "/configs/" + GetParam() + ".json";
   ASSERT_EQ(say({"run", config, "--quiet"}).status, 0);

@@ -1,6 +1,6 @@
-// Goal: `report` shows the results that it can read, and says of the others what is wrong and how
-// to correct it. Method: a stand-in for the page, so that neither node nor npm is needed. The tests
-// in report/test/ check what the page does with the data.
+// Goal: `report` shows the readable results with the terminal's labels and ranking, and says why
+// the others are unreadable. Method: a stub replaces the page, so neither node nor npm is needed.
+// The tests in report/test/ check the page itself.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -44,24 +44,29 @@ class Report : public testing::Test {
   InFreshFolder folder_;
 };
 
-TEST_F(Report, OfAResultHasItsQuestionAnswerAndFigures) {
+TEST_F(Report, SingleResultHasItsQuestionAnswerAndChartData) {
   run("a.json", "cluster.nodes=6");
   const Spoken s = say({"report", "a.json"});
   EXPECT_EQ(s.status, 0);
   EXPECT_EQ(s.out, "Report: report.html\n");
   EXPECT_EQ(s.err, "");
-  EXPECT_EQ(read_whole("report.html").find("</p> or"), std::string::npos) << "texts stay texts";
+  EXPECT_EQ(read_whole("report.html").find("</p> or"), std::string::npos) << "HTML is escaped";
   const auto section = shown()["sections"][0];
   EXPECT_EQ(section["question"], "</p> or not?");
-  EXPECT_NE(section["answer"].get<std::string>().find("for 99 of 100 requests"), std::string::npos);
-  const auto result = nlohmann::json::parse(read_whole("a.json"));
+  EXPECT_NE(section["answer"].get<std::string>().find("Summary: p99 "), std::string::npos);
+  auto result = nlohmann::ordered_json::parse(read_whole("a.json"));
   const auto point = section["points"][0];
   EXPECT_EQ(point["latency_us"]["get"]["p99"],
-            result["metrics"]["ops"]["get"]["latency_us"]["p99"]);
+            result["metrics"]["ops"]["get"]["latency_us"]["p99"].get<double>());
   EXPECT_EQ(point["nodes"]["loads"].size(), 6U);
+  // Results of earlier releases have no answer.
+  result.erase("answer");
+  std::ofstream{"old.json"} << result;
+  EXPECT_EQ(error({"old.json"}, 0), "");
+  EXPECT_EQ(shown()["sections"][0]["answer"], section["answer"]);
 }
 
-TEST_F(Report, PutsResultsOfOneQuestionSideBySideByWhatDiffers) {
+TEST_F(Report, ResultsOfOneQuestionAreLabeledByTheirSettingsAndRanked) {
   run("a.json", "cluster.nodes=6");
   run("b.json", "cluster.nodes=9");
   EXPECT_EQ(say({"report", "a.json", "b.json", "-o", "ab.html"}).status, 0);
@@ -69,9 +74,12 @@ TEST_F(Report, PutsResultsOfOneQuestionSideBySideByWhatDiffers) {
   ASSERT_EQ(sections.size(), 1U);
   EXPECT_EQ(sections[0]["points"][0]["label"], "nodes 6");
   EXPECT_EQ(sections[0]["points"][1]["label"], "nodes 9");
+  const std::string last = sections[0]["ranking"]["summary"].back();
+  EXPECT_TRUE(last.starts_with("Smallest cluster ")) << last;
+  EXPECT_NE(last.find(": nodes 6 ("), std::string::npos) << last;
 }
 
-TEST_F(Report, CallsResultsThatDifferInMoreThanValuesByTheirFiles) {
+TEST_F(Report, ResultsWithDifferentEventsAreLabeledByFileAndHaveNoWinner) {
   run("before.json", "cluster.nodes=6");
   run("after.json", R"(events=[{"at": "200ms", "crash": [1], "for": "300ms"}])");
   EXPECT_EQ(error({"before.json", "after.json"}, 0), "");
@@ -81,9 +89,10 @@ TEST_F(Report, CallsResultsThatDifferInMoreThanValuesByTheirFiles) {
   EXPECT_EQ(section["points"][1]["label"], "after");
   EXPECT_EQ(section["points"][1]["nodes"]["down"], nlohmann::json::array({1}));
   EXPECT_NE(section["answer"].get<std::string>().find("after: "), std::string::npos);
+  EXPECT_EQ(section["ranking"]["groups"][0]["result"], "none");
 }
 
-TEST_F(Report, OfACapacityHasLatenciesThatKeepToTheObjectiveUpToTheLimit) {
+TEST_F(Report, CapacityCurveMeetsTheSloUpToTheLimit) {
   const Spoken s = say({"capacity", "c.json", "-q", "--seeds", "3", "--objective",
                         "ops.get.p99 < 20ms", "--out", "load.json"});
   ASSERT_EQ(s.status, 0) << s.err;
@@ -103,7 +112,31 @@ TEST_F(Report, OfACapacityHasLatenciesThatKeepToTheObjectiveUpToTheLimit) {
   }
 }
 
-TEST_F(Report, OfWhyHasTheStepsOfTheSlowestRequestWithoutGaps) {
+TEST_F(Report, SearchJsonBecomesAChartAndTableOfLimits) {
+  std::ofstream{"rate.json"} << R"({"name": "c", "objective": ["get p99 < 20ms"], "strategies": [
+      {"name": "ring", "rate_per_s": {"value": 330000, "low": 308000, "high": 352000},
+       "hottest_utilisation": 0.9, "mean_utilisation": 0.5},
+      {"name": "jump", "error": "no rate meets the SLO",
+       "rate_per_s": {"value": null, "low": null, "high": null}}],
+      "summary": ["Best: ring"], "answer": "Best: ring."})";
+  std::ofstream{"nodes.json"} << R"({"name": "c", "objective": [], "strategies": [
+      {"name": "ring", "nodes": {"value": 6.0, "low": 5.0, "high": 6.0}}]})";
+  EXPECT_EQ(error({"rate.json", "nodes.json"}, 0), "");
+  const auto sections = shown()["sections"];
+  const auto& rate = sections[0];
+  EXPECT_EQ(rate["ranking"]["summary"][0], "Best: ring");
+  EXPECT_EQ(rate["source"], "SLO: get p99 < 20ms.");
+  EXPECT_EQ(rate["metrics"][0]["label"], "max throughput");
+  EXPECT_EQ(rate["metrics"][0]["always_drawn"], true);
+  EXPECT_EQ(rate["metrics"][1]["label"], "max CPU");
+  EXPECT_EQ(rate["points"][0]["metrics"]["/metrics/hotspot/carried_per_s"]["text"],
+            "330k ± 22k ops/s");
+  EXPECT_EQ(rate["doubts"][0]["text"], "no rate meets the SLO");
+  EXPECT_EQ(sections[1]["metrics"].size(), 1U) << "metrics that no design has are left out";
+  EXPECT_EQ(sections[1]["points"][0]["metrics"]["nodes"]["text"], "6 (best seed: 5)");
+}
+
+TEST_F(Report, StepsOfTheSlowestRequestHaveNoGaps) {
   ASSERT_EQ(say({"why", "c.json", "-q", "--out", "why.json"}).status, 0);
   EXPECT_EQ(error({"why.json"}, 0), "");
   const auto slowest = shown()["sections"][0]["slowest_requests"][0];
@@ -115,7 +148,7 @@ TEST_F(Report, OfWhyHasTheStepsOfTheSlowestRequestWithoutGaps) {
   EXPECT_GT(at, 0);
 }
 
-TEST_F(Report, OfASweepSaysWhereItsObjectiveHolds) {
+TEST_F(Report, SweepMarksThePointsThatMeetTheSlo) {
   std::ofstream{"c.json"} << R"({ "duration": "300ms", "replications": 1,
       "cluster": { "nodes": 3, "node": { "servers": 1 } }, "workload": { "keys": { "count": 1000 } },
       "objective": ["ops.get.p99 < 5ms"],
@@ -124,12 +157,12 @@ TEST_F(Report, OfASweepSaysWhereItsObjectiveHolds) {
   EXPECT_EQ(error({"sweep"}, 0), "");
   const auto section = shown()["sections"][0];
   EXPECT_EQ(section["objective"][0]["at_most"], 5000);
-  EXPECT_EQ(section["objective"][0]["text"], "the p99 latency of get is at most 5.00ms");
+  EXPECT_EQ(section["objective"][0]["text"], "get p99 < 5ms");
   EXPECT_EQ(section["points"][0]["holds"], true);
   EXPECT_EQ(section["points"][1]["holds"], false);
 }
 
-TEST_F(Report, OfABreakevenHasAPointForEachStrategyAndValue) {
+TEST_F(Report, BreakevenHasAPointForEachStrategyAndValue) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "200ms", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 1000 } },
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } } })";
@@ -142,31 +175,43 @@ TEST_F(Report, OfABreakevenHasAPointForEachStrategyAndValue) {
   EXPECT_EQ(section["points"][1]["names"], (nlohmann::json{"jump", "4"}));
 }
 
-TEST_F(Report, OfTheReadyConfigsNeedsNoSourceFolderAround) {
+TEST_F(Report, AtlasNeedsNoSourceTree) {
   const Spoken s = say({"report", "--atlas"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.err, "");
   EXPECT_TRUE(std::filesystem::exists("atlas/kv_store.html"));
 }
 
-TEST_F(Report, OfASweepHasTheFiguresOfItsSummary) {
+TEST_F(Report, SweepHasTheValuesAndRankingOfItsSummary) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "1s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 1000 } },
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } }, "replications": 3 })";
   run("sweep", "cluster.nodes=6");
   EXPECT_EQ(error({"sweep"}, 0), "");
-  const auto summary = nlohmann::json::parse(read_whole("sweep/summary.json"));
-  const auto points = shown()["sections"][0]["points"];
+  auto summary = nlohmann::json::parse(read_whole("sweep/summary.json"));
+  const auto section = shown()["sections"][0];
+  EXPECT_EQ(section["ranking"], summary["ranking"]);
+  EXPECT_EQ(section["metrics"][0]["label"], "max throughput");
+  const auto& points = section["points"];
   ASSERT_EQ(points.size(), 2U);
   for (std::size_t i = 0; i < 2; ++i) {
-    for (const auto& [metric, figure] : summary["compared"][i]["metrics"].items()) {
-      EXPECT_EQ(points[i]["metrics"][metric]["value"], figure["value"]);
-      EXPECT_EQ(points[i]["metrics"][metric]["letters"], figure["letters"]);
+    for (const auto& [metric, estimate] : summary["compared"][i]["metrics"].items()) {
+      EXPECT_EQ(points[i]["metrics"][metric]["value"], estimate["value"]);
+      EXPECT_EQ(points[i]["metrics"][metric]["letters"], estimate["letters"]);
     }
   }
+  // Summaries of earlier releases have no ranking.
+  summary.erase("ranking");
+  summary["answer"] = "An earlier recommendation.";
+  std::ofstream{"sweep/summary.json"} << summary;
+  EXPECT_EQ(error({"sweep"}, 0), "");
+  const auto old = shown()["sections"][0];
+  EXPECT_EQ(old["ranking"]["metric"], section["ranking"]["metric"]);
+  const std::string line = old["ranking"]["summary"].at(0);
+  EXPECT_TRUE(old["answer"].get<std::string>().starts_with(line)) << old["answer"];
 }
 
-TEST_F(Report, OfAStudyHasAPointAStrategy) {
+TEST_F(Report, StudyHasAPointPerStrategy) {
   const Spoken s = say(
       {"partition", "-q", "--keys", "1000", "--strategies", "modulo,jump", "--out", "study.json"});
   ASSERT_EQ(s.status, 0) << s.err;
@@ -179,34 +224,34 @@ TEST_F(Report, OfAStudyHasAPointAStrategy) {
             study[1]["add"]["keys_moved_fraction"]);
 }
 
-TEST_F(Report, ShowsWhatCanBeShownAndSaysWhatWasLeftOut) {
+TEST_F(Report, SkipsUnreadableFilesWithAWarning) {
   std::filesystem::create_directory("mixed");
   run("mixed/good.json", "cluster.nodes=6");
   const std::string whole = read_whole("mixed/good.json");
   std::ofstream{"mixed/half.json"} << whole.substr(0, whole.size() / 2);
   std::ofstream{"mixed/foreign.json"} << R"({ "some": "thing" })";
-  std::ofstream{"mixed/notes.txt"} << "no business of ours";
+  std::ofstream{"mixed/notes.txt"} << "not a result";
   EXPECT_EQ(error({"mixed"}, 0),
-            "shardsim: warning: left out: mixed/foreign.json: is no result; \"shardsim run\" makes "
-            "one of a config, a file or a folder\n"
-            "shardsim: warning: left out: mixed/half.json: is no whole JSON file\n");
+            "shardsim: warning: left out: mixed/foreign.json: is not a result file; \"shardsim "
+            "run\" creates one from a config\n"
+            "shardsim: warning: left out: mixed/half.json: is truncated or not valid JSON\n");
   EXPECT_EQ(shown()["sections"].size(), 1U);
   EXPECT_EQ(shown()["left_out"].size(), 2U);
 }
 
-TEST_F(Report, SaysWhatIsWrongWhereNothingCanBeShown) {
+TEST_F(Report, FailsIfNoResultIsReadable) {
   std::filesystem::create_directory("empty");
   EXPECT_EQ(error({"empty"}),
             "shardsim: error: empty: has no results; \"shardsim run CONFIG --out PATH\" writes "
             "some\n");
   EXPECT_EQ(error({"c.json"}),
-            "shardsim: error: c.json: is no result; \"shardsim run\" makes one of a config, a file "
-            "or a folder\n");
+            "shardsim: error: c.json: is not a result file; \"shardsim run\" creates one from a "
+            "config\n");
   EXPECT_NE(error({"nothing.json"}).find("nothing.json: "), std::string::npos);
   EXPECT_FALSE(std::filesystem::exists("report.html"));
 }
 
-TEST_F(Report, SaysWhichFileCanNotBeWritten) {
+TEST_F(Report, NamesTheUnwritablePath) {
   run("a.json", "cluster.nodes=6");
   EXPECT_EQ(error({"a.json", "-o", "c.json/report.html"}, 1),
             "shardsim: error: c.json: can't be written: Not a directory\n");

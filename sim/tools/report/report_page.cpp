@@ -18,19 +18,18 @@ namespace shardsim {
 
 namespace {
 
-/// The module of the laboratory, and what it shows at first, as JSON.
-constexpr const char* kLaboratory = "laboratory.json";
+/// The laboratory's WebAssembly module and its initial results.
+constexpr const char* kLaboratoryFile = "laboratory.json";
 
-/// Runs the script that builds the page. The script does nothing if the page is newer than its
-/// sources.
-void build(const std::filesystem::path& script) {
+/// The script does nothing if the page is newer than its sources.
+void run_page_build(const std::filesystem::path& script) {
   std::FILE* pipe = ::popen(("/bin/sh " + shell_word(script.string())).c_str(), "r");
   if (pipe == nullptr) throw RunError(fmt::format("{}: can't be run", script.string()));
-  std::string complaint;
-  for (int c = std::fgetc(pipe); c != EOF; c = std::fgetc(pipe)) complaint += static_cast<char>(c);
+  std::string output;
+  for (int c = std::fgetc(pipe); c != EOF; c = std::fgetc(pipe)) output += static_cast<char>(c);
   if (::pclose(pipe) == 0) return;
-  while (complaint.ends_with('\n')) complaint.pop_back();
-  throw RunError(complaint);
+  while (output.ends_with('\n')) output.pop_back();
+  throw RunError(output);
 }
 
 /// The folder with page.html and figures.mjs: $SHARDSIM_REPORT, else the installed one, else that
@@ -47,10 +46,10 @@ std::filesystem::path page_folder() {
   const std::filesystem::path source = source_folder();
   if (source.empty() || !std::filesystem::exists(source / "report/build", ignored)) {
     throw RunError(
-        "this binary has no report page, and the source tree that it was built from is not here; "
+        "this binary has no report page, and the source tree is not available; "
         "use a package or the standalone binary (cmake --workflow --preset package)");
   }
-  build(source / "report/build");
+  run_page_build(source / "report/build");
   return source / "build/report";
 }
 
@@ -86,32 +85,31 @@ class TemporaryScript {
 
 void check_laboratory() {
   // The file is empty if the module could not be compiled.
-  if (!page_file(page_folder(), kLaboratory).empty()) return;
+  if (!page_file(page_folder(), kLaboratoryFile).empty()) return;
   throw RunError(
-      "there is no laboratory here, since it is compiled by clang for WebAssembly; in the source, "
-      "cmake/install_packages laboratory installs what that needs");
+      "the laboratory was not compiled, since it needs clang for WebAssembly; in the source "
+      "tree, run cmake/install_packages laboratory");
 }
 
 std::string report_page(const std::string& data, bool laboratory) {
-  constexpr std::string_view kPlace = "{{data}}";
-  constexpr std::string_view kPlaceOfLaboratory = "{{laboratory}}";
+  constexpr std::string_view kDataMarker = "{{data}}";
+  constexpr std::string_view kLaboratoryMarker = "{{laboratory}}";
   const std::filesystem::path folder = page_folder();
   std::string page =
       folder.empty() ? page_file(folder, "page.html") : read_whole(folder / "page.html");
-  if (const std::size_t at = page.find(kPlaceOfLaboratory); at != std::string::npos) {
-    const std::string module = laboratory ? page_file(folder, kLaboratory) : "";
-    page.replace(at, kPlaceOfLaboratory.size(),
+  if (const std::size_t at = page.find(kLaboratoryMarker); at != std::string::npos) {
+    const std::string module = laboratory ? page_file(folder, kLaboratoryFile) : "";
+    page.replace(at, kLaboratoryMarker.size(),
                  module.empty() ? ""
                                 : R"(<script type="application/json" id="laboratory">)" + module +
                                       "</script>");
   }
-  const std::size_t place = page.find(kPlace);
-  if (place == std::string::npos) throw RunError("the page has no place for the data");
-  // The data is put into an HTML element. A "<" in the data might end that element, so it is
-  // escaped.
-  std::string safe;
-  for (const char c : data) safe += c == '<' ? std::string{"\\u003c"} : std::string{c};
-  return page.replace(place, kPlace.size(), safe);
+  const std::size_t place = page.find(kDataMarker);
+  if (place == std::string::npos) throw RunError("page.html has no {{data}} placeholder");
+  // An unescaped "<" could close the script element that holds the data.
+  std::string escaped;
+  for (const char c : data) escaped += c == '<' ? std::string{"\\u003c"} : std::string{c};
+  return page.replace(place, kDataMarker.size(), escaped);
 }
 
 void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
@@ -121,16 +119,13 @@ void draw_figures(const std::string& data, const std::filesystem::path& folder, 
   const std::string program =
       page.empty() ? copy.emplace(name, page_file(page, name)).path() : page / name;
   if (std::system("command -v node >/dev/null") != 0) {
-    throw RunError(
-        "figures are drawn by node, which is not installed: sudo apt-get install -y nodejs");
+    throw RunError("--figures needs node, which is not installed: sudo apt-get install -y nodejs");
   }
   if (files.pdf && std::system("command -v rsvg-convert >/dev/null") != 0) {
     throw RunError(
-        "PDF files are made by rsvg-convert, which is not installed: sudo apt-get install -y "
-        "librsvg2-bin");
+        "--pdf needs rsvg-convert, which is not installed: sudo apt-get install -y librsvg2-bin");
   }
-  // The data is passed in a temporary file and not in a pipe. If the other program failed to read
-  // the pipe, writing to it would end this process.
+  // A pipe would raise SIGPIPE here if node exited before reading the data.
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::tmpfile(), &std::fclose};
   if (file == nullptr) throw cannot_write(std::filesystem::temp_directory_path(), errno);
   write_all(fileno(file.get()), data, std::filesystem::temp_directory_path());
@@ -139,7 +134,7 @@ void draw_figures(const std::string& data, const std::filesystem::path& folder, 
                   shell_word(std::filesystem::absolute(folder).string()), files.narrow ? 336 : 720,
                   files.pdf ? "pdf" : "", fileno(file.get()));
   if (std::system(command.c_str()) != 0) {
-    throw RunError(fmt::format("{}: the figures could not be drawn", folder.string()));
+    throw RunError(fmt::format("{}: the charts could not be drawn", folder.string()));
   }
   remember_written(folder);
 }

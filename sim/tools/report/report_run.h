@@ -4,10 +4,17 @@
 
 namespace shardsim {
 
-/// The data that a report's figures need of a single run: the load of each node, the run over time,
-/// and the events. `metrics` and `config` are those of the result. `missing` lists what can't be
-/// shown since the result lacks a part of it.
-nlohmann::ordered_json shown_of_run(const nlohmann::ordered_json& metrics,
-                                    const nlohmann::ordered_json& config);
+class MetricValues;
+
+/// The data for the charts of one run: load by node, timeline, heat map, tail latency, rebalancing
+/// and events. Its member `missing` lists the charts for which the result lacks data.
+nlohmann::ordered_json run_chart_data(const nlohmann::ordered_json& metrics,
+                                      const nlohmann::ordered_json& config);
+
+/// The error rate; in results of earlier versions, failed over offered requests. NaN for a study.
+double error_rate_of(const MetricValues& run);
+
+// Compatibility aliases.
+inline constexpr auto& shown_of_run = run_chart_data;
 
 }  // namespace shardsim

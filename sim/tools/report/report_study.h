@@ -2,44 +2,39 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "sim/tools/stats/verdicts.h"
+#include "sim/tools/runs/run_record.h"
 
 namespace shardsim {
 
-/// The placement strategies that a study compares within one result. The report treats each as a
-/// run of its own.
+/// The placement strategies that one study compares. The report treats each as a run.
 struct StudiedStrategies {
-  /// A run for each strategy, with the metrics of study_metrics() alone.
-  std::vector<RunRecord> runs;
-  /// For each strategy: the load of each node, in the form of shown_of_run(); what
-  /// `report/src/placements.js` draws; and the ring.
-  std::vector<nlohmann::ordered_json> shown;
+  std::vector<RunRecord> runs;                ///< with only the metrics of study_metrics()
+  std::vector<nlohmann::ordered_json> shown;  ///< the chart data of each run
 };
 
-/// Takes the strategies out of a result's metrics. There are none if the study compares no
-/// strategies.
+/// Empty unless the result compares at least two strategies.
 StudiedStrategies studied_strategies(const nlohmann::ordered_json& metrics,
                                      const nlohmann::ordered_json& config);
 
-/// The load of each node, in the form of shown_of_run(), if a study places keys by a single
-/// strategy. Otherwise null.
-nlohmann::ordered_json load_of_only_strategy(const nlohmann::ordered_json& metrics);
+/// The load by node, as in run_chart_data(), of a study with one strategy; otherwise null.
+nlohmann::ordered_json single_strategy_load(const nlohmann::ordered_json& metrics);
 
-/// What `report/src/placements.js` draws of the single strategy of a study. Otherwise empty.
-nlohmann::ordered_json drawn_of_only_strategy(const nlohmann::ordered_json& metrics,
+/// The data for `report/src/placements.js` of a study with one strategy; otherwise an empty object.
+nlohmann::ordered_json single_strategy_charts(const nlohmann::ordered_json& metrics,
                                               const nlohmann::ordered_json& config);
 
-/// The JSON pointers of the metrics by which strategies are compared.
+/// The metrics that strategies are compared by, as JSON pointers without the strategy's index.
 std::vector<std::string> study_metrics();
-
-/// The name by which the first strategy's value of one of these metrics is known, and with it the
-/// unit. Any other metric stays as it is.
+/// Inserts the index 0 into one of study_metrics(), which makes it a declared metric with a unit.
+/// Other metrics are unchanged.
 std::string metric_of_first_strategy(const std::string& metric);
-
-/// What one of these metrics is called in a sentence; empty for any other metric.
+/// The description of one of study_metrics(), without an article; empty for other metrics.
 std::string study_phrase(const std::string& metric);
+
+// Compatibility aliases.
+inline constexpr auto& load_of_only_strategy = single_strategy_load;
+inline constexpr auto& drawn_of_only_strategy = single_strategy_charts;
 
 }  // namespace shardsim

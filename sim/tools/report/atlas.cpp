@@ -1,0 +1,143 @@
+#include "sim/tools/report/atlas.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "sim/config/json_text.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/gallery.h"
+#include "sim/tools/report/report_page.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// A page of the atlas, with the chart that represents it on the index page.
+struct AtlasChapter {
+  std::string_view folder{};
+  std::string_view title{};
+  std::string_view scenario{};
+  std::string_view chart{};  ///< an id in `report/src`; empty for the scenario's first chart
+};
+
+/// In page order. Other folders come last, under their own names.
+constexpr std::array<AtlasChapter, 8> kAtlasChapters{{
+    {"kv_store", "Key-value store", "zone_outage", ""},
+    {"time_series", "Time series", "newest_window", ""},
+    {"feed", "News feed", "celebrities", ""},
+    {"video", "Video catalog", "which_key_for_videos", ""},
+    {"analytics", "Analytics", "one_large_client", ""},
+    {"orders", "Orders", "which_key_for_orders", ""},
+    {"lab", "Key placement", "small_ring", "ring"},
+    {"gallery", "Published results", "", ""},
+}};
+
+/// The scenario whose charts open the index page.
+constexpr std::string_view kOpeningScenario = "keys_on_nodes";
+
+std::string folder_description(const std::string& folder, const Registries& registries) {
+  for (const SystemKind* system : registries.systems) {
+    if (system->name == folder) return std::string{system->summary};
+  }
+  if (folder == kLab.name) return std::string{kLab.meaning};
+  return folder == "gallery" ? "results from papers and manuals, reproduced by simulation" : "";
+}
+
+/// A scenario's reference result with its command and its published values; null if it has none.
+Json atlas_section(const std::filesystem::path& config, const std::vector<GalleryRow>& gallery) {
+  Json section = reference_of(config);
+  if (section.is_null()) return section;
+  section["command"] = fmt::format("./shardsim run {}/{}", config.parent_path().filename().string(),
+                                   config.stem().string());
+  for (const GalleryRow& row : gallery) {
+    if (row.config != config.string()) continue;
+    section["source"] = row.source;
+    section["published"].push_back({{"what", row.words},
+                                    {"in", row.in},
+                                    {"published", row.published},
+                                    {"allowed", row.allowed},
+                                    {"measured", row.measured}});
+  }
+  return section;
+}
+
+struct AtlasPage {
+  std::string folder;
+  Json sections = Json::array();
+  std::vector<std::string> scenarios{};  ///< by section
+
+  const AtlasChapter* chapter() const {
+    return std::ranges::find(kAtlasChapters, folder, &AtlasChapter::folder);
+  }
+};
+
+}  // namespace
+
+std::vector<std::string> write_atlas(const std::filesystem::path& folder,
+                                     const Registries& registries) {
+  const std::vector<GalleryRow> gallery = gallery_rows(registries);
+  std::vector<AtlasPage> pages;
+  std::vector<std::string> missing;
+  for (const ReadyConfig& config : ready_configs()) {
+    const std::filesystem::path path{config.path};
+    Json section = atlas_section(path, gallery);
+    if (section.is_null()) {
+      missing.push_back(config.path);
+      continue;
+    }
+    const std::string name = path.parent_path().filename().string();
+    auto page = std::ranges::find(pages, name, &AtlasPage::folder);
+    if (page == pages.end()) page = pages.insert(page, {.folder = name});
+    page->sections.push_back(std::move(section));
+    page->scenarios.push_back(path.stem().string());
+  }
+  if (pages.empty()) {
+    throw UsageError(
+        "--atlas: no built-in scenario has a reference result; results/reference/make writes them");
+  }
+  std::ranges::stable_sort(pages, {}, &AtlasPage::chapter);
+
+  Json site = Json::array();
+  Json featured = Json::array();    // the sections whose charts the index page shows
+  Json published = Json::object();  // by page
+  for (const AtlasPage& page : pages) {
+    const std::string file = page.folder + ".html";
+    const AtlasChapter chapter = page.chapter() != kAtlasChapters.end()
+                                     ? *page.chapter()
+                                     : AtlasChapter{.title = page.folder};
+    Json questions = Json::array();
+    for (std::size_t i = 0; i < page.sections.size(); ++i) {
+      const Json& s = page.sections[i];
+      questions.push_back(
+          {{"name", s.at("name")}, {"question", s.at("question")}, {"answer", s.at("answer")}});
+      for (const Json& row : s.value("published", Json::array())) published[file].push_back(row);
+      const bool opening = page.scenarios[i] == kOpeningScenario;
+      if (!opening && page.scenarios[i] != chapter.scenario) continue;
+      featured.push_back(s);
+      featured.back()["figure"] = opening ? "" : chapter.chart;
+      featured.back()["page"] = opening ? "index.html" : file;
+    }
+    site.push_back({{"file", file},
+                    {"title", chapter.title},
+                    {"about", folder_description(page.folder, registries)},
+                    {"questions", std::move(questions)}});
+  }
+  const auto write = [&](const std::string& file, Json sections) {
+    Json data{{"site", site}, {"file", file}, {"sections", std::move(sections)}};
+    if (file == "index.html") data["published"] = published;
+    write_atomically(folder / file, report_page(json_text(data), file == "laboratory.html"));
+  };
+  write("index.html", std::move(featured));
+  write("laboratory.html", Json::array());
+  for (AtlasPage& page : pages) write(page.folder + ".html", std::move(page.sections));
+  return missing;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,222 @@
+#include "sim/tools/report/report_section.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "sim/config/json_text.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/report/report_study.h"
+#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/slo.h"
+#include "sim/tools/sweep/sweep_files.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+double member_number(const Json& object, const char* name) {
+  return number_of_json(object.value(name, Json{})).value_or(NAN);
+}
+
+/// A point's latencies by operation and percentile, averaged over its runs.
+Json mean_latencies(const PointRuns& point) {
+  Json operations = Json::object();
+  for (const auto& [metric, number] : point.runs[0]->metrics.numbers()) {
+    const std::vector<std::string> steps = pointer_steps(metric);
+    const bool latency = steps.size() == 5 && steps[1] == "ops" && steps[3] == "latency_us";
+    if (!latency || !steps[4].starts_with('p')) continue;
+    const double mean = point.mean(metric);
+    if (!std::isnan(mean)) operations[steps[2]][steps[4]] = json_of_number(mean);
+  }
+  return operations;
+}
+
+/// The swept settings in order of appearance, or only the point's name if the points are named or
+/// do not all have the same settings.
+std::vector<std::string> section_settings(const Json& points) {
+  std::vector<std::string> settings;
+  for (const Json& point : points) {
+    for (const auto& [setting, value] : point.at("values").items()) {
+      if (std::ranges::find(settings, setting) == settings.end()) settings.push_back(setting);
+    }
+  }
+  const bool named = std::ranges::any_of(points, [&](const Json& point) {
+    return point.at("values").contains(kPointName) || point.at("values").size() < settings.size();
+  });
+  return named ? std::vector<std::string>{std::string{kPointName}} : settings;
+}
+
+/// Adds to each entry of `compared` its label, the texts of its settings and metrics, and its chart
+/// data.
+Json section_points(Json points, const std::vector<std::string>& settings,
+                    std::span<const RunRecord> runs, const std::vector<Json>& charts) {
+  const std::vector<PointRuns> grouped = group_by_point(runs);
+  for (Json& point : points) {
+    Selection values;
+    for (const auto& [setting, value] : point.at("values").items()) {
+      values.emplace_back(setting, json_text(value));
+    }
+    if (!point.contains("metrics")) point["metrics"] = Json::object();
+    for (auto& [metric, e] : point["metrics"].items()) {
+      const Estimate estimate{member_number(e, "value"), member_number(e, "within"),
+                              member_number(e, "low"), member_number(e, "high")};
+      e.emplace("text", labeled_estimate(metric_of_first_strategy(metric), estimate));
+    }
+    const std::string label = values.empty() ? "" : design_name(values);
+    point["label"] = label;
+    point["names"] = Json::array();
+    for (const std::string& setting : settings) {
+      point["names"].push_back(
+          setting == kPointName ? label : value_text(*selected_value(values, setting)));
+    }
+    const auto found = std::ranges::find(grouped, values, &PointRuns::values);
+    if (found == grouped.end()) continue;
+    point["latency_us"] = mean_latencies(*found);
+    point.update(charts[static_cast<std::size_t>(found->runs[0] - runs.data())]);
+    // The heat map is large and nearly the same for all points, so only the first has it.
+    if (&point != &points.front()) point.erase("heat");
+  }
+  return points;
+}
+
+/// The metrics to display, without those that no point has, and without a second column of the same
+/// imbalance or error rate. `title` names chart files, and `label` is the terminal's column
+/// heading.
+Json section_metrics(const Json& points) {
+  if (points.empty()) return Json::array();
+  std::vector<std::string> metrics;
+  std::vector<std::pair<std::string, std::vector<Json>>> columns;
+  for (const auto& [metric, unused] : points[0].at("metrics").items()) {
+    std::pair column{metric_label(metric), std::vector<Json>{}};
+    for (const Json& point : points) {
+      column.second.push_back(
+          point.at("metrics").value(metric, Json::object()).value("value", Json{}));
+    }
+    const bool repeated = (metric == kImbalance || metric == kErrorRate) &&
+                          std::ranges::find(columns, column) != columns.end();
+    if (repeated || std::ranges::all_of(column.second, &Json::is_null)) continue;
+    columns.push_back(std::move(column));
+    metrics.push_back(metric);
+  }
+  const auto runs = points[0].value("runs", std::size_t{0});
+  const std::vector<std::string> titles = column_titles(metrics, runs);
+  const std::vector<std::string> labels = column_headings(metrics, runs);
+  Json all = Json::array();
+  for (std::size_t i = 0; i < metrics.size(); ++i) {
+    const std::string of_study = study_phrase(metrics[i]);
+    all.push_back({{"pointer", metrics[i]},
+                   {"title", of_study.empty() ? titles[i] : of_study},
+                   {"phrase", of_study.empty() ? phrase(metrics[i]) : of_study},
+                   {"more_is_better", more_is_better(metrics[i])}});
+    // Where the label is ambiguous, the page has room for the phrase.
+    if (of_study.empty() && labels[i] != dotted_name(metrics[i])) all.back()["label"] = labels[i];
+  }
+  return all;
+}
+
+/// A design's entry in `compared`. `metric` is max throughput, or the key "nodes".
+Json capacity_point(const Json& design, const std::string& metric) {
+  const Json& limit = design.at(metric == "nodes" ? "nodes" : "rate_per_s");
+  const double low = member_number(limit, "low");
+  const double high = member_number(limit, "high");
+  const auto estimate = [](const Json& value, double within = NAN) {
+    return Json{{"value", value}, {"within", json_of_number(within)}, {"letters", ""}};
+  };
+  Json metrics{{metric, estimate(limit.at("value"), metric == "nodes" ? NAN : (high - low) / 2)},
+               {kMaxUtilization, estimate(design.value("hottest_utilisation", Json{}))},
+               {kMeanUtilization, estimate(design.value("mean_utilisation", Json{}))}};
+  // For nodes, `low` and `high` are the range over the seeds, not a confidence interval.
+  if (metric == "nodes" && std::isfinite(high)) {
+    metrics[metric]["text"] =
+        fmt::format("{:.0f}{}", high, low < high ? fmt::format(" (best seed: {:.0f})", low) : "");
+  }
+  return {{"values", {{kPointName, design.at("name")}}}, {"metrics", std::move(metrics)}};
+}
+
+}  // namespace
+
+std::vector<std::string> add_ranking(Json& summary, std::span<const RunRecord> runs,
+                                     const RankingCriteria& criteria) {
+  const Ranking ranking = rank_designs(runs, criteria);
+  RankingSummary text = summarize(ranking);
+  const Json cited = compared_json(runs, text.metrics, ranking.alpha);
+  Json& compared = summary.at("compared");
+  const auto same_point = [](const Json& a, const Json& b) {
+    return a.at("values") == b.at("values");
+  };
+  if (!std::equal(cited.begin(), cited.end(), compared.cbegin(), compared.cend(), same_point))
+    return {};
+  for (std::size_t i = 0; i < cited.size() && !text.metrics.empty(); ++i) {
+    compared[i]["metrics"].update(cited[i].at("metrics"));
+  }
+  summary["ranking"] = ranking_json(ranking, text.lines);
+  return std::move(text.lines);
+}
+
+Json report_section(const Json& summary, std::span<const RunRecord> runs,
+                    const std::vector<Json>& charts, std::span<const Expectation> slo) {
+  Json section = Json::object();
+  for (const char* name : {"name", "question", "answer"}) section[name] = summary.at(name);
+  for (const char* name : {"expect", "doubts"}) section[name] = summary.value(name, Json::array());
+  if (summary.contains("ranking")) section["ranking"] = summary["ranking"];
+  const Json compared = summary.value("compared", Json::array());
+  const std::vector<std::string> settings = section_settings(compared);
+  section["points"] = section_points(compared, settings, runs, charts);
+  for (const Expectation& part : slo) {
+    section["objective"].push_back({{"text", slo_text(part)},
+                                    {"metric", part.metric},
+                                    {"at_most", json_of_number(part.at_most.value_or(NAN))}});
+  }
+  for (std::size_t i = 0; i < compared.size() && !slo.empty() && section.contains("ranking"); ++i) {
+    const auto flag = summary["ranking"].at("flags").at(i).get<std::string>();
+    section["points"][i]["holds"] = flag != flag_text(DesignFlag::misses_slo);
+  }
+  section["settings"] = Json::array();
+  const std::vector<std::string> titles = setting_titles(settings);
+  for (std::size_t i = 0; i < settings.size(); ++i) {
+    section["settings"].push_back({{"pointer", settings[i]}, {"title", titles[i]}});
+  }
+  section["metrics"] = section_metrics(section["points"]);
+  return section;
+}
+
+Json capacity_section(const Json& capacity) {
+  const bool nodes = capacity.at("strategies").at(0).contains("nodes");
+  const std::string metric = nodes ? "nodes" : kMaxThroughput;
+  Json summary{
+      {"name", capacity.at("name")},
+      {"question", nodes ? "How many nodes are needed?" : "What is the max throughput?"},
+      {"answer", capacity.value("answer", "")},
+      {"doubts", Json::array()},
+      {"ranking", {{"metric", metric}, {"summary", capacity.value("summary", Json::array())}}}};
+  for (const Json& design : capacity.at("strategies")) {
+    summary["compared"].push_back(capacity_point(design, metric));
+    if (!design.contains("error")) continue;
+    summary["doubts"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
+  }
+  Json section = report_section(summary, {}, {});
+  const auto slo = capacity.at("objective").get<std::vector<std::string>>();
+  section["source"] = slo.empty() ? "No SLO: the limit is the saturation point."
+                                  : fmt::format("SLO: {}.", fmt::join(slo, ", "));
+  for (Json& shown : section["metrics"]) shown["always_drawn"] = shown["pointer"] == metric;
+  return section;
+}
+
+std::vector<std::string> short_file_names(const std::vector<std::string>& paths) {
+  std::vector<std::string> names;
+  for (const std::string& path : paths) {
+    std::string name = std::filesystem::path{path}.stem().string();
+    if (std::ranges::find(names, name) != names.end()) return paths;
+    names.push_back(std::move(name));
+  }
+  return names;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/tools/stats/ranking.h"
+
+// A section of a report answers one question. It is built from a `summary`: JSON with the members
+// name, question, answer, expect, doubts, compared and ranking of a sweep's summary.json.
+
+namespace shardsim {
+
+/// Ranks the runs and stores the ranking in `summary`, whose `compared` gets the metrics that the
+/// ranking cites. Returns the summary lines; none, and no ranking, if `compared` has other points.
+std::vector<std::string> add_ranking(nlohmann::ordered_json& summary,
+                                     std::span<const RunRecord> runs,
+                                     const RankingCriteria& criteria);
+
+/// The section as the page reads it. `charts` has the chart data of each run; only that of a
+/// point's first run is used.
+nlohmann::ordered_json report_section(const nlohmann::ordered_json& summary,
+                                      std::span<const RunRecord> runs,
+                                      const std::vector<nlohmann::ordered_json>& charts,
+                                      std::span<const Expectation> slo = {});
+
+/// The section for the output of `capacity --json`.
+nlohmann::ordered_json capacity_section(const nlohmann::ordered_json& capacity);
+
+/// File names without folder and extension, or the whole paths if those names are not unique.
+std::vector<std::string> short_file_names(const std::vector<std::string>& paths);
+
+}  // namespace shardsim
