@@ -15,6 +15,7 @@
 #include "sim/engine/random.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/compare/comparison.h"
+#include "sim/tools/output/metric_labels.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -33,7 +34,7 @@ class Compare : public testing::Test {
   InFreshFolder folder_;
 };
 
-TEST_F(Compare, SaysWhatWasSetOtherwiseAndWhatBecameOfIt) {
+TEST_F(Compare, ListsChangedSettingsAndMetrics) {
   run("a.json", "cluster.node.servers=2");
   run("b.json", "cluster.network.cross_zone=5ms");
   const Spoken s = say({"compare", "a.json", "b.json"});
@@ -44,24 +45,24 @@ TEST_F(Compare, SaysWhatWasSetOtherwiseAndWhatBecameOfIt) {
   const std::string event = say({"compare", "a.json", "c_out.json"}).out;
   EXPECT_NE(event.find("/events: nothing, then {\"at\":"), std::string::npos) << event;
   const Spoken same = say({"compare", "a.json", "a.json", "-q"});
-  EXPECT_EQ(same.out, "Nothing is known to differ.\n");
+  EXPECT_EQ(same.out, "No significant difference\n");
 }
 
-TEST_F(Compare, SaysThatAnotherVersionHasWrittenOne) {
+TEST_F(Compare, ReportsADifferentProgramVersion) {
   run("a.json", "cluster.nodes=6");
   std::string text = read_whole("a.json");
   const std::string version = fmt::format("\"shardsim\": \"{}\"", kVersion);
   ASSERT_NE(text.find(version), std::string::npos);
   std::ofstream{"b.json"} << text.replace(text.find(version), version.size(),
                                           "\"shardsim\": \"9.9\"");
-  const std::string told = say({"compare", "a.json", "b.json"}).out;
-  EXPECT_NE(told.find(fmt::format("shardsim itself: {0}, model {1}, then 9.9, model {1}", kVersion,
-                                  kModelVersion)),
+  const std::string output = say({"compare", "a.json", "b.json"}).out;
+  EXPECT_NE(output.find(fmt::format("shardsim version: {0}, model {1}, then 9.9, model {1}",
+                                    kVersion, kModelVersion)),
             std::string::npos)
-      << told;
+      << output;
 }
 
-TEST_F(Compare, FailsWhereAMetricBecameWorseThanAllowed) {
+TEST_F(Compare, FailIfExitsWith3OnlyBeyondTheLimit) {
   run("a.json", "cluster.network.cross_zone=500us");
   run("b.json", "cluster.network.cross_zone=1ms");
   const auto status = [](const char* limit) {
@@ -70,11 +71,23 @@ TEST_F(Compare, FailsWhereAMetricBecameWorseThanAllowed) {
   EXPECT_EQ(status("ops.get.p99 > +5%"), 3);
   EXPECT_EQ(status("ops.get.p99 > +500%"), 0);
   EXPECT_EQ(status("ops.get.p99 < -5%"), 0);
+  EXPECT_EQ(status("failed > +5%"), 0);
 }
 
-TEST_F(Compare, FailsWhereMoreRequestsNeverComeBackThoughNoPercentileChanges) {
-  // A quorum needs two of three copies, so 2 lost nodes of 6 leave 4 of 20 choices without one, and
-  // 3 nodes leave 10.
+TEST_F(Compare, CsvKeepsItsReleasedHeaderAndCells) {
+  run("a.json", "cluster.network.cross_zone=500us");
+  run("b.json", "cluster.network.cross_zone=5ms");
+  const std::string csv = say({"compare", "a.json", "b.json", "--format", "csv"}).out;
+  EXPECT_TRUE(csv.starts_with("metric,at,before,after,change\nnode max/mean,,")) << csv;
+  EXPECT_NE(csv.find(" times\n"), std::string::npos) << csv;
+  const std::string screen = say({"compare", "a.json", "b.json"}).out;
+  EXPECT_NE(screen.find("  imbalance "), std::string::npos) << screen;
+  EXPECT_NE(screen.find("\nLargest of "), std::string::npos) << screen;
+}
+
+TEST_F(Compare, FailIfUsesTheErrorRateWhereThePercentileIsUnbounded) {
+  // With RF 3 on 6 nodes, 2 crashes leave 4 of the 20 replica sets without a quorum, and 3
+  // leave 10.
   run("a.json", R"(events=[{"at": "0s", "crash": [0, 1]}])");
   run("b.json", R"(events=[{"at": "0s", "crash": [0, 1, 2]}])");
   const auto said = [](const char* before, const char* after) {
@@ -82,14 +95,14 @@ TEST_F(Compare, FailsWhereMoreRequestsNeverComeBackThoughNoPercentileChanges) {
   };
   const Spoken worse = said("a.json", "b.json");
   EXPECT_EQ(worse.status, 3);
-  EXPECT_NE(worse.out.find("the share of get that never came back goes from "), std::string::npos)
-      << worse.out;
+  const std::string errors = metric_label("/metrics/ops/get/latency_us/never_fraction");
+  EXPECT_TRUE(worse.out.starts_with("Failed: ops.get.p99 > +5%: " + errors + " ")) << worse.out;
   EXPECT_EQ(said("a.json", "a.json").status, 0);
   EXPECT_EQ(said("b.json", "a.json").status, 0);
 }
 
-// `run` chooses how often points run, so two results seldom have the same number of runs.
-TEST_F(Compare, TellsResultsApartThatRanUnequallyOften) {
+// `run` chooses the number of seeds, so two results seldom have the same number.
+TEST_F(Compare, PairsTheCommonSeedsOfResultsWithUnequalSeedCounts) {
   run("a", "replications=3");
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "1s", "cluster": { "nodes": 6,
       "network": { "cross_zone": "5ms" } }, "replications": 5,
@@ -97,28 +110,26 @@ TEST_F(Compare, TellsResultsApartThatRanUnequallyOften) {
   run("b", "cluster.nodes=6");
   const Spoken s = say({"compare", "a", "b", "--fail-if", "ops.get.p99 > +5%"});
   EXPECT_EQ(s.status, 3);
-  EXPECT_NE(
-      s.out.find("a ran 3 times and b 5 times: compared are the 3 runs under the same seeds."),
-      std::string::npos)
+  EXPECT_NE(s.out.find("3 in a, 5 in b; the 3 common seeds are paired"), std::string::npos)
       << s.out;
-  EXPECT_EQ(s.out.find("Nothing is known to differ"), std::string::npos) << s.out;
+  EXPECT_EQ(s.out.find("No significant difference"), std::string::npos) << s.out;
 }
 
-TEST_F(Compare, SaysWhereOnlyMoreRunsCanTellWhetherALimitHolds) {
+TEST_F(Compare, FailIfIsInconclusiveForImbalanceWithOneSeed) {
   run("a.json", "seed=1");
   run("b.json", "seed=2");
   const Spoken s =
       say({"compare", "a.json", "b.json", "-q", "--fail-if", "hotspot.node.max_over_mean > -50%"});
   EXPECT_EQ(s.status, 0);
-  EXPECT_TRUE(s.out.starts_with("Undecided: hotspot.node.max_over_mean > -50%: ")) << s.out;
+  EXPECT_TRUE(s.out.starts_with("Inconclusive: hotspot.node.max_over_mean > -50%: ")) << s.out;
 }
 
-TEST_F(Compare, TakesAllAgainstTheFirstOrABaselineAndRunsConfigs) {
+TEST_F(Compare, UsesTheFirstResultOrTheBaselineOptionAndRunsConfigs) {
   run("a.json", "cluster.network.cross_zone=500us");
   run("b.json", "cluster.network.cross_zone=1ms");
   const std::string all = say({"compare", "a.json", "b.json", "a.json"}).out;
-  EXPECT_NE(all.find("b.json as against a.json"), std::string::npos) << all;
-  EXPECT_NE(all.find("a.json as against a.json"), std::string::npos) << all;
+  EXPECT_NE(all.find("b.json against baseline a.json"), std::string::npos) << all;
+  EXPECT_NE(all.find("a.json against baseline a.json"), std::string::npos) << all;
   EXPECT_EQ(
       say({"compare", "b.json", "--baseline", "a.json", "-q", "--fail-if", "ops.get.p99 > +5%"})
           .status,
@@ -129,15 +140,15 @@ TEST_F(Compare, TakesAllAgainstTheFirstOrABaselineAndRunsConfigs) {
   EXPECT_EQ(nlohmann::json::parse(ran.out)["before"], "results/compared/1_c.json");
 }
 
-TEST_F(Compare, OfSweepsTakesTheirRunsInPairs) {
+TEST_F(Compare, PairsTheRunsOfSweepsBySeed) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "1s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": 1000 } },
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } }, "replications": 4 })";
   run("a", "cluster.network.cross_zone=500us");
   run("b", "cluster.network.cross_zone=1ms");
-  const auto told = nlohmann::json::parse(say({"compare", "a", "b", "--json"}).out);
+  const auto output = nlohmann::json::parse(say({"compare", "a", "b", "--json"}).out);
   std::size_t slower = 0;
-  for (const auto& c : told["changes"]) {
+  for (const auto& c : output["changes"]) {
     if (c["metric"] != "/metrics/ops/get/latency_us/p50") continue;
     EXPECT_TRUE(c["differs"]);
     // The request and its quorum each take half a millisecond more.
@@ -148,7 +159,7 @@ TEST_F(Compare, OfSweepsTakesTheirRunsInPairs) {
   EXPECT_EQ(slower, 2u);
 }
 
-TEST_F(Compare, GivesResultsThatCanNotBeToldApartALetterInCommon) {
+TEST_F(Compare, VerboseGivesResultsThatAreNotToldApartACommonLetter) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "1s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": 1000 } },
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } }, "replications": 4 })";
@@ -165,15 +176,18 @@ TEST_F(Compare, GivesResultsThatCanNotBeToldApartALetterInCommon) {
     }
   }
   EXPECT_EQ(seen, 4u);
-  const std::string told = say({"compare", "a", "b", "c"}).out;
-  const std::size_t row = told.find("get p50");
-  const std::string line = told.substr(row, told.find('\n', row) - row);
+  const auto p50_row = [](const std::string& screen) {
+    const std::size_t row = screen.find("get p50");
+    return screen.substr(row, screen.find('\n', row) - row);
+  };
+  EXPECT_TRUE(p50_row(say({"compare", "a", "b", "c"}).out).ends_with("ms"));
+  const std::string line = p50_row(say({"compare", "a", "b", "c", "--verbose"}).out);
   EXPECT_NE(line.find(" a  "), std::string::npos) << line;
   EXPECT_NE(line.find(" b  "), std::string::npos) << line;
   EXPECT_TRUE(line.ends_with(" b")) << line;
 }
 
-TEST_F(Compare, RefusesWhatCanNotBeCompared) {
+TEST_F(Compare, RejectsDifferentWorkloadsAndInvalidArguments) {
   run("a.json", "cluster.nodes=6");
   run("b.json", "workload.arrivals.rate=1k/s");
   const auto error = [](std::vector<std::string> arguments) {
@@ -182,35 +196,32 @@ TEST_F(Compare, RefusesWhatCanNotBeCompared) {
     EXPECT_EQ(s.status, 2);
     return s.err;
   };
-  EXPECT_EQ(
-      error({"a.json", "b.json"}),
-      "shardsim: error: a.json and b.json were asked different things "
-      "(/workload/arrivals/rate: \"2k/s\", then \"1k/s\"); --force compares them all the same\n");
+  EXPECT_EQ(error({"a.json", "b.json"}),
+            "shardsim: error: a.json and b.json have different workloads "
+            "(/workload/arrivals/rate: \"2k/s\", then \"1k/s\"); --force compares them anyway\n");
   EXPECT_EQ(say({"compare", "a.json", "b.json", "--force", "-q"}).status, 0);
   EXPECT_EQ(error({"a.json"}),
-            "shardsim: error: compare: there is nothing to compare it with; give two results or "
-            "more, or --baseline and one\n");
+            "shardsim: error: compare: give at least two results, or one and --baseline\n");
   EXPECT_EQ(error({"a.json", "."}),
-            "shardsim: error: .: there is no summary.json; a sweep that ended has one\n");
+            "shardsim: error: .: has no summary.json, so it is not a finished sweep\n");
   EXPECT_EQ(error({"a.json", "a.json", "--fail-if", "ops.get.p99 > 5ms"}),
             "shardsim: error: --fail-if ops.get.p99 > 5ms: must be a metric, < or >, and a change, "
             "such as \"ops.get.p99 > +5%\"\n");
 }
 
-/// Pairs of sweeps with a single point whose figures are drawn from known distributions.
+/// Pairs of sweeps with a single point whose metrics are drawn from known distributions.
 class DrawnPairs : public testing::Test {
  protected:
   struct Side {
     std::uint32_t runs{};
-    std::uint64_t
-        first_seed{};  ///< two sides with the same one share the seeds of their first runs
+    std::uint64_t first_seed{};  ///< equal values give both sides common seeds
     double mean{1};
-    double spread{0.05};  ///< what differs between runs beyond what their seeds decide
+    double spread{0.05};  ///< the run-to-run noise that the seed does not explain
   };
   DrawnPairs() : folder_(testing::UnitTest::GetInstance()->current_test_info()->name()) {}
 
-  /// How many of 1,000 pairs are said to differ.
-  static std::uint32_t told_apart(const Side& a, const Side& b) {
+  /// How many of 1,000 pairs differ significantly.
+  static std::uint32_t significant_pairs(const Side& a, const Side& b) {
     std::uint32_t apart = 0;
     for (std::uint64_t pair = 0; pair < 1000; ++pair) {
       write("a", pair, 0, a);
@@ -247,7 +258,7 @@ class DrawnPairs : public testing::Test {
                         {"metrics", metrics}});
     }
     std::filesystem::create_directory(folder);
-    // Some file systems write a file to the disk at once if it takes the place of an earlier one.
+    // Some file systems write a file to the disk at once if it replaces another.
     std::filesystem::remove(folder + "/summary.json");
     std::ofstream{folder + "/summary.json"} << nlohmann::json{{"points", points}}.dump();
     if (pair > 0) return;
@@ -257,30 +268,32 @@ class DrawnPairs : public testing::Test {
   InFreshFolder folder_;
 };
 
-// Of 1,000 events of probability 0.05 more than 86 happen with a probability below 1e-6.
-constexpr std::uint32_t kMostFalse = 86;
+// At a significance level of 5%, over 86 false positives in 1,000 have a probability below 1e-6.
+constexpr std::uint32_t kMaxFalsePositives = 86;
 
-TEST_F(DrawnPairs, ThatAreEqualAreSeldomToldApartWhateverTheirRuns) {
-  EXPECT_LE(told_apart({.runs = 4}, {.runs = 6}), kMostFalse) << "the same seeds";
-  EXPECT_LE(told_apart({.runs = 4}, {.runs = 6, .first_seed = 100}), kMostFalse) << "other seeds";
-  EXPECT_LE(told_apart({.runs = 4, .spread = 0.2}, {.runs = 12, .first_seed = 100}), kMostFalse)
+TEST_F(DrawnPairs, EqualMeansAreToldApartAtMostAtTheSignificanceLevel) {
+  EXPECT_LE(significant_pairs({.runs = 4}, {.runs = 6}), kMaxFalsePositives) << "the same seeds";
+  EXPECT_LE(significant_pairs({.runs = 4}, {.runs = 6, .first_seed = 100}), kMaxFalsePositives)
+      << "other seeds";
+  EXPECT_LE(significant_pairs({.runs = 4, .spread = 0.2}, {.runs = 12, .first_seed = 100}),
+            kMaxFalsePositives)
       << "other seeds and another variance";
 }
 
-// The same numbers are drawn for equal and unequal runs, so that chance has little part in this:
+// The same numbers are drawn for equal and unequal runs, which removes most of the noise:
 // the two counts of unpaired runs differ by 4 standard deviations (some 60) with a probability
 // below 1e-4.
-TEST_F(DrawnPairs, ThatDifferByATenthAreFoundAsOftenAsWithEqualRuns) {
-  const std::uint32_t paired = told_apart({.runs = 4}, {.runs = 4, .mean = 1.1});
+TEST_F(DrawnPairs, UnequalSeedCountsDoNotReduceThePower) {
+  const std::uint32_t paired = significant_pairs({.runs = 4}, {.runs = 4, .mean = 1.1});
   EXPECT_GE(paired, 100U);
-  EXPECT_GE(told_apart({.runs = 4}, {.runs = 6, .mean = 1.1}), paired);
+  EXPECT_GE(significant_pairs({.runs = 4}, {.runs = 6, .mean = 1.1}), paired);
   const Side other{.runs = 8, .first_seed = 100, .mean = 1.1};
-  const std::uint32_t equal = told_apart({.runs = 8}, other);
+  const std::uint32_t equal = significant_pairs({.runs = 8}, other);
   EXPECT_GE(equal, 100U);
-  EXPECT_GE(told_apart({.runs = 12}, other) + 60, equal);
+  EXPECT_GE(significant_pairs({.runs = 12}, other) + 60, equal);
 }
 
-TEST_F(Compare, RefusesWhatWasEditedAndSaysWhereItCanNotBeRead) {
+TEST_F(Compare, RejectsEditedResultsAndNamesTheInvalidValue) {
   run("a.json", "cluster.nodes=6");
   const std::string text = read_whole("a.json");
   const auto edited = [&](const std::string& before, const std::string& after) {
@@ -291,7 +304,7 @@ TEST_F(Compare, RefusesWhatWasEditedAndSaysWhereItCanNotBeRead) {
   };
   EXPECT_EQ(edited("\"completed\": ", "\"completed\": 1"),
             "shardsim: error: b.json: its metrics were edited since shardsim wrote them; --force "
-            "compares them all the same\n");
+            "compares them anyway\n");
   EXPECT_EQ(say({"compare", "a.json", "b.json", "--force"}).status, 0);
   EXPECT_EQ(edited("\"model\": ", "\"model\": \"5\", \"no\": "),
             "shardsim: error: b.json: was edited since shardsim wrote it: /model must be a whole "
@@ -304,7 +317,7 @@ TEST_F(Compare, RefusesWhatWasEditedAndSaysWhereItCanNotBeRead) {
             "must be a list with a value for each interval\n");
 }
 
-TEST_F(Compare, NamesTheValueOfAnEditedSummaryThatIsWrong) {
+TEST_F(Compare, NamesTheInvalidValueOfAnEditedSummary) {
   run("a", "replications=2");
   std::filesystem::copy("a", "b");
   const auto edited = [&](const char* op, const char* pointer, const nlohmann::json& value = {}) {

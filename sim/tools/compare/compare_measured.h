@@ -1,20 +1,60 @@
 #pragma once
 
+#include <cmath>
+#include <optional>
 #include <string>
-
-#include "sim/tools/cli/command.h"
+#include <vector>
 
 namespace shardsim {
 
-/// Whether a file has something other than JSON, such as a table of measurements. False for what is
-/// no file.
+/// A statistic measured on a real database, with the simulator's prediction.
+struct MeasuredStatistic {
+  std::string name;  ///< "throughput" in ops/s, or a latency in microseconds such as "p99"
+  double median{};   ///< of repeated measurements
+  double spread{};   ///< their max/min - 1
+  double predicted{};
+};
+
+/// The measurements of one operation at one load or at one time.
+struct MeasuredPoint {
+  std::string operation;               ///< as measured; empty for all requests
+  std::optional<std::string> metrics;  ///< the JSON pointer of the matching simulated operation
+  double rate{NAN};
+  double time_s{NAN};
+  std::vector<MeasuredStatistic> statistics{};
+  std::string unmatched{};  ///< why there is no prediction
+};
+
+/// Predicted and measured latency over load, for one operation.
+struct LatencyCurves {
+  struct Load {
+    double rate_per_s{};
+    double p50_us{};  ///< NaN if unknown, as is p99_us
+    double p99_us{};
+  };
+  std::string operation{};
+  std::vector<Load> predicted{};  ///< sorted by rate
+  std::vector<Load> measured{};
+};
+
+struct MeasuredComparison {
+  std::string result;  ///< the path
+  std::vector<MeasuredPoint> points{};
+  std::vector<LatencyCurves> curves{};
+  std::vector<std::string> unmeasured{};  ///< operations that were only simulated
+  bool can_sweep_rate{};                  ///< the result is a single run with one arrival rate
+};
+
+/// Whether the path is a file that does not begin like JSON, such as a table of measurements.
 bool may_be_measured(const std::string& path);
 
-/// Compares the runs of a result, or of a sweep's folder, with what was measured at a running
-/// database. Each measurement is compared with the run whose load is closest. Measurements whose
-/// load changes with time are compared with the timeline, if there is one run. `out` names a file
-/// for `report`; it may be empty.
-void compare_with_measured(const Session& session, const std::string& result,
-                           const std::string& measured, bool json, const std::string& out = {});
+/// Matches each measurement with the run of a result or sweep that has the closest load. If a
+/// single run's load varies, measurements with timestamps are matched with its timeline. Throws
+/// UsageError if there is nothing to compare.
+MeasuredComparison compare_with_measurements(const std::string& result,
+                                             const std::string& measured);
+
+// Compatibility aliases.
+using MeasuredFigure = LatencyCurves;
 
 }  // namespace shardsim

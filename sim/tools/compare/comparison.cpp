@@ -4,11 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <string_view>
+#include <set>
 
 #include "sim/config/json_text.h"
 #include "sim/config/metric_bound.h"
@@ -17,21 +16,14 @@
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/help/settings.h"
-#include "sim/tools/output/metric_text.h"
-#include "sim/tools/runs/result_file.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/stats/point_runs.h"
 
 namespace shardsim {
 
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-/// Whether `value` is the default of a setting.
-bool is_default(const std::string& setting, const Json& value, const Registries& registries) {
-  const std::vector<FieldRow> rows = setting_rows(registries);
-  const auto row = std::ranges::find(rows, setting, &FieldRow::pointer);
-  return row != rows.end() && row->default_value == json_text(value);
-}
 
 /// A workload default that differs between releases; values are JSON text.
 struct ChangedDefault {
@@ -44,8 +36,8 @@ struct ChangedDefault {
 constexpr std::array kChangedDefaults{
     ChangedDefault{"feed", "/workload/keys/distribution/zipf/exponent", "0.99", "0.24", 6}};
 
-/// Whether a difference, as config_differences() words it, is only a default that changed between
-/// the releases that wrote the two results.
+/// Whether an entry of config_differences() is only a default that changed between the releases
+/// that wrote the two results.
 bool is_changed_default(const std::string& difference, const Json& first, const Json& second) {
   const int from = first.value("model", kUnnamedModelVersion);
   const int to = second.value("model", kUnnamedModelVersion);
@@ -56,303 +48,267 @@ bool is_changed_default(const std::string& difference, const Json& first, const 
   });
 }
 
-/// The settings in which two configs differ: "/cluster/nodes: 10, then 20". A setting that only one
-/// of them has may be newer than the version that wrote the other: then its default is no
-/// difference.
+/// The settings in which two configs differ: "/cluster/nodes: 10, then 20". A setting that one
+/// config lacks may be newer than that config, so its default value is not a difference.
 std::vector<std::string> config_differences(const Json& a, const Json& b,
                                             const Registries& registries) {
+  const auto is_default = [&](const std::string& setting, const std::string& value) {
+    const std::vector<FieldRow> rows = setting_rows(registries);
+    const auto row = std::ranges::find(rows, setting, &FieldRow::pointer);
+    return row != rows.end() && row->default_value == value;
+  };
   std::vector<std::string> all;
   for (const Json& step : Json::diff(a, b)) {
     std::string path = step.at("path").get<std::string>();
     if (path == "/name" || path == "/question" || path == "/seed") continue;
     const bool added = step.at("op") == "add";
-    if (added && is_default(path, step.at("value"), registries)) continue;
-    if (step.at("op") == "remove" && is_default(path, a.at(Json::json_pointer{path}), registries)) {
-      continue;
-    }
+    const bool removed = step.at("op") == "remove";
     const std::string before = added ? "nothing" : json_text(a.at(Json::json_pointer{path}));
-    const std::string after = step.contains("value") ? json_text(step.at("value")) : "nothing";
-    if (path.ends_with("/-"))
-      path.resize(path.size() - 2);  // "/-" is an element that was appended to a list
+    const std::string after = removed ? "nothing" : json_text(step.at("value"));
+    if ((added || removed) && is_default(path, added ? after : before)) continue;
+    if (path.ends_with("/-")) path.resize(path.size() - 2);  // an element appended to a list
     all.push_back(fmt::format("{}: {}, then {}", path, before, after));
   }
   return all;
 }
 
-/// The versions of the program and of the simulated model that wrote a result.
-std::string version_words(const Json& result) {
-  return fmt::format("{}, model {}", result.at("shardsim").get<std::string>(),
-                     result.value("model", kUnnamedModelVersion));
-}
-
-/// What was set otherwise in the second of two results. Throws UsageError if that is the workload,
-/// unless `force` is true.
-std::vector<std::string> settings_set_otherwise(const StoredResults& a, const StoredResults& b,
-                                                bool force, const Registries& registries) {
-  const Json first = result_json(a.files[0]);
-  const Json second = result_json(b.files[0]);
+/// The settings and program versions in which two results differ. Without `force`, throws
+/// UsageError if the workload differs.
+std::vector<std::string> changed_settings(const StoredResults& a, const StoredResults& b,
+                                          bool force, const Registries& registries) {
+  const Json first = result_json(a.runs[0].file);
+  const Json second = result_json(b.runs[0].file);
   std::vector<std::string> settings =
       config_differences(first.at("config"), second.at("config"), registries);
-  const std::string version = version_words(first);
-  const std::string other = version_words(second);
-  if (version != other) {  // another version may compute other results from the same config
-    settings.insert(settings.begin(), fmt::format("shardsim itself: {}, then {}", version, other));
+  const auto version = [](const Json& result) {
+    return fmt::format("{}, model {}", result.at("shardsim").get<std::string>(),
+                       result.value("model", kUnnamedModelVersion));
+  };
+  if (version(first) != version(second)) {
+    settings.insert(settings.begin(),
+                    fmt::format("shardsim version: {}, then {}", version(first), version(second)));
   }
   for (std::string& s : settings) {
     if (is_changed_default(s, first, second)) {
       s += kChangedDefaultMark;
     } else if (!force && (s.starts_with("/workload") || s.starts_with("/duration") ||
                           s.starts_with("/warmup"))) {
-      throw UsageError(fmt::format(
-          "{} and {} were asked different things ({}); --force compares them all the same", a.path,
-          b.path, s));
+      throw UsageError(
+          fmt::format("{} and {} have different workloads ({}); --force compares them anyway",
+                      a.path, b.path, s));
     }
   }
   return settings;
 }
 
-/// Whether a metric is one by which the laboratory compares placements.
-bool of_a_placement(const std::string& metric) {
+/// Whether a metric compares the placement strategies of a study.
+bool is_strategy_metric(const std::string& metric) {
   return metric.starts_with("/metrics/strategies/") &&
          (metric.ends_with("/max_over_mean") || metric.ends_with("/keys_moved_fraction"));
 }
 
-/// Whether a metric is compared by default. These metrics are in the summary of every sweep, and
-/// each is easy to understand by itself.
-bool telling(const std::string& metric) {
+/// Every sweep's summary.json has these metrics, so its result files need not be read.
+bool is_compared_by_default(const std::string& metric) {
   return metric.ends_with("/latency_us/p99") || metric.ends_with("/latency_us/p50") ||
          metric.ends_with("/failed/total") || metric == "/metrics/hotspot/node/max_over_mean" ||
-         metric == "/metrics/rebalance/keys_moved_over_all" || of_a_placement(metric);
+         metric == kDataMoved || is_strategy_metric(metric);
 }
 
-/// Reads all metrics of each run. The summary of a sweep has only the main ones.
-void read_all_metrics(StoredResults& read, const std::vector<std::string>& also) {
-  for (std::size_t i = 0; i < read.runs.size(); ++i) {
-    const Json result = result_json(read.files[i]);
-    read.runs[i].numbers = with_current_metric_names(metric_numbers(result.at("metrics"), also));
-  }
+/// Two single runs without batch means give a difference no confidence interval.
+bool lacks_interval(const Series& x, const Series& y) {
+  return x.values.size() == 1 && y.values.size() == 1 &&
+         (x.batches.size() < 2 || y.batches.size() < 2);
 }
 
-std::vector<std::uint64_t> seeds_of(const StoredResults& read) {
-  std::vector<std::uint64_t> seeds = read.seeds;
-  std::ranges::sort(seeds);
-  const auto repeated = std::ranges::unique(seeds);
-  seeds.erase(repeated.begin(), repeated.end());
-  return seeds;
-}
-
-/// The results that are compared. The first is the baseline.
-class Results {
+/// Loads results and compares each with the baseline, which has the index 0.
+class BaselineComparer {
  public:
-  Results(const std::vector<std::string>& paths, const std::vector<ChangeLimit>& limits) {
-    for (const std::string& path : paths) read_.push_back(load_results(path));
-    for (const ChangeLimit& limit : limits) asked_.push_back(limit.metric);
-    if (needs_all_metrics()) {
-      for (StoredResults& read : read_) read_all_metrics(read, asked_);
-    }
+  BaselineComparer(const std::vector<std::string>& paths, const std::vector<ChangeLimit>& limits)
+      : limits_(limits) {
+    for (const std::string& path : paths) results_.push_back(load_results(path));
+    for (const ChangeLimit& limit : limits) limited_.push_back(limit.metric);
+    if (needs_all_metrics()) load_all_metrics();
     keep_common_seeds();
-    for (const StoredResults& read : read_) points_.push_back(group_by_point(read.runs));
+    for (const StoredResults& result : results_) points_.push_back(group_by_point(result.runs));
   }
 
-  const StoredResults& operator[](std::size_t result) const { return read_[result]; }
-  std::size_t size() const { return read_.size(); }
+  const std::vector<StoredResults>& results() const { return results_; }
 
-  /// All metrics that are compared, at all points of the baseline.
-  std::vector<Change> changes_to(std::size_t result) const {
-    std::vector<Change> all;
+  ComparedResult compare(std::size_t result, std::vector<std::string> settings) const {
+    ComparedResult c{results_[0].path, results_[result].path, std::move(settings)};
+    c.runs = seeds_note(result);
     for (const PointRuns& p : points_[0]) {
-      for (const auto& [metric, value] : p.runs.front()->numbers) {
-        const bool wanted = std::ranges::find(asked_, metric) != asked_.end();
-        if (!wanted && !telling(metric)) continue;
-        std::optional<Change> c = change_of(result, p.values, metric);
-        if (!c || (c->before.value == 0 && c->after.value == 0 && !wanted)) continue;
-        all.push_back(std::move(*c));
+      for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
+        const bool limited = std::ranges::find(limited_, metric) != limited_.end();
+        if (!limited && !is_compared_by_default(metric)) continue;
+        std::optional<Change> change = change_of(result, p.values, metric);
+        if (!change || (change->before.value == 0 && change->after.value == 0 && !limited))
+          continue;
+        c.changes.push_back(std::move(*change));
       }
     }
-    return all;
-  }
-
-  /// How a metric changed at a point; nullopt if one of the results lacks it.
-  std::optional<Change> change_of(std::size_t result, const Selection& point,
-                                  const std::string& metric) const {
-    const Series x = series(0, point, metric);
-    const Series y = series(result, point, metric);
-    if (x.values.empty() || y.values.empty()) return std::nullopt;
-    Change c{.point = point,
-             .metric = metric,
-             .before = mean_of(x, kDefaultAlpha),
-             .after = mean_of(y, kDefaultAlpha)};
-    if (std::isnan(c.before.value) && std::isnan(c.after.value)) return std::nullopt;
-    c.relative = ratio_of(y, x, kDefaultAlpha);
-    c.relative.value -= 1;
-    c.chance = p_value(y, x);
-    // If there is only one run and it has no batches, the uncertainty is unknown. Then any
-    // difference counts.
-    if (no_uncertainty(x, y) && c.before.value != c.after.value) c.chance = 0;
-    c.luck = x.values.size() == 1 && c.before.value != c.after.value &&
-             (metric.starts_with("/metrics/hotspot/") || of_a_placement(metric));
+    test_significance(result, c.changes);
+    for (const ChangeLimit& limit : limits_) check_limit(limit, result, c);
     return c;
   }
 
-  /// Letters for each result at a point (see significance_letters()), if a p-value up to `chance`
-  /// counts as a difference. They are empty if one of the results ran only once or lacks this
-  /// point.
-  std::vector<std::string> letters(const Selection& point, const std::string& metric,
-                                   double chance) const {
-    std::vector<Series> all;
-    for (std::size_t i = 0; i < size(); ++i) all.push_back(series(i, point, metric));
-    return significance_letters(all, chance);
-  }
-
-  RatioInterval times(std::size_t result, const Change& c) const {
-    return ratio_interval(series(result, c.point, c.metric), series(0, c.point, c.metric),
-                          kDefaultAlpha);
-  }
-
-  /// Whether a change is surely beyond a limit (true) or surely not (false). Nullopt if only more
-  /// runs can tell. `points` is at how many points the limit is judged.
-  std::optional<bool> beyond(const ChangeLimit& limit, std::size_t result, const Change& c,
-                             std::size_t points) const {
-    if (c.before.value == c.after.value && c.chance == 1) return false;
-    const Series x = series(0, c.point, c.metric);
-    const Series y = series(result, c.point, c.metric);
-    const double bound = limit.times * c.before.value;
-    const bool is_beyond = limit.above ? c.after.value > bound : c.after.value < bound;
-    const double allowed = kDefaultAlpha / static_cast<double>(points);
-    const bool sure = !c.luck && (no_uncertainty(x, y) || p_value(y, x, limit.times) <= allowed);
-    return sure ? std::optional{is_beyond} : std::nullopt;
-  }
-
-  /// What to know about the numbers of runs of the baseline and another result.
-  std::string about_runs(std::size_t result) const {
-    const std::size_t a = ran_[0];
-    const std::size_t b = ran_[result];
-    const std::string& first = read_[0].path;
-    const std::string& other = read_[result].path;
-    if (a == b) return {};
-    if (a == 1 || b == 1) {
-      return fmt::format(
-          "{} ran once, so nobody can tell a difference from luck (--set replications={} runs it "
-          "as often as {}).",
-          a == 1 ? first : other, std::max(a, b), a == 1 ? other : first);
-    }
-    const std::string both = fmt::format("{} ran {} times and {} {} times", first, a, other, b);
-    return common_ == 0
-               ? both + ", not under the same seeds."
-               : fmt::format("{}: compared are the {} runs under the same seeds.", both, common_);
-  }
-
  private:
-  /// Whether the results ran once and have no batches, so that a difference has no interval.
-  static bool no_uncertainty(const Series& x, const Series& y) {
-    return x.values.size() == 1 && y.values.size() == 1 &&
-           (x.batches.size() < 2 || y.batches.size() < 2);
-  }
-
   Series series(std::size_t result, const Selection& point, const std::string& metric) const {
     const auto found = std::ranges::find(points_[result], point, &PointRuns::values);
     return found == points_[result].end() ? Series{} : found->series(metric);
   }
 
-  /// Whether the summary of a sweep lacks something: a metric that a limit is about, or the share
-  /// of requests that never came back, by which infinite latencies are judged.
+  RatioInterval ratio_bounds(std::size_t result, const Change& c) const {
+    return ratio_interval(series(result, c.point, c.metric), series(0, c.point, c.metric),
+                          kDefaultAlpha);
+  }
+
+  /// Nullopt if one of the two results lacks the point or the metric.
+  std::optional<Change> change_of(std::size_t result, const Selection& point,
+                                  const std::string& metric) const {
+    const Series x = series(0, point, metric);
+    const Series y = series(result, point, metric);
+    if (x.values.empty() || y.values.empty()) return std::nullopt;
+    Change c{point, metric, mean_of(x, kDefaultAlpha), mean_of(y, kDefaultAlpha)};
+    if (std::isnan(c.before.value) && std::isnan(c.after.value)) return std::nullopt;
+    c.relative = ratio_of(y, x, kDefaultAlpha);
+    c.relative.value -= 1;
+    const bool unequal = c.before.value != c.after.value;
+    c.chance = unequal && lacks_interval(x, y) ? 0 : p_value(y, x);
+    c.luck = unequal && x.values.size() == 1 &&
+             (metric.starts_with("/metrics/hotspot/") || is_strategy_metric(metric));
+    return c;
+  }
+
+  /// Marks the significant changes, with a correction for multiple comparisons.
+  void test_significance(std::size_t result, std::vector<Change>& changes) const {
+    std::vector<double> p_values;
+    for (const Change& c : changes) p_values.push_back(c.chance);
+    const double threshold = p_value_threshold(std::move(p_values), kDefaultAlpha);
+    for (Change& c : changes) {
+      std::vector<Series> all;
+      for (std::size_t i = 0; i < points_.size(); ++i) all.push_back(series(i, c.point, c.metric));
+      const std::vector<std::string> letters = significance_letters(all, threshold);
+      c.letter_before = letters[0];
+      c.letter_after = letters[result];
+      c.differs = c.letter_before.empty()
+                      ? c.chance <= threshold
+                      : c.letter_after.find_first_of(c.letter_before) == std::string::npos;
+      c.luck = c.luck && c.differs;
+      if (c.differs) c.times = ratio_bounds(result, c);
+    }
+  }
+
+  /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
+  /// so the error rate replaces it, or the number of failures in results of earlier versions.
+  Change checked_change(std::size_t result, const Change& c) const {
+    if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
+    const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
+    const std::string operation = latency.substr(0, latency.rfind('/'));
+    for (const std::string& errors : {latency + "/never_fraction", operation + "/failed/total"}) {
+      if (const auto change = change_of(result, c.point, errors)) return *change;
+    }
+    return c;
+  }
+
+  /// Appends a LimitCheck for each point that exceeds the limit or is inconclusive.
+  void check_limit(const ChangeLimit& limit, std::size_t result, ComparedResult& compared) const {
+    const auto points = std::ranges::count(compared.changes, limit.metric, &Change::metric);
+    if (points == 0) {
+      std::vector<std::string> known;
+      for (const auto& entry : results_[0].runs[0].metrics.numbers()) known.push_back(entry.first);
+      throw UsageError(fmt::format("--fail-if {}: the results have no {} in common{}", limit.text,
+                                   dotted_name(limit.metric),
+                                   did_you_mean_path(limit.metric, known)));
+    }
+    const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
+    for (Change& listed : compared.changes) {
+      if (listed.metric != limit.metric) continue;
+      Change c = checked_change(result, listed);
+      if (c.before.value == c.after.value && c.chance == 1) continue;
+      const Series x = series(0, c.point, c.metric);
+      const Series y = series(result, c.point, c.metric);
+      const double bound = limit.times * c.before.value;
+      const bool exceeded = limit.above ? c.after.value > bound : c.after.value < bound;
+      const bool decided = !c.luck && (lacks_interval(x, y) || p_value(y, x, limit.times) <= alpha);
+      if (decided && !exceeded) continue;
+      // The summary must not report "no significant difference" beside an exceeded limit.
+      if (decided) c.differs = listed.differs = true;
+      c.times = ratio_bounds(result, c);
+      compared.limits.push_back({limit.text, std::move(c), !decided});
+    }
+  }
+
+  /// Empty if the result has as many seeds as the baseline.
+  std::string seeds_note(std::size_t result) const {
+    const std::size_t a = seeds_[0];
+    const std::size_t b = seeds_[result];
+    if (a == b) return {};
+    const std::string counts =
+        fmt::format("{} in {}, {} in {}; ", a, results_[0].path, b, results_[result].path);
+    if (a == 1 || b == 1) {
+      return counts + fmt::format("one seed cannot show significance, try --set replications={}",
+                                  std::max(a, b));
+    }
+    return counts + (common_seeds_ == 0
+                         ? "different seeds, so the test is unpaired"
+                         : fmt::format("the {} common seeds are paired", common_seeds_));
+  }
+
+  /// Whether a limit needs a metric that summary.json lacks, or the error rate that replaces an
+  /// infinite latency.
   bool needs_all_metrics() const {
-    const auto lacks = [&](const std::string& metric) {
-      return std::ranges::any_of(read_, [&](const StoredResults& read) {
-        return std::ranges::any_of(read.runs, [&](const RunRecord& run) {
-          const auto found = run.numbers.find(metric);
-          return found == run.numbers.end() || std::isinf(found->second);
-        });
-      });
-    };
-    return std::ranges::any_of(asked_, lacks);
+    for (const StoredResults& result : results_) {
+      for (const RunRecord& run : result.runs) {
+        for (const std::string& metric : limited_) {
+          if (std::isinf(run.metrics.find(metric).value_or(INFINITY))) return true;
+        }
+      }
+    }
+    return false;
   }
 
-  /// Drops the runs under seeds that not all results have, if that leaves as many as the shortest
-  /// result has. The others then meet the same requests and failures, and differ far less by luck.
+  void load_all_metrics() {
+    for (StoredResults& result : results_) {
+      for (RunRecord& run : result.runs) {
+        run.metrics = MetricValues{with_current_metric_names(
+            metric_numbers(result_json(run.file).at("metrics"), limited_))};
+        // Results of earlier versions have the error rate only under this name.
+        if (const auto failed = run.metrics.find(kFailedShare))
+          run.metrics.set(kErrorRate, *failed);
+      }
+    }
+  }
+
+  /// Drops the runs whose seed is not in all results, unless that would shorten the result with the
+  /// fewest seeds. Paired runs see the same requests and faults, which reduces the variance.
   void keep_common_seeds() {
-    std::vector<std::uint64_t> common = seeds_of(read_[0]);
-    std::size_t fewest = common.size();
-    for (const StoredResults& read : read_) {
-      const std::vector<std::uint64_t> seeds = seeds_of(read);
-      ran_.push_back(seeds.size());
-      fewest = std::min(fewest, seeds.size());
-      std::erase_if(common, [&](std::uint64_t s) { return !std::ranges::binary_search(seeds, s); });
+    std::set<std::uint64_t> common;
+    for (const StoredResults& result : results_) {
+      std::set<std::uint64_t> seeds;
+      for (const RunRecord& run : result.runs) seeds.insert(run.seed);
+      if (seeds_.empty()) common = seeds;
+      seeds_.push_back(seeds.size());
+      std::erase_if(common, [&](std::uint64_t seed) { return !seeds.contains(seed); });
     }
-    if (common.size() < fewest || fewest < 2) return;
-    common_ = fewest;
-    for (StoredResults& read : read_) {
-      std::erase_if(read.runs, [&](const RunRecord& run) {
-        return !std::ranges::binary_search(common, run.seed);
-      });
+    if (common.size() < std::max<std::size_t>(std::ranges::min(seeds_), 2)) return;
+    common_seeds_ = common.size();
+    for (StoredResults& result : results_) {
+      std::erase_if(result.runs, [&](const RunRecord& run) { return !common.contains(run.seed); });
     }
   }
 
-  std::vector<StoredResults> read_;
-  std::vector<std::vector<PointRuns>> points_;  ///< for each result: its points
-  std::vector<std::string> asked_;              ///< the metrics that limits are about
-  std::vector<std::size_t> ran_;                ///< for each result: how many seeds it has
-  std::size_t common_{};  ///< how many seeds all results have; 0 if they have too few in common
+  const std::vector<ChangeLimit>& limits_;
+  std::vector<std::string> limited_;  ///< the metrics of `limits_`
+  std::vector<StoredResults> results_;
+  std::vector<std::vector<PointRuns>> points_;  ///< by result
+  std::vector<std::size_t> seeds_;              ///< the number of seeds, by result
+  std::size_t common_seeds_{};                  ///< 0 if the runs are not paired
 };
-
-/// Decides which of the changes are differences. There are many, so some would differ by chance.
-void find_differences(std::vector<Change>& changes, const Results& results, std::size_t result) {
-  std::vector<double> chances;
-  for (const Change& c : changes) chances.push_back(c.chance);
-  const double largest = p_value_threshold(std::move(chances), kDefaultAlpha);
-  for (Change& c : changes) {
-    const std::vector<std::string> letters = results.letters(c.point, c.metric, largest);
-    c.letter_before = letters[0];
-    c.letter_after = letters[result];
-    c.differs = c.letter_before.empty()
-                    ? c.chance <= largest
-                    : c.letter_after.find_first_of(c.letter_before) == std::string::npos;
-    c.luck = c.luck && c.differs;
-    if (c.differs) c.times = results.times(result, c);
-  }
-}
-
-/// The change by which a limit is judged. From never to never a percentile changes by nothing, so
-/// the part of the requests that never came back takes its place. Results of earlier versions have
-/// the number of failed requests instead.
-Change judged_change(const Results& results, std::size_t result, const Change& c) {
-  if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
-  const std::string times = c.metric.substr(0, c.metric.rfind('/'));
-  const std::string whose = times.substr(0, times.rfind('/'));
-  for (const std::string& instead : {times + "/never_fraction", whose + "/failed/total"}) {
-    if (const auto change = results.change_of(result, c.point, instead)) return *change;
-  }
-  return c;
-}
-
-std::vector<JudgedLimit> judged(const ChangeLimit& limit, const Results& results,
-                                std::size_t result, std::vector<Change>& changes) {
-  const auto points =
-      static_cast<std::size_t>(std::ranges::count(changes, limit.metric, &Change::metric));
-  if (points == 0) {
-    std::vector<std::string> metrics;
-    for (const auto& [name, number] : results[0].runs.front().numbers) metrics.push_back(name);
-    throw UsageError(fmt::format("--fail-if {}: the results have no {} in common{}", limit.text,
-                                 dotted_name(limit.metric),
-                                 did_you_mean_path(limit.metric, metrics)));
-  }
-  std::vector<JudgedLimit> found;
-  for (Change& limited : changes) {
-    if (limited.metric != limit.metric) continue;
-    Change change = judged_change(results, result, limited);
-    const std::optional<bool> beyond = results.beyond(limit, result, change, points);
-    if (beyond && !*beyond) continue;
-    // The answer must not say that nothing differs beside a limit that is broken.
-    if (beyond) change.differs = limited.differs = true;
-    change.times = results.times(result, change);
-    found.push_back({.text = limit.text, .change = std::move(change), .needs_runs = !beyond});
-  }
-  return found;
-}
 
 }  // namespace
 
-ChangeLimit change_limit(const std::string& text) {
+ChangeLimit parse_change_limit(const std::string& text) {
   const std::optional<MetricBound> parts = split_metric_bound(text);
   const std::string bound{parts ? parts->bound : ""};
   char* end = nullptr;
@@ -368,33 +324,22 @@ ChangeLimit change_limit(const std::string& text) {
           .above = parts->sign == '>'};
 }
 
-bool ComparedResult::fails() const {
-  return std::ranges::any_of(limits, [](const JudgedLimit& l) { return !l.needs_runs; });
-}
+bool ComparedResult::fails() const { return !std::ranges::all_of(limits, &LimitCheck::needs_runs); }
 
 std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& paths,
                                                const std::vector<ChangeLimit>& limits, bool force,
                                                const Registries& registries) {
-  const Results results{paths, limits};
-  for (std::size_t i = 0; i < results.size() && !force; ++i) {
-    if (!results[i].edited) continue;
-    throw UsageError(
-        fmt::format("{}: its metrics were edited since shardsim wrote them; --force "
-                    "compares them all the same",
-                    results[i].path));
+  const BaselineComparer comparer{paths, limits};
+  const std::vector<StoredResults>& results = comparer.results();
+  for (const StoredResults& result : results) {
+    if (force || !result.edited) continue;
+    throw UsageError(result.path +
+                     ": its metrics were edited since shardsim wrote them; --force compares them "
+                     "anyway");
   }
   std::vector<ComparedResult> all;
   for (std::size_t i = 1; i < results.size(); ++i) {
-    ComparedResult& c = all.emplace_back();
-    c.before = results[0].path;
-    c.after = results[i].path;
-    c.settings = settings_set_otherwise(results[0], results[i], force, registries);
-    c.changes = results.changes_to(i);
-    c.runs = results.about_runs(i);
-    find_differences(c.changes, results, i);
-    for (const ChangeLimit& limit : limits) {
-      for (JudgedLimit& j : judged(limit, results, i, c.changes)) c.limits.push_back(std::move(j));
-    }
+    all.push_back(comparer.compare(i, changed_settings(results[0], results[i], force, registries)));
   }
   return all;
 }

@@ -9,47 +9,48 @@
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/stats/statistics.h"
 
+// Compares stored results with a baseline: which settings differ, which metrics changed
+// significantly, and which changes exceed the limits of a regression check (--fail-if).
+
 namespace shardsim {
 
 /// Ends an entry of ComparedResult::settings that differs only because of the release.
 inline constexpr const char* kChangedDefaultMark = " (the default changed with the version)";
 
-/// A limit for the change of a metric, as --fail-if has it: "ops.get.p99 > +5%".
+/// A limit on the relative change of a metric: "ops.get.p99 > +5%".
 struct ChangeLimit {
   std::string text;
   std::string metric;
-  double times{};  ///< the new mean over the old one at the limit: 1.05 for +5%
-  bool above{};    ///< the limit is broken above it, otherwise below it
+  double times{};  ///< the ratio of the means at the limit: 1.05 for +5%
+  bool above{};    ///< ratios above `times` fail; otherwise those below it do
 };
-/// Throws UsageError if `text` is no limit.
-ChangeLimit change_limit(const std::string& text);
+/// Throws UsageError if `text` is invalid.
+ChangeLimit parse_change_limit(const std::string& text);
 
-/// How a metric changed at a point of two results.
+/// The change of one metric at one point, from the baseline to another result.
 struct Change {
   Selection point;
   std::string metric;
   Estimate before;
   Estimate after;
-  std::string letter_before{};  ///< letters for results that can't be told apart; see
-                                ///< significance_letters()
+  std::string letter_before{};  ///< see significance_letters()
   std::string letter_after{};
-  Estimate relative{};    ///< the relative change: `after` / `before` - 1
-  RatioInterval times{};  ///< the interval of `after` / `before`, if they differ
+  Estimate relative{};    ///< `after` / `before` - 1
+  RatioInterval times{};  ///< the confidence interval of `after` / `before`, if they differ
   double chance{1};       ///< the p-value of the difference
-  bool differs{};
-  /// The difference may come from where keys and nodes fell, since each point ran only once.
-  bool luck{};
+  bool differs{};         ///< the difference is significant
+  bool luck{};  ///< the metric depends on the random placement, and there is only one seed
 
   bool none() const {
     return before.value == after.value && (!differs || std::isinf(before.value));
   }
 };
 
-/// What became of a limit.
-struct JudgedLimit {
+/// A limit that a change exceeds, or may exceed.
+struct LimitCheck {
   std::string text;
-  Change change;    ///< the change that broke the limit, or that may have
-  bool needs_runs;  ///< the limit lies within what the runs leave open: only more runs can tell
+  Change change;
+  bool needs_runs;  ///< inconclusive: the limit is inside the confidence interval
 };
 
 /// The comparison of one result with the baseline.
@@ -58,20 +59,21 @@ struct ComparedResult {
   std::string after;
   std::vector<std::string> settings{};  ///< settings that differ
   std::vector<Change> changes{};
-  std::vector<JudgedLimit> limits{};  ///< those that are broken or undecided
-  std::string runs{};  ///< how the runs of both were matched, if they had different numbers of them
+  std::vector<LimitCheck> limits{};
+  std::string runs{};  ///< how the runs were paired, if the numbers of seeds differ
 
-  bool fails() const;  ///< a limit is broken
+  bool fails() const;  ///< a limit is significantly exceeded
 };
 
-/// Compares all results with the first one.
-///
-/// If the results ran under the same seeds, their runs are compared in pairs. If some of them ran
-/// more often, only the runs under the seeds that all have count. If they have too few seeds in
-/// common, their means are compared. Throws UsageError if the results can't be compared, or if they
-/// were asked different things and `force` is false.
+/// Compares all results with the first one. Runs under the same seeds are paired, and surplus seeds
+/// are dropped; with too few common seeds the test is unpaired. Throws UsageError if a result is
+/// unreadable, or, without `force`, if it was edited or has another workload.
 std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& paths,
                                                const std::vector<ChangeLimit>& limits, bool force,
                                                const Registries& registries);
+
+// Compatibility aliases.
+using JudgedLimit = LimitCheck;
+inline constexpr auto& change_limit = parse_change_limit;
 
 }  // namespace shardsim

@@ -1,0 +1,204 @@
+#include "sim/tools/compare/comparison_document.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <nlohmann/json.hpp>
+
+#include "sim/config/readable.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/report/report_section.h"
+#include "sim/tools/stats/ranking_summary.h"
+
+namespace shardsim {
+
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// "+12.0% (+8.1% to +16.2%)", or from a factor of 3 on "150x (141 to 158)". `csv`: the released
+/// wording.
+std::string relative_change_text(const Change& c, bool csv = false) {
+  const double ratio = c.relative.value + 1;
+  if (!std::isfinite(ratio)) return "-";
+  const bool large = ratio >= 3;
+  const auto text = [&](double r) {
+    return large ? readable_ratio(r) : fmt::format("{:+.1f}%", (r - 1) * 100);
+  };
+  std::string change = text(ratio) + (!large ? "" : csv ? " times" : "x");
+  if (std::isnan(c.times.low)) return change;
+  const std::string low = text(c.times.low);
+  if (std::isinf(c.times.high)) return fmt::format("{} ({} or more)", change, low);
+  const std::string high = text(c.times.high);
+  return low == high ? change : fmt::format("{} ({} to {})", change, low, high);
+}
+
+std::string change_cell(const Change& c, bool csv) {
+  if (c.none()) return "none";
+  if (!c.differs) return csv ? "can't tell" : "not significant";
+  return relative_change_text(c, csv) + (!c.luck ? "" : csv ? " or luck" : ", 1 seed");
+}
+
+/// "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
+std::string change_line(const Change& c) {
+  const std::string relative = relative_change_text(c);
+  return fmt::format("{}{} {} to {}{}", c.point.empty() ? "" : "[" + design_name(c.point) + "] ",
+                     metric_label(c.metric), labeled_value(c.metric, c.before.value),
+                     labeled_value(c.metric, c.after.value),
+                     relative == "-" ? "" : ", " + relative);
+}
+
+TableCell baseline_cell(const Change& c) {
+  return NumberCell{c.metric, c.before, c.letter_before, false};
+}
+
+TableCell result_cell(const Change& c) {
+  return NumberCell{c.metric, c.after, c.letter_after, false};
+}
+
+/// The cells that follow the label of a change's metric.
+using ChangeCells = std::function<std::vector<TableCell>(const Change&, bool csv)>;
+
+/// A row per change. CSV has one table; other formats have one per point, headed by its name.
+Document change_tables(const std::vector<Change>& changes, const std::vector<std::string>& titles,
+                       const ChangeCells& cells, bool exported) {
+  std::vector<std::string> metrics;
+  for (const Change& c : changes) {
+    if (std::ranges::find(metrics, c.metric) == metrics.end()) metrics.push_back(c.metric);
+  }
+  const std::vector<std::string> labels = column_headings(metrics);
+  const std::vector<std::string> csv_labels = column_titles(metrics);
+  const auto table_with = [&](std::vector<TableColumn> columns) {
+    for (const std::string& title : titles) columns.push_back({title, Align::right});
+    return DataTable{std::move(columns)};
+  };
+  const auto add_row = [&](DataTable& table, std::vector<TableCell> row, const Change& c,
+                           bool csv) {
+    std::ranges::move(cells(c, csv), std::back_inserter(row));
+    table.rows.push_back(std::move(row));
+  };
+  Document doc;
+  DataTable csv = table_with({{"metric"}, {"at"}});
+  for (auto c = changes.begin(); c != changes.end();) {
+    const Selection& point = c->point;
+    DataTable table = table_with({{point.empty() ? "metric" : design_name(point)}});
+    for (; c != changes.end() && c->point == point; ++c) {
+      const auto m =
+          static_cast<std::size_t>(std::ranges::find(metrics, c->metric) - metrics.begin());
+      add_row(table, {labels[m]}, *c, false);
+      add_row(csv, {csv_labels[m], selection_text(point)}, *c, true);
+    }
+    doc.gap().table(std::move(table), exported ? TableIn::all_but_csv : TableIn::terminal);
+  }
+  if (exported && !changes.empty()) doc.table(std::move(csv), TableIn::csv);
+  return doc;
+}
+
+Document side_by_side_tables(std::span<const ComparedResult> all) {
+  std::vector<std::string> paths{all[0].before};
+  for (const ComparedResult& c : all) paths.push_back(c.after);
+  const auto cells = [&](const Change& first, bool) {
+    std::vector<TableCell> row{baseline_cell(first)};
+    for (const ComparedResult& c : all) {
+      const auto same = std::ranges::find_if(c.changes, [&](const Change& other) {
+        return other.metric == first.metric && other.point == first.point;
+      });
+      row.push_back(same == c.changes.end() ? TableCell{"-"} : result_cell(*same));
+    }
+    return row;
+  };
+  return change_tables(all[0].changes, short_file_names(paths), cells, true);
+}
+
+std::string comparison_summary(const ComparedResult& compared) {
+  if (compared.changes.empty()) return "The results have no point and metric in common";
+  std::vector<Change> significant = compared.changes;
+  std::erase_if(significant, [](const Change& c) {
+    return !c.differs || c.luck || (c.before.value == INFINITY && c.after.value == INFINITY);
+  });
+  if (significant.empty()) {
+    if (compared.fails()) return "No other significant difference";
+    return std::ranges::any_of(compared.changes, &Change::luck)
+               ? "No significant difference with 1 seed; try --set replications=8 in both"
+               : "No significant difference";
+  }
+  const auto size = [](const Change& c) {
+    return std::isfinite(c.relative.value) ? std::abs(c.relative.value) : HUGE_VAL;
+  };
+  const std::string largest = change_line(*std::ranges::max_element(significant, {}, size));
+  return significant.size() == 1
+             ? "Significant change: " + largest
+             : fmt::format("Largest of {} significant changes: {}", significant.size(), largest);
+}
+
+/// One result against the baseline. Among several results, only its significant changes are listed.
+Document result_document(const ComparedResult& compared, bool alone) {
+  constexpr std::size_t kMaxSettings = 12;
+  Document doc;
+  doc.heading(fmt::format("{} against baseline {}", compared.after, compared.before),
+              alone ? Verbosity::normal : Verbosity::quiet);
+  doc.text(compared.settings.empty() ? "Changed settings: none" : "Changed settings:");
+  for (std::size_t i = 0; i < compared.settings.size(); ++i) {
+    doc.note(compared.settings[i], i < kMaxSettings ? Verbosity::normal : Verbosity::verbose);
+  }
+  if (compared.settings.size() > kMaxSettings) {
+    doc.note(fmt::format("{} in all; --verbose lists them", compared.settings.size()));
+  }
+  if (!compared.runs.empty()) doc.text("Seeds: " + compared.runs);
+  std::vector<Change> changes = compared.changes;
+  if (!alone) std::erase_if(changes, [](const Change& c) { return !c.differs; });
+  const auto cells = [](const Change& c, bool csv) {
+    return std::vector<TableCell>{baseline_cell(c), result_cell(c), change_cell(c, csv)};
+  };
+  doc.append(change_tables(changes, {"before", "after", "change"}, cells, alone));
+  if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
+  doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose).gap();
+  for (const LimitCheck& limit : compared.limits) {
+    doc.summary(fmt::format("{}: {}: {}{}", limit.needs_runs ? "Inconclusive" : "Failed",
+                            limit.text, change_line(limit.change),
+                            limit.needs_runs ? "; try more seeds (--set replications=N)" : ""));
+  }
+  return doc.summary(comparison_summary(compared));
+}
+
+Json compared_result_json(const ComparedResult& compared) {
+  Json all{{"before", compared.before}, {"after", compared.after}, {"settings", compared.settings}};
+  for (const char* list : {"changes", "broken", "undecided"}) all[list] = Json::array();
+  for (const Change& change : compared.changes) {
+    Json values = Json::object();
+    for (const auto& [setting, value] : change.point) values[setting] = Json::parse(value);
+    all["changes"].push_back({{"values", std::move(values)},
+                              {"metric", change.metric},
+                              {"before", json_of_number(change.before.value)},
+                              {"after", json_of_number(change.after.value)},
+                              {"change", json_of_number(change.relative.value)},
+                              {"within", json_of_number(change.relative.within)},
+                              {"at_least", json_of_number(change.times.low - 1)},
+                              {"at_most", json_of_number(change.times.high - 1)},
+                              {"differs", change.differs},
+                              {"letters", {change.letter_before, change.letter_after}}});
+  }
+  for (const LimitCheck& limit : compared.limits) {
+    all[limit.needs_runs ? "undecided" : "broken"].push_back(limit.text + ": " +
+                                                             change_line(limit.change));
+  }
+  all["answer"] = comparison_summary(compared) + ".";
+  return all;
+}
+
+}  // namespace
+
+Document comparison_document(std::span<const ComparedResult> all) {
+  Document doc = all.size() == 1 ? Document{} : side_by_side_tables(all);
+  for (const ComparedResult& c : all) doc.append(result_document(c, all.size() == 1));
+  return doc;
+}
+
+Json comparison_json(std::span<const ComparedResult> all) {
+  Json list = Json::array();
+  for (const ComparedResult& c : all) list.push_back(compared_result_json(c));
+  return list.size() == 1 ? list[0] : list;
+}
+
+}  // namespace shardsim
