@@ -194,8 +194,8 @@ inline double measured(const Expectation& part, const Numbers& numbers) {
 }
 inline BusiestPart busiest_part(const Numbers& run) { return busiest_part(MetricValues{run}); }
 inline double find_carried(const LoadProbe& probe, const Numbers& run) {
-  return probe.steady() ? extrapolate_max_throughput(probe, MetricValues{run})
-                        : search_max_throughput(probe);
+  const double rate = probe.steady() ? extrapolate_max_throughput(probe, MetricValues{run}) : NAN;
+  return std::isnan(rate) ? search_max_throughput(probe) : rate;
 }
 
 // Stored results.

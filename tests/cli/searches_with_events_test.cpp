@@ -70,7 +70,7 @@ TEST(TraceRepeatAfter, RepeatsThatPartUntilTheRunEnds) {
 
 TEST(EventThatNamesANode, BoundsTheClusterSizeAndIsNamed) {
   const InFreshFolder folder{"event_names_node"};
-  write_whole("c.json", R"({"duration": "200ms", "cluster": {"nodes": 40},
+  write_atomically("c.json", R"({"duration": "200ms", "cluster": {"nodes": 40},
       "events": [{"at": "100ms", "slow": [30], "factor": 2, "for": "10ms"}]})");
   const Spoken s = say({"capacity", "c.json", "-q", "--seeds", "2", "--rate", "2k/s"});
   EXPECT_EQ(s.status, 0) << s.err;
@@ -80,7 +80,7 @@ TEST(EventThatNamesANode, BoundsTheClusterSizeAndIsNamed) {
 
 TEST(BudgetBelowOneRun, StillReportsTheUnchangedConfig) {
   const InFreshFolder folder{"tiny_budget"};
-  write_whole("c.json", R"({"duration": "100ms", "events": [{"at": "50ms", "crash": [1]}]})");
+  write_atomically("c.json", R"({"duration": "100ms", "events": [{"at": "50ms", "crash": [1]}]})");
   const Spoken s = say({"advise", "c.json", "--budget", "10", "--seeds", "2"});
   EXPECT_TRUE(s.status == 0 || s.status == 3) << s.err;
   EXPECT_NE(s.out.find("budget"), std::string::npos) << s.out;

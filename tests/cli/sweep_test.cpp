@@ -326,16 +326,16 @@ TEST(Sweep, RefusesOptionsThatContradictEachOther) {
     EXPECT_EQ(s.status, 2);
     return s.err;
   };
-  EXPECT_EQ(
-      wrong({"--over", "/cluster/nodes=5"}),
-      "shardsim: error: --over /cluster/nodes=5: is swept already; one list has all values\n");
+  EXPECT_EQ(wrong({"--over", "/cluster/nodes=5"}),
+            "shardsim: error: --over /cluster/nodes=5: the setting is already swept; give all "
+            "values in one list\n");
   for (const char* option : {"--shard=1/2", "--fresh", "--csv=tables"}) {
-    EXPECT_EQ(
-        wrong({"--merge", option}),
-        "shardsim: error: --merge runs nothing: it goes without --shard, --fresh and --csv\n");
+    EXPECT_EQ(wrong({"--merge", option}),
+              "shardsim: error: --merge runs nothing, so it can't be combined with --shard, "
+              "--fresh or --csv\n");
   }
   EXPECT_EQ(wrong({"--shard", "3/2"}),
-            "shardsim: error: --shard 3/2: is no part of a sweep, such as 2/8 for the second of "
+            "shardsim: error: --shard 3/2: must be I/N, such as 2/8 for the second of "
             "eight\n");
 }
 
@@ -370,7 +370,7 @@ TEST(Sweep, IsSharedByJobsWithShardAndMerge) {
   EXPECT_EQ(say({"sweep", "c.json", "--out", "alone"}).status, 0);
   EXPECT_EQ(read_whole("shared/index.csv"), read_whole("alone/index.csv"));
   EXPECT_EQ(part("5/4").err,
-            "shardsim: error: --shard 5/4: is no part of a sweep, such as 2/8 for the second of "
+            "shardsim: error: --shard 5/4: must be I/N, such as 2/8 for the second of "
             "eight\n");
 }
 

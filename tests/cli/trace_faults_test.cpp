@@ -30,7 +30,7 @@ TEST(TraceFaults, TraceShowsFaultIntervalsAndRetryReasons) {
   bool loss = false;
   for (const auto& e : trace.at("traceEvents")) {
     const std::string name = e.value("name", "");
-    if (name == "tries again: no answer in time") ++retries;
+    if (name == "retry: timeout") ++retries;
     if (name == "messages get lost") loss = true;
     if (name == "crash: node 1") {
       crash_at = e.at("ts");

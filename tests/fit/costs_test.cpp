@@ -433,7 +433,7 @@ TEST(CompareMeasured, SaysHowToSimulateTheOtherLoads) {
             0);
   const Spoken second = say({"compare", "get", "table.csv"});
   ASSERT_EQ(second.status, 0) << second.err;
-  EXPECT_FALSE(says(second.out, "2.50k/s (")) << second.out;
+  EXPECT_FALSE(says(second.out, "2.50k ops/s (")) << second.out;
 }
 
 TEST(CompareMeasured, DrawsLinesForPredictionsAndPointsForMeasurements) {
@@ -483,9 +483,9 @@ TEST(CompareMeasured, ShowsBothSidesAndWhatHasNoCounterpart) {
   ASSERT_EQ(s.status, 0) << s.err;
   std::string text = s.out;
   std::ranges::replace(text, '\n', ' ');
-  EXPECT_TRUE(says(text, "measurements differ by")) << text;
-  EXPECT_TRUE(says(text, "not simulated: get at 9.00k/s (the closest run has 5.")) << text;
-  EXPECT_TRUE(says(text, "scan at 5.50k/s (the result has no such requests)")) << text;
+  EXPECT_TRUE(says(text, "spread")) << text;
+  EXPECT_TRUE(says(text, "not simulated: get at 9.00k ops/s (the closest run has 5.")) << text;
+  EXPECT_TRUE(says(text, "scan at 5.50k ops/s (the result has no such requests)")) << text;
 }
 
 }  // namespace

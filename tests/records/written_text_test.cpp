@@ -71,7 +71,7 @@ TEST(WrittenText, OversizedConfigIsRejected) {
             "config\n");
   std::ofstream{"long.json"} << "{\"name\": \"" << std::string(48 << 20, 'a') << "\"}";
   EXPECT_EQ(say({"check", "long.json"}).err,
-            "shardsim: error: long.json: is longer than 8 MiB: no config\n");
+            "shardsim: error: long.json: more than 8 MiB, too large for a config\n");
 }
 
 }  // namespace

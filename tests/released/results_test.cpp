@@ -181,7 +181,7 @@ TEST_P(EarlierResults, CanBeComparedWithCurrentResults) {
   EXPECT_NE(s.out.find(versions), std::string::npos) << s.out;
   const Spoken sweeps = say({"compare", "sweep", "sweep", "-q"});
   EXPECT_EQ(sweeps.status, 0) << sweeps.err;
-  EXPECT_EQ(sweeps.out, "Nothing is known to differ.\n");
+  EXPECT_EQ(sweeps.out, "No significant difference\n");
 }
 
 TEST_P(EarlierResults, AreAcceptedByWhy) {

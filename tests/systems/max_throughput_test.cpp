@@ -60,12 +60,12 @@ TEST(Carried, MaxThroughputIsLimitedByMostLoadedNode) {
 }
 
 // The node is down for half of the run; only its throughput in the other half counts. The search
-// overshoots by about 10%, because it tolerates more errors than the crash alone causes.
+// tolerates two more percentage points of errors, which the node reaches at 1000 / 0.96 ops/s.
 TEST(Carried, MaxThroughputExcludesNodeDowntime) {
   const std::string crash = R"(, "events": [ { "at": "1s", "crash": [0], "for": "20s" } ])";
   const std::string config = one_node(at_rate("500/s"), crash);
   EXPECT_TRUE(std::isnan(run_of(config)[kMaxThroughput])) << "not extrapolated with events";
-  EXPECT_NEAR(max_throughput_of(config), 1000, 150);
+  EXPECT_NEAR(max_throughput_of(config), 1000, 42);
 }
 
 TEST(Carried, MaxThroughputOfTraceIsFoundByVaryingSpeed) {

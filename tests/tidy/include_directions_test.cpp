@@ -1,10 +1,12 @@
 // Goal: the parts of the simulator depend on each other in one direction only, and its headers
 // include no header that takes long to compile. Method: a list says what each folder may include,
-// and every #include line is compared with it.
+// and every #include line is compared with it. A second list says what a folder may not reach
+// through any chain of includes.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +23,7 @@ struct Rule {
 
 const std::vector<Rule> kRules = {
     {"sim/main.cpp", {"sim/", "models/", "workloads/"}},
+    {"sim/compat/", {"sim/"}},
     {"sim/engine/", {}},
     {"sim/config/", {"sim/engine/"}},
     {"sim/records/", {"sim/engine/", "sim/config/"}},
@@ -71,6 +74,52 @@ Complaints wrong_directions(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
+struct Barrier {
+  std::vector<std::string_view> from;
+  std::vector<std::string_view> must_not_reach;
+};
+
+const std::vector<Barrier> kBarriers = {
+    {{"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/", "sim/metrics/",
+      "sim/scenario/"},
+     {"models/", "workloads/", "sim/tools/", "sim/compat/"}},
+    {{"models/", "workloads/"}, {"sim/tools/", "sim/compat/"}},
+    {{"workloads/"}, {"models/"}},
+    {{"sim/tools/"},
+     {"models/", "workloads/", "sim/compat/", "sim/cluster/node.h", "sim/cluster/cluster.h"}},
+};
+
+/// Each complaint is a chain of includes: "a.cpp > b.h > c.h".
+Complaints crossed_barriers(const std::vector<SourceFile>& files) {
+  std::map<std::string, std::vector<std::string>> includes;
+  for (const SourceFile& file : files) {
+    for (const std::string& line : lines_of(file.text)) {
+      if (line.starts_with("#include \"")) includes[file.path].emplace_back(included(line));
+    }
+  }
+  const auto is_in = [](std::string_view path, const std::vector<std::string_view>& prefixes) {
+    return std::ranges::any_of(prefixes, [&](std::string_view p) { return path.starts_with(p); });
+  };
+  Complaints complaints;
+  for (const SourceFile& file : files) {
+    std::map<std::string, std::string> chains{{file.path, file.path}};
+    for (std::vector<std::string> open{file.path}; !open.empty();) {
+      const std::string from = open.back();
+      open.pop_back();
+      for (const std::string& to : includes[from]) {
+        if (chains.try_emplace(to, chains[from] + " > " + to).second) open.push_back(to);
+      }
+    }
+    for (const Barrier& barrier : kBarriers) {
+      if (!is_in(file.path, barrier.from)) continue;
+      for (const auto& [reached, chain] : chains) {
+        if (is_in(reached, barrier.must_not_reach)) complaints.push_back(chain);
+      }
+    }
+  }
+  return complaints;
+}
+
 /// Each of these headers adds a second or more to the compile time of every file that includes it.
 Complaints heavy_headers(const std::vector<SourceFile>& files) {
   Complaints complaints;
@@ -91,6 +140,21 @@ TEST(IncludeDirections, OnlyPointFromOuterPartsToInnerOnes) {
   const auto sources = read_sources();
   ASSERT_GT(sources.size(), 40U);
   EXPECT_EQ(wrong_directions(sources), Complaints{});
+}
+
+TEST(IncludeDirections, NoChainOfIncludesCrossesABarrier) {
+  EXPECT_EQ(crossed_barriers(read_sources()), Complaints{});
+}
+
+TEST(IncludeDirections, AChainAcrossABarrierIsFound) {
+  const auto file = [](const char* path, const std::string& to) {
+    return SourceFile{path, "#include \"" + to + "\"\n"};
+  };
+  EXPECT_EQ(crossed_barriers({file("sim/tools/cli/a.cpp", "sim/metrics/b.h"),
+                              file("sim/metrics/b.h", "sim/cluster/node.h"),
+                              file("models/feed/c.cpp", "sim/tools/d.h")}),
+            (Complaints{"sim/tools/cli/a.cpp > sim/metrics/b.h > sim/cluster/node.h",
+                        "models/feed/c.cpp > sim/tools/d.h"}));
 }
 
 TEST(IncludeDirections, AWrongOneIsFound) {

@@ -42,8 +42,8 @@ struct AdviseArguments : SearchArguments {
 
 int advise_on_config(const Session& session, const AdviseArguments& a) {
   const Terminal& t = session.terminal;
-  const ConfigFile config =
-      load_config(config_meant(a.config, &t), {.set = a.set, .seed = a.seed}, session.registries);
+  const ConfigFile config = load_config(resolve_config_path(a.config, &t),
+                                        {.set = a.set, .seed = a.seed}, session.registries);
   AdviseOptions options{.objective = chosen_objective(a.objective, config),
                         .seeds = a.seeds,
                         .jobs = a.jobs,
@@ -59,7 +59,7 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
   screen.tables = TableFormat::text;
   AdviceLog log{config};
   ProgressBar progress{t, a.quiet};
-  const EndsByItself signal;
+  const GracefulInterrupt signal;
   options.progress = [&](double share) { progress.show(share, 0); };
   options.tried = [&](const Advice& so_far, const RemedyTrial& trial, bool best) {
     progress.clear();

@@ -70,7 +70,7 @@ int find_breakeven(const Session& session, const BreakevenArguments& a) {
   BreakevenOptions options = parse_over_option(a.over[0]);
   options.seeds = a.seeds;
   options.jobs = a.jobs;
-  const std::string path = config_meant(a.config, &session.terminal);
+  const std::string path = resolve_config_path(a.config, &session.terminal);
   const auto load = [&](std::vector<std::string> set) {
     set.insert(set.begin(), a.set.begin(), a.set.end());
     return load_config(path, {.set = std::move(set), .seed = a.seed}, session.registries);

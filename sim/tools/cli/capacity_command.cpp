@@ -60,7 +60,7 @@ std::optional<Rate> parse_target_rate(const std::string& option) {
 }
 
 int find_capacity(const Session& session, const CapacityArguments& a) {
-  const ConfigFile config = load_config(config_meant(a.config, &session.terminal),
+  const ConfigFile config = load_config(resolve_config_path(a.config, &session.terminal),
                                         {.set = a.set, .seed = a.seed}, session.registries);
   CapacityOptions options{.rate = parse_target_rate(a.rate),
                           .seeds = a.seeds,

@@ -60,7 +60,7 @@ std::string result_for_argument(const Session& session, const std::string& given
                                 std::size_t position) {
   std::error_code unknown;
   if (std::filesystem::is_directory(given, unknown)) return given;
-  std::string file = config_meant(given, &session.terminal);
+  std::string file = resolve_config_path(given, &session.terminal);
   if (is_result(read_whole(file))) return file;
   const bool single = load_config(file, {}, session.registries).points.size() == 1;
   RunArguments a;

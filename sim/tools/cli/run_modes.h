@@ -11,12 +11,12 @@
 namespace shardsim {
 
 int run_single(const Session& session, const RunArguments& a, const ConfigFile& config,
-               std::vector<Doubt> doubts);
+               std::vector<ConfigWarning> doubts);
 
 /// Returns nullopt if another task of the launcher prints the output. `takes_long`: also print the
 /// summary after the first run of each point.
 std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
-                                   ConfigFile& config, const std::vector<Doubt>& doubts,
+                                   ConfigFile& config, const std::vector<ConfigWarning>& doubts,
                                    bool takes_long);
 
 /// Runs one part of a sweep, for --shard.
@@ -28,6 +28,6 @@ inline constexpr const char* kNotWritten = "Results were not written completely;
 int status_of(const std::vector<Verdict>& verdicts);
 
 /// The `capacity` command for the same config and settings, quoted for a shell.
-std::string capacity_command(const RunArguments& a);
+std::string capacity_command(const RunArguments& a, const ConfigFile& config);
 
 }  // namespace shardsim

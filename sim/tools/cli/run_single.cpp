@@ -20,14 +20,17 @@ int status_of(const std::vector<Verdict>& verdicts) {
   return std::ranges::all_of(verdicts, &Verdict::passed) ? kGood : kExpectFailed;
 }
 
-std::string capacity_command(const RunArguments& a) {
+std::string capacity_command(const RunArguments& a, const ConfigFile& config) {
   std::string command = "shardsim capacity " + shell_word(a.config);
-  for (const std::string& set : a.set) command += " --set " + shell_word(set);
+  for (const std::string& set : config.set) {
+    const std::string setting = as_pointer(set.substr(0, set.find('=')));
+    if (setting != "/replications" && setting != "/rank_by") command += " --set " + shell_word(set);
+  }
   return command;
 }
 
 int run_single(const Session& session, const RunArguments& a, const ConfigFile& config,
-               std::vector<Doubt> doubts) {
+               std::vector<ConfigWarning> doubts) {
   const std::filesystem::path file =
       a.out.empty() ? std::filesystem::path{"results"} / (file_name(config.name) + ".json")
                     : std::filesystem::path{a.out};
@@ -81,8 +84,9 @@ int run_single(const Session& session, const RunArguments& a, const ConfigFile& 
   if (a.json) {
     session.terminal.out << result_text(result);
   } else {
-    RunDocumentOptions shown{.capacity = config.points[0].closed_loop ? "" : capacity_command(a),
-                             .utf8 = session.terminal.utf8};
+    RunDocumentOptions shown{
+        .capacity = config.points[0].closed_loop ? "" : capacity_command(a, config),
+        .utf8 = session.terminal.utf8};
     if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
     print(session,
           setup_document(config, runs[0].metrics)

@@ -96,7 +96,7 @@ void note_other_model(const Session& session, const std::filesystem::path& folde
 }  // namespace
 
 std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
-                                   ConfigFile& config, const std::vector<Doubt>& doubts,
+                                   ConfigFile& config, const std::vector<ConfigWarning>& doubts,
                                    bool takes_long) {
   const std::filesystem::path folder = sweep_folder(a, config);
   if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
@@ -164,7 +164,7 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
   } else {
     print(session,
           sweep_document(ranked, doubts, Document{}.verbatim(where).verbatim(traced),
-                         capacity_command(a)),
+                         capacity_command(a, config)),
           verbosity_of(a.quiet, a.verbose));
   }
   return status == kGood ? status_of(sweep.verdicts) : status;

@@ -18,7 +18,7 @@ namespace {
 /// Whether a Redis command or SQL statement accesses data, unlike transaction control and
 /// monitoring.
 bool is_data_request(std::string_view operation) {
-  static constexpr std::string_view kCommands{
+  static constexpr std::string_view kRedisCommands{
       " info ping config client cluster hello auth command select dbsize latency slowlog psync "
       "replconf echo time memory monitor multi exec "};
   static constexpr std::string_view kStatements{
@@ -30,7 +30,7 @@ bool is_data_request(std::string_view operation) {
   first += ' ';
   const bool command = end == operation.size() || operation[end] == '|';
   const bool other =
-      (command && kCommands.find(first) != kCommands.npos) ||
+      (command && kRedisCommands.find(first) != kRedisCommands.npos) ||
       (kStatements.find(first) != kStatements.npos && first != (command ? " set " : ""));
   return !other && operation.find("pg_stat_") == operation.npos;
 }

@@ -31,18 +31,19 @@ nlohmann::ordered_json::json_pointer schema_location(std::string_view setting) {
 }
 
 nlohmann::ordered_json shorthand_schema(const FieldRow& row) {
-  using Json = nlohmann::ordered_json;
   if (row.pointer == kDataSizeSetting) {
-    return {{"type", Json::array({"string", "integer"})},
+    return {{"type", nlohmann::ordered_json::array({"string", "integer"})},
             {"pattern", text_pattern("size")},
             {"description", row.meaning}};
   }
   // Editors complete the names in `enum`; the pattern accepts them in any case.
-  const Json level = Json::parse(R"json({"anyOf": [{"enum": ["ONE", "QUORUM", "ALL"]},
+  const nlohmann::ordered_json level =
+      nlohmann::ordered_json::parse(R"json({"anyOf": [{"enum": ["ONE", "QUORUM", "ALL"]},
       {"type": "string", "pattern": "^([Oo][Nn][Ee]|[Qq][Uu][Oo][Rr][Uu][Mm]|[Aa][Ll][Ll])$"}]})json");
-  Json both{{"type", "object"}, {"additionalProperties", false}, {"minProperties", 1}};
+  nlohmann::ordered_json both{
+      {"type", "object"}, {"additionalProperties", false}, {"minProperties", 1}};
   for (const char* key : {"reads", "writes", "read", "write"}) both["properties"][key] = level;
-  return {{"anyOf", Json::array({level, both})}, {"description", row.meaning}};
+  return {{"anyOf", nlohmann::ordered_json::array({level, both})}, {"description", row.meaning}};
 }
 
 }  // namespace
@@ -99,16 +100,16 @@ Document resolved_document(const ConfigFile& config) {
 }
 
 std::string schema_of_configs(const Registries& registries) {
-  using Json = nlohmann::ordered_json;
-  Json schema = Json::parse(config_schema("A config of shardsim", "config.schema.json",
-                                          Scenario::all_settings(registries)));
-  schema["properties"].update(Json::parse(config_schema("", "", describe_top))["properties"]);
+  nlohmann::ordered_json schema = nlohmann::ordered_json::parse(config_schema(
+      "A config of shardsim", "config.schema.json", Scenario::all_settings(registries)));
+  schema["properties"].update(
+      nlohmann::ordered_json::parse(config_schema("", "", describe_top))["properties"]);
   for (const FieldRow& row : shorthand_rows()) {
     schema[schema_location(row.pointer)] = shorthand_schema(row);
   }
   for (const Renamed& alias : renamed_settings()) {
     if (!schema.contains(schema_location(alias.now))) continue;
-    Json copy = schema[schema_location(alias.now)];
+    nlohmann::ordered_json copy = schema[schema_location(alias.now)];
     copy.erase("default");
     copy["description"] = "Alias of " + alias.now + ". " + copy.value("description", "");
     schema[schema_location(alias.before)] = std::move(copy);

@@ -54,23 +54,25 @@ std::string table_lines(const TextColumns& columns, const Terminal& terminal, st
   return text;
 }
 
-std::string fitted_lines(TextColumns columns, const Terminal& terminal, std::size_t indent) {
+std::string fitted_lines(TextColumns columns, std::size_t keys, const Terminal& terminal,
+                         std::size_t indent) {
   const std::size_t room = terminal.width - indent;
-  const std::size_t min_label = 2 * terminal.width / 5;
+  const std::size_t min_label = (keys == 1 ? 4 : 3) * terminal.width / 10;
   TextColumns shortened = columns;
   shorten_labels(shortened, room, min_label);
-  if (total_width(shortened, 0) <= room || columns.size() <= 2) {
+  if (total_width(shortened, 0) <= room || columns.size() <= keys + 1) {
     return table_lines(shortened, terminal, indent);
   }
-  // The last columns continue below, next to the first one.
-  TextColumns below{columns.front()};
-  while (shortened.size() > 2 && total_width(shortened, 0) > room) {
-    below.insert(below.begin() + 1, std::move(columns.back()));
+  // The last columns continue below, next to the keys.
+  const auto key_end = static_cast<std::ptrdiff_t>(keys);
+  TextColumns below{columns.begin(), columns.begin() + key_end};
+  while (shortened.size() > keys + 1 && total_width(shortened, 0) > room) {
+    below.insert(below.begin() + key_end, std::move(columns.back()));
     columns.pop_back();
     shortened.pop_back();
   }
-  return fitted_lines(std::move(columns), terminal, indent) + "\n" +
-         fitted_lines(std::move(below), terminal, indent);
+  return fitted_lines(std::move(columns), keys, terminal, indent) + "\n" +
+         fitted_lines(std::move(below), keys, terminal, indent);
 }
 
 }  // namespace
@@ -103,7 +105,7 @@ std::string terminal_table(const DataTable& table, const Terminal& terminal, std
   for (auto c = columns.end(); !verbose && c != columns.begin();) {
     if ((--c)->optional && total_width(columns, indent) > terminal.width) c = columns.erase(c);
   }
-  std::string text = fitted_lines(std::move(columns), terminal, indent);
+  std::string text = fitted_lines(std::move(columns), table.key_columns, terminal, indent);
   if (rows < table.rows.size()) {
     text += fmt::format("{:{}}… and {} more, in {}\n", "", indent, table.rows.size() - rows,
                         table.all_rows_in);

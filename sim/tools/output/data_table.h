@@ -37,6 +37,7 @@ struct DataTable {
   std::vector<std::vector<TableCell>> rows{};
   /// The file that has all rows. If it is set, the terminal shows only the first 40.
   std::string all_rows_in{};
+  std::size_t key_columns{1};  ///< the first columns, which identify a row
 };
 
 /// A cell as the terminal, Markdown and LaTeX show it.

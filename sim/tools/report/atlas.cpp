@@ -52,7 +52,7 @@ std::string folder_description(const std::string& folder, const Registries& regi
 
 /// A scenario's reference result with its command and its published values; null if it has none.
 Json atlas_section(const std::filesystem::path& config, const std::vector<GalleryRow>& gallery) {
-  Json section = reference_of(config);
+  Json section = reference_result(config);
   if (section.is_null()) return section;
   section["command"] = fmt::format("./shardsim run {}/{}", config.parent_path().filename().string(),
                                    config.stem().string());
@@ -85,7 +85,7 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
   const std::vector<GalleryRow> gallery = gallery_rows(registries);
   std::vector<AtlasPage> pages;
   std::vector<std::string> missing;
-  for (const ReadyConfig& config : ready_configs()) {
+  for (const BuiltInScenario& config : built_in_scenarios()) {
     const std::filesystem::path path{config.path};
     Json section = atlas_section(path, gallery);
     if (section.is_null()) {

@@ -39,7 +39,6 @@ inline constexpr auto kHeadlineLabels =
         {kGoodput, "throughput"},
         {kP99, "p99"},
         {kErrorRate, "errors"},
-        {kFailedShare, "errors"},
         {kMaxUtilization, "max CPU"},
         {kMeanUtilization, "mean CPU"},
         {kImbalance, "imbalance"},

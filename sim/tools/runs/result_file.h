@@ -31,8 +31,8 @@ struct Result {
   /// further seeds.
   std::vector<double> carried_per_s{};
   std::vector<Verdict> expect;
-  std::string answer{};         ///< empty for a point of a sweep
-  std::vector<Doubt> doubts{};  ///< warnings; a sweep has them in its summary instead
+  std::string answer{};                 ///< empty for a point of a sweep
+  std::vector<ConfigWarning> doubts{};  ///< warnings; a sweep has them in its summary instead
   double wall_s{};
   /// Wall-clock times that a study measured; see RunResult.
   std::vector<std::pair<std::string, double>> measured{};

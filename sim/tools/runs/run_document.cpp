@@ -44,7 +44,7 @@ class RunWriter {
     write_rebalancing();
     write_background();
     doc_.value("Bottleneck", options_.bottleneck.cause);
-    doc_.value("Diagnosis", options_.bottleneck.text, Verbosity::verbose);
+    doc_.value("Diagnosis", options_.bottleneck.details, Verbosity::verbose);
     const RunMetrics& metrics = result_.metrics;
     doc_.chart(
         [metrics](const Terminal& t) {
@@ -155,10 +155,11 @@ class RunWriter {
     doc_.value("Hottest nodes", hottest("node", 5), Verbosity::verbose);
     const double limit =
         result_.carried_per_s.empty() ? m_[kMaxThroughput] : result_.carried_per_s[0];
-    if (std::isfinite(limit)) {
+    if (!result_.carried_per_s.empty()) {
       doc_.value("Max throughput",
-                 format_rate(limit) +
-                     (result_.carried_per_s.empty() ? ", extrapolated from utilization" : ""));
+                 std::isfinite(limit) ? format_rate(limit) : "none: requests fail at any rate");
+    } else if (std::isfinite(limit)) {
+      doc_.value("Max throughput", format_rate(limit) + ", extrapolated from utilization");
     } else if (!options_.capacity.empty()) {
       doc_.value("Max throughput", "needs a search: " + options_.capacity);
     }
@@ -305,12 +306,13 @@ std::string run_answer(const Result& result, std::span<const Expectation> slo) {
   return as_sentences(run_document(result, {}).append(run_summary(result, slo)).summary_lines());
 }
 
-Document closing_document(std::span<const Doubt> warnings, const Document& files) {
+Document closing_document(std::span<const ConfigWarning> warnings, const Document& files) {
   Document doc;
   doc.gap();
   std::map<std::string_view, std::size_t> count;
-  for (const Doubt& d : warnings) count[d.setting] += d.kind == Problem::Kind::warning ? 1 : 0;
-  for (const Doubt& d : warnings) {
+  for (const ConfigWarning& d : warnings)
+    count[d.setting] += d.kind == Problem::Kind::warning ? 1 : 0;
+  for (const ConfigWarning& d : warnings) {
     // The first warning about a setting stands for the others.
     const std::size_t same =
         d.kind == Problem::Kind::warning ? std::exchange(count[d.setting], 0) : 0;
@@ -320,11 +322,11 @@ Document closing_document(std::span<const Doubt> warnings, const Document& files
                     d.point.empty() ? "" : " (" + full_selection_text(d.point) + ")",
                     same == 1 ? "" : fmt::format("; and {} more (shardsim check)", same - 1)));
   }
-  for (const Doubt& d : warnings) {
+  for (const ConfigWarning& d : warnings) {
     if (d.kind == Problem::Kind::file) doc.text("Read " + d.sentence());
   }
   doc.append(files);
-  if (std::ranges::find(warnings, kNewKeysSetting, &Doubt::setting) != warnings.end()) {
+  if (std::ranges::find(warnings, kNewKeysSetting, &ConfigWarning::setting) != warnings.end()) {
     doc.summary(
         fmt::format("Assumed: new keys sort last, as sequential ids do ({})", kNewKeysSetting));
   }

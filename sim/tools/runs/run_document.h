@@ -28,7 +28,7 @@ std::string run_answer(const Result& result, std::span<const Expectation> slo = 
 // Parts that sweeps have too.
 
 /// The warnings, the files that were read, and `files`, which says where the results are.
-Document closing_document(std::span<const Doubt> warnings, const Document& files);
+Document closing_document(std::span<const ConfigWarning> warnings, const Document& files);
 /// A summary line for all expectations that passed, and one for each failure. --verbose lists all.
 Document verdicts_document(std::span<const Verdict> verdicts);
 /// Notes on a trace whose times are rounded or that has unreadable rows.

@@ -25,7 +25,7 @@ class SetupWriter {
                               *config.registries)
                     .report.values),
         varied_(std::move(varied)) {
-    std::ranges::copy(config.swept_settings(), std::back_inserter(varied_));
+    std::ranges::copy(config.varying_settings(), std::back_inserter(varied_));
   }
 
   std::string simulated() const {

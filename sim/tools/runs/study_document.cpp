@@ -190,20 +190,20 @@ std::string node_share_charts(const PlacementResults& p, const Terminal& t) {
         std::max({max_share, p.metrics[s.path + "/keys/max"], p.metrics[s.path + "/load/max"]});
   }
   constexpr std::size_t kLabel = 9;
-  constexpr std::size_t kNumber = 7;
-  constexpr std::size_t kTaken = 2 + kLabel + 2 * (kNumber + 2);
+  constexpr std::size_t kValueWidth = 7;
+  constexpr std::size_t kTaken = 2 + kLabel + 2 * (kValueWidth + 2);
   const std::size_t width =
       std::clamp<std::size_t>((std::max(t.width, kTaken) - kTaken) / 2, 8, 40);
   const auto cell = [&](double share, Ink ink) {
     const std::string drawn = bar(share / max_share, width, t.utf8);
     return fmt::format("{}{:{}} {:>{}}", inked(t, ink, drawn), "",
                        width - std::min(width, display_width(drawn)), format_percent(share),
-                       kNumber);
+                       kValueWidth);
   };
   std::string lines;
   for (const auto& s : p.strategies) {
     lines += heading(t, s.label);
-    lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kNumber + 2);
+    lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kValueWidth + 2);
     const std::vector<ShareBar> keys = share_bars(p.metrics.json(s.path + "/keys/shares"));
     const std::vector<ShareBar> load = share_bars(p.metrics.json(s.path + "/load/shares"));
     for (std::size_t i = 0; i < keys.size() && i < load.size(); ++i) {

@@ -234,15 +234,7 @@ class CapacityWriter {
       doc_.summary(title + ": " + labeled_estimate(kMaxThroughput, found_.points[0].limit));
       return;
     }
-    // The summary of `run`, with this command's name for the limit and its option for seeds.
-    for (std::string line : summarize(ranking_).lines) {
-      const auto replace = [&line](std::string_view from, std::string_view to) {
-        if (const auto at = line.find(from); at != line.npos) line.replace(at, from.size(), to);
-      };
-      replace("max throughput", title);
-      replace("--set replications=", "--seeds ");
-      doc_.summary(line);
-    }
+    for (const std::string& line : summarize(ranking_, title, "--seeds ").lines) doc_.summary(line);
   }
 
   void write_fewest_nodes() {

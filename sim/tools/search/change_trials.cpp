@@ -28,7 +28,9 @@ void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
   constexpr double kProbeRequests = 100'000;
   if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->stationary()) return;
   run.requests += kProbeRequests;
-  run.metrics.set(kMaxThroughput, extrapolate_max_throughput(LoadProbe{config, 0}, run.metrics));
+  const LoadProbe probe{config, 0};
+  const double rate = extrapolate_max_throughput(probe, run.metrics);
+  run.metrics.set(kMaxThroughput, std::isnan(rate) ? search_max_throughput(probe) : rate);
 }
 
 void ChangeTrials::run_once(const std::vector<ChangeSet>& sets) {

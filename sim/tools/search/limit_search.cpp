@@ -196,14 +196,16 @@ LoadOutcome LimitSearches::evaluate(const LimitSearch& s, const MetricValues& ru
   const bool events_fail = s.unavoidable && *s.unavoidable > kUsualFailures / 10;
   std::vector<Expectation> default_slo(1);
   default_slo[0].metric = kFailedShare;
-  // The number of requests that an event hits is random, so 1.5 times the baseline is tolerated.
-  default_slo[0].at_most = kUsualFailures + (events_fail ? 1.5 * *s.unavoidable : 0);
+  // The number of requests that an event hits is random, so the error rate at low load may be
+  // exceeded by half, but by no more than two percentage points.
+  default_slo[0].at_most =
+      kUsualFailures + (events_fail ? std::min(1.5 * *s.unavoidable, *s.unavoidable + 0.02) : 0);
   LoadOutcome o{.load = s.next, .beyond = -HUGE_VAL, .metrics = &run};
   for (const Expectation& e : objective_.empty() ? default_slo : objective_) {
     const double used = std::log(slo_usage(e, run));
     if (used <= o.beyond) continue;
     o.beyond = used;
-    o.breaks = events_fail                ? "the error rate exceeds 1.5x that at low load"
+    o.breaks = events_fail                ? "the error rate clearly exceeds that at low load"
                : objective_.empty()       ? "the error rate exceeds 0.1%"
                : e.metric == kFailedShare ? "more than " + breach_text(e)
                                           : breach_text(e);

@@ -28,14 +28,13 @@ double next_probe_rate(const LoadProbe& probe, double rate, const MetricValues& 
 }
 
 double probe_from(const LoadProbe& probe, double rate, std::uint32_t replication) {
-  constexpr int kMaxProbes = 3;
+  constexpr int kMaxProbes = 4;
   for (int i = 0; i < kMaxProbes; ++i) {
     const MetricValues run = probe.run(rate, replication).metrics;
     if (!std::isnan(run[kMaxThroughput])) return run[kMaxThroughput];
     rate = next_probe_rate(probe, rate, run);
   }
-  // With bursty load, requests fail although the mean utilization is low.
-  return search_max_throughput(probe, replication);
+  return NAN;
 }
 
 LimitSearch saturation_search(const LoadProbe& probe, std::uint32_t replication) {

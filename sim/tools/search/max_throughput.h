@@ -6,18 +6,20 @@
 
 // Max throughput is the saturation point that `capacity` finds without an SLO. Utilization is
 // proportional to the rate only in a stationary run (LoadProbe::steady()), so only such a run may
-// extrapolate it. All functions return NaN if requests fail at any rate.
+// extrapolate it.
 
 namespace shardsim {
 
-/// Searches as `capacity` does, under one seed, in the caller's thread.
+/// Searches as `capacity` does, under one seed, in the caller's thread. NaN if requests fail at any
+/// rate.
 double search_max_throughput(const LoadProbe& probe, std::uint32_t replication = 0);
 
 /// About how much CPU time that search takes.
 double max_throughput_search_s(const LoadProbe& probe);
 
 /// Extrapolates from the metrics of the point's own run. If its utilization was too low or too
-/// high for that, short runs at other rates follow, and in the end a search.
+/// high for that, short runs at other rates follow. NaN if requests fail in those too, as
+/// under bursty load; then only a search can tell.
 double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run);
 
 /// The same under another seed, given the value under the first one.

@@ -27,7 +27,7 @@ bool follows_placement(std::string_view metric) {
 
 Series PointRuns::series(const std::string& name) const {
   const ShownMetric shown = parse_shown_metric(name);
-  const std::string metric = shown.metric == kFailedShare ? kErrorRate : shown.metric;
+  const std::string& metric = shown.metric;
   Series s{.values = {}, .share = shown.is_condition()};
   for (const RunRecord* run : runs) {
     const std::optional<double> value = run->metrics.find(metric);

@@ -16,7 +16,15 @@ namespace {
 using Designs = std::vector<std::size_t>;
 using SettingTest = bool (*)(std::string_view);
 
-bool is_hardware(std::string_view setting) { return setting.starts_with("/cluster/"); }
+/// The settings of the cluster, without its policies.
+bool is_hardware(std::string_view setting) {
+  constexpr std::array kPolicies{"/cluster/node/queue", "/cluster/node/shedding",
+                                 "/cluster/node/codel", "/cluster/autoscaling",
+                                 "/cluster/detector",   "/cluster/failure_detection",
+                                 "/cluster/heartbeat",  "/cluster/phi"};
+  return setting.starts_with("/cluster/") &&
+         std::ranges::none_of(kPolicies, [&](const char* p) { return setting.starts_with(p); });
+}
 
 bool is_condition_or_hardware(std::string_view s) { return is_condition(s) || is_hardware(s); }
 
@@ -86,18 +94,17 @@ class Ranker {
     return groups;
   }
 
-  /// The finest split that leaves something to compare in every group.
+  /// Designs are never compared across conditions, and across hardware only if a split by hardware
+  /// would leave a design alone.
   Groups comparable_groups() {
     const auto compares = [](const auto& group) { return group.second.size() > 1; };
-    Groups groups;
-    for (const SettingTest test : {&is_condition_or_hardware, &is_condition}) {
-      groups = split_by(test);
-      if (std::ranges::all_of(groups, compares)) return groups;
-    }
+    Groups groups = split_by(&is_condition_or_hardware);
+    if (std::ranges::all_of(groups, compares)) return groups;
+    groups = split_by(&is_condition);
+    if (std::ranges::any_of(groups, compares)) return groups;
     // A config that names its points declares them to be designs, unless only conditions vary.
     const bool named = selected_value(r_.points[0].values, kPointName) != nullptr;
-    r_.conditions_only =
-        named ? !vary_besides(all_, &is_condition) : std::ranges::none_of(groups, compares);
+    r_.conditions_only = !named || !vary_besides(all_, &is_condition);
     return {{{}, all_}};
   }
 
@@ -276,8 +283,8 @@ std::string_view flag_text(DesignFlag flag) {
 }
 
 bool is_condition(std::string_view setting) {
-  constexpr std::array kSections{"/workload", "/events", "/faults",
-                                 "/duration", "/warmup", "/seed"};
+  constexpr std::array kSections{"/workload", "/events", "/faults", "/duration",
+                                 "/warmup",   "/seed",   "/lab"};
   return std::ranges::any_of(kSections, [&](const char* s) { return is_within(setting, s); });
 }
 
@@ -300,6 +307,13 @@ bool Ranking::higher_is_better(const std::string& of_metric) const {
 }
 
 bool Ranking::settled() const {
+  for (const Expectation& part : criteria.objective) {
+    for (const PointRuns& point : points) {
+      const Estimate e = mean_of(point.series(slo_metric(part)), alpha);
+      if (std::abs(e.value - part.at_most.value_or(part.at_least.value_or(0))) < e.within)
+        return false;
+    }
+  }
   return std::ranges::all_of(groups, [&](const RankedGroup& g) {
     return metric.empty() || conditions_only || g.contest.settled;
   });

@@ -100,7 +100,8 @@ Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& cri
 /// The metrics that rankings and their trade-offs use, besides `rank_by` and those of the SLO.
 std::vector<std::string> ranking_metrics();
 
-/// Whether a setting is a condition (workload, events, faults, length or seed), not a design.
+/// Whether a setting is a condition rather than a design: the workload, events, faults, length,
+/// seed, or a parameter of a study.
 bool is_condition(std::string_view setting);
 /// Whether a setting is the number of nodes or of cores per node.
 bool is_cluster_size(std::string_view setting);

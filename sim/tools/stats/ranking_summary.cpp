@@ -21,7 +21,10 @@ constexpr std::size_t kMaxListedGroups = 12;
 
 class RankingWriter {
  public:
-  explicit RankingWriter(const Ranking& ranking) : r_(ranking) {}
+  RankingWriter(const Ranking& ranking, const std::string& label, std::string_view seeds_option)
+      : r_(ranking),
+        label_(label.empty() && !ranking.metric.empty() ? metric_label(ranking.metric) : label),
+        seeds_option_(seeds_option) {}
 
   RankingSummary write() && {
     if (r_.points.empty()) return {};
@@ -116,7 +119,7 @@ class RankingWriter {
       add("More errors, so ranked last: " + with_values(d, kErrorRate));
     }
     if (const Designs d = flagged(g, DesignFlag::no_value); !d.empty()) {
-      add(fmt::format("No {}, so ranked last: {}", metric_label(r_.metric),
+      add(fmt::format("No {}, so ranked last: {}", label_,
                       list(d, [&](std::size_t design) { return name(design); })));
     }
     Designs failing = flagged(g, DesignFlag::none);
@@ -128,7 +131,7 @@ class RankingWriter {
 
   std::string against_rival(const Contest& c) {
     const std::string first = with_value(c.leaders[0], c.metric);
-    if (!c.rival) return first + ", the only design that passes";
+    if (!c.rival) return first + (alone_ ? ", the only design" : ", the only design that passes");
     const bool has_ratio = c.ratio.value > 0 && std::isfinite(c.ratio.value);
     return fmt::format("{}, {} {}", first,
                        has_ratio ? format_estimate("", c.ratio) + "x" : "ahead of",
@@ -137,28 +140,27 @@ class RankingWriter {
 
   void write_contest(const RankedGroup& g) {
     const Contest& c = g.contest;
-    const std::string label = metric_label(c.metric);
     if (c.result == Contest::Result::none) {
       if (flagged(g, DesignFlag::none).empty()) return;
-      return add(fmt::format("No winner by {}: it is unbounded for every design", label));
+      return add(fmt::format("No winner by {}: it is unbounded for every design", label_));
     }
     const PointRuns& first = r_.points[c.leaders[0]];
     const std::size_t seeds = std::max(first.series(c.metric).values.size(), first.runs.size());
     const std::string more =
-        fmt::format("try --set replications={}", std::max<std::size_t>(5, 4 * seeds));
+        fmt::format("try {}{}", seeds_option_, std::max<std::size_t>(5, 4 * seeds));
     const bool one_seed = first.runs.size() == 1 && std::isnan(g.decisive().ratio.within) &&
                           c.rival && (seeds == 1 || g.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
     if (g.tie_break) {
-      add(fmt::format("Best by p99, after a tie in {}: {}{}", label, against_rival(*g.tie_break),
+      add(fmt::format("Best by p99, after a tie in {}: {}{}", label_, against_rival(*g.tie_break),
                       caveat));
     } else if (c.result == Contest::Result::winner) {
-      add(fmt::format("Best by {}: {}{}", label, against_rival(c), caveat));
+      add(fmt::format("Best by {}: {}{}", label_, against_rival(c), caveat));
     } else if (c.result == Contest::Result::tie) {
-      add(fmt::format("Tie by {}, within {:g}%: {}{}", label, 100 * r_.criteria.matters,
+      add(fmt::format("Tie by {}, within {:g}%: {}{}", label_, 100 * r_.criteria.matters,
                       with_values(c.leaders, c.metric), caveat));
     } else {
-      add(fmt::format("Inconclusive by {} with {}: {}; {}", label,
+      add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
                       count_of(static_cast<double>(seeds), "seed"), against_rival(c), more));
     }
   }
@@ -186,13 +188,14 @@ class RankingWriter {
     const auto [low, high] = std::ranges::minmax_element(known, {}, mean);
     const std::string lowest = value(*low, r_.metric);
     add(lowest == value(*high, r_.metric)
-            ? fmt::format("Same {} at all points: {}", metric_label(r_.metric), lowest)
-            : fmt::format("Range of {}: {} ({}) to {} ({})", metric_label(r_.metric), lowest,
-                          name(*low), value(*high, r_.metric), name(*high)));
+            ? fmt::format("Same {} at all points: {}", label_, lowest)
+            : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest, name(*low),
+                          value(*high, r_.metric), name(*high)));
   }
 
   /// For one point under several seeds.
   void write_only_design() {
+    conditions_ = r_.points[0].values;
     std::vector<std::string> items;
     for (const char* metric :
          {r_.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99, kErrorRate}) {
@@ -206,6 +209,7 @@ class RankingWriter {
 
   void write_group(const RankedGroup& g) {
     if (r_.points.size() == 1) return write_only_design();
+    alone_ = g.order.size() == 1;
     write_flags(g);
     if (r_.metric.empty()) return;
     if (r_.conditions_only) return write_range(g);
@@ -231,13 +235,19 @@ class RankingWriter {
   }
 
   const Ranking& r_;
+  std::string label_;  ///< of the ranked metric
+  std::string_view seeds_option_;
   Selection conditions_;  ///< of the group that is being written
+  bool alone_{};          ///< that group has one design
   RankingSummary out_;
 };
 
 }  // namespace
 
-RankingSummary summarize(const Ranking& ranking) { return RankingWriter{ranking}.write(); }
+RankingSummary summarize(const Ranking& ranking, const std::string& label,
+                         std::string_view seeds_option) {
+  return RankingWriter{ranking, label, seeds_option}.write();
+}
 
 std::string design_name(const Selection& values, const Selection& conditions) {
   if (selected_value(values, kPointName) != nullptr) return selection_text(values);

@@ -14,7 +14,9 @@ struct RankingSummary {
   std::vector<std::string> lines;
   std::vector<std::string> metrics;  ///< the ranked one first
 };
-RankingSummary summarize(const Ranking& ranking);
+/// `label` replaces that of the ranked metric, and `seeds_option` is the option that adds seeds.
+RankingSummary summarize(const Ranking& ranking, const std::string& label = {},
+                         std::string_view seeds_option = "--set replications=");
 
 /// What tables and summaries call a design: "front cache", "ring, nodes 20". The values in
 /// `conditions` are left out.

@@ -40,7 +40,7 @@ double slo_usage(const Expectation& part, const MetricValues& run) {
 }
 
 std::string slo_text(const Expectation& part) {
-  return fmt::format("{} {} {}{}", metric_label(part.metric), part.at_most ? "<" : ">",
+  return fmt::format("{} {} {}{}", metric_label(slo_metric(part)), part.at_most ? "<" : ">",
                      readable_bound(part.metric, bound_of(part)),
                      part.assumed.empty() ? "" : " (" + part.assumed + ")");
 }
@@ -48,7 +48,7 @@ std::string slo_text(const Expectation& part) {
 std::string SloCheck::text() const {
   const char* sign = met() == part->at_most.has_value() ? "<" : ">";
   if (value == bound_of(*part)) sign = "=";
-  const std::string label = metric_label(part->metric);
+  const std::string label = metric_label(slo_metric(*part));
   if (std::isnan(value)) return label + " not measured";
   return fmt::format("{} {} {} {}{}", label, labeled_value(part->metric, value), sign,
                      readable_bound(part->metric, bound_of(*part)),

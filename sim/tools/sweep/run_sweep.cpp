@@ -42,16 +42,17 @@ void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint
   if (!own || config.points[run].closed_loop) return;  // a study has no load either
   std::vector<double>& values = record.max_throughputs;
   try {
-    if (!config.points[run].stationary) {
-      if (!named) values.clear();
-      if (named && values.empty()) values = {search_max_throughput(LoadProbe{config, run})};
-      record.max_throughput_skipped = !named;
-    } else if (values.size() < seeds && (std::isnan(*own) || seeds > 1)) {
+    if (config.points[run].stationary && values.size() < seeds && (std::isnan(*own) || seeds > 1)) {
       const LoadProbe probe{config, run};
       values = {extrapolate_max_throughput(probe, record.metrics)};
       for (std::uint32_t seed = 1; seed < seeds && !std::isnan(values[0]); ++seed) {
         values.push_back(extrapolate_max_throughput(probe, seed, values[0]));
       }
+    }
+    if (!config.points[run].stationary && !named) values.clear();  // left by an earlier sweep
+    if (std::isnan(values.empty() ? *own : values[0])) {
+      record.max_throughput_skipped = !named;
+      if (named) values = {search_max_throughput(LoadProbe{config, run})};
     }
   } catch (const UsageError&) {  // the rate cannot be changed; the run's own result stands
   } catch (const RunError&) {    // a probe ran out of memory; the same

@@ -40,7 +40,8 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   std::vector<std::string> settings = config.swept_settings();
   // A point's name replaces its settings, which are in the CSV files.
   if (contains(settings, std::string{kPointName})) settings = {std::string{kPointName}};
-  DataTable table{.all_rows_in = "points.csv"};
+  DataTable table{.all_rows_in = "points.csv",
+                  .key_columns = std::max<std::size_t>(settings.size(), 1)};
   for (const std::string& title : setting_titles(settings)) table.columns.push_back({title});
   for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
     std::vector<TableCell>& row = table.rows.emplace_back();
@@ -79,7 +80,7 @@ std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
 /// headline metrics and background work unless they are zero throughout, and each operation's p99.
 std::vector<std::string> further_metrics(const RankedSweep& ranked) {
   if (!ranked.config.show.empty()) return {};
-  std::vector<std::string> all = ranked.config.expected_metrics;
+  std::vector<std::string> all;
   all.insert(all.end(), {ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99,
                          kDataMoved, kErrorRate});
   for (const MetricName& m : background_metrics()) all.push_back(m.pointer);
@@ -91,6 +92,8 @@ std::vector<std::string> further_metrics(const RankedSweep& ranked) {
     return std::ranges::none_of(ranked.ranking.points,
                                 [&](const PointRuns& p) { return p.mean(metric) > 0; });
   });
+  const std::vector<std::string>& expected = ranked.config.expected_metrics;
+  all.insert(all.begin(), expected.begin(), expected.end());
   return all;
 }
 
@@ -111,9 +114,10 @@ DataTable ranked_table(const RankedSweep& ranked) {
     table.columns[table.columns.size() - i].optional = true;
   }
   if (std::ranges::count(ranking.flags, DesignFlag::none) < std::ssize(ranking.flags)) {
-    table.columns.push_back({"flag"});
+    const auto at = static_cast<std::ptrdiff_t>(table.columns.size() - metrics.size());
+    table.columns.insert(table.columns.begin() + at, {"flag"});
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
-      table.rows[i].emplace_back(std::string{flag_text(ranking.flags[i])});
+      table.rows[i].emplace(table.rows[i].begin() + at, std::string{flag_text(ranking.flags[i])});
     }
   }
   // Conditions and cluster sizes read best in the order of the config.
@@ -134,7 +138,9 @@ std::string legend(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   const std::uint32_t seeds = ranked.config.replications;
   std::string text = count_of(seeds, "seed");
-  if (seeds > 1) text += "; ± is a 95% confidence interval";
+  const std::size_t probed = ranked.sweep.runs.front().max_throughputs.size();
+  if (probed > seeds) text += fmt::format(" ({} for max throughput)", probed);
+  if (seeds > 1 || probed > 1) text += "; ± is a 95% confidence interval";
   if (ranking.points.size() < 2 || ranking.conditions_only) return text;
   return text + (ranking.metric.empty() ? "; --rank-by METRIC ranks the points"
                                         : "; --rank-by chooses another metric");
@@ -161,7 +167,7 @@ std::vector<std::string> RankedSweep::metrics() const {
   std::vector<std::string> all = config.show;
   for (const std::string& metric : summary.metrics) {
     const bool shown =
-        contains(all, metric) || (metric == kErrorRate && contains(all, kFailedShare)) ||
+        contains(all, metric) ||
         (metric == kImbalance && contains(all, "/metrics/hotspot/node/max_over_mean") &&
          std::ranges::all_of(ranking.points, [](const PointRuns& p) {
            return p.mean(kImbalance) == p.mean("/metrics/hotspot/node/max_over_mean");
@@ -178,7 +184,7 @@ std::string RankedSweep::answer() const {
   return as_sentences(lines);
 }
 
-Document sweep_document(const RankedSweep& ranked, const std::vector<Doubt>& warnings,
+Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings,
                         const Document& files, const std::string& capacity) {
   const std::vector<RunRecord>& runs = ranked.sweep.runs;
   const auto max_of = [&](const char* metric) {

@@ -28,7 +28,7 @@ struct RankedSweep {
 
 /// What `run` and `sweep` print of a sweep. `files` says where the results are, and `capacity` is
 /// the command that measures max throughput.
-Document sweep_document(const RankedSweep& ranked, const std::vector<Doubt>& warnings,
+Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings,
                         const Document& files, const std::string& capacity);
 
 }  // namespace shardsim

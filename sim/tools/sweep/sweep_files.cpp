@@ -32,8 +32,8 @@ std::string csv_number(double value) {
 /// Writes a point's value of a setting as a cell of a CSV table: a number in the base unit, without
 /// the unit's name, or words.
 std::string csv_value(const Point& point, const std::string& setting) {
-  const JsonValue* value = value_at(point.config, setting);
-  if (value == nullptr) return {};
+  const std::optional<JsonValue> value = setting_value(point, setting);
+  if (!value) return {};
   const std::optional<PlainNumber> number = plain_number(*value);
   return number ? csv_number(number->value) : value_text(compact(*value));
 }
@@ -224,7 +224,7 @@ std::string points_csv(const RankedSweep& ranked) {
   return text;
 }
 
-std::string summary_json(const RankedSweep& ranked, const std::vector<Doubt>& doubts) {
+std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& doubts) {
   const ConfigFile& config = ranked.config;
   const SweepResult& sweep = ranked.sweep;
   const std::vector<RunRecord>& outcomes = sweep.runs;
@@ -269,7 +269,7 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<Doubt>& do
   all["compared"] = compared_json(sweep.runs, compared, sweep.alpha);
   all["ranking"] = ranking_json(ranked.ranking, ranked.summary.lines);
   all["expect"] = std::move(judged);
-  all["doubts"] = Json::parse(doubts_json(doubts));
+  all["doubts"] = Json::parse(warnings_json(doubts));
   all["answer"] = ranked.answer();
   return json_text(all, 1) + "\n";
 }

@@ -1,0 +1,382 @@
+// Goal: designs are ranked by the stated rule, and the summary follows from the table. Method:
+// hand-made runs for each clause of the rule; random sweeps of all systems, whose summary is
+// checked against points.csv and the printed table. All seeds are fixed, so no test fails by
+// chance.
+#include "sim/tools/stats/ranking.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <cstring>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <regex>
+#include <sstream>
+
+#include "sim/config/whole_file.h"
+#include "sim/engine/random.h"
+#include "sim/tools/search/capacity.h"
+#include "sim/tools/stats/ranking_summary.h"
+#include "tests/cli/built_in.h"
+
+namespace shardsim {
+namespace {
+
+using RankedValues = std::map<std::string, std::vector<double>>;
+
+/// Hand-made runs of a sweep.
+struct MadeSweep {
+  std::vector<RunRecord> runs;
+  RankingCriteria criteria;
+
+  /// Each metric has a value per seed; p99 is 1 ms and the error rate 0 unless given.
+  MadeSweep& add(Selection point, const RankedValues& values) {
+    for (std::size_t seed = 0; seed < values.begin()->second.size(); ++seed) {
+      Numbers numbers{{kP99, 1000}, {kErrorRate, 0}};
+      for (const auto& [metric, series] : values) numbers[metric] = series[seed];
+      runs.push_back({point, seed, RunStatus::ok, "", MetricValues{numbers}});
+    }
+    return *this;
+  }
+  MadeSweep& design(const char* name, const RankedValues& values) {
+    return add({{"/store/placement/strategy", fmt::format("\"{}\"", name)}}, values);
+  }
+  MadeSweep& slo(const std::string& text) {
+    criteria.objective = read_objective({text}, "test", built_in());
+    return *this;
+  }
+  std::vector<std::string> lines() const { return summarize(rank_designs(runs, criteria)).lines; }
+};
+using SummaryLines = std::vector<std::string>;
+
+TEST(Ranking, NamesMetricWinnerAndRatioWithInterval) {
+  MadeSweep s;
+  s.design("a", {{kMaxThroughput, {100e3, 100e3, 100e3}}})
+      .design("b", {{kMaxThroughput, {190e3, 200e3, 210e3}}});
+  // The ratios are 1.9, 2.0 and 2.1: half-width 4.303 * 0.1 / sqrt(3).
+  EXPECT_EQ(s.lines(),
+            SummaryLines{"Best by max throughput: b (200k ops/s), 2.00 ± 0.25x a (100k ops/s)"});
+}
+
+TEST(Ranking, DefaultsToP99UnlessAllHaveMaxThroughputAndToThroughputInAClosedLoop) {
+  MadeSweep s;
+  s.design("a", {{kMaxThroughput, {9e4}}, {kP99, {2000}}, {kGoodput, {500}}})
+      .design("b", {{kMaxThroughput, {NAN}}, {kGoodput, {100}}});
+  EXPECT_EQ(rank_designs(s.runs, s.criteria).metric, kP99);
+  s.criteria.closed_loop = true;
+  EXPECT_EQ(rank_designs(s.runs, s.criteria).metric, kGoodput);
+}
+
+TEST(Ranking, OneSeedAsksForMore) {
+  MadeSweep s;
+  s.design("a", {{kP99, {1000}}}).design("b", {{kP99, {2000}}});
+  EXPECT_EQ(
+      s.lines(),
+      SummaryLines{"Best by p99: a (1.00ms), 0.500x b (2.00ms); 1 seed, try --set replications=5"});
+}
+
+TEST(Ranking, DesignsThatMissTheSloOrHaveMoreErrorsComeLast) {
+  MadeSweep s;
+  s.slo("p99 < 5ms")
+      .design("slow", {{kMaxThroughput, {9e5, 9e5}}, {kP99, {6000, 6000}}})
+      .design("lossy", {{kMaxThroughput, {8e5, 8e5}}, {kErrorRate, {0.004, 0.008}}})
+      .design("plain", {{kMaxThroughput, {1e5, 1e5}}});
+  EXPECT_EQ(rank_designs(s.runs, s.criteria).groups[0].order, (std::vector<std::size_t>{2, 1, 0}));
+  EXPECT_EQ(
+      s.lines(),
+      (SummaryLines{"SLO missed: slow (p99 6.00ms > 5ms)",
+                    "More errors, so ranked last: lossy (0.600%)",
+                    "Best by max throughput: plain (100k ops/s), the only design that passes"}));
+}
+
+TEST(Ranking, HasNoWinnerIfAllMissTheSlo) {
+  MadeSweep s;
+  s.slo("p99 < 1ms").design("a", {{kP99, {4000}}}).design("b", {{kP99, {2000}}});
+  EXPECT_EQ(s.lines(), SummaryLines{"SLO missed by all; closest: b (p99 2.00ms > 1ms)"});
+}
+
+TEST(Ranking, OnlyP99BreaksATie) {
+  MadeSweep s;
+  s.design("a", {{kMaxThroughput, {105e3, 105e3}}, {kP99, {2000, 2000}}})
+      .design("b", {{kMaxThroughput, {100e3, 100e3}}});
+  EXPECT_EQ(
+      s.lines(),
+      SummaryLines{"Best by p99, after a tie in max throughput: b (1.00ms), 0.500x a (2.00ms)"});
+  s.criteria.matters = 0.01;
+  EXPECT_TRUE(s.lines()[0].starts_with("Best by max throughput: a")) << s.lines()[0];
+}
+
+TEST(Ranking, AnUncertainResultDoesNotFallThroughToP99) {
+  for (const double second : {100e3, 160e3}) {  // equal means, and means 30% apart
+    MadeSweep s;
+    s.design("a", {{kMaxThroughput, {50e3, 150e3}}})
+        .design("b", {{kMaxThroughput, {100e3, second}}, {kP99, {9000, 9000}}});
+    const Ranking r = rank_designs(s.runs, s.criteria);
+    EXPECT_FALSE(r.settled());
+    EXPECT_FALSE(r.groups[0].tie_break);
+    EXPECT_TRUE(s.lines()[0].starts_with("Inconclusive by max throughput with 2 seeds"))
+        << s.lines()[0];
+  }
+}
+
+TEST(Ranking, ATieListsTradeOffsInEitherOrder) {
+  for (const double p99 : {990.0, 1010.0}) {
+    MadeSweep s;
+    s.design("modulo", {{kDataMoved, {0.57, 0.57}}, {kP99, {p99, p99}}})
+        .design("ketama", {{kDataMoved, {0.14, 0.14}}});
+    EXPECT_TRUE(s.lines()[0].starts_with("Tie by p99, within 10%")) << s.lines()[0];
+    EXPECT_EQ(s.lines().back(),
+              "Trade-off: ketama has lower data moved (14.0% against 57.0% with modulo)");
+  }
+}
+
+TEST(Ranking, WorkloadsAreRankedSeparatelyAndNeverWin) {
+  MadeSweep both;
+  MadeSweep workloads;
+  for (const int zipf : {0, 1}) {
+    const Selection::value_type skew{"/workload/zipf", fmt::format("{}", zipf)};
+    both.add({skew, {"/store/s", "\"a\""}}, {{kP99, {1000.0 + 2000 * zipf}}});
+    both.add({skew, {"/store/s", "\"b\""}}, {{kP99, {2000}}});
+    workloads.add({skew}, {{kP99, {1000.0 + 2000 * zipf}}});
+  }
+  EXPECT_TRUE(both.lines().at(0).starts_with("[zipf 0] Best by p99: a ")) << both.lines()[0];
+  EXPECT_TRUE(both.lines().at(1).starts_with("[zipf 1] Best by p99: b ")) << both.lines()[1];
+  EXPECT_EQ(workloads.lines(), SummaryLines{"Range of p99: 1.00ms (zipf 0) to 3.00ms (zipf 1)"});
+}
+
+TEST(Ranking, AmongClusterSizesNamesTheSmallestThatMeetsTheSlo) {
+  MadeSweep s;
+  s.slo("p99 < 5ms");
+  for (const int nodes : {16, 4, 8}) {
+    const Selection point{{"/cluster/nodes", fmt::format("{}", nodes)}};
+    s.add(point, {{kMaxThroughput, {1e4 * nodes}}, {kP99, {32000.0 / nodes}}});
+    s.criteria.cores[point] = nodes;
+  }
+  EXPECT_EQ(s.lines(),
+            (SummaryLines{"SLO missed: nodes 4 (p99 8.00ms > 5ms)",
+                          "Smallest cluster that meets the SLO: nodes 8 (p99 4.00ms < 5ms)"}));
+}
+
+TEST(MetricValuesDeathTest, AnUndeclaredPathAborts) {
+  const MetricValues none;
+  EXPECT_TRUE(std::isnan(none[kP99]));
+  EXPECT_DEATH(static_cast<void>(none["/metrics/requests/p99"]), "undeclared metric");
+}
+
+// The whole command.
+
+constexpr const char* kJoinSweep = R"({ "duration": "2s", "replications": 2,
+  "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
+  "cluster": { "nodes": 3, "node": { "servers": 1, "service": { "get": "2ms" } } },
+  "workload": { "arrivals": { "rate": "300/s" }, "keys": { "count": 2000, "distribution": "uniform" } },
+  "events": [{ "at": "500ms", "add_nodes": 1 }],
+  "sweep": { "grid": { "/store/placement/strategy": ["modulo", "jump"] } } })";
+
+TEST(RankedRun, MaxThroughputWithEventsIsNullUnlessNamed) {
+  const InFreshFolder folder{"ranked_events"};
+  write_atomically("c.json", kJoinSweep);
+  const auto limit = [](const char* sweep) {
+    return nlohmann::json::parse(
+               read_whole(fmt::format("{}/summary.json", sweep)))["compared"][0]["metrics"]
+        .at(kMaxThroughput)["value"];
+  };
+  const Spoken plain = say({"run", "c.json", "-o", "plain", "-q"});
+  EXPECT_TRUE(limit("plain").is_null());
+  EXPECT_NE(plain.out.find("shardsim capacity c.json"), std::string::npos) << plain.out;
+  EXPECT_NE(plain.out.find("jump has lower data moved"), std::string::npos) << plain.out;
+
+  ASSERT_EQ(say({"run", "c.json", "-o", "named", "--rank-by", "max_throughput", "-q"}).status, 0);
+  const Capacities searched =
+      capacities(load_config("c.json", {}, built_in()), {.seeds = 2, .explain = false});
+  EXPECT_NEAR(limit("named").get<double>() / searched.points[0].limit.value, 1, 0.1);
+}
+
+TEST(RankedRun, ShowOnlyChoosesColumns) {
+  const InFreshFolder folder{"ranked_show"};
+  write_atomically("c.json", kJoinSweep);
+  const auto ranking = [](const Spoken& s) {
+    return s.out.substr(s.out.find('\n'));
+  };  // after the hint
+  EXPECT_EQ(ranking(say({"run", "c.json", "-q", "--set", R"(show=["rebalance.moved_bytes"])"})),
+            ranking(say({"run", "c.json", "-q"})));
+  const Spoken moved = say({"run", "c.json", "-q", "--rank-by", "data_moved"});
+  EXPECT_NE(moved.out.find("Best by data moved: jump"), std::string::npos) << moved.out;
+  const Spoken most = say({"run", "c.json", "-q", "--rank-by", "highest data_moved"});
+  EXPECT_NE(most.out.find("Best by data moved: modulo"), std::string::npos) << most.out;
+  const Spoken wrong = say({"run", "c.json", "--rank-by", "ops.get.p98"});
+  EXPECT_EQ(wrong.status, 2);
+  EXPECT_NE(wrong.err.find("--rank-by"), std::string::npos) << wrong.err;
+}
+
+TEST(RankedRun, BuiltInScenarioWithOtherNumbersDropsItsAuthorsExpectations) {
+  const InFreshFolder folder{"ranked_own_numbers"};
+  const auto run = [](const std::string& config, const std::string& more) {
+    return say({"run", config, "-q", "--set", "cluster.nodes=16", "--set", "duration=1200ms",
+                "--set", "replications=1", "--set", more});
+  };
+  const Spoken by_name = run("which_key_for_orders", "seed=1");
+  EXPECT_EQ(by_name.status, 0) << by_name.out;
+  EXPECT_EQ(by_name.out.find("Expectation"), std::string::npos) << by_name.out;
+  EXPECT_EQ(say({"run", "results/which_key_for_orders", "-q"}).status, 0);
+  EXPECT_EQ(run("which_key_for_orders", R"(expect=["p99 < 1us"])").status, 3);
+  EXPECT_EQ(run(SHARDSIM_SOURCE_DIR "/configs/orders/which_key_for_orders.json", "seed=1").status,
+            3);
+}
+
+TEST(SingleRun, StatesSetupAssumptionsAndSloInThirtyLines) {
+  const InFreshFolder folder{"single_layout"};
+  write_atomically(
+      "c.json", R"({ "duration": "2s", "cluster": { "nodes": 6 }, "objective": ["p99 < 1ms"] })");
+  const Spoken s = say({"run", "c.json"});
+  EXPECT_EQ(s.status, 0);
+  EXPECT_TRUE(s.out.starts_with("c: kv_store, 6 nodes x 4 cores, RF 3 (R=2, W=2), ring with"))
+      << s.out;
+  EXPECT_NE(s.out.find("\nAssumed: Zipf 0.99 keys (hottest key 6.50%)"), std::string::npos)
+      << s.out;
+  EXPECT_TRUE(std::regex_search(s.out, std::regex{"\nSLO missed: p99 [0-9.]+ms > 1ms\n$"}))
+      << s.out;
+  EXPECT_LE(std::ranges::count(s.out, '\n'), 30) << s.out;
+  const Spoken given = say({"run", "c.json", "--set", "workload.keys.distribution=uniform"});
+  EXPECT_EQ(given.out.find("Zipf"), std::string::npos) << given.out;
+}
+
+TEST(SingleRun, UnfinishedRebalancingIsExtrapolatedAndEmptyNodesAreLeftOut) {
+  const InFreshFolder folder{"single_rebalancing"};
+  // One sender moves half of 72 GB at 10 MB/s: an hour.
+  write_atomically("c.json", R"({ "duration": "5s", "cluster": { "nodes": 1 },
+    "store": { "placement": "modulo", "rebalance": { "throttle": "10MB" },
+               "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
+    "workload": { "keys": { "count": "72M", "distribution": "uniform" }, "value_size": "1KB" },
+    "events": [{ "at": "1s", "add_nodes": 1 }] })");
+  const Spoken s = say({"run", "c.json", "-q"});
+  EXPECT_TRUE(std::regex_search(s.out, std::regex{"about (59m ..s|1h 0[01]m) in all"})) << s.out;
+  EXPECT_NE(s.out.find("imbalance 1.00x"), std::string::npos) << s.out;
+}
+
+// Random sweeps.
+
+struct SweptSystem {
+  const char* system;
+  const char* grid;
+};
+constexpr SweptSystem kSweptSystems[] = {
+    {"kv_store", R"("/store/placement/strategy": ["modulo", "ring", "range"])"},
+    {"orders", R"("/orders/partition_by": ["customer", "order", "time"])"},
+    {"time_series", R"("/time_series/partition_by": ["device", "window"])"},
+    {"feed", R"("/feed/fan_out": ["write", "read"])"},
+    {"video", R"("/video/partition_by": ["creator", "video"])"},
+    {"analytics", R"("/analytics/partition_by": ["client", "page"])"},
+};
+
+/// The rows of a CSV file without quoted cells, by column name.
+std::vector<std::map<std::string, std::string>> rows_of_csv(const std::string& file) {
+  std::istringstream lines{read_whole(file)};
+  std::vector<std::string> header;
+  std::vector<std::map<std::string, std::string>> rows;
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream cells{line + ","};
+    std::vector<std::string> row;
+    for (std::string cell; std::getline(cells, cell, ',');) row.push_back(cell);
+    if (header.empty()) {
+      header = row;
+      continue;
+    }
+    rows.emplace_back();
+    for (std::size_t i = 0; i < header.size(); ++i) rows.back()[header[i]] = row.at(i);
+  }
+  return rows;
+}
+
+class RandomSweepSlow : public testing::TestWithParam<SweptSystem> {};
+INSTANTIATE_TEST_SUITE_P(In, RandomSweepSlow, testing::ValuesIn(kSweptSystems),
+                         [](const auto& i) { return std::string{i.param.system}; });
+
+TEST_P(RandomSweepSlow, WinnerIsTheBestPassingRowAndTheSummaryQuotesTheTable) {
+  const InFreshFolder folder{fmt::format("random_sweep_{}", GetParam().system)};
+  const std::array<std::pair<const char*, const char*>, 4> columns{
+      {{"max throughput", "hotspot.carried_per_s"},
+       {"p99", "requests.latency_us.p99"},
+       {"imbalance", "hotspot.serving_nodes.max_over_mean"},
+       {"throughput", "requests.goodput_per_s"}}};
+  constexpr std::array kExtras{
+      "", R"("events": [{ "at": "300ms", "add_nodes": 2 }],)",
+      R"("events": [{ "at": "300ms", "crash": [0] }], "rank_by": "imbalance",)",
+      R"("objective": ["p99 < 5ms"], "rank_by": "p99", "events": [{ "at": "0s", "slow": [1], "factor": 3 }],)",
+      R"("rank_by": "imbalance", "faults": [{ "what": "pause", "mtbf": "5s", "mttr": "20ms" }],)"};
+  int winners = 0;
+  for (std::uint64_t seed = 0; seed < kExtras.size(); ++seed) {
+    const std::uint64_t draw = mix64(seed, std::strlen(GetParam().grid));
+    write_atomically(
+        "c.json",
+        fmt::format(R"({{ "system": "{}", "seed": {}, "duration": "1s", "warmup": "300ms", {}
+        "cluster": {{ "nodes": {} }}, "workload": {{ "arrivals": {{ "rate": {} }}, "keys": {{ "count": 10000 }} }},
+        "replications": {}, "sweep": {{ "grid": {{ {} }} }} }})",
+                    GetParam().system, seed, kExtras[seed], 5 + draw % 5, 1000 + draw % 7000,
+                    seed == 0 ? 2 : 1 + draw % 3, GetParam().grid));
+    const Spoken quiet = say({"run", "c.json", "-o", "out", "-q"});
+    const std::string table = say({"run", "c.json", "-o", "out", "--format", "markdown"}).out;
+    SCOPED_TRACE(fmt::format("seed {}\n{}{}{}", seed, table, quiet.out, quiet.err));
+    ASSERT_EQ(quiet.status, 0);
+
+    // Values stand in parentheses; what follows an SLO's sign is its bound.
+    const std::regex value{R"((?:\(|\(p99 |against )([0-9][0-9.]*))"};
+    for (std::sregex_iterator v{quiet.out.begin(), quiet.out.end(), value};
+         v != std::sregex_iterator{}; ++v) {
+      EXPECT_NE(table.find("| " + v->str(1)), std::string::npos) << v->str(1);
+    }
+
+    std::smatch best;
+    if (!std::regex_search(quiet.out, best,
+                           std::regex{R"(Best by ([a-z0-9 ]+)(, after[^:]*)?: (\w+) )"}))
+      continue;
+    ++winners;
+    const auto* const column =
+        std::ranges::find_if(columns, [&](const auto& c) { return best.str(1) == c.first; });
+    ASSERT_NE(column, columns.end());
+    const double sign = best.str(1).ends_with("throughput") ? -1 : 1;
+    const auto rows = rows_of_csv("out/points.csv");
+    const auto winner =
+        std::ranges::find_if(rows, [&](const auto& r) { return r.at("design") == best.str(3); });
+    ASSERT_NE(winner, rows.end());
+    EXPECT_EQ(winner->at("flag"), "");
+    EXPECT_EQ(winner->at("rank"), "1");
+    const auto mean = [](const auto& row, const std::string& name) {
+      return std::strtod(row.at(name + ".mean").c_str(), nullptr);
+    };
+    for (const auto& row : rows) {
+      if (!row.at("flag").empty()) continue;
+      // After a tie, p99 decides only among the designs that are close in the first metric.
+      if (best[2].matched) {
+        const char* tied =
+            best.str(2).ends_with("imbalance") ? columns[2].second : columns[0].second;
+        if (std::abs(mean(row, tied) / mean(*winner, tied) - 1) > 0.05) continue;
+      }
+      EXPECT_LE(sign * mean(*winner, column->second), sign * mean(row, column->second))
+          << row.at("design");
+    }
+  }
+  EXPECT_GT(winners, 0);
+}
+
+// The placement and the hot keys depend on the seed, so both methods get the same two seeds.
+TEST_P(RandomSweepSlow, ExtrapolatedMaxThroughputIsWithinTenPercentOfCapacity) {
+  const InFreshFolder folder{fmt::format("random_limit_{}", GetParam().system)};
+  const std::uint64_t seed = mix64(7, std::strlen(GetParam().grid)) % 1000;
+  SCOPED_TRACE(fmt::format("seed {}", seed));
+  write_atomically("c.json",
+                   fmt::format(R"({{ "system": "{}", "seed": {}, "duration": "3s", "warmup": "1s",
+      "cluster": {{ "nodes": {}, "node": {{ "servers": 1 }} }}, "replications": 2, "rank_by": "max_throughput",
+      "workload": {{ "arrivals": {{ "rate": {} }}, "keys": {{ "count": 10000 }} }} }})",
+                               GetParam().system, seed, 3 + seed % 4, 200 + 3 * seed));
+  ASSERT_EQ(say({"run", "c.json", "-o", "out", "-q"}).status, 0);
+  const Capacities searched =
+      capacities(load_config("c.json", {}, built_in()), {.seeds = 2, .jobs = 1, .explain = false});
+  const std::vector<double>& limits = searched.points[0].limits.values;
+  ASSERT_EQ(limits.size(), 2U) << searched.points[0].error;
+  const double extrapolated =
+      std::stod(rows_of_csv("out/points.csv")[0].at("hotspot.carried_per_s.mean"));
+  EXPECT_NEAR(extrapolated / ((limits[0] + limits[1]) / 2), 1, 0.1);
+}
+
+}  // namespace
+}  // namespace shardsim
