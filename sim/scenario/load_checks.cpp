@@ -220,9 +220,9 @@ void check_consumers(const LoadCheckInput& p, std::vector<Problem>& found) {
   const bool skewed = mean < 1 && consumers.max_over_mean() > kImbalanceThreshold;
   found.push_back(load_warning(
       skewed ? "/workload/keys" : p.workload.pace().first,
-      fmt::format("the most loaded log consumer needs {} of its one core, against a mean of {}: "
+      fmt::format("the most loaded log consumer needs {} of its one core: "
                   "its lag keeps growing, although no request fails for it",
-                  percent(utilization), percent(mean)),
+                  percent(utilization)),
       fmt::format("a rate below {}/s, or {} (/{})", readable_count(consumers.max_throughput()),
                   skewed ? "a partition key that spreads hot keys" : "more partitions",
                   p.e.system().name)));

@@ -204,11 +204,12 @@ TEST(Chance, EstimateMatchesAThousandIdealHashes) {
 // Expected max/mean for single-choice balls into bins, with K / n keys per node (computed with
 // Boost.Math, exact to the digits shown).
 TEST(Chance, MatchesExpectedMaxLoadOfBallsInBins) {
-  struct Row {
+  struct BinsCase {
     double keys_a_node;
     double expected;
   };
-  for (const Row& row : {Row{10, 2.171}, Row{100, 1.340}, Row{1000, 1.104}, Row{10'000, 1.033}}) {
+  for (const BinsCase& row : {BinsCase{10, 2.171}, BinsCase{100, 1.340}, BinsCase{1000, 1.104},
+                              BinsCase{10'000, 1.033}}) {
     const std::vector<double> nodes(1000, 1.0);
     const RandomHashImbalance c =
         random_hash_imbalance(uniform_key_popularity(row.keys_a_node * 1000), nodes, {}, 3);

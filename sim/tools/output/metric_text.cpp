@@ -96,6 +96,7 @@ std::string format_percent(double share) {
 }
 
 std::string format_duration(double seconds) {
+  if (std::isinf(seconds)) return "unbounded";
   return seconds >= 60 && std::isfinite(seconds) ? readable_seconds(seconds)
                                                  : readable_us(seconds * 1e6);
 }

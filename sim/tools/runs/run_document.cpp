@@ -269,11 +269,11 @@ std::string headline(const Result& result, const MetricValues& m) {
   const Json sampling = result.sampling.empty() ? Json::object() : Json::parse(result.sampling);
   const double error =
       number_of_json(sampling.value("error", Json::object()).value(kP99, Json{})).value_or(NAN);
-  std::string text = fmt::format(
-      "Summary: p99 {} at {}, errors {}, max CPU {}, imbalance {}",
-      std::isinf(m[kP99]) ? "unbounded" : format_estimate(kP99, {m[kP99], error * m[kP99]}),
-      format_rate(m[kOfferedRate]), format_percent(m[kErrorRate]),
-      format_percent(m[kMaxUtilization]), labeled_value(kImbalance, m[kImbalance]));
+  std::string text =
+      fmt::format("Summary: p99 {} at {}, errors {}, max CPU {}, imbalance {}",
+                  format_estimate(kP99, {m[kP99], error * m[kP99]}), format_rate(m[kOfferedRate]),
+                  format_percent(m[kErrorRate]), format_percent(m[kMaxUtilization]),
+                  labeled_value(kImbalance, m[kImbalance]));
   const BusiestPart busiest = busiest_part(m);
   return busiest.busy > kSaturated ? text + fmt::format("; a {} is saturated", busiest.name) : text;
 }

@@ -28,6 +28,27 @@ Scenario read_valid_scenario(const JsonValue& config, const std::string& file,
   return std::move(scenario);
 }
 
+/// A probe's warm-up can be shorter than a mitigation's detection window, and the undetected hot
+/// key would then pass for the limit. Where the hot keys never change, the window's length does not
+/// affect the steady state, so it is cut to 10,000 requests.
+void shorten_hot_key_detection(JsonValue& config, double rate) {
+  const JsonValue* flash = value_at(config, "/workload/keys/flash");
+  const JsonValue* drift = value_at(config, "/workload/keys/drift");
+  const JsonValue* mitigations = value_at(config, "/store/mitigations");
+  if (mitigations == nullptr || (flash != nullptr && !flash->elements.empty()) ||
+      (drift != nullptr && compact(*drift) != "0")) {
+    return;
+  }
+  const Duration enough =
+      std::chrono::milliseconds{static_cast<std::int64_t>(std::ceil(1e7 / rate))};
+  for (std::size_t i = 0; i < mitigations->elements.size(); ++i) {
+    const std::string setting = fmt::format("/store/mitigations/{}/hot/window", i);
+    const JsonValue* window = value_at(config, setting);
+    if (window == nullptr || parse_duration(*window).value <= enough) continue;
+    set_value(config, setting, JsonValue::of_string(text_of(enough)));
+  }
+}
+
 }  // namespace
 
 LoadProbe::LoadProbe(const ConfigFile& config, std::size_t point)
@@ -97,6 +118,7 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
   } else {
     set(kRateSetting, rate);
   }
+  if (steady_ && !trace_) shorten_hot_key_detection(changed, rate);
   set("/cluster/nodes", nodes);
   set("/seed", replication_seed(seed_, replication));
   Scenario scenario = read_valid_scenario(changed, file_, folder_, *registries_);

@@ -160,21 +160,24 @@ class RankingWriter {
       add(fmt::format("Tie by {}, within {:g}%: {}{}", label_, 100 * r_.criteria.matters,
                       with_values(c.leaders, c.metric), caveat));
     } else {
-      add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
-                      count_of(static_cast<double>(seeds), "seed"), against_rival(c), more));
+      add(fmt::format("Inconclusive by {} with {} between {}; {}", label_,
+                      count_of(static_cast<double>(seeds), "seed"),
+                      with_values(c.leaders, c.metric), more));
     }
   }
 
   void write_trade_offs(const RankedGroup& g) {
     std::vector<std::string> items;
+    std::map<std::size_t, std::vector<std::string>> advantages;  // by design
     for (const TradeOff& t : g.trade_offs) {
-      const std::string other =
-          g.decisive().result == Contest::Result::winner
-              ? value(t.than, t.metric)
-              : fmt::format("{} with {}", value(t.than, t.metric), name(t.than));
-      items.push_back(fmt::format("{} has {} {} ({} against {})", name(t.better),
-                                  r_.higher_is_better(t.metric) ? "higher" : "lower",
-                                  metric_label(t.metric), value(t.better, t.metric), other));
+      const bool of_winner = g.decisive().result == Contest::Result::winner;
+      advantages[t.better].push_back(
+          fmt::format("{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
+                      metric_label(t.metric), value(t.better, t.metric), value(t.than, t.metric),
+                      of_winner ? "" : " with " + name(t.than)));
+    }
+    for (const auto& [design, texts] : advantages) {
+      items.push_back(fmt::format("{} has {}", name(design), fmt::join(texts, ", ")));
     }
     if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }

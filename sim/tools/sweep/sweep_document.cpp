@@ -202,7 +202,7 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
                           max_of("/metrics/workload/bad_rows")))
       .append(closing_document(warnings, files));
   if (std::ranges::any_of(runs, &RunRecord::max_throughput_skipped)) {
-    doc.summary("Max throughput needs a search here: " + capacity);
+    doc.verbatim("Max throughput needs a search: " + capacity, Verbosity::quiet);
   }
   doc.append(verdicts_document(ranked.sweep.verdicts));
   for (const std::string& line : ranked.summary.lines) doc.summary(line);
