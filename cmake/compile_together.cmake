@@ -6,10 +6,10 @@ set(SHARDSIM_TOGETHER 100 CACHE STRING "How many sources are compiled together, 
 
 # compile_together(TARGET UNIT SOURCE...)
 function(compile_together target unit)
-  set(place 0)
+  set(index 0)
   foreach(source IN LISTS ARGN)
-    math(EXPR group "${place} / ${SHARDSIM_TOGETHER}")
-    math(EXPR place "${place} + 1")
+    math(EXPR group "${index} / ${SHARDSIM_TOGETHER}")
+    math(EXPR index "${index} + 1")
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${unit}_${group})
   endforeach()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)

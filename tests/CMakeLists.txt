@@ -112,7 +112,7 @@ foreach(folder IN LISTS folders)
     endforeach()
     continue()
   endif()
-  function(discover filter label most_s)
+  function(discover filter label timeout_s)
     string(MAKE_C_IDENTIFIER "${test} ${filter}" list)
     gtest_discover_tests(
       ${test}
@@ -123,7 +123,7 @@ foreach(folder IN LISTS folders)
       TEST_PREFIX ${folder}.
       TEST_FILTER ${filter}
       TEST_LIST ${list}
-      PROPERTIES LABELS ${label} TIMEOUT ${most_s}
+      PROPERTIES LABELS ${label} TIMEOUT ${timeout_s}
                  ENVIRONMENT_MODIFICATION ${rapidcheck})
   endfunction()
   discover("-*Slow.*" ${label} 300)

@@ -18,12 +18,12 @@ namespace shardsim::docs {
 namespace {
 
 constexpr const char* kPage = "docs/defaults.md";
-constexpr const char* kTitles =
+constexpr const char* kTableHeader =
     "| setting | default | where the default comes from |\n"
     "|---|---|---|\n";
 
 /// Text in a cell of a table: what Markdown would take for markup stays as it is.
-std::string cell(const std::string& text) {
+std::string escape_cell(const std::string& text) {
   std::string all;
   for (const char c : text) {
     if (c == '|' || c == '<' || c == '*') all += '\\';
@@ -33,19 +33,19 @@ std::string cell(const std::string& text) {
 }
 
 /// "cluster.nodes" of "| `cluster.nodes` | 10 | …"; empty for other lines.
-std::string setting_of(const std::string& line) {
+std::string setting_in_row(const std::string& line) {
   return line.starts_with("| `") ? line.substr(3, line.find('`', 3) - 3) : "";
 }
 
 /// The last cells of the page, by section and setting.
-class Sources {
+class SourceColumn {
  public:
-  explicit Sources(const std::string& page) {
+  explicit SourceColumn(const std::string& page) {
     std::string section;
     std::istringstream lines{page};
     for (std::string line; std::getline(lines, line);) {
       if (line.starts_with("#")) section = line;
-      const std::string setting = setting_of(line);
+      const std::string setting = setting_in_row(line);
       if (setting.empty() || !line.ends_with(" |")) continue;
       line.resize(line.size() - 2);
       const std::size_t last = line.rfind(" | ");
@@ -58,7 +58,7 @@ class Sources {
     return source.empty() ? "" : source.mapped();
   }
   /// Those that no setting has taken.
-  std::string left() const {
+  std::string unused() const {
     std::string all;
     for (const auto& [setting, source] : sources_) {
       if (!source.empty()) all += fmt::format("{}: {}\n", setting, source);
@@ -72,32 +72,32 @@ class Sources {
 
 /// A section's heading, its first lines, and a table of `rows`; nothing where there are none.
 std::string section(const std::string& heading, const std::string& text,
-                    const std::vector<FieldRow>& rows, Sources& sources) {
+                    const std::vector<FieldRow>& rows, SourceColumn& sources) {
   std::string table;
   std::set<std::string> seen;
   for (const FieldRow& r : rows) {
     const std::string setting = dotted(r.pointer);
-    const std::string row = fmt::format("| `{}` | {} | ", setting, cell(r.default_value));
+    const std::string row = fmt::format("| `{}` | {} | ", setting, escape_cell(r.default_value));
     // Members of a family may have a setting in common.
     if (seen.insert(row).second) table += row + sources.take(heading, setting) + " |\n";
   }
   if (table.empty()) return "";
-  return fmt::format("\n{}\n\n{}{}{}", heading, text, kTitles, table);
+  return fmt::format("\n{}\n\n{}{}{}", heading, text, kTableHeader, table);
 }
 
 /// The first step of a pointer: "cluster" of "/cluster/nodes".
-std::string first_step(const std::string& pointer) {
+std::string first_segment(const std::string& pointer) {
   return pointer.substr(1, pointer.find('/', 1) - 1);
 }
 
 /// What stands in sections of its own: parameters of placement strategies, and studies.
-bool is_apart(const std::string& pointer) {
+bool has_own_section(const std::string& pointer) {
   return pointer.starts_with("/lab") ||
          (pointer.starts_with("/store/placement/") && pointer != "/store/placement/strategy");
 }
 
 /// What requests of each system ask where a config has no mix.
-std::vector<FieldRow> usual_mixes() {
+std::vector<FieldRow> default_mixes() {
   std::vector<FieldRow> rows;
   for (const SystemKind* s : built_in().systems) {
     double all = 0;
@@ -115,11 +115,11 @@ std::vector<FieldRow> usual_mixes() {
 std::string cost_row(std::string_view setting, const Cost& cost) {
   return fmt::format("| {} | {} | {} |\n", setting,
                      text_of_nanoseconds(static_cast<double>(cost.mean.count())),
-                     cell(std::string{cost.source}));
+                     escape_cell(std::string{cost.source}));
 }
 
 /// What work costs each database: the defaults of cluster.node.service, and of cluster.node.log.
-std::string costs_of_databases() {
+std::string database_sections() {
   std::string all =
       "\n## Databases\n\nWhat `cluster.node.database` sets in `cluster.node.service`, where a "
       "config "
@@ -145,15 +145,15 @@ std::string costs_of_databases() {
   return all;
 }
 
-std::string tables(Sources& sources) {
+std::string generated_sections(SourceColumn& sources) {
   std::vector<FieldRow> single;
   std::vector<std::pair<FieldRow, std::vector<FieldRow>>> objects;
   for (const FieldRow& r : setting_rows(built_in())) {
-    if (is_apart(r.pointer)) continue;
-    const auto above = [&](const auto& o) {
-      return first_step(o.first.pointer) == first_step(r.pointer);
+    if (has_own_section(r.pointer)) continue;
+    const auto is_parent = [&](const auto& o) {
+      return first_segment(o.first.pointer) == first_segment(r.pointer);
     };
-    const auto object = std::ranges::find_if(objects, above);
+    const auto object = std::ranges::find_if(objects, is_parent);
     if (object != objects.end()) {
       object->second.push_back(r);
     } else if (r.type == "object" || r.type == "list of objects") {
@@ -164,13 +164,13 @@ std::string tables(Sources& sources) {
   }
   std::string all = section("## Every run", "", single, sources);
   for (const auto& [object, rows] : objects) {
-    all += section(fmt::format("## `{}`", first_step(object.pointer)), object.meaning + "\n\n",
+    all += section(fmt::format("## `{}`", first_segment(object.pointer)), object.meaning + "\n\n",
                    rows, sources);
   }
   all += section("## Usual mix of requests",
                  "What `workload.mix` is for each system, where a config has none.\n\n",
-                 usual_mixes(), sources);
-  all += costs_of_databases();
+                 default_mixes(), sources);
+  all += database_sections();
   all +=
       "\n## Parameters of placement strategies\n\nThey stand beside `store.placement.strategy`.\n";
   for (const PlacementStrategy* p : built_in().placements) {
@@ -191,17 +191,17 @@ std::string tables(Sources& sources) {
   return all;
 }
 
-TEST(Defaults, AreThoseThatExplainKnows) {
+TEST(Defaults, PageMatchesSettingDeclarations) {
   const std::string page = read_whole(kRoot / kPage);
   const std::size_t begin = page.find("\n## Every run");
   ASSERT_NE(begin, std::string::npos);
-  Sources sources{page};
-  const std::string now = page.substr(0, begin) + tables(sources);
-  EXPECT_EQ(sources.left(), "") << "sources of defaults that are no settings any more";
-  if (writing()) {
-    write_page(kPage, now);
+  SourceColumn sources{page};
+  const std::string expected = page.substr(0, begin) + generated_sections(sources);
+  EXPECT_EQ(sources.unused(), "") << "sources of defaults that are no settings any more";
+  if (regenerating_docs()) {
+    write_page(kPage, expected);
   } else {
-    EXPECT_TRUE(page == now) << kPage << " is out of date." << kHowToWrite;
+    EXPECT_TRUE(page == expected) << kPage << " is out of date." << kRegenerateHint;
   }
 }
 

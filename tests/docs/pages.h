@@ -49,7 +49,7 @@ inline std::vector<Block> blocks(const std::string& page) {
 }
 
 /// One space for each run of white space, so that texts that are wrapped differently are equal.
-inline std::string words(std::string_view text) {
+inline std::string collapse_whitespace(std::string_view text) {
   std::string all;
   for (const char c : text) {
     const bool space = c == ' ' || c == '\n' || c == '\t';
@@ -64,8 +64,8 @@ inline std::string words(std::string_view text) {
 }
 
 /// Whether the tests are to write what they would compare.
-inline bool writing() { return std::getenv("SHARDSIM_WRITE_DOCS") != nullptr; }
-inline constexpr const char* kHowToWrite =
+inline bool regenerating_docs() { return std::getenv("SHARDSIM_WRITE_DOCS") != nullptr; }
+inline constexpr const char* kRegenerateHint =
     "\nTo write it anew, and then read what changed:\n"
     "  SHARDSIM_WRITE_DOCS=1 build/release/tests/docs_test\n";
 
@@ -74,7 +74,7 @@ inline void write_page(const std::string& page, const std::string& text) {
 }
 
 /// "docs_tour" of "docs/tour.md".
-inline std::string name_of_page(std::string page) {
+inline std::string page_test_name(std::string page) {
   page.resize(page.size() - std::string_view{".md"}.size());
   std::ranges::replace(page, '/', '_');
   return page;

@@ -20,13 +20,13 @@ namespace shardsim::docs {
 namespace {
 
 /// A command after "$ ", and the lines below it.
-struct Shown {
+struct ConsoleExample {
   std::string command;
   std::string output;
 };
 
-std::vector<Shown> commands(const std::string& block) {
-  std::vector<Shown> all;
+std::vector<ConsoleExample> parse_console_block(const std::string& block) {
+  std::vector<ConsoleExample> all;
   std::istringstream lines{block};
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("$ ")) {
@@ -39,7 +39,7 @@ std::vector<Shown> commands(const std::string& block) {
 }
 
 /// What a command prints; `status` is set to its exit status.
-std::string printed_by(const std::string& command, int& status) {
+std::string capture_output(const std::string& command, int& status) {
   std::FILE* const pipe = popen(("exec 2>&1; " + command).c_str(), "r");
   std::string all;
   std::array<char, 4096> part{};
@@ -51,13 +51,13 @@ std::string printed_by(const std::string& command, int& status) {
 }
 
 /// Without what differs between machines: how long a run is expected to take, and on what.
-std::string alike(const std::string& text) {
+std::string normalize_output(const std::string& text) {
   static const std::regex estimate{"about [0-9.]+ ?[a-z]+ on [0-9]+ cores?"};
-  return words(std::regex_replace(text, estimate, "about a while"));
+  return collapse_whitespace(std::regex_replace(text, estimate, "about a while"));
 }
 
 /// Lines of text that are longer than a page is wide are wrapped; those of tables are not.
-std::string fitting(const std::string& printed) {
+std::string wrap_long_lines(const std::string& printed) {
   constexpr std::size_t kWidth = 100;
   std::string all;
   std::istringstream lines{printed};
@@ -69,38 +69,39 @@ std::string fitting(const std::string& printed) {
 }
 
 /// The text of a block with what its commands print now; fails where that is something else.
-std::string as_printed(const std::string& page, const Block& block) {
+std::string check_console_block(const std::string& page, const Block& block) {
   constexpr int kTimedOut = 124;
-  const bool only_begun = block.info == "console long" && !writing();
-  std::string now;
-  for (const Shown& shown : commands(block.text)) {
+  const bool start_only = block.info == "console long" && !regenerating_docs();
+  std::string updated;
+  for (const ConsoleExample& shown : parse_console_block(block.text)) {
     int status = 0;
     const std::string printed =
-        printed_by((only_begun ? "timeout 1 " : "") + shown.command, status);
-    const bool same = alike(printed) == alike(shown.output) || (only_begun && status == kTimedOut);
-    now += "$ " + shown.command + "\n" + (same ? shown.output : fitting(printed));
-    EXPECT_TRUE(same || writing()) << page << " shows of\n  " << shown.command << "\n"
-                                   << shown.output << "\nIt prints\n"
-                                   << printed << kHowToWrite;
+        capture_output((start_only ? "timeout 1 " : "") + shown.command, status);
+    const bool same = normalize_output(printed) == normalize_output(shown.output) ||
+                      (start_only && status == kTimedOut);
+    updated += "$ " + shown.command + "\n" + (same ? shown.output : wrap_long_lines(printed));
+    EXPECT_TRUE(same || regenerating_docs()) << page << " shows of\n  " << shown.command << "\n"
+                                             << shown.output << "\nIt prints\n"
+                                             << printed << kRegenerateHint;
   }
-  return now;
+  return updated;
 }
 
 /// Of the page's blocks with one of these marks.
-void expect_true(const std::string& page, const std::set<std::string>& marks) {
-  const InFreshFolder folder{"docs_" + name_of_page(page)};
+void check_console_blocks(const std::string& page, const std::set<std::string>& marks) {
+  const InFreshFolder folder{"docs_" + page_test_name(page)};
   std::filesystem::create_symlink(SHARDSIM_BINARY, "shardsim");
   std::filesystem::create_directory_symlink(kRoot / "configs", "configs");
   setenv("LC_ALL", "C.UTF-8", 1);
   const std::string text = read_whole(kRoot / page);
-  std::string now;
+  std::string updated;
   std::size_t at = 0;
   for (const Block& block : blocks(text)) {
     if (!marks.contains(block.info)) continue;
-    now += text.substr(at, block.begin - at) + as_printed(page, block);
+    updated += text.substr(at, block.begin - at) + check_console_block(page, block);
     at = block.begin + block.text.size();
   }
-  if (writing()) write_page(page, now + text.substr(at));
+  if (regenerating_docs()) write_page(page, updated + text.substr(at));
 }
 
 /// The pages that have blocks with one of these marks.
@@ -119,20 +120,20 @@ const std::set<std::string> kSlow{"console slow"};
 class PrintedOutput : public testing::TestWithParam<std::string> {};
 class PrintedOutputSlow : public testing::TestWithParam<std::string> {};
 std::string page_name(const testing::TestParamInfo<std::string>& i) {
-  return name_of_page(i.param);
+  return page_test_name(i.param);
 }
 INSTANTIATE_TEST_SUITE_P(Of, PrintedOutput, testing::ValuesIn(pages_with(kQuick)), page_name);
 INSTANTIATE_TEST_SUITE_P(Of, PrintedOutputSlow, testing::ValuesIn(pages_with(kSlow)), page_name);
 
-TEST_P(PrintedOutput, IsWhatTheCommandsPrint) { expect_true(GetParam(), kQuick); }
+TEST_P(PrintedOutput, MatchesActualOutput) { check_console_blocks(GetParam(), kQuick); }
 // Their commands are in docs/pictures. They take a minute, and need node.
-TEST(Pictures, AreDrawnWhenThePagesAreWritten) {
-  if (!writing()) GTEST_SKIP();
+TEST(Pictures, AreRedrawnWhenDocsAreRegenerated) {
+  if (!regenerating_docs()) GTEST_SKIP();
   const std::string draw = (kRoot / "docs/pictures").string() + " " + SHARDSIM_BINARY;
   EXPECT_EQ(std::system(draw.c_str()), 0);
 }
 
-TEST_P(PrintedOutputSlow, IsWhatTheCommandsPrint) { expect_true(GetParam(), kSlow); }
+TEST_P(PrintedOutputSlow, MatchesActualOutput) { check_console_blocks(GetParam(), kSlow); }
 
 }  // namespace
 }  // namespace shardsim::docs

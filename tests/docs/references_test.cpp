@@ -13,7 +13,7 @@ namespace shardsim::docs {
 namespace {
 
 /// All that `pattern` finds in `text`, its first group.
-std::set<std::string> all_of(const std::string& text, const char* pattern) {
+std::set<std::string> regex_captures(const std::string& text, const char* pattern) {
   const std::regex wanted{pattern};
   std::set<std::string> all;
   for (std::sregex_iterator at{text.begin(), text.end(), wanted}, end; at != end; ++at) {
@@ -22,18 +22,18 @@ std::set<std::string> all_of(const std::string& text, const char* pattern) {
   return all;
 }
 
-TEST(Interface, HasAProgramForEachHeader) {
+TEST(Interface, EveryPublicHeaderHasAnExampleProgram) {
   std::set<std::string> used;
   for (const auto& file : tidy::read_tree({"tests/install"}, {".cpp"})) {
-    used.merge(all_of(file.text, "#include <([^>]+\\.h)>"));
+    used.merge(regex_captures(file.text, "#include <([^>]+\\.h)>"));
   }
-  const auto headers =
-      all_of(read_whole(kRoot / "docs/library.md"), "[|,] `((?:sim|models|workloads)/[^`]+\\.h)`");
+  const auto headers = regex_captures(read_whole(kRoot / "docs/library.md"),
+                                      "[|,] `((?:sim|models|workloads)/[^`]+\\.h)`");
   EXPECT_GT(headers.size(), 15U);
   for (const std::string& header : headers) EXPECT_TRUE(used.contains(header)) << header;
 }
 
-TEST(PublishedFigures, AreAsManyOnThePagesAsInTheConfigs) {
+TEST(PublishedFigures, DocumentedCountMatchesConfigs) {
   std::size_t figures = 0;
   for (const auto& file : tidy::read_tree({"configs"}, {".json"})) {
     for (std::size_t at = 0; (at = file.text.find("\"published\": {", at)) != file.text.npos;
@@ -43,16 +43,16 @@ TEST(PublishedFigures, AreAsManyOnThePagesAsInTheConfigs) {
   }
   EXPECT_GT(figures, 0U);
   for (const char* page : {"README.md", "docs/tour.md"}) {
-    EXPECT_EQ(all_of(read_whole(kRoot / page), "([0-9]+) figures from papers"),
+    EXPECT_EQ(regex_captures(read_whole(kRoot / page), "([0-9]+) figures from papers"),
               std::set{std::to_string(figures)})
         << page;
   }
 }
 
 /// The names by which links reach the sections of a page, as GitHub makes them.
-std::set<std::string> sections(const std::string& page) {
+std::set<std::string> heading_anchors(const std::string& page) {
   std::set<std::string> all;
-  for (const std::string& heading : all_of(page, "(?:^|\n)#+ ([^\n]+)")) {
+  for (const std::string& heading : regex_captures(page, "(?:^|\n)#+ ([^\n]+)")) {
     std::string name;
     for (const char c : heading) {
       if (c == ' ') name += '-';
@@ -70,36 +70,37 @@ class Page : public testing::TestWithParam<std::string> {
   std::string text_ = read_whole(kRoot / GetParam());
 };
 INSTANTIATE_TEST_SUITE_P(Of, Page, testing::ValuesIn(pages()),
-                         [](const auto& i) { return name_of_page(i.param); });
+                         [](const auto& i) { return page_test_name(i.param); });
 
-TEST_P(Page, LinksToWhatIsThere) {
-  for (const std::string& link : all_of(text_, R"(\]\(([^)]+)\))")) {
+TEST_P(Page, LinkTargetsExist) {
+  for (const std::string& link : regex_captures(text_, R"(\]\(([^)]+)\))")) {
     if (link.starts_with("http")) continue;
     const std::string file = link.substr(0, link.find('#'));
     const auto path = file.empty() ? kRoot / GetParam() : (kRoot / GetParam()).parent_path() / file;
     ASSERT_TRUE(std::filesystem::exists(path)) << link;
     if (file.size() == link.size()) continue;
-    EXPECT_TRUE(sections(read_whole(path)).contains(link.substr(link.find('#') + 1))) << link;
+    EXPECT_TRUE(heading_anchors(read_whole(path)).contains(link.substr(link.find('#') + 1)))
+        << link;
   }
 }
 
-TEST_P(Page, NamesFilesThatAreThere) {
+TEST_P(Page, MentionedPathsExist) {
   const char* path = "`((?:sim|models|workloads|tests|configs|cmake|docs|report)/[a-z0-9_./]+)`";
-  for (const std::string& file : all_of(text_, path)) {
+  for (const std::string& file : regex_captures(text_, path)) {
     EXPECT_TRUE(std::filesystem::exists(kRoot / file)) << file;
   }
 }
 
-TEST_P(Page, NamesSettingsAndMetricsThatExplainKnows) {
+TEST_P(Page, MentionedSettingsAndMetricsExist) {
   const char* name =
       "`((?:cluster|store|workload|clients|faults|events|time_series|feed|video|orders|analytics"
       "|ops|hotspot|rebalance|replication)\\.[a-z0-9_.]+)`";
-  for (const std::string& n : all_of(text_, name)) {
+  for (const std::string& n : regex_captures(text_, name)) {
     EXPECT_EQ(say({"explain", n}).status, 0) << n;
   }
 }
 
-TEST_P(Page, HasConfigsThatAStrictCheckAccepts) {
+TEST_P(Page, ExampleConfigsPassStrictCheck) {
   const InFreshFolder folder{"configs_in_docs"};
   for (const Block& block : blocks(text_)) {
     if (block.info != "jsonc" || !block.text.starts_with("{")) continue;
@@ -109,16 +110,16 @@ TEST_P(Page, HasConfigsThatAStrictCheckAccepts) {
   }
 }
 
-TEST_P(Page, QuotesCodeThatIsThere) {
+TEST_P(Page, QuotedCodeExistsInSources) {
   std::vector<Block> quoted = blocks(text_);
   std::erase_if(quoted, [](const Block& b) { return b.info != "cpp" && b.info != "cmake"; });
   if (quoted.empty()) return;
   std::vector<std::string> sources;
   for (const auto& file : tidy::read_tree({"sim", "models", "tests"}, {".h", ".cpp", ".txt"})) {
-    sources.push_back(words(file.text));
+    sources.push_back(collapse_whitespace(file.text));
   }
   for (const Block& block : quoted) {
-    const std::string code = words(block.text);
+    const std::string code = collapse_whitespace(block.text);
     const auto has = [&](const std::string& source) { return source.find(code) != source.npos; };
     EXPECT_TRUE(std::ranges::any_of(sources, has)) << "no source has this code:\n" << block.text;
   }
