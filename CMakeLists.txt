@@ -12,8 +12,8 @@ option(SHARDSIM_COMMAND "Build the command" ${PROJECT_IS_TOP_LEVEL})
 option(SHARDSIM_TESTS "Build the tests and benchmarks" OFF)
 option(SHARDSIM_INSTALL "Make the install target" ${PROJECT_IS_TOP_LEVEL})
 option(SHARDSIM_STANDALONE "Build standalone/shardsim, a static binary with the report page inside" OFF)
-# A warning is an error with the compiler of Debian 12, which all changes are built with. Other ones may
-# warn of more.
+# Warnings are errors only with Debian 12's g++, which builds every change. Other compilers may emit
+# additional warnings.
 set(tested OFF)
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   set(tested ON)
@@ -30,7 +30,7 @@ if(PROJECT_IS_TOP_LEVEL)
   endif()
 endif()
 
-# Sources are compiled together, also in a project that has this one inside, unless it says otherwise.
+# Unity builds are the default, also as a subproject, unless the parent sets CMAKE_UNITY_BUILD.
 if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
@@ -39,15 +39,15 @@ include(cmake/dependencies.cmake)
 include(cmake/compile_together.cmake)
 include(cmake/commit.cmake)
 
-# What our own sources are compiled with; users of the library do not inherit it.
-# No contraction: a fused multiply-add would change the last bit of a result between machines.
+# Compiler flags for shardsim's own sources; users of the library do not inherit them.
+# -ffp-contract=off: fused multiply-add would make the last bit of a result depend on the machine.
 add_library(shardsim_flags INTERFACE)
 target_compile_options(
   shardsim_flags INTERFACE -Wall -Wextra -Wpedantic -Wconversion -Wshadow -ffp-contract=off
                            $<$<BOOL:${SHARDSIM_WERROR}>:-Werror>
-                           # ccache would not know a precompiled header again that has a time in it.
+                           # A timestamp in a precompiled header would cause ccache misses.
                            $<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>
-                           # A compiler that tidies its memory less often is done sooner.
+                           # Less frequent garbage collection makes g++ faster.
                            $<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=500000>)
 
 # Boost 1.74 otherwise uses std::unary_function, which libc++ has removed.
@@ -55,14 +55,14 @@ target_compile_definitions(shardsim_flags INTERFACE $<$<CXX_COMPILER_ID:Clang,Ap
 
 target_compile_definitions(shardsim_flags INTERFACE SHARDSIM_OWN_BUILD) # see sim/scenario/registries.h
 
-# The library: every source but those of the command. Adding a file needs no edit here.
+# The library has every source except sim/main.cpp. Added files are discovered automatically.
 file(GLOB_RECURSE sources RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS sim/*.cpp models/*.cpp
      workloads/*.cpp)
 list(REMOVE_ITEM sources sim/main.cpp)
 file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 
-# No simulated request passes through these two targets, which have half of the code. At -O1 they compile
-# in two thirds of the time. Their objects are part of the one library that users link.
+# These two targets have half of the code but are not on the simulation's hot path. At -O1 they compile
+# in two thirds of the time. Their objects become part of the single library that users link.
 set(setup_sources ${sources})
 set(tool_sources ${sources})
 list(FILTER setup_sources INCLUDE REGEX "^sim/(config|scenario)/")
@@ -71,11 +71,11 @@ list(REMOVE_ITEM sources ${setup_sources} ${tool_sources})
 add_library(shardsim_setup OBJECT ${setup_sources})
 add_library(shardsim_tools OBJECT ${tool_sources})
 
-# The command finds its files at these paths only; see sim/tools/config/program_files.h.
+# The executable looks for its data files only at these paths; see sim/tools/config/program_files.h.
 include(GNUInstallDirs)
 file(RELATIVE_PATH share_dir ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/shardsim)
 set(source_dir ${PROJECT_SOURCE_DIR})
-if(SHARDSIM_STANDALONE) # packages leave this machine
+if(SHARDSIM_STANDALONE) # packages must not refer to the source folder
   set(source_dir "")
 endif()
 configure_file(cmake/build_paths.cpp.in build_paths.cpp @ONLY)
@@ -90,7 +90,8 @@ set(generated ${PROJECT_BINARY_DIR}/embedded_files.cpp ${commit_source})
 add_library(shardsim STATIC ${sources} $<TARGET_OBJECTS:shardsim_setup> $<TARGET_OBJECTS:shardsim_tools>
                             ${generated} ${PROJECT_BINARY_DIR}/build_paths.cpp)
 add_library(shardsim::shardsim ALIAS shardsim)
-# Without a target of their own, these files would wait for those objects, and all others for them.
+# Without a separate target, file generation would wait for the object libraries and delay all other
+# sources of the library.
 add_custom_target(shardsim_generated DEPENDS ${generated})
 add_dependencies(shardsim shardsim_generated)
 compile_in_parts(shardsim "${sources}" "workloads=workloads|sim/records" sim=sim
@@ -99,8 +100,8 @@ compile_in_parts(shardsim_setup "${setup_sources}" setup=sim)
 compile_in_parts(shardsim_tools "${tool_sources}" "cli=sim/tools/(cli|compare|fit|help|report)" tools=sim/tools)
 target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
-# A header compiles alone: its source includes it first (a test sees to that), or it is in the set
-# `headers_alone`, which is verified.
+# Every header must be self-contained. Either its source file includes it first, which a test checks, or
+# it belongs to the file set `headers_alone`, which CMake verifies.
 foreach(header IN LISTS headers)
   string(REGEX REPLACE "\\.h$" ".cpp" source ${header})
   if(EXISTS ${source})
@@ -129,8 +130,8 @@ foreach(target shardsim_setup shardsim_tools)
   set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
 endforeach()
 
-# With a sanitizer, the headers of the standard library are a seventh of what a unit takes to compile.
-# The other builds do without: there, a missing #include is noticed.
+# In sanitizer builds, standard library headers take a seventh of the compile time, so they are
+# precompiled. Other builds do not precompile them, so that a missing #include is detected.
 if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
   foreach(target shardsim shardsim_setup shardsim_tools)
     target_precompile_headers(
@@ -156,7 +157,7 @@ endif()
 
 include(cmake/moved_headers.cmake)
 
-# The command.
+# The shardsim executable.
 if(SHARDSIM_COMMAND)
   add_executable(shardsim_cli sim/main.cpp)
   set_target_properties(shardsim_cli PROPERTIES OUTPUT_NAME shardsim CXX_EXTENSIONS OFF)

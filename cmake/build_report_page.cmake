@@ -1,4 +1,4 @@
-# cpack runs this before it collects the files: a package always has the page of reports.
+# cpack runs this script before it collects the files, so that every package contains the report page.
 execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/../report/build OUTPUT_VARIABLE complaint RESULT_VARIABLE status)
 if(status)
   message(FATAL_ERROR "${complaint}")

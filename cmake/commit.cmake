@@ -1,8 +1,8 @@
-# Tells the program the commit of its source, which --version prints: ${commit_source} is written when
-# git notes another commit, so that only this file is compiled again.
+# Embeds the git commit that --version prints. ${commit_source} is regenerated when HEAD changes, so only
+# that file is recompiled.
 find_package(Git QUIET)
 set(git_log)
-if(GIT_FOUND AND EXISTS ${PROJECT_SOURCE_DIR}/.git) # else git would find a project around this one
+if(GIT_FOUND AND EXISTS ${PROJECT_SOURCE_DIR}/.git) # or git would find a parent repository
   execute_process(
     COMMAND ${GIT_EXECUTABLE} rev-parse --git-path logs/HEAD
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}

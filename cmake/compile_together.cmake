@@ -1,8 +1,8 @@
-# Most of the time to compile a source goes into the headers and templates that its neighbours have
-# too. So the sources of one part of the program are one translation unit, and names in anonymous
-# namespaces are unique there. While one works on them, -DSHARDSIM_TOGETHER=4 compiles a changed source
-# sooner. -DCMAKE_UNITY_BUILD=OFF compiles each source by itself.
-set(SHARDSIM_TOGETHER 100 CACHE STRING "How many sources are compiled together, at most")
+# Unity builds. Most compile time goes into headers and templates that neighboring sources share, so each
+# component is one translation unit, in which names in anonymous namespaces must be unique.
+# -DSHARDSIM_TOGETHER=4 makes incremental builds faster, and -DCMAKE_UNITY_BUILD=OFF compiles each source
+# separately.
+set(SHARDSIM_TOGETHER 100 CACHE STRING "Maximum number of sources per unity translation unit")
 
 # compile_together(TARGET UNIT SOURCE...)
 function(compile_together target unit)
@@ -15,8 +15,8 @@ function(compile_together target unit)
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
 endfunction()
 
-# compile_in_parts(TARGET SOURCES UNIT=FOLDERS...): each of the SOURCES goes into the first unit whose
-# FOLDERS, a regular expression, its path begins with.
+# compile_in_parts(TARGET SOURCES UNIT=FOLDERS...) assigns each source to the first unit whose regular
+# expression FOLDERS matches the start of the source's path.
 function(compile_in_parts target sources)
   foreach(part IN LISTS ARGN)
     string(REGEX MATCH "^([^=]+)=(.+)$" part "${part}")

@@ -1,7 +1,7 @@
-# The libraries that shardsim is built with, from the system's packages (cmake/packages.txt).
+# Finds the build dependencies, which come from system packages (cmake/packages.txt).
 include(cmake/linked_libraries.cmake)
 
-# In sources only, and headers only.
+# Header-only libraries that users of shardsim::shardsim do not link.
 find_package(nlohmann_json 3.11 QUIET)
 shardsim_needs(nlohmann_json_FOUND "nlohmann_json 3.11" nlohmann-json3-dev)
 find_package(CLI11 2.1 QUIET)

@@ -1,5 +1,5 @@
 # embed_files(NAME LINE...) generates NAME.cpp in the build folder from cmake/NAME.cpp.in. Each LINE is
-# PATH_IN_PROGRAM=PATH_ON_DISK. It is generated again when a file after DEPENDS changes.
+# PATH_IN_PROGRAM=PATH_ON_DISK. NAME.cpp is regenerated when a file listed after DEPENDS changes.
 function(embed_files name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "DEPENDS")
   set(out ${PROJECT_BINARY_DIR}/${name})
@@ -17,7 +17,8 @@ function(embed_files name)
                           COMPILE_OPTIONS -Wno-overlength-strings)
 endfunction()
 
-# The built-in scenarios and their data. A larger file is left out, and the command says where to get it.
+# Embeds the built-in scenarios and their data. Files above this size are omitted, and the command tells
+# the user where to get them.
 set(max_embedded_bytes 1000000)
 file(GLOB_RECURSE candidates RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS configs/*.json workloads/data/*)
 list(FILTER candidates EXCLUDE REGEX "\\.schema\\.json$")

@@ -1,6 +1,6 @@
-# Finds the libraries in the interface of shardsim::shardsim or linked to it. Both the build and the
-# installed CMake package include this file. Adds to shardsim_missing what is not there, and which
-# Debian package has it.
+# Finds the libraries that shardsim::shardsim exposes or links. Both the build and the installed CMake
+# package include this file. Each missing library is appended to shardsim_missing, with the name of its
+# Debian package.
 set(shardsim_missing)
 macro(shardsim_needs found library package)
   if(NOT ${found})

@@ -1,6 +1,6 @@
-# A header that has moved since a release is still found at its old path, where a short header includes
-# the new one. Each line of moved_headers.txt has both paths. Headers of the tools also give what they
-# declare its released names, from sim/compat.
+# Generates a forwarding header at the released path of each moved header. Each line of moved_headers.txt
+# has the released and the current path. Forwarding headers of the tools also include the adapters for
+# released names, from sim/compat.
 file(STRINGS cmake/moved_headers.txt moved_headers)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/moved_headers.txt)
 foreach(paths IN LISTS moved_headers)
@@ -20,6 +20,6 @@ foreach(paths IN LISTS moved_headers)
             COMPONENT library)
   endif()
 endforeach()
-if(NOT PROJECT_IS_TOP_LEVEL) # a project that has this one inside reads them where they are
+if(NOT PROJECT_IS_TOP_LEVEL) # a parent project includes them from the build folder
   target_include_directories(shardsim INTERFACE $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/moved_headers>)
 endif()

@@ -1,5 +1,5 @@
-# What cpack makes of the preset `package`: a Debian package and a tarball with the command and all
-# that it uses. The library is not in them: a CMake project builds it for itself.
+# CPack settings for the preset `package`: a Debian package and a tarball with the command and its data
+# files. Neither contains the library, which CMake projects build from source.
 set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_INSTALL_CMAKE_PROJECTS "${PROJECT_BINARY_DIR};shardsim;command;/")
 set(CPACK_INSTALL_SCRIPTS ${PROJECT_SOURCE_DIR}/cmake/build_report_page.cmake)
@@ -15,5 +15,5 @@ happens when keys go hot, nodes join and machines fail.")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "nodejs, librsvg2-bin") # for figures as files
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "nodejs, librsvg2-bin") # for exporting charts as files
 include(CPack)

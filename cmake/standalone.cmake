@@ -17,7 +17,7 @@ foreach(file IN LISTS references)
 endforeach()
 embed_files(bundled_files ${bundled} DEPENDS shardsim_report_page ${PROJECT_BINARY_DIR}/report_page.stamp)
 
-# The library target links shared libraries, so this one names the archives itself.
+# The library target links shared libraries, so the standalone target lists the static archives itself.
 set(archives)
 foreach(library zstd xxhash z)
   find_library(SHARDSIM_STATIC_${library} lib${library}.a HINTS ${${library}_LIBRARY_DIRS} REQUIRED)

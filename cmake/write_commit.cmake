@@ -1,6 +1,6 @@
 # Writes commit.cpp: cmake -D SOURCE=FOLDER -D GIT=PROGRAM -D OUT=FILE -P cmake/write_commit.cmake
-# An archive that git has made has no history, but the commit in commit.txt. Without both, the commit
-# stays unknown.
+# A `git archive` export has no history but records its commit in commit.txt. If neither is available,
+# the commit is empty.
 file(STRINGS ${SOURCE}/cmake/commit.txt commit)
 if(commit MATCHES "Format:")
   set(commit)

@@ -6,7 +6,7 @@
 #include "workloads/factory.h"
 #include "workloads/fit/look_at_file.h"
 
-/// The only file that knows both the simulator and the models that are built in.
+/// Registers the built-in models and workloads, which no other file in sim/ may include.
 int main(int argc, char** argv) {
   shardsim::reuse_memory();
   const shardsim::Registries built_in{.placements = shardsim::built_in_placements(),

@@ -1,19 +1,20 @@
-# One GoogleTest program a folder, from its *_test.cpp; one Google Benchmark program a bench/*_bench.cpp.
-# Nothing to register: a new file or folder is found. tests/support/ holds what they share.
+# Builds one GoogleTest program per folder from its *_test.cpp files, and one Google Benchmark program
+# per bench/*_bench.cpp. Files and folders are discovered automatically. Shared helpers are in
+# tests/support/.
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(benchmark REQUIRED)
 include(GoogleTest)
 
 # A folder's tests have the label unit, unless the folder is listed here. Suites whose name ends in
-# Slow have the label slow, in any folder. The thread sanitizer runs the tests labelled threads.
+# Slow have the label slow, in any folder. The thread sanitizer runs the tests labeled threads.
 set(label_oracles oracle)
 set(label_docs tidy)
 foreach(kind cli determinism tidy threads)
   set(label_${kind} ${kind})
 endforeach()
 
-# Under a sanitizer each process takes a sixth of a second to start, so many tests share one.
+# A sanitized process takes a sixth of a second to start, so many tests share one process.
 option(SHARDSIM_TESTS_TOGETHER
        "Run the tests of a program in four processes, without those in not_sanitized.txt" OFF)
 file(STRINGS not_sanitized.txt not_sanitized REGEX "^[^#]")
@@ -27,8 +28,8 @@ target_compile_definitions(
   shardsim_test_support INTERFACE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                                   SHARDSIM_BINARY="${PROJECT_BINARY_DIR}/shardsim")
 
-# Nobody measures the tests themselves, and sanitizers look for faults in the product. With less
-# optimisation and fewer checks the tests compile in half the time.
+# The speed of test code does not matter, and the sanitizers target the library. With less optimization
+# and fewer checks the tests compile in half the time.
 target_compile_options(
   shardsim_test_support INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og;-g0>
                                   $<$<CONFIG:Debug>:-O0;-fno-sanitize=undefined>)
@@ -54,7 +55,7 @@ target_link_libraries(shardsim_test_precompiled PRIVATE shardsim_test_support)
 target_precompile_headers(shardsim_test_precompiled PRIVATE <fmt/format.h> <gtest/gtest.h>
                           <nlohmann/json.hpp> <rapidcheck/gtest.h>)
 
-# The operators new and delete that count, for the programs whose tests count allocations.
+# Replacements for operator new and delete, linked into the programs that count allocations.
 add_library(shardsim_test_allocations OBJECT support/allocations.cpp)
 set_target_properties(shardsim_test_allocations PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(shardsim_test_allocations PRIVATE shardsim_test_support)
@@ -96,7 +97,7 @@ foreach(folder IN LISTS folders)
   endif()
   add_dependencies(tests_${label} ${test})
 
-  # RapidCheck obeys the last value of a parameter, so that the caller's RC_PARAMS win over these.
+  # RapidCheck uses the last value of a parameter, so the caller's RC_PARAMS override these defaults.
   set(rapidcheck "RC_PARAMS=string_prepend:seed=1 max_success=1000 ")
   if(SHARDSIM_TESTS_TOGETHER)
     foreach(part RANGE 3)
@@ -146,7 +147,7 @@ if(CMAKE_CXX_FLAGS MATCHES "fuzzer-no-link")
   target_link_options(fuzzer PRIVATE -fsanitize=fuzzer)
 endif()
 
-# The swarm runs random simulations. It is a program, and a library that its own tests use.
+# The swarm test runs random simulations. Its library is shared by the program and its unit tests.
 file(GLOB swarm_files CONFIGURE_DEPENDS swarm_runs/*.cpp)
 list(FILTER swarm_files EXCLUDE REGEX "_(test|main)\\.cpp$")
 add_library(swarm_runs STATIC ${swarm_files})
@@ -170,15 +171,14 @@ set_tests_properties(swarm.Commands PROPERTIES LABELS slow TIMEOUT 900)
 add_test(NAME planted.PatchesApply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run --check)
 set_tests_properties(planted.PatchesApply PROPERTIES LABELS unit)
 
-# Python's parser and validator read what the command prints as JSON.
+# Checks the command's JSON output with Python's parser and schema validator.
 if(TARGET shardsim_cli)
   add_test(NAME cli.CheckJson COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/check_json
                                       $<TARGET_FILE:shardsim_cli>)
   set_tests_properties(cli.CheckJson PROPERTIES LABELS json TIMEOUT 120)
 endif()
 
-# Benchmarks measure when somebody runs them by hand. Here each runs once, which shows that it still
-# compiles and runs.
+# Benchmarks measure only when run manually. As a smoke test, ctest runs each one once.
 file(GLOB bench_files CONFIGURE_DEPENDS bench/*_bench.cpp)
 foreach(file IN LISTS bench_files)
   cmake_path(GET file STEM bench)
@@ -187,14 +187,14 @@ foreach(file IN LISTS bench_files)
   target_link_libraries(${bench} PRIVATE shardsim shardsim_flags benchmark::benchmark)
   target_compile_definitions(${bench} PRIVATE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   add_dependencies(tests_bench ${bench})
-  # Of jobs/*, one system is enough: the filter leaves out jobs/deliveries and jobs/events.
+  # One system is enough for jobs/*, so the filter excludes jobs/deliveries and jobs/events.
   add_test(NAME bench.${bench} COMMAND ${bench} --benchmark_min_time=0.001
                                        --benchmark_filter=-jobs/[de])
   set_tests_properties(bench.${bench} PROPERTIES LABELS bench TIMEOUT 300)
 endforeach()
 
-# libm chooses its functions by what the processor can do. Every fourth config must have the same
-# fingerprint without fused multiply-add and AVX2.
+# libm selects its implementations by CPU features. This test checks every fourth fingerprint with fused
+# multiply-add and AVX2 disabled.
 add_test(NAME determinism.Fingerprint.WithoutFma
          COMMAND determinism_test --gtest_filter=Fingerprint.Of*)
 set_tests_properties(
