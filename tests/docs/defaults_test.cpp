@@ -1,6 +1,7 @@
-// Goal: docs/defaults.md has every setting as `explain` knows it. Method: the page is made of the
-// same descriptions and compared. Its last column, where a default comes from, is written by hand:
-// it is taken over from the page.
+// Goal: docs/defaults.md lists every setting with its current default. Method: generate the tables
+// from the setting declarations that `explain` uses, and compare them with the page. The text
+// before the first generated heading and the source column are maintained manually, and copied from
+// the page.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -19,10 +20,10 @@ namespace {
 
 constexpr const char* kPage = "docs/defaults.md";
 constexpr const char* kTableHeader =
-    "| setting | default | where the default comes from |\n"
+    "| setting | default | source |\n"
     "|---|---|---|\n";
 
-/// Text in a cell of a table: what Markdown would take for markup stays as it is.
+/// Escapes Markdown syntax in the text of a table cell.
 std::string escape_cell(const std::string& text) {
   std::string all;
   for (const char c : text) {
@@ -32,12 +33,12 @@ std::string escape_cell(const std::string& text) {
   return all;
 }
 
-/// "cluster.nodes" of "| `cluster.nodes` | 10 | …"; empty for other lines.
+/// Extracts "cluster.nodes" from the row "| `cluster.nodes` | 10 | …"; empty for other lines.
 std::string setting_in_row(const std::string& line) {
   return line.starts_with("| `") ? line.substr(3, line.find('`', 3) - 3) : "";
 }
 
-/// The last cells of the page, by section and setting.
+/// The page's source column, keyed by section heading and setting.
 class SourceColumn {
  public:
   explicit SourceColumn(const std::string& page) {
@@ -52,12 +53,12 @@ class SourceColumn {
       if (last != std::string::npos) sources_[section + setting] = line.substr(last + 3);
     }
   }
-  /// Of a setting; from then on it counts as used.
+  /// Removes and returns the source of a setting's default; empty if there is none.
   std::string take(const std::string& section, const std::string& setting) {
     const auto source = sources_.extract(section + setting);
     return source.empty() ? "" : source.mapped();
   }
-  /// Those that no setting has taken.
+  /// The sources that take() has not removed, one per line.
   std::string unused() const {
     std::string all;
     for (const auto& [setting, source] : sources_) {
@@ -70,7 +71,7 @@ class SourceColumn {
   std::map<std::string, std::string> sources_;
 };
 
-/// A section's heading, its first lines, and a table of `rows`; nothing where there are none.
+/// Renders a heading, an introduction and a table of `rows`; empty if there are no rows.
 std::string section(const std::string& heading, const std::string& text,
                     const std::vector<FieldRow>& rows, SourceColumn& sources) {
   std::string table;
@@ -78,25 +79,25 @@ std::string section(const std::string& heading, const std::string& text,
   for (const FieldRow& r : rows) {
     const std::string setting = dotted(r.pointer);
     const std::string row = fmt::format("| `{}` | {} | ", setting, escape_cell(r.default_value));
-    // Members of a family may have a setting in common.
+    // Variants, such as the kinds of mitigation, may share a setting.
     if (seen.insert(row).second) table += row + sources.take(heading, setting) + " |\n";
   }
   if (table.empty()) return "";
   return fmt::format("\n{}\n\n{}{}{}", heading, text, kTableHeader, table);
 }
 
-/// The first step of a pointer: "cluster" of "/cluster/nodes".
+/// The first segment of a JSON pointer: "cluster" for "/cluster/nodes".
 std::string first_segment(const std::string& pointer) {
   return pointer.substr(1, pointer.find('/', 1) - 1);
 }
 
-/// What stands in sections of its own: parameters of placement strategies, and studies.
+/// Parameters of placement strategies and of lab studies are listed in separate sections.
 bool has_own_section(const std::string& pointer) {
   return pointer.starts_with("/lab") ||
          (pointer.starts_with("/store/placement/") && pointer != "/store/placement/strategy");
 }
 
-/// What requests of each system ask where a config has no mix.
+/// The default operation mix of each system.
 std::vector<FieldRow> default_mixes() {
   std::vector<FieldRow> rows;
   for (const SystemKind* s : built_in().systems) {
@@ -118,24 +119,22 @@ std::string cost_row(std::string_view setting, const Cost& cost) {
                      escape_cell(std::string{cost.source}));
 }
 
-/// What work costs each database: the defaults of cluster.node.service, and of cluster.node.log.
+/// One section per database, with its defaults for cluster.node.service and cluster.node.log.
 std::string database_sections() {
   std::string all =
-      "\n## Databases\n\nWhat `cluster.node.database` sets in `cluster.node.service`, where a "
-      "config "
-      "has no cost of its own. Costs of records are means of exponential distributions, but for "
-      "`append` and `scan_row`. Values of `log` are defaults of `cluster.node.log`, which is off "
-      "unless "
-      "a config has it.\n";
+      "\n## Databases\n\n`cluster.node.database` selects these defaults for the service times in "
+      "`cluster.node.service`. Per-record service times are means of exponential distributions, "
+      "except for `append` and `scan_row`. The `log` values are defaults for `cluster.node.log`, "
+      "which is disabled unless the config sets it.\n";
   for (const Database& d : databases()) {
     std::string users;
     for (const SystemKind* s : built_in().systems) {
       if (s->database == d.name) users += fmt::format("{}`{}`", users.empty() ? "" : ", ", s->name);
     }
     all += fmt::format(
-        "\n### `{}`\n\n{}.{}\n\n| setting | default | where it comes from |\n"
+        "\n### `{}`\n\n{}.{}\n\n| setting | default | source |\n"
         "|---|---|---|\n",
-        d.name, d.summary, users.empty() ? "" : fmt::format(" The default of {}.", users));
+        d.name, d.summary, users.empty() ? "" : fmt::format(" The default database of {}.", users));
     for (const NamedCost& c : costs_of(d)) all += cost_row(c.setting, c.cost);
     if (const LogCosts* const log = log_costs_of(d)) {
       all += cost_row("log.flush", log->flush) + cost_row("log.stall", log->stall) +
@@ -162,23 +161,23 @@ std::string generated_sections(SourceColumn& sources) {
       single.push_back(r);
     }
   }
-  std::string all = section("## Every run", "", single, sources);
+  std::string all = section("## Top-level settings", "", single, sources);
   for (const auto& [object, rows] : objects) {
     all += section(fmt::format("## `{}`", first_segment(object.pointer)), object.meaning + "\n\n",
                    rows, sources);
   }
-  all += section("## Usual mix of requests",
-                 "What `workload.mix` is for each system, where a config has none.\n\n",
+  all += section("## Default operation mix", "The default of `workload.mix` for each system.\n\n",
                  default_mixes(), sources);
   all += database_sections();
   all +=
-      "\n## Parameters of placement strategies\n\nThey stand beside `store.placement.strategy`.\n";
+      "\n## Parameters of placement strategies\n\nSet these parameters next to "
+      "`store.placement.strategy`.\n";
   for (const PlacementStrategy* p : built_in().placements) {
     const auto strategy = p->make();
     all += section(fmt::format("### `{}`", p->name), "",
                    field_rows([&](Fields& f) { strategy->describe(f); }), sources);
   }
-  all += "\n## Parameters of the lab's studies\n\nThey stand beside `lab.study`.\n";
+  all += "\n## Parameters of lab studies\n\nSet these parameters next to `lab.study`.\n";
   for (const StudyKind* s : built_in().studies) {
     const auto study = s->make(built_in().placements);
     std::vector<FieldRow> rows = field_rows([&](Fields& f) { study->describe(f); });
@@ -193,11 +192,11 @@ std::string generated_sections(SourceColumn& sources) {
 
 TEST(Defaults, PageMatchesSettingDeclarations) {
   const std::string page = read_whole(kRoot / kPage);
-  const std::size_t begin = page.find("\n## Every run");
+  const std::size_t begin = page.find("\n## Top-level settings");
   ASSERT_NE(begin, std::string::npos);
   SourceColumn sources{page};
   const std::string expected = page.substr(0, begin) + generated_sections(sources);
-  EXPECT_EQ(sources.unused(), "") << "sources of defaults that are no settings any more";
+  EXPECT_EQ(sources.unused(), "") << "the page has sources for settings that do not exist";
   if (regenerating_docs()) {
     write_page(kPage, expected);
   } else {

@@ -14,7 +14,7 @@ namespace shardsim::docs {
 
 inline const std::filesystem::path kRoot{SHARDSIM_SOURCE_DIR};
 
-/// README.md and the pages below docs/, as paths from the root.
+/// README.md and the pages in docs/, as paths relative to the repository root.
 inline std::vector<std::string> pages() {
   std::vector<std::string> all{"README.md"};
   for (const auto& file : std::filesystem::directory_iterator{kRoot / "docs"}) {
@@ -24,11 +24,11 @@ inline std::vector<std::string> pages() {
   return all;
 }
 
-/// Code between two lines of ```.
+/// A fenced Markdown code block.
 struct Block {
-  std::string info;     ///< what stands behind the first ```, such as "console slow"
-  std::string text;     ///< its lines, each ended
-  std::size_t begin{};  ///< where `text` begins in the page
+  std::string info;     ///< the text after the opening fence, such as "console slow"
+  std::string text;     ///< the content; every line ends in a newline
+  std::size_t begin{};  ///< the offset of `text` in the page
 };
 
 inline std::vector<Block> blocks(const std::string& page) {
@@ -39,7 +39,7 @@ inline std::vector<Block> blocks(const std::string& page) {
     if (page.compare(at, 3, "```") != 0) continue;
     const std::size_t begin = end + 1;
     const std::size_t close = page.find("\n```", end);
-    if (close == std::string::npos) break;  // the page ends within a block
+    if (close == std::string::npos) break;  // unterminated block
     all.push_back(
         {page.substr(at + 3, end - at - 3), page.substr(begin, close + 1 - begin), begin});
     end = page.find('\n', close + 1);
@@ -48,7 +48,7 @@ inline std::vector<Block> blocks(const std::string& page) {
   return all;
 }
 
-/// One space for each run of white space, so that texts that are wrapped differently are equal.
+/// Replaces each run of whitespace with one space, so that comparisons ignore line wrapping.
 inline std::string collapse_whitespace(std::string_view text) {
   std::string all;
   for (const char c : text) {
@@ -63,17 +63,17 @@ inline std::string collapse_whitespace(std::string_view text) {
   return all;
 }
 
-/// Whether the tests are to write what they would compare.
+/// Whether the tests rewrite the generated parts of the pages instead of comparing them.
 inline bool regenerating_docs() { return std::getenv("SHARDSIM_WRITE_DOCS") != nullptr; }
 inline constexpr const char* kRegenerateHint =
-    "\nTo write it anew, and then read what changed:\n"
+    "\nRegenerate the page and review the diff:\n"
     "  SHARDSIM_WRITE_DOCS=1 build/release/tests/docs_test\n";
 
 inline void write_page(const std::string& page, const std::string& text) {
   std::ofstream{kRoot / page} << text;
 }
 
-/// "docs_tour" of "docs/tour.md".
+/// Converts "docs/tour.md" to "docs_tour".
 inline std::string page_test_name(std::string page) {
   page.resize(page.size() - std::string_view{".md"}.size());
   std::ranges::replace(page, '/', '_');

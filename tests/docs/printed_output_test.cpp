@@ -1,8 +1,8 @@
-// Goal: what README.md and docs/ show is what one gets. Method: the commands in blocks of
-// "```console" run as they stand there, one after the other in a folder that has ./shardsim and
-// configs/; what they print is compared word by word. Commands that take some seconds stand in
-// blocks of "```console slow" and run with the slow tests. Those that take minutes, "```console
-// long", are only begun: a wrong option or config ends them at once.
+// Goal: the command output in README.md and docs/ matches the real output. Method: the commands of
+// "```console" blocks run in order, in a temporary folder that has ./shardsim and configs/, and
+// their output is compared word by word. "```console slow" blocks take seconds and run with the
+// slow tests. "```console long" blocks take minutes, so they are stopped after one second, which is
+// enough to detect an invalid option or config.
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 
@@ -19,7 +19,7 @@
 namespace shardsim::docs {
 namespace {
 
-/// A command after "$ ", and the lines below it.
+/// A command after the prompt "$ ", and its documented output.
 struct ConsoleExample {
   std::string command;
   std::string output;
@@ -38,7 +38,7 @@ std::vector<ConsoleExample> parse_console_block(const std::string& block) {
   return all;
 }
 
-/// What a command prints; `status` is set to its exit status.
+/// Runs a shell command and returns its stdout and stderr; `status` receives the exit status.
 std::string capture_output(const std::string& command, int& status) {
   std::FILE* const pipe = popen(("exec 2>&1; " + command).c_str(), "r");
   std::string all;
@@ -50,13 +50,13 @@ std::string capture_output(const std::string& command, int& status) {
   return all;
 }
 
-/// Without what differs between machines: how long a run is expected to take, and on what.
+/// Collapses whitespace and masks run time estimates, which depend on the machine.
 std::string normalize_output(const std::string& text) {
   static const std::regex estimate{"about [0-9.]+ ?[a-z]+ on [0-9]+ cores?"};
   return collapse_whitespace(std::regex_replace(text, estimate, "about a while"));
 }
 
-/// Lines of text that are longer than a page is wide are wrapped; those of tables are not.
+/// Wraps prose at the page width. Table rows, recognized by double spaces, are left intact.
 std::string wrap_long_lines(const std::string& printed) {
   constexpr std::size_t kWidth = 100;
   std::string all;
@@ -68,7 +68,8 @@ std::string wrap_long_lines(const std::string& printed) {
   return all;
 }
 
-/// The text of a block with what its commands print now; fails where that is something else.
+/// Runs a block's commands and returns the block with their actual output. Fails the test on a
+/// mismatch, unless the docs are being regenerated.
 std::string check_console_block(const std::string& page, const Block& block) {
   constexpr int kTimedOut = 124;
   const bool start_only = block.info == "console long" && !regenerating_docs();
@@ -80,14 +81,15 @@ std::string check_console_block(const std::string& page, const Block& block) {
     const bool same = normalize_output(printed) == normalize_output(shown.output) ||
                       (start_only && status == kTimedOut);
     updated += "$ " + shown.command + "\n" + (same ? shown.output : wrap_long_lines(printed));
-    EXPECT_TRUE(same || regenerating_docs()) << page << " shows of\n  " << shown.command << "\n"
-                                             << shown.output << "\nIt prints\n"
-                                             << printed << kRegenerateHint;
+    EXPECT_TRUE(same || regenerating_docs())
+        << page << " documents this output for\n  " << shown.command << "\n"
+        << shown.output << "\nActual output:\n"
+        << printed << kRegenerateHint;
   }
   return updated;
 }
 
-/// Of the page's blocks with one of these marks.
+/// Checks or regenerates the page's code blocks whose info string is in `marks`.
 void check_console_blocks(const std::string& page, const std::set<std::string>& marks) {
   const InFreshFolder folder{"docs_" + page_test_name(page)};
   std::filesystem::create_symlink(SHARDSIM_BINARY, "shardsim");
@@ -104,7 +106,7 @@ void check_console_blocks(const std::string& page, const std::set<std::string>& 
   if (regenerating_docs()) write_page(page, updated + text.substr(at));
 }
 
-/// The pages that have blocks with one of these marks.
+/// The pages that have a code block whose info string is in `marks`.
 std::vector<std::string> pages_with(const std::set<std::string>& marks) {
   std::vector<std::string> all = pages();
   std::erase_if(all, [&](const std::string& page) {
@@ -126,7 +128,7 @@ INSTANTIATE_TEST_SUITE_P(Of, PrintedOutput, testing::ValuesIn(pages_with(kQuick)
 INSTANTIATE_TEST_SUITE_P(Of, PrintedOutputSlow, testing::ValuesIn(pages_with(kSlow)), page_name);
 
 TEST_P(PrintedOutput, MatchesActualOutput) { check_console_blocks(GetParam(), kQuick); }
-// Their commands are in docs/pictures. They take a minute, and need node.
+// The script docs/pictures draws the images. It takes a minute and needs Node.js.
 TEST(Pictures, AreRedrawnWhenDocsAreRegenerated) {
   if (!regenerating_docs()) GTEST_SKIP();
   const std::string draw = (kRoot / "docs/pictures").string() + " " + SHARDSIM_BINARY;

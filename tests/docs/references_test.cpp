@@ -1,5 +1,6 @@
-// Goal: whatever README.md and docs/ point to is there: pages and their sections, files, settings,
-// metrics, examples of configs and code. Method: each is looked up where a reader would.
+// Goal: every page, anchor, file, setting, metric, example config and code excerpt that README.md
+// and docs/ refer to exists. Method: extract the references with regular expressions and look each
+// one up in the source tree or through the command line.
 #include <gtest/gtest.h>
 
 #include <regex>
@@ -12,7 +13,7 @@
 namespace shardsim::docs {
 namespace {
 
-/// All that `pattern` finds in `text`, its first group.
+/// The first capture group of every match of `pattern` in `text`.
 std::set<std::string> regex_captures(const std::string& text, const char* pattern) {
   const std::regex wanted{pattern};
   std::set<std::string> all;
@@ -49,7 +50,7 @@ TEST(PublishedFigures, DocumentedCountMatchesConfigs) {
   }
 }
 
-/// The names by which links reach the sections of a page, as GitHub makes them.
+/// The anchors of a page's headings, as GitHub generates them.
 std::set<std::string> heading_anchors(const std::string& page) {
   std::set<std::string> all;
   for (const std::string& heading : regex_captures(page, "(?:^|\n)#+ ([^\n]+)")) {
