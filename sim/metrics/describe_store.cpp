@@ -60,7 +60,7 @@ void describe_rebalance_amounts(const RebalanceOperation& o, MetricSink& sink) {
   sink.number("keys_moved", o.keys, "Key replicas that moved to another node.");
   sink.integer("planned_bytes", count(o.bytes_planned), "Bytes planned to move.");
   sink.integer("moved_bytes", count(o.bytes_moved), "Bytes moved.");
-  sink.called("the data moved", "", "data moved");
+  sink.called("the bytes moved", "", "bytes moved");
   sink.integer("chunks", o.chunks, "Chunks transferred.");
   sink.integer("retries", o.retries, "Chunks resent after a crash.");
   sink.integer("most_at_once", o.most_at_once, "Peak number of nodes sending concurrently.");

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "sim/cluster/cluster.h"
+#include "sim/cluster/span_log.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {

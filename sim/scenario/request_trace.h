@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/span_log.h"
+#include "sim/cluster/span.h"
 #include "sim/scenario/notable_requests.h"
 #include "sim/scenario/run.h"
 

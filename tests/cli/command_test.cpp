@@ -47,7 +47,7 @@ TEST_F(Commands, RunWritesAResultAndEndsWithTheSummary) {
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_NE(s.out.find("\nExpectation passed: the p50 latency of get is "), std::string::npos)
       << s.out;
-  EXPECT_TRUE(s.out.ends_with("100ms)\n")) << s.out;
+  EXPECT_TRUE(s.out.ends_with("taken as 100000 µs)\n")) << s.out;
   const std::string text = read_whole("results/small.json");
   EXPECT_TRUE(is_result(text));
   EXPECT_NE(s.out.find("Result: results/small.json\n"), std::string::npos);
@@ -214,7 +214,7 @@ TEST_F(Commands, TheLastLinesReportTheErrorRate) {
   // The cluster is up for the first 100 of 300 ms.
   EXPECT_NE(
       one.find(
-          "\nExpectation failed: the p50 latency of get is never, since more than half failed"),
+          "\nExpectation failed: the p50 latency of get is unbounded, since more than half failed"),
       std::string::npos)
       << one;
   EXPECT_TRUE(std::regex_search(one, std::regex{R"(Summary: .*, errors 6\d\.\d%)"})) << one;
@@ -227,7 +227,7 @@ TEST_F(Commands, TheLastLinesReportTheErrorRate) {
 TEST_F(Commands, TheLastLineSummarizesASweepOfOnePoint) {
   const Spoken one = say({"run", "small.json", "--quiet", "--set", "expect=[]", "--set",
                           R"(sweep={"grid": {"/cluster/nodes": [5]}})"});
-  EXPECT_TRUE(one.out.starts_with("Summary: max throughput ")) << one.out;
+  EXPECT_TRUE(one.out.starts_with("[nodes 5] Summary: max throughput ")) << one.out;
 }
 
 TEST_F(Commands, TheLastLineFollowsATableWithARareSlowOperation) {

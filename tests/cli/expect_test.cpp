@@ -144,13 +144,15 @@ TEST(Expect, ExplainsInfiniteLatencyByFailedOrUnfinishedRequests) {
     return check_expectations(read_expectations(list, "c.json", built_in(), errors), runs)[0].text;
   };
   EXPECT_EQ(text("/metrics/ops/get/latency_us/p99", 11),
-            "the p99 latency of get is never, since more than 1% failed (at most 5.00ms)");
-  EXPECT_EQ(text("/metrics/ops/get/latency_us/p99", 10),
-            "the p99 latency of get is never, since more than 1% were unfinished at the end (at "
-            "most 5.00ms)");
-  EXPECT_EQ(text("/metrics/orders/index_lag_us/p50", 900),
-            "orders.index_lag_us.p50 is never, since more than half were unfinished at the end (at "
-            "most 5.00ms)");
+            "the p99 latency of get is unbounded, since more than 1% failed (at most 5.00ms)");
+  EXPECT_EQ(
+      text("/metrics/ops/get/latency_us/p99", 10),
+      "the p99 latency of get is unbounded, since more than 1% were unfinished at the end (at "
+      "most 5.00ms)");
+  EXPECT_EQ(
+      text("/metrics/orders/index_lag_us/p50", 900),
+      "orders.index_lag_us.p50 is unbounded, since more than half were unfinished at the end (at "
+      "most 5.00ms)");
 }
 
 struct Never {
@@ -162,9 +164,11 @@ struct Never {
 TEST(Expect, PercentileOfFailedRequestIsInfinite) {
   const Never table[] = {
       {R"({"at_most": "5ms"})", false,
-       "the p99 latency of get is never with modulo, since more than 1% failed (at most 5.00ms)"},
+       "the p99 latency of get is unbounded with modulo, since more than 1% failed (at most "
+       "5.00ms)"},
       {R"({"of": {"/store/placement/strategy": "modulo"}, "at_least": "5ms"})", true,
-       "the p99 latency of get is never with modulo, since more than 1% failed (at least 5.00ms)"},
+       "the p99 latency of get is unbounded with modulo, since more than 1% failed (at least "
+       "5.00ms)"},
       {R"({"of": {"/store/placement/strategy": "ring"}, "at_most_times": 0.5,
            "than": {"/store/placement/strategy": "modulo"}})",
        true,
@@ -177,12 +181,12 @@ TEST(Expect, PercentileOfFailedRequestIsInfinite) {
       {R"({"of": {"/store/placement/strategy": "modulo"}, "at_most_times": 100,
            "than": {"/store/placement/strategy": "ring"}})",
        false,
-       "the p99 latency of get is never with modulo, since more than 1% failed, against 2.00ms "
+       "the p99 latency of get is unbounded with modulo, since more than 1% failed, against 2.00ms "
        "with ring (at most 100 times)"},
       {R"({"of": {"/store/placement/strategy": "modulo"}, "at_least_times": 100,
            "than": {"/store/placement/strategy": "ring"}})",
        true,
-       "the p99 latency of get is never with modulo, since more than 1% failed, against 2.00ms "
+       "the p99 latency of get is unbounded with modulo, since more than 1% failed, against 2.00ms "
        "with ring (at least 100 times)"},
   };
   for (const Never& t : table) {
@@ -205,7 +209,7 @@ TEST(Answer, ListsErrorRatesAboveOneInAThousand) {
   EXPECT_EQ(summarize(rank_designs(runs, {})).lines,
             std::vector<std::string>{"More errors, so ranked last: ring (1.00%); modulo (20.0%)"});
   EXPECT_EQ(summarize(rank_designs(std::span{runs}.first(1), {})).lines,
-            std::vector<std::string>{"Summary: errors 1.00%"});
+            std::vector<std::string>{"[ring] Summary: errors 1.00%"});
 }
 
 TEST(Answer, ListsErrorRateOfBestDesignToo) {

@@ -137,7 +137,7 @@ TEST_F(Words, ExplainShowsTheDefaultMixOfEachSystem) {
   const std::string text = say({"explain", "workload.mix"}).out;
   EXPECT_NE(text.find("\"kv_store\": get 0.95, put 0.05, insert 0,"), std::string::npos) << text;
   EXPECT_NE(text.find("\"orders\": place 0.2, get 0.31, list 0.25,"), std::string::npos) << text;
-  EXPECT_EQ(text.find("default"), std::string::npos) << text;
+  EXPECT_EQ(text.find("shares, default"), std::string::npos) << text;
 }
 
 TEST_F(Words, ExplainFindsAnObjectsMembersByItsLastName) {

@@ -94,6 +94,7 @@ void check_console_blocks(const std::string& page, const std::set<std::string>& 
   const InFreshFolder folder{"docs_" + page_test_name(page)};
   std::filesystem::create_symlink(SHARDSIM_BINARY, "shardsim");
   std::filesystem::create_directory_symlink(kRoot / "configs", "configs");
+  std::filesystem::create_directory_symlink(kRoot / "workloads", "workloads");
   setenv("LC_ALL", "C.UTF-8", 1);
   const std::string text = read_whole(kRoot / page);
   std::string updated;

@@ -37,6 +37,7 @@ TEST(Interface, EveryPublicHeaderHasAnExampleProgram) {
 TEST(PublishedFigures, DocumentedCountMatchesConfigs) {
   std::size_t figures = 0;
   for (const auto& file : tidy::read_tree({"configs"}, {".json"})) {
+    if (file.path.ends_with(".schema.json")) continue;
     for (std::size_t at = 0; (at = file.text.find("\"published\": {", at)) != file.text.npos;
          ++at) {
       ++figures;

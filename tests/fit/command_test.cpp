@@ -87,7 +87,7 @@ TEST(Fit, NeverReplacesTheFileThatItReads) {
     command.insert(command.end(), more.begin(), more.end());
     const Spoken refused = say(command);
     EXPECT_EQ(refused.status, 2);
-    EXPECT_TRUE(has(refused.err, "this command reads the file")) << refused.err;
+    EXPECT_TRUE(has(refused.err, "refusing to overwrite an input file")) << refused.err;
     EXPECT_EQ(std::filesystem::file_size("orders.json"), orders().size());
   }
 }
@@ -101,7 +101,7 @@ TEST(Run, NeverReplacesTheConfigOrTheDataThatItReads) {
   for (const char* file : {"c.json", "orders.csv"}) {
     const Spoken refused = say({"run", "c.json", "-o", file});
     EXPECT_EQ(refused.status, 2);
-    EXPECT_TRUE(has(refused.err, "this command reads the file")) << refused.err;
+    EXPECT_TRUE(has(refused.err, "refusing to overwrite an input file")) << refused.err;
   }
   EXPECT_EQ(std::filesystem::file_size("c.json"), config.size());
   EXPECT_EQ(std::filesystem::file_size("orders.csv"), orders().size());

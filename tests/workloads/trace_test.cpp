@@ -376,7 +376,7 @@ TEST(Trace, InfersDateFormatFromOtherRowsAndRejectsAmbiguity) {
   folder.file("t.csv", "t,k\n03/04/2024 10:00,a\n04/04/2024 10:00,b\n");
   EXPECT_EQ(build_error(trace_section("t.csv", kNamedColumns), folder.path()),
             "t.csv:2: column \"t\": \"03/04/2024 10:00\" is 3 Apr 2024 or 4 Mar 2024, and no other "
-            "row tells which; write dates as 2024-04-03, and numbers as "
+            "row resolves the ambiguity; write dates as 2024-04-03, and numbers as "
             "1234.5");
   const std::string sizes = folder.file("s.csv", "t,k,s\n1,a,1.000\n2,a,999\n");
   const auto w =

@@ -24,7 +24,8 @@ std::string capacity_command(const RunArguments& a, const ConfigFile& config) {
   std::string command = "shardsim capacity " + shell_word(a.config);
   for (const std::string& set : config.set) {
     const std::string setting = as_pointer(set.substr(0, set.find('=')));
-    if (setting != "/replications" && setting != "/rank_by") command += " --set " + shell_word(set);
+    if (setting != "/replications" && setting != "/rank_by" && setting != "/objective")
+      command += " --set " + shell_word(set);
   }
   return command;
 }

@@ -127,7 +127,9 @@ class ConfigReader {
   }
 
   void read_slo(const JsonValue& value) {
-    if (!value.is_array() || value.elements.empty()) {
+    if (value.is_string() && !value.origin.empty()) {  // --set 'slo=p99 < 5ms'
+      config_.objective.push_back(value.text);
+    } else if (!value.is_array() || value.elements.empty()) {
       return refuse(value, "/objective",
                     "must be a list such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]");
     }

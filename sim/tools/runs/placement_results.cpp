@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <nlohmann/json.hpp>
 #include <numeric>
 
 #include "sim/tools/output/metric_text.h"
@@ -39,11 +40,11 @@ std::string placement_label(const Json& settings, const Json& all) {
 
 PlacementResults::PlacementResults(const Result& result) : metrics(result.metrics) {
   if (metrics.json("/metrics/strategies/0/add").is_null()) return;
-  settings = Json::parse(result.config).at("lab");
+  settings = std::make_shared<Json>(Json::parse(result.config).at("lab"));
   const Json& all = metrics.json("/metrics/strategies");
   for (std::size_t i = 0; i < all.size(); ++i) {
     strategies.push_back({fmt::format("/metrics/strategies/{}", i),
-                          placement_label(settings.at("strategies").at(i), all)});
+                          placement_label(settings->at("strategies").at(i), all)});
   }
   const double before = metrics["/metrics/nodes"];
   for (const std::string change : {"add", "remove"}) {
@@ -53,7 +54,7 @@ PlacementResults::PlacementResults(const Result& result) : metrics(result.metric
         {change, (after > before ? "Add " : "Remove ") + count_of(std::abs(after - before), "node"),
          fmt::format("{:.0f} to {}", before, count_of(after, "node"))});
   }
-  if (!settings.value("reweight", Json{}).empty()) {
+  if (!settings->value("reweight", Json{}).empty()) {
     changes.push_back({"reweight", "Reweight", "new weights"});
   }
 }
@@ -71,12 +72,12 @@ double PlacementResults::salted_read_load(const Strategy& strategy) const {
   const auto shares = metrics.json(writes + "/shares").get<std::vector<double>>();
   const auto salted_shares = metrics.json(writes + "/hot_shares").get<std::vector<double>>();
   std::vector<double> weights;
-  for (const Json& group : settings.at("weights")) {
+  for (const Json& group : settings->at("weights")) {
     weights.insert(weights.end(), group.value("count", std::size_t{1}), group.value("weight", 1.0));
   }
   weights.resize(shares.size(), 1);
   // A salt gets 1/salts of its key's writes but all of its reads. Other keys count once.
-  const double salts = settings.at("salt").get<double>();
+  const double salts = settings->at("salt").get<double>();
   double max_load = 0;
   for (std::size_t n = 0; n < shares.size(); ++n) {
     max_load = std::max(max_load, (shares[n] + (salts - 1) * salted_shares[n]) / weights[n]);

@@ -1,6 +1,7 @@
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 
@@ -32,7 +33,8 @@ struct PlacementResults {
   bool salted() const { return metrics["/metrics/salted_keys"] > 0; }
 
   MetricValues metrics;
-  nlohmann::ordered_json settings;   ///< the section `lab` of the resolved config
+  std::shared_ptr<const nlohmann::ordered_json>
+      settings;                      ///< the section `lab` of the resolved config
   std::vector<Strategy> strategies;  ///< empty for other studies
   std::vector<Change> changes;       ///< only those that the config asks for
 };

@@ -70,8 +70,10 @@ class SetupWriter {
       add("/store/replication/read_from",
           value("/store/replication/read_from") == "all" ? "reads go to all replicas" : "");
     }
-    add("/store/placement/strategy", scalar("/store/placement/strategy", "{} placement"));
-    if (!varies("/store/placement/strategy")) {
+    const bool imported = find("/store/shards/file") != nullptr;
+    if (!imported)
+      add("/store/placement/strategy", scalar("/store/placement/strategy", "{} placement"));
+    if (!imported && !varies("/store/placement/strategy")) {
       add("/store/placement/virtual_nodes", counted("/store/placement/virtual_nodes", "vnode"));
     }
     if (run_.value_or("/metrics/rebalance/count", 0) > 0) {
@@ -139,6 +141,8 @@ class SetupWriter {
   }
 
   std::string placement() const {
+    if (find("/store/shards/file") != nullptr)
+      return scalar("/store/shards/file", "shards from {}");
     const std::string strategy = value("/store/placement/strategy");
     const std::string vnodes = counted("/store/placement/virtual_nodes", "vnode");
     return strategy.empty() ? ""

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
@@ -281,21 +282,21 @@ Document placements_setup(const ConfigFile& config, const Result& result) {
   };
   const double key_count = p.metrics["/metrics/keys"];
   const std::string keys = readable_count(key_count) + (key_count == 1 ? " key" : " keys");
-  if (const std::string file = p.settings.value("key_file", ""); !file.empty()) {
+  if (const std::string file = p.settings->value("key_file", ""); !file.empty()) {
     studied.push_back(keys + " from " + (file == "-" ? "standard input" : file));
   } else {
     add("keys", keys);
-    add("zipf", fmt::format("Zipf {}", p.settings.value("zipf", 0.0)));
+    add("zipf", fmt::format("Zipf {}", p.settings->value("zipf", 0.0)));
   }
   add("nodes", count_of(p.metrics["/metrics/nodes"], "node"));
-  add("replicas", fmt::format("RF {}", p.settings.value("replicas", 1)));
+  add("replicas", fmt::format("RF {}", p.settings->value("replicas", 1)));
   if (p.salted()) {
     studied.push_back(count_of(p.metrics["/metrics/salted_keys"], "key") + " with " +
-                      count_of(p.settings.value("salt", 1.0), "salt"));
+                      count_of(p.settings->value("salt", 1.0), "salt"));
     assume("salted_keys", "salts for keys above a fifth of a node's mean load");
   }
   for (std::size_t i = 0; i < p.strategies.size(); ++i) {
-    const Json& settings = p.settings.at("strategies").at(i);
+    const Json& settings = p.settings->at("strategies").at(i);
     const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
     if (!settings.contains("virtual_nodes") || changed.find("virtual_nodes=") != changed.npos ||
         settings.value("tokens", "") == "equal_partitions") {
@@ -304,7 +305,7 @@ Document placements_setup(const ConfigFile& config, const Result& result) {
     assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
                                   settings.value("strategy", "")));
   }
-  if (p.settings.value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
+  if (p.settings->value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
     assume("remove_order", "the last nodes leave");
   }
   if (assumed.empty()) assumed.emplace_back("no defaults that decide the result");

@@ -70,17 +70,20 @@ class RankingWriter {
   }
 
   template <class Describe>
-  static std::string list(const Designs& designs, const Describe& describe) {
+  static std::string list(const Designs& designs, const Describe& describe,
+                          const char* separator = "; ") {
     std::vector<std::string> items;
     const std::size_t shown =
         designs.size() > kMaxListedDesigns + 1 ? kMaxListedDesigns : designs.size();
     for (std::size_t i = 0; i < shown; ++i) items.push_back(describe(designs[i]));
     if (shown < designs.size()) items.push_back(fmt::format("{} more", designs.size() - shown));
-    return fmt::format("{}", fmt::join(items, "; "));
+    return fmt::format("{}", fmt::join(items, separator));
   }
 
-  std::string with_values(const Designs& designs, const std::string& metric) {
-    return list(designs, [&](std::size_t d) { return with_value(d, metric); });
+  std::string with_values(const Designs& designs, const std::string& metric,
+                          const char* separator = "; ") {
+    return list(
+        designs, [&](std::size_t d) { return with_value(d, metric); }, separator);
   }
 
   /// The part of the SLO that is closest to its bound, or furthest beyond it.
@@ -160,9 +163,9 @@ class RankingWriter {
       add(fmt::format("Tie by {}, within {:g}%: {}{}", label_, 100 * r_.criteria.matters,
                       with_values(c.leaders, c.metric), caveat));
     } else {
-      add(fmt::format("Inconclusive by {} with {} between {}; {}", label_,
+      add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
                       count_of(static_cast<double>(seeds), "seed"),
-                      with_values(c.leaders, c.metric), more));
+                      with_values(c.leaders, c.metric, " or "), more));
     }
   }
 
