@@ -160,6 +160,14 @@ TEST_F(Report, SweepMarksThePointsThatMeetTheSlo) {
   EXPECT_EQ(section["objective"][0]["text"], "get p99 < 5ms");
   EXPECT_EQ(section["points"][0]["holds"], true);
   EXPECT_EQ(section["points"][1]["holds"], false);
+
+  // An SLO from the command line replaces that of the config.
+  ASSERT_EQ(
+      say({"run", "c.json", "-q", "--out", "sweep", "--set", R"(objective=["get p99 < 8ms"])"})
+          .status,
+      0);
+  EXPECT_EQ(error({"sweep"}, 0), "");
+  EXPECT_EQ(shown()["sections"][0]["objective"][0]["at_most"], 8000);
 }
 
 TEST_F(Report, BreakevenHasAPointForEachStrategyAndValue) {

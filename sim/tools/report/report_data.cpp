@@ -221,8 +221,10 @@ class ReportReader {
     const Json config = sweep.json->value("config", Json::object());
     RankingCriteria criteria;
     criteria.matters = config.value("matters", criteria.matters);
-    if (registries_ != nullptr && config.contains("objective")) {
-      const auto slo = config["objective"].get<std::vector<std::string>>();
+    // The summary's own key includes --set; summaries of earlier releases have only the config's.
+    const auto slo =
+        sweep.json->value("objective", config.value("objective", std::vector<std::string>{}));
+    if (registries_ != nullptr && !slo.empty()) {
       try_reading(folder, [&] { criteria.objective = read_objective(slo, folder, *registries_); });
     }
     SectionRuns section{*sweep.json};

@@ -263,6 +263,7 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
   all["question"] = config.question;
   if (!config.text.empty()) all["config"] = Json::parse(config.text, nullptr, false);
   all["set"] = config.set;
+  all["objective"] = config.objective;
   all["points"] = std::move(points);
   std::vector<std::string> compared = shown_metrics(config, sweep.runs);
   append_new(compared, ranked.metrics());
