@@ -264,7 +264,8 @@ std::string design_name(const Selection& values, const Selection& conditions) {
     const std::string text = value_text(entry.second);
     const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
                       text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
-    parts.push_back(kind ? text : selection_text({entry}));
+    const std::string part = kind ? text : selection_text({entry});
+    if (std::ranges::count(parts, part) == 0) parts.push_back(part);
   }
   return parts.empty() ? "the defaults" : fmt::format("{}", fmt::join(parts, ", "));
 }

@@ -150,13 +150,23 @@ std::string authored_answer(const RankedSweep& ranked) {
   return ranked.config.answer.filled(ranked.sweep.verdicts, ranked.sweep.runs, ranked.sweep.alpha);
 }
 
+/// The ranked metric's heading among the config's columns, such as "keys moved (first)".
+std::string ranked_column_heading(const ConfigFile& config, const Ranking& ranking) {
+  if (ranking.metric.empty()) return {};
+  std::vector<std::string> columns{ranking.metric};
+  for (const std::string& column : config.show.empty() ? config.expected_metrics : config.show) {
+    if (!contains(columns, column)) columns.push_back(column);
+  }
+  return column_headings(columns)[0];
+}
+
 }  // namespace
 
 RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result)
     : config(of_config),
       sweep(result),
       ranking(rank_designs(result.runs, of_config.ranking_criteria(), result.alpha)),
-      summary(summarize(ranking)) {}
+      summary(summarize(ranking, ranked_column_heading(of_config, ranking))) {}
 
 const Point& RankedSweep::point(std::size_t design) const {
   return config
