@@ -35,20 +35,22 @@ class EventStream final : public DerivedWorkload {
       : DerivedWorkload(std::move(clients), input, "client"), config_(config) {}
 
   // Request sizes: the rows that each operation reads or writes.
-  void size_event(Request& r) const { r.rows = 1; }
-  void size_dashboard(Request& r) const {
+  void set_event_write_size(Request& r) const { r.rows = 1; }
+  void set_dashboard_query_size(Request& r) const {
     set_rows(r, config_.dashboard_rows, AnalyticsConfig::kCount);
   }
-  void size_range(Request& r) const { set_rows(r, config_.range_events, r.value_size); }
+  void set_range_query_size(Request& r) const { set_rows(r, config_.range_events, r.value_size); }
   /// Nodes aggregate their own counts and return no rows.
-  void size_top(Request& r) const { set_rows(r, config_.top_rows, Bytes{0}); }
-  void size_batch(Request& r) const { set_rows(r, config_.batch_events, AnalyticsConfig::kCount); }
+  void set_top_query_size(Request& r) const { set_rows(r, config_.top_rows, Bytes{0}); }
+  void set_batch_query_size(Request& r) const {
+    set_rows(r, config_.batch_events, AnalyticsConfig::kCount);
+  }
 
  protected:
-  void shape(Request& request) override { size_request(request.operation, request); }
+  void shape(Request& request) override { set_request_size(request.operation, request); }
 
  private:
-  void size_request(OperationId operation, Request& request) const;
+  void set_request_size(OperationId operation, Request& request) const;
   static void set_rows(Request& request, std::uint32_t rows, Bytes row) {
     request.rows = rows;
     request.value_size = row;
@@ -91,9 +93,9 @@ class SentEvents {
 /// within AnalyticsConfig::prompt.
 class ClientSloTracker {
  public:
-  void sent(const Key& client) { ++clients_.add(client).sent; }
-  void stored_in_time(const Key& client) { ++clients_.add(client).in_time; }
-  /// Prefetches the entry that sent() and stored_in_time() update.
+  void count_sent_event(const Key& client) { ++clients_.add(client).sent; }
+  void count_event_stored_in_time(const Key& client) { ++clients_.add(client).in_time; }
+  /// Prefetches the entry that count_sent_event() and count_event_stored_in_time() update.
   void prefetch(const Key& client) const { clients_.prefetch(client); }
   /// The fraction of clients with at least ten events that miss the SLO; NaN if no client has ten.
   double miss_fraction() const {
@@ -144,7 +146,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     cluster_.counters().after_warmup([this] {
       counts_.lag.begin_measurement();
       counts_ = {.waiting = counts_.waiting, .lag = std::move(counts_.lag)};
-      sent_before_ = partitioner_.sent();
+      sent_before_ = partitioner_.events_per_partition();
       client_slo_ = {};
     });
   }
@@ -159,7 +161,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override {
     if (is_event(attempt.request)) {
       if (attempt.number == 0) {
-        client_slo_.sent(attempt.request.key);
+        client_slo_.count_sent_event(attempt.request.key);
       } else {
         retry_on_next_partition(attempt.request);
       }
@@ -176,26 +178,27 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     for (const PartitionConsumer& c : consumers_)
       max_events = std::max(max_events, c.events_read());
     report.busiest_consumer =
-        consumer_context_.cost_per_event() * static_cast<std::int64_t>(max_events);
+        consumer_context_.service_time_per_event() * static_cast<std::int64_t>(max_events);
   }
   std::vector<Duration> consumer_demand() const override {
     const Time first_detection = kStart + EventPartitioner::kHeavyClientInterval;
     if (config_.detects_heavy_clients() && cluster_.simulation().now() <= first_detection)
       return {};
     std::vector<Duration> all;
-    for (const PartitionConsumer& c : consumers_) all.push_back(c.demand());
+    for (const PartitionConsumer& c : consumers_) all.push_back(c.cpu_demand());
     return all;
   }
   void describe_metrics(MetricSink& sink) const override {
     EventCounts counts = counts_;
-    counts.heavy_clients = partitioner_.heavy_clients();
-    std::vector<double> sent(partitioner_.sent().begin(), partitioner_.sent().end());
+    counts.heavy_clients = partitioner_.heavy_client_count();
+    std::vector<double> sent(partitioner_.events_per_partition().begin(),
+                             partitioner_.events_per_partition().end());
     for (std::size_t p = 0; p < sent_before_.size(); ++p) {
       sent[p] -= static_cast<double>(sent_before_[p]);
     }
     counts.busiest_partition = imbalance(sent).max_over_mean;
     counts.clients_hurt = client_slo_.miss_fraction();
-    counts.users = consumer_context_.users.counted();
+    counts.users = consumer_context_.users.estimated_count();
     counts.users_error = std::abs(counts.users / consumer_context_.users.true_count() - 1);
     const Time now = cluster_.simulation().now();
     // Leave out the newest panes, which are still open or being written: they carry no information
@@ -203,7 +206,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     constexpr Duration kDeliveryGrace = 10 * PartitionConsumer::kPoll;
     std::vector<Time> unseen;
     for (const PartitionConsumer& c : consumers_) {
-      c.unpublished_panes(now - consumer_context_.wait_for_late() - kDeliveryGrace, unseen);
+      c.unpublished_panes(now - consumer_context_.allowed_lateness() - kDeliveryGrace, unseen);
     }
     std::ranges::sort(unseen, std::greater{});
     for (const Time first : unseen) counts.unseen.push_back({now - first, 1});
@@ -212,7 +215,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     const SentEvents::Sent sent = sent_.find(request.id);
     return events_.shards().copies_of(sent.partition == SentEvents::kNoPartition
-                                          ? log_.key(any_partition(request), UINT32_MAX)
+                                          ? log_.key(random_log_partition(request), UINT32_MAX)
                                           : log_.key(sent.partition, sent.number));
   }
 
@@ -221,12 +224,14 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   // Request routing.
 
-  Route route_event(const Request& r) { return route_to(log_key_of(r)); }
+  Route route_event(const Request& r) { return route_to_log_partition(log_key_of(r)); }
   Route route_dashboard(const Request& r) {
     return {&dashboards_, by_client_.key(r.key.hash, r.key.hash)};
   }
   /// For scatter-gather requests, which any node may coordinate.
-  Route route_to_any_node(const Request& r) { return route_to(log_.key(any_partition(r), 0)); }
+  Route route_to_any_node(const Request& r) {
+    return route_to_log_partition(log_.key(random_log_partition(r), 0));
+  }
 
   // Event ingestion.
 
@@ -240,17 +245,18 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   Key log_key_of(const Request& request) {
     SentEvents::Sent& sent = sent_[request.id];
     if (sent.partition == SentEvents::kNoPartition) {
-      const std::uint32_t to = partitioner_.send(source_.event_of(request), simulation().now());
+      const std::uint32_t to =
+          partitioner_.assign_partition(source_.event_of(request), simulation().now());
       sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
     }
     return log_.key(sent.partition, sent.number);
   }
 
-  std::uint32_t any_partition(const Request& request) const {
+  std::uint32_t random_log_partition(const Request& request) const {
     return static_cast<std::uint32_t>(spread_bits(request.id.value) % log_.count());
   }
   /// Routes are cached per partition and refreshed only after a cluster change.
-  const Route& route_to(const Key& event) {
+  const Route& route_to_log_partition(const Key& event) {
     Route& route = routes_[LogPartitions::partition_of(event)];
     route.key = event;
     route.look_up();
@@ -262,7 +268,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     const PageEvent event = source_.event_of(request);
     SentEvents::Sent& sent = sent_[request.id];
     if (sent.stored) return;
-    const std::uint32_t to = partitioner_.send_again(event, sent.partition);
+    const std::uint32_t to = partitioner_.assign_retry_partition(event, sent.partition);
     if (to == sent.partition) return;  // the event has only one candidate partition
     sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
   }
@@ -280,11 +286,11 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
               .stored = 1,
               .number = LogPartitions::record_of(coordinated.route->key)};
       if (simulation().now() - r.intended_start <= config_.prompt)
-        client_slo_.stored_in_time(event.client);
-      append(event, partition);
+        client_slo_.count_event_stored_in_time(event.client);
+      hand_event_to_consumer(event, partition);
     }
   }
-  void append(const PageEvent& event, std::uint32_t partition) {
+  void hand_event_to_consumer(const PageEvent& event, std::uint32_t partition) {
     const Time now = simulation().now();
     ++counts_.events;
     ++counts_.waiting;
@@ -296,14 +302,15 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   void trim_log() {
     std::uint64_t needed = consumer_context_.log.end();
-    for (const PartitionConsumer& c : consumers_) needed = std::min(needed, c.first_needed());
+    for (const PartitionConsumer& c : consumers_)
+      needed = std::min(needed, c.oldest_needed_offset());
     consumer_context_.log.drop_before(needed);
   }
 
   // ConsumerTables interface.
 
   const ReplicaSet& replicas(std::uint32_t partition) override {
-    return route_to(log_.key(partition, 0)).replicas;
+    return route_to_log_partition(log_.key(partition, 0)).replicas;
   }
   Task<std::uint32_t> write_sum(Attempt* attempt, std::uint64_t client, std::uint64_t record,
                                 Bytes size, Duration wait) override {
@@ -358,8 +365,8 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     if (config_.partition_by == EventsBy::page)
       return events_.scan_all(coordinated, r.rows, r.value_size);
     partitions_.clear();
-    partitioner_.client_partitions(source_.event_of(r), r.intended_start - config_.range,
-                                   r.intended_start, partitions_);
+    partitioner_.append_client_partitions(source_.event_of(r), r.intended_start - config_.range,
+                                          r.intended_start, partitions_);
     scan_keys_.clear();
     for (const std::uint32_t p : partitions_) scan_keys_.push_back(log_.key(p, 0));
     return events_.scan_each(coordinated, scan_keys_, r.rows, r.value_size);
@@ -392,19 +399,21 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
 constexpr OperationOf<Analytics, void (EventStream::*)(Request&) const> Analytics::kOperations[] = {
     {"event", "append a page event of a client to the log", Access::write, 0.95,
-     &Analytics::route_event, &Analytics::write_event, &EventStream::size_event},
+     &Analytics::route_event, &Analytics::write_event, &EventStream::set_event_write_size},
     {"dashboard", "read a client's aggregated counts", Access::scan, 0.04,
-     &Analytics::route_dashboard, &Analytics::read_dashboard, &EventStream::size_dashboard},
+     &Analytics::route_dashboard, &Analytics::read_dashboard,
+     &EventStream::set_dashboard_query_size},
     {"range", "read a client's raw events in a time range", Access::scan, 0.01,
-     &Analytics::route_to_any_node, &Analytics::scan_time_range, &EventStream::size_range},
+     &Analytics::route_to_any_node, &Analytics::scan_time_range,
+     &EventStream::set_range_query_size},
     {"top", "aggregate the counts of all clients (scatter-gather)", Access::scan, 0,
-     &Analytics::route_to_any_node, &Analytics::scan_all_counts, &EventStream::size_top},
+     &Analytics::route_to_any_node, &Analytics::scan_all_counts, &EventStream::set_top_query_size},
     {"batch", "aggregate the raw events of all clients, like a nightly batch job", Access::scan, 0,
-     &Analytics::route_to_any_node, &Analytics::run_batch_job, &EventStream::size_batch},
+     &Analytics::route_to_any_node, &Analytics::run_batch_job, &EventStream::set_batch_query_size},
 };
 constexpr auto kAnalyticsOperations = public_operations(Analytics::kOperations);
 
-void EventStream::size_request(OperationId operation, Request& request) const {
+void EventStream::set_request_size(OperationId operation, Request& request) const {
   (this->*Analytics::kOperations[operation.index()].drawn)(request);
 }
 
@@ -419,7 +428,7 @@ class AnalyticsFactory final : public StoreFactory {
   void set_cluster(const ClusterConfig& cluster) override { config_.set_cluster(cluster); }
   void describe_own(Fields& f) override { f.add(config_); }
   std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
-    return AnalyticsConfig::remedies(cluster);
+    return AnalyticsConfig::candidate_mitigations(cluster);
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
                                      const WorkloadInput& input) const override {
@@ -434,8 +443,8 @@ class AnalyticsFactory final : public StoreFactory {
     rules.effects_last = config_.cache;
     if (config_.counting != Counting::each_event) {
       const Duration late = config_.late_share > 0 ? 2 * config_.late_by : Duration{0};
-      const Duration open =
-          config_.pane * std::int64_t{config_.panes()} + std::max(config_.wait_for_late, late);
+      const Duration open = config_.pane * std::int64_t{config_.panes_per_window()} +
+                            std::max(config_.wait_for_late, late);
       rules.effects_last = std::max(config_.cache, open);
     }
     if (config_.counting == Counting::combined) rules.rhythm = config_.pane;

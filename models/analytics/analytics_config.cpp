@@ -16,13 +16,13 @@ constexpr Range<Duration> kAnalyticsDurationRange{Duration{1'000'000},
 }  // namespace
 
 void AnalyticsConfig::describe(Fields& f) {
-  describe_partitions(f);
-  describe_counting(f);
-  describe_events(f);
-  describe_queries(f);
+  describe_partition_settings(f);
+  describe_aggregation_settings(f);
+  describe_event_settings(f);
+  describe_query_settings(f);
 }
 
-void AnalyticsConfig::describe_partitions(Fields& f) {
+void AnalyticsConfig::describe_partition_settings(Fields& f) {
   static constexpr std::array<Option, 7> kBy{
       {{"client", "hash of the client"},
        {"page", "hash of the page, regardless of the client"},
@@ -63,7 +63,7 @@ void AnalyticsConfig::describe_partitions(Fields& f) {
       {0, 1});
 }
 
-void AnalyticsConfig::describe_counting(Fields& f) {
+void AnalyticsConfig::describe_aggregation_settings(Fields& f) {
   static constexpr std::array<Option, 2> kCounting{
       {{"each_event", "one dashboard write per event"},
        {"combined", "pre-aggregate: one write per partition, client and pane"}}};
@@ -91,7 +91,7 @@ void AnalyticsConfig::describe_counting(Fields& f) {
           kAnalyticsDurationRange);
 }
 
-void AnalyticsConfig::describe_events(Fields& f) {
+void AnalyticsConfig::describe_event_settings(Fields& f) {
   static constexpr std::array<Option, 3> kDistinct{
       {{"none", "distinct users are not counted"},
        {"exact", "each sum carries the exact set of its users"},
@@ -114,7 +114,7 @@ void AnalyticsConfig::describe_events(Fields& f) {
           {1, 1'000'000'000});
 }
 
-void AnalyticsConfig::describe_queries(Fields& f) {
+void AnalyticsConfig::describe_query_settings(Fields& f) {
   f.field("dashboard_rows", dashboard_rows, "Rows that a `dashboard` query reads.", {1, 1'000'000});
   f.field("cache", cache,
           "TTL of each node's dashboard cache (8,192 entries); a hit reads only the newer panes. "
@@ -132,7 +132,7 @@ void AnalyticsConfig::describe_queries(Fields& f) {
 }
 
 void AnalyticsConfig::report_unused_settings(Objections& problems) const {
-  if (!by_time())
+  if (!is_partitioned_by_time())
     problems.without_effect("bucket", "events are not partitioned by time (./partition_by)");
   if (picks_least_loaded())
     problems.without_effect("salts",
@@ -168,7 +168,7 @@ void AnalyticsConfig::check(Objections& problems) const {
                        "this scheme does not partition by client, so it cannot salt single "
                        "clients; 0, or partition_by \"client\"");
   }
-  if (counting == Counting::combined && window) check_window(problems);
+  if (counting == Counting::combined && window) validate_sliding_window(problems);
   if (complete > kMaxComplete) {
     problems.objection(
         "complete",
@@ -182,14 +182,14 @@ void AnalyticsConfig::check(Objections& problems) const {
         "counting distinct users requires pre-aggregation; \"none\", or counting \"combined\"");
   }
   if (const std::int64_t spread = (range / bucket + 1) * salts;
-      by_time() && spread > kMaxPartitionsPerQuery) {
+      is_partitioned_by_time() && spread > kMaxPartitionsPerQuery) {
     problems.objection(
         "range", fmt::format("a query would read {} partitions (./bucket, ./salts); at most {}",
                              spread, kMaxPartitionsPerQuery));
   }
 }
 
-void AnalyticsConfig::check_window(Objections& problems) const {
+void AnalyticsConfig::validate_sliding_window(Objections& problems) const {
   if (*window % pane != Duration{0}) {
     problems.objection("window",
                        fmt::format("not a whole number of panes of {} (./pane)", text_of(pane)));
@@ -202,7 +202,7 @@ void AnalyticsConfig::check_window(Objections& problems) const {
   }
 }
 
-std::vector<CandidateChange> AnalyticsConfig::remedies(const ClusterConfig& cluster) {
+std::vector<CandidateChange> AnalyticsConfig::candidate_mitigations(const ClusterConfig& cluster) {
   const auto salted = [](std::uint32_t spread, double heavy) {
     return CandidateChange{
         fmt::format("salt {} {} ways", heavy > 0 ? "heavy clients" : "all keys", spread),

@@ -48,7 +48,7 @@ enum class Distinct : std::uint8_t {
 };
 
 /// Floor division of `time` by `length`: -1 for a time just below 0.
-constexpr std::int64_t intervals(Duration time, Duration length) {
+constexpr std::int64_t interval_index(Duration time, Duration length) {
   const std::int64_t t = time.count();
   const std::int64_t l = length.count();
   return t >= 0 ? t / l : -((l - 1 - t) / l);
@@ -92,7 +92,7 @@ struct AnalyticsConfig {
   /// The highest quantile that can be estimated from 1,000 events.
   static constexpr double kMaxComplete = 0.999;
 
-  bool by_time() const {
+  bool is_partitioned_by_time() const {
     return partition_by == EventsBy::time || partition_by == EventsBy::client_and_time;
   }
   /// Whether an event goes to the least loaded of its client's candidate partitions.
@@ -107,7 +107,7 @@ struct AnalyticsConfig {
     return heavy_share > 0 ? heavy_share : 1.0 / (5.0 * partitions);
   }
   /// Panes per window.
-  std::uint32_t panes() const {
+  std::uint32_t panes_per_window() const {
     return counting == Counting::combined && window ? static_cast<std::uint32_t>(*window / pane)
                                                     : 1;
   }
@@ -117,7 +117,7 @@ struct AnalyticsConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for heavy clients.
-  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster);
+  static std::vector<CandidateChange> candidate_mitigations(const ClusterConfig& cluster);
 
   // Compatibility aliases.
   static constexpr auto kUsualPartitions = kDefaultPartitions;
@@ -128,17 +128,25 @@ struct AnalyticsConfig {
   bool finds_heavy() const { return detects_heavy_clients(); }
   double heavy_from() const { return heavy_threshold(); }
   void suit(const ClusterConfig& cluster) { set_cluster(cluster); }
+  bool by_time() const { return is_partitioned_by_time(); }
+  std::uint32_t panes() const { return panes_per_window(); }
+  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster) {
+    return candidate_mitigations(cluster);
+  }
 
  private:
-  void describe_partitions(Fields& f);
-  void describe_counting(Fields& f);
-  void describe_events(Fields& f);
-  void describe_queries(Fields& f);
+  void describe_partition_settings(Fields& f);
+  void describe_aggregation_settings(Fields& f);
+  void describe_event_settings(Fields& f);
+  void describe_query_settings(Fields& f);
   void report_unused_settings(Objections& problems) const;
-  void check_window(Objections& problems) const;
+  void validate_sliding_window(Objections& problems) const;
 
   std::uint32_t nodes_{};
   std::uint32_t default_partitions_{kDefaultPartitions};  ///< the last computed default
 };
+
+// Compatibility aliases.
+inline constexpr auto& intervals = interval_index;
 
 }  // namespace shardsim

@@ -63,7 +63,7 @@ DistinctUsers::DistinctUsers(const AnalyticsConfig& config)
       sketches_(config.distinct == Distinct::sketch ? config.partitions : 0),
       seen_(config.distinct == Distinct::none ? 0 : config.users) {}
 
-void DistinctUsers::add(std::uint32_t partition, std::uint64_t event) {
+void DistinctUsers::add_event(std::uint32_t partition, std::uint64_t event) {
   if (seen_.empty()) return;
   const std::uint64_t user = below(spread_bits(event), seen_.size());
   if (!seen_[user]) ++users_;
@@ -71,7 +71,7 @@ void DistinctUsers::add(std::uint32_t partition, std::uint64_t event) {
   if (!sketches_.empty()) sketches_[partition].add(spread_bits(user));
 }
 
-Bytes DistinctUsers::size(const AnalyticsConfig& config, std::uint64_t events) {
+Bytes DistinctUsers::user_set_size(const AnalyticsConfig& config, std::uint64_t events) {
   if (config.distinct == Distinct::none) return Bytes{0};
   // The expected number of distinct users, given that each event has a uniformly random user.
   const auto users = static_cast<double>(config.users);
@@ -81,7 +81,7 @@ Bytes DistinctUsers::size(const AnalyticsConfig& config, std::uint64_t events) {
   return Bytes{std::min(4 * static_cast<std::int64_t>(std::ceil(seen)), HyperLogLog::kBytes)};
 }
 
-double DistinctUsers::counted() const {
+double DistinctUsers::estimated_count() const {
   if (sketches_.empty()) return true_count();
   HyperLogLog all;
   for (const HyperLogLog& one : sketches_) all.merge(one);

@@ -33,19 +33,24 @@ class DistinctUsers {
   explicit DistinctUsers(const AnalyticsConfig& config);
 
   /// Records that the partition's consumer has read the event with this id. Idempotent.
-  void add(std::uint32_t partition, std::uint64_t event);
+  void add_event(std::uint32_t partition, std::uint64_t event);
   /// The memory and wire size of the user set in a sum of `events` events: 8 bytes per user for an
   /// exact set; for a sketch, 4 bytes per user while it is sparse (Heule et al., "HyperLogLog in
   /// practice", EDBT 2013).
-  static Bytes size(const AnalyticsConfig& config, std::uint64_t events);
+  static Bytes user_set_size(const AnalyticsConfig& config, std::uint64_t events);
 
-  /// Distinct users over all partitions: counted() is the consumers' estimate, true_count() the
-  /// exact value. Both are NaN if distinct counting is off.
-  double counted() const;
+  /// Distinct users over all partitions: estimated_count() is the consumers' estimate, true_count()
+  /// the exact value. Both are NaN if distinct counting is off.
+  double estimated_count() const;
   double true_count() const;
 
   // Compatibility aliases.
   double truly() const { return true_count(); }
+  static Bytes size(const AnalyticsConfig& config, std::uint64_t events) {
+    return user_set_size(config, events);
+  }
+  double counted() const { return estimated_count(); }
+  void add(std::uint32_t partition, std::uint64_t event) { add_event(partition, event); }
 
  private:
   const AnalyticsConfig& config_;

@@ -67,17 +67,17 @@ EventPartitioner::EventPartitioner(const AnalyticsConfig& config, std::uint64_t 
   std::iota(all_.begin(), all_.end(), 0U);
 }
 
-std::uint32_t EventPartitioner::send(const PageEvent& event, Time now) {
+std::uint32_t EventPartitioner::assign_partition(const PageEvent& event, Time now) {
   if (config_.detects_heavy_clients()) {
     if (now >= next_detection_) {
-      find_heavy_clients();
+      detect_heavy_clients();
       clients_.clear();
       next_detection_ = now + kHeavyClientInterval;
     }
     clients_.add(event.client);
   }
-  const std::uint32_t n = partition_count(event.client);
-  const std::int64_t when = bucket(event.time);
+  const std::uint32_t n = candidate_partition_count(event.client);
+  const std::int64_t when = time_bucket_index(event.time);
   auto chosen = static_cast<std::uint32_t>(event.id % n);
   if (config_.picks_least_loaded()) {
     chosen = least_loaded<std::uint64_t>(candidate_partitions(event, when, n), sent_);
@@ -88,25 +88,25 @@ std::uint32_t EventPartitioner::send(const PageEvent& event, Time now) {
   return chosen;
 }
 
-std::uint32_t EventPartitioner::send_again(const PageEvent& event, std::uint32_t from) {
-  const auto candidates =
-      candidate_partitions(event, bucket(event.time), partition_count(event.client));
+std::uint32_t EventPartitioner::assign_retry_partition(const PageEvent& event, std::uint32_t from) {
+  const auto candidates = candidate_partitions(event, time_bucket_index(event.time),
+                                               candidate_partition_count(event.client));
   const auto at = std::ranges::find(candidates, from);
   const std::uint32_t next = candidates.end() - at <= 1 ? candidates.front() : at[1];
   ++sent_[next];
   return next;
 }
 
-void EventPartitioner::client_partitions(const PageEvent& event, Time from, Time to,
-                                         std::vector<std::uint32_t>& into) {
-  for (std::int64_t b = bucket(from); b <= bucket(to); ++b) {
-    const auto candidates = candidate_partitions(event, b, partition_count(event.client));
+void EventPartitioner::append_client_partitions(const PageEvent& event, Time from, Time to,
+                                                std::vector<std::uint32_t>& into) {
+  for (std::int64_t b = time_bucket_index(from); b <= time_bucket_index(to); ++b) {
+    const auto candidates = candidate_partitions(event, b, candidate_partition_count(event.client));
     into.insert(into.end(), candidates.begin(), candidates.end());
   }
 }
 
-std::int64_t EventPartitioner::bucket(Time time) const {
-  return config_.by_time() ? intervals(time - kStart, config_.bucket) : 0;
+std::int64_t EventPartitioner::time_bucket_index(Time time) const {
+  return config_.is_partitioned_by_time() ? interval_index(time - kStart, config_.bucket) : 0;
 }
 
 std::span<const std::uint32_t> EventPartitioner::candidate_partitions(const PageEvent& event,
@@ -123,14 +123,14 @@ std::span<const std::uint32_t> EventPartitioner::candidate_partitions(const Page
   return drawn_;
 }
 
-std::uint32_t EventPartitioner::partition_count(const Key& client) const {
+std::uint32_t EventPartitioner::candidate_partition_count(const Key& client) const {
   const std::uint32_t* heavy = heavy_.find(client);
   if (heavy != nullptr) return *heavy;
   if (config_.picks_least_loaded()) return 2;
   return config_.detects_heavy_clients() ? 1 : config_.salts;
 }
 
-void EventPartitioner::find_heavy_clients() {
+void EventPartitioner::detect_heavy_clients() {
   constexpr std::uint64_t kMinEvents = 10;  // a client with fewer events a second is never heavy
   const auto all = static_cast<double>(clients_.total());
   clients_.top(clients_.capacity(), heaviest_);

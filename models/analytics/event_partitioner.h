@@ -110,32 +110,38 @@ class EventPartitioner {
   EventPartitioner(const AnalyticsConfig& config, std::uint64_t seed);
 
   /// Returns the partition for a new event. `now` never decreases from call to call.
-  std::uint32_t send(const PageEvent& event, Time now);
+  std::uint32_t assign_partition(const PageEvent& event, Time now);
   /// Returns the partition for the retry of an event that partition `from` did not acknowledge.
-  std::uint32_t send_again(const PageEvent& event, std::uint32_t from);
+  std::uint32_t assign_retry_partition(const PageEvent& event, std::uint32_t from);
   /// Appends to `into` the partitions that may hold events of this event's client between `from`
   /// and `to`. A partition appears once per time bucket.
-  void client_partitions(const PageEvent& event, Time from, Time to,
-                         std::vector<std::uint32_t>& into);
+  void append_client_partitions(const PageEvent& event, Time from, Time to,
+                                std::vector<std::uint32_t>& into);
 
   /// How many events were sent to each partition so far.
-  const std::vector<std::uint64_t>& sent() const { return sent_; }
+  const std::vector<std::uint64_t>& events_per_partition() const { return sent_; }
   /// The number of heavy clients detected so far.
-  std::uint64_t heavy_clients() const { return heavy_.size(); }
+  std::uint64_t heavy_client_count() const { return heavy_.size(); }
 
   // Compatibility aliases.
   void of_client(const PageEvent& event, Time from, Time to, std::vector<std::uint32_t>& into) {
-    client_partitions(event, from, to, into);
+    append_client_partitions(event, from, to, into);
   }
+  std::uint32_t send(const PageEvent& event, Time now) { return assign_partition(event, now); }
+  std::uint32_t send_again(const PageEvent& event, std::uint32_t from) {
+    return assign_retry_partition(event, from);
+  }
+  const std::vector<std::uint64_t>& sent() const { return events_per_partition(); }
+  std::uint64_t heavy_clients() const { return heavy_client_count(); }
 
  private:
-  std::int64_t bucket(Time time) const;
+  std::int64_t time_bucket_index(Time time) const;
   /// The first `n` candidate partitions of `event` in this time bucket. The span is valid until the
   /// next call.
   std::span<const std::uint32_t> candidate_partitions(const PageEvent& event, std::int64_t bucket,
                                                       std::uint32_t n);
-  std::uint32_t partition_count(const Key& client) const;
-  void find_heavy_clients();
+  std::uint32_t candidate_partition_count(const Key& client) const;
+  void detect_heavy_clients();
 
   const AnalyticsConfig& config_;
   RandomStream draws_;
@@ -143,7 +149,7 @@ class EventPartitioner {
   std::vector<std::uint32_t> all_;    ///< the numbers of all partitions
   std::vector<std::uint32_t> drawn_;  ///< buffer of candidate_partitions()
   HeavyHitters clients_;              ///< events per client in the current second
-  Time next_detection_;               ///< when find_heavy_clients() runs next
+  Time next_detection_;               ///< when detect_heavy_clients() runs next
   KeyMap<std::uint32_t> heavy_;       ///< per heavy client: its largest partition count so far
   std::vector<HeavyHitters::Hitter> heaviest_;
   std::vector<double> shares_;

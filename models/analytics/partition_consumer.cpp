@@ -7,42 +7,42 @@
 
 namespace shardsim {
 
-Duration ConsumerContext::cost_per_event() const {
+Duration ConsumerContext::service_time_per_event() const {
   const ServiceConfig& costs = cluster.config().node.service;
   return costs.scan.mean() / PartitionConsumer::kMaxPollRecords +
-         costs.scan_row.mean() * config.panes() + costs.reading(event_size);
+         costs.scan_row.mean() * config.panes_per_window() + costs.reading(event_size);
 }
 
-Duration PartitionConsumer::demand() const {
+Duration PartitionConsumer::cpu_demand() const {
   const double speed = node_ == kNoNode ? 1 : shared_.cluster[node_].setup().speed;
-  const double ns = static_cast<double>(shared_.cost_per_event().count()) *
-                    static_cast<double>(events_read_ + sums_.unread());
+  const double ns = static_cast<double>(shared_.service_time_per_event().count()) *
+                    static_cast<double>(events_read_ + sums_.unread_event_count());
   return Duration{round_capped(ns / speed, Durations::kLongest.count())};
 }
 
 void PartitionConsumer::append(const LoggedEvent& event) {
   sums_.append(event);
   shared_.counts.lag.begin(event.stored);
-  shared_.counts.most_unread = std::max(shared_.counts.most_unread, sums_.unread());
-  wake();
+  shared_.counts.most_unread = std::max(shared_.counts.most_unread, sums_.unread_event_count());
+  ensure_polling();
 }
 
 // The polling process.
 
-void PartitionConsumer::wake() {
+void PartitionConsumer::ensure_polling() {
   // Start a process if none runs, or if the current one is stuck on a crashed or paused node. The
   // stuck process notices that it was superseded when its job returns.
-  if (process_ == 0 || (aggregating_ && !node_is_alive())) poll();
+  if (process_ == 0 || (aggregating_ && !is_owner_alive())) poll_partition();
 }
 
-Process PartitionConsumer::wake_at(Time at) {
+Process PartitionConsumer::resume_polling_at(Time at) {
   wake_time_ = at;
   co_await simulation().until(at);
   wake_time_ = kNever;
-  wake();
+  ensure_polling();
 }
 
-Process PartitionConsumer::poll() {
+Process PartitionConsumer::poll_partition() {
   const std::uint32_t self = ++processes_;
   process_ = self;
   aggregating_ = false;
@@ -50,27 +50,29 @@ Process PartitionConsumer::poll() {
     co_await simulation().until(simulation().now() + kPoll);
     prefetch_lines(this, sizeof *this / 64);
     while (update_owner()) {
-      if (const std::uint64_t events = std::min(sums_.unread(), kMaxPollRecords); events > 0) {
+      if (const std::uint64_t events = std::min(sums_.unread_event_count(), kMaxPollRecords);
+          events > 0) {
         aggregating_ = true;
-        prefetch_due();
-        const bool served = co_await shared_.cluster[node_].serve(draw_batch_cost(events));
+        prefetch_pending_sums();
+        const bool served = co_await shared_.cluster[node_].serve(draw_batch_service_time(events));
         if (process_ != self) co_return;
         aggregating_ = false;
         if (!served) break;
         sums_.prefetch(events);
         if (!due_.empty()) sums_.prefetch_sum(due_.top().sum);
-        for (std::uint64_t e = 0; e < events; ++e) add_next_event();
+        for (std::uint64_t e = 0; e < events; ++e) aggregate_next_event();
         events_read_ += events;
         update_memory_use();
       }
-      write_complete_sums();
+      write_closed_window_sums();
       // Poll again at once only after a full batch; otherwise waiting amortizes the per-poll cost.
-      if (sums_.unread() < kMaxPollRecords) break;
+      if (sums_.unread_event_count() < kMaxPollRecords) break;
     }
-  } while (sums_.unread() > 0 || next_window_close() <= simulation().now() + kPoll);
+  } while (sums_.unread_event_count() > 0 ||
+           next_window_close_time() <= simulation().now() + kPoll);
   process_ = 0;
-  if (!due_.empty() && next_window_close() - kPoll < wake_time_)
-    wake_at(next_window_close() - kPoll);
+  if (!due_.empty() && next_window_close_time() - kPoll < wake_time_)
+    resume_polling_at(next_window_close_time() - kPoll);
 }
 
 // Assignment of the consumer to a node.
@@ -88,7 +90,7 @@ NodeId PartitionConsumer::assigned_node() const {
   return in_session == replicas.end() ? kNoNode : *in_session;
 }
 
-bool PartitionConsumer::node_is_alive() const {
+bool PartitionConsumer::is_owner_alive() const {
   return node_ != kNoNode && shared_.cluster[node_].up() &&
          shared_.cluster[node_].incarnation() == incarnation_;
 }
@@ -115,31 +117,33 @@ bool PartitionConsumer::update_owner() {
 
 /// The service time to aggregate `events` events: one lookup per batch, one read per event, and one
 /// update per event and window.
-Duration PartitionConsumer::draw_batch_cost(std::uint64_t events) {
+Duration PartitionConsumer::draw_batch_service_time(std::uint64_t events) {
   const ServiceConfig& costs = shared_.cluster.config().node.service;
   const RandomBits bits =
       shared_.service.bits({.request = (std::uint64_t{partition_} << 32) + ++batches_,
                             .entity = 1u << kDrawForBits,
                             .attempt = kBackgroundDraws});
   return costs.scan.draw(bits.a) +
-         costs.scan_row.draw_sum(events * shared_.config.panes(), bits.b) +
+         costs.scan_row.draw_sum(events * shared_.config.panes_per_window(), bits.b) +
          costs.reading(shared_.event_size) * static_cast<std::int64_t>(events);
 }
 
-void PartitionConsumer::add_next_event() {
-  const LoggedEvent& event = sums_.next();
-  if (!sums_.recovering()) shared_.counts.lag.end(event.stored, shared_.cluster.simulation().now());
-  shared_.users.add(partition_, event.id);
+void PartitionConsumer::aggregate_next_event() {
+  const LoggedEvent& event = sums_.next_unread_event();
+  if (!sums_.is_replaying())
+    shared_.counts.lag.end(event.stored, shared_.cluster.simulation().now());
+  shared_.users.add_event(partition_, event.id);
   const std::uint64_t first_new = sums_.next_sum_number();
-  sums_.read_next(shared_.wait_for_late());
-  for (std::uint64_t sum = first_new; sum < sums_.next_sum_number(); ++sum) add_due(sum);
+  sums_.aggregate_next_event(shared_.allowed_lateness());
+  for (std::uint64_t sum = first_new; sum < sums_.next_sum_number(); ++sum) schedule_sum_write(sum);
 }
 
 void PartitionConsumer::update_memory_use() {
-  const std::uint64_t sums = sums_.held_sums();
-  const Bytes now{sums == 0 ? 0
-                            : static_cast<std::int64_t>(sums) *
-                                  shared_.sum_size(sums_.held_events() / sums).count};
+  const std::uint64_t sums = sums_.in_memory_sum_count();
+  const Bytes now{sums == 0
+                      ? 0
+                      : static_cast<std::int64_t>(sums) *
+                            shared_.aggregate_size(sums_.in_memory_event_count() / sums).count};
   shared_.held += now - held_;
   held_ = now;
   shared_.counts.held = std::max(shared_.counts.held, shared_.held);
@@ -147,21 +151,22 @@ void PartitionConsumer::update_memory_use() {
 
 // Publishing sums to dashboards.
 
-Time PartitionConsumer::next_window_close() const {
-  return due_.empty() ? kNever : due_.top().ends + shared_.wait_for_late();
+Time PartitionConsumer::next_window_close_time() const {
+  return due_.empty() ? kNever : due_.top().ends + shared_.allowed_lateness();
 }
 
 /// Prefetches the top of the heap and the slot where the next entry will go.
-void PartitionConsumer::prefetch_due() const {
+void PartitionConsumer::prefetch_pending_sums() const {
   if (due_.empty()) return;
   prefetch_line(&due_.top());
   prefetch_line(&due_.top() + due_.size());
 }
 
-void PartitionConsumer::write_complete_sums() {
-  const Time read_until = sums_.unread() > 0 ? sums_.next().stored : simulation().now();
-  sums_.advance(read_until - shared_.wait_for_late());
-  while (!sums_.recovering() && !due_.empty() && due_.top().ends <= sums_.watermark()) {
+void PartitionConsumer::write_closed_window_sums() {
+  const Time read_until =
+      sums_.unread_event_count() > 0 ? sums_.next_unread_event().stored : simulation().now();
+  sums_.advance_watermark(read_until - shared_.allowed_lateness());
+  while (!sums_.is_replaying() && !due_.empty() && due_.top().ends <= sums_.watermark()) {
     const std::uint64_t sum = due_.top().sum;
     sums_.prefetch_partial_sum(sum);
     due_.pop();
@@ -176,25 +181,25 @@ Process PartitionConsumer::write_sum(std::uint64_t number) {
   const WindowSum& sum = sums_.sum(number);
   const PartialSum added = sums_.partial_sum(number);
   const std::uint64_t record = spread_bits(sum.client + spread_bits(partition_));
-  const Bytes size = shared_.sum_size(added.events);
+  const Bytes size = shared_.aggregate_size(added.events);
   Attempt attempt{};
   attempt.request.id = RequestId{(sum.name ^ record) + moves};
   attempt.request.zone = shared_.cluster[node_].setup().zone;
   co_await shared_.tables.write_sum(&attempt, sum.client, record, size, kPoll);
   shared_.written_sums.add(size);
   shared_.counts.written += size;
-  record_published(sums_.sum(number), added.fresh);
-  if (node_is_alive() && moves_ == moves) {
-    sums_.written(number);
+  record_published_sum(sums_.sum(number), added.fresh);
+  if (is_owner_alive() && moves_ == moves) {
+    sums_.mark_sum_written(number);
     update_memory_use();
   } else {
-    add_due(number);
-    wake();
+    schedule_sum_write(number);
+    ensure_polling();
   }
 }
 
 /// Updates the metrics once the dashboard shows `fresh` of a sum's fresh events (see PartialSum).
-void PartitionConsumer::record_published(WindowSum& sum, std::uint32_t fresh) {
+void PartitionConsumer::record_published_sum(WindowSum& sum, std::uint32_t fresh) {
   EventCounts& counts = shared_.counts;
   ++counts.writes;
   if (sum.late && sum.shown == 0) counts.late += fresh;

@@ -72,20 +72,22 @@ struct ConsumerContext {
   Bytes held{};  ///< size of all sums that consumers have in memory
 
   /// The allowed lateness: how far the watermark trails the log.
-  Duration wait_for_late() const {
+  Duration allowed_lateness() const {
     if (config.counting == Counting::each_event) return Duration{0};
     return config.complete > 0 ? lateness.value().value_or(config.wait_for_late)
                                : config.wait_for_late;
   }
   /// A consumer's mean service time per event, with full poll batches.
-  Duration cost_per_event() const;
+  Duration service_time_per_event() const;
   /// The size of a sum of `events` events.
-  Bytes sum_size(std::uint64_t events) const {
-    return AnalyticsConfig::kCount + DistinctUsers::size(config, events);
+  Bytes aggregate_size(std::uint64_t events) const {
+    return AnalyticsConfig::kCount + DistinctUsers::user_set_size(config, events);
   }
 
   // Compatibility aliases.
-  Duration work_of_an_event() const { return cost_per_event(); }
+  Duration work_of_an_event() const { return service_time_per_event(); }
+  Duration wait_for_late() const { return allowed_lateness(); }
+  Bytes sum_size(std::uint64_t events) const { return aggregate_size(events); }
 };
 
 /// Consumes one log partition: aggregates its events and writes each closed window's sum to a
@@ -116,11 +118,11 @@ class alignas(64) PartitionConsumer {
   /// Hands the consumer an event that was just appended to its partition.
   void append(const LoggedEvent& event);
   /// The oldest log offset that this consumer may have to replay.
-  std::uint64_t first_needed() const { return sums_.needed(); }
+  std::uint64_t oldest_needed_offset() const { return sums_.oldest_needed_offset(); }
   /// How many events the consumer has read so far.
   std::uint64_t events_read() const { return events_read_; }
   /// The CPU time that all events appended so far need on the consumer's current node.
-  Duration demand() const;
+  Duration cpu_demand() const;
   /// See PartitionSums::unpublished_panes().
   void unpublished_panes(Time ended, std::vector<Time>& first_events) const {
     sums_.unpublished_panes(ended, first_events);
@@ -129,6 +131,8 @@ class alignas(64) PartitionConsumer {
   // Compatibility aliases.
   static constexpr auto kMostAtOnce = kMaxPollRecords;
   void unseen(Time ended, std::vector<Time>& times) const { unpublished_panes(ended, times); }
+  std::uint64_t first_needed() const { return oldest_needed_offset(); }
+  Duration demand() const { return cpu_demand(); }
 
  private:
   /// A sum that has not been written to its dashboard yet.
@@ -144,26 +148,26 @@ class alignas(64) PartitionConsumer {
       boost::heap::d_ary_heap<Due, boost::heap::arity<4>, boost::heap::compare<std::greater<Due>>>;
 
   /// Starts a polling process unless a live one exists.
-  void wake();
-  Process wake_at(Time at);
-  Process poll();
+  void ensure_polling();
+  Process resume_polling_at(Time at);
+  Process poll_partition();
 
   NodeId assigned_node() const;
-  bool node_is_alive() const;
+  bool is_owner_alive() const;
   /// Discards the state and changes the owner if the partition was reassigned or its node has
   /// crashed. Returns whether the owner is up.
   bool update_owner();
 
-  Duration draw_batch_cost(std::uint64_t events);
-  void add_next_event();
+  Duration draw_batch_service_time(std::uint64_t events);
+  void aggregate_next_event();
   void update_memory_use();
 
-  Time next_window_close() const;
-  void add_due(std::uint64_t sum) { due_.push({sums_.sum(sum).ends, sum}); }
-  void prefetch_due() const;
-  void write_complete_sums();
+  Time next_window_close_time() const;
+  void schedule_sum_write(std::uint64_t sum) { due_.push({sums_.sum(sum).ends, sum}); }
+  void prefetch_pending_sums() const;
+  void write_closed_window_sums();
   Process write_sum(std::uint64_t number);
-  void record_published(WindowSum& sum, std::uint32_t fresh);
+  void record_published_sum(WindowSum& sum, std::uint32_t fresh);
 
   std::uint32_t process_{};    ///< the number of the process that polls; 0 while idle
   std::uint32_t processes_{};  ///< how many processes have started
@@ -171,7 +175,7 @@ class alignas(64) PartitionConsumer {
   bool aggregating_{};         ///< whether the process is waiting for an aggregation job
   PartitionSums sums_;
   DueSums due_;
-  Time wake_time_{kNever};  ///< when wake_at() will wake the consumer
+  Time wake_time_{kNever};  ///< when resume_polling_at() will wake the consumer
   ConsumerContext& shared_;
   std::uint32_t partition_;
   NodeId node_{kNoNode};

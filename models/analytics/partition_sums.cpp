@@ -17,14 +17,14 @@ void PartitionSums::append(const LoggedEvent& event) {
   if (first_ == kNone) first_ = at;
 }
 
-PartitionSums::Window PartitionSums::window_of(const LoggedEvent& event) const {
+PartitionSums::Window PartitionSums::earliest_window_of(const LoggedEvent& event) const {
   const std::uint64_t client = spread_bits(event.client);
   Time first = kStart;
   if (config_->staggered) {
     const auto pane_length = static_cast<std::uint64_t>(config_->pane.count());
     first += Duration{static_cast<std::int64_t>(below(client, pane_length))};
   }
-  const std::int64_t pane = intervals(event.time - first, config_->pane);
+  const std::int64_t pane = interval_index(event.time - first, config_->pane);
   return {.client = client, .number = pane, .ends = first + (pane + 1) * config_->pane};
 }
 
@@ -33,32 +33,32 @@ void PartitionSums::prefetch(std::uint64_t events) const {
   std::uint64_t at = next_;
   for (; events > 0; --events) {
     const LoggedEvent& event = (*log_)[at];
-    const Window window = window_of(event);
-    partial_sums_->prefetch(key(sum_id(combined ? window.client : ~at, window.number)));
+    const Window window = earliest_window_of(event);
+    partial_sums_->prefetch(partial_sum_key(sum_id(combined ? window.client : ~at, window.number)));
     at += event.after;
   }
 }
 
-void PartitionSums::read_next(Duration wait) {
+void PartitionSums::aggregate_next_event(Duration wait) {
   const std::uint64_t at = next_;
   const bool replayed = at < read_;
   read_ = std::max(read_, at + 1);
   LoggedEvent& event = (*log_)[at];
   next_ = --unread_ == 0 ? kNone : at + event.after;
-  advance(event.stored - wait);
+  advance_watermark(event.stored - wait);
 
-  const Window first = window_of(event);
+  const Window first = earliest_window_of(event);
   const bool combined = config_->counting == Counting::combined;
-  for (std::uint32_t i = 0; i < config_->panes(); ++i) {
+  for (std::uint32_t i = 0; i < config_->panes_per_window(); ++i) {
     const Time ends = first.ends + i * config_->pane;
     if (!replayed && combined && ends <= watermark_) event.missed = i + 1;
     const bool late = i < event.missed;
     const bool single_event = late || !combined;
     const std::uint64_t name = sum_id(single_event ? ~at : first.client, first.number + i);
-    PartialSum* added = partial_sums_->find(key(name));
+    PartialSum* added = partial_sums_->find(partial_sum_key(name));
     if (added == nullptr && replayed) continue;  // already published
     if (added == nullptr) {
-      added = &partial_sums_->add(key(name));
+      added = &partial_sums_->add(partial_sum_key(name));
       added->sum =
           static_cast<std::uint32_t>(sums_.push({.name = name,
                                                  .client = event.client,
@@ -93,9 +93,9 @@ void PartitionSums::unpublished_panes(Time ended, std::vector<Time>& first_event
   std::unordered_set<std::uint64_t> known;  // sum ids
   for (std::uint64_t at = first_; at != kNone;) {
     const LoggedEvent& event = (*log_)[at];
-    const Window window = window_of(event);
+    const Window window = earliest_window_of(event);
     const std::uint64_t name = sum_id(combined ? window.client : ~at, window.number);
-    const PartialSum* added = partial_sums_->find(key(name));
+    const PartialSum* added = partial_sums_->find(partial_sum_key(name));
     const bool read = at < read_;
     const bool seen = added == nullptr ? read : sums_[added->sum].shown > 0;
     const bool late = read ? event.missed > 0 : combined && window.ends <= watermark_;
@@ -105,11 +105,11 @@ void PartitionSums::unpublished_panes(Time ended, std::vector<Time>& first_event
   }
 }
 
-void PartitionSums::written(std::uint64_t number) {
+void PartitionSums::mark_sum_written(std::uint64_t number) {
   const PartialSum& added = partial_sum(number);
   if (added.events > 0) --held_sums_;
   held_events_ -= added.events;
-  partial_sums_->erase(key(sums_[number].name));
+  partial_sums_->erase(partial_sum_key(sums_[number].name));
   sums_[number].written = true;
   while (!sums_.empty() && sums_.front().written) sums_.drop_before(sums_.begin() + 1);
   first_ = sums_.empty() ? next_ : sums_.front().from;

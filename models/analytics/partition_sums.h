@@ -117,19 +117,19 @@ class PartitionSums {
   /// Appends an event to the log. Events must arrive in order of `stored`.
   void append(const LoggedEvent& event);
   /// The oldest log offset that this partition still needs, or kNone.
-  std::uint64_t needed() const { return first_; }
+  std::uint64_t oldest_needed_offset() const { return first_; }
   static constexpr std::uint64_t kNone = UINT64_MAX;
 
   /// The number of unread events, including those to be replayed.
-  std::uint64_t unread() const { return unread_; }
+  std::uint64_t unread_event_count() const { return unread_; }
   /// Whether the consumer is replaying events after losing its state.
-  bool recovering() const { return next_ < read_; }
-  const LoggedEvent& next() const { return (*log_)[next_]; }
+  bool is_replaying() const { return next_ < read_; }
+  const LoggedEvent& next_unread_event() const { return (*log_)[next_]; }
 
-  /// Prefetches what read_next() needs for the next `events` events.
+  /// Prefetches what aggregate_next_event() needs for the next `events` events.
   void prefetch(std::uint64_t events) const;
   /// Adds the next event to its sums and advances the watermark to its append time minus `wait`.
-  void read_next(Duration wait);
+  void aggregate_next_event(Duration wait);
   /// Discards the in-memory totals after a consumer failure and rewinds the log. Returns the number
   /// of events to replay.
   std::uint64_t discard_state();
@@ -140,43 +140,54 @@ class PartitionSums {
   void unpublished_panes(Time ended, std::vector<Time>& first_events) const;
 
   /// How many sums the consumer has in its memory, and how many events are in them.
-  std::uint64_t held_sums() const { return held_sums_; }
-  std::uint64_t held_events() const { return held_events_; }
+  std::uint64_t in_memory_sum_count() const { return held_sums_; }
+  std::uint64_t in_memory_event_count() const { return held_events_; }
 
   Time watermark() const { return watermark_; }
-  void advance(Time watermark) { watermark_ = std::max(watermark_, watermark); }
+  void advance_watermark(Time watermark) { watermark_ = std::max(watermark_, watermark); }
 
   /// The number of the next new sum. Sums are numbered in the order of their first events, and are
   /// kept until they are written.
   std::uint64_t next_sum_number() const { return sums_.end(); }
   WindowSum& sum(std::uint64_t number) { return sums_[number]; }
   PartialSum& partial_sum(std::uint64_t number) {
-    PartialSum* added = partial_sums_->find(key(sums_[number].name));
+    PartialSum* added = partial_sums_->find(partial_sum_key(sums_[number].name));
     SHARDSIM_CHECK(added != nullptr, "a sum is kept until it is written");
     return *added;
   }
   /// Prefetch a sum's WindowSum or PartialSum.
   void prefetch_sum(std::uint64_t number) const { prefetch_line(&sums_[number]); }
   void prefetch_partial_sum(std::uint64_t number) const {
-    partial_sums_->prefetch(key(sums_[number].name));
+    partial_sums_->prefetch(partial_sum_key(sums_[number].name));
   }
   /// Marks a sum as acknowledged by the dashboard and releases its state.
-  void written(std::uint64_t number);
+  void mark_sum_written(std::uint64_t number);
 
   // Compatibility aliases.
   std::uint64_t lose() { return discard_state(); }
   std::uint64_t begun() const { return next_sum_number(); }
   void unseen(Time ended, std::vector<Time>& times) const { unpublished_panes(ended, times); }
+  std::uint64_t needed() const { return oldest_needed_offset(); }
+  std::uint64_t unread() const { return unread_event_count(); }
+  bool recovering() const { return is_replaying(); }
+  const LoggedEvent& next() const { return next_unread_event(); }
+  void read_next(Duration wait) { aggregate_next_event(wait); }
+  std::uint64_t held_sums() const { return in_memory_sum_count(); }
+  std::uint64_t held_events() const { return in_memory_event_count(); }
+  void advance(Time watermark) { advance_watermark(watermark); }
+  void written(std::uint64_t number) { mark_sum_written(number); }
 
  private:
-  Key key(std::uint64_t name) const { return {.hash = name ^ partition_salt_, .position = 0}; }
+  Key partial_sum_key(std::uint64_t name) const {
+    return {.hash = name ^ partition_salt_, .position = 0};
+  }
   /// The earliest window that contains an event.
   struct Window {
     std::uint64_t client{};
     std::int64_t number{};
     Time ends{};
   };
-  Window window_of(const LoggedEvent& event) const;
+  Window earliest_window_of(const LoggedEvent& event) const;
   /// The id of a sum in a window. `owner` identifies a client, or a single event that is written
   /// separately.
   static std::uint64_t sum_id(std::uint64_t owner, std::int64_t window) {
@@ -188,9 +199,10 @@ class PartitionSums {
   PartialSums* partial_sums_;
   std::uint64_t partition_salt_;
   // Log offsets.
-  std::uint64_t last_{kNone};   ///< the newest event
-  std::uint64_t next_{kNone};   ///< the next event to be read; kNone: all events have been read
-  std::uint64_t first_{kNone};  ///< the first event that is still needed; see needed()
+  std::uint64_t last_{kNone};  ///< the newest event
+  std::uint64_t next_{kNone};  ///< the next event to be read; kNone: all events have been read
+  std::uint64_t first_{
+      kNone};  ///< the first event that is still needed; see oldest_needed_offset()
   std::uint64_t unread_{};
   const AnalyticsConfig* config_;
   NumberedQueue<WindowSum> sums_;  ///< starts at the oldest unwritten sum

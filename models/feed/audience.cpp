@@ -10,9 +10,10 @@
 
 namespace shardsim {
 
-std::vector<AudiencePart> Audience::of(std::uint64_t user, std::uint64_t followers,
-                                       std::uint64_t post) {
-  if (epoch_ != timelines_.epoch()) sample_partitions();
+std::vector<AudiencePart> Audience::followers_by_partition(std::uint64_t user,
+                                                           std::uint64_t followers,
+                                                           std::uint64_t post) {
+  if (epoch_ != timelines_.epoch()) sample_users_per_partition();
   parts_.clear();
   if (followers <= kMaxExactFollowersPerPartition * partitions_.size()) {
     locate_followers(user, followers, post);
@@ -29,7 +30,7 @@ std::vector<AudiencePart> Audience::of(std::uint64_t user, std::uint64_t followe
   return own;
 }
 
-bool Audience::receives_post(std::uint64_t follower, std::uint64_t post) const {
+bool Audience::should_receive_post(std::uint64_t follower, std::uint64_t post) const {
   if (max_followed_ == 0) return true;
   const std::uint64_t followed = graph_.followed(follower);
   return followed <= max_followed_ ||
@@ -39,11 +40,11 @@ bool Audience::receives_post(std::uint64_t follower, std::uint64_t post) const {
 void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std::uint64_t post) {
   for (std::uint64_t i = 0; i < followers; ++i) {
     const std::uint64_t follower = graph_.follower(user, i);
-    if (receives_post(follower, post))
-      parts_.push_back({.followers = 1, .key = users_.of(follower)});
+    if (should_receive_post(follower, post))
+      parts_.push_back({.followers = 1, .key = users_.key_of_user(follower)});
   }
   for (std::size_t left = parts_.size(); left-- > 0;) {
-    prefetch_last(std::span{parts_}.first(left));
+    prefetch_last_placements(std::span{parts_}.first(left));
     parts_[left].partition = timelines_.placement().locate(parts_[left].key).partition;
   }
   std::ranges::sort(parts_, {}, &AudiencePart::partition);
@@ -55,7 +56,7 @@ void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std
     }
     parts_[kept] = part;
     // All timelines of a partition are written under one representative key. Prefer the key from
-    // sample_partitions(), whose record may already exist.
+    // sample_users_per_partition(), whose record may already exist.
     const AudiencePart& known = partitions_[part.partition.index()];
     if (known.followers > 0) parts_[kept].key = known.key;
     ++kept;
@@ -63,7 +64,7 @@ void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std
   parts_.resize(kept);
 }
 
-void Audience::prefetch_last(std::span<const AudiencePart> parts) const {
+void Audience::prefetch_last_placements(std::span<const AudiencePart> parts) const {
   const Placement& placement = timelines_.placement();
   const std::size_t n = parts.size();
   if (n > 0) placement.prefetch(parts[n - 1].key, PrefetchStage::next);
@@ -83,7 +84,7 @@ void Audience::apportion_followers(std::uint64_t followers) {
   }
 }
 
-void Audience::sample_partitions() {
+void Audience::sample_users_per_partition() {
   epoch_ = timelines_.epoch();
   const Placement& placement = timelines_.placement();
   partitions_.assign(placement.partitions(), {});
@@ -92,7 +93,7 @@ void Audience::sample_partitions() {
   sampled_ = std::min<std::uint64_t>(graph_.users(),
                                      std::max<std::uint64_t>(65'536, 64 * partitions_.size()));
   for (std::uint64_t i = 0; i < sampled_; ++i) {
-    const Key key = users_.of(i);  // keys are hashes, so the first users are a fair sample
+    const Key key = users_.key_of_user(i);  // keys are hashes, so the first users are a fair sample
     const PartitionId partition = placement.locate(key).partition;
     AudiencePart& known = partitions_[partition.index()];
     known = {partition, known.followers + 1, key};
@@ -129,7 +130,7 @@ FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const
 
 std::uint64_t FanOutRule::push_reader_limit(std::uint64_t author) const {
   if (groups_.empty()) return author < pulled_authors_ ? 0 : active_;
-  const double min_reads = group_of(author).min_reads;
+  const double min_reads = activity_group_of(author).min_reads;
   return std::min(active_,
                   count_leading_users([&](const Group& g) { return g.reads >= min_reads; }));
 }
@@ -137,7 +138,7 @@ std::uint64_t FanOutRule::push_reader_limit(std::uint64_t author) const {
 std::uint64_t FanOutRule::first_pushed_author(std::uint64_t reader) const {
   if (reader >= active_) return users_;
   if (groups_.empty()) return pulled_authors_;
-  const double reads = group_of(reader).reads;
+  const double reads = activity_group_of(reader).reads;
   return count_leading_users([&](const Group& g) { return g.min_reads > reads; });
 }
 
@@ -147,7 +148,7 @@ std::uint64_t FanOutRule::count_leading_users(const Before& before) const {
   return first == groups_.begin() ? 0 : std::min((first - 1)->end, users_);
 }
 
-const FanOutRule::Group& FanOutRule::group_of(std::uint64_t user) const {
+const FanOutRule::Group& FanOutRule::activity_group_of(std::uint64_t user) const {
   return *std::ranges::upper_bound(groups_, std::min(user, UINT64_MAX - 1), {}, &Group::end);
 }
 

@@ -21,11 +21,14 @@ class UserKeys final : public Keys {
  public:
   UserKeys(std::uint64_t users, std::uint64_t seed) : users_(users), identity_(spread_bits(seed)) {}
   double count() const override { return static_cast<double>(users_); }
-  std::optional<Key> key(std::uint64_t user) const override { return of(user); }
-  Key of(std::uint64_t user) const {
+  std::optional<Key> key(std::uint64_t user) const override { return key_of_user(user); }
+  Key key_of_user(std::uint64_t user) const {
     const std::uint64_t hash = spread_bits(identity_ + user);
     return {.hash = hash, .position = spread_bits(hash)};
   }
+
+  // Compatibility aliases.
+  Key of(std::uint64_t user) const { return key_of_user(user); }
 
  private:
   std::uint64_t users_;
@@ -39,12 +42,12 @@ class TweetLayout final : public Keys {
   TweetLayout(const FeedConfig& config, const UserKeys& users) : config_(config), users_(users) {}
 
   /// The key of a user's tweet.
-  Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
-    return key(author, tweet, (posted - kStart) / config_.time_bucket);
+  Key tweet_key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
+    return tweet_key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
   /// The id of the i-th tweet on the page of an author's latest tweets.
-  std::uint64_t recent(std::uint64_t author, std::uint64_t i) const {
-    return spread_bits(users_.of(author).hash + i % config_.page);
+  std::uint64_t recent_tweet_id(std::uint64_t author, std::uint64_t i) const {
+    return spread_bits(users_.key_of_user(author).hash + i % config_.page);
   }
   /// partition_key() returns the id of a tweet's partition key. any_key_in() returns a record key
   /// with that partition key, for routing.
@@ -59,8 +62,8 @@ class TweetLayout final : public Keys {
   double count() const override { return users_.count() * config_.page; }
   std::optional<Key> key(std::uint64_t i) const override {
     const std::uint64_t author = i / config_.page;
-    const std::uint64_t tweet = recent(author, i);
-    return key(author, tweet, -static_cast<std::int64_t>(tweet % kBuckets));
+    const std::uint64_t tweet = recent_tweet_id(author, i);
+    return tweet_key(author, tweet, -static_cast<std::int64_t>(tweet % kBuckets));
   }
   std::vector<std::uint64_t> sorted_positions() const override {
     std::vector<std::uint64_t> positions;
@@ -80,20 +83,26 @@ class TweetLayout final : public Keys {
     return partition_key(author, tweet, posted);
   }
   Key in_place(std::uint64_t id) const { return any_key_in(id); }
+  std::uint64_t recent(std::uint64_t author, std::uint64_t i) const {
+    return recent_tweet_id(author, i);
+  }
+  Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
+    return tweet_key(author, tweet, posted);
+  }
 
  private:
   /// With partitioning by time, the initial tweets span this many time buckets.
   static constexpr std::int64_t kBuckets = 1000;
 
-  Key key(std::uint64_t author, std::uint64_t tweet, std::int64_t bucket) const {
-    return collections_.in(partition_key(author, tweet, bucket), tweet);
+  Key tweet_key(std::uint64_t author, std::uint64_t tweet, std::int64_t time_bucket) const {
+    return collections_.in(partition_key(author, tweet, time_bucket), tweet);
   }
   std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet,
-                              std::int64_t bucket) const {
+                              std::int64_t time_bucket) const {
     if (config_.partition_by == TweetsBy::user)
-      return collections_.anywhere(users_.of(author).hash);
+      return collections_.anywhere(users_.key_of_user(author).hash);
     if (config_.partition_by == TweetsBy::tweet) return collections_.anywhere(tweet);
-    return collections_.opening() + static_cast<std::uint64_t>(bucket);
+    return collections_.opening() + static_cast<std::uint64_t>(time_bucket);
   }
 
   const FeedConfig& config_;
@@ -121,14 +130,18 @@ class Audience {
 
   /// Groups by partition those of the user's first `followers` followers who receive post number
   /// `post`. Return the vector with recycle() so that it can be reused.
-  std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
+  std::vector<AudiencePart> followers_by_partition(std::uint64_t user, std::uint64_t followers,
+                                                   std::uint64_t post);
   void recycle(std::vector<AudiencePart> parts) { spare_.push_back(std::move(parts)); }
   /// Prefetches the placement entries for the last two parts.
-  void prefetch_last(std::span<const AudiencePart> parts) const;
+  void prefetch_last_placements(std::span<const AudiencePart> parts) const;
 
   // Compatibility aliases.
   void take_back(std::vector<AudiencePart> parts) { recycle(std::move(parts)); }
-  void fetch_last_of(std::span<const AudiencePart> parts) const { prefetch_last(parts); }
+  void fetch_last_of(std::span<const AudiencePart> parts) const { prefetch_last_placements(parts); }
+  std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers, std::uint64_t post) {
+    return followers_by_partition(user, followers, post);
+  }
 
  private:
   /// Up to this mean number of followers per partition, followers are located exactly. Above it, a
@@ -136,15 +149,15 @@ class Audience {
   static constexpr std::uint64_t kMaxExactFollowersPerPartition = 16;
 
   void locate_followers(std::uint64_t user, std::uint64_t followers, std::uint64_t post);
-  bool receives_post(std::uint64_t follower, std::uint64_t post) const;
+  bool should_receive_post(std::uint64_t follower, std::uint64_t post) const;
   void apportion_followers(std::uint64_t followers);
-  void sample_partitions();
+  void sample_users_per_partition();
 
   const SocialGraph& graph_;
   const UserKeys& users_;
   const Shards& timelines_;
   std::uint32_t max_followed_;
-  std::vector<AudiencePart> parts_;  ///< the result that of() is building
+  std::vector<AudiencePart> parts_;  ///< the result that followers_by_partition() is building
   /// Recycled result vectors.
   std::vector<std::vector<AudiencePart>> spare_;
   std::vector<AudiencePart> partitions_;  ///< sampled users per partition
@@ -168,11 +181,12 @@ class FanOutRule {
   /// Posts are pushed to this reader's timeline by the authors from this user number on.
   std::uint64_t first_pushed_author(std::uint64_t reader) const;
   /// Users below this number have a materialized home timeline.
-  std::uint64_t active() const { return active_; }
+  std::uint64_t active_user_count() const { return active_; }
 
   // Compatibility aliases.
   std::uint64_t readers_of(std::uint64_t author) const { return push_reader_limit(author); }
   std::uint64_t first_written_to(std::uint64_t reader) const { return first_pushed_author(reader); }
+  std::uint64_t active() const { return active_user_count(); }
 
  private:
   /// Users with the same activity.
@@ -184,7 +198,7 @@ class FanOutRule {
   };
   template <class Before>
   std::uint64_t count_leading_users(const Before& before) const;
-  const Group& group_of(std::uint64_t user) const;
+  const Group& activity_group_of(std::uint64_t user) const;
 
   std::uint64_t users_;
   std::uint64_t active_;

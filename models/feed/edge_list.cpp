@@ -26,11 +26,11 @@ namespace {
 
 /// Packs an edge into one word, which sorts faster than a pair: the follower in the high 32 bits,
 /// the followee in the low 32 bits.
-std::uint64_t edge(std::uint64_t follower, std::uint32_t followed) {
+std::uint64_t pack_edge(std::uint64_t follower, std::uint32_t followed) {
   return follower << 32 | followed;
 }
-std::uint32_t edge_high(std::uint64_t edge) { return static_cast<std::uint32_t>(edge >> 32); }
-std::uint32_t edge_low(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
+std::uint32_t edge_high_half(std::uint64_t edge) { return static_cast<std::uint32_t>(edge >> 32); }
+std::uint32_t edge_low_half(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
 
 /// Calls `work(0)` and `work(1)`, in parallel if two cores are available.
 template <class Work>
@@ -48,11 +48,11 @@ class EdgeList final : public SocialGraph {
  public:
   EdgeList(std::vector<std::uint64_t> edges, NameNumbers names)
       : names_(std::move(names)), edges_(std::move(edges)) {
-    while (!sort_by_followers()) {
+    while (!try_renumber_by_follower_count()) {
     }
     names_.index();
     follows_.resize(users() + 1);
-    for (const std::uint64_t e : edges_) ++follows_[edge_high(e) + 1];
+    for (const std::uint64_t e : edges_) ++follows_[edge_high_half(e) + 1];
     std::partial_sum(follows_.begin(), follows_.end(), follows_.begin());
     // Split the users so that each thread gets half of the edges; the most followed come first.
     const auto half = static_cast<std::uint32_t>(
@@ -65,24 +65,28 @@ class EdgeList final : public SocialGraph {
   }
 
   std::uint64_t users() const override { return names_.size(); }
-  std::uint64_t edges() const { return edges_.size(); }
+  std::uint64_t edge_count() const { return edges_.size(); }
   std::string how_read() const override { return read_; }
-  void set_how_read(std::string text) { read_ = std::move(text); }
-  std::uint64_t followers(std::uint64_t user) const override { return size(followers_, user); }
+  void set_parse_summary(std::string text) { read_ = std::move(text); }
+  std::uint64_t followers(std::uint64_t user) const override {
+    return adjacency_list_size(followers_, user);
+  }
   std::uint64_t follower(std::uint64_t user, std::uint64_t i) const override {
-    return edge_high(edges_[followers_[user] + i]);
+    return edge_high_half(edges_[followers_[user] + i]);
   }
   std::uint64_t followers_among(std::uint64_t user, std::uint64_t users) const override {
     if (followers(user) == 0) return 0;
     const auto first = edges_.begin() + followers_[user];
     return static_cast<std::uint64_t>(
         std::partition_point(first, edges_.begin() + followers_[user + 1],
-                             [&](std::uint64_t e) { return edge_high(e) < users; }) -
+                             [&](std::uint64_t e) { return edge_high_half(e) < users; }) -
         first);
   }
-  std::uint64_t followed(std::uint64_t user) const override { return size(follows_, user); }
+  std::uint64_t followed(std::uint64_t user) const override {
+    return adjacency_list_size(follows_, user);
+  }
   std::uint64_t followed(std::uint64_t user, std::uint64_t i) const override {
-    return edge_low(edges_[follows_[user] + i]);
+    return edge_low_half(edges_[follows_[user] + i]);
   }
   std::uint64_t followers_of_first(std::uint64_t users) const override {
     return followers_[std::min(users, this->users())];
@@ -92,7 +96,8 @@ class EdgeList final : public SocialGraph {
   }
 
  private:
-  std::uint64_t size(const std::vector<std::uint32_t>& rows, std::uint64_t user) const {
+  std::uint64_t adjacency_list_size(const std::vector<std::uint32_t>& rows,
+                                    std::uint64_t user) const {
     return user < users() ? rows[user + 1] - rows[user] : 0;
   }
   std::span<std::uint64_t> half_of_edges(std::size_t second) {
@@ -102,11 +107,11 @@ class EdgeList final : public SocialGraph {
 
   /// Renumbers users by descending follower count and sorts the edges. Returns false if duplicate
   /// edges were removed: the counts have changed then, so the caller must repeat the call.
-  bool sort_by_followers() {
+  bool try_renumber_by_follower_count() {
     std::array<std::vector<std::uint32_t>, 2> counted;
     run_halves_in_parallel([&](std::size_t half) {
       counted[half].resize(users());
-      for (const std::uint64_t e : half_of_edges(half)) ++counted[half][edge_low(e)];
+      for (const std::uint64_t e : half_of_edges(half)) ++counted[half][edge_low_half(e)];
     });
     std::vector<std::uint32_t> numbers = std::move(counted[0]);
     std::ranges::transform(numbers, counted[1], numbers.begin(), std::plus{});
@@ -120,7 +125,7 @@ class EdgeList final : public SocialGraph {
 
     run_halves_in_parallel([&](std::size_t half) {
       for (std::uint64_t& e : half_of_edges(half))
-        e = edge(numbers[edge_high(e)], numbers[edge_low(e)]);
+        e = pack_edge(numbers[edge_high_half(e)], numbers[edge_low_half(e)]);
     });
     names_.renumber(numbers);
     std::vector<std::uint32_t>{}.swap(numbers);
@@ -141,7 +146,7 @@ class EdgeList final : public SocialGraph {
   /// Partitions the edges at the median user number and sorts both parts in parallel.
   void sort_edges() {
     const auto middle = std::partition(edges_.begin(), edges_.end(), [this](std::uint64_t e) {
-      return edge_high(e) < names_.size() / 2;
+      return edge_high_half(e) < names_.size() / 2;
     });
     run_halves_in_parallel([&](std::size_t half) {
       boost::sort::spreadsort::integer_sort(half == 0 ? edges_.begin() : middle,
@@ -160,17 +165,19 @@ class EdgeList final : public SocialGraph {
     // Cache misses dominate, so edges are prefetched in batches of 64.
     const auto write = [&] {
       const auto now = std::span{chunk}.first(std::exchange(n, 0));
-      for (const std::uint64_t e : now) __builtin_prefetch(&followers_[edge_low(e)], 1);
-      for (const std::uint64_t e : now) __builtin_prefetch(&edges_[followers_[edge_low(e)]], 1);
+      for (const std::uint64_t e : now) __builtin_prefetch(&followers_[edge_low_half(e)], 1);
+      for (const std::uint64_t e : now)
+        __builtin_prefetch(&edges_[followers_[edge_low_half(e)]], 1);
       for (const std::uint64_t e : now) {
-        const std::size_t to = followers_[edge_low(e)]++;
-        __atomic_store_n(&edges_[to], edge(edge_high(e), edge_low(load(to))), __ATOMIC_RELAXED);
+        const std::size_t to = followers_[edge_low_half(e)]++;
+        __atomic_store_n(&edges_[to], pack_edge(edge_high_half(e), edge_low_half(load(to))),
+                         __ATOMIC_RELAXED);
       }
     };
     for (std::uint32_t user = 0; user < users(); ++user) {
       for (std::size_t i = follows_[user]; i < follows_[user + 1]; ++i) {
-        const std::uint32_t followed = edge_low(load(i));
-        chunk[n] = edge(user, followed);
+        const std::uint32_t followed = edge_low_half(load(i));
+        chunk[n] = pack_edge(user, followed);
         n += followed - first < last - first ? 1 : 0;
         if (n == chunk.size()) write();
       }
@@ -199,7 +206,7 @@ class UserNames {
 
   explicit UserNames(NameHash hash_of_name) : hash_of_name_(hash_of_name) {}
 
-  static Name of(std::string_view text, NameHash hash_of_name) {
+  static Name parse_name(std::string_view text, NameHash hash_of_name) {
     std::uint64_t value = 0;
     for (const char c : text) {
       if (c < '0' || c > '9' || value >= kSmall) return {hash_of_name(text)};
@@ -227,7 +234,7 @@ class UserNames {
     if (number == kNone) number = numbers_.append(hash_of_name_(std::to_string(n.value)));
     return number;
   }
-  NameNumbers numbers() && {
+  NameNumbers take_user_numbers() && {
     std::vector<std::uint32_t>{}.swap(small_);
     return std::move(numbers_);
   }
@@ -260,16 +267,17 @@ class NumberedEdges {
     // Cache misses dominate, so edges are numbered in batches.
     constexpr std::size_t kPrefetchBatch = 64;
     for (std::size_t i = 0; i < more.edges.size(); i += kPrefetchBatch) {
-      add_batch(std::span{more.edges}.subspan(i, std::min(kPrefetchBatch, more.edges.size() - i)));
+      number_and_append_edges(
+          std::span{more.edges}.subspan(i, std::min(kPrefetchBatch, more.edges.size() - i)));
     }
   }
-  std::unique_ptr<EdgeList> graph() && {
+  std::unique_ptr<EdgeList> build_graph() && {
     if (edges_.empty()) return {};
-    return std::make_unique<EdgeList>(std::move(edges_), std::move(names_).numbers());
+    return std::make_unique<EdgeList>(std::move(edges_), std::move(names_).take_user_numbers());
   }
 
  private:
-  void add_batch(std::span<const std::pair<UserNames::Name, UserNames::Name>> chunk) {
+  void number_and_append_edges(std::span<const std::pair<UserNames::Name, UserNames::Name>> chunk) {
     for (const auto& [follower, followed] : chunk) {
       names_.prefetch_slot(follower);
       names_.prefetch_slot(followed);
@@ -280,7 +288,7 @@ class NumberedEdges {
     }
     for (const auto& [follower, followed] : chunk) {
       const std::uint32_t from = names_.add(follower);
-      edges_.push_back(edge(from, names_.add(followed)));
+      edges_.push_back(pack_edge(from, names_.add(followed)));
     }
   }
 
@@ -299,8 +307,8 @@ void read_edge_chunk(EdgeReader& reader, NameHash hash_of_name, NamedEdges& chun
   chunk.bytes = 0;
   for (std::pair<std::string_view, std::string_view> users;
        chunk.edges.size() < kEdgesPerChunk && reader.next(users);) {
-    chunk.edges.emplace_back(UserNames::of(users.first, hash_of_name),
-                             UserNames::of(users.second, hash_of_name));
+    chunk.edges.emplace_back(UserNames::parse_name(users.first, hash_of_name),
+                             UserNames::parse_name(users.second, hash_of_name));
     chunk.bytes += reader.line_size();
   }
 }
@@ -325,11 +333,12 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
   EdgeReader reader{path, name, order == EdgeOrder::followed_first};
   NumberedEdges edges{reader.file_size(), hash_of_name};
   read_all_edges(reader, hash_of_name, edges);
-  auto graph = std::move(edges).graph();
+  auto graph = std::move(edges).build_graph();
   if (!graph)
     throw UsageError(fmt::format("{}: has no edges; expected lines such as \"ann bob\"", name));
-  graph->set_how_read(file_read_summary(name, reader.how_read(), counted(graph->edges(), "edge"),
-                                        counted(graph->users(), "user")));
+  graph->set_parse_summary(file_read_summary(name, reader.how_read(),
+                                             counted(graph->edge_count(), "edge"),
+                                             counted(graph->users(), "user")));
   return graph;
 }
 

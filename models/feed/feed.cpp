@@ -35,20 +35,21 @@ class Feed final : public ServiceByTable<Feed> {
       : ServiceByTable(input, store, feed.operations),
         config_(config),
         graph_(dynamic_cast<const FeedStream&>(input.workload).graph()),
-        watched_(dynamic_cast<const FeedStream&>(input.workload).watched()),
+        watched_(dynamic_cast<const FeedStream&>(input.workload).watched_user()),
         rule_(config, graph_, input.workload),
         users_(graph_.users(), input.seed),
         layout_(config_, users_),
         tweets_(add_table(layout_, input.workload.mean_value_size(), layout_.scheme())),
-        timelines_(add_table(
-            users_,
-            FeedConfig::entries(config.fan_out == FanOut::read ? 0 : FeedConfig::kTimelineLength),
-            KeyScheme::whole_keys())),
-        follows_(add_table(users_, FeedConfig::entries(1), KeyScheme::whole_keys())),
+        timelines_(add_table(users_,
+                             FeedConfig::timeline_entries_size(
+                                 config.fan_out == FanOut::read ? 0 : FeedConfig::kTimelineLength),
+                             KeyScheme::whole_keys())),
+        follows_(add_table(users_, FeedConfig::timeline_entries_size(1), KeyScheme::whole_keys())),
         audience_(graph_, users_, timelines_.shards(), config.most_followed),
         cache_(config.cache, cluster_) {
-    counts_.add_to(cluster_.counters());
-    if (watched_) counts_.watch(graph_.followers(*watched_), graph_.followed(*watched_));
+    counts_.register_counters(cluster_.counters());
+    if (watched_)
+      counts_.record_watched_user_degrees(graph_.followers(*watched_), graph_.followed(*watched_));
     set_working_set(timelines_, double{1} * config.page / FeedConfig::kTimelineLength);
     // Timeline reads use only the first replica of a tweet.
     set_working_set(tweets_, 1 / static_cast<double>(store.replication.replicas));
@@ -59,7 +60,7 @@ class Feed final : public ServiceByTable<Feed> {
     report.diverted = true;  // most of a request's work is at other users' nodes
   }
   void describe_metrics(MetricSink& sink) const override {
-    counts_.describe(sink, cluster_.simulation().now());
+    counts_.describe_metrics(sink, cluster_.simulation().now());
   }
 
  private:
@@ -68,7 +69,7 @@ class Feed final : public ServiceByTable<Feed> {
 
   Route route_post(const Request& r) { return {&tweets_, new_tweet_key(r)}; }
   Route route_to_timeline(const Request& r) {
-    return {&timelines_, users_.of(FeedStream::user(r))};
+    return {&timelines_, users_.key_of_user(FeedStream::user_number_of(r))};
   }
   Route route_user_page(const Request& r) {
     if (cache_.on() || config_.partition_by != TweetsBy::user) return route_to_any_node(r);
@@ -78,30 +79,33 @@ class Feed final : public ServiceByTable<Feed> {
   Route route_tweet(const Request& r) {
     return cache_.on() ? route_to_any_node(r) : Route{&tweets_, last_tweet_key(r)};
   }
-  Route route_to_any_node(const Request& r) { return {&timelines_, users_.of(r.id.value)}; }
+  Route route_to_any_node(const Request& r) {
+    return {&timelines_, users_.key_of_user(r.id.value)};
+  }
 
   // The users and tweets that a request refers to.
 
   /// A random followee of the request's user, or that user if there is none. Users with many
   /// followers are chosen most often.
   std::uint64_t random_followee(const Request& r) const {
-    const std::uint64_t user = FeedStream::user(r);
+    const std::uint64_t user = FeedStream::user_number_of(r);
     const std::uint64_t all = graph_.followed(user);
-    return all == 0 ? user : graph_.followed(user, below(FeedStream::tweet(r), all));
+    return all == 0 ? user : graph_.followed(user, below(FeedStream::tweet_id_of(r), all));
   }
   Key new_tweet_key(const Request& r) const {
-    return layout_.key(FeedStream::user(r), FeedStream::tweet(r), r.intended_start);
+    return layout_.tweet_key(FeedStream::user_number_of(r), FeedStream::tweet_id_of(r),
+                             r.intended_start);
   }
   Key last_tweet_key(const Request& r) const {
-    const std::uint64_t user = FeedStream::user(r);
-    return layout_.key(user, layout_.recent(user, 0), r.intended_start);
+    const std::uint64_t user = FeedStream::user_number_of(r);
+    return layout_.tweet_key(user, layout_.recent_tweet_id(user, 0), r.intended_start);
   }
 
   // Writes and fan-out.
 
-  Task<Reply> post(CoordinatedRequest coordinated) {
+  Task<Reply> post_tweet(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
-    const std::uint64_t author = FeedStream::user(r);
+    const std::uint64_t author = FeedStream::user_number_of(r);
     const Key tweet = new_tweet_key(r);
     Reply written = co_await tweets_.put(coordinated, tweet, r.value_size);
     if (!written.good()) co_return written;
@@ -112,10 +116,10 @@ class Feed final : public ServiceByTable<Feed> {
     known = number;
     written.version = number;
     if (duplicate) co_return written;
-    counts_.posted(graph_.followers(author));
-    newest_.add(users_.of(author)).stored = number;
+    counts_.record_post(graph_.followers(author));
+    newest_.add(users_.key_of_user(author)).stored = number;
     const std::uint64_t readers = graph_.followers_among(author, rule_.push_reader_limit(author));
-    if (readers > 0) fan_out(*coordinated.attempt, number, readers);
+    if (readers > 0) fan_out_post(*coordinated.attempt, number, readers);
     co_return written;
   }
 
@@ -129,44 +133,45 @@ class Feed final : public ServiceByTable<Feed> {
 
   /// Pushes a post to the home timelines of its author's first `readers` followers. The tweet's
   /// replicas send the messages.
-  Process fan_out(Attempt attempt, std::uint64_t number, std::uint64_t readers) {
+  Process fan_out_post(Attempt attempt, std::uint64_t number, std::uint64_t readers) {
     // Yield, so that the author gets the reply before the fan-out starts.
     co_await simulation().until(simulation().now());
-    const std::uint64_t author = FeedStream::user(attempt.request);
+    const std::uint64_t author = FeedStream::user_number_of(attempt.request);
     PostToDeliver post{.attempt = follow_up(attempt),
                        .tweet = {&tweets_, new_tweet_key(attempt.request)},
                        .delivery = {.posted = simulation().now(), .watched = author == watched_},
-                       .remaining = audience_.of(author, readers, number)};
+                       .remaining = audience_.followers_by_partition(author, readers, number)};
     std::size_t streams = 0;
     for (const AudiencePart& part : post.remaining) {
       streams += (part.followers - 1) / config_.batch + 1;
       post.delivery.followers += part.followers;
     }
     if (streams == 0) co_return;  // the `most_followed` cap dropped every follower
-    counts_.begin(post.delivery);
+    counts_.record_fan_out_start(post.delivery);
     streams = std::min(streams, kMaxInFlightPerPost);
     Join<char> all{simulation(), streams};
-    for (std::size_t i = 0; i < streams; ++i) deliver_stream(&post, all.branch());
+    for (std::size_t i = 0; i < streams; ++i) run_delivery_stream(&post, all.branch());
     co_await all.first();
     SHARDSIM_CHECK(post.delivery.reached == post.delivery.followers,
                    "each follower gets a post once");
     audience_.recycle(std::move(post.remaining));
-    std::uint64_t& delivered = newest_.add(users_.of(author)).delivered;
+    std::uint64_t& delivered = newest_.add(users_.key_of_user(author)).delivered;
     delivered = std::max(delivered, number);
   }
 
   /// One of a post's parallel delivery streams, with one message in flight at a time. The random
   /// draws repeat after 32,000 messages per post.
-  Process deliver_stream(PostToDeliver* post, Join<char>::Branch done) {
+  Process run_delivery_stream(PostToDeliver* post, Join<char>::Branch done) {
     while (!post->remaining.empty()) {
       AudiencePart& to = post->remaining.back();
       const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
-      const Write write{&timelines_, to.key, FeedConfig::entries(n), static_cast<std::uint16_t>(n)};
+      const Write write{&timelines_, to.key, FeedConfig::timeline_entries_size(n),
+                        static_cast<std::uint16_t>(n)};
       to.followers -= n;
       if (to.followers == 0) post->remaining.pop_back();
-      audience_.prefetch_last(post->remaining);
+      audience_.prefetch_last_placements(post->remaining);
       co_await put_with_retries(&post->attempt, write, kRetryDelay, &post->tweet);
-      counts_.reach(post->delivery, n, simulation().now());
+      counts_.record_delivery(post->delivery, n, simulation().now());
     }
     done.answer(0);
   }
@@ -176,27 +181,30 @@ class Feed final : public ServiceByTable<Feed> {
     std::uint64_t stored{};     ///< newest post in the tweet table
     std::uint64_t delivered{};  ///< newest post whose fan-out is complete
   };
-  Newest newest(std::uint64_t author) const {
-    const Newest* known = newest_.find(users_.of(author));
+  Newest newest_posts_of(std::uint64_t author) const {
+    const Newest* known = newest_.find(users_.key_of_user(author));
     return known == nullptr ? Newest{} : *known;
   }
 
-  Task<Reply> follow(CoordinatedRequest coordinated) { return change_edge(coordinated, false); }
+  Task<Reply> follow_user(CoordinatedRequest coordinated) {
+    return write_follow_edge(coordinated, false);
+  }
   /// Removes the edge, and also the followee's posts from the home timeline if they were pushed
   /// there.
-  Task<Reply> unfollow(CoordinatedRequest coordinated) {
-    const std::uint64_t user = FeedStream::user(coordinated.request());
-    return change_edge(coordinated,
-                       random_followee(coordinated.request()) >= rule_.first_pushed_author(user));
+  Task<Reply> unfollow_user(CoordinatedRequest coordinated) {
+    const std::uint64_t user = FeedStream::user_number_of(coordinated.request());
+    return write_follow_edge(
+        coordinated, random_followee(coordinated.request()) >= rule_.first_pushed_author(user));
   }
   /// Writes a follow edge at both users, and optionally updates the follower's timeline.
-  Task<Reply> change_edge(CoordinatedRequest coordinated, bool purge_timeline) {
+  Task<Reply> write_follow_edge(CoordinatedRequest coordinated, bool purge_timeline) {
     const Request& r = coordinated.request();
-    const std::uint64_t user = FeedStream::user(r);
+    const std::uint64_t user = FeedStream::user_number_of(r);
     const std::uint64_t other = random_followee(r);
-    const std::array<Write, 3> writes{{{&follows_, users_.of(user), FeedConfig::entries(1)},
-                                       {&follows_, users_.of(other), FeedConfig::entries(1)},
-                                       {&timelines_, users_.of(user), FeedConfig::entries(1)}}};
+    const std::array<Write, 3> writes{
+        {{&follows_, users_.key_of_user(user), FeedConfig::timeline_entries_size(1)},
+         {&follows_, users_.key_of_user(other), FeedConfig::timeline_entries_size(1)},
+         {&timelines_, users_.key_of_user(user), FeedConfig::timeline_entries_size(1)}}};
     co_return co_await put_all(coordinated, std::span{writes}.first(purge_timeline ? 3 : 2));
   }
 
@@ -204,18 +212,19 @@ class Feed final : public ServiceByTable<Feed> {
 
   /// Reads a home timeline in two steps: first its record, which lists the pushed tweet ids; then,
   /// together, those tweets and the latest pages of the pulled authors.
-  Task<Reply> read_home(CoordinatedRequest coordinated) {
-    const std::uint64_t reader = FeedStream::user(coordinated.request());
+  Task<Reply> read_home_timeline(CoordinatedRequest coordinated) {
+    const std::uint64_t reader = FeedStream::user_number_of(coordinated.request());
     Reply timeline{.failure = Failure::none, .partitions_touched = 0};
     if (config_.fan_out != FanOut::read) {
-      timeline = co_await timelines_.get(coordinated, users_.of(reader),
-                                         FeedConfig::entries(config_.page));
+      timeline = co_await timelines_.get(coordinated, users_.key_of_user(reader),
+                                         FeedConfig::timeline_entries_size(config_.page));
       if (!timeline.good()) co_return timeline;
     }
     const Time fetch_start = simulation().now();
     const std::uint64_t newest = plan_home_fetch(reader, coordinated.coordinator);
     Reply page = co_await fetch_tweets(coordinated);
-    if (page.good() && cache_.on()) cache_home(reader, coordinated.coordinator, fetch_start);
+    if (page.good() && cache_.on())
+      cache_home_timeline_tweets(reader, coordinated.coordinator, fetch_start);
     page = page.after(timeline);
     page.partitions_touched += timeline.partitions_touched;
     page.version = newest;
@@ -235,35 +244,35 @@ class Feed final : public ServiceByTable<Feed> {
     }
     for (std::uint32_t i = 0; i < config_.page && all > 0; ++i) {
       const std::uint64_t author = graph_.followed(reader, i % all);
-      if (author >= written) part(author, layout_.recent(author, reader + i));
+      if (author >= written) part(author, layout_.recent_tweet_id(author, reader + i));
     }
   }
   /// Prepares fetch_tweets() for a home timeline. Returns the number of the newest post that the
   /// reader will see.
-  std::uint64_t plan_home_fetch(std::uint64_t reader, NodeId at) {
+  std::uint64_t plan_home_fetch(std::uint64_t reader, NodeId node) {
     std::uint64_t last = 0;
     const std::uint64_t written = rule_.first_pushed_author(reader);
     for (std::uint64_t i = 0; i < graph_.followed(reader); ++i) {
       const std::uint64_t author = graph_.followed(reader, i);
-      if (author >= written) last = std::max(last, newest(author).delivered);
+      if (author >= written) last = std::max(last, newest_posts_of(author).delivered);
     }
-    reset_fetch();
+    clear_fetch_plan();
     for_each_home_item(reader, [&](std::uint64_t author, std::uint64_t tweet) {
-      last = std::max(last, add_to_fetch(at, author, tweet));
+      last = std::max(last, add_to_fetch_plan(node, author, tweet));
     });
     return last;
   }
-  void cache_home(std::uint64_t reader, NodeId at, Time fetch_start) {
+  void cache_home_timeline_tweets(std::uint64_t reader, NodeId node, Time fetch_start) {
     for_each_home_item(reader, [&](std::uint64_t author, std::uint64_t tweet) {
-      add_to_cache(at, author, tweet, fetch_start);
+      add_to_cache(node, author, tweet, fetch_start);
     });
   }
 
-  Task<Reply> read_user(CoordinatedRequest coordinated) {
+  Task<Reply> read_user_timeline(CoordinatedRequest coordinated) {
     const std::uint64_t author = random_followee(coordinated.request());
     const Time fetch_start = simulation().now();
-    reset_fetch();
-    add_to_fetch(coordinated.coordinator, author, kLastPage);
+    clear_fetch_plan();
+    add_to_fetch_plan(coordinated.coordinator, author, kLastPage);
     // Unless tweets are partitioned by user, the author's tweets may be in any partition.
     scatter_gather_ = rows_ > 0 && config_.partition_by != TweetsBy::user;
     const Reply page = co_await fetch_tweets(coordinated);
@@ -284,20 +293,20 @@ class Feed final : public ServiceByTable<Feed> {
 
   // Fetching tweets, with an optional cache at the coordinator.
 
-  void reset_fetch() {
+  void clear_fetch_plan() {
     fetch_partition_keys_.clear();
     rows_ = 0;
     scatter_gather_ = false;
   }
   /// The cache key of a tweet, or of an author's latest page.
   std::uint64_t cache_key(std::uint64_t author, std::uint64_t tweet) const {
-    return tweet == kLastPage ? users_.of(author).hash : tweet;
+    return tweet == kLastPage ? users_.key_of_user(author).hash : tweet;
   }
   /// Adds a tweet or an author's latest page to the next fetch_tweets(), unless the node has it
   /// cached. Returns the number of the page's newest post, or 0 for a tweet.
-  std::uint64_t add_to_fetch(NodeId at, std::uint64_t author, std::uint64_t tweet) {
+  std::uint64_t add_to_fetch_plan(NodeId node, std::uint64_t author, std::uint64_t tweet) {
     const Time now = simulation().now();
-    const std::uint64_t* cached = cache_.find(at, cache_key(author, tweet), now);
+    const std::uint64_t* cached = cache_.find(node, cache_key(author, tweet), now);
     if (cached != nullptr) return *cached;
     const bool page = tweet == kLastPage;
     rows_ += page ? config_.page : 1;
@@ -306,11 +315,11 @@ class Feed final : public ServiceByTable<Feed> {
     } else {
       fetch_partition_keys_.push_back(layout_.partition_key(author, tweet, now));
     }
-    return page ? newest(author).stored : 0;
+    return page ? newest_posts_of(author).stored : 0;
   }
-  void add_to_cache(NodeId at, std::uint64_t author, std::uint64_t tweet, Time fetch_start) {
-    const std::uint64_t last = tweet == kLastPage ? newest(author).stored : 0;
-    cache_.keep(at, cache_key(author, tweet), fetch_start, last);
+  void add_to_cache(NodeId node, std::uint64_t author, std::uint64_t tweet, Time fetch_start) {
+    const std::uint64_t last = tweet == kLastPage ? newest_posts_of(author).stored : 0;
+    cache_.keep(node, cache_key(author, tweet), fetch_start, last);
   }
 
   Task<Reply> fetch_tweets(CoordinatedRequest coordinated) {
@@ -360,17 +369,17 @@ class Feed final : public ServiceByTable<Feed> {
 
 constexpr OperationOf<Feed> Feed::kOperations[] = {
     {"post", "write a tweet and fan it out to the author's followers", Access::write, 0.02,
-     &Feed::route_post, &Feed::post},
+     &Feed::route_post, &Feed::post_tweet},
     {"home", "read a home timeline: the newest tweets of all followees", Access::scan, 0.90,
-     &Feed::route_to_timeline, &Feed::read_home},
+     &Feed::route_to_timeline, &Feed::read_home_timeline},
     {"user", "read the newest tweets of one followee", Access::scan, 0.06, &Feed::route_user_page,
-     &Feed::read_user},
+     &Feed::read_user_timeline},
     {"tweet", "read a user's latest tweet, as through a shared link", Access::read, 0.015,
      &Feed::route_tweet, &Feed::read_tweet},
     {"follow", "write a follow edge at both users; the simulated graph does not change",
-     Access::write, 0.005, &Feed::route_to_timeline, &Feed::follow},
+     Access::write, 0.005, &Feed::route_to_timeline, &Feed::follow_user},
     {"unfollow", "delete a follow edge at both users, and the followee's posts from the timeline",
-     Access::write, 0, &Feed::route_to_timeline, &Feed::unfollow},
+     Access::write, 0, &Feed::route_to_timeline, &Feed::unfollow_user},
 };
 constexpr auto kFeedOperations = public_operations(Feed::kOperations);
 
@@ -384,20 +393,20 @@ class FeedFactory final : public StoreFactory {
   }
   void describe_own(Fields& f) override { f.add(config_); }
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
-    return FeedConfig::remedies();
+    return FeedConfig::candidate_mitigations();
   }
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
-    return config_.graph.on ? hash_of_file(path(), config_.graph.file) : std::string{};
+    return config_.graph.on ? hash_of_file(graph_file_path(), config_.graph.file) : std::string{};
   }
 
   std::optional<std::uint64_t> keys_in_files() const override {
     if (!config_.graph.on) return {};
-    return graph_in_file(placement().hash_of_name)->users();
+    return load_graph_file(placement().hash_of_name)->users();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
                                      const WorkloadInput& input) const override {
-    auto graph = graph_of(*drawn, input);
+    auto graph = make_follower_graph(*drawn, input);
     if (config_.fan_out == FanOut::rates &&
         (drawn->popularity().groups.empty() || (config_.graph.on && !drawn->key(0)))) {
       throw UsageError("/feed/fan_out",
@@ -405,7 +414,7 @@ class FeedFactory final : public StoreFactory {
                        "not provide in advance",
                        "\"hybrid\", or users drawn from one distribution (/workload/keys)");
     }
-    const std::optional<std::uint64_t> watched = watched_user(*graph, *drawn, input);
+    const std::optional<std::uint64_t> watched = resolve_watched_user(*graph, *drawn, input);
     return std::make_unique<FeedStream>(std::move(drawn), input, config_, std::move(graph),
                                         watched);
   }
@@ -429,17 +438,18 @@ class FeedFactory final : public StoreFactory {
                   Duration duration) const override;
 
  private:
-  std::string path() const { return path_from(folder_, config_.graph.file); }
+  std::string graph_file_path() const { return path_from(folder_, config_.graph.file); }
 
-  std::shared_ptr<const SocialGraph> graph_in_file(NameHash hash_of_name) const {
+  std::shared_ptr<const SocialGraph> load_graph_file(NameHash hash_of_name) const {
     try {
-      return read_edge_list(path(), config_.graph.file, hash_of_name, config_.graph.order);
+      return read_edge_list(graph_file_path(), config_.graph.file, hash_of_name,
+                            config_.graph.order);
     } catch (const UsageError& e) {
       throw UsageError("/feed/graph/file", e.what());
     }
   }
-  std::shared_ptr<const SocialGraph> graph_of(const Workload& drawn,
-                                              const WorkloadInput& input) const {
+  std::shared_ptr<const SocialGraph> make_follower_graph(const Workload& drawn,
+                                                         const WorkloadInput& input) const {
     const double users = drawn.key_count();
     if (!config_.graph.on) {
       auto drawn_graph = make_power_law(config_.followers, static_cast<std::uint64_t>(users));
@@ -453,7 +463,7 @@ class FeedFactory final : public StoreFactory {
       }
       return drawn_graph;
     }
-    std::shared_ptr<const SocialGraph> graph = graph_in_file(input.hash_of_name);
+    std::shared_ptr<const SocialGraph> graph = load_graph_file(input.hash_of_name);
     // Only generated users are checked; a trace names its own.
     if (drawn.key(0) && users > static_cast<double>(graph->users())) {
       throw UsageError(
@@ -463,8 +473,8 @@ class FeedFactory final : public StoreFactory {
     }
     return graph;
   }
-  std::optional<std::uint64_t> watched_user(const SocialGraph& graph, const Workload& drawn,
-                                            const WorkloadInput& input) const {
+  std::optional<std::uint64_t> resolve_watched_user(const SocialGraph& graph, const Workload& drawn,
+                                                    const WorkloadInput& input) const {
     const FeedConfig::Watch& watch = config_.watch;
     if (!watch.on) return {};
     if (share_of(drawn, input.operations, "post") == 0) {
@@ -545,7 +555,7 @@ const SystemKind feed{
                 "mix": { "post": 0.1, "home": 0.9 } }
 })",
     .has_settings = true,
-    .describe_metrics = [](MetricSink& sink) { FeedCounts{}.describe(sink); },
+    .describe_metrics = [](MetricSink& sink) { FeedCounts{}.describe_metrics(sink); },
     .tables = {.keys = "author user",
                .about = "tweet post follower followee timeline like",
                .compare = R"({ "/feed/partition_by": ["user", "tweet", "time"] })"},

@@ -112,7 +112,7 @@ void FeedConfig::check(Objections& problems) const {
     problems.without_effect("followers", "follower counts come from the graph file (./graph)");
 }
 
-std::vector<CandidateChange> FeedConfig::remedies() {
+std::vector<CandidateChange> FeedConfig::candidate_mitigations() {
   return {
       {"fan-out on write", {{"/feed/fan_out", R"("write")"}}},
       {"fan-out on read", {{"/feed/fan_out", R"("read")"}}},

@@ -61,7 +61,9 @@ struct FeedConfig {
 
   /// The size of an entry in a home timeline: the ids of a tweet and its author, and flags.
   static constexpr std::int64_t kEntry = 20;
-  static Bytes entries(std::uint64_t n) { return Bytes{kEntry * static_cast<std::int64_t>(n)}; }
+  static Bytes timeline_entries_size(std::uint64_t n) {
+    return Bytes{kEntry * static_cast<std::int64_t>(n)};
+  }
   /// How many entries a home timeline keeps.
   static constexpr std::uint64_t kTimelineLength = 800;
 
@@ -69,10 +71,12 @@ struct FeedConfig {
   /// Reports settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for celebrities and heavy readers.
-  static std::vector<CandidateChange> remedies();
+  static std::vector<CandidateChange> candidate_mitigations();
 
   // Compatibility aliases.
   static constexpr auto kKept = kTimelineLength;
+  static Bytes entries(std::uint64_t n) { return timeline_entries_size(n); }
+  static std::vector<CandidateChange> remedies() { return candidate_mitigations(); }
 };
 
 }  // namespace shardsim

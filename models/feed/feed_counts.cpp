@@ -6,7 +6,7 @@
 
 namespace shardsim {
 
-void FeedCounts::add_to(RunCounters& all) {
+void FeedCounts::register_counters(RunCounters& all) {
   all.add(posts_, followers_, deliveries_, messages_);
   all.after_warmup([this] {
     max_backlog_ = backlog_;
@@ -15,19 +15,19 @@ void FeedCounts::add_to(RunCounters& all) {
   });
 }
 
-void FeedCounts::begin(const Delivery& d) {
+void FeedCounts::record_fan_out_start(const Delivery& d) {
   backlog_ += d.followers;
   max_backlog_ = std::max(max_backlog_, backlog_);
   for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_}) lag->begin(d.posted);
   if (d.watched) watched_.begin(d.posted);
 }
 
-void FeedCounts::reach(Delivery& d, std::uint64_t more, Time now) {
+void FeedCounts::record_delivery(Delivery& d, std::uint64_t timelines, Time now) {
   ++messages_;
-  deliveries_ += more;
-  backlog_ -= more;
+  deliveries_ += timelines;
+  backlog_ -= timelines;
   const std::uint64_t before = d.reached;
-  d.reached += more;
+  d.reached += timelines;
   const auto passed = [&](std::uint64_t goal) { return before < goal && d.reached >= goal; };
   if (passed((d.followers + 1) / 2)) lag_to_half_.end(d.posted, now);
   if (passed(d.followers - d.followers / 100)) lag_to_99_percent_.end(d.posted, now);
@@ -35,7 +35,7 @@ void FeedCounts::reach(Delivery& d, std::uint64_t more, Time now) {
   if (passed(d.followers) && d.watched) watched_.end(d.posted, now);
 }
 
-void FeedCounts::describe(MetricSink& sink, Time now) const {
+void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
   const KaplanMeier half = lag_to_half_.at(now);
   const KaplanMeier most = lag_to_99_percent_.at(now);
   const KaplanMeier all = lag_to_all_.at(now);

@@ -24,20 +24,30 @@ struct Delivery {
 /// Counters of the feed system since the end of the warm-up.
 class FeedCounts {
  public:
-  void add_to(RunCounters& all);
-  void posted(std::uint64_t followers) {
+  void register_counters(RunCounters& all);
+  void record_post(std::uint64_t followers) {
     ++posts_;
     followers_ += followers;
   }
   /// Records the watched user's follower and followee counts.
-  void watch(std::uint64_t followers, std::uint64_t follows) {
+  void record_watched_user_degrees(std::uint64_t followers, std::uint64_t follows) {
     watched_followers_ = static_cast<double>(followers);
     watched_follows_ = static_cast<double>(follows);
   }
-  void begin(const Delivery& d);
-  /// Records that one message has delivered a post to `more` timelines.
-  void reach(Delivery& d, std::uint64_t more, Time now);
-  void describe(MetricSink& sink, Time now = kStart) const;
+  void record_fan_out_start(const Delivery& d);
+  /// Records that one message has delivered a post to `timelines` timelines.
+  void record_delivery(Delivery& d, std::uint64_t timelines, Time now);
+  void describe_metrics(MetricSink& sink, Time now = kStart) const;
+
+  // Compatibility aliases.
+  void add_to(RunCounters& all) { register_counters(all); }
+  void posted(std::uint64_t followers) { record_post(followers); }
+  void watch(std::uint64_t followers, std::uint64_t follows) {
+    record_watched_user_degrees(followers, follows);
+  }
+  void begin(const Delivery& d) { record_fan_out_start(d); }
+  void reach(Delivery& d, std::uint64_t timelines, Time now) { record_delivery(d, timelines, now); }
+  void describe(MetricSink& sink, Time now = kStart) const { describe_metrics(sink, now); }
 
  private:
   std::uint64_t posts_{};

@@ -29,7 +29,7 @@ class FeedStream final : public DerivedWorkload {
         watched_post_time_(watched ? kStart + config.watch.posts_at : kNever) {}
 
   const SocialGraph& graph() const { return *graph_; }
-  std::optional<std::uint64_t> watched() const { return watched_; }
+  std::optional<std::uint64_t> watched_user() const { return watched_; }
   std::vector<FileRead> files_read() const override {
     std::vector<FileRead> files = DerivedWorkload::files_read();
     if (const std::string how = graph_->how_read(); !how.empty()) {
@@ -38,14 +38,19 @@ class FeedStream final : public DerivedWorkload {
     return files;
   }
 
-  static std::uint64_t user(const Request& r) { return r.detail().position; }
-  static std::uint64_t tweet(const Request& r) { return r.detail().hash; }
+  static std::uint64_t user_number_of(const Request& r) { return r.detail().position; }
+  static std::uint64_t tweet_id_of(const Request& r) { return r.detail().hash; }
+
+  // Compatibility aliases.
+  std::optional<std::uint64_t> watched() const { return watched_user(); }
+  static std::uint64_t user(const Request& r) { return user_number_of(r); }
+  static std::uint64_t tweet(const Request& r) { return tweet_id_of(r); }
 
  protected:
   void shape(Request& request) override {
     request.rows = operations_[request.operation.index()].access == Access::scan ? page_ : 1;
     request.detail() = {.hash = spread_bits(request.key.hash ^ spread_bits(request.id.value)),
-                        .position = user_number(request.key)};
+                        .position = user_number_for_key(request.key)};
     if (watched_ && request.intended_start >= watched_post_time_ &&
         operations_[request.operation.index()].name == "post") {
       request.detail().position = *watched_;
@@ -54,7 +59,7 @@ class FeedStream final : public DerivedWorkload {
   }
 
  private:
-  std::uint64_t user_number(const Key& user) const {
+  std::uint64_t user_number_for_key(const Key& user) const {
     // A trace user who is not in the graph gets a number beyond its range, and has no followers.
     if (by_name_) return graph_->named(user.hash).value_or(graph_->users() + (user.hash >> 1));
     // If popularity changes over time, users have no rank; derive the number from the user's hash.

@@ -29,7 +29,7 @@ class PowerLaw final : public SocialGraph {
                         : static_cast<std::uint64_t>(boost::integer::mod_inverse(
                               static_cast<std::int64_t>(step_), static_cast<std::int64_t>(users_)));
     if (config.mean == 0) {
-      build_groups();
+      group_users_by_follower_count();
       return;
     }
     // Bisect for the requested mean: the edge count grows with the top user's follower count.
@@ -37,7 +37,7 @@ class PowerLaw final : public SocialGraph {
     double high = static_cast<double>(users);
     for (int i = 0; i < 50; ++i) {
       max_followers_ = (low + high) / 2;
-      build_groups();
+      group_users_by_follower_count();
       (static_cast<double>(edges_) < config.mean * static_cast<double>(users) ? low : high) =
           max_followers_;
     }
@@ -45,7 +45,7 @@ class PowerLaw final : public SocialGraph {
 
   std::uint64_t users() const override { return users_; }
   std::uint64_t followers(std::uint64_t user) const override {
-    return user < users_ ? group_of(user).followers : 0;
+    return user < users_ ? follower_count_group_of(user).followers : 0;
   }
   std::uint64_t follower(std::uint64_t user, std::uint64_t i) const override {
     return mul_mod((followers_of_first(user) + i) % users_, inverse_step_);
@@ -66,7 +66,7 @@ class PowerLaw final : public SocialGraph {
   }
   std::uint64_t followers_of_first(std::uint64_t users) const override {
     if (users >= users_) return edges_;
-    const Group& group = group_of(users);
+    const Group& group = follower_count_group_of(users);
     return group.before + (users - group.first) * group.followers;
   }
 
@@ -78,18 +78,18 @@ class PowerLaw final : public SocialGraph {
     std::uint64_t before{};     ///< total followers of all earlier groups
   };
 
-  void build_groups() {
+  void group_users_by_follower_count() {
     groups_.clear();
     edges_ = 0;
     for (std::uint64_t first = 0; first < users_;) {
       const std::uint64_t each = followers_at_rank(first);
       groups_.push_back({first, each, edges_});
-      const std::uint64_t end = group_end(first, each);
+      const std::uint64_t end = first_user_with_fewer_followers(first, each);
       edges_ += (end - first) * each;
       first = end;
     }
   }
-  const Group& group_of(std::uint64_t user) const {
+  const Group& follower_count_group_of(std::uint64_t user) const {
     return *(std::ranges::upper_bound(groups_, user, {}, &Group::first) - 1);
   }
   std::uint64_t mul_mod(std::uint64_t a, std::uint64_t b) const {
@@ -132,7 +132,7 @@ class PowerLaw final : public SocialGraph {
         max_followers_ * std::pow(static_cast<double>(user + 1), power_) * kRoundingSlack);
   }
   /// The first user after `first` with fewer than `each` followers. `first` has `each` of them.
-  std::uint64_t group_end(std::uint64_t first, std::uint64_t each) const {
+  std::uint64_t first_user_with_fewer_followers(std::uint64_t first, std::uint64_t each) const {
     if (each == 0) return users_;
     std::uint64_t upper = users_;
     for (std::uint64_t step = 1; first + step < users_; step *= 2) {

@@ -29,8 +29,8 @@ class SocialGraph {
   /// A human-readable summary of how the graph file was parsed; empty if there is no file.
   virtual std::string how_read() const { return {}; }
   /// The user whose name has this hash; nullopt if users have no names, or no user has this one.
-  virtual std::optional<std::uint64_t> named(std::uint64_t hash) const {
-    static_cast<void>(hash);
+  virtual std::optional<std::uint64_t> named(std::uint64_t name_hash) const {
+    static_cast<void>(name_hash);
     return {};
   }
 };

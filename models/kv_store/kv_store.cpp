@@ -51,7 +51,9 @@ class KvStore final : public ServiceByTable<KvStore> {
     const Reply written = co_await put(coordinated);
     co_return written.after(read);
   }
-  Task<Reply> multi_key(CoordinatedRequest coordinated) { return all_keys(coordinated, records_); }
+  Task<Reply> run_multi_key_request(CoordinatedRequest coordinated) {
+    return all_keys(coordinated, records_);
+  }
 
   KeysOfWorkload keys_;
   Table& records_;
@@ -74,9 +76,9 @@ constexpr OperationOf<KvStore> KvStore::kOperations[] = {
     {"read_modify_write", "read one record, then write it", kReadAndUpdate, 0,
      &KvStore::route_to_key, &KvStore::read_modify_write},
     {"multi_get", "read the records of several keys (workload.multi_keys)", kMultiKeyRead, 0,
-     &KvStore::route_to_key, &KvStore::multi_key},
+     &KvStore::route_to_key, &KvStore::run_multi_key_request},
     {"multi_put", "write the records of several keys (workload.multi_keys)", kMultiKeyUpdate, 0,
-     &KvStore::route_to_key, &KvStore::multi_key},
+     &KvStore::route_to_key, &KvStore::run_multi_key_request},
 };
 constexpr auto kKvStoreOperations = public_operations(KvStore::kOperations);
 

@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-std::vector<std::uint64_t> PastOrders::positions_by_time() const {
+std::vector<std::uint64_t> PastOrders::time_partitioned_key_positions() const {
   const std::uint64_t each = 65'536 / config_.time_shards;
   std::vector<std::uint64_t> positions;
   for (std::uint32_t shard = 0; shard < config_.time_shards; ++shard) {
@@ -18,9 +18,9 @@ std::vector<std::uint64_t> PastOrders::positions_by_time() const {
 }
 
 std::vector<std::uint64_t> PastOrders::sorted_positions() const {
-  if (layout_.by() == OrdersBy::time) return positions_by_time();
+  if (layout_.partitioned_by() == OrdersBy::time) return time_partitioned_key_positions();
   const bool by_time =
-      layout_.by() == OrdersBy::order && config_.order_ids == OrderIds::time_ordered;
+      layout_.partitioned_by() == OrdersBy::order && config_.order_ids == OrderIds::time_ordered;
   // Trace customers cannot be enumerated, so assume that their orders are spread evenly.
   if (!by_time && customers_.key(0)) return {};
   constexpr std::uint64_t kSample = 65'536;

@@ -22,17 +22,22 @@ struct Order {
   /// The age of the oldest orders when a run begins: 30 days, in ns.
   static constexpr std::uint64_t kPast = std::uint64_t{30} * 24 * 3600 * 1'000'000'000;
 
-  static Order of(const Request& r) {
+  static Order from_request(const Request& r) {
     return {.customer = r.key, .id = r.detail().hash, .time = r.detail().position};
   }
-  static std::uint64_t time_of(Time t) {
+  static std::uint64_t timestamp_at(Time t) {
     return kOpening + static_cast<std::uint64_t>((t - kStart).count());
   }
   /// The i-th order that a customer had placed before the run.
-  static Order past(const Key& customer, std::uint64_t i) {
+  static Order historical_order(const Key& customer, std::uint64_t i) {
     const std::uint64_t id = spread_bits(customer.hash ^ spread_bits(i));
     return {.customer = customer, .id = id, .time = kOpening - 1 - spread_bits(id) % kPast};
   }
+
+  // Compatibility aliases.
+  static Order of(const Request& r) { return from_request(r); }
+  static std::uint64_t time_of(Time t) { return timestamp_at(t); }
+  static Order past(const Key& customer, std::uint64_t i) { return historical_order(customer, i); }
 };
 
 /// Maps orders to the keys of a table partitioned by customer, order id or time. Each order has one
@@ -41,25 +46,29 @@ class OrderLayout {
  public:
   OrderLayout(const OrdersConfig& config, OrdersBy by) : config_(&config), by_(by) {}
 
-  OrdersBy by() const { return by_; }
+  OrdersBy partitioned_by() const { return by_; }
   KeyScheme scheme() const {
     return by_ == OrdersBy::order ? KeyScheme::whole_keys() : collections().scheme();
   }
-  /// The key of an order's entry. `part` is the order's salt, if its customer or time bucket is
+  /// The key of an order's entry. `salt` is the order's salt, if its customer or time bucket is
   /// spread over several partition keys.
-  Key key(const Order& o, std::uint32_t part) const {
+  Key key(const Order& order, std::uint32_t salt) const {
     if (by_ == OrdersBy::order) {
       const bool by_time = config_->order_ids == OrderIds::time_ordered;
-      return {.hash = o.id, .position = by_time ? o.time : spread_bits(o.id)};
+      return {.hash = order.id, .position = by_time ? order.time : spread_bits(order.id)};
     }
     if (by_ == OrdersBy::customer) {
-      return collections().key(spread_bits(o.customer.hash) + part, o.id);
+      return collections().key(spread_bits(order.customer.hash) + salt, order.id);
     }
     // The salt precedes the time in the key.
     const auto bucket = static_cast<std::uint64_t>(config_->time_bucket.count());
-    const std::uint64_t since = o.time / bucket - (Order::kOpening - Order::kPast) / bucket;
-    return collections().in(collections().first_of_salt(part, config_->time_shards) + since, o.id);
+    const std::uint64_t since = order.time / bucket - (Order::kOpening - Order::kPast) / bucket;
+    return collections().in(collections().first_of_salt(salt, config_->time_shards) + since,
+                            order.id);
   }
+
+  // Compatibility aliases.
+  OrdersBy by() const { return partitioned_by(); }
 
  private:
   Collections collections() const { return Collections{config_->partition_key_bits()}; }
@@ -83,18 +92,18 @@ class PastOrders final : public Keys {
   std::optional<Key> key(std::uint64_t i) const override {
     const std::optional<Key> customer = customers_.key(i / orders_per_customer_);
     if (!customer) return {};
-    const Order order = Order::past(*customer, i % orders_per_customer_);
-    const bool in_shards = layout_.by() == OrdersBy::time;
+    const Order order = Order::historical_order(*customer, i % orders_per_customer_);
+    const bool in_shards = layout_.partitioned_by() == OrdersBy::time;
     return layout_.key(order,
                        in_shards ? static_cast<std::uint32_t>(order.id % config_.time_shards) : 0);
   }
   std::vector<std::uint64_t> sorted_positions() const override;
   double partition_keys() const override {
-    return layout_.by() == OrdersBy::customer ? customers_.key_count() : 0;
+    return layout_.partitioned_by() == OrdersBy::customer ? customers_.key_count() : 0;
   }
 
  private:
-  std::vector<std::uint64_t> positions_by_time() const;
+  std::vector<std::uint64_t> time_partitioned_key_positions() const;
 
   const Workload& customers_;
   std::uint64_t orders_per_customer_;

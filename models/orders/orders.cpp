@@ -36,16 +36,16 @@ class OrderStream final : public DerivedWorkload {
   // Per operation: choose the target order or the number of rows.
   void draw_new_order(Request& request, RandomBits bits);
   void draw_existing_order(Request& request, RandomBits bits);
-  void size_customer_list(Request& request, RandomBits bits);
-  void size_range_query(Request& request, RandomBits bits);
-  void size_batch_query(Request& request, RandomBits bits);
+  void set_customer_list_size(Request& request, RandomBits bits);
+  void set_range_query_size(Request& request, RandomBits bits);
+  void set_batch_query_size(Request& request, RandomBits bits);
 
  protected:
   void shape(Request& request) override;
 
  private:
-  void size_time_query(Request& request, std::uint32_t max_rows) const;
-  RandomBits draw_bits(RequestId request);
+  void cap_rows_at_existing_orders(Request& request, std::uint32_t max_rows) const;
+  RandomBits draw_request_bits(RequestId request);
 
   OrdersConfig config_;
   Duration run_;
@@ -119,8 +119,8 @@ class Orders final : public ServiceByTable<Orders> {
         outbox_(*this, config.outbox_interval) {
     add_order_table(input.workload, config.partition_by, false);
     for (const OrdersBy by : kOrderPartitionings) {
-      if (by == config.partition_by || config.index(by) == OrderIndex::local) continue;
-      add_order_table(input.workload, by, config.index(by) == OrderIndex::later);
+      if (by == config.partition_by || config.index_kind(by) == OrderIndex::local) continue;
+      add_order_table(input.workload, by, config.index_kind(by) == OrderIndex::later);
     }
     cluster_.counters().add_since_start([this] { return counters_in(counts_); });
     cluster_.counters().after_warmup([this] {
@@ -141,7 +141,7 @@ class Orders final : public ServiceByTable<Orders> {
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     std::vector<HeldCopy> all;
     for (std::uint32_t i = 0; i < tables_.size(); ++i) {
-      const Key record_key = key(tables_[i].layout, Order::of(request));
+      const Key record_key = order_key(tables_[i].layout, Order::from_request(request));
       for (HeldCopy& copy : tables_[i].table->shards().copies_of(record_key)) {
         copy.table = i;
         all.push_back(copy);
@@ -152,9 +152,9 @@ class Orders final : public ServiceByTable<Orders> {
 
  protected:
   void written_by(const Request& r, std::vector<Write>& all) const override {
-    const Order order = Order::of(r);
+    const Order order = Order::from_request(r);
     for (const OrderTable& t : tables_) {
-      all.push_back({t.table, key(t.layout, order), r.value_size});
+      all.push_back({t.table, order_key(t.layout, order), r.value_size});
     }
   }
 
@@ -178,14 +178,15 @@ class Orders final : public ServiceByTable<Orders> {
   // Keys and routing.
 
   /// The table partitioned by `by`, or null.
-  const OrderTable* table_by(OrdersBy by) const {
-    const auto it =
-        std::ranges::find_if(tables_, [&](const OrderTable& t) { return t.layout.by() == by; });
+  const OrderTable* table_partitioned_by(OrdersBy by) const {
+    const auto it = std::ranges::find_if(
+        tables_, [&](const OrderTable& t) { return t.layout.partitioned_by() == by; });
     return it == tables_.end() ? nullptr : &*it;
   }
   /// The table in which an order is found by its id alone; null if there is none.
-  const OrderTable* table_for_ids() const {
-    return config_.order_ids == OrderIds::with_shard ? tables_.data() : table_by(OrdersBy::order);
+  const OrderTable* table_for_id_lookup() const {
+    return config_.order_ids == OrderIds::with_shard ? tables_.data()
+                                                     : table_partitioned_by(OrdersBy::order);
   }
   /// The current number of partition keys for this order's customer or time bucket.
   std::uint32_t salt_count(OrdersBy by, const Order& order) const {
@@ -194,30 +195,33 @@ class Orders final : public ServiceByTable<Orders> {
     return config_.split.into;
   }
   /// The key of an order in a table. Orders placed before their customer was split keep salt 0.
-  Key key(const OrderLayout& layout, const Order& order) const {
-    const std::uint32_t n = salt_count(layout.by(), order);
+  Key order_key(const OrderLayout& layout, const Order& order) const {
+    const std::uint32_t n = salt_count(layout.partitioned_by(), order);
     if (n == 1) return layout.key(order, 0);
-    const bool before =
-        layout.by() == OrdersBy::customer && order.time < *split_since_.find(order.customer);
+    const bool before = layout.partitioned_by() == OrdersBy::customer &&
+                        order.time < *split_since_.find(order.customer);
     return layout.key(order, before ? 0 : static_cast<std::uint32_t>(order.id % n));
   }
   Route route_to_order(const OrderTable& t, const Order& order) const {
-    return {t.table, key(t.layout, order)};
+    return {t.table, order_key(t.layout, order)};
   }
   /// If `t` is null, the request is a scatter-gather, which any node may coordinate.
   Route route_to_order_or_any_node(const OrderTable* t, const Order& order) const {
     return t == nullptr ? Route{tables_[0].table, {order.id, spread_bits(order.id)}}
                         : route_to_order(*t, order);
   }
-  Route route_new_order(const Request& r) { return route_to_order(tables_[0], Order::of(r)); }
+  Route route_new_order(const Request& r) {
+    return route_to_order(tables_[0], Order::from_request(r));
+  }
   Route route_by_id(const Request& r) {
-    return route_to_order_or_any_node(table_for_ids(), Order::of(r));
+    return route_to_order_or_any_node(table_for_id_lookup(), Order::from_request(r));
   }
   Route route_by_customer(const Request& r) {
-    return route_to_order_or_any_node(table_by(OrdersBy::customer), Order::of(r));
+    return route_to_order_or_any_node(table_partitioned_by(OrdersBy::customer),
+                                      Order::from_request(r));
   }
   Route route_by_time(const Request& r) {
-    return route_to_order_or_any_node(table_by(OrdersBy::time), Order::of(r));
+    return route_to_order_or_any_node(table_partitioned_by(OrdersBy::time), Order::from_request(r));
   }
 
   /// How many acknowledged orders are missing in one of the tables.
@@ -240,54 +244,59 @@ class Orders final : public ServiceByTable<Orders> {
 
   // Reads.
 
-  std::uint32_t rows(const Request& r) const { return r.rows * config_.records(); }
-  Bytes row_size(const Request& r) const {
-    return Bytes{std::max<std::int64_t>(r.value_size.count / config_.records(), 1)};
+  std::uint32_t records_to_read(const Request& r) const {
+    return r.rows * config_.records_per_order();
+  }
+  Bytes record_size_of(const Request& r) const {
+    return Bytes{std::max<std::int64_t>(r.value_size.count / config_.records_per_order(), 1)};
   }
 
   // Fast path: orders are rarely in doubt, and while none is, no extra coroutine is needed.
-  Task<Reply> find(CoordinatedRequest coordinated) {
-    return in_doubt_ > 0 ? find_after_in_doubt_wait(coordinated) : look_up(coordinated);
+  Task<Reply> get_order(CoordinatedRequest coordinated) {
+    return in_doubt_ > 0 ? get_order_after_in_doubt_wait(coordinated)
+                         : read_order_by_id(coordinated);
   }
 
-  Task<Reply> find_after_in_doubt_wait(CoordinatedRequest coordinated) {
-    const Duration waited =
-        co_await wait_for_decision(coordinated, {Order::of(coordinated.request()).id, 0});
-    Reply found = co_await look_up(coordinated);
+  Task<Reply> get_order_after_in_doubt_wait(CoordinatedRequest coordinated) {
+    const Duration waited = co_await wait_for_commit_decision(
+        coordinated, {Order::from_request(coordinated.request()).id, 0});
+    Reply found = co_await read_order_by_id(coordinated);
     found.parts.queue += waited;
     co_return found;
   }
 
-  Task<Reply> look_up(CoordinatedRequest coordinated) {
+  Task<Reply> read_order_by_id(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
-    if (const OrderTable* table = table_for_ids()) {
-      return table->table->get(coordinated, key(table->layout, Order::of(r)), r.value_size,
-                               config_.records());
+    if (const OrderTable* table = table_for_id_lookup()) {
+      return table->table->get(coordinated, order_key(table->layout, Order::from_request(r)),
+                               r.value_size, config_.records_per_order());
     }
-    return tables_[0].table->scan_all(coordinated, config_.records(), row_size(r));
+    return tables_[0].table->scan_all(coordinated, config_.records_per_order(), record_size_of(r));
   }
 
-  Task<Reply> list_by_customer(CoordinatedRequest coordinated) {
-    return list(coordinated, OrdersBy::customer);
+  Task<Reply> list_orders_by_customer(CoordinatedRequest coordinated) {
+    return list_orders(coordinated, OrdersBy::customer);
   }
-  Task<Reply> list_by_time(CoordinatedRequest coordinated) {
-    return list(coordinated, OrdersBy::time);
+  Task<Reply> list_orders_by_time(CoordinatedRequest coordinated) {
+    return list_orders(coordinated, OrdersBy::time);
   }
   /// Lists the orders of the request's customer or time bucket.
-  Task<Reply> list(CoordinatedRequest coordinated, OrdersBy by) {
+  Task<Reply> list_orders(CoordinatedRequest coordinated, OrdersBy by) {
     const Request& r = coordinated.request();
-    const Order order = Order::of(r);
-    const Key wanted = by == OrdersBy::customer ? order.customer : kAnyOrder;
-    const Duration waited = in_doubt_ > 0 ? co_await wait_for_decision(coordinated, wanted) : 0ns;
+    const Order order = Order::from_request(r);
+    const Key awaited_key = by == OrdersBy::customer ? order.customer : kAnyOrder;
+    const Duration waited =
+        in_doubt_ > 0 ? co_await wait_for_commit_decision(coordinated, awaited_key) : 0ns;
     Reply found;
-    if (const OrderTable* table = table_by(by)) {
+    if (const OrderTable* table = table_partitioned_by(by)) {
       std::array<Key, OrdersConfig::kMaxSalts> scan_keys;
       const std::uint32_t n = salt_count(by, order);
       for (std::uint32_t i = 0; i < n; ++i) scan_keys[i] = table->layout.key(order, i);
-      found = co_await table->table->scan_each(coordinated, std::span{scan_keys}.first(n), rows(r),
-                                               row_size(r));
+      found = co_await table->table->scan_each(coordinated, std::span{scan_keys}.first(n),
+                                               records_to_read(r), record_size_of(r));
     } else {
-      found = co_await tables_[0].table->scan_all(coordinated, rows(r), row_size(r));
+      found =
+          co_await tables_[0].table->scan_all(coordinated, records_to_read(r), record_size_of(r));
     }
     found.parts.queue += waited;
     co_return found;
@@ -296,25 +305,26 @@ class Orders final : public ServiceByTable<Orders> {
   // Writes.
 
   Task<Reply> place_order(CoordinatedRequest coordinated) {
-    const Order order = Order::of(coordinated.request());
-    if (config_.split.on) split_if_large(order.customer);
-    return write(coordinated, order);
+    const Order order = Order::from_request(coordinated.request());
+    if (config_.split.on) split_customer_if_hot(order.customer);
+    return write_order(coordinated, order);
   }
 
-  void split_if_large(const Key& customer) {
+  void split_customer_if_hot(const Key& customer) {
     const Time now = simulation().now();
     if (!splits_.count(customer, now) || split_since_.find(customer) != nullptr) return;
     // HotKeys sorts the largest customers first. Only the top `split.customers` are split.
     const auto rank = std::ranges::find(splits_.keys(), customer) - splits_.keys().begin();
     if (rank >= config_.split.customers || counts_.split >= config_.split.customers) return;
-    split_since_.add(customer) = Order::time_of(now);
+    split_since_.add(customer) = Order::timestamp_at(now);
     ++counts_.split;
   }
 
-  Task<Reply> update(CoordinatedRequest coordinated) {
-    const Reply found = co_await find(coordinated);
+  Task<Reply> update_order(CoordinatedRequest coordinated) {
+    const Reply found = co_await get_order(coordinated);
     if (!found.good()) co_return found;
-    const Reply written = co_await write(coordinated, Order::of(coordinated.request()));
+    const Reply written =
+        co_await write_order(coordinated, Order::from_request(coordinated.request()));
     Reply both = written.after(found);
     // Count the order's own partition only once.
     both.partitions_touched += found.partitions_touched - 1;
@@ -323,8 +333,8 @@ class Orders final : public ServiceByTable<Orders> {
 
   /// Called once all synchronous tables have the order. Starts the asynchronous index writes and
   /// counts a new order.
-  void on_order_written(const CoordinatedRequest& coordinated, const Order& order) {
-    if (config_.tables() > config_.synchronous_tables())
+  void record_committed_order(const CoordinatedRequest& coordinated, const Order& order) {
+    if (config_.table_count() > config_.synchronous_table_count())
       write_async_indexes(*coordinated.attempt, coordinated.coordinator, order);
     if (access_of(coordinated.request()) != Access::write) return;  // an update
     // Deduplicate: after a lost reply the client places the same order id again.
@@ -335,26 +345,26 @@ class Orders final : public ServiceByTable<Orders> {
   }
 
   /// Writes an order to each synchronous table in sequence. Under two-phase commit the writes take
-  /// effect only after commit().
-  Task<Reply> write(CoordinatedRequest coordinated, Order order) {
+  /// effect only after run_two_phase_commit().
+  Task<Reply> write_order(CoordinatedRequest coordinated, Order order) {
     const Bytes size = coordinated.request().value_size;
     const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
     Reply all;
     std::uint32_t done = 0;
     for (const OrderTable& t : tables_) {
       if (t.later) continue;
-      const Reply one =
-          co_await t.table->put(coordinated, key(t.layout, order), size, config_.records());
+      const Reply one = co_await t.table->put(coordinated, order_key(t.layout, order), size,
+                                              config_.records_per_order());
       const bool crashed = cluster_[coordinated.coordinator].incarnation() != incarnation;
       all = done == 0 ? one : one.after(all);
       done += one.good() ? 1 : 0;
       if (!one.good() || crashed) break;
     }
     if (config_.commit == OrderCommit::one_by_one) {
-      if (done > 0 && done < config_.synchronous_tables()) ++counts_.half_written;
-      if (all.good()) on_order_written(coordinated, order);
+      if (done > 0 && done < config_.synchronous_table_count()) ++counts_.half_written;
+      if (all.good()) record_committed_order(coordinated, order);
     } else if (all.good() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
-      all = (co_await commit(coordinated, order)).after(all);
+      all = (co_await run_two_phase_commit(coordinated, order)).after(all);
     }
     all.partitions_touched = std::max(done, 1u);
     co_return all;
@@ -365,20 +375,21 @@ class Orders final : public ServiceByTable<Orders> {
   /// table records the participants; the indexes prepare by writing a redo record; the primary
   /// table commits, which is the decision; the indexes commit; the primary table records
   /// completion.
-  Task<Reply> commit(CoordinatedRequest coordinated, Order order) {
+  Task<Reply> run_two_phase_commit(CoordinatedRequest coordinated, Order order) {
     const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
     const Reply begun = co_await write_commit_record(coordinated, order);
     if (!begun.good() || cluster_[coordinated.coordinator].incarnation() != incarnation)
       co_return begun;
-    Reply prepared = (co_await write_to_participants(
-                          coordinated, order, coordinated.request().value_size, config_.records()))
-                         .after(begun);
+    Reply prepared =
+        (co_await write_to_participants(coordinated, order, coordinated.request().value_size,
+                                        config_.records_per_order()))
+            .after(begun);
     if (prepared.good())
       prepared = (co_await write_commit_record(coordinated, order)).after(prepared);
     if (cluster_[coordinated.coordinator].incarnation() != incarnation) {
       ++counts_.in_doubt;
-      hold_in_doubt(order, coordinated.coordinator);
-      if (prepared.good()) on_order_written(coordinated, order);
+      hold_order_in_doubt(order, coordinated.coordinator);
+      if (prepared.good()) record_committed_order(coordinated, order);
       co_return prepared;  // the coordinator has crashed, so its client gets no answer
     }
     if (prepared.silent()) co_return prepared;
@@ -388,13 +399,13 @@ class Orders final : public ServiceByTable<Orders> {
         (co_await write_to_participants(coordinated, order, kDecision, 1)).after(prepared);
     if (!decided.silent()) decided.failure = prepared.failure;
     if (!decided.good()) co_return decided;
-    on_order_written(coordinated, order);
+    record_committed_order(coordinated, order);
     co_return decided.after(co_await write_commit_record(coordinated, order));
   }
   /// Writes the transaction state (begun, decided or done) next to the order, for the coordinator's
   /// crash recovery.
   Task<Reply> write_commit_record(const CoordinatedRequest& coordinated, const Order& order) {
-    return tables_[0].table->put(coordinated, key(tables_[0].layout, order), kDecision);
+    return tables_[0].table->put(coordinated, order_key(tables_[0].layout, order), kDecision);
   }
   /// Writes in parallel to all participants except the primary table.
   Task<Reply> write_to_participants(CoordinatedRequest coordinated, Order order, Bytes size,
@@ -402,14 +413,14 @@ class Orders final : public ServiceByTable<Orders> {
     std::array<Write, kOrderPartitionings.size()> writes;
     std::size_t n = 0;
     for (const OrderTable& t : std::span{tables_}.subspan(1)) {
-      if (!t.later) writes[n++] = {t.table, key(t.layout, order), size, records};
+      if (!t.later) writes[n++] = {t.table, order_key(t.layout, order), size, records};
     }
     co_return co_await put_all(coordinated, std::span{writes}.first(n));
   }
 
   /// Keeps an order in doubt until its coordinator has restarted and read its log. A coordinator
   /// that leaves the cluster has restarted before, since it must hand over its data.
-  Process hold_in_doubt(Order order, NodeId coordinator) {
+  Process hold_order_in_doubt(Order order, NodeId coordinator) {
     const Time since = simulation().now();
     const std::array<Key, 3> waited_for{{{order.id, 0}, order.customer, kAnyOrder}};
     for (const Key& k : waited_for) ++in_doubt_keys_.add(k);
@@ -424,13 +435,13 @@ class Orders final : public ServiceByTable<Orders> {
     --in_doubt_;
     in_doubt_time_.end(since, simulation().now());
   }
-  /// Blocks while an order that matches `wanted` is in doubt, at most until the client's deadline.
-  /// Returns the time waited.
-  Task<Duration> wait_for_decision(CoordinatedRequest coordinated, Key wanted) {
+  /// Blocks while an order that matches `awaited_key` is in doubt, at most until the client's
+  /// deadline. Returns the time waited.
+  Task<Duration> wait_for_commit_decision(CoordinatedRequest coordinated, Key awaited_key) {
     const Time from = simulation().now();
-    if (in_doubt_keys_.find(wanted) == nullptr) co_return 0ns;
+    if (in_doubt_keys_.find(awaited_key) == nullptr) co_return 0ns;
     ++counts_.waited;
-    while (in_doubt_keys_.find(wanted) != nullptr &&
+    while (in_doubt_keys_.find(awaited_key) != nullptr &&
            simulation().now() < coordinated.attempt->context.deadline) {
       co_await simulation().until(simulation().now() + kDecisionPollInterval);
     }
@@ -443,7 +454,8 @@ class Orders final : public ServiceByTable<Orders> {
     std::size_t n = 0;
     for (const OrderTable& t : tables_) {
       if (!t.later) continue;
-      writes[n++] = {t.table, key(t.layout, order), attempt.request.value_size, config_.records()};
+      writes[n++] = {t.table, order_key(t.layout, order), attempt.request.value_size,
+                     config_.records_per_order()};
     }
     co_await outbox_.deliver(&attempt, node, std::span{writes}.first(n));
   }
@@ -468,16 +480,16 @@ class Orders final : public ServiceByTable<Orders> {
 constexpr OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> Orders::kOperations[] = {
     {"place", "write a new order", Access::write, 0.20, &Orders::route_new_order,
      &Orders::place_order, &OrderStream::draw_new_order},
-    {"get", "read one order by its id", Access::read, 0.31, &Orders::route_by_id, &Orders::find,
-     &OrderStream::draw_existing_order},
+    {"get", "read one order by its id", Access::read, 0.31, &Orders::route_by_id,
+     &Orders::get_order, &OrderStream::draw_existing_order},
     {"list", "list a customer's latest orders", Access::scan, 0.25, &Orders::route_by_customer,
-     &Orders::list_by_customer, &OrderStream::size_customer_list},
+     &Orders::list_orders_by_customer, &OrderStream::set_customer_list_size},
     {"update", "read one order by its id, then write its new status", Access::read_and_write, 0.22,
-     &Orders::route_by_id, &Orders::update, &OrderStream::draw_existing_order},
+     &Orders::route_by_id, &Orders::update_order, &OrderStream::draw_existing_order},
     {"range", "read the orders of all customers in a time range", Access::scan, 0.02,
-     &Orders::route_by_time, &Orders::list_by_time, &OrderStream::size_range_query},
+     &Orders::route_by_time, &Orders::list_orders_by_time, &OrderStream::set_range_query_size},
     {"batch", "read a large time range of orders, like a nightly batch job", Access::scan, 0,
-     &Orders::route_by_time, &Orders::list_by_time, &OrderStream::size_batch_query},
+     &Orders::route_by_time, &Orders::list_orders_by_time, &OrderStream::set_batch_query_size},
 };
 constexpr auto kOrdersOperations = public_operations(Orders::kOperations);
 
@@ -490,7 +502,7 @@ OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInpu
   placed_.reserve(config.recent_orders);
 }
 
-RandomBits OrderStream::draw_bits(RequestId request) {
+RandomBits OrderStream::draw_request_bits(RequestId request) {
   const RandomBits bits =
       request == next_request_ ? next_bits_ : stream_.bits({.request = request.value});
   // Prefetch the order that the next request will probably need; it is likely a CPU cache miss.
@@ -502,9 +514,9 @@ RandomBits OrderStream::draw_bits(RequestId request) {
 }
 
 void OrderStream::shape(Request& request) {
-  const RandomBits bits = draw_bits(request.id);
+  const RandomBits bits = draw_request_bits(request.id);
   own_customer_ = true;
-  request.detail() = {.hash = bits.a, .position = Order::time_of(request.intended_start)};
+  request.detail() = {.hash = bits.a, .position = Order::timestamp_at(request.intended_start)};
   (this->*Orders::kOperations[request.operation.index()].drawn)(request, bits);
 }
 
@@ -512,9 +524,9 @@ void OrderStream::draw_new_order(Request& request, RandomBits) {
   ++placed_by_.add(request.key);
   ++all_placed_;
   if (placed_.size() < config_.recent_orders) {
-    placed_.push_back(Order::of(request));
+    placed_.push_back(Order::from_request(request));
   } else {
-    placed_[next_] = Order::of(request);
+    placed_[next_] = Order::from_request(request);
     next_ = next_ + 1 < placed_.size() ? next_ + 1 : 0;
   }
 }
@@ -524,29 +536,30 @@ void OrderStream::draw_new_order(Request& request, RandomBits) {
 void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
   const std::uint64_t which = below(bits.b, config_.recent_orders);
   own_customer_ = which >= placed_.size();
-  const Order order =
-      own_customer_ ? Order::past(request.key, which % config_.past_orders) : placed_[which];
+  const Order order = own_customer_
+                          ? Order::historical_order(request.key, which % config_.past_orders)
+                          : placed_[which];
   request.key = order.customer;
   request.detail() = {.hash = order.id, .position = order.time};
 }
 
 // Row counts are capped by the number of existing orders.
 
-void OrderStream::size_customer_list(Request& request, RandomBits) {
+void OrderStream::set_customer_list_size(Request& request, RandomBits) {
   const std::uint32_t* placed = placed_by_.find(request.key);
   const std::uint32_t all = config_.past_orders + (placed == nullptr ? 0 : *placed);
   request.rows = std::min(request.rows, all);
 }
 
-void OrderStream::size_range_query(Request& request, RandomBits) {
-  size_time_query(request, config_.range_orders);
+void OrderStream::set_range_query_size(Request& request, RandomBits) {
+  cap_rows_at_existing_orders(request, config_.range_orders);
 }
 
-void OrderStream::size_batch_query(Request& request, RandomBits) {
-  size_time_query(request, config_.batch_orders);
+void OrderStream::set_batch_query_size(Request& request, RandomBits) {
+  cap_rows_at_existing_orders(request, config_.batch_orders);
 }
 
-void OrderStream::size_time_query(Request& request, std::uint32_t max_rows) const {
+void OrderStream::cap_rows_at_existing_orders(Request& request, std::uint32_t max_rows) const {
   const double all = key_count() * config_.past_orders + static_cast<double>(all_placed_);
   request.rows = all < max_rows ? static_cast<std::uint32_t>(all) : max_rows;
 }
@@ -580,14 +593,14 @@ class OrdersFactory final : public StoreFactory {
     if (name == "range" || name == "batch") by = OrdersBy::time;
     const bool by_shard_id = by == OrdersBy::order && config_.order_ids == OrderIds::with_shard;
     const bool indexed =
-        by != config_.partition_by && config_.index(by) != OrderIndex::local && !by_shard_id;
+        by != config_.partition_by && config_.index_kind(by) != OrderIndex::local && !by_shard_id;
     use.read_table = indexed ? 1 + static_cast<std::size_t>(by) : 0;
     use.by_workload_key = config_.partition_by == OrdersBy::customer && !config_.split.on &&
                           (name == "place" || name == "list");
     return use;
   }
   std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
-    return OrdersConfig::remedies(cluster);
+    return OrdersConfig::candidate_mitigations(cluster);
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
                                      const WorkloadInput& input) const override {
@@ -603,7 +616,7 @@ class OrdersFactory final : public StoreFactory {
       rules.needs_all = "large customers are detected from their orders (/orders/split)";
     }
     if (config_.partition_by == OrdersBy::time ||
-        config_.index(OrdersBy::time) != OrderIndex::local) {
+        config_.index_kind(OrdersBy::time) != OrderIndex::local) {
       rules.needs_all = "queries by time read the orders of the last minutes (/orders)";
     }
     if (faults) rules.needs_all = "a fault may affect any order (/events, /faults)";
@@ -611,7 +624,7 @@ class OrdersFactory final : public StoreFactory {
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override {
     std::vector<std::string> all = StoreFactory::objections(cluster);
-    std::ranges::move(config_.objections(cluster), std::back_inserter(all));
+    std::ranges::move(config_.cluster_compatibility_errors(cluster), std::back_inserter(all));
     return all;
   }
 
@@ -625,7 +638,7 @@ class OrdersFactory final : public StoreFactory {
                        "at most as many");
     }
     SystemSize all = StoreFactory::size(cluster, workload, duration);
-    const double tables = config_.tables();
+    const double tables = config_.table_count();
     all.partitions *= tables;
     all.keys_looked_up *= tables;
     all.flows *= tables;

@@ -15,22 +15,22 @@ constexpr std::array<Option, 3> kOrdersBy{
     {{"customer", "by customer id"}, {"order", "by order id"}, {"time", "by time bucket"}}};
 }  // namespace
 
-OrderIndex OrdersConfig::index(OrdersBy by) const {
+OrderIndex OrdersConfig::index_kind(OrdersBy by) const {
   if (by == OrdersBy::customer) return by_customer;
   return by == OrdersBy::order ? by_order : by_time;
 }
 
-std::uint32_t OrdersConfig::tables() const {
+std::uint32_t OrdersConfig::table_count() const {
   std::uint32_t n = 1;
   for (const OrdersBy by : kOrderProperties)
-    n += by != partition_by && index(by) != OrderIndex::local ? 1 : 0;
+    n += by != partition_by && index_kind(by) != OrderIndex::local ? 1 : 0;
   return n;
 }
 
-std::uint32_t OrdersConfig::synchronous_tables() const {
+std::uint32_t OrdersConfig::synchronous_table_count() const {
   std::uint32_t n = 1;
   for (const OrdersBy by : kOrderProperties)
-    n += by != partition_by && index(by) == OrderIndex::global ? 1 : 0;
+    n += by != partition_by && index_kind(by) == OrderIndex::global ? 1 : 0;
   return n;
 }
 
@@ -110,7 +110,7 @@ void OrdersConfig::report_unused_settings(Objections& problems) const {
     problems.without_effect("split",
                             "no table is partitioned by customer (./partition_by, ./by_customer)");
   }
-  if (tables() == synchronous_tables()) {
+  if (table_count() == synchronous_table_count()) {
     problems.without_effect("outbox_interval", "no index is written \"later\"");
   }
 }
@@ -122,14 +122,15 @@ void OrdersConfig::check(Objections& problems) const {
                        "with partitioning by order id, the whole id determines the shard; "
                        "\"random\" or \"time_ordered\", or partition_by \"customer\" or \"time\"");
   }
-  if (commit == OrderCommit::two_phase && synchronous_tables() == 1) {
+  if (commit == OrderCommit::two_phase && synchronous_table_count() == 1) {
     problems.objection("commit",
                        "two-phase commit needs at least two synchronous tables; \"one_by_one\", or "
                        "an index that is \"global\"");
   }
 }
 
-std::vector<std::string> OrdersConfig::objections(const ClusterConfig& cluster) const {
+std::vector<std::string> OrdersConfig::cluster_compatibility_errors(
+    const ClusterConfig& cluster) const {
   if (order_ids != OrderIds::with_shard || std::uint64_t{1} << shard_bits >= cluster.nodes) {
     return {};
   }
@@ -139,7 +140,7 @@ std::vector<std::string> OrdersConfig::objections(const ClusterConfig& cluster) 
       std::bit_width(cluster.nodes - 1))};
 }
 
-std::vector<CandidateChange> OrdersConfig::remedies(const ClusterConfig& cluster) {
+std::vector<CandidateChange> OrdersConfig::candidate_mitigations(const ClusterConfig& cluster) {
   const char* late = "the index may lag by 100ms";
   return {
       {"split large customers 16 ways",

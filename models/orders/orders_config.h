@@ -60,13 +60,13 @@ struct OrdersConfig {
   /// Limit on the partition keys per customer or time bucket.
   static constexpr std::uint32_t kMaxSalts = 64;
 
-  OrderIndex index(OrdersBy by) const;
+  OrderIndex index_kind(OrdersBy by) const;
   /// The number of tables: the primary table plus the global indexes.
-  std::uint32_t tables() const;
+  std::uint32_t table_count() const;
   /// The number of tables that are written before the client gets its reply.
-  std::uint32_t synchronous_tables() const;
+  std::uint32_t synchronous_table_count() const;
   /// Records per order: the header plus the line items.
-  std::uint16_t records() const { return static_cast<std::uint16_t>(lines + 1); }
+  std::uint16_t records_per_order() const { return static_cast<std::uint16_t>(lines + 1); }
   /// The width of a partition key in bits.
   std::uint32_t partition_key_bits() const {
     return order_ids == OrderIds::with_shard ? shard_bits : 40;
@@ -75,14 +75,23 @@ struct OrdersConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for hot customers and hot time buckets.
-  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster);
+  static std::vector<CandidateChange> candidate_mitigations(const ClusterConfig& cluster);
   /// Error messages for settings that are incompatible with this cluster.
-  std::vector<std::string> objections(const ClusterConfig& cluster) const;
+  std::vector<std::string> cluster_compatibility_errors(const ClusterConfig& cluster) const;
 
   // Compatibility aliases.
   static constexpr auto kMostParts = kMaxSalts;
-  std::uint32_t tables_in_step() const { return synchronous_tables(); }
+  std::uint32_t tables_in_step() const { return synchronous_table_count(); }
   std::uint32_t place_bits() const { return partition_key_bits(); }
+  OrderIndex index(OrdersBy by) const { return index_kind(by); }
+  std::uint32_t tables() const { return table_count(); }
+  std::uint16_t records() const { return records_per_order(); }
+  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster) {
+    return candidate_mitigations(cluster);
+  }
+  std::vector<std::string> objections(const ClusterConfig& cluster) const {
+    return cluster_compatibility_errors(cluster);
+  }
 
  private:
   void report_unused_settings(Objections& problems) const;

@@ -15,8 +15,8 @@ constexpr Duration kMaintenanceRetryDelay = std::chrono::milliseconds{100};
 constexpr Duration kMaxMaintenanceSlice = std::chrono::milliseconds{10};
 }  // namespace
 
-Duration PointMaintenance::rewrite_cost(const ServiceConfig& service,
-                                        const TimeSeriesConfig& config, Bytes size) {
+Duration PointMaintenance::rewrite_cpu_time(const ServiceConfig& service,
+                                            const TimeSeriesConfig& config, Bytes size) {
   if (service.read_kib > Duration{0}) return service.reading(size) + service.writing(size);
   // If reads have no per-byte cost, as with compressed blocks, charge per point instead.
   const double points = static_cast<double>(size.count) * config.compression /
@@ -25,42 +25,42 @@ Duration PointMaintenance::rewrite_cost(const ServiceConfig& service,
   return Duration{round_capped(reading, Durations::kLongest.count())} + service.writing(size);
 }
 
-Bytes PointMaintenance::bytes_per_slice(const ServiceConfig& service,
-                                        const TimeSeriesConfig& config) {
+Bytes PointMaintenance::bytes_per_time_slice(const ServiceConfig& service,
+                                             const TimeSeriesConfig& config) {
   Bytes size{65'536};
-  while (size > Bytes{1024} && rewrite_cost(service, config, size) > kMaxMaintenanceSlice) {
+  while (size > Bytes{1024} && rewrite_cpu_time(service, config, size) > kMaxMaintenanceSlice) {
     size = Bytes{size.count / 2};
   }
   return size;
 }
 
-void PointMaintenance::start(std::span<const NodeId> nodes) {
-  if (config_.sealed()) return;
+void PointMaintenance::start_retention_purge(std::span<const NodeId> nodes) {
+  if (config_.has_sealed_blocks()) return;
   const Cluster& cluster = points_.shards().cluster();
   for (const NodeId node : nodes) {
     const std::uint32_t parts = cluster.servers(node);
-    for (std::uint32_t part = 0; part < parts; ++part) purge(node, part, parts);
+    for (std::uint32_t part = 0; part < parts; ++part) purge_expired_points(node, part, parts);
   }
 }
 
-void PointMaintenance::merge(const Key& record, std::uint64_t block) {
+void PointMaintenance::schedule_block_merge(const Key& record, std::uint64_t block) {
   if (has_unmerged_points(block)) return;
   unmerged_.add({.hash = block});
-  merge_later(record, block);
+  merge_block_after_delay(record, block);
 }
 
-Process PointMaintenance::merge_later(Key record, std::uint64_t block) {
+Process PointMaintenance::merge_block_after_delay(Key record, std::uint64_t block) {
   co_await simulation().delay(config_.merge_after);
   unmerged_.erase({.hash = block});
   ++counts_.merges;
-  for (const NodeId node : points_.shards().route(record).replicas) merge_at(node);
+  for (const NodeId node : points_.shards().route(record).replicas) merge_block_on_node(node);
 }
 
-Process PointMaintenance::merge_at(NodeId node) {
+Process PointMaintenance::merge_block_on_node(NodeId node) {
   const std::uint32_t incarnation = points_.shards().cluster()[node].incarnation();
   for (Bytes left = block_; left > Bytes{0};) {
     const Bytes part = std::min(left, slice_bytes_);
-    const bool done = co_await rewrite(node, part);
+    const bool done = co_await rewrite_bytes_on_node(node, part);
     // Abandon the merge after a crash; retry later if the node's queue was full.
     if (points_.shards().cluster()[node].incarnation() != incarnation) co_return;
     if (done) left = left - part;
@@ -68,25 +68,25 @@ Process PointMaintenance::merge_at(NodeId node) {
   }
 }
 
-void PointMaintenance::roll_up(const ReplicaSet& nodes, std::uint64_t points) {
+void PointMaintenance::queue_points_for_roll_up(const ReplicaSet& nodes, std::uint64_t points) {
   for (const NodeId node : nodes) {
     if (node.index() >= to_roll_up_.size()) to_roll_up_.resize(node.index() + 1);
     std::uint64_t& waiting = to_roll_up_[node.index()];
     waiting += points;
     if (waiting < kPointsPerSlice) continue;
-    roll_up_at(node, std::exchange(waiting, 0));
+    roll_up_points_on_node(node, std::exchange(waiting, 0));
   }
 }
 
-Process PointMaintenance::roll_up_at(NodeId node, std::uint64_t points) {
+Process PointMaintenance::roll_up_points_on_node(NodeId node, std::uint64_t points) {
   Cluster& cluster = points_.shards().cluster();
   const ServiceConfig& service = cluster.config().node.service;
   const RandomBits bits = service_.bits(
       {.request = ++roll_ups_, .entity = 1u << kDrawForBits, .attempt = kBackgroundDraws});
   const auto all = static_cast<double>(points);
-  const auto rows = static_cast<std::uint64_t>(all * config_.roll_up().read + 0.5);
+  const auto rows = static_cast<std::uint64_t>(all * config_.roll_up_io_per_point().read + 0.5);
   const Duration needed =
-      roll_up_cost(service, config_, all, service.scan_row.draw_sum(rows, bits.a));
+      roll_up_cpu_time(service, config_, all, service.scan_row.draw_sum(rows, bits.a));
   // If the node is down, retry until it recovers.
   while (cluster.left_at(node) == kNever) {
     Node::Job job = cluster[node].serve(needed);
@@ -100,17 +100,18 @@ Process PointMaintenance::roll_up_at(NodeId node, std::uint64_t points) {
   }
 }
 
-Duration PointMaintenance::roll_up_cost(const ServiceConfig& service,
-                                        const TimeSeriesConfig& config, double points,
-                                        Duration rows) {
-  const TimeSeriesConfig::RollUp each = config.roll_up();
+Duration PointMaintenance::roll_up_cpu_time(const ServiceConfig& service,
+                                            const TimeSeriesConfig& config, double points,
+                                            Duration rows) {
+  const TimeSeriesConfig::RollUp each = config.roll_up_io_per_point();
   const double size = points * static_cast<double>(TimeSeriesConfig::kPoint.count);
   return rows + service.reading(Bytes{static_cast<std::int64_t>(size * each.read)}) +
          service.writing(
              Bytes{static_cast<std::int64_t>(size * each.written / config.compression)});
 }
 
-Process PointMaintenance::purge(NodeId node, std::uint32_t part, std::uint32_t parts) {
+Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t part,
+                                               std::uint32_t parts) {
   const Cluster& cluster = points_.shards().cluster();
   // Stagger the start times of nodes and of a node's parts.
   const std::uint64_t begins = below(spread_bits(node.value * std::uint64_t{parts} + part),
@@ -128,16 +129,17 @@ Process PointMaintenance::purge(NodeId node, std::uint32_t part, std::uint32_t p
     due += Duration{
         static_cast<std::int64_t>(static_cast<double>(config_.purge_every.count()) / slices)};
     if (due > simulation().now()) co_await simulation().until(due);
-    if (const bool done = co_await rewrite(node, slice_bytes_); !done) {
+    if (const bool done = co_await rewrite_bytes_on_node(node, slice_bytes_); !done) {
       co_await simulation().delay(kMaintenanceRetryDelay);
     }
     counts_.behind = std::max(counts_.behind, simulation().now() - due);
   }
 }
 
-Task<bool> PointMaintenance::rewrite(NodeId node, Bytes size) {
+Task<bool> PointMaintenance::rewrite_bytes_on_node(NodeId node, Bytes size) {
   Cluster& cluster = points_.shards().cluster();
-  Node::Job job = cluster[node].serve(rewrite_cost(cluster.config().node.service, config_, size));
+  Node::Job job =
+      cluster[node].serve(rewrite_cpu_time(cluster.config().node.service, config_, size));
   if (NodeStorage* storage = cluster[node].storage()) storage->stream(job, size, true);
   if (const bool served = co_await job; !served) co_return false;
   points_.shards().work().unplaced += job.service();
@@ -155,7 +157,7 @@ double PointMaintenance::stored_bytes(NodeId node) {
   return node.index() < stored_.size() ? stored_[node.index()] : 0;
 }
 
-void PointMaintenance::describe(const Counts& c, MetricSink& sink) {
+void PointMaintenance::describe_metrics(const Counts& c, MetricSink& sink) {
   sink.integer("blocks_merged", c.merges,
                "Sealed blocks rewritten on all replicas to merge late points.");
   sink.integer("rewritten_bytes", static_cast<std::uint64_t>(c.rewritten.count),

@@ -22,35 +22,35 @@ class PointMaintenance : public CountedByCluster {
   PointMaintenance(Table& points, const TimeSeriesConfig& config, Bytes write, std::uint64_t seed)
       : points_(points),
         config_(config),
-        block_(config.block(write)),
-        slice_bytes_(bytes_per_slice(points.shards().cluster().config().node.service, config)),
+        block_(config.block_size(write)),
+        slice_bytes_(bytes_per_time_slice(points.shards().cluster().config().node.service, config)),
         service_(seed, Purpose::service) {
     points.shards().cluster().counters().add(counts_);
   }
   Simulation& simulation() { return points_.shards().cluster().simulation(); }
 
   /// The CPU time to read and rewrite `size` bytes of stored points.
-  static Duration rewrite_cost(const ServiceConfig& service, const TimeSeriesConfig& config,
-                               Bytes size);
+  static Duration rewrite_cpu_time(const ServiceConfig& service, const TimeSeriesConfig& config,
+                                   Bytes size);
 
   /// The CPU time to roll up `points` points to all resolutions. `rows` is the per-row read cost,
   /// to which the per-byte costs are added.
-  static Duration roll_up_cost(const ServiceConfig& service, const TimeSeriesConfig& config,
-                               double points, Duration rows);
+  static Duration roll_up_cpu_time(const ServiceConfig& service, const TimeSeriesConfig& config,
+                                   double points, Duration rows);
 
   /// Starts the retention purge on these nodes, unless points are stored in blocks.
-  void start(std::span<const NodeId> nodes);
+  void start_retention_purge(std::span<const NodeId> nodes);
   /// Reports a late point for a sealed block of `record`. After `merge_after`, every replica
   /// rewrites the block once, with all late points received by then.
-  void merge(const Key& record, std::uint64_t block);
+  void schedule_block_merge(const Key& record, std::uint64_t block);
   /// Reports that these nodes have stored new points. A node rolls them up once it has enough for
   /// one time slice.
-  void roll_up(const ReplicaSet& nodes, std::uint64_t points);
+  void queue_points_for_roll_up(const ReplicaSet& nodes, std::uint64_t points);
   /// Whether a block has late points that are not merged into it yet.
   bool has_unmerged_points(std::uint64_t block) const {
     return unmerged_.find({.hash = block}) != nullptr;
   }
-  bool any_unmerged_points() const { return unmerged_.size() > 0; }
+  bool has_any_unmerged_points() const { return unmerged_.size() > 0; }
 
   struct Counts {
     std::uint64_t merges{};     ///< sealed blocks rewritten
@@ -62,28 +62,34 @@ class PointMaintenance : public CountedByCluster {
   };
   /// Counters since the end of the warm-up.
   const Counts& counts() const { return counts_; }
-  static void describe(const Counts& counts, MetricSink& sink);
+  static void describe_metrics(const Counts& counts, MetricSink& sink);
 
   // Compatibility aliases.
-  static constexpr auto& work = rewrite_cost;
-  static constexpr auto& rolling_up = roll_up_cost;
+  static constexpr auto& work = rewrite_cpu_time;
+  static constexpr auto& rolling_up = roll_up_cpu_time;
   bool beside(std::uint64_t block) const { return has_unmerged_points(block); }
-  bool any_beside() const { return any_unmerged_points(); }
+  bool any_beside() const { return has_any_unmerged_points(); }
+  void start(std::span<const NodeId> nodes) { start_retention_purge(nodes); }
+  void merge(const Key& record, std::uint64_t block) { schedule_block_merge(record, block); }
+  void roll_up(const ReplicaSet& nodes, std::uint64_t points) {
+    queue_points_for_roll_up(nodes, points);
+  }
+  static void describe(const Counts& counts, MetricSink& sink) { describe_metrics(counts, sink); }
 
  private:
   /// The bytes that a node rewrites in one time slice.
-  static Bytes bytes_per_slice(const ServiceConfig& service, const TimeSeriesConfig& config);
+  static Bytes bytes_per_time_slice(const ServiceConfig& service, const TimeSeriesConfig& config);
   static constexpr std::uint64_t kPointsPerSlice = 2500;  ///< roll-up batch size
 
-  Process merge_later(Key record, std::uint64_t block);
-  Process merge_at(NodeId node);
-  Process roll_up_at(NodeId node, std::uint64_t points);
+  Process merge_block_after_delay(Key record, std::uint64_t block);
+  Process merge_block_on_node(NodeId node);
+  Process roll_up_points_on_node(NodeId node, std::uint64_t points);
   /// Continuously rewrites one part of a node's data to drop expired points. A node has one part
   /// per core, and the parts run in parallel.
-  Process purge(NodeId node, std::uint32_t part, std::uint32_t parts);
+  Process purge_expired_points(NodeId node, std::uint32_t part, std::uint32_t parts);
   /// Rewrites `size` bytes, at most one time slice's worth. Returns false if the node is down or
   /// its queue is full.
-  Task<bool> rewrite(NodeId node, Bytes size);
+  Task<bool> rewrite_bytes_on_node(NodeId node, Bytes size);
   /// How many bytes a node stores under the present placement.
   double stored_bytes(NodeId node);
 

@@ -20,26 +20,26 @@ class PointLayout {
 
   /// The index of a device's window at time `at` from the start of the run. The run starts within
   /// window 0; earlier windows are negative.
-  std::int64_t window(const Key& device, Duration at) const {
+  std::int64_t window_index(const Key& device, Duration at) const {
     const std::int64_t length = config_.window.count();
     const std::int64_t since = (at + window_offset(device)).count();
     return since >= 0 ? since / length : -((length - 1 - since) / length);
   }
   /// When a device's window ends, counted from the start of the run.
-  Duration end(const Key& device, std::int64_t window) const {
+  Duration window_end_time(const Key& device, std::int64_t window) const {
     return (window + 1) * config_.window - window_offset(device);
   }
   /// The partition key id of a device's points. With partitioning by window, the device's hash
   /// selects the salt. Otherwise each write brings its own salt, which precedes the device and the
   /// window in the key.
   std::uint64_t partition_key(const Key& device, std::int64_t window, std::uint64_t salt) const {
-    if (shared_by_devices()) {
+    if (is_partitioned_by_window_only()) {
       return window_partition_key(
           window, static_cast<std::uint32_t>(spread_bits(device.hash) % config_.salts));
     }
     const std::uint64_t first =
         collections_.salted(device.hash, salt % config_.salts, config_.salts);
-    return first + (config_.by_window() ? static_cast<std::uint64_t>(window) : 0);
+    return first + (config_.is_partitioned_by_window() ? static_cast<std::uint64_t>(window) : 0);
   }
   /// The key of the record that holds a device's points for one window (or all time) and salt.
   Key key(const Key& device, std::int64_t window, std::uint64_t salt) const {
@@ -50,7 +50,7 @@ class PointLayout {
     return collections_.in(number, spread_bits(device.hash ^ spread_bits(block)));
   }
   /// An arbitrary record key with this partition key, for routing.
-  Key any_record(std::uint64_t partition_key_id) const {
+  Key routing_key(std::uint64_t partition_key_id) const {
     return collections_.in(partition_key_id, partition_key_id);
   }
   /// The partition key id of a window and salt, with partitioning by window.
@@ -58,10 +58,10 @@ class PointLayout {
     if (config_.salt_precedes_time()) return collections_.first_of_salt(salt, config_.salts);
     return collections_.opening() + static_cast<std::uint64_t>(window) * config_.salts + salt;
   }
-  bool shared_by_devices() const { return config_.partition_by == PointsBy::window; }
+  bool is_partitioned_by_window_only() const { return config_.partition_by == PointsBy::window; }
   /// The number of partition keys per device and window.
   std::uint32_t partition_keys_per_device() const {
-    return shared_by_devices() ? 1 : config_.salts;
+    return is_partitioned_by_window_only() ? 1 : config_.salts;
   }
   KeyScheme scheme() const { return collections_.scheme(); }
 
@@ -73,6 +73,12 @@ class PointLayout {
     return window_partition_key(window, salt);
   }
   std::uint32_t places_of_device() const { return partition_keys_per_device(); }
+  std::int64_t window(const Key& device, Duration at) const { return window_index(device, at); }
+  Duration end(const Key& device, std::int64_t window) const {
+    return window_end_time(device, window);
+  }
+  Key any_record(std::uint64_t partition_key_id) const { return routing_key(partition_key_id); }
+  bool shared_by_devices() const { return is_partitioned_by_window_only(); }
 
  private:
   /// How far into its window 0 a device is when the run starts.
@@ -93,7 +99,9 @@ class PointsAtStart final : public Keys {
       : devices_(devices),
         layout_(layout),
         config_(config),
-        windows_(config.by_window() ? static_cast<std::uint64_t>(config.windows_kept()) : 1) {}
+        windows_(config.is_partitioned_by_window()
+                     ? static_cast<std::uint64_t>(config.retained_window_count())
+                     : 1) {}
 
   double count() const override { return devices_.key_count() * static_cast<double>(windows_); }
   std::optional<Key> key(std::uint64_t i) const override {
@@ -103,7 +111,7 @@ class PointsAtStart final : public Keys {
   }
   // If keys start with the time, all windows are adjacent in the middle of the key order.
   std::vector<std::uint64_t> sorted_positions() const override {
-    if (!layout_.shared_by_devices() || config_.salt_precedes_time()) return {};
+    if (!layout_.is_partitioned_by_window_only() || config_.salt_precedes_time()) return {};
     constexpr std::uint64_t kMaxSamples = 65'536;
     const std::uint64_t all = windows_ * config_.salts;
     const std::uint64_t step = (all + kMaxSamples - 1) / kMaxSamples;
@@ -111,7 +119,7 @@ class PointsAtStart final : public Keys {
     for (std::uint64_t i = 0; i < all; i += step) {
       const auto window = static_cast<std::int64_t>(i / config_.salts + 1 - windows_);
       const auto salt = static_cast<std::uint32_t>(i % config_.salts);
-      positions.push_back(layout_.any_record(layout_.window_partition_key(window, salt)).position);
+      positions.push_back(layout_.routing_key(layout_.window_partition_key(window, salt)).position);
     }
     return positions;
   }
@@ -121,25 +129,31 @@ class PointsAtStart final : public Keys {
                       .kept = windows_ * config_.salts,
                       .at_once = config_.salts};
     for (std::int64_t w = 1 - static_cast<std::int64_t>(windows_); w <= 0; ++w) {
-      const std::vector<Key> records = records_in(w);
+      const std::vector<Key> records = routing_keys_of_window(w);
       rule.at_start.insert(rule.at_start.end(), records.begin(), records.end());
     }
     return rule;
   }
   std::int64_t newest_window() const { return newest_; }
   /// Opens the next window and drops the oldest. Returns one record key per new partition key.
-  std::vector<Key> open_window() { return records_in(++newest_); }
-  double partition_keys() const override { return layout_.shared_by_devices() ? 0 : count(); }
+  std::vector<Key> open_next_window() { return routing_keys_of_window(++newest_); }
+  double partition_keys() const override {
+    return layout_.is_partitioned_by_window_only() ? 0 : count();
+  }
   /// The mean size of a record on disk.
   static Bytes record_size(const TimeSeriesConfig& c, Bytes write) {
-    return c.stored(write, c.by_window() ? std::min(c.window, c.retention) : c.retention);
+    return c.stored_size_per_device(
+        write, c.is_partitioned_by_window() ? std::min(c.window, c.retention) : c.retention);
   }
 
+  // Compatibility aliases.
+  std::vector<Key> open_window() { return open_next_window(); }
+
  private:
-  std::vector<Key> records_in(std::int64_t window) const {
+  std::vector<Key> routing_keys_of_window(std::int64_t window) const {
     std::vector<Key> records;
     for (std::uint32_t s = 0; s < config_.salts; ++s) {
-      records.push_back(layout_.any_record(layout_.window_partition_key(window, s)));
+      records.push_back(layout_.routing_key(layout_.window_partition_key(window, s)));
     }
     return records;
   }

@@ -30,28 +30,30 @@ class PointStream final : public DerivedWorkload {
   double mean_bytes_accessed() const;
 
   // Request sizes: the rows that each operation reads.
-  void size_write(Request&) const {}
-  void size_last(Request& r) const { set_rows(r, 1); }
-  void size_recent(Request& r) const {
-    set_rows(r, config_.points(config_.recent, config_.interval));
+  void set_write_size(Request&) const {}
+  void set_last_point_query_size(Request& r) const { set_rows(r, 1); }
+  void set_recent_query_size(Request& r) const {
+    set_rows(r, config_.point_count(config_.recent, config_.interval));
   }
-  void size_dashboard(Request& r) const {
+  void set_dashboard_query_size(Request& r) const {
     set_rows(r, double{1} * config_.dashboard_devices *
-                    config_.points(config_.recent, config_.interval));
+                    config_.point_count(config_.recent, config_.interval));
   }
-  void size_history(Request& r) const { set_rows(r, points_in(config_.history)); }
-  void size_all_devices(Request& r) const {
-    set_rows(r, key_count() * points_in(config_.across));
+  void set_history_query_size(Request& r) const {
+    set_rows(r, points_per_device_in(config_.history));
+  }
+  void set_all_devices_query_size(Request& r) const {
+    set_rows(r, key_count() * points_per_device_in(config_.across));
     r.value_size = Bytes{0};  // nodes aggregate locally and return no rows
   }
 
  protected:
-  void shape(Request& request) override { size_request(request.operation, request); }
+  void shape(Request& request) override { set_request_size(request.operation, request); }
 
  private:
-  void size_request(OperationId operation, Request& request) const;
-  std::uint32_t points_in(Duration time) const {
-    return config_.points(config_.within_retention(time), config_.query_resolution());
+  void set_request_size(OperationId operation, Request& request) const;
+  std::uint32_t points_per_device_in(Duration time) const {
+    return config_.point_count(config_.clamp_to_retention(time), config_.query_resolution());
   }
   static void set_rows(Request& request, double points) {
     request.rows = static_cast<std::uint32_t>(std::min(points, 4e9));
@@ -81,7 +83,7 @@ void describe_counts(const PointCounts& c, const PointMaintenance::Counts& maint
                "Late points that arrived after their block was sealed.");
   sink.integer("windows_begun", c.windows,
                "First writes of a device in a window, if points are partitioned by window.");
-  PointMaintenance::describe(maintenance, sink);
+  PointMaintenance::describe_metrics(maintenance, sink);
 }
 
 /// The time-series system: one table of points, with background work by PointMaintenance.
@@ -113,29 +115,29 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     Service::start();
     std::vector<NodeId> nodes;
     for (const Member& m : points_.shards().membership().members) nodes.push_back(m.node);
-    maintenance_.start(nodes);
+    maintenance_.start_retention_purge(nodes);
   }
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) override {
     Service::change_membership(joined, leaving);
-    maintenance_.start(joined);
+    maintenance_.start_retention_purge(joined);
   }
   void report(SystemReport& report) const override {
     Service::report(report);
     // With windows or salts a device has several partition keys, so key popularity does not predict
     // node load.
-    report.diverted = config_.by_window() || config_.salts > 1;
+    report.diverted = config_.is_partitioned_by_window() || config_.salts > 1;
   }
   void describe_metrics(MetricSink& sink) const override {
     describe_counts(counts_, maintenance_.counts(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
-    return points_.shards().copies_of(record_of(request));
+    return points_.shards().copies_of(record_key_of(request));
   }
 
  private:
   Route route_to_record(const Request& request) {
-    if (config_.new_windows != NewWindows::hashed) create_windows(request);
-    return {&points_, record_of(request)};
+    if (config_.new_windows != NewWindows::hashed) create_partitions_for_new_windows(request);
+    return {&points_, record_key_of(request)};
   }
 
   /// The id of the block that holds a record's points of one window.
@@ -153,35 +155,37 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     return send_time(r) - config_.late_by.draw(bits.b);
   }
   /// A random salt that selects one of the device's partition keys for a write.
-  static std::uint64_t salt(const Request& r) { return spread_bits(r.id.value); }
-  Key record_of(const Request& r) const {
-    return layout_.key(r.key, config_.by_window() ? layout_.window(r.key, measurement_time(r)) : 0,
-                       salt(r));
+  static std::uint64_t random_write_salt(const Request& r) { return spread_bits(r.id.value); }
+  Key record_key_of(const Request& r) const {
+    return layout_.key(
+        r.key,
+        config_.is_partitioned_by_window() ? layout_.window_index(r.key, measurement_time(r)) : 0,
+        random_write_salt(r));
   }
 
   /// Creates the partitions of the windows that have opened since the last request.
-  void create_windows(const Request& r) {
-    const std::int64_t now = layout_.window(r.key, send_time(r));
+  void create_partitions_for_new_windows(const Request& r) {
+    const std::int64_t now = layout_.window_index(r.key, send_time(r));
     while (points_at_start_.newest_window() < now) {
-      points_.shards().create_partitions(points_at_start_.open_window());
+      points_.shards().create_partitions(points_at_start_.open_next_window());
     }
   }
 
-  bool rejects_as_late(const Request& r) const {
+  bool should_reject_as_late(const Request& r) const {
     return config_.refuse_late && measurement_time(r) != send_time(r);
   }
 
-  Task<Reply> write(CoordinatedRequest coordinated) {
+  Task<Reply> write_points(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
     const Key& record_key = coordinated.route->key;
     // A rejection is a definitive reply that needs no retry, so the request does not count as
     // failed.
-    if (rejects_as_late(r)) return points_.get(coordinated, record_key, Bytes{0});
+    if (should_reject_as_late(r)) return points_.get(coordinated, record_key, Bytes{0});
     // Every device has already written to the windows that were open when the run started.
-    const bool first =
-        config_.by_window() &&
-        layout_.window(r.key, measurement_time(r)) > layout_.window(r.key, Duration{0}) &&
-        points_.shards().versions().find(record_key) == Versions::kAbsent;
+    const bool first = config_.is_partitioned_by_window() &&
+                       layout_.window_index(r.key, measurement_time(r)) >
+                           layout_.window_index(r.key, Duration{0}) &&
+                       points_.shards().versions().find(record_key) == Versions::kAbsent;
     counts_.windows += first ? 1 : 0;
     return points_.put(coordinated, record_key, r.value_size,
                        static_cast<std::uint16_t>(first ? config_.first_write : 1));
@@ -192,52 +196,57 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     const Key& record_key = coordinated.route->key;
     const auto points =
         static_cast<std::uint64_t>(r.value_size.count / TimeSeriesConfig::kPoint.count);
-    if (rejects_as_late(r)) {
+    if (should_reject_as_late(r)) {
       counts_.refused += points;
       return;
     }
     counts_.points += points;
     if (!config_.rolled_up_to.empty())
-      maintenance_.roll_up(points_.shards().route(record_key).replicas, points);
+      maintenance_.queue_points_for_roll_up(points_.shards().route(record_key).replicas, points);
     const Duration measured = this->measurement_time(r);
     if (measured == send_time(r)) return;
     counts_.late += points;
-    const std::int64_t window = layout_.window(r.key, measured);
-    if (config_.sealed() && send_time(r) >= layout_.end(r.key, window) + config_.wait_for_late) {
+    const std::int64_t window = layout_.window_index(r.key, measured);
+    if (config_.has_sealed_blocks() &&
+        send_time(r) >= layout_.window_end_time(r.key, window) + config_.wait_for_late) {
       counts_.too_late += points;
-      maintenance_.merge(record_key, block_id(record_key, window));
+      maintenance_.schedule_block_merge(record_key, block_id(record_key, window));
     }
   }
 
   Task<Reply> read_last_point(CoordinatedRequest coordinated) {
-    if (layout_.partition_keys_per_device() > 1) return read_devices(coordinated, 1, Duration{0});
+    if (layout_.partition_keys_per_device() > 1)
+      return read_points_of_devices(coordinated, 1, Duration{0});
     const Request& r = coordinated.request();
-    return points_.get(coordinated, record_of(r), r.value_size);
+    return points_.get(coordinated, record_key_of(r), r.value_size);
   }
-  Task<Reply> read_recent(CoordinatedRequest coordinated) {
-    return read_devices(coordinated, 1, config_.recent);
+  Task<Reply> read_recent_points(CoordinatedRequest coordinated) {
+    return read_points_of_devices(coordinated, 1, config_.recent);
   }
   Task<Reply> read_dashboard(CoordinatedRequest coordinated) {
-    return read_devices(coordinated, config_.dashboard_devices, config_.recent);
+    return read_points_of_devices(coordinated, config_.dashboard_devices, config_.recent);
   }
-  Task<Reply> read_history(CoordinatedRequest coordinated) {
-    return read_devices(coordinated, 1, config_.within_retention(config_.history));
+  Task<Reply> read_device_history(CoordinatedRequest coordinated) {
+    return read_points_of_devices(coordinated, 1, config_.clamp_to_retention(config_.history));
   }
   /// Reads the last `time` of `devices` devices: the request's own, and the others on its
   /// dashboard.
-  Task<Reply> read_devices(CoordinatedRequest coordinated, std::uint32_t devices, Duration time) {
+  Task<Reply> read_points_of_devices(CoordinatedRequest coordinated, std::uint32_t devices,
+                                     Duration time) {
     const Request& r = coordinated.request();
     scan_partition_keys_.clear();
-    const bool by_window = config_.by_window() || maintenance_.any_unmerged_points();
+    const bool by_window =
+        config_.is_partitioned_by_window() || maintenance_.has_any_unmerged_points();
     for (std::uint32_t i = 0; i < devices; ++i) {
       const Key device = i == 0 ? r.key : Key{spread_bits(r.key.hash + i), 0};
-      const std::int64_t last = layout_.window(device, send_time(r));
-      const std::int64_t first = by_window ? layout_.window(device, send_time(r) - time) : last;
+      const std::int64_t last = layout_.window_index(device, send_time(r));
+      const std::int64_t first =
+          by_window ? layout_.window_index(device, send_time(r) - time) : last;
       for (std::int64_t w = first; w <= last; ++w) {
         for (std::uint32_t s = 0; s < layout_.partition_keys_per_device(); ++s) {
           scan_partition_keys_.push_back(layout_.partition_key(device, w, s));
           const bool unmerged =
-              maintenance_.any_unmerged_points() &&
+              maintenance_.has_any_unmerged_points() &&
               maintenance_.has_unmerged_points(block_id(layout_.key(device, w, s), w));
           if (unmerged)
             scan_partition_keys_.push_back(
@@ -254,9 +263,9 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
       return points_.scan_all(coordinated, r.rows, r.value_size);
     }
     scan_partition_keys_.clear();
-    const std::int64_t last = layout_.window(r.key, send_time(r));
+    const std::int64_t last = layout_.window_index(r.key, send_time(r));
     for (std::int64_t w =
-             layout_.window(r.key, send_time(r) - config_.within_retention(config_.across));
+             layout_.window_index(r.key, send_time(r) - config_.clamp_to_retention(config_.across));
          w <= last; ++w) {
       for (std::uint32_t s = 0; s < config_.salts; ++s)
         scan_partition_keys_.push_back(layout_.window_partition_key(w, s));
@@ -268,7 +277,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     std::ranges::sort(scan_partition_keys_);
     scan_keys_.clear();
     for (const std::uint64_t partition_key : scan_partition_keys_)
-      scan_keys_.push_back(layout_.any_record(partition_key));
+      scan_keys_.push_back(layout_.routing_key(partition_key));
     const auto duplicates = std::ranges::unique(scan_partition_keys_);
     const auto distinct_keys =
         static_cast<std::uint32_t>(duplicates.begin() - scan_partition_keys_.begin());
@@ -293,18 +302,21 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
 constexpr OperationOf<TimeSeries, void (PointStream::*)(Request&) const> TimeSeries::kOperations[] =
     {
         {"write", "write a batch of points from one device", Access::write, 0.95,
-         &TimeSeries::route_to_record, &TimeSeries::write, &PointStream::size_write},
+         &TimeSeries::route_to_record, &TimeSeries::write_points, &PointStream::set_write_size},
         {"last", "read a device's last point", Access::read, 0.02, &TimeSeries::route_to_record,
-         &TimeSeries::read_last_point, &PointStream::size_last},
+         &TimeSeries::read_last_point, &PointStream::set_last_point_query_size},
         {"recent", "read a device's recent points", Access::scan, 0.02,
-         &TimeSeries::route_to_record, &TimeSeries::read_recent, &PointStream::size_recent},
+         &TimeSeries::route_to_record, &TimeSeries::read_recent_points,
+         &PointStream::set_recent_query_size},
         {"dashboard", "read the recent points of many devices", Access::scan, 0.01,
-         &TimeSeries::route_to_record, &TimeSeries::read_dashboard, &PointStream::size_dashboard},
+         &TimeSeries::route_to_record, &TimeSeries::read_dashboard,
+         &PointStream::set_dashboard_query_size},
         {"history", "read a long time range of one device", Access::scan, 0,
-         &TimeSeries::route_to_record, &TimeSeries::read_history, &PointStream::size_history},
+         &TimeSeries::route_to_record, &TimeSeries::read_device_history,
+         &PointStream::set_history_query_size},
         {"across", "aggregate a time range over all devices", Access::scan, 0,
          &TimeSeries::route_to_record, &TimeSeries::aggregate_all_devices,
-         &PointStream::size_all_devices},
+         &PointStream::set_all_devices_query_size},
 };
 constexpr auto kTimeSeriesOperations = public_operations(TimeSeries::kOperations);
 
@@ -316,14 +328,15 @@ double PointStream::mean_bytes_accessed() const {
     Request r{.value_size = mean_value_size()};
     const auto drawn = TimeSeries::kOperations[i].drawn;
     (this->*drawn)(r);
-    if (drawn == &PointStream::size_all_devices) continue;  // too large to stay cached
+    if (drawn == &PointStream::set_all_devices_query_size) continue;  // too large to stay cached
     bytes += shares[i] * r.rows * static_cast<double>(r.value_size.count);
-    devices += shares[i] * (drawn == &PointStream::size_dashboard ? config_.dashboard_devices : 1);
+    devices += shares[i] *
+               (drawn == &PointStream::set_dashboard_query_size ? config_.dashboard_devices : 1);
   }
   return devices > 0 ? bytes / devices : 0;
 }
 
-void PointStream::size_request(OperationId operation, Request& request) const {
+void PointStream::set_request_size(OperationId operation, Request& request) const {
   (this->*TimeSeries::kOperations[operation.index()].drawn)(request);
 }
 
@@ -349,7 +362,7 @@ class TimeSeriesFactory final : public StoreFactory {
   }
   void describe_own(Fields& f) override { f.add(config_); }
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
-    return TimeSeriesConfig::remedies();
+    return TimeSeriesConfig::candidate_mitigations();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
                                      const WorkloadInput& input) const override {
@@ -361,13 +374,13 @@ class TimeSeriesFactory final : public StoreFactory {
 
   SampleRules sample_rules(bool faults) const override {
     SampleRules rules = store_rules(faults);
-    if (!config_.sealed()) {
+    if (!config_.has_sealed_blocks()) {
       rules.needs_all = "expired points are purged continuously (/time_series/blocks)";
     }
     if (config_.late_share > 0) {
       rules.needs_all = "late points are merged later (/time_series/late_share)";
     }
-    if (config_.by_window()) {
+    if (config_.is_partitioned_by_window()) {
       rules.needs_all = "each device's first write in a window counts (/time_series/partition_by)";
     }
     return rules;

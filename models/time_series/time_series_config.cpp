@@ -84,12 +84,12 @@ void TimeSeriesConfig::describe(Fields& f) {
       "preset", preset, points_preset_options(),
       "Defaults of a real time-series database; other settings in this section override them.");
   if (preset != before && preset != 0) points_presets()[preset - 1].apply(*this);
-  describe_partitioning(f);
-  describe_queries(f);
-  describe_maintenance(f);
+  describe_partition_settings(f);
+  describe_query_settings(f);
+  describe_maintenance_settings(f);
 }
 
-void TimeSeriesConfig::describe_partitioning(Fields& f) {
+void TimeSeriesConfig::describe_partition_settings(Fields& f) {
   static constexpr std::array<Option, 3> kBy{{{"device", "by device (series)"},
                                               {"window", "by time window"},
                                               {"device_and_window", "by device and time window"}}};
@@ -118,7 +118,7 @@ void TimeSeriesConfig::describe_partitioning(Fields& f) {
           {1, 10'000});
 }
 
-void TimeSeriesConfig::describe_queries(Fields& f) {
+void TimeSeriesConfig::describe_query_settings(Fields& f) {
   f.field("interval", interval,
           "Sampling interval of a device, which determines the rows in a query of raw points.",
           kTimeSeriesDurationRange);
@@ -139,7 +139,7 @@ void TimeSeriesConfig::describe_queries(Fields& f) {
           kTimeSeriesDurationRange);
 }
 
-void TimeSeriesConfig::describe_maintenance(Fields& f) {
+void TimeSeriesConfig::describe_maintenance_settings(Fields& f) {
   f.field(
       "retention", retention,
       "Retention period, which determines the initial data size and the data moved by rebalancing.",
@@ -190,7 +190,7 @@ void TimeSeriesConfig::parse_roll_ups(Fields& f) {
 
 void TimeSeriesConfig::report_unused_settings(Objections& problems) const {
   const bool late = late_share > 0;
-  if (!by_window()) {
+  if (!is_partitioned_by_window()) {
     const std::string why = "points are partitioned by device alone (./partition_by)";
     problems.without_effect("first_write", why);
     if (!late || !blocks) {
@@ -208,14 +208,14 @@ void TimeSeriesConfig::report_unused_settings(Objections& problems) const {
   if (partition_by == PointsBy::window) {
     problems.without_effect("staggered", "all devices share each window (./partition_by)");
   }
-  if (sealed()) {
+  if (has_sealed_blocks()) {
     problems.without_effect("purge_every", "old points are dropped with their block (./blocks)");
   }
   if (!late) {
     problems.without_effect("late_by", "no point is late (./late_share)");
     problems.without_effect("refuse_late", "no point is late (./late_share)");
   }
-  if (!late || refuse_late || !sealed()) {
+  if (!late || refuse_late || !has_sealed_blocks()) {
     const char* why = !late         ? "no point is late (./late_share)"
                       : refuse_late ? "late points are rejected (./refuse_late)"
                                     : "there are no blocks to be sealed (./blocks)";
@@ -231,12 +231,12 @@ void TimeSeriesConfig::check(Objections& problems) const {
       problems.objection("new_windows",
                          "this requires partitions that are created per window and shared by all "
                          "devices; \"hashed\", or ./partition_by \"window\" without ./fixed_salts");
-    } else if (windows_kept() * salts > kMaxPartitionsPerQuery) {
+    } else if (retained_window_count() * salts > kMaxPartitionsPerQuery) {
       problems.objection(
           "new_windows",
           fmt::format("{} retained windows (./retention, ./window) with {} partitions each "
                       "(./salts) are too many to track; at most {} partitions in total",
-                      windows_kept(), salts, kMaxPartitionsPerQuery));
+                      retained_window_count(), salts, kMaxPartitionsPerQuery));
     }
   }
   if (resolution < interval) {
@@ -245,7 +245,7 @@ void TimeSeriesConfig::check(Objections& problems) const {
                                    "least ./interval",
                                    text_of(interval)));
   }
-  if (by_window() && window > retention) {
+  if (is_partitioned_by_window() && window > retention) {
     problems.objection(
         "retention",
         "shorter than a window, so every window is dropped before it is full; at least "
@@ -253,7 +253,7 @@ void TimeSeriesConfig::check(Objections& problems) const {
   }
   // A window's partition keys are either shared by all devices or separate per device.
   const bool shared = partition_by == PointsBy::window;
-  const bool windows = by_window() || (late_share > 0 && blocks);
+  const bool windows = is_partitioned_by_window() || (late_share > 0 && blocks);
   const auto check_fan_out = [&](const char* field, Duration time, std::int64_t keys_per_window) {
     const std::int64_t all = (windows ? time / window + 1 : 1) * keys_per_window;
     if (all <= kMaxPartitionsPerQuery) return;
@@ -261,17 +261,17 @@ void TimeSeriesConfig::check(Objections& problems) const {
         field, fmt::format("a query would read {} partitions (./window, ./salts); at most {}", all,
                            kMaxPartitionsPerQuery));
   };
-  check_fan_out("history", within_retention(history), shared ? 1 : salts);
+  check_fan_out("history", clamp_to_retention(history), shared ? 1 : salts);
   check_fan_out(
       "dashboard_devices", recent,
       shared ? std::min(salts, dashboard_devices) : std::int64_t{dashboard_devices} * salts);
-  if (shared) check_fan_out("across", within_retention(across), salts);
+  if (shared) check_fan_out("across", clamp_to_retention(across), salts);
 }
 
 std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Duration duration,
                                                 bool data_moves) const {
   std::vector<Problem> all;
-  const bool merges = late_share > 0 && sealed() && !refuse_late;
+  const bool merges = late_share > 0 && has_sealed_blocks() && !refuse_late;
   if (merges && merge_after >= duration) {
     all.push_back({Problem::Kind::warning, "/time_series/merge_after",
                    fmt::format("late points are merged after {}, but the run ends after {}, so "
@@ -281,7 +281,7 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   }
   // The stored volume matters only if data is rewritten or rebalanced.
   const double sent = workload.mean_rate().per_second * workload.operation_shares().front();
-  if (!(sent > 0) || !(merges || !sealed() || data_moves)) return all;
+  if (!(sent > 0) || !(merges || !has_sealed_blocks() || data_moves)) return all;
   const double stored = workload.key_count() / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
     all.push_back({Problem::Kind::warning, "/time_series/interval",
@@ -294,15 +294,16 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   return all;
 }
 
-Bytes TimeSeriesConfig::stored(Bytes write, Duration time) const {
+Bytes TimeSeriesConfig::stored_size_per_device(Bytes write_size, Duration time) const {
   const double writes = std::max(seconds(time) / seconds(interval), 1.0);
-  const double bytes = static_cast<double>(write.count) * writes / compression;
+  const double bytes = static_cast<double>(write_size.count) * writes / compression;
   return Bytes{static_cast<std::int64_t>(std::min(std::ceil(bytes), 1e15))};
 }
 
-Bytes TimeSeriesConfig::block(Bytes write) const {
+Bytes TimeSeriesConfig::block_size(Bytes write_size) const {
   const std::int64_t partition_keys = partition_by == PointsBy::window ? 1 : salts;
-  return Bytes{stored(write, std::min(window, retention)).count / partition_keys + 1};
+  return Bytes{
+      stored_size_per_device(write_size, std::min(window, retention)).count / partition_keys + 1};
 }
 
 Duration TimeSeriesConfig::query_resolution() const {
@@ -314,7 +315,7 @@ Duration TimeSeriesConfig::query_resolution() const {
   return found;
 }
 
-TimeSeriesConfig::RollUp TimeSeriesConfig::roll_up() const {
+TimeSeriesConfig::RollUp TimeSeriesConfig::roll_up_io_per_point() const {
   RollUp all;
   double finer = 1;
   for (const Duration every : rolled_up_to) {
@@ -325,7 +326,7 @@ TimeSeriesConfig::RollUp TimeSeriesConfig::roll_up() const {
   return all;
 }
 
-std::vector<CandidateChange> TimeSeriesConfig::remedies() {
+std::vector<CandidateChange> TimeSeriesConfig::candidate_mitigations() {
   return {
       {"4 salts", {{"/time_series/salts", "4"}}},
       {"16 salts", {{"/time_series/salts", "16"}}},

@@ -60,21 +60,25 @@ struct TimeSeriesConfig {
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
 
   /// Clamps a query range to the retention period.
-  Duration within_retention(Duration asked) const { return std::min(asked, retention); }
-  bool by_window() const { return partition_by != PointsBy::device; }
+  Duration clamp_to_retention(Duration query_range) const {
+    return std::min(query_range, retention);
+  }
+  bool is_partitioned_by_window() const { return partition_by != PointsBy::device; }
   /// Whether a salt maps to the same partition key in every window.
   bool salt_precedes_time() const {
     return fixed_salts && salts > 1 && partition_by == PointsBy::window;
   }
   /// The number of windows within the retention period.
-  std::int64_t windows_kept() const { return std::max<std::int64_t>(retention / window, 1); }
+  std::int64_t retained_window_count() const {
+    return std::max<std::int64_t>(retention / window, 1);
+  }
   /// Whether points are stored in per-window blocks, which are sealed when the window ends and
   /// dropped whole when they expire.
-  bool sealed() const { return by_window() || blocks; }
+  bool has_sealed_blocks() const { return is_partitioned_by_window() || blocks; }
   /// The disk size of a device's data for `time`, given the size of one write; at least one write.
-  Bytes stored(Bytes write, Duration time) const;
+  Bytes stored_size_per_device(Bytes write_size, Duration time) const;
   /// The disk size of a device's block under one partition key.
-  Bytes block(Bytes write) const;
+  Bytes block_size(Bytes write_size) const;
   /// The resolution of the points that `history` and `across` read.
   Duration query_resolution() const;
   /// Points read and written per raw point that is rolled up. Each roll-up is computed from the
@@ -83,9 +87,9 @@ struct TimeSeriesConfig {
     double read{};
     double written{};
   };
-  RollUp roll_up() const;
+  RollUp roll_up_io_per_point() const;
   /// The number of points in `time` at one point per `every`; at least one.
-  static std::uint32_t points(Duration time, Duration every) {
+  static std::uint32_t point_count(Duration time, Duration every) {
     return static_cast<std::uint32_t>(std::clamp<std::int64_t>(time / every, 1, 1'000'000'000));
   }
   void describe(Fields& f);
@@ -95,17 +99,28 @@ struct TimeSeriesConfig {
   /// SystemFactory::warnings().
   std::vector<Problem> warnings(const Workload& workload, Duration duration, bool data_moves) const;
   /// Candidate mitigations for hot devices and the hot newest window.
-  static std::vector<CandidateChange> remedies();
+  static std::vector<CandidateChange> candidate_mitigations();
 
   // Compatibility aliases.
   static constexpr auto kMostPlaces = kMaxPartitionsPerQuery;
   bool places_stay() const { return salt_precedes_time(); }
   Duration read_every() const { return query_resolution(); }
+  Duration within_retention(Duration query_range) const { return clamp_to_retention(query_range); }
+  bool by_window() const { return is_partitioned_by_window(); }
+  std::int64_t windows_kept() const { return retained_window_count(); }
+  bool sealed() const { return has_sealed_blocks(); }
+  Bytes stored(Bytes write_size, Duration time) const {
+    return stored_size_per_device(write_size, time);
+  }
+  Bytes block(Bytes write_size) const { return block_size(write_size); }
+  RollUp roll_up() const { return roll_up_io_per_point(); }
+  static std::uint32_t points(Duration time, Duration every) { return point_count(time, every); }
+  static std::vector<CandidateChange> remedies() { return candidate_mitigations(); }
 
  private:
-  void describe_partitioning(Fields& f);
-  void describe_queries(Fields& f);
-  void describe_maintenance(Fields& f);
+  void describe_partition_settings(Fields& f);
+  void describe_query_settings(Fields& f);
+  void describe_maintenance_settings(Fields& f);
   void parse_roll_ups(Fields& f);
   void report_unused_settings(Objections& problems) const;
 };

@@ -42,33 +42,35 @@ Catalogue::Catalogue(const VideoConfig& config, double videos)
 Catalogue::Catalogue(const VideoConfig& config, VideoList videos)
     : config_(config),
       videos_(static_cast<double>(videos.size())),
-      mean_tags_(static_cast<double>(videos.all_tags()) / videos_),
-      creators_(videos.by_creator()),
+      mean_tags_(static_cast<double>(videos.video_tag_pair_count()) / videos_),
+      creators_(videos.video_counts_by_creator()),
       // If no video has a tag, tag queries use a single placeholder tag.
-      tags_(videos.by_tag().empty() ? std::vector<std::uint64_t>{1} : videos.by_tag()),
+      tags_(videos.video_counts_by_tag().empty() ? std::vector<std::uint64_t>{1}
+                                                 : videos.video_counts_by_tag()),
       list_(std::move(videos)) {}
 
-VideoGroup Catalogue::by_creator(const Video& video) const {
+VideoGroup Catalogue::creator_group_of(const Video& video) const {
   const std::uint32_t creator = video.rising ? creators_.size()
-                                : list_      ? list_->creator(list_->number(video.key))
+                                : list_      ? list_->creator(list_->index_of(video.key))
                                              : creators_.draw(spread_bits(video.key.hash));
-  return {.id = spread_bits(creator),
-          .places = config_.creator_salts,
-          .videos = video.rising ? config_.rising.videos : videos_ * creators_.share(creator)};
+  return {
+      .id = spread_bits(creator),
+      .places = config_.creator_salts,
+      .videos = video.rising ? config_.rising.videos : videos_ * creators_.probability_of(creator)};
 }
 
-VideoGroup Catalogue::by_tag(std::uint32_t tag) const {
+VideoGroup Catalogue::tag_group(std::uint32_t tag) const {
   // Offset that keeps tag ids distinct from creator ids.
   constexpr std::uint64_t kFirstTagId = std::uint64_t{1} << 32;
-  const double share = tags_.share(tag);
+  const double share = tags_.probability_of(tag);
   return {.id = spread_bits(kFirstTagId + tag),
           .places = share > VideoConfig::kHotTagShare ? config_.tag_salts : 1,
           .videos = videos_ * std::min(share * mean_tags_, 1.0)};
 }
 
-VideoGroup Catalogue::by_creator_and_tag(const Video& video, std::uint32_t tag) const {
-  const VideoGroup creator = by_creator(video);
-  const VideoGroup tagged = by_tag(tag);
+VideoGroup Catalogue::creator_and_tag_group(const Video& video, std::uint32_t tag) const {
+  const VideoGroup creator = creator_group_of(video);
+  const VideoGroup tagged = tag_group(tag);
   return {.id = spread_bits(creator.id ^ tagged.id),
           .videos = std::max(creator.videos * tagged.videos / videos_, 1.0)};
 }
@@ -77,12 +79,12 @@ Catalogue::Tags Catalogue::tags(const Key& video, std::uint64_t edit) const {
   Tags tags = first_tags(video, VideoConfig::kMaxTags);
   if (edit == 0 || tags.n == 0) return tags;
   --tags.n;
-  add_tag(tags, spread_bits(video.hash + tags.n + 1) ^ edit);
+  add_random_tag(tags, spread_bits(video.hash + tags.n + 1) ^ edit);
   return tags;
 }
 
-std::uint32_t Catalogue::tag(const Key& video, std::uint64_t which) const {
-  const std::size_t n = list_ ? list_->tags(list_->number(video)).size() : config_.tags_per_video;
+std::uint32_t Catalogue::original_tag_of(const Key& video, std::uint64_t which) const {
+  const std::size_t n = list_ ? list_->tags(list_->index_of(video)).size() : config_.tags_per_video;
   if (n == 0) return tags_.draw(spread_bits(video.hash));
   const auto index = static_cast<std::uint32_t>(which % n);
   return first_tags(video, index + 1)[index];
@@ -92,76 +94,79 @@ std::uint32_t Catalogue::tag(const Key& video, std::uint64_t which) const {
 Catalogue::Tags Catalogue::first_tags(const Key& video, std::uint32_t n) const {
   Tags tags;
   if (list_) {
-    const auto all = list_->tags(list_->number(video));
+    const auto all = list_->tags(list_->index_of(video));
     tags.n = std::min(n, static_cast<std::uint32_t>(all.size()));
     std::copy_n(all.begin(), tags.n, tags.all.begin());
     return tags;
   }
   n = std::min(n, config_.tags_per_video);
-  while (tags.n < n) add_tag(tags, spread_bits(video.hash + tags.n + 1));
+  while (tags.n < n) add_random_tag(tags, spread_bits(video.hash + tags.n + 1));
   return tags;
 }
 
-void Catalogue::add_tag(Tags& to, std::uint64_t bits) const {
+void Catalogue::add_random_tag(Tags& to, std::uint64_t bits) const {
   std::uint32_t tag = tags_.draw(spread_bits(bits));
   // On a duplicate, take the next most frequent tag.
   while (to.has(tag)) tag = tag + 1 < tags_.size() ? tag + 1 : 0;
   to.all[to.n++] = tag;
 }
 
-std::pair<std::uint64_t, std::uint64_t> Catalogue::tagged(std::uint64_t i) const {
-  if (list_) return list_->tagged(i);
+std::pair<std::uint64_t, std::uint64_t> Catalogue::video_tag_pair(std::uint64_t i) const {
+  if (list_) return list_->video_tag_pair(i);
   // Enumerate all videos with their first tag, then all with their second tag, and so on.
   const auto videos = static_cast<std::uint64_t>(videos_);
   return {i % videos, i / videos};
 }
 
-double Listing::rows_each(const VideoConfig& config) const {
+double Listing::rows_per_partition(const VideoConfig& config) const {
   const double pages = config.paging == Paging::offset ? page : 1;
   return std::min(pages * config.page / shown, VideoConfig::kMaxRowsRead);
 }
 
-std::uint32_t Listing::rows(const VideoConfig& config, double places) const {
+std::uint32_t Listing::total_rows_read(const VideoConfig& config, double places) const {
   const double passed = config.paging == Paging::offset ? 0 : (page - 1.0) * config.page / shown;
   return static_cast<std::uint32_t>(
-      std::clamp(group.videos - passed, 1.0, places * rows_each(config)));
+      std::clamp(group.videos - passed, 1.0, places * rows_per_partition(config)));
 }
 
-Listing Catalogue::list_of_creator(const Request& request) const {
-  return draw_page({.order = VideosBy::creator, .group = by_creator(Video::of(request))}, request);
+Listing Catalogue::plan_creator_listing(const Request& request) const {
+  return draw_page_number(
+      {.order = VideosBy::creator, .group = creator_group_of(Video::from_request(request))},
+      request);
 }
 
-Listing Catalogue::list_of_tag(const Request& request) const {
-  return draw_page({.order = VideosBy::tag, .group = by_tag(requested_tag(request))}, request);
+Listing Catalogue::plan_tag_listing(const Request& request) const {
+  return draw_page_number({.order = VideosBy::tag, .group = tag_group(requested_tag(request))},
+                          request);
 }
 
 // Without a composite index, scan the creator's or the tag's global list, whichever is shorter.
 // Without either, each partition intersects its local indexes and reads only the matches.
-Listing Catalogue::list_of_creator_and_tag(const Request& request) const {
-  const Video video = Video::of(request);
+Listing Catalogue::plan_creator_and_tag_listing(const Request& request) const {
+  const Video video = Video::from_request(request);
   const std::uint32_t tag = requested_tag(request);
-  const VideoGroup both = by_creator_and_tag(video, tag);
+  const VideoGroup both = creator_and_tag_group(video, tag);
   if (config_.has_table_by(VideosBy::creator_and_tag)) {
-    return draw_page({.order = VideosBy::creator_and_tag, .group = both}, request);
+    return draw_page_number({.order = VideosBy::creator_and_tag, .group = both}, request);
   }
   const bool in_creators = config_.has_table_by(VideosBy::creator);
   const bool in_tags = config_.has_table_by(VideosBy::tag);
   if (!in_creators && !in_tags) {
-    return draw_page({.order = VideosBy::tag, .group = {.videos = both.videos}}, request);
+    return draw_page_number({.order = VideosBy::tag, .group = {.videos = both.videos}}, request);
   }
-  const VideoGroup of_creator = by_creator(video);
-  const VideoGroup tagged = by_tag(tag);
+  const VideoGroup of_creator = creator_group_of(video);
+  const VideoGroup tagged = tag_group(tag);
   const bool tag_first = in_tags && (!in_creators || tagged.videos < of_creator.videos);
   const VideoGroup& group = tag_first ? tagged : of_creator;
-  return draw_page({.order = tag_first ? VideosBy::tag : VideosBy::creator,
-                    .group = group,
-                    .shown = std::min(both.videos / std::max(group.videos, 1.0), 1.0)},
-                   request);
+  return draw_page_number({.order = tag_first ? VideosBy::tag : VideosBy::creator,
+                           .group = group,
+                           .shown = std::min(both.videos / std::max(group.videos, 1.0), 1.0)},
+                          request);
 }
 
 /// Draws the page that a request reads. Each page has `next_page` times as many readers as the one
 /// before it, up to the end of the list.
-Listing Catalogue::draw_page(Listing list, const Request& request) const {
+Listing Catalogue::draw_page_number(Listing list, const Request& request) const {
   constexpr std::uint64_t kPages = 0x9a6e5;
   const double end = std::min(list.group.videos * list.shown, VideoConfig::kMaxRowsRead);
   const double drawn = unit(spread_bits(request.id.value ^ (kPages << 40)));

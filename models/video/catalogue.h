@@ -29,10 +29,13 @@ class WeightedNumbers {
     while (cumulative_[n] < bits) ++n;
     return n;
   }
-  double share(std::uint32_t number) const {
+  double probability_of(std::uint32_t number) const {
     const std::uint64_t before = number == 0 ? 0 : cumulative_[number - 1];
     return static_cast<double>(cumulative_[number] - before) * 0x1p-64;
   }
+
+  // Compatibility aliases.
+  double share(std::uint32_t number) const { return probability_of(number); }
 
  private:
   std::vector<std::uint64_t> cumulative_;  ///< CDF scaled to 2^64, inclusive
@@ -45,7 +48,12 @@ struct Video {
   Key key{};
   bool rising{};  ///< whether the rising creator made it; see VideoConfig::Rising
 
-  static Video of(const Request& r) { return {.key = r.key, .rising = r.detail().hash != 0}; }
+  static Video from_request(const Request& r) {
+    return {.key = r.key, .rising = r.detail().hash != 0};
+  }
+
+  // Compatibility aliases.
+  static Video of(const Request& r) { return from_request(r); }
 };
 
 /// The videos of one creator or tag, which share a partition key (or several, if salted) in a table
@@ -56,16 +64,18 @@ struct VideoGroup {
   double videos{};          ///< expected number of videos
 
   /// An arbitrary record key with the i-th partition key, for routing.
-  Key any_record(std::uint32_t i) const { return key(i, id + i); }
-  Key record(const Key& video) const {
-    return key(video.hash % places, spread_bits(video.hash ^ id));
+  Key routing_key(std::uint32_t i) const { return salted_key(i, id + i); }
+  Key record_key_of(const Key& video) const {
+    return salted_key(video.hash % places, spread_bits(video.hash ^ id));
   }
-  Key key(std::uint64_t place, std::uint64_t record) const {
-    return Collections{}.in(Collections{}.salted(id, place, places), record);
+  Key salted_key(std::uint64_t salt, std::uint64_t record) const {
+    return Collections{}.in(Collections{}.salted(id, salt, places), record);
   }
 
   // Compatibility aliases.
-  Key place(std::uint32_t i) const { return any_record(i); }
+  Key place(std::uint32_t i) const { return routing_key(i); }
+  Key record(const Key& video) const { return record_key_of(video); }
+  Key key(std::uint64_t salt, std::uint64_t record) const { return salted_key(salt, record); }
 };
 
 /// The query plan for one page of a video list.
@@ -76,9 +86,15 @@ struct Listing {
   std::uint32_t page{1};  ///< the page's number, from 1
 
   /// Entries that one partition reads for the page; at most VideoConfig::kMaxRowsRead.
-  double rows_each(const VideoConfig& config) const;
+  double rows_per_partition(const VideoConfig& config) const;
   /// Entries that `places` partitions read in total, capped by the entries that exist.
-  std::uint32_t rows(const VideoConfig& config, double places) const;
+  std::uint32_t total_rows_read(const VideoConfig& config, double places) const;
+
+  // Compatibility aliases.
+  double rows_each(const VideoConfig& config) const { return rows_per_partition(config); }
+  std::uint32_t rows(const VideoConfig& config, double places) const {
+    return total_rows_read(config, places);
+  }
 };
 
 /// The creator and tags of each video, either derived from the video's key without being stored, or
@@ -98,42 +114,62 @@ class Catalogue {
   Catalogue(const VideoConfig& config, double videos);
   Catalogue(const VideoConfig& config, VideoList videos);
 
-  VideoGroup by_creator(const Video& video) const;
-  VideoGroup by_tag(std::uint32_t tag) const;
+  VideoGroup creator_group_of(const Video& video) const;
+  VideoGroup tag_group(std::uint32_t tag) const;
   /// The videos of this video's creator that have this tag, which is one of the video's own.
-  VideoGroup by_creator_and_tag(const Video& video, std::uint32_t tag) const;
+  VideoGroup creator_and_tag_group(const Video& video, std::uint32_t tag) const;
   /// The tags of a video after its last edit, whose number is `edit`; 0: it was never edited. An
   /// edit replaces the last tag.
   Tags tags(const Key& video, std::uint64_t edit = 0) const;
   /// One of a video's original tags, or a random tag if the video has none.
-  std::uint32_t tag(const Key& video, std::uint64_t which) const;
+  std::uint32_t original_tag_of(const Key& video, std::uint64_t which) const;
 
   // Query plans for listing videos by the creator of the request's video, by one of that video's
   // tags, or by both.
-  Listing list_of_creator(const Request& request) const;
-  Listing list_of_tag(const Request& request) const;
-  Listing list_of_creator_and_tag(const Request& request) const;
+  Listing plan_creator_listing(const Request& request) const;
+  Listing plan_tag_listing(const Request& request) const;
+  Listing plan_creator_and_tag_listing(const Request& request) const;
 
-  /// The mean number of tags per video; all_tags() is the number of (video, tag) pairs.
-  double mean_tags() const { return mean_tags_; }
-  double all_tags() const { return videos_ * mean_tags_; }
-  double videos() const { return videos_; }
+  /// The mean number of tags per video; video_tag_pair_count() is the number of (video, tag) pairs.
+  double mean_tags_per_video() const { return mean_tags_; }
+  double video_tag_pair_count() const { return videos_ * mean_tags_; }
+  double video_count() const { return videos_; }
   /// The i-th (video, tag) pair, as the video's number and the tag's index within the video. The
   /// first n pairs are a fair sample for any n.
-  std::pair<std::uint64_t, std::uint64_t> tagged(std::uint64_t i) const;
+  std::pair<std::uint64_t, std::uint64_t> video_tag_pair(std::uint64_t i) const;
   /// The user's catalog file; null if videos are generated.
-  const VideoList* list() const { return list_ ? &*list_ : nullptr; }
+  const VideoList* imported_videos() const { return list_ ? &*list_ : nullptr; }
 
   // Compatibility aliases.
-  Listing list_of_both(const Request& r) const { return list_of_creator_and_tag(r); }
+  Listing list_of_both(const Request& r) const { return plan_creator_and_tag_listing(r); }
+  VideoGroup by_creator(const Video& video) const { return creator_group_of(video); }
+  VideoGroup by_tag(std::uint32_t tag) const { return tag_group(tag); }
+  VideoGroup by_creator_and_tag(const Video& video, std::uint32_t tag) const {
+    return creator_and_tag_group(video, tag);
+  }
+  std::uint32_t tag(const Key& video, std::uint64_t which) const {
+    return original_tag_of(video, which);
+  }
+  Listing list_of_creator(const Request& request) const { return plan_creator_listing(request); }
+  Listing list_of_tag(const Request& request) const { return plan_tag_listing(request); }
+  Listing list_of_creator_and_tag(const Request& request) const {
+    return plan_creator_and_tag_listing(request);
+  }
+  double mean_tags() const { return mean_tags_per_video(); }
+  double all_tags() const { return video_tag_pair_count(); }
+  double videos() const { return video_count(); }
+  std::pair<std::uint64_t, std::uint64_t> tagged(std::uint64_t i) const {
+    return video_tag_pair(i);
+  }
+  const VideoList* list() const { return imported_videos(); }
 
  private:
-  void add_tag(Tags& to, std::uint64_t bits) const;
+  void add_random_tag(Tags& to, std::uint64_t bits) const;
   Tags first_tags(const Key& video, std::uint32_t n) const;
   std::uint32_t requested_tag(const Request& r) const {
-    return tag(r.key, spread_bits(r.id.value));
+    return original_tag_of(r.key, spread_bits(r.id.value));
   }
-  Listing draw_page(Listing list, const Request& request) const;
+  Listing draw_page_number(Listing list, const Request& request) const;
 
   const VideoConfig& config_;
   double videos_;

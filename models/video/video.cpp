@@ -57,16 +57,20 @@ class VideosAtStart final : public Keys {
   VideosAtStart(const Workload& videos, const Catalogue& catalogue, VideosBy by)
       : videos_(videos), catalogue_(catalogue), by_(by) {}
 
-  double count() const override { return by_tags() ? catalogue_.all_tags() : videos_.key_count(); }
+  double count() const override {
+    return has_entry_per_tag() ? catalogue_.video_tag_pair_count() : videos_.key_count();
+  }
   std::optional<Key> key(std::uint64_t i) const override {
-    const auto [number, which] = by_tags() ? catalogue_.tagged(i) : std::pair{i, 0ul};
+    const auto [number, which] =
+        has_entry_per_tag() ? catalogue_.video_tag_pair(i) : std::pair{i, 0ul};
     const std::optional<Key> video = videos_.key(number);
     if (!video || by_ == VideosBy::video) return video;
-    if (by_ == VideosBy::creator) return catalogue_.by_creator({.key = *video}).record(*video);
-    const std::uint32_t tag = catalogue_.tag(*video, which);
-    return (by_ == VideosBy::tag ? catalogue_.by_tag(tag)
-                                 : catalogue_.by_creator_and_tag({.key = *video}, tag))
-        .record(*video);
+    if (by_ == VideosBy::creator)
+      return catalogue_.creator_group_of({.key = *video}).record_key_of(*video);
+    const std::uint32_t tag = catalogue_.original_tag_of(*video, which);
+    return (by_ == VideosBy::tag ? catalogue_.tag_group(tag)
+                                 : catalogue_.creator_and_tag_group({.key = *video}, tag))
+        .record_key_of(*video);
   }
   std::vector<std::uint64_t> sorted_positions() const override {
     if (by_ != VideosBy::video) return {};
@@ -74,7 +78,9 @@ class VideosAtStart final : public Keys {
   }
 
  private:
-  bool by_tags() const { return by_ == VideosBy::tag || by_ == VideosBy::creator_and_tag; }
+  bool has_entry_per_tag() const {
+    return by_ == VideosBy::tag || by_ == VideosBy::creator_and_tag;
+  }
 
   const Workload& videos_;
   const Catalogue& catalogue_;
@@ -100,61 +106,65 @@ class Videos final : public ServiceByTable<Videos> {
  private:
   // Request routing.
   Route route_to_any_node(const Request& r);
-  Route route_to_video(const Request& r) { return {videos_, video_key(Video::of(r))}; }
+  Route route_to_video(const Request& r) { return {videos_, video_key(Video::from_request(r))}; }
   Route route_by_id(const Request& r);
   Route route_view(const Request& r);
   Route route_to_counter(const Request& r) { return {counters_, r.key}; }
   Route route_list(const Request& r, const Listing& list);
   Route route_creator_list(const Request& r) {
-    return route_list(r, catalogue_.list_of_creator(r));
+    return route_list(r, catalogue_.plan_creator_listing(r));
   }
   Route route_tag_list(const Request& r);
   Route route_creator_tag_list(const Request& r) {
-    return route_list(r, catalogue_.list_of_creator_and_tag(r));
+    return route_list(r, catalogue_.plan_creator_and_tag_listing(r));
   }
 
   /// The key of an item in a node's volatile memory. It includes the node's incarnation, so a crash
   /// invalidates all of the node's items.
-  Key node_local_key(NodeId node, std::uint64_t what) const;
+  Key node_local_key(NodeId node, std::uint64_t item_id) const;
 
   Key video_key(const Video& video) const;
   static Key counter_key(const Key& video, std::uint64_t shard);
   /// The write of a view to a counter, and the write of an upload or an edit.
-  Write view_write(const Request& r) const;
-  Write video_write(const Request& r) const;
+  Write make_view_counter_write(const Request& r) const;
+  Write make_video_record_write(const Request& r) const;
 
-  Task<Reply> find(CoordinatedRequest coordinated);
-  Task<Reply> videos_of_creator(CoordinatedRequest coordinated) {
-    return list(coordinated, catalogue_.list_of_creator(coordinated.request()));
+  Task<Reply> get_video(CoordinatedRequest coordinated);
+  Task<Reply> list_videos_of_creator(CoordinatedRequest coordinated) {
+    return read_list_page(coordinated, catalogue_.plan_creator_listing(coordinated.request()));
   }
-  Task<Reply> videos_of_creator_and_tag(CoordinatedRequest coordinated) {
-    return list(coordinated, catalogue_.list_of_creator_and_tag(coordinated.request()));
+  Task<Reply> list_videos_of_creator_and_tag(CoordinatedRequest coordinated) {
+    return read_list_page(coordinated,
+                          catalogue_.plan_creator_and_tag_listing(coordinated.request()));
   }
-  Task<Reply> top_videos(CoordinatedRequest coordinated) {
-    const Listing listing = catalogue_.list_of_tag(coordinated.request());
-    return config_.top_refresh > Duration{0} ? cached_top_list(coordinated, listing)
-                                             : list(coordinated, listing);
+  Task<Reply> list_top_videos_of_tag(CoordinatedRequest coordinated) {
+    const Listing listing = catalogue_.plan_tag_listing(coordinated.request());
+    return config_.top_refresh > Duration{0} ? read_top_list_through_cache(coordinated, listing)
+                                             : read_list_page(coordinated, listing);
   }
-  Task<Reply> find_via_lookup_table(CoordinatedRequest coordinated);
-  Task<Reply> list(CoordinatedRequest coordinated, const Listing& list);
-  Task<Reply> cached_top_list(CoordinatedRequest coordinated, Listing listing);
-  Task<Reply> sum_of_views(CoordinatedRequest coordinated);
+  Task<Reply> get_video_via_lookup_table(CoordinatedRequest coordinated);
+  Task<Reply> read_list_page(CoordinatedRequest coordinated, const Listing& list);
+  Task<Reply> read_top_list_through_cache(CoordinatedRequest coordinated, Listing listing);
+  Task<Reply> read_view_count(CoordinatedRequest coordinated);
 
-  Task<Reply> upload(CoordinatedRequest coordinated) {
-    return write(coordinated, video_write(coordinated.request()));
+  Task<Reply> upload_video(CoordinatedRequest coordinated) {
+    return write_record_and_indexes(coordinated, make_video_record_write(coordinated.request()));
   }
-  Task<Reply> edit(CoordinatedRequest coordinated);
-  Task<Reply> view(CoordinatedRequest coordinated) {
-    return config_.view_batch > Duration{0} ? add_to_batch(coordinated)
-                                            : write(coordinated, view_write(coordinated.request()));
+  Task<Reply> edit_video(CoordinatedRequest coordinated);
+  Task<Reply> count_view(CoordinatedRequest coordinated) {
+    return config_.view_batch > Duration{0}
+               ? buffer_view(coordinated)
+               : write_record_and_indexes(coordinated,
+                                          make_view_counter_write(coordinated.request()));
   }
   /// `edit` is the number of the edit that causes the write, or 0 for an upload or a view.
-  Task<Reply> write(CoordinatedRequest coordinated, Write first, std::uint64_t edit = 0);
+  Task<Reply> write_record_and_indexes(CoordinatedRequest coordinated, Write first,
+                                       std::uint64_t edit = 0);
   Process write_via_outbox(Attempt attempt, NodeId node, EntryWrites change);
   /// The index writes that update top-list rankings after a view.
-  VideoIndexes::Due ranking_updates(const Request& r) const;
-  Task<Reply> add_to_batch(CoordinatedRequest coordinated);
-  Process write_batch(Attempt attempt, NodeId node);
+  VideoIndexes::Due ranking_index_writes(const Request& r) const;
+  Task<Reply> buffer_view(CoordinatedRequest coordinated);
+  Process flush_buffered_views(Attempt attempt, NodeId node);
 
   const VideoConfig& config_;
   const Catalogue& catalogue_;
@@ -185,7 +195,8 @@ Videos::Videos(const StoreConfig& store, const VideoConfig& config, const System
   videos_ = add(config.partition_by, input.workload.mean_value_size());
   for (const VideosBy by : VideoConfig::kOrders) {
     if (!config.has_table_by(by)) continue;
-    indexes_.table_by(by) = by == config.partition_by ? videos_ : add(by, VideoConfig::kEntry);
+    indexes_.table_partitioned_by(by) =
+        by == config.partition_by ? videos_ : add(by, VideoConfig::kEntry);
   }
   counters_ = add(VideosBy::video, VideoConfig::kCounter);
   cluster_.counters().add(counts_);
@@ -197,11 +208,12 @@ void Videos::report(SystemReport& report) const {
 }
 
 void Videos::describe_metrics(MetricSink& sink) const {
-  describe_counts(counts_, outbox_.owed(), indexes_.faults(), outbox_.lag_of_all(), sink);
+  describe_counts(counts_, outbox_.owed(), indexes_.count_inconsistencies(), outbox_.lag_of_all(),
+                  sink);
 }
 
 std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
-  return videos_->shards().copies_of(video_key(Video::of(request)));
+  return videos_->shards().copies_of(video_key(Video::from_request(request)));
 }
 
 // Keys and routing.
@@ -209,9 +221,9 @@ std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
 Key Videos::video_key(const Video& video) const {
   if (config_.partition_by == VideosBy::video) return video.key;
   const VideoGroup group = config_.partition_by == VideosBy::creator
-                               ? catalogue_.by_creator(video)
-                               : catalogue_.by_tag(catalogue_.tag(video.key, 0));
-  return group.record(video.key);
+                               ? catalogue_.creator_group_of(video)
+                               : catalogue_.tag_group(catalogue_.original_tag_of(video.key, 0));
+  return group.record_key_of(video.key);
 }
 
 Key Videos::counter_key(const Key& video, std::uint64_t shard) {
@@ -221,26 +233,26 @@ Key Videos::counter_key(const Key& video, std::uint64_t shard) {
 }
 void Videos::written_by(const Request& r, std::vector<Write>& all) const {
   const auto performed = kOperations[r.operation.index()].perform;
-  if (performed == &Videos::view) {
-    if (config_.view_batch == Duration{0}) all.push_back(view_write(r));
+  if (performed == &Videos::count_view) {
+    if (config_.view_batch == Duration{0}) all.push_back(make_view_counter_write(r));
     return;
   }
-  all.push_back(video_write(r));
-  indexes_.entries_of(r, performed == &Videos::edit, all);
+  all.push_back(make_video_record_write(r));
+  indexes_.append_index_writes(r, performed == &Videos::edit_video, all);
 }
 
-Write Videos::view_write(const Request& r) const {
+Write Videos::make_view_counter_write(const Request& r) const {
   const std::uint64_t shard = spread_bits(r.id.value) % config_.counter_shards;
   return {counters_, counter_key(r.key, shard), VideoConfig::kCounter};
 }
-Write Videos::video_write(const Request& r) const {
-  return {videos_, video_key(Video::of(r)), r.value_size};
+Write Videos::make_video_record_write(const Request& r) const {
+  return {videos_, video_key(Video::from_request(r)), r.value_size};
 }
 
-Key Videos::node_local_key(NodeId node, std::uint64_t what) const {
+Key Videos::node_local_key(NodeId node, std::uint64_t item_id) const {
   const std::uint64_t incarnation =
       (std::uint64_t{cluster_[node].incarnation()} << 32) | node.value;
-  return {.hash = what ^ spread_bits(incarnation), .position = 0};
+  return {.hash = item_id ^ spread_bits(incarnation), .position = 0};
 }
 
 Route Videos::route_to_any_node(const Request& r) {
@@ -251,48 +263,51 @@ Route Videos::route_to_any_node(const Request& r) {
 Route Videos::route_by_id(const Request& r) {
   if (config_.partition_by != VideosBy::video) {
     if (config_.by_video == VideoLookup::local) return route_to_any_node(r);
-    if (config_.by_video == VideoLookup::lookup) return {indexes_.table_by(VideosBy::video), r.key};
+    if (config_.by_video == VideoLookup::lookup)
+      return {indexes_.table_partitioned_by(VideosBy::video), r.key};
   }
   return route_to_video(r);
 }
 
 Route Videos::route_view(const Request& r) {
   if (config_.view_batch > Duration{0}) return route_to_any_node(r);
-  return {counters_, view_write(r).key};
+  return {counters_, make_view_counter_write(r).key};
 }
 
 Route Videos::route_list(const Request& r, const Listing& list) {
-  Table* const index = indexes_.table_by(list.order);
+  Table* const index = indexes_.table_partitioned_by(list.order);
   if (index == nullptr) return route_to_any_node(r);
   const std::uint64_t hash = spread_bits(r.id.value);
-  return {index, list.group.any_record(static_cast<std::uint32_t>(hash % list.group.places))};
+  return {index, list.group.routing_key(static_cast<std::uint32_t>(hash % list.group.places))};
 }
 
 Route Videos::route_tag_list(const Request& r) {
-  const Listing list = catalogue_.list_of_tag(r);
+  const Listing list = catalogue_.plan_tag_listing(r);
   // With top-list caching, route all requests for a tag to the same nodes.
-  const bool cached = indexes_.table_by(list.order) == nullptr && config_.top_refresh > Duration{0};
-  return cached ? Route{videos_, list.group.any_record(0)} : route_list(r, list);
+  const bool cached =
+      indexes_.table_partitioned_by(list.order) == nullptr && config_.top_refresh > Duration{0};
+  return cached ? Route{videos_, list.group.routing_key(0)} : route_list(r, list);
 }
 
 // Reads.
 
-Task<Reply> Videos::find(CoordinatedRequest coordinated) {
+Task<Reply> Videos::get_video(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   if (config_.partition_by != VideosBy::video) {
     if (config_.by_video == VideoLookup::local)
       return videos_->scan_all(coordinated, 1, r.value_size);
-    if (config_.by_video == VideoLookup::lookup) return find_via_lookup_table(coordinated);
+    if (config_.by_video == VideoLookup::lookup) return get_video_via_lookup_table(coordinated);
   }
-  return videos_->get(coordinated, video_key(Video::of(r)), r.value_size);
+  return videos_->get(coordinated, video_key(Video::from_request(r)), r.value_size);
 }
 
-Task<Reply> Videos::find_via_lookup_table(CoordinatedRequest coordinated) {
+Task<Reply> Videos::get_video_via_lookup_table(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
-  const Reply where =
-      co_await indexes_.table_by(VideosBy::video)->get(coordinated, r.key, VideoConfig::kEntry);
+  const Reply where = co_await indexes_.table_partitioned_by(VideosBy::video)
+                          ->get(coordinated, r.key, VideoConfig::kEntry);
   if (!where.good()) co_return where;
-  const Reply found = co_await videos_->get(coordinated, video_key(Video::of(r)), r.value_size);
+  const Reply found =
+      co_await videos_->get(coordinated, video_key(Video::from_request(r)), r.value_size);
   Reply both = found.after(where);
   both.partitions_touched = 2;
   co_return both;
@@ -300,20 +315,21 @@ Task<Reply> Videos::find_via_lookup_table(CoordinatedRequest coordinated) {
 
 /// Reads one page of a list from every partition that holds part of it. The global top n are among
 /// each partition's top n, so each partition reads up to n entries.
-Task<Reply> Videos::list(CoordinatedRequest coordinated, const Listing& list) {
-  Table* const index = indexes_.table_by(list.order);
+Task<Reply> Videos::read_list_page(CoordinatedRequest coordinated, const Listing& list) {
+  Table* const index = indexes_.table_partitioned_by(list.order);
   if (index == nullptr) {
     const auto nodes = static_cast<double>(videos_->shards().membership().members.size());
-    return videos_->scan_all(coordinated, list.rows(config_, nodes), VideoConfig::kEntry);
+    return videos_->scan_all(coordinated, list.total_rows_read(config_, nodes),
+                             VideoConfig::kEntry);
   }
   scan_keys_.clear();
   for (std::uint32_t i = 0; i < list.group.places; ++i)
-    scan_keys_.push_back(list.group.any_record(i));
-  return index->scan_each(coordinated, scan_keys_, list.rows(config_, list.group.places),
+    scan_keys_.push_back(list.group.routing_key(i));
+  return index->scan_each(coordinated, scan_keys_, list.total_rows_read(config_, list.group.places),
                           VideoConfig::kEntry);
 }
 
-Task<Reply> Videos::cached_top_list(CoordinatedRequest coordinated, Listing listing) {
+Task<Reply> Videos::read_top_list_through_cache(CoordinatedRequest coordinated, Listing listing) {
   const Key list_key = node_local_key(coordinated.coordinator, listing.group.id + listing.page - 1);
   if (Time* expiry = top_list_expiry_.find(list_key)) {
     if (simulation().now() < *expiry) {
@@ -323,12 +339,12 @@ Task<Reply> Videos::cached_top_list(CoordinatedRequest coordinated, Listing list
     // This request refreshes the cached list; meanwhile others get the stale one.
     *expiry = simulation().now() + config_.top_refresh;
   }
-  const Reply found = co_await list(coordinated, listing);
+  const Reply found = co_await read_list_page(coordinated, listing);
   if (found.good()) top_list_expiry_.add(list_key) = simulation().now() + config_.top_refresh;
   co_return found;
 }
 
-Task<Reply> Videos::sum_of_views(CoordinatedRequest coordinated) {
+Task<Reply> Videos::read_view_count(CoordinatedRequest coordinated) {
   scan_keys_.clear();
   for (std::uint32_t i = 0; i < config_.counter_shards; ++i) {
     scan_keys_.push_back(counter_key(coordinated.request().key, i));
@@ -339,11 +355,12 @@ Task<Reply> Videos::sum_of_views(CoordinatedRequest coordinated) {
 
 // Writes.
 
-Task<Reply> Videos::edit(CoordinatedRequest coordinated) {
-  const Reply found = co_await find(coordinated);
+Task<Reply> Videos::edit_video(CoordinatedRequest coordinated) {
+  const Reply found = co_await get_video(coordinated);
   if (!found.good()) co_return found;
-  const Reply written = co_await write(coordinated, video_write(coordinated.request()),
-                                       coordinated.request().id.value + 1);
+  const Reply written =
+      co_await write_record_and_indexes(coordinated, make_video_record_write(coordinated.request()),
+                                        coordinated.request().id.value + 1);
   Reply both = written.after(found);
   both.partitions_touched += found.partitions_touched - 1;  // the video's own partition counts once
   co_return both;
@@ -351,19 +368,20 @@ Task<Reply> Videos::edit(CoordinatedRequest coordinated) {
 
 /// Writes a video or a view, then the synchronous index entries. The outbox delivers the
 /// asynchronous entries, and any synchronous ones that a crash or failure left unwritten.
-Task<Reply> Videos::write(CoordinatedRequest coordinated, Write first, std::uint64_t edit) {
+Task<Reply> Videos::write_record_and_indexes(CoordinatedRequest coordinated, Write first,
+                                             std::uint64_t edit) {
   const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
   Reply done = co_await first.table->put(coordinated, first.key, first.size);
   if (!done.good()) co_return done;
   const bool view = first.table == counters_;
   counts_.views += view ? 1 : 0;
   const VideoIndexes::Due due =
-      view ? ranking_updates(coordinated.request())
-           : indexes_.changed(coordinated.request(), Version{done.version}, edit);
+      view ? ranking_index_writes(coordinated.request())
+           : indexes_.record_video_change(coordinated.request(), Version{done.version}, edit);
   if (due.now.n > 0) {
     const Reply indexed = co_await put_all(coordinated, due.now.all());
     if (indexed.good() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
-      indexes_.written(due.now);
+      indexes_.mark_writes_completed(due.now);
     } else {
       write_via_outbox(*coordinated.attempt, coordinated.coordinator, due.now);
     }
@@ -376,17 +394,17 @@ Task<Reply> Videos::write(CoordinatedRequest coordinated, Write first, std::uint
 
 Process Videos::write_via_outbox(Attempt attempt, NodeId node, EntryWrites change) {
   co_await outbox_.deliver(&attempt, node, change.all());
-  indexes_.written(change);
+  indexes_.mark_writes_completed(change);
 }
 
-Task<Reply> Videos::add_to_batch(CoordinatedRequest coordinated) {
+Task<Reply> Videos::buffer_view(CoordinatedRequest coordinated) {
   std::uint64_t& batch =
       batches_.add(node_local_key(coordinated.coordinator, coordinated.request().key.hash));
-  if (++batch == 1) write_batch(*coordinated.attempt, coordinated.coordinator);
+  if (++batch == 1) flush_buffered_views(*coordinated.attempt, coordinated.coordinator);
   co_return Reply{};
 }
 
-Process Videos::write_batch(Attempt attempt, NodeId node) {
+Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
   attempt = follow_up(attempt);
   const Key batch = node_local_key(node, attempt.request.key.hash);
   co_await simulation().until(simulation().now() + config_.view_batch);
@@ -396,21 +414,21 @@ Process Videos::write_batch(Attempt attempt, NodeId node) {
     counts_.views_lost += views;
     co_return;
   }
-  co_await put_with_retries(&attempt, view_write(attempt.request), config_.view_batch);
+  co_await put_with_retries(&attempt, make_view_counter_write(attempt.request), config_.view_batch);
   counts_.views += views;
-  const VideoIndexes::Due due = ranking_updates(attempt.request);
+  const VideoIndexes::Due due = ranking_index_writes(attempt.request);
   const EntryWrites& moved = due.now.n > 0 ? due.now : due.later;
   if (moved.n > 0) write_via_outbox(attempt, node, moved);
 }
 
-VideoIndexes::Due Videos::ranking_updates(const Request& r) const {
+VideoIndexes::Due Videos::ranking_index_writes(const Request& r) const {
   if (!config_.rank_by_views) return {};
-  if (config_.has_table_by(VideosBy::tag)) return indexes_.viewed(r);
+  if (config_.has_table_by(VideosBy::tag)) return indexes_.ranking_writes_for_view(r);
   // Local tag indexes need the view count on the video's partition. If the counters are elsewhere,
   // the count is also written to the video record.
   VideoIndexes::Due due;
   if (!config_.counter_is_colocated()) {
-    due.now.add(videos_, video_key(Video::of(r)), VideoConfig::kEntry);
+    due.now.add(videos_, video_key(Video::from_request(r)), VideoConfig::kEntry);
   }
   return due;
 }
@@ -419,21 +437,22 @@ constexpr RecordUse kUpload{Access::write, true};
 
 constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOperations[] = {
     {"get", "read a video's metadata by its id", Access::read, 0.82, &Videos::route_by_id,
-     &Videos::find, &VideoStream::video},
-    {"upload", "write a new video", kUpload, 0.02, &Videos::route_to_video, &Videos::upload,
-     &VideoStream::video},
+     &Videos::get_video, &VideoStream::set_video_record_size},
+    {"upload", "write a new video", kUpload, 0.02, &Videos::route_to_video, &Videos::upload_video,
+     &VideoStream::set_video_record_size},
     {"edit", "read a video, replace one of its tags and write it", Access::read_and_write, 0.02,
-     &Videos::route_by_id, &Videos::edit, &VideoStream::video},
-    {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view, &Videos::view,
-     &VideoStream::counter},
+     &Videos::route_by_id, &Videos::edit_video, &VideoStream::set_video_record_size},
+    {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view,
+     &Videos::count_view, &VideoStream::set_counter_write_size},
     {"views", "read a video's view count", Access::scan, 0, &Videos::route_to_counter,
-     &Videos::sum_of_views, &VideoStream::counters},
+     &Videos::read_view_count, &VideoStream::set_counter_read_size},
     {"creator", "list a creator's latest videos", Access::scan, 0.06, &Videos::route_creator_list,
-     &Videos::videos_of_creator, &VideoStream::page},
+     &Videos::list_videos_of_creator, &VideoStream::set_list_page_size},
     {"tag", "list the top videos of a tag", Access::scan, 0.05, &Videos::route_tag_list,
-     &Videos::top_videos, &VideoStream::page},
+     &Videos::list_top_videos_of_tag, &VideoStream::set_list_page_size},
     {"creator_tag", "list a creator's videos that have a tag", Access::scan, 0,
-     &Videos::route_creator_tag_list, &Videos::videos_of_creator_and_tag, &VideoStream::page},
+     &Videos::route_creator_tag_list, &Videos::list_videos_of_creator_and_tag,
+     &VideoStream::set_list_page_size},
 };
 constexpr auto kVideoOperations = public_operations(Videos::kOperations);
 
@@ -448,7 +467,8 @@ class VideoFactory final : public StoreFactory {
   void describe_own(Fields& f) override { f.add(config_); }
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
-    return config_.catalogue.on ? hash_of_file(path(), config_.catalogue.file) : std::string{};
+    return config_.catalogue.on ? hash_of_file(catalog_file_path(), config_.catalogue.file)
+                                : std::string{};
   }
   /// Tables: 0 for videos, 1 for view counters, and one per list. A list counts as one small read.
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
@@ -465,12 +485,12 @@ class VideoFactory final : public StoreFactory {
     return use;
   }
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
-    return VideoConfig::remedies();
+    return VideoConfig::candidate_mitigations();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
                                      const WorkloadInput& input) const override {
     std::optional<VideoList> list;
-    if (config_.catalogue.on) list = read_list(*drawn, input.hash_of_name);
+    if (config_.catalogue.on) list = read_catalog_file(*drawn, input.hash_of_name);
     const auto ask = [](const VideoStream& stream, Request& request) {
       (stream.*Videos::kOperations[request.operation.index()].drawn)(request);
     };
@@ -492,7 +512,7 @@ class VideoFactory final : public StoreFactory {
                   Duration duration) const override {
     SystemSize all = StoreFactory::size(cluster, workload, duration);
     double tables = 2;  // videos and view counters
-    for (const VideosBy by : VideoConfig::kOrders) tables += config_.indexed(by) ? 1 : 0;
+    for (const VideosBy by : VideoConfig::kOrders) tables += config_.has_index_table(by) ? 1 : 0;
     all.partitions *= tables;
     all.keys_looked_up *= tables;
     all.flows *= tables;
@@ -501,18 +521,18 @@ class VideoFactory final : public StoreFactory {
   }
 
  private:
-  std::string path() const { return path_from(folder_, config_.catalogue.file); }
-  VideoList read_list(const Workload& drawn, NameHash hash_of_name) const;
+  std::string catalog_file_path() const { return path_from(folder_, config_.catalogue.file); }
+  VideoList read_catalog_file(const Workload& drawn, NameHash hash_of_name) const;
 
   VideoConfig config_;
   std::string folder_;
 };
 
-VideoList VideoFactory::read_list(const Workload& drawn, NameHash hash_of_name) const {
+VideoList VideoFactory::read_catalog_file(const Workload& drawn, NameHash hash_of_name) const {
   try {
-    VideoList list{path(), config_.catalogue, hash_of_name};
+    VideoList list{catalog_file_path(), config_.catalogue, hash_of_name};
     const bool listed = share_of(drawn, video_store.operations, "tag") > 0;
-    if (list.all_tags() == 0 && (listed || config_.has_table_by(VideosBy::tag))) {
+    if (list.video_tag_pair_count() == 0 && (listed || config_.has_table_by(VideosBy::tag))) {
       throw UsageError(fmt::format("{}: no video has a tag, but {}; fill the column \"{}\"",
                                    config_.catalogue.file,
                                    listed ? "clients list the videos of a tag (/workload/mix/tag)"

@@ -19,10 +19,10 @@ constexpr std::array<Option, 3> kVideosBy{
 bool VideoConfig::has_table_by(VideosBy by) const {
   if (by == partition_by) return true;
   if (by == VideosBy::video) return by_video == VideoLookup::lookup;
-  return index(by) != VideoIndex::local;
+  return index_kind(by) != VideoIndex::local;
 }
 
-VideoIndex VideoConfig::index(VideosBy by) const {
+VideoIndex VideoConfig::index_kind(VideosBy by) const {
   return by == VideosBy::creator ? by_creator : by == VideosBy::tag ? by_tag : by_creator_and_tag;
 }
 
@@ -41,8 +41,8 @@ void VideoConfig::Listed::describe(Fields& f) {
 }
 
 void VideoConfig::describe(Fields& f) {
-  describe_partitioning(f);
-  describe_lists(f);
+  describe_partition_settings(f);
+  describe_list_settings(f);
   f.optional_object("catalogue", catalogue.on,
                     "Your own video catalog, from a file. /workload/keys then has no effect.",
                     [this](Fields& own) { own.add(catalogue); });
@@ -57,7 +57,7 @@ void VideoConfig::describe(Fields& f) {
       });
 }
 
-void VideoConfig::describe_partitioning(Fields& f) {
+void VideoConfig::describe_partition_settings(Fields& f) {
   static constexpr std::array<Option, 3> kLookup{
       {{"local", "scatter-gather over all partitions"},
        {"lookup", "a lookup table maps the id to its partition: two sequential reads"},
@@ -92,7 +92,7 @@ void VideoConfig::describe_partitioning(Fields& f) {
           {1, kMaxSalts});
 }
 
-void VideoConfig::describe_lists(Fields& f) {
+void VideoConfig::describe_list_settings(Fields& f) {
   static constexpr std::array<Option, 2> kPaging{
       {{"cursor", "keyset pagination: read only the requested page"},
        {"offset", "offset pagination: read all pages up to the requested one"}}};
@@ -136,7 +136,7 @@ void VideoConfig::report_unused_settings(Objections& problems) const {
         "the view counter and the local tag index are on the video's own partition");
   }
   if (partition_by != VideosBy::tag &&
-      std::ranges::none_of(kOrders, [this](VideosBy by) { return indexed(by); })) {
+      std::ranges::none_of(kOrders, [this](VideosBy by) { return has_index_table(by); })) {
     problems.without_effect("outbox_interval", "there is no index to write");
   }
   if (catalogue.on) {
@@ -156,7 +156,7 @@ void VideoConfig::check(Objections& problems) const {
                                  tags_per_video, tags));
 }
 
-std::vector<CandidateChange> VideoConfig::remedies() {
+std::vector<CandidateChange> VideoConfig::candidate_mitigations() {
   const char* late = "the index may lag by 100ms";
   return {
       {"salt hot tags 16 ways", {{"/video/tag_salts", "16"}}},

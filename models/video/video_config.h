@@ -94,9 +94,11 @@ struct VideoConfig {
   /// Whether the primary table or a global index is partitioned by this property.
   bool has_table_by(VideosBy by) const;
   /// Whether an index table is partitioned by this property.
-  bool indexed(VideosBy by) const { return by != partition_by && has_table_by(by); }
+  bool has_index_table(VideosBy by) const { return by != partition_by && has_table_by(by); }
   /// Whether the index on this property is updated asynchronously.
-  bool later(VideosBy by) const { return by != partition_by && index(by) == VideoIndex::later; }
+  bool is_index_asynchronous(VideosBy by) const {
+    return by != partition_by && index_kind(by) == VideoIndex::later;
+  }
   /// Whether a video has one counter, on the same nodes as the video.
   bool counter_is_colocated() const {
     return partition_by == VideosBy::video && counter_shards == 1;
@@ -105,7 +107,7 @@ struct VideoConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for hot tags, creators and videos.
-  static std::vector<CandidateChange> remedies();
+  static std::vector<CandidateChange> candidate_mitigations();
 
   // Compatibility aliases.
   static constexpr auto kMostTags = kMaxTags;
@@ -114,12 +116,15 @@ struct VideoConfig {
   static constexpr auto kMuchUsed = kHotTagShare;
   bool in_order(VideosBy by) const { return has_table_by(by); }
   bool counted_in_place() const { return counter_is_colocated(); }
+  bool indexed(VideosBy by) const { return has_index_table(by); }
+  bool later(VideosBy by) const { return is_index_asynchronous(by); }
+  static std::vector<CandidateChange> remedies() { return candidate_mitigations(); }
 
  private:
   /// The kind of index on `by`, which must not be VideosBy::video.
-  VideoIndex index(VideosBy by) const;
-  void describe_partitioning(Fields& f);
-  void describe_lists(Fields& f);
+  VideoIndex index_kind(VideosBy by) const;
+  void describe_partition_settings(Fields& f);
+  void describe_list_settings(Fields& f);
   void report_unused_settings(Objections& problems) const;
 };
 

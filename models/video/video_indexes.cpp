@@ -4,8 +4,8 @@
 
 namespace shardsim {
 
-VideoIndexes::Due VideoIndexes::changed(const Request& request, Version version,
-                                        std::uint64_t edit) {
+VideoIndexes::Due VideoIndexes::record_video_change(const Request& request, Version version,
+                                                    std::uint64_t edit) {
   Due due{.now = {.by = version}, .later = {.by = version}};
   Changed& is = videos_.add(request.key);
   if (version < is.version) return due;  // a newer change of the same video came first
@@ -13,57 +13,61 @@ VideoIndexes::Due VideoIndexes::changed(const Request& request, Version version,
   is = {.version = version,
         .edit = edit,
         .uploaded = was.uploaded || edit == 0,
-        .rising = Video::of(request).rising};
-  change_tags(request, was, is, due);
+        .rising = Video::from_request(request).rising};
+  add_tag_index_writes(request, was, is, due);
   if (was.uploaded || !is.uploaded) return due;  // edits change neither id nor creator
-  if (config_.indexed(VideosBy::video)) {
-    due.now.add(table_by(VideosBy::video), request.key, VideoConfig::kEntry);
+  if (config_.has_index_table(VideosBy::video)) {
+    due.now.add(table_partitioned_by(VideosBy::video), request.key, VideoConfig::kEntry);
   }
-  if (config_.indexed(VideosBy::creator)) {
-    EntryWrites& writes = config_.later(VideosBy::creator) ? due.later : due.now;
-    const Key entry = catalogue_.by_creator(Video::of(request)).record(request.key);
-    writes.add(table_by(VideosBy::creator), entry, VideoConfig::kEntry);
+  if (config_.has_index_table(VideosBy::creator)) {
+    EntryWrites& writes = config_.is_index_asynchronous(VideosBy::creator) ? due.later : due.now;
+    const Key entry =
+        catalogue_.creator_group_of(Video::from_request(request)).record_key_of(request.key);
+    writes.add(table_partitioned_by(VideosBy::creator), entry, VideoConfig::kEntry);
   }
   return due;
 }
 
-VideoIndexes::Due VideoIndexes::viewed(const Request& request) const {
+VideoIndexes::Due VideoIndexes::ranking_writes_for_view(const Request& request) const {
   Due due;
-  EntryWrites& writes = config_.later(VideosBy::tag) ? due.later : due.now;
+  EntryWrites& writes = config_.is_index_asynchronous(VideosBy::tag) ? due.later : due.now;
   const Changed* changed = videos_.find(request.key);
   const Catalogue::Tags tags = catalogue_.tags(request.key, changed != nullptr ? changed->edit : 0);
   for (std::uint32_t i = 0; i < tags.n; ++i) {
-    writes.add(table_by(VideosBy::tag), catalogue_.by_tag(tags[i]).record(request.key),
-               VideoConfig::kEntry);
+    writes.add(table_partitioned_by(VideosBy::tag),
+               catalogue_.tag_group(tags[i]).record_key_of(request.key), VideoConfig::kEntry);
   }
   return due;
 }
 
-void VideoIndexes::entries_of(const Request& request, bool edit, std::vector<Write>& all) const {
-  const Video video = Video::of(request);
+void VideoIndexes::append_index_writes(const Request& request, bool edit,
+                                       std::vector<Write>& all) const {
+  const Video video = Video::from_request(request);
   const Catalogue::Tags tags = catalogue_.tags(request.key);
   for (const VideosBy by : VideoConfig::kOrders) {
-    if (table_by(by) == nullptr || by == config_.partition_by) continue;
+    if (table_partitioned_by(by) == nullptr || by == config_.partition_by) continue;
     if (std::ranges::find(kByTags, by) != kByTags.end()) {
       for (std::uint32_t i = edit && tags.n > 0 ? tags.n - 1 : 0; i < tags.n; ++i) {
-        all.push_back({table_by(by), entry(by, video, tags[i]), VideoConfig::kEntry});
+        all.push_back(
+            {table_partitioned_by(by), tag_entry_key(by, video, tags[i]), VideoConfig::kEntry});
       }
     } else if (!edit) {
-      const Key key =
-          by == VideosBy::video ? request.key : catalogue_.by_creator(video).record(request.key);
-      all.push_back({table_by(by), key, VideoConfig::kEntry});
+      const Key key = by == VideosBy::video
+                          ? request.key
+                          : catalogue_.creator_group_of(video).record_key_of(request.key);
+      all.push_back({table_partitioned_by(by), key, VideoConfig::kEntry});
     }
   }
 }
 
-Key VideoIndexes::entry(VideosBy by, const Video& video, std::uint32_t tag) const {
-  const VideoGroup group =
-      by == VideosBy::tag ? catalogue_.by_tag(tag) : catalogue_.by_creator_and_tag(video, tag);
-  return group.record(video.key);
+Key VideoIndexes::tag_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const {
+  const VideoGroup group = by == VideosBy::tag ? catalogue_.tag_group(tag)
+                                               : catalogue_.creator_and_tag_group(video, tag);
+  return group.record_key_of(video.key);
 }
 
-void VideoIndexes::change_tags(const Request& request, const Changed& was, const Changed& is,
-                               Due& due) const {
+void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& was,
+                                        const Changed& is, Due& due) const {
   if (std::ranges::none_of(kByTags, [&](VideosBy by) { return config_.has_table_by(by); })) return;
   const Catalogue::Tags had = catalogue_.tags(request.key, was.edit);
   const Catalogue::Tags has = catalogue_.tags(request.key, is.edit);
@@ -71,8 +75,9 @@ void VideoIndexes::change_tags(const Request& request, const Changed& was, const
   const std::uint32_t last = has.n - 1;
   const bool replaced = had[last] != has[last];
   const auto add = [&](VideosBy by, std::uint32_t tag, Bytes size) -> EntryWrites& {
-    EntryWrites& writes = config_.later(by) ? due.later : due.now;
-    writes.add(table_by(by), entry(by, Video::of(request), tag), size);
+    EntryWrites& writes = config_.is_index_asynchronous(by) ? due.later : due.now;
+    writes.add(table_partitioned_by(by), tag_entry_key(by, Video::from_request(request), tag),
+               size);
     return writes;
   };
   for (const VideosBy by : kByTags) {
@@ -84,14 +89,14 @@ void VideoIndexes::change_tags(const Request& request, const Changed& was, const
     // copies. An index entry changes only with its tag.
     const bool copies = config_.partition_by == by;
     const bool all = copies || (is.uploaded && !was.uploaded);
-    const std::uint32_t from = all ? first_entry(by) : replaced ? last : last + 1;
+    const std::uint32_t from = all ? first_indexed_tag_position(by) : replaced ? last : last + 1;
     for (std::uint32_t i = from; i <= last; ++i) {
       add(by, has[i], copies ? request.value_size : VideoConfig::kEntry);
     }
   }
 }
 
-void VideoIndexes::written(const EntryWrites& change) {
+void VideoIndexes::mark_writes_completed(const EntryWrites& change) {
   if (change.by == Version{}) return;  // a view creates and deletes no entry
   for (std::uint32_t i = 0; i < change.n; ++i) {
     Entry& entry = entries_.add(change.writes[i].key);
@@ -103,7 +108,7 @@ void VideoIndexes::written(const EntryWrites& change) {
   }
 }
 
-IndexFaults VideoIndexes::faults() const {
+IndexFaults VideoIndexes::count_inconsistencies() const {
   IndexFaults faults;
   std::uint64_t expected_entries = 0;  // existing entries that belong in an index
   videos_.each([&](std::uint64_t hash, const Changed& video) {
@@ -114,9 +119,9 @@ IndexFaults VideoIndexes::faults() const {
       if (entry != nullptr && entry->exists) ++expected_entries;
       missing = missing || !(entry == nullptr ? existed_before : entry->exists);
     };
-    if (video.uploaded && config_.indexed(VideosBy::video)) check_entry(key, false);
-    if (video.uploaded && config_.indexed(VideosBy::creator)) {
-      check_entry(catalogue_.by_creator({.key = key}).record(key), false);
+    if (video.uploaded && config_.has_index_table(VideosBy::video)) check_entry(key, false);
+    if (video.uploaded && config_.has_index_table(VideosBy::creator)) {
+      check_entry(catalogue_.creator_group_of({.key = key}).record_key_of(key), false);
     }
     const Catalogue::Tags had = catalogue_.tags(key);
     const Catalogue::Tags has = catalogue_.tags(key, video.edit);
@@ -125,11 +130,12 @@ IndexFaults VideoIndexes::faults() const {
     for (const VideosBy by : kByTags) {
       if (!config_.has_table_by(by)) continue;
       const Video made{.key = key, .rising = video.rising};
-      for (std::uint32_t i = first_entry(by); i < has.n; ++i) {
-        check_entry(entry(by, made, has[i]), !video.uploaded && has[i] == had[i]);
+      for (std::uint32_t i = first_indexed_tag_position(by); i < has.n; ++i) {
+        check_entry(tag_entry_key(by, made, has[i]), !video.uploaded && has[i] == had[i]);
       }
       // An entry from before the run exists until it is deleted.
-      if (replaced && entries_.find(entry(by, made, had[last])) == nullptr) ++faults.left_over;
+      if (replaced && entries_.find(tag_entry_key(by, made, had[last])) == nullptr)
+        ++faults.left_over;
     }
     faults.missing += missing ? 1 : 0;
   });

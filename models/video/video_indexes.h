@@ -38,8 +38,10 @@ class VideoIndexes {
   VideoIndexes(const VideoConfig& config, const Catalogue& catalogue)
       : config_(config), catalogue_(catalogue) {}
 
-  Table*& table_by(VideosBy order) { return tables_[static_cast<std::size_t>(order)]; }
-  Table* table_by(VideosBy order) const { return tables_[static_cast<std::size_t>(order)]; }
+  Table*& table_partitioned_by(VideosBy order) { return tables_[static_cast<std::size_t>(order)]; }
+  Table* table_partitioned_by(VideosBy order) const {
+    return tables_[static_cast<std::size_t>(order)];
+  }
 
   /// Pending index writes: synchronous (`now`) and asynchronous (`later`).
   struct Due {
@@ -48,19 +50,28 @@ class VideoIndexes {
   };
   /// Records a write of the request's video and returns the index writes that it causes. `edit` is
   /// the edit's number, or 0 for an upload.
-  Due changed(const Request& request, Version version, std::uint64_t edit);
+  Due record_video_change(const Request& request, Version version, std::uint64_t edit);
   /// Returns the writes that re-rank a viewed video under each of its tags. They have no version,
   /// since they neither create nor delete an entry.
-  Due viewed(const Request& request) const;
+  Due ranking_writes_for_view(const Request& request) const;
   /// Appends to `all` the index writes of an upload, or of an edit, which replaces the last tag.
-  void entries_of(const Request& request, bool edit, std::vector<Write>& all) const;
+  void append_index_writes(const Request& request, bool edit, std::vector<Write>& all) const;
   /// Records that all index writes of a change have completed.
-  void written(const EntryWrites& change);
-  IndexFaults faults() const;
+  void mark_writes_completed(const EntryWrites& change);
+  IndexFaults count_inconsistencies() const;
 
   // Compatibility aliases.
-  Table*& in(VideosBy by) { return table_by(by); }
-  Table* in(VideosBy by) const { return table_by(by); }
+  Table*& in(VideosBy by) { return table_partitioned_by(by); }
+  Table* in(VideosBy by) const { return table_partitioned_by(by); }
+  Due changed(const Request& request, Version version, std::uint64_t edit) {
+    return record_video_change(request, version, edit);
+  }
+  Due viewed(const Request& request) const { return ranking_writes_for_view(request); }
+  void entries_of(const Request& request, bool edit, std::vector<Write>& all) const {
+    append_index_writes(request, edit, all);
+  }
+  void written(const EntryWrites& change) { mark_writes_completed(change); }
+  IndexFaults faults() const { return count_inconsistencies(); }
 
  private:
   /// A video that was changed in this run.
@@ -80,9 +91,12 @@ class VideoIndexes {
 
   /// The index of the first tag that has a separate entry. With partitioning by tag, the copy under
   /// tag 0 is the primary record.
-  std::uint32_t first_entry(VideosBy by) const { return by == config_.partition_by ? 1 : 0; }
-  Key entry(VideosBy by, const Video& video, std::uint32_t tag) const;
-  void change_tags(const Request& request, const Changed& was, const Changed& is, Due& due) const;
+  std::uint32_t first_indexed_tag_position(VideosBy by) const {
+    return by == config_.partition_by ? 1 : 0;
+  }
+  Key tag_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const;
+  void add_tag_index_writes(const Request& request, const Changed& was, const Changed& is,
+                            Due& due) const;
 
   const VideoConfig& config_;
   const Catalogue& catalogue_;

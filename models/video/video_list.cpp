@@ -56,7 +56,7 @@ std::string_view without_brackets(std::string_view text) {
 }
 
 /// The first kMaxTags distinct tags in a text like "cats|music".
-std::vector<std::string_view> tags_in(std::string_view text, char separator) {
+std::vector<std::string_view> parse_tags(std::string_view text, char separator) {
   std::vector<std::string_view> all;
   text = without_brackets(text);
   while (!text.empty() && all.size() < VideoConfig::kMaxTags) {
@@ -86,30 +86,31 @@ class Rows {
   bool next(Row& row) {
     const TableReader::Found found = table_.next();
     if (found == TableReader::Found::end) return false;
-    if (found == TableReader::Found::bad_row) fail(table_.problem());
+    if (found == TableReader::Found::bad_row) throw_row_error(table_.problem());
     const auto fields = table_.fields();
     bytes_ += static_cast<std::uint64_t>(fields.back().data() - fields[0].data()) + 1;
     row.video = trimmed_field(fields[table_.column_index(0)]);
     row.creator = trimmed_field(fields[table_.column_index(1)]);
     row.tags = fields[table_.column_index(2)];
-    if (row.video.empty()) fail(fmt::format("column \"{}\" is empty", config_.video));
-    if (row.creator.empty()) fail(fmt::format("column \"{}\" is empty", config_.creator));
+    if (row.video.empty()) throw_row_error(fmt::format("column \"{}\" is empty", config_.video));
+    if (row.creator.empty())
+      throw_row_error(fmt::format("column \"{}\" is empty", config_.creator));
     constexpr double kMaxViews = 0x1p40;
     double views = 0;
     const auto outcome = table_.read_field(views_, table_.column_index(3), views);
     if (outcome != NumberColumn::Outcome::number || views < 0 || views > kMaxViews) {
-      fail(fmt::format("column \"{}\": \"{}\" is not a view count; a whole number from 0 to 2^40",
-                       config_.views,
-                       field_excerpt(trimmed_field(fields[table_.column_index(3)]))));
+      throw_row_error(
+          fmt::format("column \"{}\": \"{}\" is not a view count; a whole number from 0 to 2^40",
+                      config_.views, field_excerpt(trimmed_field(fields[table_.column_index(3)]))));
     }
     row.views = static_cast<std::uint64_t>(views);
     return true;
   }
-  [[noreturn]] void fail(const std::string& what) const {
+  [[noreturn]] void throw_row_error(const std::string& what) const {
     throw UsageError(fmt::format("{}:{}: {}", config_.file, table_.line(), what));
   }
   /// Detects the tag separator: '|', or ';' or ',' if no row contains '|'.
-  char tag_separator() const {
+  char detect_tag_separator() const {
     bool semicolon = false;
     bool comma = false;
     const bool bar = table_.scan_column(table_.column_index(2), [&](std::string_view tags) {
@@ -119,10 +120,10 @@ class Rows {
     });
     return bar ? '|' : semicolon ? ';' : comma ? ',' : '|';
   }
-  std::string layout() const { return table_.layout(); }
-  std::uint64_t line() const { return table_.line(); }
+  std::string describe_file_format() const { return table_.layout(); }
+  std::uint64_t line_number() const { return table_.line(); }
   /// Extrapolates the file's row count from the length of the first `rows` rows.
-  std::uint64_t estimated_rows(std::uint64_t rows) const {
+  std::uint64_t estimate_total_rows(std::uint64_t rows) const {
     return std::min(table_.text().bytes().plain_size() / (bytes_ / rows), std::uint64_t{1} << 28);
   }
 
@@ -138,7 +139,7 @@ class Rows {
 VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
                      NameHash hash_of_name) {
   Rows rows{path, config};
-  const char separator = rows.tag_separator();
+  const char separator = rows.detect_tag_separator();
   NameNumbers creators;
   NameNumbers tags;
   struct Read {
@@ -168,17 +169,17 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
   for (Row row; rows.next(row);) {
     videos_.push_back({.views = row.views, .first_tag = static_cast<std::uint32_t>(all_tags)});
     names_.add(row.video);
-    read.push_back({hash_of_name(row.video), rows.line()});
+    read.push_back({hash_of_name(row.video), rows.line_number()});
     creator_hashes.push_back(xxhash_of_name(row.creator));
-    for (const std::string_view tag : tags_in(row.tags, separator)) {
+    for (const std::string_view tag : parse_tags(row.tags, separator)) {
       tag_hashes.push_back(xxhash_of_name(tag));
       ++all_tags;
     }
-    if (all_tags > UINT32_MAX) rows.fail("there are more than 2^32 tags");
+    if (all_tags > UINT32_MAX) rows.throw_row_error("there are more than 2^32 tags");
     if (read.size() == kNamesPerBatch) number_all();
     if (videos_.size() == kRowsBeforeReserve) {
       // Reserve memory for the estimated number of videos.
-      const std::uint64_t all = rows.estimated_rows(kRowsBeforeReserve);
+      const std::uint64_t all = rows.estimate_total_rows(kRowsBeforeReserve);
       videos_.reserve(all);
       numbers_.reserve(all);
       names_.reserve(all, names_.bytes() / kRowsBeforeReserve * all);
@@ -187,8 +188,9 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
   }
   number_all();
   if (videos_.empty()) throw UsageError(fmt::format("{}: the file has no videos", config.file));
-  read_ = file_read_summary(config.file, rows.layout(), counted(videos_.size(), "video"),
-                            separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
+  read_ =
+      file_read_summary(config.file, rows.describe_file_format(), counted(videos_.size(), "video"),
+                        separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
   sort_by_views();
 }
 
@@ -229,11 +231,11 @@ Key VideoList::key(std::size_t i) const {
   return {.hash = hash, .position = spread_bits(hash)};
 }
 
-std::size_t VideoList::number(const Key& video) const {
+std::size_t VideoList::index_of(const Key& video) const {
   return numbers_.find(video.hash).value_or(below(spread_bits(video.hash), videos_.size()));
 }
 
-std::pair<std::size_t, std::size_t> VideoList::tagged(std::size_t i) const {
+std::pair<std::size_t, std::size_t> VideoList::video_tag_pair(std::size_t i) const {
   const auto after = std::ranges::upper_bound(videos_, i, {}, &VideoRecord::first_tag);
   const auto video = static_cast<std::size_t>(after - videos_.begin()) - 1;
   return {video, i - videos_[video].first_tag};

@@ -25,7 +25,7 @@ class VideoList {
 
   std::size_t size() const { return videos_.size(); }
   /// A human-readable summary of how the file was parsed.
-  const std::string& how_read() const { return read_; }
+  const std::string& parse_summary() const { return read_; }
   Key key(std::size_t i) const;
   std::string_view name(std::size_t i) const { return names_[i]; }
   std::uint64_t views(std::size_t i) const { return videos_[i].views; }
@@ -37,15 +37,23 @@ class VideoList {
     return std::span{tags_}.subspan(first, end - first);
   }
   /// The index of a video in the list. An unknown video maps deterministically to a listed one.
-  std::size_t number(const Key& video) const;
+  std::size_t index_of(const Key& video) const;
 
-  std::size_t all_tags() const { return tags_.size(); }
+  std::size_t video_tag_pair_count() const { return tags_.size(); }
   /// The i-th (video, tag) pair, as the video's index and the tag's index within the video.
-  std::pair<std::size_t, std::size_t> tagged(std::size_t i) const;
+  std::pair<std::size_t, std::size_t> video_tag_pair(std::size_t i) const;
 
   /// How many videos each creator has, and how many each tag has.
-  const std::vector<std::uint64_t>& by_creator() const { return by_creator_; }
-  const std::vector<std::uint64_t>& by_tag() const { return by_tag_; }
+  const std::vector<std::uint64_t>& video_counts_by_creator() const { return by_creator_; }
+  const std::vector<std::uint64_t>& video_counts_by_tag() const { return by_tag_; }
+
+  // Compatibility aliases.
+  const std::string& how_read() const { return parse_summary(); }
+  std::size_t number(const Key& video) const { return index_of(video); }
+  std::size_t all_tags() const { return video_tag_pair_count(); }
+  std::pair<std::size_t, std::size_t> tagged(std::size_t i) const { return video_tag_pair(i); }
+  const std::vector<std::uint64_t>& by_creator() const { return video_counts_by_creator(); }
+  const std::vector<std::uint64_t>& by_tag() const { return video_counts_by_tag(); }
 
  private:
   struct VideoRecord {

@@ -13,7 +13,7 @@ namespace shardsim {
 namespace {
 
 /// Draws videos in proportion to their views. If no video has any, all are drawn equally often.
-WeightedNumbers views_of(const VideoList& list) {
+WeightedNumbers view_weighted_distribution(const VideoList& list) {
   std::vector<std::uint64_t> views(list.size());
   const bool any = list.views(0) > 0;
   for (std::size_t i = 0; i < views.size(); ++i) views[i] = any ? list.views(i) : 1;
@@ -24,7 +24,7 @@ WeightedNumbers views_of(const VideoList& list) {
 Popularity popularity_of(const WeightedNumbers& views) {
   Popularity p{.groups = {}, .key_count = static_cast<double>(views.size())};
   for (std::uint32_t i = 0; i < views.size(); ++i) {
-    const double share = views.share(i);
+    const double share = views.probability_of(i);
     if (p.groups.empty() || share != p.groups.back().share_each) p.groups.push_back({share, 0});
     ++p.groups.back().keys;
   }
@@ -42,8 +42,9 @@ VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& 
       catalogue_(list ? Catalogue{config_, *std::move(list)}
                       : Catalogue{config_, DerivedWorkload::key_count()}),
       stream_(input.seed, Purpose::key) {
-  if (catalogue_.list() == nullptr || !DerivedWorkload::key(0)) return;  // a trace names its videos
-  views_ = views_of(*catalogue_.list());
+  if (catalogue_.imported_videos() == nullptr || !DerivedWorkload::key(0))
+    return;  // a trace names its videos
+  views_ = view_weighted_distribution(*catalogue_.imported_videos());
   popularity_ = popularity_of(*views_);
   const double uploads = share_of(*this, input.operations, "upload");
   const double new_keys = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
@@ -60,8 +61,8 @@ double VideoStream::key_count() const {
 
 std::string VideoStream::name_of(const Key& key) const {
   if (!views_) return DerivedWorkload::name_of(key);
-  const VideoList& list = *catalogue_.list();
-  const std::size_t number = list.number(key);
+  const VideoList& list = *catalogue_.imported_videos();
+  const std::size_t number = list.index_of(key);
   return list.key(number).hash == key.hash ? std::string{list.name(number)}
                                            : fmt::format("new video {:016x}", key.hash);
 }
@@ -69,29 +70,30 @@ std::string VideoStream::name_of(const Key& key) const {
 void VideoStream::shape(Request& request) {
   const bool uploads = operations_[request.operation.index()].new_key;
   ask_(*this, request);
-  if (views_) choose_by_views(request, uploads);
+  if (views_) draw_video_by_view_count(request, uploads);
   // The drawn video's key depends on the seed, so this hash does too.
   const std::uint64_t hash = spread_bits(request.key.hash ^ spread_bits(request.id.value));
-  last_was_rising_ = !uploads && unit(hash) < rising_share(request.intended_start - kStart);
+  last_was_rising_ =
+      !uploads && unit(hash) < viral_creator_share_at(request.intended_start - kStart);
   request.detail() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
   if (!last_was_rising_) return;
   const std::uint64_t video = spread_bits(spread_bits(hash) % config_.rising.videos);
   request.key = {.hash = video, .position = spread_bits(video)};
 }
 
-void VideoStream::choose_by_views(Request& request, bool uploads) {
+void VideoStream::draw_video_by_view_count(Request& request, bool uploads) {
   const RandomBits bits = stream_.bits({.request = request.id.value});
   if (uploads) {
     rank_ = views_->size();
     request.key = {.hash = bits.a, .position = spread_bits(bits.a)};
   } else {
     rank_ = views_->draw(bits.a);
-    request.key = catalogue_.list()->key(rank_);
+    request.key = catalogue_.imported_videos()->key(rank_);
   }
 }
 
 /// The rising creator's share of the requests at a time of the run.
-double VideoStream::rising_share(Duration at) const {
+double VideoStream::viral_creator_share_at(Duration at) const {
   const VideoConfig::Rising& r = config_.rising;
   if (!r.on || at < r.at) return 0;
   return at - r.at >= r.over ? r.share : r.share * seconds(at - r.at) / seconds(r.over);

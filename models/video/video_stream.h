@@ -34,7 +34,7 @@ class VideoStream final : public DerivedWorkload {
   }
   double key_count() const override;
   std::optional<Key> key(std::uint64_t i) const override {
-    return views_ ? catalogue_.list()->key(i) : DerivedWorkload::key(i);
+    return views_ ? catalogue_.imported_videos()->key(i) : DerivedWorkload::key(i);
   }
   std::vector<std::uint64_t> sorted_positions() const override {
     return views_ ? std::vector<std::uint64_t>{} : DerivedWorkload::sorted_positions();
@@ -42,32 +42,38 @@ class VideoStream final : public DerivedWorkload {
   std::string name_of(const Key& key) const override;
   std::vector<FileRead> files_read() const override {
     std::vector<FileRead> files = DerivedWorkload::files_read();
-    if (catalogue_.list() != nullptr) {
-      files.push_back({"/video/catalogue/file", catalogue_.list()->how_read()});
+    if (catalogue_.imported_videos() != nullptr) {
+      files.push_back({"/video/catalogue/file", catalogue_.imported_videos()->how_read()});
     }
     return files;
   }
   // Request sizes: the number and size of the records that an operation reads or writes.
-  void video(Request& r) const { r.rows = 1; }
-  void counter(Request& r) const {
+  void set_video_record_size(Request& r) const { r.rows = 1; }
+  void set_counter_write_size(Request& r) const {
     r.rows = 1;
     r.value_size = VideoConfig::kCounter;
   }
-  void counters(Request& r) const {
+  void set_counter_read_size(Request& r) const {
     r.rows = config_.counter_shards;
     r.value_size = VideoConfig::kCounter;
   }
-  void page(Request& r) const {
+  void set_list_page_size(Request& r) const {
     r.rows = config_.page;
     r.value_size = VideoConfig::kEntry;
   }
+
+  // Compatibility aliases.
+  void video(Request& r) const { set_video_record_size(r); }
+  void counter(Request& r) const { set_counter_write_size(r); }
+  void counters(Request& r) const { set_counter_read_size(r); }
+  void page(Request& r) const { set_list_page_size(r); }
 
  protected:
   void shape(Request& request) override;
 
  private:
-  double rising_share(Duration at) const;
-  void choose_by_views(Request& request, bool uploads);
+  double viral_creator_share_at(Duration at) const;
+  void draw_video_by_view_count(Request& request, bool uploads);
 
   std::span<const Operation> operations_;
   Ask ask_;
