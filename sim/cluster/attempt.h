@@ -118,9 +118,9 @@ struct Reply {
   std::uint32_t waiting{};  ///< jobs in the queue of the node that replied
   Duration stale{};         ///< staleness: time since a newer value was acknowledged; 0 if fresh
 
-  bool good() const { return failure == Failure::none; }
+  bool is_success() const { return failure == Failure::none; }
   /// This reply with the latency of `before` added, for two operations that ran in sequence.
-  Reply after(const Reply& before) const {
+  Reply with_latency_of(const Reply& before) const {
     Reply both = *this;
     both.parts.network += before.parts.network;
     both.parts.queue += before.parts.queue;
@@ -128,6 +128,10 @@ struct Reply {
     both.parts.straggler += before.parts.straggler;
     return both;
   }
+
+  // Compatibility aliases.
+  bool good() const { return is_success(); }
+  Reply after(const Reply& before) const { return with_latency_of(before); }
 };
 
 class NodeViews;
@@ -159,7 +163,7 @@ struct Attempt {
   }
 
   /// An id that is unique among the request's retries, hedges and parts.
-  std::uint16_t name() const {
+  std::uint16_t id_in_request() const {
     static_assert(kMaxParts <= 1u << 7);
     return static_cast<std::uint16_t>((context.second ? 1u << 15 : 0u) | (unsigned{part} << 8) |
                                       number);
@@ -169,16 +173,20 @@ struct Attempt {
   /// The key for the random draws of a table operation at a replica; see draw_for(). No two
   /// operations share a draw, and an operation has the same draws under every placement strategy.
   /// `replica` is the index in the preference list, or the part of a scan.
-  DrawKey draws(std::uint16_t step = 0, std::uint16_t replica = 0) const {
+  DrawKey draw_key(std::uint16_t step = 0, std::uint16_t replica = 0) const {
     return {.request = request.id.value,
             .entity = std::uint32_t{step} << kDrawForBits,
-            .attempt = name(),
+            .attempt = id_in_request(),
             .replica = replica};
   }
 
   // Compatibility aliases.
   static constexpr std::uint32_t kMostParts = kMaxParts;
   bool picky() const { return has_node_restrictions(); }
+  std::uint16_t name() const { return id_in_request(); }
+  DrawKey draws(std::uint16_t step = 0, std::uint16_t replica = 0) const {
+    return draw_key(step, replica);
+  }
 };
 
 /// Breakdown of a request's latency; the parts sum to it exactly.

@@ -18,7 +18,7 @@ void Autoscaler::start() {
 Process Autoscaler::control_loop() {
   for (;;) {
     co_await simulation().delay(config_.window);
-    evaluate();
+    make_scaling_decision();
   }
 }
 
@@ -32,12 +32,12 @@ double Autoscaler::measure_utilization() {
     const std::int64_t now = cluster_[n].counters().busy_ns;
     busy += static_cast<double>(now - busy_before_[n.index()]);
     busy_before_[n.index()] = now;
-    servers += cluster_.servers(n);
+    servers += cluster_.core_count(n);
   }
   return busy / (servers * static_cast<double>(config_.window.count()));
 }
 
-void Autoscaler::evaluate() {
+void Autoscaler::make_scaling_decision() {
   constexpr double kTolerance = 0.1;
   const auto current = static_cast<double>(members_.size());
   const double needed = current * measure_utilization() / config_.target_utilisation;
@@ -52,11 +52,11 @@ void Autoscaler::evaluate() {
   const auto provisioned = static_cast<std::uint32_t>(members_.size()) + booting_;
   const std::uint32_t stabilized = stabilized_node_count(static_cast<std::uint32_t>(desired));
   if (desired > provisioned) {
-    record_direction(1);
-    boot(static_cast<std::uint32_t>(desired) - provisioned);
+    record_scaling_direction(1);
+    boot_nodes(static_cast<std::uint32_t>(desired) - provisioned);
   } else if (stabilized < provisioned && booting_ == 0) {
-    record_direction(-1);
-    remove(provisioned - stabilized);
+    record_scaling_direction(-1);
+    remove_newest_nodes(provisioned - stabilized);
   }
 }
 
@@ -68,26 +68,26 @@ std::uint32_t Autoscaler::stabilized_node_count(std::uint32_t desired) {
   return std::ranges::max_element(recommendations_, {}, &Recommendation::nodes)->nodes;
 }
 
-void Autoscaler::record_direction(int direction) {
+void Autoscaler::record_scaling_direction(int direction) {
   if (direction_ == -direction) ++tally_.reversals;
   direction_ = direction;
 }
 
-Process Autoscaler::boot(std::uint32_t nodes) {
+Process Autoscaler::boot_nodes(std::uint32_t nodes) {
   booting_ += nodes;
-  incidents_.expect_change(simulation().now() + config_.boot);
+  incidents_.announce_join_time(simulation().now() + config_.boot);
   co_await simulation().delay(config_.boot);
   booting_ -= nodes;
-  for (const NodeId n : incidents_.join(nodes)) members_.push_back(n);
+  for (const NodeId n : incidents_.add_nodes(nodes)) members_.push_back(n);
   tally_.added += nodes;
   tally_.nodes = static_cast<std::uint32_t>(members_.size());
   tally_.most_nodes = std::max(tally_.most_nodes, tally_.nodes);
 }
 
-void Autoscaler::remove(std::uint32_t nodes) {
+void Autoscaler::remove_newest_nodes(std::uint32_t nodes) {
   const std::vector<NodeId> leaving(members_.end() - nodes, members_.end());
   members_.resize(members_.size() - nodes);
-  incidents_.leave(leaving);
+  incidents_.decommission_nodes(leaving);
   tally_.removed += nodes;
   tally_.nodes = static_cast<std::uint32_t>(members_.size());
 }

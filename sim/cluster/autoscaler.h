@@ -44,13 +44,13 @@ class Autoscaler {
 
  private:
   Process control_loop();
-  Process boot(std::uint32_t nodes);
-  void evaluate();
+  Process boot_nodes(std::uint32_t nodes);
+  void make_scaling_decision();
   /// Records the desired node count and returns its maximum over the last `cool_down`.
   std::uint32_t stabilized_node_count(std::uint32_t desired);
   /// Records a scale-up (1) or scale-down (-1) decision and counts reversals.
-  void record_direction(int direction);
-  void remove(std::uint32_t nodes);
+  void record_scaling_direction(int direction);
+  void remove_newest_nodes(std::uint32_t nodes);
   /// Mean CPU utilization of the members since the last call.
   double measure_utilization();
 

@@ -28,7 +28,7 @@ TimeoutList& Hedges::timeout_list_for(Duration wait) {
   return *waits_[std::min(8 * zeros + (ns >> zeros), waits_.size() - 1)];
 }
 
-AttemptBudget& Hedges::budget(ZoneId zone) {
+AttemptBudget& Hedges::hedge_budget(ZoneId zone) {
   while (budgets_.size() <= zone.index()) {
     budgets_.emplace_back(
         AttemptBudget::Setup{.share = config_.at_most_extra, .minimum_per_s = 0, .window = 10s});
@@ -36,7 +36,7 @@ AttemptBudget& Hedges::budget(ZoneId zone) {
   return budgets_[zone.index()];
 }
 
-Hedges::Race Hedges::open() {
+Hedges::Race Hedges::open_race() {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(races_.size()));
     races_.emplace_back();
@@ -50,7 +50,7 @@ Hedges::Race Hedges::open() {
   return {slot, races_[slot].generation};
 }
 
-void Hedges::close(Race race) {
+void Hedges::close_race(Race race) {
   ++races_[race.slot].generation;
   free_.push_back(race.slot);
 }
@@ -85,41 +85,41 @@ Clients::Clients(Simulation& simulation, System& system, Workload& workload,
 
 ClientCounters Clients::counters() const {
   ClientCounters c = counters_;
-  if (tracking_ && tracking_->breakers) c.breaker_openings = tracking_->breakers->openings();
-  if (ties_ != nullptr) c.called_off = ties_->cancelled();
+  if (tracking_ && tracking_->breakers) c.breaker_openings = tracking_->breakers->times_opened();
+  if (ties_ != nullptr) c.called_off = ties_->canceled_attempts();
   return c;
 }
 
 void Clients::start(Time end) {
   const std::uint32_t clients = workload_.closed_loop_clients();
-  if (clients == 0) open_loop(end);
-  for (std::uint32_t c = 0; c < clients; ++c) closed_loop(c, end);
+  if (clients == 0) run_open_loop(end);
+  for (std::uint32_t c = 0; c < clients; ++c) run_closed_loop_client(c, end);
 }
 
-bool Clients::draw_ahead(Request& request) {
+bool Clients::draw_and_prefetch_request(Request& request) {
   if (!workload_.next(request)) return false;
   request.popularity_rank = workload_.last_rank().value_or(UINT64_MAX);
   system_.prefetch(request, PrefetchStage::after_next);
   return true;
 }
 
-Process Clients::open_loop(Time end) {
+Process Clients::run_open_loop(Time end) {
   // Draws one request ahead, so that the memory that a request reads can be prefetched in two
   // stages.
   Request after{};
-  bool more = draw_ahead(after);
+  bool more = draw_and_prefetch_request(after);
   while (more && after.intended_start < end) {
     const Request request = after;
     system_.prefetch(request, PrefetchStage::next);
-    more = draw_ahead(after);
+    more = draw_and_prefetch_request(after);
     if (request.intended_start > simulation_.now()) {
       co_await simulation_.until(request.intended_start);
     }
-    begin(request, {});
+    start_request(request, {});
   }
 }
 
-Process Clients::closed_loop(std::uint32_t client, Time end) {
+Process Clients::run_closed_loop_client(std::uint32_t client, Time end) {
   // A client's n-th request always has the same id, independent of other clients.
   for (std::uint64_t n = 0;; ++n) {
     Request request{};
@@ -131,14 +131,14 @@ Process Clients::closed_loop(std::uint32_t client, Time end) {
     workload_.draw(request);
     request.popularity_rank = workload_.last_rank().value_or(UINT64_MAX);
     Join<char> done{simulation_, 1};
-    begin(request, done.branch());
+    start_request(request, done.branch());
     co_await done.first();
   }
 }
 
-void Clients::begin(const Request& request, Join<char>::Branch finished) {
+void Clients::start_request(const Request& request, Join<char>::Branch finished) {
   if (tracking_ == nullptr) [[likely]] {
-    send({.request = request}, std::move(finished));
+    send_with_retries({.request = request}, std::move(finished));
     return;
   }
   const std::size_t zone = request.zone.index();
@@ -148,7 +148,7 @@ void Clients::begin(const Request& request, Join<char>::Branch finished) {
       tracking_->budgets.emplace_back(AttemptBudget::Setup{
           .share = b.share, .minimum_per_s = b.minimum.per_second, .window = b.window});
     }
-    tracking_->budgets[zone].request(simulation_.now());
+    tracking_->budgets[zone].credit_request(simulation_.now());
   }
   Attempt attempt{.request = request};
   attempt.views = &tracking_->views;
@@ -156,24 +156,24 @@ void Clients::begin(const Request& request, Join<char>::Branch finished) {
   if (tracking_->hedges && system_.only_reads(request.operation)) {
     send_hedged(attempt, std::move(finished));
   } else {
-    send(attempt, std::move(finished));
+    send_with_retries(attempt, std::move(finished));
   }
 }
 
 // Thousands of this coroutine's frames are live at once, and g++ keeps every local variable in the
 // frame, so use as few locals as possible.
-Process Clients::send(Attempt attempt, Join<char>::Branch finished) {
+Process Clients::send_with_retries(Attempt attempt, Join<char>::Branch finished) {
   log_.offered(attempt.request);
   attempt.first_sent = simulation_.now();
   for (;; ++attempt.number) {
-    stamp_attempt(attempt);
+    set_send_time_and_deadline(attempt);
     Join<Reply> reply{simulation_, 1};
     const NodeId node = system_.serve(attempt, reply.branch());
-    const bool is_probe = on_attempt_sent(attempt, node);
+    const bool is_probe = record_attempt_sent(attempt, node);
     co_await reply.first(timeouts_);
     if (finish_attempt(attempt, node, is_probe, reply.answers())) break;
     attempt.failed = node;
-    co_await simulation_.delay(backoff(attempt.request, attempt.number));
+    co_await simulation_.delay(retry_backoff(attempt.request, attempt.number));
   }
   finished.answer(0);
 }
@@ -181,7 +181,7 @@ Process Clients::send(Attempt attempt, Join<char>::Branch finished) {
 bool Clients::finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
                              std::span<const Reply> answers) {
   const Reply outcome = answers.empty() ? Reply{.failure = Failure::timeout} : answers.front();
-  on_attempt_ended(attempt, node, is_probe, outcome);
+  record_attempt_result(attempt, node, is_probe, outcome);
   if (outcome.failure != Failure::none && may_retry(attempt, outcome.failure)) return false;
   log_.finished(attempt, outcome, simulation_.now());
   return true;
@@ -190,17 +190,17 @@ bool Clients::finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
 Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
   log_.offered(attempt.request);
   Hedges& hedges = *tracking_->hedges;
-  hedges.request(attempt.request.zone);
+  hedges.credit_request(attempt.request.zone);
   attempt.first_sent = simulation_.now();
   for (;; ++attempt.number) {
-    stamp_attempt(attempt);
+    set_send_time_and_deadline(attempt);
     if (ties_ != nullptr) {
-      ties_->open(attempt.request.id.value, attempt.number, attempt.context);
+      ties_->open_tie(attempt.request.id.value, attempt.number, attempt.context);
     }
-    const Hedges::Race race = hedges.open();
+    const Hedges::Race race = hedges.open_race();
     Join<RaceWinner> first{simulation_, 1};
     run_race_attempt(attempt, race, first.branch());
-    const std::optional<Duration> hedge_delay = hedges.after();
+    const std::optional<Duration> hedge_delay = hedges.hedge_delay();
     Joined how = Joined::timed_out;
     if (hedge_delay) {
       Duration left = *hedge_delay;
@@ -210,9 +210,9 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
         how = co_await first.first(list);
       } while (how == Joined::timed_out && left > 0ns);
       if (how == Joined::timed_out) {
-        if (hedges.may_send(attempt.request.zone)) {
+        if (hedges.try_withdraw_hedge(attempt.request.zone)) {
           run_hedge(attempt, race, first.branch());
-          if (hedges.runner(race, true).asked != kNoNode) {
+          if (hedges.race_attempt(race, true).asked != kNoNode) {
             ++attempt.attempts;
             ++counters_.hedges;
           }
@@ -224,19 +224,19 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
     if (how == Joined::timed_out) how = co_await first.first();
 
     RaceWinner won{
-        .reply = {.failure = hedges.failure(race)}, .sent = attempt.sent, .hedge = false};
+        .reply = {.failure = hedges.last_failure(race)}, .sent = attempt.sent, .hedge = false};
     if (how == Joined::reached) won = first.answers()[0];
     if (won.hedge) ++counters_.hedges_won;
     hedges.record_latency(simulation_.now() - attempt.sent);
-    attempt.failed = hedges.runner(race, false).asked;
-    attempt.avoid = hedges.runner(race, true).asked;
-    close(attempt, race);
+    attempt.failed = hedges.race_attempt(race, false).asked;
+    attempt.avoid = hedges.race_attempt(race, true).asked;
+    close_hedge_race(attempt, race);
     attempt.sent = won.sent;
     if (how == Joined::reached || !may_retry(attempt, won.reply.failure)) {
       log_.finished(attempt, won.reply, simulation_.now());
       break;
     }
-    co_await simulation_.delay(backoff(attempt.request, attempt.number));
+    co_await simulation_.delay(retry_backoff(attempt.request, attempt.number));
   }
   finished.answer(0);
 }
@@ -246,84 +246,88 @@ Process Clients::run_race_attempt(Attempt attempt, Hedges::Race race,
   const bool hedge = attempt.context.second;
   Join<Reply> reply{simulation_, 1};
   const NodeId node = system_.serve(attempt, reply.branch());
-  const bool is_probe = on_attempt_sent(attempt, node);
-  if (ties_ != nullptr) ties_->sent(attempt.context, node);
-  tracking_->hedges->runner(race, hedge) = {.asked = node, .running = true, .trying = is_probe};
+  const bool is_probe = record_attempt_sent(attempt, node);
+  if (ties_ != nullptr) ties_->record_attempt_sent(attempt.context, node);
+  tracking_->hedges->race_attempt(race, hedge) = {
+      .asked = node, .running = true, .trying = is_probe};
   const Joined how = co_await reply.first(timeouts_);
   const Reply outcome =
       how == Joined::reached ? reply.answers()[0] : Reply{.failure = Failure::timeout};
-  if (ties_ != nullptr) ties_->end(attempt.context);
-  if (tracking_->hedges->over(race)) {
-    // For tied attempts, close() has already reported this attempt when the other one won.
-    if (ties_ == nullptr) on_attempt_ended(attempt, node, is_probe, outcome);
+  if (ties_ != nullptr) ties_->record_attempt_end(attempt.context);
+  if (tracking_->hedges->is_race_over(race)) {
+    // For tied attempts, close_hedge_race() has already reported this attempt when the other one
+    // won.
+    if (ties_ == nullptr) record_attempt_result(attempt, node, is_probe, outcome);
     co_return;
   }
-  on_attempt_ended(attempt, node, is_probe, outcome);
-  tracking_->hedges->runner(race, hedge).running = false;
+  record_attempt_result(attempt, node, is_probe, outcome);
+  tracking_->hedges->race_attempt(race, hedge).running = false;
   if (outcome.failure == Failure::none) {
     first.answer({.reply = outcome, .sent = attempt.sent, .hedge = hedge});
   } else {
-    tracking_->hedges->failure(race) = outcome.failure;
+    tracking_->hedges->last_failure(race) = outcome.failure;
     first.refuse();
   }
 }
 
 void Clients::run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first) {
-  attempt.avoid = tracking_->hedges->runner(race, false).asked;
+  attempt.avoid = tracking_->hedges->race_attempt(race, false).asked;
   attempt.context.second = true;
-  stamp_attempt(attempt);
+  set_send_time_and_deadline(attempt);
   run_race_attempt(attempt, race, std::move(first));
 }
 
-void Clients::close(const Attempt& attempt, Hedges::Race race) {
+void Clients::close_hedge_race(const Attempt& attempt, Hedges::Race race) {
   Hedges& hedges = *tracking_->hedges;
   for (const bool hedge : {false, true}) {
-    const Hedges::Runner& r = hedges.runner(race, hedge);
-    if (ties_ != nullptr && r.running) on_attempt_abandoned(attempt, r.asked, r.trying);
+    const Hedges::Runner& r = hedges.race_attempt(race, hedge);
+    if (ties_ != nullptr && r.running) record_attempt_abandoned(attempt, r.asked, r.trying);
   }
-  hedges.close(race);
+  hedges.close_race(race);
 }
 
-void Clients::stamp_attempt(Attempt& attempt) const {
+void Clients::set_send_time_and_deadline(Attempt& attempt) const {
   attempt.sent = simulation_.now();
   ++attempt.attempts;
   attempt.context.deadline = attempt.sent + config_.timeout;
   if (spans_ != nullptr) [[unlikely]]
-    attempt.context.traced = spans_->number_of(attempt.request.id) & JobContext::kMaxTraced;
+    attempt.context.traced = spans_->trace_number_of(attempt.request.id) & JobContext::kMaxTraced;
 }
 
-bool Clients::on_attempt_sent(const Attempt& attempt, NodeId node) {
+bool Clients::record_attempt_sent(const Attempt& attempt, NodeId node) {
   if (tracking_ == nullptr || node == kNoNode) [[likely]]
     return false;
-  tracking_->views.asked(attempt.request.zone.index(), node);
-  return tracking_->breakers && tracking_->breakers->sent(attempt.request.zone, node);
+  tracking_->views.record_request(attempt.request.zone.index(), node);
+  return tracking_->breakers &&
+         tracking_->breakers->record_attempt_sent(attempt.request.zone, node);
 }
 
-void Clients::on_attempt_ended(const Attempt& attempt, NodeId node, bool is_probe,
-                               const Reply& reply) {
+void Clients::record_attempt_result(const Attempt& attempt, NodeId node, bool is_probe,
+                                    const Reply& reply) {
   if (tracking_ == nullptr || node == kNoNode) [[likely]]
     return;
   const std::size_t zone = attempt.request.zone.index();
   const Time now = simulation_.now();
   const bool good = reply.failure == Failure::none;
   if (good) {
-    tracking_->views.answered(zone, node, now - attempt.sent, reply.parts.service, reply.waiting);
+    tracking_->views.record_reply(zone, node, now - attempt.sent, reply.parts.service,
+                                  reply.waiting);
   } else {
-    tracking_->views.given_up(zone, node);
+    tracking_->views.record_abandoned_request(zone, node);
   }
   using Result = CircuitBreakers::Result;
   if (tracking_->breakers) {
-    tracking_->breakers->ended(attempt.request.zone, node, is_probe,
-                               good ? Result::good : Result::failed, now);
+    tracking_->breakers->record_attempt_result(attempt.request.zone, node, is_probe,
+                                               good ? Result::good : Result::failed, now);
   }
 }
 
-void Clients::on_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe) {
+void Clients::record_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe) {
   if (node == kNoNode) return;
-  tracking_->views.given_up(attempt.request.zone.index(), node);
+  tracking_->views.record_abandoned_request(attempt.request.zone.index(), node);
   if (tracking_->breakers) {
-    tracking_->breakers->ended(attempt.request.zone, node, is_probe,
-                               CircuitBreakers::Result::unknown, simulation_.now());
+    tracking_->breakers->record_attempt_result(attempt.request.zone, node, is_probe,
+                                               CircuitBreakers::Result::unknown, simulation_.now());
   }
 }
 
@@ -331,19 +335,20 @@ bool Clients::may_retry(const Attempt& failed, Failure why) {
   static_assert(ClientConfig::kMaxRetries <= UINT8_MAX, "Attempt::number has 8 bits");
   if (failed.number >= config_.retries) return false;
   if (config_.retry_budget.on &&
-      !tracking_->budgets[failed.request.zone.index()].take(simulation_.now())) {
+      !tracking_->budgets[failed.request.zone.index()].try_withdraw_attempt(simulation_.now())) {
     ++counters_.retries_refused;
     return false;
   }
   ++counters_.retries;
   if (failed.context.traced != 0) [[unlikely]]
-    spans_->retried(failed.context, why, simulation_.now());
+    spans_->record_retry(failed.context, why, simulation_.now());
   return true;
 }
 
-Duration Clients::backoff(const Request& request, std::uint16_t retry) const {
+Duration Clients::retry_backoff(const Request& request, std::uint16_t retry) const {
   const auto random_unit = [&](std::uint16_t n) {
-    return unit(backoff_random_.bits({.request = request.id.value, .attempt = n}).a);
+    return uniform_unit_interval(
+        backoff_random_.bits({.request = request.id.value, .attempt = n}).a);
   };
   const auto base = static_cast<double>(config_.backoff.count());
   double wait = base;

@@ -43,25 +43,29 @@ class AttemptBudget {
             setup.minimum_per_s * seconds(setup.window) * static_cast<double>(price_), kMaxAmount)),
         slice_(std::max(Duration{1}, setup.window / std::int64_t{kSlices})) {}
 
-  void request(Time now) {
-    advance(now);
+  void credit_request(Time now) {
+    expire_old_credit(now);
     slices_[at_] += deposit_;
     balance_ += deposit_;
   }
   /// Withdraws one extra attempt; false if the budget is exhausted.
-  bool take(Time now) {
-    advance(now);
+  bool try_withdraw_attempt(Time now) {
+    expire_old_credit(now);
     if (balance_ + reserve_ < price_) return false;
     slices_[at_] -= price_;
     balance_ -= price_;
     return true;
   }
 
+  // Compatibility aliases.
+  void request(Time now) { credit_request(now); }
+  bool take(Time now) { return try_withdraw_attempt(now); }
+
  private:
   static constexpr std::int64_t kDeposit = 1'000'000;
   static constexpr std::int64_t kMaxAmount = std::int64_t{1} << 60;
   static constexpr std::size_t kSlices = 10;
-  void advance(Time now) {
+  void expire_old_credit(Time now) {
     const std::int64_t slice = (now - kStart) / slice_;
     const std::int64_t passed = std::min<std::int64_t>(slice - slice_number_, kSlices);
     for (std::int64_t i = 0; i < passed; ++i) {
@@ -89,7 +93,7 @@ class Hedges {
   Hedges(Simulation& simulation, const HedgeConfig& config, Duration longest);
 
   /// The hedge delay; empty while there are too few latency samples.
-  std::optional<Duration> after() const {
+  std::optional<Duration> hedge_delay() const {
     if (config_.after || !latencies_.value()) return config_.after;
     return *latencies_.value() + Duration{1};  // the wait must exceed the quantile
   }
@@ -98,10 +102,12 @@ class Hedges {
   /// most clients need one timeout.
   TimeoutList& timeout_list_for(Duration wait);
   /// Credits the hedge budget for a request.
-  void request(ZoneId zone) { budget(zone).request(simulation_.now()); }
+  void credit_request(ZoneId zone) { hedge_budget(zone).credit_request(simulation_.now()); }
   /// Records the time to a request's first reply or failure, for the hedge delay.
   void record_latency(Duration latency) { latencies_.add(latency); }
-  bool may_send(ZoneId zone) { return budget(zone).take(simulation_.now()); }
+  bool try_withdraw_hedge(ZoneId zone) {
+    return hedge_budget(zone).try_withdraw_attempt(simulation_.now());
+  }
 
   /// Handle of a race between a first attempt and its hedge; the first successful reply wins.
   struct Race {
@@ -113,16 +119,24 @@ class Hedges {
     bool running{};
     bool trying{};  ///< whether the attempt is the probe of a circuit breaker
   };
-  Race open();
-  void close(Race race);
-  bool over(Race race) const { return races_[race.slot].generation != race.generation; }
-  Runner& runner(Race race, bool hedge) { return races_[race.slot].runners[hedge ? 1 : 0]; }
+  Race open_race();
+  void close_race(Race race);
+  bool is_race_over(Race race) const { return races_[race.slot].generation != race.generation; }
+  Runner& race_attempt(Race race, bool hedge) { return races_[race.slot].runners[hedge ? 1 : 0]; }
   /// The failure reason of the race's most recently failed attempt.
-  Failure& failure(Race race) { return races_[race.slot].failure; }
+  Failure& last_failure(Race race) { return races_[race.slot].failure; }
 
   // Compatibility aliases.
   TimeoutList& most_of(Duration wait) { return timeout_list_for(wait); }
   void took(Duration latency) { record_latency(latency); }
+  std::optional<Duration> after() const { return hedge_delay(); }
+  void request(ZoneId zone) { credit_request(zone); }
+  bool may_send(ZoneId zone) { return try_withdraw_hedge(zone); }
+  Race open() { return open_race(); }
+  void close(Race race) { close_race(race); }
+  bool over(Race race) const { return is_race_over(race); }
+  Runner& runner(Race race, bool hedge) { return race_attempt(race, hedge); }
+  Failure& failure(Race race) { return last_failure(race); }
 
  private:
   struct State {
@@ -131,7 +145,7 @@ class Hedges {
     Failure failure{Failure::none};
   };
   static constexpr std::size_t kInitialRaces = 1024;  // initial capacity of races_
-  AttemptBudget& budget(ZoneId zone);
+  AttemptBudget& hedge_budget(ZoneId zone);
 
   Simulation& simulation_;
   HedgeConfig config_;
@@ -206,7 +220,7 @@ class Clients {
   /// Starts the clients; they send no new request at or after `end`.
   void start(Time end);
   ClientCounters counters() const;
-  LoadCounters load_counters() { return counters_in(counters_); }
+  LoadCounters load_counters() { return as_load_counters(counters_); }
   /// From now on, marks the attempts of the requests that `spans` traces, and reports their
   /// retries.
   void trace(SpanLog& spans) { spans_ = &spans; }
@@ -226,12 +240,12 @@ class Clients {
     bool hedge{};
   };
 
-  Process open_loop(Time end);
-  bool draw_ahead(Request& request);
-  Process closed_loop(std::uint32_t client, Time end);
-  void begin(const Request& request, Join<char>::Branch finished);
+  Process run_open_loop(Time end);
+  bool draw_and_prefetch_request(Request& request);
+  Process run_closed_loop_client(std::uint32_t client, Time end);
+  void start_request(const Request& request, Join<char>::Branch finished);
   /// Runs a request to completion, including retries; send_hedged() also sends hedges.
-  Process send(Attempt attempt, Join<char>::Branch finished);
+  Process send_with_retries(Attempt attempt, Join<char>::Branch finished);
   /// Handles an attempt's reply or timeout. Returns true if the request is finished, false if it
   /// will be retried.
   bool finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
@@ -240,14 +254,15 @@ class Clients {
   /// Sends one of the two attempts of a race and waits for its answer.
   Process run_race_attempt(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
   void run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
-  void close(const Attempt& attempt, Hedges::Race race);
+  void close_hedge_race(const Attempt& attempt, Hedges::Race race);
 
-  void stamp_attempt(Attempt& attempt) const;
-  bool on_attempt_sent(const Attempt& attempt, NodeId node);
-  void on_attempt_ended(const Attempt& attempt, NodeId node, bool is_probe, const Reply& reply);
-  void on_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe);
+  void set_send_time_and_deadline(Attempt& attempt) const;
+  bool record_attempt_sent(const Attempt& attempt, NodeId node);
+  void record_attempt_result(const Attempt& attempt, NodeId node, bool is_probe,
+                             const Reply& reply);
+  void record_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe);
   bool may_retry(const Attempt& failed, Failure why);
-  Duration backoff(const Request& request, std::uint16_t retry) const;
+  Duration retry_backoff(const Request& request, std::uint16_t retry) const;
 
   Simulation& simulation_;
   System& system_;

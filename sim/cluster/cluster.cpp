@@ -49,7 +49,7 @@ Cluster::Cluster(Simulation& simulation, const ClusterConfig& config, std::uint6
 
 Cluster::~Cluster() = default;
 
-void Cluster::use_storage(std::uint64_t seed) {
+void Cluster::enable_storage_model(std::uint64_t seed) {
   const StorageConfig& config = config_.node.storage;
   if (!config.any() || storage_) return;
   storage_ = std::make_unique<StorageShared>(StorageShared{.config = config, .seed = seed});
@@ -64,7 +64,7 @@ void Cluster::attach_storage(Node& node) {
   node.use(std::make_unique<NodeStorage>(simulation_, node, *storage_));
 }
 
-Node::Setup Cluster::setup_of(NodeId id, std::size_t i) const {
+Node::Setup Cluster::node_setup(NodeId id, std::size_t i) const {
   const RackId rack = topology_.rack_of(id);
   Node::Setup s{.servers = config_.node.servers,
                 .queue = config_.node.queue,
@@ -91,8 +91,9 @@ Node::Setup Cluster::setup_of(NodeId id, std::size_t i) const {
 
 NodeId Cluster::add_node() {
   const NodeId id{static_cast<std::uint32_t>(nodes_.size())};
-  nodes_.push_back(std::make_unique<Node>(simulation_, id, setup_of(id, nodes_.size())));
-  if (!config_.node.discipline.plain()) nodes_.back()->discipline(config_.node.discipline);
+  nodes_.push_back(std::make_unique<Node>(simulation_, id, node_setup(id, nodes_.size())));
+  if (!config_.node.discipline.is_plain_fifo())
+    nodes_.back()->set_queue_discipline(config_.node.discipline);
   if (const PausesConfig& pauses = config_.node.pauses; pauses.on) {
     nodes_.back()->use(RandomPauses{pause_random_, id, pauses.every, pauses.length});
   }
@@ -106,7 +107,7 @@ NodeId Cluster::add_node() {
   return id;
 }
 
-Ties& Cluster::use_ties(std::uint64_t seed) {
+Ties& Cluster::enable_tied_requests(std::uint64_t seed) {
   ties_ = std::make_unique<Ties>(simulation_, network_, seed);
   for (const auto& node : nodes_) node->use(*ties_);
   return *ties_;
@@ -139,7 +140,7 @@ void Cluster::restore(NodeId node) {
 void Cluster::apply_faults(NodeId id, const NodeCondition& before) {
   const NodeCondition& now = node_faults_.condition(id);
   Node& node = *nodes_[id.index()];
-  if (spans_ != nullptr) spans_->changed(id, before, now, simulation_.now());
+  if (spans_ != nullptr) spans_->record_fault_changes(id, before, now, simulation_.now());
   if (now[NodeFault::crash]) {
     node.crash();
   } else {
@@ -154,14 +155,14 @@ void Cluster::apply_faults(NodeId id, const NodeCondition& before) {
   if (now[NodeFault::cut_off] != before[NodeFault::cut_off]) {
     network_.change_faults([&](NetworkFaults& f) {
       if (now[NodeFault::cut_off]) {
-        f.cut_off(id, simulation_.now());
+        f.isolate_node(id, simulation_.now());
       } else {
         f.reconnect(id);
       }
     });
   }
-  if (now.silent() == before.silent()) return;
-  record_liveness_change(id, now.silent());
+  if (now.is_unresponsive() == before.is_unresponsive()) return;
+  record_liveness_change(id, now.is_unresponsive());
   for (const auto& watcher : liveness_callbacks_) watcher(id);
 }
 
@@ -181,7 +182,7 @@ void Cluster::record_liveness_change(NodeId id, bool silent) {
   suspected_from_[i] = kNever;
 }
 
-DetectionTally Cluster::detection() const {
+DetectionTally Cluster::failure_detection_tally() const {
   DetectionTally all = detection_;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (simulation_.now() < suspected_from_[i]) continue;
@@ -192,11 +193,11 @@ DetectionTally Cluster::detection() const {
 }
 
 bool Cluster::receives_heartbeats(const NetworkEndpoint& by, NodeId id) const {
-  const Time since = network_.faults().silent_since(NetworkEndpoint{*nodes_[id.index()]}, by);
+  const Time since = network_.faults().blocked_since(NetworkEndpoint{*nodes_[id.index()]}, by);
   return since == kNever || simulation_.now() < detector_.suspicion_time(id, since);
 }
 
-Member Cluster::member(NodeId id) const {
+Member Cluster::placement_member(NodeId id) const {
   const Node::Setup& s = nodes_[id.index()]->setup();
   return {.node = id, .weight = s.weight, .rack = s.rack, .zone = s.zone};
 }

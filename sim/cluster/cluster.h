@@ -85,7 +85,7 @@ class Cluster {
   /// Adds a node; its number follows the last one.
   NodeId add_node();
   /// Removes a node from the members, after it has handed over its data.
-  void leave(NodeId node) { left_at_[node.index()] = simulation_.now(); }
+  void mark_node_left(NodeId node) { left_at_[node.index()] = simulation_.now(); }
   /// When the node left; kNever while it is a member.
   Time left_at(NodeId node) const { return left_at_[node.index()]; }
   /// Begins or ends a node fault. Faults may overlap: a node is up once all its crashes and pauses
@@ -99,41 +99,42 @@ class Cluster {
   const NodeCondition& condition(NodeId node) const { return node_faults_.condition(node); }
   const NodeFaults& node_faults() const { return node_faults_; }
   /// The number of nodes marked down so far and their total detection time.
-  DetectionTally detection() const;
+  DetectionTally failure_detection_tally() const;
 
   /// Attaches the write-ahead log, cache and disk configured in /cluster/node, if any.
-  void use_storage(std::uint64_t seed);
+  void enable_storage_model(std::uint64_t seed);
   /// State shared by all nodes' storage; null if storage is not modeled.
   StorageShared* storage() const { return storage_.get(); }
 
   /// Lets nodes cancel tied attempts from now on.
-  Ties& use_ties(std::uint64_t seed);
+  Ties& enable_tied_requests(std::uint64_t seed);
   const Ties* ties() const { return ties_.get(); }
   /// Lets nodes and network report traced requests to `spans` from now on.
   void trace(SpanLog& spans);
 
   /// Whether no node is unresponsive and there is no network partition, so all are believed up.
-  bool all_reachable() const { return silent_ == 0 && !network_.cut(); }
+  bool all_reachable() const { return silent_ == 0 && !network_.has_partition(); }
 
   /// Whether the cluster believes a node to be up. False once the failure detector has noticed that
   /// the node is crashed, paused or isolated; see Detector.
-  bool believed_up(NodeId id) const {
+  bool is_believed_up(NodeId id) const {
     if (all_reachable()) [[likely]]
       return true;
-    if (nodes_[id.index()]->up() && !network_.cut()) [[likely]]
+    if (nodes_[id.index()]->is_up() && !network_.has_partition()) [[likely]]
       return true;
     return simulation_.now() < suspected_from_[id.index()];
   }
   /// Whether one node, or the clients of a zone, believe a node to be up. An observer also marks a
   /// node down when a network partition has blocked its heartbeats for the detection time.
-  bool believed_up(NodeId by, NodeId id) const {
-    if (!network_.cut()) [[likely]]
-      return believed_up(id);
-    if (by == id) return nodes_[id.index()]->up();
-    return believed_up(id) && receives_heartbeats(NetworkEndpoint{*nodes_[by.index()]}, id);
+  bool is_believed_up(NodeId by, NodeId id) const {
+    if (!network_.has_partition()) [[likely]]
+      return is_believed_up(id);
+    if (by == id) return nodes_[id.index()]->is_up();
+    return is_believed_up(id) && receives_heartbeats(NetworkEndpoint{*nodes_[by.index()]}, id);
   }
-  bool believed_up(ZoneId by, NodeId id) const {
-    return believed_up(id) && (!network_.cut() || receives_heartbeats(NetworkEndpoint{by}, id));
+  bool is_believed_up(ZoneId by, NodeId id) const {
+    return is_believed_up(id) &&
+           (!network_.has_partition() || receives_heartbeats(NetworkEndpoint{by}, id));
   }
 
   /// Registers `f(node)` to be called whenever a node becomes unresponsive or responsive again.
@@ -145,16 +146,25 @@ class Cluster {
   Time down_since(NodeId node) const { return silent_since_[node.index()]; }
 
   /// The node's weight, rack and zone, as placement input.
-  Member member(NodeId id) const;
-  std::uint32_t servers(NodeId id) const { return nodes_[id.index()]->setup().servers; }
+  Member placement_member(NodeId id) const;
+  std::uint32_t core_count(NodeId id) const { return nodes_[id.index()]->setup().servers; }
 
   // Compatibility aliases.
   bool all_heard() const { return all_reachable(); }
   void watch_silence(std::function<void(NodeId)> f) { on_liveness_change(std::move(f)); }
+  void leave(NodeId node) { mark_node_left(node); }
+  DetectionTally detection() const { return failure_detection_tally(); }
+  void use_storage(std::uint64_t seed) { enable_storage_model(seed); }
+  Ties& use_ties(std::uint64_t seed) { return enable_tied_requests(seed); }
+  bool believed_up(NodeId id) const { return is_believed_up(id); }
+  bool believed_up(NodeId by, NodeId id) const { return is_believed_up(by, id); }
+  bool believed_up(ZoneId by, NodeId id) const { return is_believed_up(by, id); }
+  Member member(NodeId id) const { return placement_member(id); }
+  std::uint32_t servers(NodeId id) const { return core_count(id); }
 
  private:
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
-  Node::Setup setup_of(NodeId id, std::size_t class_position) const;
+  Node::Setup node_setup(NodeId id, std::size_t class_position) const;
   void attach_storage(Node& node);
   /// Applies the faults of a node, which have changed from `before`.
   void apply_faults(NodeId node, const NodeCondition& before);

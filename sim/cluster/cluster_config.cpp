@@ -10,14 +10,14 @@
 namespace shardsim {
 
 namespace {
-Durations constant(Duration d) {
+Durations constant_durations(Duration d) {
   return Durations{Distribution::constant(static_cast<double>(d.count()))};
 }
 constexpr std::array<Option, 2> kDetectors{{
     {"timeout", "all observers mark a node down after failure_detection"},
     {"phi_accrual", "marks a node down when its heartbeat gap has a probability below 10^-phi"},
 }};
-Durations exponential_of(Duration mean) {
+Durations exponential_durations(Duration mean) {
   return Durations{Distribution::exponential(static_cast<double>(mean.count()))};
 }
 }  // namespace
@@ -25,18 +25,18 @@ Durations exponential_of(Duration mean) {
 ServiceConfig::ServiceConfig() : ServiceConfig(databases().front().service) {}
 
 ServiceConfig::ServiceConfig(const DatabaseCosts& costs)
-    : coordinate(constant(costs.coordinate.mean)),
-      get(exponential_of(costs.get.mean)),
-      multi_get(exponential_of(costs.multi_get.mean)),
-      put(exponential_of(costs.put.mean)),
-      multi_put(exponential_of(costs.multi_put.mean)),
-      append(constant(costs.append.mean)),
-      scan(exponential_of(costs.scan.mean)),
-      multi_scan(exponential_of(costs.multi_scan.mean)),
-      scan_row(constant(costs.scan_row.mean)),
+    : coordinate(constant_durations(costs.coordinate.mean)),
+      get(exponential_durations(costs.get.mean)),
+      multi_get(exponential_durations(costs.multi_get.mean)),
+      put(exponential_durations(costs.put.mean)),
+      multi_put(exponential_durations(costs.multi_put.mean)),
+      append(constant_durations(costs.append.mean)),
+      scan(exponential_durations(costs.scan.mean)),
+      multi_scan(exponential_durations(costs.multi_scan.mean)),
+      scan_row(constant_durations(costs.scan_row.mean)),
       read_kib(costs.read_kib.mean),
       write_kib(costs.write_kib.mean),
-      stream(constant(costs.stream.mean)) {}
+      stream(constant_durations(costs.stream.mean)) {}
 
 ServiceConfig ServiceConfig::for_append_log() const {
   ServiceConfig log = *this;
@@ -107,7 +107,7 @@ void NodeConfig::set_database(std::size_t database_number) {
   service = ServiceConfig{databases()[database].service};
   const StorageConfig usual;
   const LogCosts* const log = log_costs_of(databases()[database]);
-  storage.flush = log != nullptr ? constant(log->flush.mean) : usual.flush;
+  storage.flush = log != nullptr ? constant_durations(log->flush.mean) : usual.flush;
   storage.stall = log != nullptr ? log->stall.mean : usual.stall;
   storage.stall_every = log != nullptr ? log->stall_every.mean : usual.stall_every;
 }
@@ -147,7 +147,7 @@ void TopologyConfig::describe(Fields& f) {
   }
 }
 
-NetworkConfig::NetworkConfig() : jitter(exponential_of(10us)) {}
+NetworkConfig::NetworkConfig() : jitter(exponential_durations(10us)) {}
 
 void NetworkConfig::describe(Fields& f) {
   f.field("same_rack", same_rack, "One-way latency between nodes of one rack.");

@@ -33,25 +33,29 @@ struct ServiceConfig {
   ServiceConfig for_append_log() const;
   /// The cost of each additional record in a batch whose first record costs `first`, which must be
   /// a member of this struct.
-  const Durations& further(const Durations& first) const {
+  const Durations& additional_record_time(const Durations& first) const {
     if (&first == &get) return multi_get;
     if (&first == &put) return multi_put;
     return &first == &scan ? multi_scan : first;
   }
   /// The mean service time of a batch of `n` records, excluding per-KiB costs.
-  Duration mean(const Durations& first, double n) const {
-    const double more = (n - 1) * static_cast<double>(further(first).mean().count());
+  Duration mean_batch_time(const Durations& first, double n) const {
+    const double more = (n - 1) * static_cast<double>(additional_record_time(first).mean().count());
     return first.mean() + Duration{round_capped(more, Durations::kLongest.count())};
   }
-  Duration reading(Bytes records) const { return of_size(read_kib, records); }
-  Duration writing(Bytes record) const { return of_size(write_kib, record); }
+  Duration read_time_for_size(Bytes records) const { return time_for_size(read_kib, records); }
+  Duration write_time_for_size(Bytes record) const { return time_for_size(write_kib, record); }
   void describe(Fields& f);
 
   // Compatibility aliases.
   ServiceConfig of_log() const { return for_append_log(); }
+  const Durations& further(const Durations& first) const { return additional_record_time(first); }
+  Duration mean(const Durations& first, double n) const { return mean_batch_time(first, n); }
+  Duration reading(Bytes records) const { return read_time_for_size(records); }
+  Duration writing(Bytes record) const { return write_time_for_size(record); }
 
  private:
-  static Duration of_size(Duration kib, Bytes size) {
+  static Duration time_for_size(Duration kib, Bytes size) {
     const double ns = static_cast<double>(kib.count()) * 0x1p-10 * static_cast<double>(size.count);
     return Duration{round_capped(ns, Durations::kLongest.count())};
   }

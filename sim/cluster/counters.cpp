@@ -6,7 +6,7 @@
 
 namespace shardsim {
 
-SkippedLoad::Values SkippedLoad::values_of(const std::vector<LoadCounters>& counters) {
+SkippedLoad::Values SkippedLoad::snapshot_values(const std::vector<LoadCounters>& counters) {
   Values values(counters.size());
   for (std::size_t i = 0; i < counters.size(); ++i) {
     if (counters[i].empty()) continue;
@@ -16,8 +16,8 @@ SkippedLoad::Values SkippedLoad::values_of(const std::vector<LoadCounters>& coun
   return values;
 }
 
-void SkippedLoad::sample_ends(const std::vector<LoadCounters>& counters) {
-  from_ = values_of(counters);
+void SkippedLoad::end_sample(const std::vector<LoadCounters>& counters) {
+  from_ = snapshot_values(counters);
   passed_ = 0;
   grown_ = from_;
   for (std::size_t i = 0; i < grown_.size(); ++i) {
@@ -49,8 +49,8 @@ void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters, double 
   }
 }
 
-void SkippedLoad::restart(const std::vector<LoadCounters>& counters, double times) {
-  from_ = values_of(counters);
+void SkippedLoad::reset_baseline(const std::vector<LoadCounters>& counters, double times) {
+  from_ = snapshot_values(counters);
   passed_ = times;
 }
 

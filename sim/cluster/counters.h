@@ -74,7 +74,7 @@ struct CapacityCounters {
 using LoadCounters = std::span<std::byte>;
 
 template <class Counters>
-LoadCounters counters_in(Counters& c) {
+LoadCounters as_load_counters(Counters& c) {
   static_assert(
       std::is_trivially_copyable_v<Counters> && sizeof(Counters) % sizeof(std::int64_t) == 0,
       "all members are whole numbers of 64 bits");
@@ -89,22 +89,30 @@ class RunCounters {
   /// Registers counters that grow with client load.
   template <class... Counters>
   void add(Counters&... counters) {
-    (add_since_start([&counters] { return counters_in(counters); }), ...);
+    (add_without_warmup_reset([&counters] { return as_load_counters(counters); }), ...);
     after_warmup([&counters...] { ((counters = {}), ...); });
   }
   /// Like add(), but without the reset after the warm-up. The span that `find` returns may grow.
-  void add_since_start(std::function<LoadCounters()> find) { growing_.push_back(std::move(find)); }
+  void add_without_warmup_reset(std::function<LoadCounters()> find) {
+    growing_.push_back(std::move(find));
+  }
   /// Calls `f` when the warm-up ends. Use it to reset state that needs no extrapolation.
   void after_warmup(std::function<void()> f) { warmup_callbacks_.push_back(std::move(f)); }
 
   /// All load-dependent counters, in registration order.
-  std::vector<LoadCounters> growing() const {
+  std::vector<LoadCounters> load_dependent_counters() const {
     std::vector<LoadCounters> all;
     for (const auto& find : growing_) all.push_back(find());
     return all;
   }
   void end_warmup() const {
     for (const auto& f : warmup_callbacks_) f();
+  }
+
+  // Compatibility aliases.
+  std::vector<LoadCounters> growing() const { return load_dependent_counters(); }
+  void add_since_start(std::function<LoadCounters()> find) {
+    add_without_warmup_reset(std::move(find));
   }
 
  private:
@@ -121,24 +129,31 @@ class RunCounters {
 /// longer has load. O(counters).
 class SkippedLoad {
  public:
-  void sample_begins(const std::vector<LoadCounters>& counters) { before_ = values_of(counters); }
-  void sample_ends(const std::vector<LoadCounters>& counters);
+  void begin_sample(const std::vector<LoadCounters>& counters) {
+    before_ = snapshot_values(counters);
+  }
+  void end_sample(const std::vector<LoadCounters>& counters);
   /// Advances the counters during skipped time. `times` is the number of requests skipped so far,
   /// as a multiple of the last sample's requests.
   void extrapolate(const std::vector<LoadCounters>& counters, double times);
   /// Takes a new baseline after some counters were reset.
-  void restart(const std::vector<LoadCounters>& counters, double times);
+  void reset_baseline(const std::vector<LoadCounters>& counters, double times);
 
   // Compatibility aliases.
   void go_on(const std::vector<LoadCounters>& all, double times) { extrapolate(all, times); }
+  void sample_begins(const std::vector<LoadCounters>& counters) { begin_sample(counters); }
+  void sample_ends(const std::vector<LoadCounters>& counters) { end_sample(counters); }
+  void restart(const std::vector<LoadCounters>& counters, double times) {
+    reset_baseline(counters, times);
+  }
 
  private:
   using Values = std::vector<std::vector<std::int64_t>>;
-  static Values values_of(const std::vector<LoadCounters>& counters);
+  static Values snapshot_values(const std::vector<LoadCounters>& counters);
 
   Values before_;    ///< counter values at the start of the sample
   Values grown_;     ///< increase during the sample
-  Values from_;      ///< baseline: values at the end of the sample or the last restart()
+  Values from_;      ///< baseline: values at the end of the sample or the last reset_baseline()
   double passed_{};  ///< `times` at the baseline
 };
 
@@ -149,5 +164,11 @@ struct CountedByCluster {
   void load_counters(std::vector<LoadCounters>& /*all*/) {}
   LoadCounters load_counters() { return {}; }
 };
+
+// Compatibility aliases.
+template <class Counters>
+LoadCounters counters_in(Counters& c) {
+  return as_load_counters(c);
+}
 
 }  // namespace shardsim

@@ -202,7 +202,7 @@ constexpr AllCosts all_costs(const DatabaseCosts& c) {
 }
 
 /// "Redis, Valkey: all data in memory; coordinate 0s, get 12.6us, …"
-std::string summary_with_costs(const Database& d) {
+std::string format_summary_with_service_times(const Database& d) {
   std::string text{d.summary};
   char before = ';';
   for (const NamedCost& c : costs_of(d)) {
@@ -227,13 +227,13 @@ std::span<const NamedCost> costs_of(const Database& database) {
     for (std::size_t i = 0; i < all.size(); ++i) all[i] = all_costs(kDatabases[i].service);
     return all;
   }();
-  return kCosts[database_named(database.name)];
+  return kCosts[database_preset_index(database.name)];
 }
 
 std::span<const Option> database_options() {
   static const std::vector<std::string> texts = [] {
     std::vector<std::string> all;
-    for (const Database& d : kDatabases) all.push_back(summary_with_costs(d));
+    for (const Database& d : kDatabases) all.push_back(format_summary_with_service_times(d));
     return all;
   }();
   static const std::vector<Option> options = [] {
@@ -244,7 +244,7 @@ std::span<const Option> database_options() {
   return options;
 }
 
-std::size_t database_named(std::string_view name) {
+std::size_t database_preset_index(std::string_view name) {
   const auto found = std::ranges::find(kDatabases, name, &Database::name);
   SHARDSIM_CHECK(found != kDatabases.end(), "a system names a known database");
   return static_cast<std::size_t>(found - kDatabases.begin());

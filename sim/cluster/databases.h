@@ -44,7 +44,7 @@ std::span<const Database> databases();
 /// The presets' names and cost summaries, as the options of a config field.
 std::span<const Option> database_options();
 /// The index of `name` in databases().
-std::size_t database_named(std::string_view name);
+std::size_t database_preset_index(std::string_view name);
 
 /// One cost of a database with its setting name, for printed tables.
 struct NamedCost {
@@ -62,5 +62,8 @@ struct LogCosts {
 
 /// Null if there are no measurements of this database's log.
 const LogCosts* log_costs_of(const Database& database);
+
+// Compatibility aliases.
+inline std::size_t database_named(std::string_view name) { return database_preset_index(name); }
 
 }  // namespace shardsim

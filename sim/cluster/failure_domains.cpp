@@ -87,7 +87,7 @@ bool NodeGroup::has(NodeId node, RackId rack) const {
   return in != inverted_;
 }
 
-NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology) {
+NodeGroup parse_node_group(const std::vector<std::string>& names, const TopologyConfig& topology) {
   NodeGroup group{topology};
   for (const std::string& name : names) {
     std::string error;

@@ -50,10 +50,13 @@ class NodeGroup {
 };
 
 /// Builds a group from failure domain names and node numbers, all of which must be valid.
-NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology);
+NodeGroup parse_node_group(const std::vector<std::string>& names, const TopologyConfig& topology);
 
 // Compatibility aliases.
 using Place = FailureDomain;
 inline constexpr auto& place_named = parse_failure_domain;
+inline NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology) {
+  return parse_node_group(names, topology);
+}
 
 }  // namespace shardsim

@@ -42,8 +42,9 @@ void resolve_node_names(std::vector<std::string>& given, std::span<const std::st
 }
 
 /// Describes a setting that lists nodes by number, or by name if `node_names` is not empty.
-void describe_nodes(Fields& f, std::span<const std::string> node_names, std::string_view name,
-                    std::vector<std::uint32_t>& nodes, std::string_view meaning) {
+void describe_node_list_setting(Fields& f, std::span<const std::string> node_names,
+                                std::string_view name, std::vector<std::uint32_t>& nodes,
+                                std::string_view meaning) {
   if (node_names.empty()) return f.field(name, nodes, meaning);
   std::vector<std::string> given;
   f.field(name, given, meaning);
@@ -74,29 +75,31 @@ void EventConfig::describe(Fields& f, std::span<const std::string> node_names) {
   f.field("at", at, "Time of the event, from the start of the run.");
   f.field("add_nodes", add_nodes, "Number of nodes to add; they get the next free node numbers.",
           {1, 100'000});
-  describe_nodes(f, node_names, "remove", remove,
-                 "Nodes to decommission: they hand over their data, then leave.");
-  describe_nodes(f, node_names, "crash", crash,
-                 "Nodes that crash: queued jobs are lost, stored data survives.");
+  describe_node_list_setting(f, node_names, "remove", remove,
+                             "Nodes to decommission: they hand over their data, then leave.");
+  describe_node_list_setting(f, node_names, "crash", crash,
+                             "Nodes that crash: queued jobs are lost, stored data survives.");
   f.field("outage", outage,
           "Regions, zones or racks whose nodes all crash, as in [\"region0/zone1\"].");
   f.choice("disk", disk, kDisks, "Whether stored data survives the crash or outage.");
-  describe_nodes(f, node_names, "pause", pause,
-                 "Nodes that freeze, and later resume where they stopped.");
-  describe_nodes(f, node_names, "slow", slow, "Nodes that slow down by `factor`.");
+  describe_node_list_setting(f, node_names, "pause", pause,
+                             "Nodes that freeze, and later resume where they stopped.");
+  describe_node_list_setting(f, node_names, "slow", slow, "Nodes that slow down by `factor`.");
   f.field("factor", factor, "Service time multiplier on slow nodes.", {0, 1e6, true});
-  describe_nodes(f, node_names, "cut_off", cut_off, "Nodes that are isolated from the network.");
+  describe_node_list_setting(f, node_names, "cut_off", cut_off,
+                             "Nodes that are isolated from the network.");
   f.optional_object("partition", has_partition, "A network partition between two sides.",
                     [&](Fields& inner) { inner.add(partition); });
   resolve_node_names(partition.from, node_names);
   resolve_node_names(partition.to, node_names);
   f.field("loss", loss, "Message loss probability, in addition to that of /cluster/network.",
           {0, 1, true});
-  describe_nodes(f, node_names, "nodes", nodes,
-                 "Limits `loss` to messages to and from these nodes; if omitted, all messages.");
-  describe_nodes(f, node_names, "restore", restore,
-                 "Nodes whose faults all end: they are up again at full speed.");
-  describe_nodes(
+  describe_node_list_setting(
+      f, node_names, "nodes", nodes,
+      "Limits `loss` to messages to and from these nodes; if omitted, all messages.");
+  describe_node_list_setting(f, node_names, "restore", restore,
+                             "Nodes whose faults all end: they are up again at full speed.");
+  describe_node_list_setting(
       f, node_names, "resize", resize,
       "Nodes to scale up without downtime, to the given `servers`, `speed` and `weight`.");
   f.field("servers", size.servers, "New number of cores of the resized nodes.", {1, 4096});
@@ -186,7 +189,7 @@ class FaultCheck {
 
   void check_event(std::size_t i, const EventConfig& e) {
     at_ = fmt::format("/events/{}", i);
-    if (e.at >= duration_) report("at", "the run has ended by then; before /duration");
+    if (e.at >= duration_) report_error("at", "the run has ended by then; before /duration");
     check_nodes("crash", e.crash);
     check_nodes("pause", e.pause);
     check_nodes("slow", e.slow);
@@ -206,20 +209,20 @@ class FaultCheck {
       servers_.resize(removed_.size(), servers_of_new_);
     }
     if (std::ranges::all_of(removed_, [](bool g) { return g; })) {
-      report("remove", "this removes the last node; at least one must stay");
+      report_error("remove", "this removes the last node; at least one must stay");
     }
   }
   void check_random_fault(std::size_t i, const FaultConfig& c) {
     at_ = fmt::format("/faults/{}", i);
-    if (c.from >= duration_) report("from", "the run has ended by then; before /duration");
+    if (c.from >= duration_) report_error("from", "the run has ended by then; before /duration");
     // Every failure is simulated, so more than this would take hours.
     constexpr double kMaxFailuresPerUnit = 1e5;
     const double each_s = seconds(c.mtbf.value_or(duration_)) + seconds(c.mttr.value_or(duration_));
     if (seconds(duration_) <= kMaxFailuresPerUnit * each_s) return;
-    report("mtbf", fmt::format("each {} would fail {:.2g} times in the run; at least {}",
-                               c.of == FaultScope::node ? "node" : "failure domain",
-                               seconds(duration_) / each_s,
-                               readable_us(seconds(duration_) / kMaxFailuresPerUnit * 1e6)));
+    report_error("mtbf", fmt::format("each {} would fail {:.2g} times in the run; at least {}",
+                                     c.of == FaultScope::node ? "node" : "failure domain",
+                                     seconds(duration_) / each_s,
+                                     readable_us(seconds(duration_) / kMaxFailuresPerUnit * 1e6)));
   }
   std::vector<Problem> take_problems() { return std::move(problems_); }
 
@@ -229,15 +232,15 @@ class FaultCheck {
     topology.links.clear();
     return topology;
   }
-  void report(std::string_view where, const std::string& text) {
+  void report_error(std::string_view where, const std::string& text) {
     problems_.push_back({.setting = fmt::format("{}/{}", at_, where), .what = text});
   }
   void check_node(std::string_view what, std::uint32_t n) {
     if (n >= removed_.size()) {
-      report(what, fmt::format("there is no node {} at that time; nodes are numbered 0 to {}", n,
-                               removed_.size() - 1));
+      report_error(what, fmt::format("there is no node {} at that time; nodes are numbered 0 to {}",
+                                     n, removed_.size() - 1));
     } else if (removed_[n]) {
-      report(what, fmt::format("node {} has already left the cluster", n));
+      report_error(what, fmt::format("node {} has already left the cluster", n));
     }
   }
   void check_nodes(std::string_view what, std::vector<std::uint32_t> all) {
@@ -245,16 +248,17 @@ class FaultCheck {
     std::ranges::sort(all);
     const auto twice = std::ranges::adjacent_find(all);
     if (twice != all.end())
-      report(what, fmt::format("node {} is listed twice; list it once", *twice));
+      report_error(what, fmt::format("node {} is listed twice; list it once", *twice));
   }
   void check_resize(const EventConfig& e) {
     for (const std::uint32_t n : e.resize) {
       if (!e.size.servers || n >= servers_.size()) continue;
       if (*e.size.servers < servers_[n]) {
-        report("servers",
-               fmt::format(
-                   "node {} has {} cores at that time, and nodes can only scale up; at least {}", n,
-                   servers_[n], servers_[n]));
+        report_error(
+            "servers",
+            fmt::format(
+                "node {} has {} cores at that time, and nodes can only scale up; at least {}", n,
+                servers_[n], servers_[n]));
       }
       servers_[n] = *e.size.servers;
     }
@@ -274,10 +278,12 @@ class FaultCheck {
         twice = twice || before.has(NodeId{n}, racks_.rack_of(NodeId{n}));
       }
       if (!has_nodes)
-        report("outage",
-               fmt::format("\"{}\" has no nodes; choose a region, zone or rack with nodes", name));
+        report_error(
+            "outage",
+            fmt::format("\"{}\" has no nodes; choose a region, zone or rack with nodes", name));
       if (twice) {
-        report("outage", fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
+        report_error("outage",
+                     fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
       }
       before.add(*domain);
     }
@@ -285,7 +291,7 @@ class FaultCheck {
   std::optional<FailureDomain> resolve_domain(std::string_view what, const std::string& name) {
     std::string why;
     const std::optional<FailureDomain> domain = parse_failure_domain(name, topology_, why);
-    if (!domain) report(what, why);
+    if (!domain) report_error(what, why);
     return domain;
   }
   /// Resolves one side of a network partition to its nodes and clients. Reports duplicates and
@@ -301,10 +307,11 @@ class FaultCheck {
         check_node(what, n);
         if (problems_.size() > errors) continue;
         one.add(NodeId{n});
-        if (overlap(one, all))
-          report(what, fmt::format("node {} is listed twice; list it once", n));
-        if (other != nullptr && overlap(one, *other)) {
-          report(what, fmt::format("node {} is on the other side too; put it on one side only", n));
+        if (groups_overlap(one, all))
+          report_error(what, fmt::format("node {} is listed twice; list it once", n));
+        if (other != nullptr && groups_overlap(one, *other)) {
+          report_error(what,
+                       fmt::format("node {} is on the other side too; put it on one side only", n));
         }
         all.add(NodeId{n});
         continue;
@@ -312,18 +319,20 @@ class FaultCheck {
       const std::optional<FailureDomain> domain = resolve_domain(what, name);
       if (!domain) continue;
       one.add(*domain);
-      if (overlap(one, all)) {
-        report(what, fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
+      if (groups_overlap(one, all)) {
+        report_error(what,
+                     fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
       }
-      if (other != nullptr && overlap(one, *other)) {
-        report(what, fmt::format("\"{}\" overlaps with the other side; the sides must be disjoint",
-                                 name));
+      if (other != nullptr && groups_overlap(one, *other)) {
+        report_error(
+            what,
+            fmt::format("\"{}\" overlaps with the other side; the sides must be disjoint", name));
       }
       all.add(*domain);
     }
     return all;
   }
-  bool overlap(const NodeGroup& a, const NodeGroup& b) const {
+  bool groups_overlap(const NodeGroup& a, const NodeGroup& b) const {
     for (std::uint32_t z = 0; z < racks_.zones(); ++z) {
       if (a.has(ZoneId{z}) && b.has(ZoneId{z})) return true;
     }

@@ -10,20 +10,20 @@ namespace shardsim {
 
 namespace {
 
-std::vector<NodeId> ids(const std::vector<std::uint32_t>& numbers) {
+std::vector<NodeId> to_node_ids(const std::vector<std::uint32_t>& numbers) {
   std::vector<NodeId> all;
   for (const std::uint32_t n : numbers) all.emplace_back(n);
   return all;
 }
 
 /// Draws an exponential time of at least a nanosecond.
-Duration exponential_time(Duration mean, std::uint64_t bits) {
+Duration draw_exponential_time(Duration mean, std::uint64_t bits) {
   const double ns = static_cast<double>(mean.count()) * exponential(bits);
   constexpr double kMaxNanoseconds = 4e18;
   return Duration{std::max<std::int64_t>(1, std::llround(std::min(ns, kMaxNanoseconds)))};
 }
 
-NodeFault fault_of(RandomFault what) {
+NodeFault node_fault_kind(RandomFault what) {
   switch (what) {
     case RandomFault::pause:
       return NodeFault::pause;
@@ -38,13 +38,13 @@ NodeFault fault_of(RandomFault what) {
   return NodeFault::crash;
 }
 
-NodeFault fault_of(const EventConfig& e) {
+NodeFault node_fault_kind(const EventConfig& e) {
   if (!e.pause.empty()) return NodeFault::pause;
   if (!e.slow.empty()) return NodeFault::slow;
   return e.cut_off.empty() ? NodeFault::crash : NodeFault::cut_off;
 }
 
-std::uint32_t domains_at_scope(FaultScope scope, const TopologyConfig& t) {
+std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& t) {
   const std::uint32_t zones = t.regions * t.zones;
   if (scope == FaultScope::region) return t.regions;
   return scope == FaultScope::zone ? zones : zones * t.racks;
@@ -55,15 +55,15 @@ std::pair<Duration, Duration> draw_fault_cycle(const RandomStream& stream, const
                                                std::uint16_t entry, std::uint32_t unit,
                                                std::uint64_t occurrence) {
   const RandomBits bits = stream.bits({.request = occurrence, .entity = unit, .attempt = entry});
-  return {exponential_time(*c.mtbf, bits.a), exponential_time(*c.mttr, bits.b)};
+  return {draw_exponential_time(*c.mtbf, bits.a), draw_exponential_time(*c.mttr, bits.b)};
 }
 
 }  // namespace
 
-std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
-                                    const std::vector<EventConfig>& events,
-                                    const std::vector<FaultConfig>& faults, std::uint64_t seed,
-                                    Duration run) {
+std::vector<TimeSpan> random_fault_intervals(const ClusterConfig& cluster,
+                                             const std::vector<EventConfig>& events,
+                                             const std::vector<FaultConfig>& faults,
+                                             std::uint64_t seed, Duration run) {
   std::vector<Duration> joined(cluster.nodes);
   for (const EventConfig& e : events) joined.insert(joined.end(), e.add_nodes.value_or(0), e.at);
   std::sort(joined.begin(), joined.end());
@@ -73,7 +73,7 @@ std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
   for (const FaultConfig& c : faults) {
     const bool nodes = c.of == FaultScope::node;
     const auto units = nodes ? static_cast<std::uint32_t>(joined.size())
-                             : domains_at_scope(c.of, cluster.topology);
+                             : domain_count_at_scope(c.of, cluster.topology);
     const Time until = kStart + std::min(c.until.value_or(run), run);
     for (std::uint32_t unit = 0; unit < units; ++unit) {
       Time healthy = kStart + std::max(nodes ? joined[unit] : Duration{0}, c.from);
@@ -102,7 +102,7 @@ void Incidents::start() {
   for (const EventConfig* e : events) run_event(e);
   const auto faults = static_cast<std::uint16_t>(setup_.faults.size());
   for (std::uint16_t i = 0; i < faults; ++i) {
-    const std::uint32_t n = unit_count(setup_.faults[i].of);
+    const std::uint32_t n = fault_unit_count(setup_.faults[i].of);
     for (std::uint32_t unit = 0; unit < n; ++unit) run_random_faults(i, unit);
   }
 }
@@ -110,25 +110,25 @@ void Incidents::start() {
 Process Incidents::run_event(const EventConfig* event) {
   const EventConfig& e = *event;
   co_await simulation().until(kStart + e.at);
-  if (e.add_nodes) join(*e.add_nodes);
-  if (!e.remove.empty()) leave(ids(e.remove));
-  for (const NodeId n : ids(e.restore)) cluster_.restore(n);
-  if (!e.resize.empty()) resize(e);
+  if (e.add_nodes) add_nodes(*e.add_nodes);
+  if (!e.remove.empty()) decommission_nodes(to_node_ids(e.remove));
+  for (const NodeId n : to_node_ids(e.restore)) cluster_.restore(n);
+  if (!e.resize.empty()) resize_nodes(e);
   const FaultId fault = next_fault_id();
   const std::vector<NodeId> affected = affected_nodes(e);
-  inject_fault(affected, fault_of(e), fault, e.factor.value_or(1), e.disk);
+  inject_fault(affected, node_fault_kind(e), fault, e.factor.value_or(1), e.disk);
   begin_event(e, fault);
   if (!e.lasting) co_return;
   co_await simulation().delay(*e.lasting);
   end_event(e, fault, affected);
 }
 
-void Incidents::leave(const std::vector<NodeId>& nodes) {
+void Incidents::decommission_nodes(const std::vector<NodeId>& nodes) {
   last_change_ = simulation().now();
   system_.change_membership({}, nodes);
 }
 
-std::vector<NodeId> Incidents::join(std::uint32_t nodes) {
+std::vector<NodeId> Incidents::add_nodes(std::uint32_t nodes) {
   std::vector<NodeId> joined;
   for (std::uint32_t i = 0; i < nodes; ++i) {
     joined.push_back(cluster_.add_node());
@@ -145,9 +145,9 @@ std::vector<NodeId> Incidents::join(std::uint32_t nodes) {
   return joined;
 }
 
-void Incidents::resize(const EventConfig& e) {
+void Incidents::resize_nodes(const EventConfig& e) {
   last_change_ = simulation().now();
-  for (const NodeId n : ids(e.resize)) {
+  for (const NodeId n : to_node_ids(e.resize)) {
     cluster_[n].resize(e.size.servers, e.size.speed, e.size.weight);
     if (setup_.resized) setup_.resized(n);
   }
@@ -158,11 +158,11 @@ void Incidents::resize(const EventConfig& e) {
 std::vector<NodeId> Incidents::affected_nodes(const EventConfig& e) const {
   if (e.outage.empty()) {
     for (const auto* nodes : {&e.crash, &e.pause, &e.slow, &e.cut_off}) {
-      if (!nodes->empty()) return ids(*nodes);
+      if (!nodes->empty()) return to_node_ids(*nodes);
     }
     return {};
   }
-  const NodeGroup domains = group_of(e.outage, cluster_.config().topology);
+  const NodeGroup domains = parse_node_group(e.outage, cluster_.config().topology);
   std::vector<NodeId> all;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     const NodeId n{i};
@@ -175,23 +175,23 @@ void Incidents::begin_event(const EventConfig& e, FaultId fault) {
   const Time now = simulation().now();
   tally_.outages += e.outage.size();
   if (e.has_partition) {
-    tally_.partitions.account(now);
+    tally_.partitions.accrue_duration(now);
     ++tally_.partitions.begun;
     ++tally_.partitions.open;
     const TopologyConfig& topology = cluster_.config().topology;
-    NodeGroup from = group_of(e.partition.from, topology);
-    NodeGroup to = e.partition.to.empty() ? from : group_of(e.partition.to, topology);
+    NodeGroup from = parse_node_group(e.partition.from, topology);
+    NodeGroup to = e.partition.to.empty() ? from : parse_node_group(e.partition.to, topology);
     if (e.partition.to.empty()) to.invert();
     cluster_.network().change_faults([&](NetworkFaults& f) {
-      f.cut(fault, std::move(from), std::move(to), e.partition.one_way, now);
+      f.begin_partition(fault, std::move(from), std::move(to), e.partition.one_way, now);
     });
   }
   if (e.loss) {
-    tally_.losses.account(now);
+    tally_.losses.accrue_duration(now);
     ++tally_.losses.begun;
     ++tally_.losses.open;
     cluster_.network().change_faults(
-        [&](NetworkFaults& f) { f.add_loss(fault, *e.loss, ids(e.nodes)); });
+        [&](NetworkFaults& f) { f.add_loss(fault, *e.loss, to_node_ids(e.nodes)); });
   }
 }
 
@@ -200,11 +200,11 @@ void Incidents::end_event(const EventConfig& e, FaultId fault,
   const Time now = simulation().now();
   for (const NodeId n : affected) cluster_.end_fault(n, fault);
   if (e.has_partition) {
-    tally_.partitions.account(now);
+    tally_.partitions.accrue_duration(now);
     --tally_.partitions.open;
   }
   if (e.loss) {
-    tally_.losses.account(now);
+    tally_.losses.accrue_duration(now);
     --tally_.losses.open;
   }
   if (e.has_partition || e.loss) {
@@ -220,10 +220,10 @@ Process Incidents::run_random_faults(std::uint16_t entry, std::uint32_t unit) {
     const auto [uptime, downtime] = shardsim::draw_fault_cycle(random_, c, entry, unit, occurrence);
     if (uptime >= until - healthy_from) co_return;
     co_await simulation().until(healthy_from + uptime);
-    const std::vector<NodeId> affected = nodes_of(c.of, unit);
+    const std::vector<NodeId> affected = nodes_in_fault_unit(c.of, unit);
     const FaultId fault = next_fault_id();
     const bool keeps = c.what != RandomFault::crash_and_lose_disk;
-    inject_fault(affected, fault_of(c.what), fault, c.factor.value_or(1),
+    inject_fault(affected, node_fault_kind(c.what), fault, c.factor.value_or(1),
                  keeps ? Disk::kept : Disk::lost);
     co_await simulation().delay(downtime);
     for (const NodeId n : affected) cluster_.end_fault(n, fault);
@@ -231,12 +231,12 @@ Process Incidents::run_random_faults(std::uint16_t entry, std::uint32_t unit) {
   }
 }
 
-std::uint32_t Incidents::unit_count(FaultScope scope) const {
-  if (scope != FaultScope::node) return domains_at_scope(scope, cluster_.config().topology);
+std::uint32_t Incidents::fault_unit_count(FaultScope scope) const {
+  if (scope != FaultScope::node) return domain_count_at_scope(scope, cluster_.config().topology);
   return static_cast<std::uint32_t>(cluster_.size());
 }
 
-std::vector<NodeId> Incidents::nodes_of(FaultScope scope, std::uint32_t unit) const {
+std::vector<NodeId> Incidents::nodes_in_fault_unit(FaultScope scope, std::uint32_t unit) const {
   if (scope == FaultScope::node) return {NodeId{unit}};
   NodeGroup domain{cluster_.config().topology};
   domain.add(FailureDomain{scope == FaultScope::rack   ? FailureDomain::Level::rack
@@ -263,8 +263,8 @@ void Incidents::inject_fault(const std::vector<NodeId>& nodes, NodeFault what, F
 
 IncidentTally Incidents::tally() const {
   IncidentTally all = tally_;
-  all.partitions.account(cluster_.simulation().now());
-  all.losses.account(cluster_.simulation().now());
+  all.partitions.accrue_duration(cluster_.simulation().now());
+  all.losses.accrue_duration(cluster_.simulation().now());
   return all;
 }
 

@@ -21,10 +21,13 @@ struct OpenTally {
   Duration lasted{};
   std::uint32_t open{};
   Time since{};
-  void account(Time now) {
+  void accrue_duration(Time now) {
     lasted += (now - since) * std::int64_t{open};
     since = now;
   }
+
+  // Compatibility aliases.
+  void account(Time now) { accrue_duration(now); }
 };
 
 /// Counts of network partitions, message-loss periods, outages and lost disks in a run.
@@ -43,10 +46,10 @@ struct TimeSpan {
 
 /// Precomputes the intervals of a run's random faults from the same draws that the run uses. For an
 /// autoscaled cluster, covers only the initial nodes.
-std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
-                                    const std::vector<EventConfig>& events,
-                                    const std::vector<FaultConfig>& faults, std::uint64_t seed,
-                                    Duration run);
+std::vector<TimeSpan> random_fault_intervals(const ClusterConfig& cluster,
+                                             const std::vector<EventConfig>& events,
+                                             const std::vector<FaultConfig>& faults,
+                                             std::uint64_t seed, Duration run);
 
 /// Injects faults and membership changes into a cluster: the config's scheduled `events` and random
 /// `faults`.
@@ -70,32 +73,39 @@ class Incidents {
   Simulation& simulation() { return cluster_.simulation(); }
   void start();
   /// Adds nodes, numbered on from the last one. They may fail at random from now on.
-  std::vector<NodeId> join(std::uint32_t nodes);
+  std::vector<NodeId> add_nodes(std::uint32_t nodes);
   /// Lets these nodes hand over their data and then leave.
-  void leave(const std::vector<NodeId>& nodes);
+  void decommission_nodes(const std::vector<NodeId>& nodes);
   /// The last time that nodes joined, began to leave or were resized; the start of the run if none
   /// did.
-  Time last_change() const { return last_change_; }
+  Time last_membership_change() const { return last_change_; }
   /// Announces that nodes which the autoscaler is booting will join at `at`.
-  void expect_change(Time at) { expected_.push_back(at); }
+  void announce_join_time(Time at) { expected_.push_back(at); }
   /// The next time after `now` at which booting nodes join; kNever if none are booting.
-  Time next_change(Time now) const {
+  Time next_join_time(Time now) const {
     const auto next = std::ranges::upper_bound(expected_, now);
     return next == expected_.end() ? kNever : *next;
   }
   /// Incident counts and durations up to now.
   IncidentTally tally() const;
 
+  // Compatibility aliases.
+  std::vector<NodeId> join(std::uint32_t nodes) { return add_nodes(nodes); }
+  void leave(const std::vector<NodeId>& nodes) { decommission_nodes(nodes); }
+  Time last_change() const { return last_membership_change(); }
+  Time next_change(Time now) const { return next_join_time(now); }
+  void expect_change(Time at) { announce_join_time(at); }
+
  private:
   Process run_event(const EventConfig* event);
   void begin_event(const EventConfig& e, FaultId fault);
   void end_event(const EventConfig& e, FaultId fault, const std::vector<NodeId>& affected);
-  void resize(const EventConfig& e);
+  void resize_nodes(const EventConfig& e);
   std::vector<NodeId> affected_nodes(const EventConfig& e) const;
 
   Process run_random_faults(std::uint16_t entry, std::uint32_t unit);
-  std::uint32_t unit_count(FaultScope scope) const;
-  std::vector<NodeId> nodes_of(FaultScope scope, std::uint32_t unit) const;
+  std::uint32_t fault_unit_count(FaultScope scope) const;
+  std::vector<NodeId> nodes_in_fault_unit(FaultScope scope, std::uint32_t unit) const;
 
   void inject_fault(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault, double factor,
                     Disk disk);
@@ -110,5 +120,13 @@ class Incidents {
   std::vector<Time> expected_;  ///< announced join times, ascending
   IncidentTally tally_{};
 };
+
+// Compatibility aliases.
+inline std::vector<TimeSpan> random_faults(const ClusterConfig& cluster,
+                                           const std::vector<EventConfig>& events,
+                                           const std::vector<FaultConfig>& faults,
+                                           std::uint64_t seed, Duration run) {
+  return random_fault_intervals(cluster, events, faults, seed, run);
+}
 
 }  // namespace shardsim

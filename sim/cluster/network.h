@@ -70,12 +70,15 @@ class Network : public CountedByCluster {
       node_->simulation().schedule(transmission_ > kShort ? begun_ : begun_ + transmission_, *this);
     }
     /// The receiver will wake `waiter`, so its frame is prefetched while the message arrives.
-    void will_wake(const Action* waiter) { next = waiter; }
+    void prefetch_on_arrival(const Action* waiter) { next = waiter; }
     bool await_resume() const {
       if (span_ != 0) [[unlikely]]
         trace_arrival();
       return !lost_;
     }
+
+    // Compatibility aliases.
+    void will_wake(const Action* waiter) { prefetch_on_arrival(waiter); }
 
    private:
     friend class Network;
@@ -95,11 +98,11 @@ class Network : public CountedByCluster {
     static void arrive(Action& self) {
       auto& m = static_cast<Message&>(self);
       if (!m.to_client_) {
-        if (!m.node_->up()) [[unlikely]] {
+        if (!m.node_->is_up()) [[unlikely]] {
           if (m.node_->hold_if_paused(m)) return;
           m.lost_ = true;
         } else {
-          const Time passed = m.node_->receive_through(m.begun_, m.transmission_);
+          const Time passed = m.node_->occupy_inbound_interface(m.begun_, m.transmission_);
           if (passed > m.node_->simulation().now()) {
             m.run = &Message::resume;
             m.node_->simulation().schedule(passed, m);
@@ -111,7 +114,7 @@ class Network : public CountedByCluster {
     }
     static void resume(Action& self) {
       auto& m = static_cast<Message&>(self);
-      if (!m.node_->up()) [[unlikely]] {
+      if (!m.node_->is_up()) [[unlikely]] {
         if (m.node_->hold_if_paused(m)) return;
         m.lost_ = true;
       }
@@ -136,38 +139,41 @@ class Network : public CountedByCluster {
     Node& sender = *nodes_[from.index()];
     Node& receiver = *nodes_[to.index()];
     if (from == to) return {receiver, false, Duration{0}, simulation_.now(), {}, true};
-    const Duration span = transmission(size, bandwidth_);
-    const Time begun = sender.send_through(span) - span;
-    sender.count_sent(size);
-    count(sender.setup().zone, receiver.setup().zone, size);
-    const Fate fate = fast_path_ ? Fate{}
-                                 : fate_of(NetworkEndpoint{sender}, NetworkEndpoint{receiver},
-                                           random_bits, context);
-    return message(receiver, false, span, begun,
-                   topology_.latency(sender.setup().rack, receiver.setup().rack), random_bits,
-                   fate);
+    const Duration span = transmission_time(size, bandwidth_);
+    const Time begun = sender.occupy_outbound_interface(span) - span;
+    sender.count_sent_message(size);
+    count_message(sender.setup().zone, receiver.setup().zone, size);
+    const Fate fate =
+        fast_path_ ? Fate{}
+                   : decide_loss_and_tracing(NetworkEndpoint{sender}, NetworkEndpoint{receiver},
+                                             random_bits, context);
+    return make_message(receiver, false, span, begun,
+                        topology_.latency(sender.setup().rack, receiver.setup().rack), random_bits,
+                        fate);
   }
   Message send(ZoneId client, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& receiver = *nodes_[to.index()];
-    count(client, receiver.setup().zone, size);
-    const Fate fate = fast_path_ ? Fate{}
-                                 : fate_of(NetworkEndpoint{client}, NetworkEndpoint{receiver},
-                                           random_bits, context);
-    return message(receiver, false, transmission(size, bandwidth_), simulation_.now(),
-                   topology_.latency(client, receiver.setup().rack), random_bits, fate);
+    count_message(client, receiver.setup().zone, size);
+    const Fate fate =
+        fast_path_ ? Fate{}
+                   : decide_loss_and_tracing(NetworkEndpoint{client}, NetworkEndpoint{receiver},
+                                             random_bits, context);
+    return make_message(receiver, false, transmission_time(size, bandwidth_), simulation_.now(),
+                        topology_.latency(client, receiver.setup().rack), random_bits, fate);
   }
   Message send(NodeId from, ZoneId client, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& sender = *nodes_[from.index()];
-    const Time sent = sender.send_through(transmission(size, bandwidth_));
-    sender.count_sent(size);
-    count(sender.setup().zone, client, size);
-    const Fate fate = fast_path_ ? Fate{}
-                                 : fate_of(NetworkEndpoint{sender}, NetworkEndpoint{client},
-                                           random_bits, context);
-    return message(sender, true, Duration{0}, sent, topology_.latency(client, sender.setup().rack),
-                   random_bits, fate);
+    const Time sent = sender.occupy_outbound_interface(transmission_time(size, bandwidth_));
+    sender.count_sent_message(size);
+    count_message(sender.setup().zone, client, size);
+    const Fate fate = fast_path_
+                          ? Fate{}
+                          : decide_loss_and_tracing(NetworkEndpoint{sender},
+                                                    NetworkEndpoint{client}, random_bits, context);
+    return make_message(sender, true, Duration{0}, sent,
+                        topology_.latency(client, sender.setup().rack), random_bits, fate);
   }
 
   /// Reports the messages of traced requests to `spans` from now on.
@@ -181,30 +187,31 @@ class Network : public CountedByCluster {
 
   const NetworkFaults& faults() const { return faults_; }
   /// Whether a network partition or node isolation is active.
-  bool cut() const { return cut_; }
+  bool has_partition() const { return cut_; }
   /// Changes the faults of the network. A message is subject to the faults at the time when it is
   /// sent.
   template <class Change>
   void change_faults(const Change& change) {
     change(faults_);
-    fast_path_ = !faults_.any() && spans_ == nullptr;
-    cut_ = faults_.cuts();
+    fast_path_ = !faults_.can_lose_messages() && spans_ == nullptr;
+    cut_ = faults_.has_partition();
   }
 
   // Compatibility aliases.
   void tell(SpanLog& spans) { trace(spans); }
+  bool cut() const { return has_partition(); }
 
  private:
-  Message message(Node& node, bool to_client, Duration span, Time begun, Duration latency,
-                  std::uint64_t random_bits, Fate fate) {
+  Message make_message(Node& node, bool to_client, Duration span, Time begun, Duration latency,
+                       std::uint64_t random_bits, Fate fate) {
     return {node, to_client, span, begun + latency + jitter_.draw(random_bits), fate, false};
   }
-  Fate fate_of(const NetworkEndpoint& from, const NetworkEndpoint& to, std::uint64_t random_bits,
-               const JobContext* context);
+  Fate decide_loss_and_tracing(const NetworkEndpoint& from, const NetworkEndpoint& to,
+                               std::uint64_t random_bits, const JobContext* context);
   /// Decides whether a message is lost, at random or to a network partition, and counts the loss.
   bool drops_message(const NetworkEndpoint& from, const NetworkEndpoint& to,
                      std::uint64_t random_bits);
-  void count(ZoneId from, ZoneId to, Bytes size) {
+  void count_message(ZoneId from, ZoneId to, Bytes size) {
     ++counters_.messages;
     counters_.bytes += size.count;
     if (from == to) return;

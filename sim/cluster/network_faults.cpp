@@ -5,7 +5,8 @@
 
 namespace shardsim {
 
-void NetworkFaults::cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now) {
+void NetworkFaults::begin_partition(FaultId cause, NodeGroup from, NodeGroup to, bool one_way,
+                                    Time now) {
   cuts_.push_back({cause, std::move(from), std::move(to), one_way, now});
 }
 
@@ -18,17 +19,17 @@ void NetworkFaults::end(FaultId cause) {
   std::erase_if(losses_, [&](const Loss& l) { return l.cause == cause; });
 }
 
-void NetworkFaults::cut_off(NodeId node, Time now) { cut_off_.push_back({node, now}); }
+void NetworkFaults::isolate_node(NodeId node, Time now) { cut_off_.push_back({node, now}); }
 
 void NetworkFaults::reconnect(NodeId node) {
   std::erase_if(cut_off_, [&](const CutOff& c) { return c.node == node; });
 }
 
-bool NetworkFaults::cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
-  return silent_since(from, to) != kNever;
+bool NetworkFaults::is_blocked(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
+  return blocked_since(from, to) != kNever;
 }
 
-Time NetworkFaults::silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
+Time NetworkFaults::blocked_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
   Time since = kNever;
   for (const CutOff& c : cut_off_) {
     const bool involves =
@@ -45,7 +46,8 @@ bool NetworkFaults::Loss::involves(const NetworkEndpoint& end) const {
   return !end.client && std::ranges::find(nodes, end.node) != nodes.end();
 }
 
-double NetworkFaults::loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
+double NetworkFaults::loss_probability(const NetworkEndpoint& from,
+                                       const NetworkEndpoint& to) const {
   if (losses_.empty()) return base_;
   double passes = 1 - base_;
   for (const Loss& l : losses_) {

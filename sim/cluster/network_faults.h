@@ -21,7 +21,12 @@ struct NetworkEndpoint {
   explicit NetworkEndpoint(const Node& n)
       : node(n.id()), rack(n.setup().rack), zone(n.setup().zone) {}
   explicit NetworkEndpoint(ZoneId clients) : client(true), zone(clients) {}
-  bool in(const NodeGroup& group) const { return client ? group.has(zone) : group.has(node, rack); }
+  bool is_in_group(const NodeGroup& group) const {
+    return client ? group.has(zone) : group.has(node, rack);
+  }
+
+  // Compatibility aliases.
+  bool in(const NodeGroup& group) const { return is_in_group(group); }
 };
 
 /// The active network faults: partitions between two groups, isolated nodes, and random message
@@ -32,26 +37,41 @@ class NetworkFaults {
   explicit NetworkFaults(double base) : base_(base) {}
 
   /// Starts a partition that blocks messages from `from` to `to`, and back unless `one_way`.
-  void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now);
+  void begin_partition(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now);
   /// Drops messages to and from `nodes` with this probability; all messages if `nodes` is empty.
   void add_loss(FaultId cause, double probability, std::vector<NodeId> nodes);
   void end(FaultId cause);
-  void cut_off(NodeId node, Time now);
+  void isolate_node(NodeId node, Time now);
   void reconnect(NodeId node);
 
   /// Whether a message can be lost at all.
-  bool any() const { return base_ > 0 || !losses_.empty() || cuts(); }
+  bool can_lose_messages() const { return base_ > 0 || !losses_.empty() || has_partition(); }
   /// Whether a network partition or node isolation is active.
-  bool cuts() const { return !cuts_.empty() || !cut_off_.empty(); }
-  bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
+  bool has_partition() const { return !cuts_.empty() || !cut_off_.empty(); }
+  bool is_blocked(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
   /// The probability that a message is lost at random: the causes act independently of each other.
-  double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
+  double loss_probability(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
   /// Since when messages from `from` to `to` have been blocked; kNever if they are not. Of
   /// overlapping partitions, the earliest counts.
-  Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
+  Time blocked_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
 
   // Compatibility aliases.
   void lose(FaultId id, double p, std::vector<NodeId> nodes) { add_loss(id, p, std::move(nodes)); }
+  void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now) {
+    begin_partition(cause, std::move(from), std::move(to), one_way, now);
+  }
+  void cut_off(NodeId node, Time now) { isolate_node(node, now); }
+  bool any() const { return can_lose_messages(); }
+  bool cuts() const { return has_partition(); }
+  bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
+    return is_blocked(from, to);
+  }
+  double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
+    return loss_probability(from, to);
+  }
+  Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
+    return blocked_since(from, to);
+  }
 
  private:
   struct Cut {
@@ -61,7 +81,8 @@ class NetworkFaults {
     bool one_way{};
     Time since{};
     bool lies_between(const NetworkEndpoint& a, const NetworkEndpoint& b) const {
-      return (a.in(from) && b.in(to)) || (!one_way && a.in(to) && b.in(from));
+      return (a.is_in_group(from) && b.is_in_group(to)) ||
+             (!one_way && a.is_in_group(to) && b.is_in_group(from));
     }
   };
   struct Loss {

@@ -15,7 +15,7 @@ Node::Node(Simulation& simulation, NodeId id, const Setup& setup)
     : simulation_(&simulation), id_(id), slowness_(1 / setup.speed), setup_(setup) {}
 Node::~Node() = default;
 
-void Node::discipline(const QueueConfig& config) {
+void Node::set_queue_discipline(const QueueConfig& config) {
   discipline_ = std::make_unique<Discipline>(config, ties_);
 }
 
@@ -26,64 +26,64 @@ void Node::use(const RandomPauses& pauses) {
   pauses_at_random_ = true;
 }
 
-void Node::add_pauses(Duration& service) {
-  service = random_pauses_->end_of(simulation_->now(), service) - simulation_->now();
+void Node::extend_by_random_pauses(Duration& service) {
+  service = random_pauses_->completion_time(simulation_->now(), service) - simulation_->now();
 }
 
 void Node::wait_for_storage(Job& job) {
-  free_server();
-  storage_->finish(&job);
+  release_core();
+  storage_->finish_job_io(&job);
 }
 
 void Node::use(Ties& ties) {
   ties_ = &ties;
   if (discipline_ == nullptr) discipline({});
-  discipline_->use(ties_);
+  discipline_->set_ties(ties_);
 }
 
-bool Node::arrive_disciplined(Job& job) {
+bool Node::admit_job_by_discipline(Job& job) {
   if (discipline_->is_obsolete(job, simulation_->now())) {
     ++counters_.dropped;
     job.fail(JobEnd::dropped);
     return false;
   }
-  if (try_take_server(job)) {
-    start(job);
+  if (try_take_core(job)) {
+    start_job(job);
     return true;
   }
-  if (discipline_->put(*this, job)) return true;
+  if (discipline_->try_enqueue(*this, job)) return true;
   job.fail(JobEnd::rejected);
   return false;
 }
 
 // A paused node sends no replies, so a job that its full queue rejects counts as lost.
 bool Node::enqueue_while_paused(Job& job) {
-  if (discipline_->put(*this, job)) return true;
+  if (discipline_->try_enqueue(*this, job)) return true;
   job.fail(JobEnd::lost);
   return false;
 }
 
-void Node::start_disciplined() {
-  if (Job* next = discipline_->take(*this)) {
-    start(*next);
+void Node::start_next_job_by_discipline() {
+  if (Job* next = discipline_->dequeue_next_job(*this)) {
+    start_job(*next);
     return;
   }
   accrue_busy_time();
   --busy_;
 }
 
-void Node::notify_tie_started(const JobContext& context) {
-  if (ties_ != nullptr) ties_->begun(context, id_);
+void Node::notify_tied_attempt_started(const JobContext& context) {
+  if (ties_ != nullptr) ties_->record_service_start(context, id_);
 }
 
 void Node::trace_job(const Job& job) const {
   if (job.context_ == nullptr || job.context_->traced == 0) return;
-  spans_->ended(*job.context_, id_, job.arrived_, job, simulation_->now());
+  spans_->record_job_end(*job.context_, id_, job.arrived_, job, simulation_->now());
 }
 
 void Node::crash() {
   if (!up_ && !paused_) return;
-  counters_.wasted_ns -= remaining_waste().count();
+  counters_.wasted_ns -= remaining_work_past_deadline().count();
   wasted_until_.clear();
   if (up_) accrue_busy_time();
   if (paused_) pauses_.back().to = simulation_->now();
@@ -93,7 +93,7 @@ void Node::crash() {
   busy_ = 0;
   server_reserved_ = false;
   waiting_ = 0;
-  if (discipline_ != nullptr) discipline_->lose_all(*this);
+  if (discipline_ != nullptr) discipline_->fail_all_queued_jobs(*this);
   sending_until_ = receiving_until_ = Time{};
   // Waiting jobs are resumed by an event, as running ones are at their end.
   for (Job* job = first_; job != nullptr;) {
@@ -137,14 +137,14 @@ void Node::resume() {
   for (const SuspendedJob& p : suspended_jobs_)
     simulation_->schedule(simulation_->now() + p.left, *p.job);
   suspended_jobs_.clear();
-  fill_servers();
+  start_jobs_on_idle_cores();
   deliver_held_messages();
 }
 
-void Node::fill_servers() {
+void Node::start_jobs_on_idle_cores() {
   while (busy_ < setup_.servers && waiting_ != 0) {
     ++busy_;
-    start_next();
+    start_next_job();
   }
 }
 
@@ -157,10 +157,10 @@ void Node::resize(std::optional<std::uint32_t> servers, std::optional<double> sp
   slowness_ /= setup_.speed;
   if (!up_) return;
   accrue_busy_time();
-  fill_servers();
+  start_jobs_on_idle_cores();
 }
 
-void Node::count_wasted(Duration service) {
+void Node::count_work_past_deadline(Duration service) {
   const Time now = simulation_->now();
   if (wasted_until_.size() >= 2 * std::size_t{setup_.servers}) {
     std::erase_if(wasted_until_, [now](Time end) { return end <= now; });
@@ -169,7 +169,7 @@ void Node::count_wasted(Duration service) {
   counters_.wasted_ns += service.count();
 }
 
-Duration Node::remaining_waste() const {
+Duration Node::remaining_work_past_deadline() const {
   const Time now = paused_ ? pauses_.back().from : simulation_->now();
   Duration left{};
   for (const Time end : wasted_until_) left += std::max(0ns, end - now);

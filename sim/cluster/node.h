@@ -31,11 +31,15 @@ struct Served {
 
   // NOLINTNEXTLINE(google-explicit-constructor): most callers need only success or failure
   operator bool() const { return how == JobEnd::served; }
-  bool silent() const { return how >= JobEnd::lost; }
+  bool sends_no_reply() const { return how >= JobEnd::lost; }
   /// Combines two consecutive jobs: times are summed, and the outcome is this job's.
-  Served after(const Served& before) const {
+  Served with_times_of(const Served& before) const {
     return {how, waiting, queued + before.queued, service + before.service};
   }
+
+  // Compatibility aliases.
+  bool silent() const { return sends_no_reply(); }
+  Served after(const Served& before) const { return with_times_of(before); }
 };
 
 class NodeStorage;
@@ -70,7 +74,7 @@ class alignas(64) Node {
   ~Node();
 
   /// Sets a queue discipline other than first come, first served; the queue must be empty.
-  void discipline(const QueueConfig& config);
+  void set_queue_discipline(const QueueConfig& config);
   /// Attaches a write-ahead log, cache and disk.
   void use(std::unique_ptr<NodeStorage> storage);
   /// Null if storage is not modeled.
@@ -87,7 +91,7 @@ class alignas(64) Node {
   NodeId id() const { return id_; }
   const Setup& setup() const { return setup_; }
   /// Whether the node is neither down nor paused.
-  bool up() const { return up_; }
+  bool is_up() const { return up_; }
   /// The number of crashes so far. A process compares it before and after a wait to detect a crash.
   std::uint32_t incarnation() const { return incarnation_; }
   std::uint32_t busy_servers() const { return busy_; }
@@ -97,16 +101,16 @@ class alignas(64) Node {
   NodeCounters counters() const {
     NodeCounters c = counters_;
     if (up_) c.busy_ns += busy_ * (simulation_->now() - busy_since_).count();
-    c.wasted_ns -= remaining_waste().count();
+    c.wasted_ns -= remaining_work_past_deadline().count();
     return c;
   }
   /// Mutable view of the counters, for extrapolation over skipped time.
   LoadCounters load_counters() {
     if (up_) accrue_busy_time();
-    return counters_in(counters_);
+    return as_load_counters(counters_);
   }
   void count_request() { ++counters_.requests; }
-  void count_sent(Bytes size) {
+  void count_sent_message(Bytes size) {
     ++counters_.messages;
     counters_.bytes += size.count;
   }
@@ -124,7 +128,7 @@ class alignas(64) Node {
     bool await_ready() const noexcept { return false; }
     bool await_suspend(std::coroutine_handle<> awaiting) {
       process = awaiting;
-      return node_->arrive(*this);
+      return node_->admit_job(*this);
     }
     Served await_resume() const {
       if (node_->spans_ != nullptr) [[unlikely]]
@@ -134,12 +138,14 @@ class alignas(64) Node {
 
     // Disk reads and log flush that the job needs after its service; set by NodeStorage.
     static constexpr std::uint32_t kMaxAccesses = 0x7fff;
-    void accesses(std::uint32_t n) { storing_ = static_cast<std::uint16_t>(storing_ | n); }
-    std::uint32_t accesses() const { return storing_ & kMaxAccesses; }
-    void waits_for_log() { storing_ = static_cast<std::uint16_t>(storing_ | kLogged); }
-    bool logged() const { return (storing_ & kLogged) != 0; }
+    void set_disk_reads(std::uint32_t count) {
+      storing_ = static_cast<std::uint16_t>(storing_ | count);
+    }
+    std::uint32_t disk_reads() const { return storing_ & kMaxAccesses; }
+    void require_log_flush() { storing_ = static_cast<std::uint16_t>(storing_ | kLogged); }
+    bool needs_log_flush() const { return (storing_ & kLogged) != 0; }
     /// Completes the job after its storage wait; `done` is false if the job was lost in a crash.
-    void stored(bool done, Duration waited) {
+    void finish_storage_wait(bool done, Duration waited) {
       queued_ += waited;
       if (!done) fail(JobEnd::lost);
       process.resume();
@@ -148,16 +154,25 @@ class alignas(64) Node {
     JobEnd end() const { return end_; }
     Served served() const { return {end_, waiting_, queued_, service_}; }
     /// Whether no reply is sent, because the job was lost or dropped.
-    bool silent() const { return end_ >= JobEnd::lost; }
+    bool sends_no_reply() const { return end_ >= JobEnd::lost; }
     /// Time spent waiting for a core, the disk and the log.
-    Duration queued() const { return queued_; }
+    Duration queue_time() const { return queued_; }
     /// Time on the core; before the job starts, the requested service time.
-    Duration service() const { return service_; }
+    Duration service_time() const { return service_; }
     /// The node's queue length when this job completed.
-    std::uint32_t waiting() const { return waiting_; }
+    std::uint32_t queue_length_at_end() const { return waiting_; }
 
     // Compatibility aliases.
     static constexpr std::uint32_t kMostAccesses = kMaxAccesses;
+    void waits_for_log() { require_log_flush(); }
+    bool logged() const { return needs_log_flush(); }
+    void stored(bool done, Duration waited) { finish_storage_wait(done, waited); }
+    bool silent() const { return sends_no_reply(); }
+    Duration queued() const { return queue_time(); }
+    Duration service() const { return service_time(); }
+    std::uint32_t waiting() const { return queue_length_at_end(); }
+    void accesses(std::uint32_t n) { set_disk_reads(n); }
+    std::uint32_t accesses() const { return disk_reads(); }
 
    private:
     friend class Node;
@@ -168,7 +183,7 @@ class alignas(64) Node {
         if (job.node_->postpone_if_interrupted(job)) return;
         if (!job.served()) return job.process.resume();
       }
-      job.node_->depart(job);
+      job.node_->complete_job(job);
     }
     void fail(JobEnd how) {
       end_ = how;
@@ -215,15 +230,15 @@ class alignas(64) Node {
   /// Makes services that start from now on take `factor` times as long.
   void slow_down(double factor) { slowness_ = factor / setup_.speed; }
   /// The current slowdown factor.
-  double slowness() const { return slowness_ * setup_.speed; }
+  double slowdown_factor() const { return slowness_ * setup_.speed; }
 
   /// Sends through the interface, behind earlier transmissions; returns when the last bit has left.
-  Time send_through(Duration transmission) {
+  Time occupy_outbound_interface(Duration transmission) {
     return occupy_interface(sending_until_, simulation_->now(), transmission);
   }
   /// Receives through the interface, behind earlier transmissions, what began to arrive at `begun`;
   /// returns when the last bit has arrived.
-  Time receive_through(Time begun, Duration transmission) {
+  Time occupy_inbound_interface(Time begun, Duration transmission) {
     counters_.receiving_ns += transmission.count();
     return occupy_interface(receiving_until_, begun, transmission);
   }
@@ -233,6 +248,14 @@ class alignas(64) Node {
   std::uint32_t life() const { return incarnation(); }
   void tell(SpanLog& spans) { trace(spans); }
   bool keep(Action& message) { return hold_if_paused(message); }
+  bool up() const { return is_up(); }
+  void discipline(const QueueConfig& config) { set_queue_discipline(config); }
+  double slowness() const { return slowdown_factor(); }
+  Time send_through(Duration transmission) { return occupy_outbound_interface(transmission); }
+  Time receive_through(Time begun, Duration transmission) {
+    return occupy_inbound_interface(begun, transmission);
+  }
+  void count_sent(Bytes size) { count_sent_message(size); }
 
  private:
   static Time occupy_interface(Time& until, Time from, Duration transmission) {
@@ -245,7 +268,7 @@ class alignas(64) Node {
     busy_since_ = now;
   }
   // Accepts or rejects a new job; true if its process must suspend.
-  bool arrive(Job& job) {
+  bool admit_job(Job& job) {
     if (!up_) [[unlikely]] {
       if (!paused_) {
         job.arrived_ = simulation_->now();
@@ -260,18 +283,18 @@ class alignas(64) Node {
     if (discipline_ != nullptr) [[unlikely]] {
       job.incarnation_ = incarnation_;
       job.arrived_ = simulation_->now();
-      return arrive_disciplined(job);
+      return admit_job_by_discipline(job);
     }
-    if (try_take_server(job)) {
+    if (try_take_core(job)) {
       job.incarnation_ = incarnation_;
       job.arrived_ = simulation_->now();
-      start(job);
+      start_job(job);
       return true;
     }
     return enqueue(job);
   }
   // Takes the core that the job's request has just used, or else an idle core.
-  bool try_take_server(Job& job) {
+  bool try_take_core(Job& job) {
     if (server_reserved_ && job.context_ != nullptr) {
       server_reserved_ = false;
       return true;
@@ -306,14 +329,14 @@ class alignas(64) Node {
     ++waiting_;
     return true;
   }
-  void start(Job& job) {
+  void start_job(Job& job) {
     Duration& service = job.service_;
     if (slowness_ != 1) [[unlikely]] {
       service = Duration{
           static_cast<std::int64_t>(static_cast<double>(service.count()) * slowness_ + 0.5)};
     }
     if (pauses_at_random_) [[unlikely]]
-      add_pauses(service);
+      extend_by_random_pauses(service);
     ++counters_.jobs;
     job.queued_ = simulation_->now() - job.arrived_;
     job.interruptions_ = interruptions_;
@@ -321,44 +344,44 @@ class alignas(64) Node {
     simulation_->schedule(end, job);
     if (job.context_ == nullptr) return;
     if (end >= job.context_->deadline) [[unlikely]]
-      count_wasted(service);
+      count_work_past_deadline(service);
     if (job.context_->claims) [[unlikely]]
-      notify_tie_started(*job.context_);
+      notify_tied_attempt_started(*job.context_);
   }
-  void add_pauses(Duration& service);
-  void start_next() {
+  void extend_by_random_pauses(Duration& service);
+  void start_next_job() {
     if (discipline_ != nullptr) [[unlikely]]
-      return start_disciplined();
+      return start_next_job_by_discipline();
     Job& next = *first_;
     first_ = next.next_;
     if (first_ == nullptr) last_ = nullptr;
     --waiting_;
-    start(next);
+    start_job(next);
   }
   // Handles a job's completion event after a crash or pause; true if the completion is postponed.
   bool postpone_if_interrupted(Job& job);
   void deliver_held_messages();
-  void fill_servers();
-  void depart(Job& job) {
+  void start_jobs_on_idle_cores();
+  void complete_job(Job& job) {
     job.waiting_ = waiting_;
     if (job.storing_ != 0) [[unlikely]]
       return wait_for_storage(job);
     if (job.context_ == nullptr) {
-      free_server();
+      release_core();
       return job.process.resume();
     }
     server_reserved_ = true;
     job.process.resume();  // this may destroy the job
     if (server_reserved_) {
       server_reserved_ = false;
-      free_server();
+      release_core();
     }
   }
   // Releases the job's core and lets the job wait for the disk or the log.
   void wait_for_storage(Job& job);
-  void free_server() {
+  void release_core() {
     if (waiting_ != 0) {
-      start_next();
+      start_next_job();
     } else {
       accrue_busy_time();
       --busy_;
@@ -366,15 +389,15 @@ class alignas(64) Node {
   }
 
   // Work that finishes after the client's deadline is wasted. The counter includes a job's whole
-  // service from its start; remaining_waste() is the part not yet executed.
-  void count_wasted(Duration service);
-  Duration remaining_waste() const;
+  // service from its start; remaining_work_past_deadline() is the part not yet executed.
+  void count_work_past_deadline(Duration service);
+  Duration remaining_work_past_deadline() const;
 
   class Discipline;
   bool enqueue_while_paused(Job& job);
-  bool arrive_disciplined(Job& job);
-  void start_disciplined();
-  void notify_tie_started(const JobContext& context);
+  bool admit_job_by_discipline(Job& job);
+  void start_next_job_by_discipline();
+  void notify_tied_attempt_started(const JobContext& context);
   void trace_job(const Job& job) const;
 
   // The members that messages and jobs use come first and fill three cache lines.

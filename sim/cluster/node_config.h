@@ -15,9 +15,12 @@ struct QueueConfig {
   Shedding shedding{Shedding::none};
   Duration target{5'000'000};      ///< CoDel target delay; see queue_discipline.h
   Duration interval{100'000'000};  ///< CoDel interval; see queue_discipline.h
-  bool plain() const { return order == QueueOrder::fifo && shedding == Shedding::none; }
+  bool is_plain_fifo() const { return order == QueueOrder::fifo && shedding == Shedding::none; }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
+
+  // Compatibility aliases.
+  bool plain() const { return is_plain_fifo(); }
 };
 
 /// Frequency and length of a node's stop-the-world pauses, as from garbage collection or a noisy
@@ -53,9 +56,12 @@ struct StorageConfig {
   Duration snapshot_work{600'000'000};
 
   StorageConfig();
-  bool any() const { return has_log || has_disk || compacts || takes_snapshots; }
+  bool is_enabled() const { return has_log || has_disk || compacts || takes_snapshots; }
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
+
+  // Compatibility aliases.
+  bool any() const { return is_enabled(); }
 };
 
 }  // namespace shardsim

@@ -21,9 +21,12 @@ struct NodeCondition {
   double slowness{1};
   bool operator[](NodeFault f) const { return has[static_cast<std::size_t>(f)]; }
   /// Whether the node sends no heartbeats.
-  bool silent() const {
+  bool is_unresponsive() const {
     return (*this)[NodeFault::crash] || (*this)[NodeFault::pause] || (*this)[NodeFault::cut_off];
   }
+
+  // Compatibility aliases.
+  bool silent() const { return is_unresponsive(); }
 };
 
 /// How often a kind of fault occurred, and how long it lasted.

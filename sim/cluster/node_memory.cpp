@@ -15,7 +15,7 @@ constexpr double kCohorts = 256;
 constexpr std::size_t kMaxCohorts = 1024;
 
 /// Where `x` lies between two points, from 0 to 1.
-double position_between(double x, double from, double to) {
+double interpolation_fraction(double x, double from, double to) {
   return from == to ? 0 : (x - from) / (to - from);
 }
 
@@ -45,39 +45,40 @@ UseAges::UseAges(const Popularity& popularity, double records) {
   points_.push_back({.uses = 2 * points_.back().uses, .younger = 1, .older = 0});
 }
 
-double UseAges::older(double uses) const {
+double UseAges::access_fraction_older_than(double uses) const {
   const auto to = std::ranges::lower_bound(points_, uses, {}, &Point::uses);
   if (to == points_.begin()) return 1;
   if (to == points_.end()) return 0;
   const Point& from = *(to - 1);
-  return from.older + position_between(uses, from.uses, to->uses) * (to->older - from.older);
+  return from.older + interpolation_fraction(uses, from.uses, to->uses) * (to->older - from.older);
 }
 
-double UseAges::age(double older) const {
+double UseAges::age_at_tail_fraction(double older) const {
   const auto to = std::ranges::lower_bound(points_, older, std::greater<>{}, &Point::older);
   if (to == points_.begin()) return 0;
   if (to == points_.end()) return points_.back().uses;
   const Point& from = *(to - 1);
-  return from.uses + position_between(older, from.older, to->older) * (to->uses - from.uses);
+  return from.uses + interpolation_fraction(older, from.older, to->older) * (to->uses - from.uses);
 }
 
-double UseAges::misses(double fits) const {
+double UseAges::lru_miss_ratio(double fits) const {
   const auto to = std::ranges::lower_bound(points_, fits, {}, &Point::younger);
   if (fits >= 1 || to == points_.end()) return 0;
   if (to == points_.begin()) return 1;
   const Point& from = *(to - 1);
-  return from.older + position_between(fits, from.younger, to->younger) * (to->older - from.older);
+  return from.older +
+         interpolation_fraction(fits, from.younger, to->younger) * (to->older - from.older);
 }
 
 void NodeMemory::set_data_size(double bytes, double share) {
   bytes_ = bytes;
   share_ = share;
   constexpr double kRounding = 1 + 1e-9;
-  if (has_all_ && bytes_ > capacity_ * kRounding) fill_from_ages();
+  if (has_all_ && bytes_ > capacity_ * kRounding) fill_to_steady_state();
 }
 
 // Builds the steady-state cache: the table's ages become cohorts, youngest first, until it is full.
-void NodeMemory::fill_from_ages() {
+void NodeMemory::fill_to_steady_state() {
   has_all_ = false;
   tracked_since_ = now_;
   cohorts_.clear();
@@ -103,12 +104,12 @@ void NodeMemory::clear() {
   used_ = 0;
 }
 
-double NodeMemory::last_use(std::uint64_t record) const {
+double NodeMemory::last_access_time(std::uint64_t record) const {
   // The age is derived from the record's hash, so it is the same for every strategy and replica.
-  const double quantile = unit(mix64(record, HashStream::last_use));
+  const double quantile = uniform_unit_interval(mix64(record, HashStream::last_use));
   if (!is_tracked(record)) {
-    const double again = unit(mix64(record, static_cast<std::uint64_t>(now_)));
-    return now_ - share_ * ages_.age(again);
+    const double again = uniform_unit_interval(mix64(record, static_cast<std::uint64_t>(now_)));
+    return now_ - share_ * ages_.age_at_tail_fraction(again);
   }
   if (!last_uses_.empty()) {
     const std::size_t mask = last_uses_.size() - 1;
@@ -116,20 +117,20 @@ double NodeMemory::last_use(std::uint64_t record) const {
       if (last_uses_[i].record == record) return last_uses_[i].when;
     }
   }
-  const double unseen = ages_.older((now_ - tracked_since_) / share_);
-  return std::min(tracked_since_, now_ - share_ * ages_.age(quantile * unseen));
+  const double unseen = ages_.access_fraction_older_than((now_ - tracked_since_) / share_);
+  return std::min(tracked_since_, now_ - share_ * ages_.age_at_tail_fraction(quantile * unseen));
 }
 
-bool NodeMemory::use(std::uint64_t record, Bytes size) {
+bool NodeMemory::access_record(std::uint64_t record, Bytes size) {
   if (has_all_) return true;
   const auto bytes = static_cast<double>(size.count);
   now_ += 1;
-  const double last = last_use(record);
+  const double last = last_access_time(record);
   const bool hit = last > horizon_;
   if (hit) remove_from_cohort(last, bytes);
   add_to_newest_cohort(bytes);
   evict_to_capacity();
-  if (is_tracked(record)) slot(record).when = now_;
+  if (is_tracked(record)) hash_slot_for(record).when = now_;
   return hit;
 }
 
@@ -150,7 +151,7 @@ void NodeMemory::add_to_newest_cohort(double bytes) {
     cohorts_.back().bytes += bytes;
     return;
   }
-  if (cohorts_.size() - first_ >= kMaxCohorts) halve_cohorts();
+  if (cohorts_.size() - first_ >= kMaxCohorts) halve_cohort_count();
   if (first_ >= kMaxCohorts) {
     cohorts_.erase(cohorts_.begin(), cohorts_.begin() + static_cast<std::ptrdiff_t>(first_));
     first_ = 0;
@@ -175,7 +176,7 @@ void NodeMemory::evict_to_capacity() {
   }
 }
 
-void NodeMemory::halve_cohorts() {
+void NodeMemory::halve_cohort_count() {
   std::size_t to = 0;
   for (std::size_t i = first_; i < cohorts_.size(); i += 2, ++to) {
     Cohort joined = cohorts_[i];
@@ -189,7 +190,7 @@ void NodeMemory::halve_cohorts() {
   first_ = 0;
 }
 
-NodeMemory::LastUse& NodeMemory::slot(std::uint64_t record) {
+NodeMemory::LastUse& NodeMemory::hash_slot_for(std::uint64_t record) {
   if (tracked_count_ * 2 >= last_uses_.size()) rehash();
   const std::size_t mask = last_uses_.size() - 1;
   std::size_t i = mix64(record, 1) & mask;
@@ -219,7 +220,7 @@ void NodeMemory::rehash() {
   last_uses_.assign(size, {});
   tracked_count_ = 0;
   for (const LastUse& u : before) {
-    if (stays(u)) slot(u.record).when = u.when;
+    if (stays(u)) hash_slot_for(u.record).when = u.when;
   }
 }
 

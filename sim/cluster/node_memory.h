@@ -26,11 +26,16 @@ class UseAges {
   /// A table of ages, ascending.
   const std::vector<Point>& points() const { return points_; }
   /// The share of accesses whose record was last accessed more than `uses` accesses ago.
-  double older(double uses) const;
-  /// The inverse of older().
-  double age(double older) const;
+  double access_fraction_older_than(double uses) const;
+  /// The inverse of access_fraction_older_than().
+  double age_at_tail_fraction(double older) const;
   /// The LRU miss ratio if the fraction `fits` of all records fits in memory (Che's approximation).
-  double misses(double fits) const;
+  double lru_miss_ratio(double fits) const;
+
+  // Compatibility aliases.
+  double older(double uses) const { return access_fraction_older_than(uses); }
+  double age(double older) const { return age_at_tail_fraction(older); }
+  double misses(double fits) const { return lru_miss_ratio(fits); }
 
  private:
   std::vector<Point> points_;
@@ -59,14 +64,16 @@ class NodeMemory {
   void clear();
   /// Accesses a record, or a group that is always accessed together, and caches it. Returns true on
   /// a hit. O(log cohorts) plus one hash lookup.
-  bool use(std::uint64_t record, Bytes size);
+  bool access_record(std::uint64_t record, Bytes size);
   /// Whether all data of the node is in memory.
-  bool has_all() const { return has_all_; }
+  bool is_fully_cached() const { return has_all_; }
 
   // Compatibility aliases.
   static constexpr std::size_t kMostKnown = kMaxTracked;
   void hold(double bytes, double share) { set_data_size(bytes, share); }
   void lose_all() { clear(); }
+  bool use(std::uint64_t record, Bytes size) { return access_record(record, size); }
+  bool has_all() const { return is_fully_cached(); }
 
  private:
   /// Records last accessed after the previous cohort's `until` and up to this one's.
@@ -78,13 +85,13 @@ class NodeMemory {
     std::uint64_t record{};
     double when{};  ///< 0: the slot is free
   };
-  void fill_from_ages();
-  double last_use(std::uint64_t record) const;
+  void fill_to_steady_state();
+  double last_access_time(std::uint64_t record) const;
   void remove_from_cohort(double used, double bytes);
   void add_to_newest_cohort(double bytes);
   void evict_to_capacity();
-  void halve_cohorts();
-  LastUse& slot(std::uint64_t record);
+  void halve_cohort_count();
+  LastUse& hash_slot_for(std::uint64_t record);
   void rehash();
   bool is_tracked(std::uint64_t record) const { return (record & untracked_mask_) == 0; }
 

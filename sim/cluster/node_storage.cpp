@@ -16,7 +16,7 @@ constexpr Duration kRetry = 100ms;
 constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
 
 /// The number of disk reads for the byte range [before, until) of contiguous records.
-std::uint32_t accesses(Bytes until, Bytes before = {}) {
+std::uint32_t disk_reads_for_range(Bytes until, Bytes before = {}) {
   const auto all = [](Bytes size) { return (size.count + kReadAhead - 1) / kReadAhead; };
   const std::int64_t min_reads = before == Bytes{} ? 1 : 0;
   return static_cast<std::uint32_t>(
@@ -61,12 +61,12 @@ NodeStorage::NodeStorage(Simulation& simulation, Node& node, StorageShared& shar
   if (!config_.takes_snapshots) return;
   // Each node begins at its own time, not all at once.
   const auto every = static_cast<std::uint64_t>(config_.snapshot_every.count());
-  const std::uint64_t first = below(mix64(node_.id().value, 1), every);
+  const std::uint64_t first = uniform_int_below(mix64(node_.id().value, 1), every);
   next_snapshot_ = simulation_.now() + Duration{static_cast<std::int64_t>(first)};
 }
 
-Duration NodeStorage::slowed(Duration d) const {
-  const double factor = node_.slowness();
+Duration NodeStorage::scaled_by_slowdown(Duration d) const {
+  const double factor = node_.slowdown_factor();
   if (factor == 1) return d;
   return Duration{
       round_capped(static_cast<double>(d.count()) * factor, Durations::kLongest.count())};
@@ -88,33 +88,35 @@ bool NodeStorage::touch_cache(std::uint64_t record, Bytes size) {
     incarnation_ = node_.incarnation();
     memory_->clear();
   }
-  return memory_->use(record, size);
+  return memory_->access_record(record, size);
 }
 
-std::uint32_t NodeStorage::look_up(std::uint64_t record, Bytes size, Bytes before) {
+std::uint32_t NodeStorage::look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
+                                                        Bytes before) {
   ++shared_.counters.reads;
   if (touch_cache(record, size)) return 0;
   ++shared_.counters.misses;
-  return accesses(before + size, before);
+  return disk_reads_for_range(before + size, before);
 }
 
 void NodeStorage::read(Node::Job& job, std::uint64_t record, Bytes size) {
-  job.accesses(look_up(record, size));
+  job.set_disk_reads(look_up_and_count_disk_reads(record, size));
 }
 
 void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
   note_write(record, size);
-  if (config_.has_log) job.waits_for_log();
+  if (config_.has_log) job.require_log_flush();
 }
 
 void NodeStorage::stream(Node::Job& job, Bytes size, bool changes) {
-  if (config_.has_disk && memory_ && !memory_->has_all()) job.accesses(accesses(size));
-  if (changes) note_change();
+  if (config_.has_disk && memory_ && !memory_->is_fully_cached())
+    job.set_disk_reads(disk_reads_for_range(size));
+  if (changes) mark_dirty_for_snapshot();
 }
 
 void NodeStorage::note_write(std::uint64_t record, Bytes size) {
   touch_cache(record, size);
-  note_change();
+  mark_dirty_for_snapshot();
   if (!config_.compacts) return;
   unmerged_ += size;
   if (unmerged_ < config_.merge_every) return;
@@ -127,16 +129,16 @@ void NodeStorage::note_write(std::uint64_t record, Bytes size) {
 
 // Waiting for the disk and the log.
 
-Process NodeStorage::finish(Node::Job* job) {
+Process NodeStorage::finish_job_io(Node::Job* job) {
   const Time since = simulation_.now();
   bool done = true;
-  if (job->accesses() > 0) {
-    done = co_await read_disk(job->accesses());
+  if (job->disk_reads() > 0) {
+    done = co_await read_disk(job->disk_reads());
     ++shared_.counters.disk_jobs;
     shared_.counters.waited_for_disk += simulation_.now() - since;
   }
-  if (done && job->logged()) done = co_await flushed();
-  job->stored(done, simulation_.now() - since);
+  if (done && job->needs_log_flush()) done = co_await wait_until_durable();
+  job->finish_storage_wait(done, simulation_.now() - since);
 }
 
 Task<bool> NodeStorage::read_disk(std::uint32_t times) {
@@ -146,7 +148,7 @@ Task<bool> NodeStorage::read_disk(std::uint32_t times) {
   if (node_.incarnation() == incarnation) {
     const RandomBits draw =
         disk_random_.bits({.request = access_count_++, .entity = node_.id().value});
-    const Duration takes = slowed(config_.read.draw_sum(times, draw.a));
+    const Duration takes = scaled_by_slowdown(config_.read.draw_sum(times, draw.a));
     shared_.counters.disk_reads += times;
     const std::size_t node = node_.id().index();
     if (node >= shared_.disk_busy.size()) shared_.disk_busy.resize(node + 1);
@@ -158,7 +160,7 @@ Task<bool> NodeStorage::read_disk(std::uint32_t times) {
   co_return node_.incarnation() == incarnation;
 }
 
-Task<bool> NodeStorage::flushed() {
+Task<bool> NodeStorage::wait_until_durable() {
   if (!config_.has_log) co_return true;
   const std::uint32_t incarnation = node_.incarnation();
   const Time since = simulation_.now();
@@ -169,16 +171,16 @@ Task<bool> NodeStorage::flushed() {
 
 void NodeStorage::wait_for_flush(std::coroutine_handle<> waiting) {
   unflushed_.push_back(waiting);
-  if (!flush_running_) flush();
+  if (!flush_running_) run_log_flushes();
 }
 
-Process NodeStorage::flush() {
+Process NodeStorage::run_log_flushes() {
   flush_running_ = true;
   while (!unflushed_.empty()) {
     flushing_.swap(unflushed_);
     ++shared_.counters.flushes;
     shared_.counters.flushed += flushing_.size();
-    co_await simulation_.until(end_of_flush());
+    co_await simulation_.until(draw_flush_end_time());
     co_await UntilUnpaused{node_};
     for (const std::coroutine_handle<> written : flushing_) {
       simulation_.schedule(simulation_.now(), written);
@@ -188,12 +190,12 @@ Process NodeStorage::flush() {
   flush_running_ = false;
 }
 
-Time NodeStorage::end_of_flush() {
+Time NodeStorage::draw_flush_end_time() {
   const Time now = simulation_.now();
   const RandomBits draw =
       flush_random_.bits({.request = flush_count_++, .entity = node_.id().value});
-  const Duration takes = slowed(config_.flush.draw(draw.a));
-  return stalls_ ? stalls_->end_of(now, takes) : now + takes;
+  const Duration takes = scaled_by_slowdown(config_.flush.draw(draw.a));
+  return stalls_ ? stalls_->completion_time(now, takes) : now + takes;
 }
 
 // Background work: compaction and snapshots.
@@ -202,9 +204,9 @@ Task<bool> NodeStorage::run_background_work(Duration demand, Duration* counter) 
   while (demand > Duration{0}) {
     const Duration slice = std::min(demand, kSlice);
     Node::Job job = node_.serve_beyond_queue(slice);
-    if (config_.has_disk) job.accesses(1);
+    if (config_.has_disk) job.set_disk_reads(1);
     if (const bool served = co_await job; !served) co_return false;
-    *counter += job.service();
+    *counter += job.service_time();
     demand -= slice;
   }
   co_return true;
@@ -224,7 +226,7 @@ Process NodeStorage::run_compaction() {
   merging_ = false;
 }
 
-void NodeStorage::note_change() {
+void NodeStorage::mark_dirty_for_snapshot() {
   if (!config_.takes_snapshots) return;
   unsaved_ = true;
   if (!saving_) take_snapshots();

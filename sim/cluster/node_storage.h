@@ -55,7 +55,7 @@ struct StorageShared {
 /// A node's write-ahead log, cache and disk, and their background work: compaction and snapshots.
 ///
 /// A read or write job is first served on a core. It then releases the core and waits for its disk
-/// reads or its log flush. Node::Job::queued() includes that wait.
+/// reads or its log flush. Node::Job::queue_time() includes that wait.
 ///
 /// A crash loses unflushed writes, which are never acknowledged. During a pause the disk finishes
 /// started operations, and the node replies afterwards. A slowdown also applies to disk reads and
@@ -73,7 +73,7 @@ class NodeStorage {
   /// Performs a cache lookup for such a read and returns the number of disk reads needed. A job
   /// with several seeks needs their sum. `before` is the size of the preceding contiguous data that
   /// the request has already read, whose read-ahead may cover some of these records.
-  std::uint32_t look_up(std::uint64_t record, Bytes size, Bytes before = {});
+  std::uint32_t look_up_and_count_disk_reads(std::uint64_t record, Bytes size, Bytes before = {});
   /// The job writes a record and, if there is a log, completes when the log is flushed.
   void write(Node::Job& job, std::uint64_t record, Bytes size);
   /// The job sequentially reads migrating data. With `changes`, it also stores or later deletes
@@ -81,14 +81,21 @@ class NodeStorage {
   void stream(Node::Job& job, Bytes size, bool changes = false);
 
   bool has_log() const { return config_.has_log; }
-  /// Records a write whose service has already finished; see flushed().
+  /// Records a write whose service has already finished; see wait_until_durable().
   void note_write(std::uint64_t record, Bytes size);
   /// Waits until earlier writes are durable; false if the node crashed meanwhile.
-  Task<bool> flushed();
+  Task<bool> wait_until_durable();
 
   /// Waits for the job's disk reads and log flush, then resumes its process. The node calls this
   /// when the job's service ends.
-  Process finish(Node::Job* job);
+  Process finish_job_io(Node::Job* job);
+
+  // Compatibility aliases.
+  std::uint32_t look_up(std::uint64_t record, Bytes size, Bytes before = {}) {
+    return look_up_and_count_disk_reads(record, size, before);
+  }
+  Task<bool> flushed() { return wait_until_durable(); }
+  Process finish(Node::Job* job) { return finish_job_io(job); }
 
  private:
   /// Suspends while the node is paused.
@@ -118,15 +125,15 @@ class NodeStorage {
     void await_resume() const noexcept {}
   };
   void wait_for_flush(std::coroutine_handle<> waiting);
-  Process flush();
-  Time end_of_flush();
+  Process run_log_flushes();
+  Time draw_flush_end_time();
   Task<bool> read_disk(std::uint32_t times);
   Task<bool> run_background_work(Duration demand, Duration* counter);
   Process run_compaction();
   /// Records that the node's data has changed, so that there will be a snapshot.
-  void note_change();
+  void mark_dirty_for_snapshot();
   Process take_snapshots();
-  Duration slowed(Duration d) const;
+  Duration scaled_by_slowdown(Duration d) const;
   bool touch_cache(std::uint64_t record, Bytes size);
 
   Simulation& simulation_;

@@ -29,26 +29,38 @@ class NodeViews {
     if (observer >= rows_.size() || node.index() >= rows_[observer].size()) return kNeverAnswered;
     return rows_[observer][node.index()];
   }
-  void asked(std::size_t observer, NodeId node) { ++at(observer, node).outstanding; }
+  void record_request(std::size_t observer, NodeId node) {
+    ++mutable_view(observer, node).outstanding;
+  }
   /// Records that the observer no longer waits for an answer.
-  void given_up(std::size_t observer, NodeId node) { --at(observer, node).outstanding; }
-  void answered(std::size_t observer, NodeId node, Duration response, Duration service,
-                std::uint32_t queue) {
-    View& v = at(observer, node);
+  void record_abandoned_request(std::size_t observer, NodeId node) {
+    --mutable_view(observer, node).outstanding;
+  }
+  void record_reply(std::size_t observer, NodeId node, Duration response, Duration service,
+                    std::uint32_t queue) {
+    View& v = mutable_view(observer, node);
     --v.outstanding;
     const bool first = v.response_ns == 0;
-    average(v.response_ns, static_cast<double>(response.count()), first);
-    average(v.service_ns, static_cast<double>(service.count()), first);
-    average(v.queue, queue, first);
+    update_moving_average(v.response_ns, static_cast<double>(response.count()), first);
+    update_moving_average(v.service_ns, static_cast<double>(service.count()), first);
+    update_moving_average(v.queue, queue, first);
+  }
+
+  // Compatibility aliases.
+  void asked(std::size_t observer, NodeId node) { record_request(observer, node); }
+  void given_up(std::size_t observer, NodeId node) { record_abandoned_request(observer, node); }
+  void answered(std::size_t observer, NodeId node, Duration response, Duration service,
+                std::uint32_t queue) {
+    record_reply(observer, node, response, service, queue);
   }
 
  private:
   // The weight of the newest value in a moving average, as in C3 (NSDI 2015).
   static constexpr double kNewest = 0.9;
-  static void average(double& mean, double value, bool first) {
+  static void update_moving_average(double& mean, double value, bool first) {
     mean = first ? value : kNewest * value + (1 - kNewest) * mean;
   }
-  View& at(std::size_t observer, NodeId node) {
+  View& mutable_view(std::size_t observer, NodeId node) {
     if (observer >= rows_.size()) [[unlikely]]
       rows_.resize(observer + 1);
     std::vector<View>& row = rows_[observer];
@@ -68,25 +80,25 @@ class CircuitBreakers {
   explicit CircuitBreakers(const BreakerConfig& config) : config_(config) {}
 
   /// Whether an attempt may be sent.
-  bool allows(ZoneId zone, NodeId node, Time now) const {
-    const std::size_t n = column(node);
+  bool allows_attempt(ZoneId zone, NodeId node, Time now) const {
+    const std::size_t n = breaker_index(node);
     if (zone.index() >= rows_.size() || n >= rows_[zone.index()].size()) return true;
     const Breaker& b = rows_[zone.index()][n];
     return !b.open || (now >= b.until && !b.probing);
   }
   /// Records that an attempt is sent; true if it is the probe of an open breaker.
-  bool sent(ZoneId zone, NodeId node) {
-    Breaker& b = at(zone, node);
+  bool record_attempt_sent(ZoneId zone, NodeId node) {
+    Breaker& b = breaker_for(zone, node);
     if (b.open) b.probing = true;
     return b.open;
   }
   enum class Result : std::uint8_t { good, failed, unknown };
-  /// Records how an attempt ended; `trying` is what sent() returned for it.
-  void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
-    Breaker& b = at(zone, node);
+  /// Records how an attempt ended; `trying` is what record_attempt_sent() returned for it.
+  void record_attempt_result(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
+    Breaker& b = breaker_for(zone, node);
     if (probing) {
       b.probing = false;
-      if (result == Result::failed) open(b, now);
+      if (result == Result::failed) open_breaker(b, now);
       if (result == Result::good) b = Breaker{.until = now + config_.window};
       return;
     }
@@ -95,9 +107,18 @@ class CircuitBreakers {
     if (now >= b.until) b = Breaker{.until = now + config_.window};
     ++b.attempts;
     if (result == Result::failed) ++b.failures;
-    if (b.attempts >= config_.attempts && b.failures >= config_.failures * b.attempts) open(b, now);
+    if (b.attempts >= config_.attempts && b.failures >= config_.failures * b.attempts)
+      open_breaker(b, now);
   }
-  std::uint64_t openings() const { return openings_; }
+  std::uint64_t times_opened() const { return openings_; }
+
+  // Compatibility aliases.
+  bool allows(ZoneId zone, NodeId node, Time now) const { return allows_attempt(zone, node, now); }
+  bool sent(ZoneId zone, NodeId node) { return record_attempt_sent(zone, node); }
+  void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
+    record_attempt_result(zone, node, probing, result, now);
+  }
+  std::uint64_t openings() const { return times_opened(); }
 
  private:
   struct Breaker {
@@ -108,19 +129,19 @@ class CircuitBreakers {
     bool open{};
     bool probing{};
   };
-  std::size_t column(NodeId node) const {
+  std::size_t breaker_index(NodeId node) const {
     return config_.scope == BreakerScope::node ? node.index() : 0;
   }
-  Breaker& at(ZoneId zone, NodeId node) {
+  Breaker& breaker_for(ZoneId zone, NodeId node) {
     if (zone.index() >= rows_.size()) [[unlikely]]
       rows_.resize(zone.index() + 1);
     std::vector<Breaker>& row = rows_[zone.index()];
     // Grows in steps, so that a node that is first asked late in a run allocates nothing.
-    if (column(node) >= row.size()) [[unlikely]]
-      row.resize(std::bit_ceil(std::max<std::size_t>(column(node) + 1, 64)));
-    return row[column(node)];
+    if (breaker_index(node) >= row.size()) [[unlikely]]
+      row.resize(std::bit_ceil(std::max<std::size_t>(breaker_index(node) + 1, 64)));
+    return row[breaker_index(node)];
   }
-  void open(Breaker& b, Time now) {
+  void open_breaker(Breaker& b, Time now) {
     b = Breaker{.until = now + config_.cool_down, .open = true};
     ++openings_;
   }

@@ -126,9 +126,13 @@ class PlacementFactory {
   virtual std::unique_ptr<Placement> build(const PlacementInput& input) const = 0;
   /// An error message that names the setting to change if the strategy cannot be built from this
   /// input; otherwise nullopt.
-  virtual std::optional<std::string> objection(const PlacementInput&) const { return {}; }
+  virtual std::optional<std::string> objection([[maybe_unused]] const PlacementInput& input) const {
+    return {};
+  }
   /// The size of the placement, if known without building it; large tables are slow to build.
-  virtual std::optional<PlacementSize> size(const PlacementInput&) const { return {}; }
+  virtual std::optional<PlacementSize> size([[maybe_unused]] const PlacementInput& input) const {
+    return {};
+  }
 };
 
 /// Registry entry of a placement strategy, used by `list`, `explain`, the schema and configs.

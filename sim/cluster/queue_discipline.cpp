@@ -31,7 +31,7 @@ void Node::Discipline::refuse(Node& node, Job& job, JobEnd how) {
   node.simulation_->schedule(node.simulation_->now(), job.process);
 }
 
-bool Node::Discipline::put(Node& node, Job& job) {
+bool Node::Discipline::try_enqueue(Node& node, Job& job) {
   const std::size_t own = priority_class_of(job);
   if (node.waiting_ == 0) last_empty_ = node.simulation_->now();
   if (node.waiting_ >= node.queue_limit_for(job)) {
@@ -53,7 +53,7 @@ bool Node::Discipline::put(Node& node, Job& job) {
   return true;
 }
 
-Node::Job* Node::Discipline::take(Node& node) {
+Node::Job* Node::Discipline::dequeue_next_job(Node& node) {
   const Time now = node.simulation_->now();
   for (std::size_t i = kPriorities; node.waiting_ > 0; --i) {
     JobList& list = queues_[i - 1];
@@ -81,7 +81,7 @@ Node::Job* Node::Discipline::take(Node& node) {
   return nullptr;
 }
 
-void Node::Discipline::lose_all(Node& node) {
+void Node::Discipline::fail_all_queued_jobs(Node& node) {
   for (JobList& list : queues_) {
     while (list.first != nullptr) refuse(node, *pop(list), JobEnd::lost);
   }

@@ -23,16 +23,22 @@ namespace shardsim {
 class Node::Discipline {
  public:
   Discipline(const QueueConfig& config, const Ties* ties) : config_(config), ties_(ties) {}
-  void use(const Ties* ties) { ties_ = ties; }
+  void set_ties(const Ties* ties) { ties_ = ties; }
 
   /// Adds a job to the queue; false if the queue refuses it.
-  bool put(Node& node, Job& job);
+  bool try_enqueue(Node& node, Job& job);
   /// Removes and returns the next job to serve; null if none is left.
-  Job* take(Node& node);
+  Job* dequeue_next_job(Node& node);
   /// Whether the job's attempt was canceled or, with deadline shedding, has expired.
   bool is_obsolete(const Job& job, Time now) const;
   /// Ends all waiting jobs as lost.
-  void lose_all(Node& node);
+  void fail_all_queued_jobs(Node& node);
+
+  // Compatibility aliases.
+  bool put(Node& node, Job& job) { return try_enqueue(node, job); }
+  Job* take(Node& node) { return dequeue_next_job(node); }
+  void lose_all(Node& node) { fail_all_queued_jobs(node); }
+  void use(const Ties* ties) { set_ties(ties); }
 
  private:
   struct JobList {

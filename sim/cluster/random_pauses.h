@@ -25,14 +25,17 @@ class RandomPauses {
 
   /// The completion time of `work` that starts at `now` and is suspended during pauses. `now` must
   /// not decrease between calls.
-  Time end_of(Time now, Duration work) {
-    while (next_.to <= now) next_ = after(next_);
+  Time completion_time(Time now, Duration work) {
+    while (next_.to <= now) next_ = pause_after(next_);
     Time end = now + work;
-    for (Pause p = next_; p.from < end && end - now < Durations::kLongest; p = after(p)) {
+    for (Pause p = next_; p.from < end && end - now < Durations::kLongest; p = pause_after(p)) {
       end += p.to - std::max(now, p.from);
     }
     return end;
   }
+
+  // Compatibility aliases.
+  Time end_of(Time now, Duration work) { return completion_time(now, work); }
 
  private:
   struct Pause {
@@ -46,7 +49,7 @@ class RandomPauses {
     const Time from = since + Duration{round_capped(gap_ns, Durations::kLongest.count())};
     return {number, from, from + length_.draw(bits.b)};
   }
-  Pause after(const Pause& p) const { return draw_pause(p.number + 1, p.to); }
+  Pause pause_after(const Pause& p) const { return draw_pause(p.number + 1, p.to); }
 
   RandomStream random_;
   NodeId node_;

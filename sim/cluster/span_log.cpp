@@ -13,7 +13,7 @@ SpanLog::SpanLog(std::vector<RequestId> requests)
                  "JobContext::traced can number all traced requests");
 }
 
-std::uint8_t SpanLog::number_of(RequestId request) const {
+std::uint8_t SpanLog::trace_number_of(RequestId request) const {
   const auto found = std::ranges::find(requests_, request);
   return found == requests_.end() ? 0 : static_cast<std::uint8_t>(found - requests_.begin() + 1);
 }
@@ -25,7 +25,8 @@ std::uint32_t SpanLog::last_span_ended_at(const RequestSpans& trace, NodeId node
   return Span::kNone;
 }
 
-std::uint32_t SpanLog::sent(const JobContext& context, NodeId from, NodeId to, Time now) {
+std::uint32_t SpanLog::record_message_sent(const JobContext& context, NodeId from, NodeId to,
+                                           Time now) {
   RequestSpans& trace = traces_[context.traced - 1u];
   trace.spans.push_back({.kind = Span::Kind::message,
                          .cause = last_span_ended_at(trace, from, now),
@@ -36,32 +37,32 @@ std::uint32_t SpanLog::sent(const JobContext& context, NodeId from, NodeId to, T
   return static_cast<std::uint32_t>(messages_.size());
 }
 
-void SpanLog::arrived(std::uint32_t message, Time now) {
+void SpanLog::record_message_arrival(std::uint32_t message, Time now) {
   const Sent& sent = messages_[message - 1];
   RequestSpans& trace = traces_[sent.traced - 1u];
   trace.spans[sent.span].end = now;
   trace.ended.push_back(sent.span);
 }
 
-void SpanLog::ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job,
-                    Time now) {
+void SpanLog::record_job_end(const JobContext& context, NodeId node, Time begin,
+                             const Node::Job& job, Time now) {
   RequestSpans& trace = traces_[context.traced - 1u];
   trace.spans.push_back({.kind = Span::Kind::job,
                          .how = job.end(),
                          .cause = last_span_ended_at(trace, node, begin),
                          .at = node,
                          .begin = begin,
-                         .served = job.served() ? begin + job.queued() : now,
+                         .served = job.served() ? begin + job.queue_time() : now,
                          .end = now});
   trace.ended.push_back(static_cast<std::uint32_t>(trace.spans.size() - 1));
 }
 
-void SpanLog::retried(const JobContext& context, Failure why, Time now) {
+void SpanLog::record_retry(const JobContext& context, Failure why, Time now) {
   traces_[context.traced - 1u].failures.push_back({why, now});
 }
 
-void SpanLog::changed(NodeId node, const NodeCondition& before, const NodeCondition& after,
-                      Time now) {
+void SpanLog::record_fault_changes(NodeId node, const NodeCondition& before,
+                                   const NodeCondition& after, Time now) {
   for (std::size_t i = 0; i < kNodeFaults; ++i) {
     const auto what = static_cast<NodeFault>(i);
     if (before[what] == after[what]) continue;

@@ -23,10 +23,10 @@ class SpanLog {
   explicit SpanLog(std::vector<RequestId> requests);
 
   /// The number of a request in the list, from 1; 0 if it is not in the list.
-  std::uint8_t number_of(RequestId request) const;
+  std::uint8_t trace_number_of(RequestId request) const;
   /// The spans of the traced request with this 0-based index: messages in send order, jobs in
   /// completion order.
-  std::span<const Span> of(std::size_t index) const { return traces_[index].spans; }
+  std::span<const Span> spans_of(std::size_t index) const { return traces_[index].spans; }
 
   /// The failures after which the client repeated the request with this index, in order of time.
   std::span<const FailedAttempt> failures_of(std::size_t index) const {
@@ -35,17 +35,34 @@ class SpanLog {
   std::span<const FaultSpan> faults() const { return faults_; }
 
   /// Records that the client tries a request again, since an attempt has failed.
-  void retried(const JobContext& context, Failure why, Time now);
+  void record_retry(const JobContext& context, Failure why, Time now);
   /// Records which faults of a node have begun or ended now.
-  void changed(NodeId node, const NodeCondition& before, const NodeCondition& after, Time now);
-  /// Records that a message is sent; returns its number for arrived().
-  std::uint32_t sent(const JobContext& context, NodeId from, NodeId to, Time now);
-  void arrived(std::uint32_t message, Time now);
+  void record_fault_changes(NodeId node, const NodeCondition& before, const NodeCondition& after,
+                            Time now);
+  /// Records that a message is sent; returns its number for record_message_arrival().
+  std::uint32_t record_message_sent(const JobContext& context, NodeId from, NodeId to, Time now);
+  void record_message_arrival(std::uint32_t message, Time now);
   /// Records the completion of a job that arrived at the node at `begin`.
-  void ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job, Time now);
+  void record_job_end(const JobContext& context, NodeId node, Time begin, const Node::Job& job,
+                      Time now);
 
   // Compatibility aliases.
   static constexpr std::size_t kMostRequests = kMaxRequests;
+  std::uint8_t number_of(RequestId request) const { return trace_number_of(request); }
+  std::span<const Span> of(std::size_t index) const { return spans_of(index); }
+  void retried(const JobContext& context, Failure why, Time now) {
+    record_retry(context, why, now);
+  }
+  void changed(NodeId node, const NodeCondition& before, const NodeCondition& after, Time now) {
+    record_fault_changes(node, before, after, now);
+  }
+  std::uint32_t sent(const JobContext& context, NodeId from, NodeId to, Time now) {
+    return record_message_sent(context, from, to, now);
+  }
+  void arrived(std::uint32_t message, Time now) { record_message_arrival(message, now); }
+  void ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job, Time now) {
+    record_job_end(context, node, begin, job, now);
+  }
 
  private:
   struct RequestSpans {

@@ -26,13 +26,14 @@ class System {
   /// Prefetches what serving `request` will read first, since it will be sent soon.
   virtual void prefetch(const Request& request, PrefetchStage when) { expect(request, when); }
   /// Compatibility alias of prefetch().
-  virtual void expect(const Request&, PrefetchStage) {}
+  virtual void expect([[maybe_unused]] const Request& request,
+                      [[maybe_unused]] PrefetchStage stage) {}
   /// Starts to serve an attempt at its send time. The system answers or refuses through `client`,
   /// or never replies; its work continues after a client timeout. Returns the node that the attempt
   /// was sent to, or kNoNode.
   virtual NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) = 0;
   /// Whether an operation is read-only, so that clients may hedge it.
-  virtual bool only_reads(OperationId) const { return false; }
+  virtual bool only_reads([[maybe_unused]] OperationId operation) const { return false; }
   /// Whether serve() uses the clients' per-node load statistics (Attempt::views).
   virtual bool watches_nodes() const { return false; }
 

@@ -136,7 +136,11 @@ class SystemFactory {
     return all;
   }
   /// Compatibility hook; new systems override warnings().
-  virtual std::vector<DoubtfulSetting> doubts(const Workload&, Duration, bool) const { return {}; }
+  virtual std::vector<DoubtfulSetting> doubts([[maybe_unused]] const Workload& workload,
+                                              [[maybe_unused]] Duration duration,
+                                              [[maybe_unused]] bool data_moves) const {
+    return {};
+  }
   /// The mean cost of each operation.
   virtual std::vector<OperationCost> costs(const ClusterConfig& cluster,
                                            const Workload& workload) const = 0;
@@ -148,7 +152,7 @@ class SystemFactory {
     return {needs_every_request(faults), effects_last(), rhythm()};
   }
   // Compatibility hooks, one for each member of SampleRules.
-  virtual std::string needs_every_request(bool) const {
+  virtual std::string needs_every_request([[maybe_unused]] bool has_faults) const {
     return "this system can't be sampled yet (/system)";
   }
   virtual Duration effects_last() const { return Duration{0}; }
@@ -176,7 +180,9 @@ class SystemFactory {
   }
   /// The predicted load imbalance (max/mean) from placement and key popularity alone. Much faster
   /// than a run, and close to the result of a run with `seed`. NaN if unknown.
-  virtual double foreseen_skew(const ClusterConfig&, const Workload&, std::uint64_t) const {
+  virtual double foreseen_skew([[maybe_unused]] const ClusterConfig& cluster,
+                               [[maybe_unused]] const Workload& workload,
+                               [[maybe_unused]] std::uint64_t seed) const {
     return std::numeric_limits<double>::quiet_NaN();
   }
 };

@@ -44,7 +44,7 @@ class Visibility {
     std::vector<Bucket> all;
     for (std::size_t i = 0; i < kBuckets; ++i) {
       if (counts_[i].reads == 0) continue;
-      all.push_back({first_of(i), first_of(i + 1), counts_[i].reads, counts_[i].saw});
+      all.push_back({bucket_start(i), bucket_start(i + 1), counts_[i].reads, counts_[i].saw});
     }
     return all;
   }
@@ -55,11 +55,14 @@ class Visibility {
     const auto width = static_cast<std::size_t>(std::bit_width(v));
     return std::min(kBuckets - 1, 1 + (width - kMinBitWidth) * 4 + ((v >> (width - 3)) & 3));
   }
-  static constexpr Duration first_of(std::size_t bucket) {
+  static constexpr Duration bucket_start(std::size_t bucket) {
     if (bucket == 0) return Duration{0};
     const std::size_t width = kMinBitWidth + (bucket - 1) / 4;
     return Duration{static_cast<std::int64_t>((4 + (bucket - 1) % 4) << (width - 3))};
   }
+
+  // Compatibility aliases.
+  static constexpr Duration first_of(std::size_t bucket) { return bucket_start(bucket); }
 
  private:
   static constexpr std::size_t kMinBitWidth = 11;  // bit width of 1,024

@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-void Ties::open(std::uint64_t request, std::uint16_t attempt, JobContext& context) {
+void Ties::open_tie(std::uint64_t request, std::uint16_t attempt, JobContext& context) {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(ties_.size()));
     ties_.emplace_back();
@@ -18,27 +18,27 @@ void Ties::open(std::uint64_t request, std::uint16_t attempt, JobContext& contex
   context.tie_generation = t.generation;
 }
 
-void Ties::sent(const JobContext& context, NodeId node) {
+void Ties::record_attempt_sent(const JobContext& context, NodeId node) {
   Tie& t = ties_[context.tie];
-  t.sides[side(context)].node = node;
-  t.sides[side(context)].sent = node != kNoNode;
+  t.sides[attempt_index(context)].node = node;
+  t.sides[attempt_index(context)].sent = node != kNoNode;
   ++t.open;
 }
 
-void Ties::end(const JobContext& context) {
+void Ties::record_attempt_end(const JobContext& context) {
   Tie& t = ties_[context.tie];
   if (--t.open != 0) return;
   ++t.generation;
   free_.push_back(context.tie);
 }
 
-void Ties::begun(const JobContext& context, NodeId node) {
+void Ties::record_service_start(const JobContext& context, NodeId node) {
   Tie& t = ties_[context.tie];
   if (t.generation != context.tie_generation) return;
-  Side& mine = t.sides[side(context)];
+  Side& mine = t.sides[attempt_index(context)];
   if (mine.begun) return;  // another replica has begun to serve the same attempt before
   mine.begun = true;
-  const Side& other = t.sides[1 - side(context)];
+  const Side& other = t.sides[1 - attempt_index(context)];
   if (!other.sent || other.begun || other.called_off) return;
   JobContext twin = context;
   twin.second = !context.second;
@@ -53,8 +53,9 @@ Process Ties::send_cancellation(JobContext context, NodeId from, NodeId to) {
   Network::Message hop = network_.send(from, to, kMessage, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Tie& now = ties_[context.tie];
-  if (now.generation != context.tie_generation || now.sides[side(context)].begun) co_return;
-  now.sides[side(context)].called_off = true;
+  if (now.generation != context.tie_generation || now.sides[attempt_index(context)].begun)
+    co_return;
+  now.sides[attempt_index(context)].called_off = true;
   ++cancelled_;
 }
 

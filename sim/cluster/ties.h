@@ -28,23 +28,30 @@ class Ties {
   Simulation& simulation() { return simulation_; }
 
   /// Makes a tie and writes it into the context of its first attempt.
-  void open(std::uint64_t request, std::uint16_t attempt, JobContext& context);
-  /// Records that an attempt was sent to `node`, or to none (kNoNode). end() must follow for each
-  /// attempt.
-  void sent(const JobContext& context, NodeId node);
+  void open_tie(std::uint64_t request, std::uint16_t attempt, JobContext& context);
+  /// Records that an attempt was sent to `node`, or to none (kNoNode). record_attempt_end() must
+  /// follow for each attempt.
+  void record_attempt_sent(const JobContext& context, NodeId node);
   /// Records that the client no longer waits for this attempt.
-  void end(const JobContext& context);
+  void record_attempt_end(const JobContext& context);
   /// Records that `node` starts to work on an attempt.
-  void begun(const JobContext& context, NodeId node);
+  void record_service_start(const JobContext& context, NodeId node);
   bool is_canceled(const JobContext& context) const {
     const Tie& t = ties_[context.tie];
-    return t.generation != context.tie_generation || t.sides[side(context)].called_off;
+    return t.generation != context.tie_generation || t.sides[attempt_index(context)].called_off;
   }
   /// How many attempts were canceled before their work began.
-  std::uint64_t cancelled() const { return cancelled_; }
+  std::uint64_t canceled_attempts() const { return cancelled_; }
 
   // Compatibility aliases.
   bool called_off(const JobContext& context) const { return is_canceled(context); }
+  void open(std::uint64_t request, std::uint16_t attempt, JobContext& context) {
+    open_tie(request, attempt, context);
+  }
+  void sent(const JobContext& context, NodeId node) { record_attempt_sent(context, node); }
+  void end(const JobContext& context) { record_attempt_end(context); }
+  void begun(const JobContext& context, NodeId node) { record_service_start(context, node); }
+  std::uint64_t cancelled() const { return canceled_attempts(); }
 
  private:
   static constexpr std::size_t kInitialCapacity = 1024;  // initial capacity of ties_
@@ -61,7 +68,7 @@ class Ties {
     std::uint32_t open{};  ///< how many of the two attempts were sent and have not ended
     std::array<Side, 2> sides{};
   };
-  static std::size_t side(const JobContext& t) { return t.second ? 1 : 0; }
+  static std::size_t attempt_index(const JobContext& t) { return t.second ? 1 : 0; }
   Process send_cancellation(JobContext context, NodeId from, NodeId to);
 
   Simulation& simulation_;

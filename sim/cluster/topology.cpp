@@ -25,7 +25,7 @@ FailureDomain parse_link_endpoint(const std::string& name, const TopologyConfig&
   return *domain;
 }
 
-std::vector<std::int64_t> distances(const Graph& graph, std::size_t from) {
+std::vector<std::int64_t> shortest_path_lengths(const Graph& graph, std::size_t from) {
   std::vector<std::int64_t> distance(boost::num_vertices(graph));
   boost::dijkstra_shortest_paths(graph, from,
                                  boost::distance_map(boost::make_iterator_property_map(
@@ -87,7 +87,7 @@ Topology::Topology(const TopologyConfig& t, const NetworkConfig& n)
   hubs_ = climb.size();
   between_hubs_.reserve(hubs_ * hubs_);
   for (std::size_t from = 0; from < hubs_; ++from) {
-    const std::vector<std::int64_t> distance = distances(hubs, from);
+    const std::vector<std::int64_t> distance = shortest_path_lengths(hubs, from);
     for (std::size_t to = 0; to < hubs_; ++to) {
       between_hubs_.emplace_back((climb[from] + distance[to] + climb[to]) / 2);
     }

@@ -32,12 +32,12 @@ class Topology {
 
   /// Latency of a message between nodes of two racks.
   Duration latency(RackId from, RackId to) const {
-    return from == to ? same_rack_ : between(racks_[from.index()], racks_[to.index()]);
+    return from == to ? same_rack_ : latency_between(racks_[from.index()], racks_[to.index()]);
   }
   /// Latency of a message between a zone's clients and a rack's nodes. Clients count as a separate
   /// rack of their zone.
   Duration latency(ZoneId client, RackId node) const {
-    return between(clients_[client.index()], racks_[node.index()]);
+    return latency_between(clients_[client.index()], racks_[node.index()]);
   }
 
  private:
@@ -47,7 +47,7 @@ class Topology {
     std::uint32_t zone;
     std::uint32_t hub;
   };
-  Duration between(const Position& a, const Position& b) const {
+  Duration latency_between(const Position& a, const Position& b) const {
     if (a.zone == b.zone && a.hub == b.hub) return same_zone_;
     return between_hubs_[a.hub * hubs_ + b.hub];
   }

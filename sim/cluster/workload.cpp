@@ -6,7 +6,7 @@
 
 namespace shardsim {
 
-double Popularity::top(double n) const {
+double Popularity::request_share_of_top_keys(double n) const {
   double share = 0;
   for (const PopularityGroup& g : groups) {
     if (n <= 0) break;

@@ -40,7 +40,10 @@ struct Popularity {
   std::vector<PopularityGroup> groups;
   double key_count{};
   /// The share of the requests that go to the `n` most popular keys.
-  double top(double n) const;
+  double request_share_of_top_keys(double n) const;
+
+  // Compatibility aliases.
+  double top(double n) const { return request_share_of_top_keys(n); }
 };
 
 /// A period of a run with a constant request rate.
@@ -92,7 +95,7 @@ class Workload {
 
   /// For closed loops: the number of clients, and their think time. An open loop has 0 clients.
   virtual std::uint32_t closed_loop_clients() const { return 0; }
-  virtual Duration think_time(RequestId) const { return Duration{0}; }
+  virtual Duration think_time([[maybe_unused]] RequestId request) const { return Duration{0}; }
   /// For closed loops: fills in the request that a client sends; its id and intended_start are set
   /// already.
   virtual void draw(Request& request) = 0;
@@ -109,7 +112,7 @@ class Workload {
   /// The current number of records: the initial ones plus inserts.
   virtual double records() const { return key_count(); }
   /// The key of the i-th record, for workloads that generate their keys; nullopt for traces.
-  virtual std::optional<Key> key(std::uint64_t i) const = 0;
+  virtual std::optional<Key> key(std::uint64_t record_index) const = 0;
   /// A sample of key positions in ascending order, for range placements (PlacementInput). Empty
   /// where positions are spread evenly.
   virtual std::vector<std::uint64_t> sorted_positions() const { return {}; }
@@ -197,7 +200,9 @@ class DerivedWorkload : public Workload {
   Duration spread_over() const override { return base_->spread_over(); }
 
   /// The mean number of records that a scan of this operation asks for.
-  virtual double mean_rows_of(OperationId) const { return base_->mean_rows(); }
+  virtual double mean_rows_of([[maybe_unused]] OperationId scan_operation) const {
+    return base_->mean_rows();
+  }
 
  protected:
   /// Turns a request for an entity into a request for the system's records.

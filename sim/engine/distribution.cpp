@@ -149,7 +149,7 @@ double Distribution::draw_out_of_line(std::uint64_t bits) const {
     case Kind::mixture:
       return draw_mixture(bits);
     case Kind::uniform:
-      return a_ + (b_ - a_) * unit(bits);
+      return a_ + (b_ - a_) * uniform_unit_interval(bits);
     case Kind::lognormal:
       return std::exp(mu_ + sigma_ * standard_normal(bits));
     case Kind::pareto:
@@ -195,10 +195,10 @@ namespace {
 constexpr std::uint64_t kExactLargestValues = 4;
 
 /// Draws a standard normal variate by Marsaglia's polar method, five times faster than inversion.
-double normal(DrawBitGenerator& numbers) {
+double draw_polar_normal(DrawBitGenerator& numbers) {
   for (;;) {
-    const double x = 2 * unit(numbers()) - 1;
-    const double y = 2 * unit(numbers()) - 1;
+    const double x = 2 * uniform_unit_interval(numbers()) - 1;
+    const double y = 2 * uniform_unit_interval(numbers()) - 1;
     const double square = x * x + y * y;
     if (square < 1) return x * std::sqrt(-2 * portable::log(square) / square);
   }
@@ -206,15 +206,15 @@ double normal(DrawBitGenerator& numbers) {
 
 /// Draws the sum of `n` exponential numbers of mean 1, which is a gamma of shape `n`: Marsaglia and
 /// Tsang, "A simple method for generating gamma variables", ACM TOMS 26(3), 2000.
-double sum_of_exponentials(double n, DrawBitGenerator& numbers) {
+double draw_sum_of_exponentials(double n, DrawBitGenerator& numbers) {
   const double d = n - 1.0 / 3;
   const double c = 1 / std::sqrt(9 * d);
   for (;;) {
-    const double x = normal(numbers);
+    const double x = draw_polar_normal(numbers);
     const double root = 1 + c * x;
     if (root <= 0) continue;
     const double v = root * root * root;
-    const double u = unit(numbers());
+    const double u = uniform_unit_interval(numbers());
     if (u < 1 - 0.0331 * x * x * x * x) return d * v;
     if (portable::log(u) < x * x / 2 + d * (1 - v + portable::log(v))) return d * v;
   }
@@ -231,21 +231,21 @@ double Distribution::draw_sum(std::uint64_t n, std::uint64_t bits) const {
       return count * a_;
     case Kind::exponential: {
       DrawBitGenerator numbers{bits};
-      return a_ * sum_of_exponentials(count, numbers);
+      return a_ * draw_sum_of_exponentials(count, numbers);
     }
     case Kind::gamma:
       return gamma(count * a_, b_ / std::sqrt(count)).draw(bits);
     case Kind::poisson:
       return poisson(count * a_).draw(bits);
     case Kind::mixture:
-      return sum_of_mixture(n, bits);
+      return draw_mixture_sum(n, bits);
     default:
-      return sum_of_largest_and_others(n, bits);
+      return draw_approximate_sum(n, bits);
   }
 }
 
 /// Draws how many of the `n` terms come from each component, then each component's sum.
-double Distribution::sum_of_mixture(std::uint64_t n, std::uint64_t bits) const {
+double Distribution::draw_mixture_sum(std::uint64_t n, std::uint64_t bits) const {
   DrawBitGenerator numbers{bits};
   double sum = 0;
   double share_left = 1;
@@ -262,7 +262,7 @@ double Distribution::sum_of_mixture(std::uint64_t n, std::uint64_t bits) const {
   return sum + all.back().of.draw_sum(static_cast<std::uint64_t>(left), numbers());
 }
 
-double Distribution::sum_of_largest_and_others(std::uint64_t n, std::uint64_t bits) const {
+double Distribution::draw_approximate_sum(std::uint64_t n, std::uint64_t bits) const {
   DrawBitGenerator numbers{bits};
   double sum = 0;
   // The tail probabilities of the largest terms are uniform order statistics, whose logarithms are
@@ -278,7 +278,8 @@ double Distribution::sum_of_largest_and_others(std::uint64_t n, std::uint64_t bi
   if (others == 0) return sum;
   const auto count = static_cast<double>(others);
   const Moments each = truncated_moments(tail_probability);
-  const double rest = count * each.mean + std::sqrt(count * each.variance) * normal(numbers);
+  const double rest =
+      count * each.mean + std::sqrt(count * each.variance) * draw_polar_normal(numbers);
   return sum + std::max(rest, 0.0);
 }
 

@@ -52,9 +52,9 @@ class Distribution {
   Kind kind() const { return kind_; }
   double mean() const;        ///< infinite for a Pareto of shape <= 1
   double squared_cv() const;  ///< variance over mean squared; infinite for Pareto shape <= 2
-  double first() const { return a_; }          ///< the first parameter of the factory function
-  double second() const { return b_; }         ///< the second parameter; 0 if there is none
-  std::span<const MixturePart> parts() const;  ///< the parts of a mixture; empty for other kinds
+  double first_parameter() const { return a_; }   ///< the first parameter of the factory function
+  double second_parameter() const { return b_; }  ///< the second parameter; 0 if there is none
+  std::span<const MixturePart> parts() const;     ///< the parts of a mixture; empty for other kinds
 
   /// Draws a value, at least 0. Equal bits give equal values, up to the last bit of libm's
   /// functions.
@@ -77,13 +77,15 @@ class Distribution {
   // Compatibility aliases.
   static constexpr double kMostCv = kMaxCv;
   static constexpr double kLeastShape = kMinShape;
+  double first() const { return first_parameter(); }
+  double second() const { return second_parameter(); }
 
  private:
   Distribution(Kind kind, double a, double b);
   double draw_out_of_line(std::uint64_t bits) const;
   double draw_mixture(std::uint64_t bits) const;
-  double sum_of_mixture(std::uint64_t n, std::uint64_t bits) const;
-  double sum_of_largest_and_others(std::uint64_t n, std::uint64_t bits) const;
+  double draw_mixture_sum(std::uint64_t n, std::uint64_t bits) const;
+  double draw_approximate_sum(std::uint64_t n, std::uint64_t bits) const;
   double upper_quantile(double tail_probability) const;
   struct Moments {
     double mean{};

@@ -20,11 +20,13 @@ std::vector<Problem> problems_without_setting(const std::vector<std::string>& me
 
 }  // namespace
 
-std::string Problem::sentence() const { return instead.empty() ? what : what + "; " + instead; }
+std::string Problem::problem_and_fix_text() const {
+  return instead.empty() ? what : what + "; " + instead;
+}
 
 std::string Problem::text() const {
   std::string all;
-  for (const std::string& part : {place, setting, sentence()}) {
+  for (const std::string& part : {place, setting, problem_and_fix_text()}) {
     if (!part.empty()) all.append(all.empty() ? "" : ": ").append(part);
   }
   return all;

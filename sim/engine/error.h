@@ -30,7 +30,7 @@ struct Problem {
   std::string place{};    ///< source location: "file:line", or the command-line option
 
   /// Formats "problem; suggested fix".
-  std::string sentence() const;
+  std::string problem_and_fix_text() const;
   /// Formats "file:line: /setting: problem; suggested fix", omitting empty parts.
   std::string text() const;
   // NOLINTNEXTLINE(google-explicit-constructor): released programs expect a string
@@ -48,6 +48,9 @@ struct Problem {
   friend std::string operator+(const Problem& p, std::string_view right) {
     return p.text() += right;
   }
+
+  // Compatibility aliases.
+  std::string sentence() const { return problem_and_fix_text(); }
 };
 
 /// Parses a validation error of a system or study, which their interfaces return as a string of the

@@ -31,31 +31,32 @@ EventQueue::EventQueue()
 
 // Searches from the end, because an event scheduled for the current time sorts after all other
 // events of that time.
-void EventQueue::insert_due(const Event& e) {
-  if (2 * next_due_ > due_.size() + 64) erase_fired();
+void EventQueue::insert_into_due_list(const Event& e) {
+  if (2 * next_due_ > due_.size() + 64) erase_fired_events();
   due_.push_back(e);
   std::size_t i = due_.size() - 1;
   for (; i > next_due_ && e < due_[i - 1]; --i) due_[i] = due_[i - 1];
   due_[i] = e;
   if (due_.size() - i <= kMaxShiftedEvents) return;
   // Too many events were shifted: rebuild, with shorter slots if all of them share one slot.
-  const bool one_slot = slot_of(due_[next_due_]) == slot_of(due_.back());
+  const bool one_slot = calendar_slot_of(due_[next_due_]) == calendar_slot_of(due_.back());
   rebuild(one_slot ? shift_ - std::min(shift_, kSlotRefineBits) : shift_, near_.last.size());
 }
 
-void EventQueue::erase_fired() {
+void EventQueue::erase_fired_events() {
   due_.erase(due_.begin(), due_.begin() + static_cast<std::ptrdiff_t>(next_due_));
   next_due_ = 0;
 }
 
-void EventQueue::refill_due() {
-  erase_fired();
-  if (slots_drained_ >= next_retune_ || events_drained_ >= kCrowded * next_retune_) retune();
+void EventQueue::refill_due_list() {
+  erase_fired_events();
+  if (slots_drained_ >= next_retune_ || events_drained_ >= kCrowded * next_retune_)
+    retune_slot_width_and_count();
   while (due_.size() < kAhead && near_.events != 0) drain_next_slot();
-  if (due_.empty() && waiting() != 0) {
-    advance(far_.events != 0 ? (far_.next_used(block_of(now_)) << block_bits_) - 1
-                             : slot_of(overflow_.top()));
-    return refill_due();
+  if (due_.empty() && unsorted_event_count() != 0) {
+    advance_to_slot(far_.events != 0 ? (far_.next_used(calendar_block_of(now_)) << block_bits_) - 1
+                                     : calendar_slot_of(overflow_.top()));
+    return refill_due_list();
   }
   prefetch_chunk_ = kNone;
   if (near_.events == 0) return;
@@ -70,7 +71,7 @@ void EventQueue::drain_next_slot() {
   drain_bucket(near_, near_.at(slot), due_);
   events_drained_ += due_.size() - before;
   std::sort(due_.begin() + static_cast<std::ptrdiff_t>(before), due_.end());
-  advance(slot);
+  advance_to_slot(slot);
 }
 
 void EventQueue::drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to) {
@@ -89,37 +90,38 @@ void EventQueue::drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to
   ring.events -= to.size() - before;
 }
 
-void EventQueue::push_far(const Event& e) {
+void EventQueue::push_far_future_event(const Event& e) {
   ++far_pushes_;
-  const std::uint64_t block = block_of(slot_of(e));
-  if (block - block_of(now_) < kBlocks) {
-    insert_into(far_, block, e);
+  const std::uint64_t block = calendar_block_of(calendar_slot_of(e));
+  if (block - calendar_block_of(now_) < kBlocks) {
+    insert_into_bucket(far_, block, e);
   } else {
     overflow_.push(e);
   }
 }
 
-void EventQueue::advance(std::uint64_t slot) {
+void EventQueue::advance_to_slot(std::uint64_t slot) {
   now_ = slot;
-  const std::uint64_t end = block_of(slot) + (std::uint64_t{1} << kNearBits);
-  std::uint64_t block = std::max(block_of(near_end_), block_of(slot));
+  const std::uint64_t end = calendar_block_of(slot) + (std::uint64_t{1} << kNearBits);
+  std::uint64_t block = std::max(calendar_block_of(near_end_), calendar_block_of(slot));
   if (block == end) return;
   near_end_ = end << block_bits_;
   refill_from_overflow();
   for (; block < end; ++block) {
-    if (far_.last[far_.at(block)] != kNone) expand_block(block);
+    if (far_.last[far_.at(block)] != kNone) distribute_block_into_slots(block);
   }
 }
 
 void EventQueue::refill_from_overflow() {
-  while (!overflow_.empty() && block_of(slot_of(overflow_.top())) - block_of(now_) < kBlocks) {
+  while (!overflow_.empty() &&
+         calendar_block_of(calendar_slot_of(overflow_.top())) - calendar_block_of(now_) < kBlocks) {
     const Event e = overflow_.top();
     overflow_.pop();
     push(e);
   }
 }
 
-void EventQueue::expand_block(std::uint64_t block) {
+void EventQueue::distribute_block_into_slots(std::uint64_t block) {
   std::vector<Event> all = std::move(scratch_);
   all.clear();
   drain_bucket(far_, far_.at(block), all);
@@ -136,15 +138,16 @@ std::uint64_t EventQueue::Ring::next_used(std::uint64_t i) const {
   }
 }
 
-void EventQueue::add_chunks() {
-  // Many events may be scheduled before the first one fires, and retune() sees only fired events.
+void EventQueue::grow_chunk_pool() {
+  // Many events may be scheduled before the first one fires, and retune_slot_width_and_count() sees
+  // only fired events.
   const std::size_t slots = near_.last.size();
   if (near_.events >= 4 * kCrowded * slots && slots < kMaxCalendarSlots &&
       shift_ >= kSlotRefineBits)
     rebuild(shift_ - kSlotRefineBits, slots << kSlotRefineBits);
   const std::size_t first = chunks_.size();
   chunks_.resize(std::max(kMinCalendarSlots, 2 * first));
-  // Reserved here, but only rebuild() and expand_block() touch this memory.
+  // Reserved here, but only rebuild() and distribute_block_into_slots() touch this memory.
   scratch_.reserve(chunks_.size() * Chunk::kEvents);
   for (std::size_t i = chunks_.size(); i-- > first;) {
     chunks_[i].next = free_;
@@ -152,7 +155,7 @@ void EventQueue::add_chunks() {
   }
 }
 
-void EventQueue::retune() {
+void EventQueue::retune_slot_width_and_count() {
   const std::size_t now = near_.last.size();
   const std::size_t slots =
       std::clamp(std::bit_ceil(2 * size() / kCrowded), now, kMaxCalendarSlots);
@@ -160,8 +163,8 @@ void EventQueue::retune() {
   if (far_pushes_ * 8 > events_drained_ + far_pushes_) {
     shift = std::min(shift + (far_pushes_ > events_drained_ ? 3 : 1), kMaxSlotShift);
   } else if (events_drained_ > kCrowded * slots_drained_ && far_pushes_ * 64 < events_drained_) {
-    // Either use more slots for the same time span, or halve the span; the next retune() may undo
-    // the latter.
+    // Either use more slots for the same time span, or halve the span; the next
+    // retune_slot_width_and_count() may undo the latter.
     const int more = std::countr_zero(slots) - std::countr_zero(now);
     shift -= std::min(shift, static_cast<unsigned>(std::max(more, 1)));
   }
@@ -171,10 +174,11 @@ void EventQueue::retune() {
 }
 
 void EventQueue::rebuild(unsigned shift, std::size_t slots) {
-  erase_fired();
+  erase_fired_events();
   // Events in due_ may fall into several of the new slots. All slots before that of the first event
   // are in the past.
-  const std::uint64_t reached = due_.empty() ? ((now_ + 1) << shift_) - 1 : ns_of(due_.front());
+  const std::uint64_t reached =
+      due_.empty() ? ((now_ + 1) << shift_) - 1 : event_time_ns(due_.front());
   std::vector<Event> all = std::move(scratch_);
   all.assign(due_.begin(), due_.end());
   due_.clear();
@@ -188,9 +192,9 @@ void EventQueue::rebuild(unsigned shift, std::size_t slots) {
   block_bits_ = block_bits(slots);
   shift_ = shift;
   now_ = reached >> shift_;
-  near_end_ = (block_of(now_) + (1U << kNearBits)) << block_bits_;
+  near_end_ = (calendar_block_of(now_) + (1U << kNearBits)) << block_bits_;
   for (const Event& e : all) {
-    if (slot_of(e) <= now_) {
+    if (calendar_slot_of(e) <= now_) {
       due_.push_back(e);
     } else {
       push(e);

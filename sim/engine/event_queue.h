@@ -43,32 +43,36 @@ class EventQueue {
   EventQueue();
 
   bool empty() const { return size() == 0; }
-  std::size_t size() const { return due_.size() - next_due_ + waiting(); }
+  std::size_t size() const { return due_.size() - next_due_ + unsorted_event_count(); }
 
   /// The earliest events in firing order: at least kAhead, or all near-future events if there are
   /// fewer; empty only if the queue is. Valid until the next push.
-  std::span<const Event> first() {
-    if (due_.size() - next_due_ < kAhead && waiting() != 0) [[unlikely]]
-      refill_due();
+  std::span<const Event> earliest_events() {
+    if (due_.size() - next_due_ < kAhead && unsorted_event_count() != 0) [[unlikely]]
+      refill_due_list();
     return {due_.data() + next_due_, due_.size() - next_due_};
   }
   static constexpr std::size_t kAhead = 5;
-  /// Removes the earliest event. Call first() before.
-  void drop_first() {
+  /// Removes the earliest event. Call earliest_events() before.
+  void pop_earliest() {
     ++next_due_;
     if (prefetch_chunk_ != kNone) prefetch_next_chunk();
   }
 
   void push(const Event& e) {
-    const std::uint64_t slot = slot_of(e);
+    const std::uint64_t slot = calendar_slot_of(e);
     if (slot <= now_) {
-      insert_due(e);
+      insert_into_due_list(e);
     } else if (slot < near_end_) {
-      insert_into(near_, slot, e);
+      insert_into_bucket(near_, slot, e);
     } else {
-      push_far(e);
+      push_far_future_event(e);
     }
   }
+
+  // Compatibility aliases.
+  std::span<const Event> first() { return earliest_events(); }
+  void drop_first() { pop_earliest(); }
 
  private:
   static constexpr std::uint32_t kNone = 0xffffffffu;
@@ -85,10 +89,10 @@ class EventQueue {
   static constexpr unsigned kCountBits = 3;
   static constexpr std::uint32_t kCount = (1u << kCountBits) - 1;
 
-  static std::uint64_t ns_of(const Event& e) {
+  static std::uint64_t event_time_ns(const Event& e) {
     return static_cast<std::uint64_t>(e.time.time_since_epoch().count());
   }
-  std::uint64_t slot_of(const Event& e) const { return ns_of(e) >> shift_; }
+  std::uint64_t calendar_slot_of(const Event& e) const { return event_time_ns(e) >> shift_; }
 
   /// A circular array of buckets (slots or blocks); its size is a power of two.
   struct Ring {
@@ -100,12 +104,12 @@ class EventQueue {
     std::vector<std::uint64_t> used;  ///< bitmap of non-empty buckets
     std::size_t events{};
   };
-  void insert_into(Ring& ring, std::uint64_t i, const Event& e) {
+  void insert_into_bucket(Ring& ring, std::uint64_t i, const Event& e) {
     const std::size_t at = ring.at(i);
     std::uint32_t last = ring.last[at];
     if (last == kNone || (last & kCount) == Chunk::kEvents) {
       if (free_ == kNone) [[unlikely]] {
-        add_chunks();
+        grow_chunk_pool();
         return push(e);  // the slot of `e` may have changed
       }
       const std::uint32_t chunk = free_;
@@ -119,13 +123,13 @@ class EventQueue {
     ++ring.events;
   }
   /// Number of pending events outside due_.
-  std::size_t waiting() const { return near_.events + far_.events + overflow_.size(); }
+  std::size_t unsorted_event_count() const { return near_.events + far_.events + overflow_.size(); }
 
-  void insert_due(const Event& e);
+  void insert_into_due_list(const Event& e);
   /// Erases the events that have already fired from due_.
-  void erase_fired();
-  /// Moves slots to due_ until first() has enough events, or none is left.
-  void refill_due();
+  void erase_fired_events();
+  /// Moves slots to due_ until earliest_events() has enough events, or none is left.
+  void refill_due_list();
   void drain_next_slot();
   /// Removes the events of a slot or block and appends them to `to`.
   void drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to);
@@ -135,23 +139,23 @@ class EventQueue {
     if (prefetch_chunk_ != kNone) prefetch_lines(&chunks_[prefetch_chunk_], 2);
   }
   /// Inserts an event beyond the near slots into its block or the overflow heap.
-  void push_far(const Event& e);
-  std::uint64_t block_of(std::uint64_t slot) const { return slot >> block_bits_; }
+  void push_far_future_event(const Event& e);
+  std::uint64_t calendar_block_of(std::uint64_t slot) const { return slot >> block_bits_; }
   /// Sets the current slot. On entering a new block, moves approaching events into slots.
-  void advance(std::uint64_t slot);
+  void advance_to_slot(std::uint64_t slot);
   /// Moves events that now fall within the blocks out of the overflow heap.
   void refill_from_overflow();
   /// Distributes the events of a block into slots.
-  void expand_block(std::uint64_t block);
+  void distribute_block_into_slots(std::uint64_t block);
   /// Grows the chunk pool; switches to more and shorter slots if they are crowded.
-  void add_chunks();
+  void grow_chunk_pool();
   /// Adapts slot width and count to the statistics gathered since the last call.
-  void retune();
+  void retune_slot_width_and_count();
   void rebuild(unsigned shift, std::size_t slots);
 
   std::vector<Event> due_;  ///< sorted events of slots up to now_; pending from next_due_ on
   std::size_t next_due_{};
-  std::vector<Event> scratch_;  ///< buffer for rebuild() and expand_block()
+  std::vector<Event> scratch_;  ///< buffer for rebuild() and distribute_block_into_slots()
   std::uint64_t now_{};         ///< the current slot; slot 0 begins at the start of the run
   unsigned shift_{10};          ///< a slot is 2^shift_ ns long
   unsigned block_bits_;         ///< a block has 2^block_bits_ slots
@@ -163,7 +167,7 @@ class EventQueue {
   std::uint32_t prefetch_chunk_{kNone};  ///< chunk of the next slot to prefetch on the next pop
   /// Events beyond the last block.
   std::priority_queue<Event, std::vector<Event>, std::greater<>> overflow_;
-  // Statistics since the last retune().
+  // Statistics since the last retune_slot_width_and_count().
   std::size_t slots_drained_{};
   std::size_t events_drained_{};  ///< events moved from slots to due_
   std::size_t far_pushes_{};      ///< events pushed to blocks or the overflow heap

@@ -14,7 +14,7 @@ FramePool::~FramePool() {
   for (const Chunk& c : chunks_) free_large(c.memory, c.bytes);
 }
 
-FramePool::Block* FramePool::block_of(const Slab& slab, std::size_t i) {
+FramePool::Block* FramePool::block_in_slab(const Slab& slab, std::size_t i) {
   return reinterpret_cast<Block*>(slab.memory + i * slab.block_bytes);
 }
 
@@ -40,7 +40,7 @@ void* FramePool::allocate_slow(std::size_t steps) {
   }
   if (free_[size_class] == nullptr) add_slab(size_class, steps * kStep);
   Block* block = free_[size_class];
-  free_[size_class] = next_of(block);
+  free_[size_class] = next_free_block(block);
   ++in_use_;
   return block + 1;
 }
@@ -51,18 +51,18 @@ void FramePool::add_slab(std::size_t size_class, std::size_t block_bytes) {
   const Slab& slab = slabs_.back();
   // Links the blocks in reverse, so that they are handed out in the order of their addresses.
   for (std::size_t i = blocks; i-- > 0;) {
-    Block* block = new (block_of(slab, i)) Block;
+    Block* block = new (block_in_slab(slab, i)) Block;
     block->pool = this;
     block->size_class = static_cast<std::uint32_t>(size_class);
-    next_of(block) = free_[size_class];
+    next_free_block(block) = free_[size_class];
     free_[size_class] = block;
   }
 }
 
-void FramePool::destroy_roots() {
+void FramePool::destroy_detached_processes() {
   for (std::size_t s = 0; s < slabs_.size(); ++s) {
     for (std::size_t i = 0; i < slabs_[s].blocks; ++i) {
-      Block* block = block_of(slabs_[s], i);
+      Block* block = block_in_slab(slabs_[s], i);
       if (block->root) std::coroutine_handle<>::from_address(block + 1).destroy();
     }
   }

@@ -29,7 +29,7 @@ class FramePool {
     const std::size_t c = (bytes + kHeader + kStep - 1) / kStep;
     if (c < kClasses && free_[c] != nullptr) [[likely]] {
       Block* block = free_[c];
-      free_[c] = next_of(block);
+      free_[c] = next_free_block(block);
       ++in_use_;
       return block + 1;
     }
@@ -41,7 +41,7 @@ class FramePool {
     Block* block = header(memory);
     FramePool& pool = *block->pool;
     block->root = false;
-    next_of(block) = pool.free_[block->size_class];
+    next_free_block(block) = pool.free_[block->size_class];
     pool.free_[block->size_class] = block;
     --pool.in_use_;
   }
@@ -52,10 +52,14 @@ class FramePool {
   }
 
   /// Destroys every process marked as a root that is still suspended, with all that it owns.
-  void destroy_roots();
+  void destroy_detached_processes();
 
-  std::size_t in_use() const { return in_use_; }
+  std::size_t blocks_in_use() const { return in_use_; }
   std::size_t reserved_bytes() const { return reserved_; }
+
+  // Compatibility aliases.
+  std::size_t in_use() const { return blocks_in_use(); }
+  void destroy_roots() { destroy_detached_processes(); }
 
  private:
   // 16 bytes before each block keep the payload aligned.
@@ -65,7 +69,7 @@ class FramePool {
     bool root{};
   };
   // A free block stores the pointer to the next free block where a used one has its payload.
-  static Block*& next_of(Block* block) { return *reinterpret_cast<Block**>(block + 1); }
+  static Block*& next_free_block(Block* block) { return *reinterpret_cast<Block**>(block + 1); }
   // The header is before the frame. Its address is computed with integers, since the compiler
   // assumes that there is nothing before a frame.
   static Block* header(void* memory) {
@@ -90,7 +94,7 @@ class FramePool {
   void* allocate_slow(std::size_t steps);
   void add_slab(std::size_t size_class, std::size_t block_bytes);
   std::byte* carve_slab(std::size_t bytes);
-  static Block* block_of(const Slab& slab, std::size_t i);
+  static Block* block_in_slab(const Slab& slab, std::size_t i);
 
   std::array<Block*, kClasses + kLarge> free_{};
   std::vector<Slab> slabs_;

@@ -53,7 +53,7 @@ class Join {
   Join(Simulation& simulation, std::size_t need) {
     void* memory = simulation.frames().allocate(sizeof(State) + need * sizeof(Answer));
     state_ = new (memory) State;
-    state_->run = &Join::expire;
+    state_->run = &Join::time_out_waiter;
     state_->simulation = &simulation;
     SHARDSIM_CHECK(need < (std::size_t{1} << 30), "a join waits for fewer than 2^30 answers");
     state_->need = static_cast<std::uint32_t>(need) & ((1U << 30) - 1);
@@ -73,7 +73,7 @@ class Join {
     Branch(Branch&& o) noexcept : state_(std::exchange(o.state_, nullptr)) {}
     Branch& operator=(Branch&&) = delete;
     ~Branch() {
-      if (state_ != nullptr) leave(state_);
+      if (state_ != nullptr) detach_branch(state_);
     }
     void answer(const Answer& a) {
       State* s = std::exchange(state_, nullptr);
@@ -81,16 +81,16 @@ class Join {
       if (s->answered < s->need) {
         if (s->answered + 1 == s->need) prefetch_frame(s->process.address());
         s->answers()[s->answered] = a;
-        if (++s->answered == s->need) wake(s, Joined::reached);
+        if (++s->answered == s->need) wake_waiter(s, Joined::reached);
       }
-      leave(s);
+      detach_branch(s);
     }
     /// Reports that the branch has failed. It does not count toward `need`.
     void refuse() {
       State* s = std::exchange(state_, nullptr);
       if (s == nullptr) return;
-      if (--s->not_refused < s->need && s->answered < s->need) wake(s, Joined::refused);
-      leave(s);
+      if (--s->not_refused < s->need && s->answered < s->need) wake_waiter(s, Joined::refused);
+      detach_branch(s);
     }
 
     /// The waiting process, so that events that lead here can prefetch it; see Relay.
@@ -113,7 +113,7 @@ class Join {
   class [[nodiscard("a join is waited for only when it is awaited")]] First {
    public:
     explicit First(State* state) : state_(state) {}
-    bool await_ready() const noexcept { return already_decided(state_, false); }
+    bool await_ready() const noexcept { return try_decide_without_waiting(state_, false); }
     void await_suspend(std::coroutine_handle<> waiter) const { state_->process = waiter; }
     Joined await_resume() const noexcept { return static_cast<Joined>(state_->how); }
 
@@ -126,7 +126,7 @@ class Join {
   class [[nodiscard("a join is waited for only when it is awaited")]] FirstInTime {
    public:
     FirstInTime(State* state, TimeoutList& timeouts) : state_(state), timeouts_(timeouts) {}
-    bool await_ready() const noexcept { return already_decided(state_, true); }
+    bool await_ready() const noexcept { return try_decide_without_waiting(state_, true); }
     void await_suspend(std::coroutine_handle<> waiter) {
       state_->process = waiter;
       state_->timeout = &timeout_;
@@ -146,7 +146,7 @@ class Join {
 
  private:
   // Whether the outcome is known before the wait begins; if so, records it.
-  static bool already_decided(State* s, bool timed) {
+  static bool try_decide_without_waiting(State* s, bool timed) {
     if (s->answered >= s->need) {
       s->end(Joined::reached);
     } else if (s->not_refused < s->need) {
@@ -158,19 +158,21 @@ class Join {
     }
     return true;
   }
-  static void expire(Action& self) { wake(static_cast<State*>(&self), Joined::timed_out); }
-  static void wake(State* s, Joined outcome) {
+  static void time_out_waiter(Action& self) {
+    wake_waiter(static_cast<State*>(&self), Joined::timed_out);
+  }
+  static void wake_waiter(State* s, Joined outcome) {
     if (!s->process) return;
     s->end(outcome);
     if (s->timeout != nullptr) std::exchange(s->timeout, nullptr)->cancel();
     std::exchange(s->process, {}).resume();
   }
   // A branch detaches only after the waiter has run, because the waiter may destroy the join.
-  static void leave(State* s) {
+  static void detach_branch(State* s) {
     // The last branch ends and too few have answered: nothing else would wake the waiter.
     if (s->branches == 1 && s->answered < s->need && s->timeout == nullptr &&
-        !s->simulation->ending()) {
-      wake(s, Joined::abandoned);
+        !s->simulation->is_shutting_down()) {
+      wake_waiter(s, Joined::abandoned);
     }
     --s->branches;
     release(s);

@@ -16,7 +16,7 @@ void free_large(void* memory, std::size_t bytes) noexcept;
 /// Lets malloc retain up to 2 GiB of freed memory. The operating system zeroes every page that it
 /// hands out, a cost that each run would otherwise pay again. Allocations of 32 MiB or more are
 /// still returned to the system.
-void reuse_memory();
+void retain_freed_memory();
 
 template <class T>
 struct LargeMemory {
@@ -65,5 +65,8 @@ inline void prefetch_frame(const void* frame) {
   constexpr std::size_t kLines = 5;  // measured with 3 to 10 lines: more than 5 did not help
   prefetch_lines(frame, kLines);
 }
+
+// Compatibility aliases.
+inline void reuse_memory() { retain_freed_memory(); }
 
 }  // namespace shardsim

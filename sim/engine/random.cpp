@@ -15,7 +15,7 @@ RandomBits RandomStream::bits(DrawKey k) const {
           (static_cast<std::uint64_t>(out[3]) << 32) | out[2]};
 }
 
-double standard_normal(std::uint64_t bits) { return normal_quantile(unit(bits)); }
+double standard_normal(std::uint64_t bits) { return normal_quantile(uniform_unit_interval(bits)); }
 
 double normal_quantile(double probability) {
   // erfc_inv keeps its precision in both tails, where 1 - 2u would not.

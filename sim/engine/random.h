@@ -112,18 +112,20 @@ class RandomStream {
 
 /// Turns random bits into a uniform number in (0, 1). It is never 0 nor 1, so that its logarithm is
 /// finite and negative.
-inline double unit(std::uint64_t bits) { return (static_cast<double>(bits >> 12) + 0.5) * 0x1p-52; }
+inline double uniform_unit_interval(std::uint64_t bits) {
+  return (static_cast<double>(bits >> 12) + 0.5) * 0x1p-52;
+}
 
 /// Turns random bits into a uniform integer in [0, n), for n > 0, by Lemire's multiplication. The
 /// bias is below n / 2^64.
-inline std::uint64_t below(std::uint64_t bits, std::uint64_t n) {
+inline std::uint64_t uniform_int_below(std::uint64_t bits, std::uint64_t n) {
   __extension__ using Wide = unsigned __int128;
   return static_cast<std::uint64_t>((static_cast<Wide>(bits) * n) >> 64);
 }
 
 /// Draws an exponential number of mean 1, by inversion. Round it to an integer before it affects a
 /// result, since the last bit of libm's functions differs between processors.
-inline double exponential(std::uint64_t bits) { return -std::log(unit(bits)); }
+inline double exponential(std::uint64_t bits) { return -std::log(uniform_unit_interval(bits)); }
 
 /// Draws a standard normal number by inversion (with Boost.Math's erfc_inv); takes about 60 ns.
 double standard_normal(std::uint64_t bits);
@@ -152,5 +154,9 @@ class DrawBitGenerator {
 
 // Compatibility aliases.
 using NumbersOfDraw = DrawBitGenerator;
+inline double unit(std::uint64_t bits) { return uniform_unit_interval(bits); }
+inline std::uint64_t below(std::uint64_t bits, std::uint64_t n) {
+  return uniform_int_below(bits, n);
+}
 
 }  // namespace shardsim

@@ -19,7 +19,10 @@ struct RateStep {
 struct RateSteps {
   std::vector<RateStep> steps{};
   std::string file{};
-  bool any() const { return !steps.empty() || !file.empty(); }
+  bool has_schedule() const { return !steps.empty() || !file.empty(); }
+
+  // Compatibility aliases.
+  bool any() const { return has_schedule(); }
 };
 
 /// Returns an error message if the steps are invalid, else an empty string.

@@ -6,28 +6,28 @@
 namespace shardsim {
 
 TimeoutList::TimeoutList(Simulation& simulation, Duration duration)
-    : Action{&TimeoutList::head_is_due}, simulation_(simulation), duration_(duration) {
+    : Action{&TimeoutList::fire_due_timeouts}, simulation_(simulation), duration_(duration) {
   sentinel_.previous_ = sentinel_.next_ = &sentinel_;
 }
 
 void TimeoutList::begin(Timeout& timeout, Action& action) {
   timeout.cancel();
   timeout.deadline_ = simulation_.now() + duration_;
-  timeout.sequence_ = simulation_.take_sequence();
+  timeout.sequence_ = simulation_.reserve_sequence_number();
   timeout.action_ = &action;
   timeout.next_ = &sentinel_;
   timeout.previous_ = sentinel_.previous_;
   sentinel_.previous_->next_ = &timeout;
   sentinel_.previous_ = &timeout;
-  if (!armed_) arm();
+  if (!armed_) schedule_head_timeout();
 }
 
-void TimeoutList::arm() {
+void TimeoutList::schedule_head_timeout() {
   armed_ = true;
   simulation_.schedule(sentinel_.next_->deadline_, sentinel_.next_->sequence_, *this);
 }
 
-void TimeoutList::head_is_due(Action& self) {
+void TimeoutList::fire_due_timeouts(Action& self) {
   auto& list = static_cast<TimeoutList&>(self);
   list.armed_ = false;
   Timeout* head = list.sentinel_.next_;
@@ -36,11 +36,11 @@ void TimeoutList::head_is_due(Action& self) {
   if (head != &list.sentinel_ && head->deadline_ == list.simulation_.now() &&
       head->sequence_ == list.simulation_.current_sequence()) {
     head->cancel();
-    if (list.sentinel_.next_ != &list.sentinel_) list.arm();
+    if (list.sentinel_.next_ != &list.sentinel_) list.schedule_head_timeout();
     head->action_->run(*head->action_);
     return;
   }
-  if (head != &list.sentinel_) list.arm();
+  if (head != &list.sentinel_) list.schedule_head_timeout();
 }
 
 TimeoutList& Simulation::timeouts(Duration duration) {
@@ -53,7 +53,7 @@ TimeoutList& Simulation::timeouts(Duration duration) {
 // The frames of thousands of in-flight requests do not fit in the CPU caches, and reaching a frame
 // takes pointer chasing. Prefetching is therefore pipelined, one pointer per executed event: first
 // the event's target, then the frame that it resumes, then the frame that this one will wake.
-inline void Simulation::prefetch_ahead(std::span<const Event> next) {
+inline void Simulation::prefetch_upcoming_frames(std::span<const Event> next) {
   static_assert(EventQueue::kAhead == 5);
   if (next.size() < EventQueue::kAhead) return;
   const auto action = [](const Event& e) {
@@ -71,10 +71,10 @@ inline void Simulation::prefetch_ahead(std::span<const Event> next) {
   if (woken != nullptr && woken->process) prefetch_frame(woken->process.address());
 }
 
-inline void Simulation::step(std::span<const Event> next) {
+inline void Simulation::execute_next_event(std::span<const Event> next) {
   const Event e = next.front();
-  prefetch_ahead(next);
-  queue_.drop_first();
+  prefetch_upcoming_frames(next);
+  queue_.pop_earliest();
   now_ = e.time;
   current_sequence_ = e.sequence;
   ++events_;
@@ -91,9 +91,9 @@ inline void Simulation::step(std::span<const Event> next) {
 void Simulation::run_until(Time end) {
   stopped_ = false;
   while (!stopped_) {
-    const std::span<const Event> next = queue_.first();
+    const std::span<const Event> next = queue_.earliest_events();
     if (next.empty() || next.front().time > end) break;
-    step(next);
+    execute_next_event(next);
   }
   if (!stopped_) now_ = end;
 }
@@ -101,9 +101,9 @@ void Simulation::run_until(Time end) {
 void Simulation::run() {
   stopped_ = false;
   while (!stopped_) {
-    const std::span<const Event> next = queue_.first();
+    const std::span<const Event> next = queue_.earliest_events();
     if (next.empty()) break;
-    step(next);
+    execute_next_event(next);
   }
 }
 

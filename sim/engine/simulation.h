@@ -15,7 +15,7 @@ namespace shardsim {
 class Simulation;
 
 /// An event that calls a function. The object must live until the event fires. The simulation
-/// prefetches `process`; see Simulation::prefetch_ahead().
+/// prefetches `process`; see Simulation::prefetch_upcoming_frames().
 struct Action {
   void (*run)(Action&){};
   std::coroutine_handle<> process{};  ///< the process that the function resumes, if any
@@ -40,7 +40,10 @@ class Timeout {
     next_->previous_ = previous_;
     previous_ = nullptr;
   }
-  bool waiting() const { return previous_ != nullptr; }
+  bool is_pending() const { return previous_ != nullptr; }
+
+  // Compatibility aliases.
+  bool waiting() const { return is_pending(); }
 
  private:
   friend class TimeoutList;
@@ -65,8 +68,8 @@ class TimeoutList final : private Action {
   void begin(Timeout& timeout, Action& action);
 
  private:
-  static void head_is_due(Action& self);
-  void arm();
+  static void fire_due_timeouts(Action& self);
+  void schedule_head_timeout();
   Simulation& simulation_;
   Duration duration_;
   Timeout sentinel_;  ///< sentinel of the circular list
@@ -85,11 +88,11 @@ class Simulation {
   Simulation& operator=(const Simulation&) = delete;
   ~Simulation() {
     ending_ = true;
-    frames_.destroy_roots();
+    frames_.destroy_detached_processes();
   }
 
   /// True while the simulation destroys the processes that are left; nothing may be resumed then.
-  bool ending() const { return ending_; }
+  bool is_shutting_down() const { return ending_; }
 
   Time now() const { return now_; }
   Simulation& simulation() { return *this; }
@@ -100,18 +103,18 @@ class Simulation {
   void schedule(Time at, std::coroutine_handle<> process) {
     queue_.push({at, sequence_++, reinterpret_cast<std::uintptr_t>(process.address())});
   }
-  void schedule(Time at, Action& action) { schedule(at, take_sequence(), action); }
+  void schedule(Time at, Action& action) { schedule(at, reserve_sequence_number(), action); }
 
-  /// Schedules an action with a sequence number reserved earlier by take_sequence().
+  /// Schedules an action with a sequence number reserved earlier by reserve_sequence_number().
   void schedule(Time at, std::uint64_t sequence, Action& action) {
     queue_.push({at, sequence, reinterpret_cast<std::uintptr_t>(&action) | kActionTag});
   }
   void schedule(Time at, Relay& relay) {
     queue_.push(
-        {at, take_sequence(),
+        {at, reserve_sequence_number(),
          reinterpret_cast<std::uintptr_t>(static_cast<Action*>(&relay)) | kActionTag | kRelayTag});
   }
-  std::uint64_t take_sequence() { return sequence_++; }
+  std::uint64_t reserve_sequence_number() { return sequence_++; }
   /// The sequence number of the running event.
   std::uint64_t current_sequence() const { return current_sequence_; }
 
@@ -125,8 +128,8 @@ class Simulation {
   /// Ends run_until() or run() after the current event.
   void stop() { stopped_ = true; }
 
-  std::uint64_t events() const { return events_; }
-  std::size_t pending() const { return queue_.size(); }
+  std::uint64_t executed_event_count() const { return events_; }
+  std::size_t pending_event_count() const { return queue_.size(); }
   /// A hash over the times of all events in their order: equal runs have equal checksums.
   std::uint64_t checksum() const { return checksum_; }
 
@@ -142,13 +145,19 @@ class Simulation {
   /// Suspends until `at`, which must not be in the past.
   Delay until(Time at) { return {*this, at}; }
 
+  // Compatibility aliases.
+  bool ending() const { return is_shutting_down(); }
+  std::uint64_t take_sequence() { return reserve_sequence_number(); }
+  std::uint64_t events() const { return executed_event_count(); }
+  std::size_t pending() const { return pending_event_count(); }
+
  private:
   // These tags are in the lowest bits of Event::payload, and say what it points to.
   static constexpr std::uintptr_t kActionTag = 1;
   static constexpr std::uintptr_t kRelayTag = 2;
   static constexpr std::uintptr_t kTags = 3;
-  void step(std::span<const Event> next);
-  static void prefetch_ahead(std::span<const Event> next);
+  void execute_next_event(std::span<const Event> next);
+  static void prefetch_upcoming_frames(std::span<const Event> next);
 
   Time now_{};
   std::uint64_t sequence_{};

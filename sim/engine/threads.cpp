@@ -30,7 +30,7 @@ std::size_t effective_thread_count(std::size_t requested) {
   return requested == 0 ? cores : std::min(requested, 4 * cores);
 }
 
-void on_threads(std::size_t threads, const std::function<void(std::size_t)>& work) {
+void run_on_threads(std::size_t threads, const std::function<void(std::size_t)>& work) {
   std::mutex mutex;
   std::exception_ptr first;
   const auto guarded = [&](std::size_t i) {
@@ -52,10 +52,10 @@ void on_threads(std::size_t threads, const std::function<void(std::size_t)>& wor
   if (first) std::rethrow_exception(first);
 }
 
-void in_parallel(std::size_t tasks, std::size_t jobs,
-                 const std::function<void(std::size_t)>& work) {
+void run_tasks_in_parallel(std::size_t tasks, std::size_t jobs,
+                           const std::function<void(std::size_t)>& work) {
   std::atomic<std::size_t> next{0};
-  on_threads(std::min(tasks, effective_thread_count(jobs)), [&](std::size_t) {
+  run_on_threads(std::min(tasks, effective_thread_count(jobs)), [&](std::size_t) {
     for (std::size_t i = next++; i < tasks; i = next++) work(i);
   });
 }

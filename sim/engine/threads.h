@@ -12,12 +12,20 @@ std::size_t effective_thread_count(std::size_t requested);
 /// Calls `work(0)` to `work(threads - 1)` in parallel, the first on the caller's thread, and waits
 /// for all. If thread creation fails there are fewer calls, so each call must pull its tasks from a
 /// shared counter. Rethrows the first exception of any call.
-void on_threads(std::size_t threads, const std::function<void(std::size_t)>& work);
+void run_on_threads(std::size_t threads, const std::function<void(std::size_t)>& work);
 
 /// Calls `work(0)` to `work(tasks - 1)` on effective_thread_count(jobs) threads and waits for all.
-void in_parallel(std::size_t tasks, std::size_t jobs, const std::function<void(std::size_t)>& work);
+void run_tasks_in_parallel(std::size_t tasks, std::size_t jobs,
+                           const std::function<void(std::size_t)>& work);
 
 // Compatibility aliases.
 inline std::size_t useful_threads(std::size_t n) { return effective_thread_count(n); }
+inline void on_threads(std::size_t threads, const std::function<void(std::size_t)>& work) {
+  run_on_threads(threads, work);
+}
+inline void in_parallel(std::size_t tasks, std::size_t jobs,
+                        const std::function<void(std::size_t)>& work) {
+  run_tasks_in_parallel(tasks, jobs, work);
+}
 
 }  // namespace shardsim

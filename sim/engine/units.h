@@ -74,11 +74,14 @@ struct Bandwidth {
 };
 
 /// The time to transmit `size` at bandwidth `b`; zero if the bandwidth is unlimited.
-constexpr Duration transmission(Bytes size, Bandwidth b) {
+constexpr Duration transmission_time(Bytes size, Bandwidth b) {
   if (b.bits_per_second <= 0) return Duration{0};
   return Duration{
       static_cast<std::int64_t>(static_cast<double>(size.count) * 8e9 / b.bits_per_second)};
 }
+
+// Compatibility aliases.
+constexpr Duration transmission(Bytes size, Bandwidth b) { return transmission_time(size, b); }
 
 }  // namespace shardsim
 
