@@ -107,8 +107,8 @@ class PiecewiseRateArrivals final : public Arrivals {
         bursts_(c.process == ArrivalProcess::on_off),
         stream_(seed, Purpose::arrival) {
     if (steps_.empty()) steps_ = {{Duration{0}, c.rate}};
-    begin_step();
-    if (bursts_) begin_phase();
+    begin_rate_step();
+    if (bursts_) begin_on_off_phase();
   }
   Time next(RequestId request) override {
     double target = equal_gaps_ ? (request.value == 0 ? 0.0 : 1.0)
@@ -124,37 +124,37 @@ class PiecewiseRateArrivals final : public Arrivals {
       }
       target -= integral;
       advance(left);
-      handle_boundary();
+      start_next_phase_if_due();
     }
   }
   Time now() const override { return clock_.now(); }
   void skip_to(Time t) override {
     double rest = static_cast<double>((t - kStart).count()) - clock_.nanoseconds();
-    if (rest < 0) step_back(-rest);
+    if (rest < 0) undo_arrival_wait(-rest);
     while (rest > 0) {
       const double part = std::min({rest, phase_left_ns_, step_left_ns_});
       advance(part);
       rest -= part;
-      handle_boundary();
+      start_next_phase_if_due();
     }
     clock_.advance_to(t);
   }
 
  private:
   /// Undoes the wait for an arrival that was drawn and is now discarded.
-  void step_back(double nanoseconds) {
+  void undo_arrival_wait(double nanoseconds) {
     phase_left_ns_ += nanoseconds;
     step_left_ns_ += nanoseconds;
   }
   /// Starts the next on/off phase or rate step if the current one has ended.
-  void handle_boundary() {
+  void start_next_phase_if_due() {
     if (phase_left_ns_ <= 0) {
       bursting_ = !bursting_;
-      begin_phase();
+      begin_on_off_phase();
     }
     if (step_left_ns_ <= 0) {
       if (step_ + 1 < steps_.size()) ++step_;
-      begin_step();
+      begin_rate_step();
     }
   }
   void advance(double nanoseconds) {
@@ -162,11 +162,11 @@ class PiecewiseRateArrivals final : public Arrivals {
     phase_left_ns_ -= nanoseconds;
     step_left_ns_ -= nanoseconds;
   }
-  void begin_phase() {
+  void begin_on_off_phase() {
     const RandomBits bits = stream_.bits({.request = phase_++, .entity = kPhases});
     phase_left_ns_ = static_cast<double>((bursting_ ? on_ : off_).draw(bits.a).count());
   }
-  void begin_step() {
+  void begin_rate_step() {
     on_rate_ = steps_[step_].rate.per_second * 1e-9;
     if (bursts_) {
       const double on = on_.nanoseconds().mean();
@@ -234,7 +234,7 @@ class Diurnal final : public Arrivals {
 
 std::span<const Option> arrival_processes() { return kProcesses; }
 
-void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
+void describe_arrival_process_fields(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
   if (process == ArrivalProcess::closed_loop) {
     f.field("clients", c.clients, "Number of concurrent clients.", {1, 10'000'000});
     f.field("think_time", c.think_time, "Delay between a reply and the client's next request.");
@@ -278,7 +278,9 @@ void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f) {
   f.family(name, "process", index, kProcesses, "Arrival process of requests.",
            [&c](std::size_t chosen) -> Fields::Describe {
              const auto process = static_cast<ArrivalProcess>(chosen);
-             return [&c, process](Fields& inner) { describe_process(c, process, inner); };
+             return [&c, process](Fields& inner) {
+               describe_arrival_process_fields(c, process, inner);
+             };
            });
   c.process = static_cast<ArrivalProcess>(index);
 }

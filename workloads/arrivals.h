@@ -17,7 +17,7 @@ enum class ArrivalProcess : std::uint8_t { poisson, constant, on_off, diurnal, c
 struct ArrivalsConfig {
   ArrivalProcess process{ArrivalProcess::poisson};
   Rate rate{1000};
-  RateSteps steps{};                           ///< if not empty, overrides `rate`
+  RateSteps steps{};                           ///< rate schedule; overrides `rate` if not empty
   Durations on{Distribution::constant(1e9)};   ///< on_off: how long a burst lasts
   Durations off{Distribution::constant(9e9)};  ///< on_off: time between two bursts
   double off_ratio{0};                         ///< on_off: rate between bursts / rate within bursts
@@ -31,8 +31,8 @@ struct ArrivalsConfig {
 /// Describes the field `process` and the fields of the chosen process. `name` is the name of the
 /// section.
 void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f);
-/// Describes only the fields of one process.
-void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f);
+/// Declares the config fields that are specific to one arrival process.
+void describe_arrival_process_fields(ArrivalsConfig& c, ArrivalProcess process, Fields& f);
 std::span<const Option> arrival_processes();
 
 /// The mean rate of an open-loop process over a run of this length. Returns 0 for closed_loop,
@@ -45,7 +45,7 @@ Rate mean_rate(const ArrivalsConfig& c, Duration run);
 class Arrivals {
  public:
   virtual ~Arrivals() = default;
-  /// Call this once for each request, in the order of their ids, which begin at 0.
+  /// Returns a request's arrival time. Call it once per request, in id order starting at 0.
   virtual Time next(RequestId request) = 0;
   // Only sampled runs need now() and skip_to(); a custom workload that is never sampled can omit
   // them.
@@ -56,7 +56,12 @@ class Arrivals {
   virtual void skip_to(Time t) { static_cast<void>(t); }
 };
 
-/// Returns null for closed_loop, where clients schedule their own requests.
+/// Creates the arrival process; null for closed_loop, where clients schedule their own requests.
 std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& c, std::uint64_t seed);
+
+// Compatibility aliases.
+inline void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
+  describe_arrival_process_fields(c, process, f);
+}
 
 }  // namespace shardsim::workloads

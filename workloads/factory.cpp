@@ -23,34 +23,34 @@ class Factory final : public WorkloadFactory {
   void set_key_exponent(double exponent) override { config_.keys.exponent = exponent; }
   void describe(Fields& f, std::span<const Operation> operations) override;
   bool may_have(std::string_view operation) const override {
-    return replays_operations() || mix_includes(operation);
+    return has_trace_operations() || mix_includes(operation);
   }
   void set_base_folder(const std::string& folder) override { base_folder_ = folder; }
   std::unique_ptr<Workload> build(const WorkloadInput& input) const override;
   std::string content_hash() const override {
-    if (has_trace_) return hash_of_file(path(), trace_.file);
+    if (has_trace_) return hash_of_file(trace_file_path(), trace_.file);
     const std::string& steps = config_.arrivals.steps.file;
-    return steps.empty() ? steps : hash_of_file(path_from(base_folder_, steps), steps);
+    return steps.empty() ? steps : hash_of_file(resolve_data_file_path(base_folder_, steps), steps);
   }
 
  private:
   void init_default_mix(std::span<const Operation> operations);
-  void describe_keys(Fields& f, std::span<const Operation> operations);
-  void check_sources(Fields& f) const;
+  void describe_key_settings(Fields& f, std::span<const Operation> operations);
+  void check_preset_profile_and_trace(Fields& f) const;
   void check_mix(Fields& f, std::span<const Operation> operations) const;
   void report_unused_settings(Fields& f, std::span<const Operation> operations) const;
   bool mix_includes(std::string_view operation) const;
   bool mix_includes(std::optional<OperationId> operation, std::span<const Operation> all) const {
     return operation && mix_includes(all[operation->index()].name);
   }
-  bool replays_operations() const {
+  bool has_trace_operations() const {
     return has_trace_ && (!trace_.has_columns || !trace_.columns.operation.empty());
   }
-  bool replays_sizes() const {
+  bool has_trace_value_sizes() const {
     return has_trace_ && (!trace_.has_columns || !trace_.columns.value_size.empty());
   }
   const Profile* profile() const { return profile_ == 0 ? nullptr : &profiles()[profile_ - 1]; }
-  std::string path() const { return path_from(base_folder_, trace_.file); }
+  std::string trace_file_path() const { return resolve_data_file_path(base_folder_, trace_.file); }
 
   std::size_t preset_{};
   std::size_t profile_{};
@@ -79,7 +79,7 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
   f.choice("profile", profile_, profile_options(),
            "Published statistics of a production system. Other settings of this section override "
            "them and supply unpublished values; the key count is always required.");
-  if (preset_ != preset_before && preset_ != 0) presets()[preset_ - 1].apply(config_);
+  if (preset_ != preset_before && preset_ != 0) ycsb_presets()[preset_ - 1].apply(config_);
   if (profile_ != profile_before && profile_ != 0) apply(*profile(), config_);
 
   f.optional_object("trace", has_trace_, "Requests replayed from a file.", [this](Fields& inner) {
@@ -94,7 +94,7 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
            "Relative frequency of each operation. Each system has a default mix, which `explain` "
            "shows.");
   f.object("keys", "Number of keys and their popularity distribution.",
-           [this, operations](Fields& inner) { describe_keys(inner, operations); });
+           [this, operations](Fields& inner) { describe_key_settings(inner, operations); });
   f.field("value_size", config_.value_size, "Size of the values written and read.");
   f.field("update_share", config_.update_share,
           "Fraction of a value that an update of an existing record writes; 0.1 models one field "
@@ -106,12 +106,12 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
           "key comes from the trace and the others are uniform.",
           {1, 1000});
 
-  check_sources(f);
+  check_preset_profile_and_trace(f);
   check_mix(f, operations);
   report_unused_settings(f, operations);
 }
 
-void Factory::describe_keys(Fields& f, std::span<const Operation> operations) {
+void Factory::describe_key_settings(Fields& f, std::span<const Operation> operations) {
   f.add(config_.keys);
   if (has_trace_) return;
   // Locality also determines the position of inserted keys, whatever the key distribution.
@@ -128,7 +128,7 @@ bool Factory::mix_includes(std::string_view operation) const {
   return found != config_.mix.end() && found->second > 0;
 }
 
-void Factory::check_sources(Fields& f) const {
+void Factory::check_preset_profile_and_trace(Fields& f) const {
   const auto report_conflict = [&f](std::string_view field, std::string_view other) {
     f.objection(field,
                 fmt::format("conflicts with the {} (./{}); use only one of them", other, other));
@@ -137,14 +137,15 @@ void Factory::check_sources(Fields& f) const {
   if (preset_ != 0 && has_trace_) report_conflict("preset", "trace");
   if (profile_ != 0 && has_trace_) report_conflict("profile", "trace");
   if (has_trace_ || profile_ == 0) return;
-  for (const MissingValue& m : missing_values(*profile(), config_)) {
+  for (const MissingValue& m : missing_profile_values(*profile(), config_)) {
     f.objection(m.key, m.text);
   }
 }
 
 void Factory::check_mix(Fields& f, std::span<const Operation> operations) const {
-  if (replays_operations()) return;
-  // An empty mix means that the profile has no published mix, which check_sources() reports.
+  if (has_trace_operations()) return;
+  // An empty mix means that the profile has no published mix, which
+  // check_preset_profile_and_trace() reports.
   if (profile_ != 0 && config_.mix.empty()) return;
   if (const std::optional<std::string> error = mix_error(config_.mix, operations)) {
     f.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *error);
@@ -155,10 +156,10 @@ void Factory::report_unused_settings(Fields& f, std::span<const Operation> opera
   if (has_trace_) {
     f.without_effect("arrivals", "the trace has its own arrival times (./trace)");
     f.without_effect("keys", "the trace has its own keys (./trace)");
-    if (replays_operations()) {
+    if (has_trace_operations()) {
       f.without_effect("mix", "the trace has its own operations (./trace)");
     }
-    if (replays_sizes()) {
+    if (has_trace_value_sizes()) {
       f.without_effect("value_size", "the trace has its own sizes (./trace)");
     }
   }
@@ -169,10 +170,10 @@ void Factory::report_unused_settings(Fields& f, std::span<const Operation> opera
              })) {
     f.without_effect("update_share", "no operation of the mix updates a part of a record (./mix)");
   }
-  if (!replays_operations() && !mix_includes(find_scan_operation(operations), operations)) {
+  if (!has_trace_operations() && !mix_includes(find_scan_operation(operations), operations)) {
     f.without_effect("scan_length", "no operation of the mix is a scan (./mix)");
   }
-  if (!replays_operations() && std::ranges::none_of(operations, [this](const Operation& o) {
+  if (!has_trace_operations() && std::ranges::none_of(operations, [this](const Operation& o) {
         return o.several && mix_includes(o.name);
       })) {
     f.without_effect("multi_keys", "no operation of the mix is a multi-key operation (./mix)");
@@ -186,11 +187,11 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
                               .value_size = config_.value_size,
                               .scan_length = config_.scan_length,
                               .multi_keys = config_.multi_keys};
-    return std::make_unique<Replay>(replay, path(), input);
+    return std::make_unique<Replay>(replay, trace_file_path(), input);
   }
   if (profile_ != 0) {
     std::vector<Problem> problems;
-    for (MissingValue& m : missing_values(*profile(), config_)) {
+    for (MissingValue& m : missing_profile_values(*profile(), config_)) {
       problems.push_back(
           {.setting = fmt::format("/workload/{}", m.key), .what = std::move(m.text)});
     }
@@ -200,7 +201,8 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
   if (!initialized_) config.mix = default_mix(input.operations);  // no config was read
   if (const std::string& file = config.arrivals.steps.file; !file.empty()) {
     try {
-      config.arrivals.steps.steps = read_rate_steps(path_from(base_folder_, file), file);
+      config.arrivals.steps.steps =
+          read_rate_steps(resolve_data_file_path(base_folder_, file), file);
     } catch (const std::runtime_error& e) {  // the file is malformed or unreadable
       throw UsageError("/workload/arrivals/rate", e.what());
     }
@@ -226,7 +228,7 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
 
 }  // namespace workloads
 
-std::unique_ptr<WorkloadFactory> built_in_workload() {
+std::unique_ptr<WorkloadFactory> make_built_in_workload_factory() {
   return std::make_unique<workloads::Factory>();
 }
 

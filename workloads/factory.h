@@ -12,10 +12,15 @@ namespace shardsim {
 /// arrival times, operations, keys and value sizes. It is either generated from distributions
 /// (generated.h) or replayed from a trace (trace.h). A YCSB preset or a production profile sets
 /// defaults for the generator, which other settings of the section override.
-std::unique_ptr<WorkloadFactory> built_in_workload();
+std::unique_ptr<WorkloadFactory> make_built_in_workload_factory();
 
 /// What `list workloads` and `explain` show: key distributions, arrival processes, presets and
 /// profiles.
 std::vector<WorkloadPart> built_in_workload_parts();
+
+// Compatibility aliases.
+inline std::unique_ptr<WorkloadFactory> built_in_workload() {
+  return make_built_in_workload_factory();
+}
 
 }  // namespace shardsim

@@ -276,7 +276,7 @@ constexpr std::array<Preset, 6> kPresets{{
 
 }  // namespace
 
-std::span<const Preset> presets() { return kPresets; }
+std::span<const Preset> ycsb_presets() { return kPresets; }
 
 std::span<const Option> preset_options() {
   static const std::vector<Option> options = [] {

@@ -43,7 +43,7 @@ class Generated final : public Workload {
   bool next(Request& request) override;
   std::string_view needs_every_request() const override;
   double expected_until(Time t) const override;
-  /// For on_off arrivals: bursts and pauses of their mean length.
+  /// The request rate over time; for on_off arrivals, bursts and pauses have their mean length.
   std::vector<RatePeriod> rate_periods(Duration run) const override;
   void skip_to(Time t) override;
   std::uint32_t closed_loop_clients() const override;
@@ -71,7 +71,7 @@ class Generated final : public Workload {
     const RateSteps& rate = config_.arrivals.steps;
     if (rate.file.empty()) return {};
     return {{"/workload/arrivals/rate",
-             file_read_summary(rate.file, counted(rate.steps.size(), "step"))}};
+             file_read_summary(rate.file, format_count_with_noun(rate.steps.size(), "step"))}};
   }
 
  private:
@@ -88,7 +88,7 @@ class Generated final : public Workload {
   Popularity popularity_;
   std::uint32_t zones_;
   bool constant_size_;
-  std::vector<std::uint32_t> keys_per_request_;  ///< by operation; see keys_per_operation()
+  std::vector<std::uint32_t> keys_per_request_;  ///< key count, indexed by operation
   std::vector<float> written_share_;  ///< fraction of a value that is written, by operation
   RandomStream operation_stream_;
   RandomStream size_stream_;
@@ -99,7 +99,7 @@ class Generated final : public Workload {
   double skipped_inserts_{};  ///< fractional insert carried over by skip_to()
   std::uint64_t newest_;      ///< index of the newest key, in insertion order
   bool wrapped_{};            ///< whether inserts have wrapped around to the first inserted key
-  std::unordered_map<std::uint64_t, std::string> names_;  ///< by KeySpace::number(); may be empty
+  std::unordered_map<std::uint64_t, std::string> names_;  ///< configured key names, by key number
   DrawnKey drawn_{};                                      ///< the key of the last request
   bool inserted_{};  ///< whether the last request was an insert
 };
@@ -115,9 +115,12 @@ struct Preset {
   void (*apply)(GeneratedConfig& config);
 };
 
-std::span<const Preset> presets();
+std::span<const Preset> ycsb_presets();
 
 /// The presets as the options of a config field, after a first option "none".
 std::span<const Option> preset_options();
+
+// Compatibility aliases.
+inline std::span<const Preset> presets() { return ycsb_presets(); }
 
 }  // namespace shardsim::workloads

@@ -13,20 +13,20 @@ namespace shardsim::workloads {
 
 namespace {
 
-double power(double x, double y) { return portable::exp(y * portable::log(x)); }
+double portable_power(double x, double y) { return portable::exp(y * portable::log(x)); }
 
 }  // namespace
 
 YcsbZipfian::YcsbZipfian(std::uint64_t keys)
     : keys_(keys),
-      item1_threshold_(1 + power(0.5, kTheta)),
+      item1_threshold_(1 + portable_power(0.5, kTheta)),
       alpha_(1 / (1 - kTheta)),
-      eta_((1 - power(2 / kItems, 1 - kTheta)) / (1 - item1_threshold_ / kZeta)),
+      eta_((1 - portable_power(2 / kItems, 1 - kTheta)) / (1 - item1_threshold_ / kZeta)),
       head_items_(65536) {
-  rank_head();
+  rank_most_popular_keys();
 }
 
-std::uint64_t YcsbZipfian::fnv(std::uint64_t value) {
+std::uint64_t YcsbZipfian::fnv1a_hash(std::uint64_t value) {
   std::uint64_t hash = 0xcbf29ce484222325u;
   for (int i = 0; i < 8; ++i) {
     hash = (hash ^ (value & 0xff)) * 1099511628211u;
@@ -40,21 +40,21 @@ std::uint64_t YcsbZipfian::item(std::uint64_t bits) const {
   const double uz = u * kZeta;
   if (uz < 1) return 0;
   if (uz < item1_threshold_) return 1;
-  return static_cast<std::uint64_t>(kItems * power(eta_ * u - eta_ + 1, alpha_));
+  return static_cast<std::uint64_t>(kItems * portable_power(eta_ * u - eta_ + 1, alpha_));
 }
 
-double YcsbZipfian::below_item(double item) const {
+double YcsbZipfian::probability_below_item(double item) const {
   if (item <= 0) return 0;
   if (item <= 1) return item / kZeta;
   if (item >= kItems) return 1;
   if (item < 2) return 1 / kZeta;
-  return 1 - (1 - power(item / kItems, 1 - kTheta)) / eta_;
+  return 1 - (1 - portable_power(item / kItems, 1 - kTheta)) / eta_;
 }
 
-void YcsbZipfian::rank_head() {
+void YcsbZipfian::rank_most_popular_keys() {
   for (std::uint64_t i = 0; i < static_cast<std::uint64_t>(head_items_); ++i) {
     const auto at = static_cast<double>(i);
-    head_.push_back({key(i), below_item(at + 1) - below_item(at), 0});
+    head_.push_back({key(i), probability_below_item(at + 1) - probability_below_item(at), 0});
   }
   std::ranges::stable_sort(head_, {}, &Head::key);
   // Several items may have the same key: add their shares.
@@ -74,15 +74,16 @@ void YcsbZipfian::rank_head() {
   std::ranges::sort(head_, {}, &Head::key);
   head_filter_.resize((std::size_t{1} << kFilterBits) / 64);
   for (const Head& h : head_) {
-    head_filter_[filter_bit(h.key) / 64] |= std::uint64_t{1} << (filter_bit(h.key) % 64);
+    head_filter_[bloom_filter_bit(h.key) / 64] |= std::uint64_t{1}
+                                                  << (bloom_filter_bit(h.key) % 64);
   }
   for (std::uint64_t i = 0; i < static_cast<std::uint64_t>(head_items_); ++i) {
-    item_rank_.push_back(static_cast<std::uint32_t>(find_in_head(key(i))->rank));
+    item_rank_.push_back(static_cast<std::uint32_t>(find_popular_key(key(i))->rank));
   }
 }
 
-const YcsbZipfian::Head* YcsbZipfian::find_in_head(std::uint64_t key) const {
-  const std::size_t bit = filter_bit(key);
+const YcsbZipfian::Head* YcsbZipfian::find_popular_key(std::uint64_t key) const {
+  const std::size_t bit = bloom_filter_bit(key);
   if ((head_filter_[bit / 64] >> (bit % 64) & 1) == 0) return nullptr;
   const auto found = std::ranges::lower_bound(head_, key, {}, &Head::key);
   return found != head_.end() && found->key == key ? &*found : nullptr;
@@ -90,7 +91,7 @@ const YcsbZipfian::Head* YcsbZipfian::find_in_head(std::uint64_t key) const {
 
 std::uint64_t YcsbZipfian::rank(std::uint64_t item, std::uint64_t key) const {
   if (item < item_rank_.size()) return item_rank_[item];
-  if (const Head* head = find_in_head(key)) return head->rank;
+  if (const Head* head = find_popular_key(key)) return head->rank;
   return std::clamp<std::uint64_t>(item, head_.size(), keys_);
 }
 
@@ -100,14 +101,15 @@ Popularity YcsbZipfian::popularity() const {
   // Approximation: the first items after the head map one-to-one to the remaining keys, and the
   // rest are uniform over all keys.
   const double alone = head_items_ + std::max(0.0, keys - ranked);
-  const double spread = (1 - below_item(alone)) / keys;
+  const double spread = (1 - probability_below_item(alone)) / keys;
   std::vector<double> shares(head_.size());
   for (const Head& h : head_) shares[h.rank] = h.share;
   for (std::size_t i = 1; i < shares.size(); ++i) shares[i] += shares[i - 1];
   const auto below_rank = [&](double rank) {
     if (rank <= 0) return 0.0;
     if (rank <= ranked) return shares[static_cast<std::size_t>(rank) - 1];
-    return shares.back() + below_item(head_items_ + rank - ranked) - below_item(head_items_);
+    return shares.back() + probability_below_item(head_items_ + rank - ranked) -
+           probability_below_item(head_items_);
   };
   return group_by_rank(keys, [&](double from, double to) {
     return below_rank(to) - below_rank(from) + spread * (to - from);
@@ -150,8 +152,9 @@ class ZipfKeys : public KeyDraw {
   Popularity popularity() const override {
     const double s = zipf_.exponent();
     const auto n = static_cast<double>(zipf_.size());
-    const double total = harmonic(0, n, s);
-    return group_by_rank(n, [=](double from, double to) { return harmonic(from, to, s) / total; });
+    const double total = generalized_harmonic_sum(0, n, s);
+    return group_by_rank(
+        n, [=](double from, double to) { return generalized_harmonic_sum(from, to, s) / total; });
   }
 
  protected:
@@ -205,21 +208,21 @@ class Lognormal final : public SingleDrawDistribution {
   Lognormal(const KeysConfig& c, std::uint64_t seed)
       : SingleDrawDistribution(c.count, seed), sigma_(c.sigma) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const double q = normal(standard_normal(bits(request).a) - sigma_);
+    const double q = normal_cdf(standard_normal(bits(request).a) - sigma_);
     const auto rank = std::min(static_cast<std::uint64_t>(q * count()), count_ - 1);
     return {rank, rank};
   }
   Popularity popularity() const override {
     const auto top = [this](double ranks) {
       if (ranks <= 0) return 0.0;
-      return ranks >= count() ? 1.0 : normal(sigma_ + quantile(ranks / count()));
+      return ranks >= count() ? 1.0 : normal_cdf(sigma_ + normal_quantile(ranks / count()));
     };
     return group_by_rank(count(), [&](double from, double to) { return top(to) - top(from); });
   }
 
  private:
-  static double normal(double z) { return 0.5 * std::erfc(-z * 0.7071067811865476); }
-  static double quantile(double p) {
+  static double normal_cdf(double z) { return 0.5 * std::erfc(-z * 0.7071067811865476); }
+  static double normal_quantile(double p) {
     return standard_normal(static_cast<std::uint64_t>(p * 0x1p52) << 12);
   }
   double sigma_;
@@ -252,12 +255,13 @@ class Measured final : public SingleDrawDistribution {
     // If there is no tail, or no share left for it, the listed keys are normalized to sum to 1.
     const bool others = listed < count() && of_listed < 1;
     const double total = others ? 1 : of_listed;
-    const double others_total = others ? harmonic(listed, count(), c.tail_exponent) : 1;
+    const double others_total =
+        others ? generalized_harmonic_sum(listed, count(), c.tail_exponent) : 1;
     popularity_ = group_by_rank(count(), [&](double from, double to) {
       const double own = top[static_cast<std::size_t>(std::min(to, listed))] -
                          top[static_cast<std::size_t>(std::min(from, listed))];
       if (!others || to <= listed) return own / total;
-      const double rest = harmonic(std::max(from, listed), to, c.tail_exponent);
+      const double rest = generalized_harmonic_sum(std::max(from, listed), to, c.tail_exponent);
       return own + (1 - of_listed) * rest / others_total;
     });
     double up_to = 0;

@@ -29,9 +29,9 @@ class YcsbZipfian {
 
   /// Maps 64 random bits to an item; item 0 is the most popular.
   std::uint64_t item(std::uint64_t bits) const;
-  std::uint64_t key(std::uint64_t item) const { return fnv(item) % keys_; }
+  std::uint64_t key(std::uint64_t item) const { return fnv1a_hash(item) % keys_; }
   /// The probability that a drawn item is below `item`.
-  double below_item(double item) const;
+  double probability_below_item(double item) const;
 
   /// The popularity rank of `key`, given the `item` that was drawn for it. Exact for the keys of
   /// the 65,536 most popular items; otherwise approximated by the item number.
@@ -41,7 +41,11 @@ class YcsbZipfian {
   Popularity popularity() const;
 
   /// FNV-1a over the eight bytes in little-endian order, then Java's Math.abs.
-  static std::uint64_t fnv(std::uint64_t value);
+  static std::uint64_t fnv1a_hash(std::uint64_t value);
+
+  // Compatibility aliases.
+  double below_item(double item) const { return probability_below_item(item); }
+  static std::uint64_t fnv(std::uint64_t value) { return fnv1a_hash(value); }
 
  private:
   struct Head {
@@ -50,11 +54,11 @@ class YcsbZipfian {
     std::uint64_t rank{};
   };
   static constexpr std::size_t kFilterBits = 20;
-  static std::size_t filter_bit(std::uint64_t key) {
+  static std::size_t bloom_filter_bit(std::uint64_t key) {
     return static_cast<std::size_t>((key * 0x9e3779b97f4a7c15u) >> (64 - kFilterBits));
   }
-  void rank_head();
-  const Head* find_in_head(std::uint64_t key) const;
+  void rank_most_popular_keys();
+  const Head* find_popular_key(std::uint64_t key) const;
   std::uint64_t keys_;
   double item1_threshold_;  ///< the item is 1 if u times zeta (`uz` in YCSB) is below this
   double alpha_;

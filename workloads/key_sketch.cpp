@@ -19,10 +19,10 @@ void KeySketch::add(std::uint64_t hash, std::string_view text) {
   Entry entry{.hash = hash};
   std::memcpy(entry.text.data(), text.data(), length);
   entries_.push_back(entry);
-  if (entries_.size() >= 2 * kKept) keep_smallest();
+  if (entries_.size() >= 2 * kKept) keep_smallest_hashes();
 }
 
-void KeySketch::keep_smallest() const {
+void KeySketch::keep_smallest_hashes() const {
   // Entries with equal hashes are nearly always the same key. Break ties by text, so that the
   // result does not depend on the sort implementation.
   std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
@@ -35,13 +35,13 @@ void KeySketch::keep_smallest() const {
   max_hash_ = entries_.back().hash;
 }
 
-double KeySketch::distinct() const {
-  keep_smallest();
+double KeySketch::distinct_key_count() const {
+  keep_smallest_hashes();
   if (max_hash_ == UINT64_MAX) return static_cast<double>(entries_.size());
   return (static_cast<double>(kKept) - 1) / (static_cast<double>(max_hash_) * 0x1p-64);
 }
 
-std::uint64_t KeySketch::position_of(std::string_view text, std::size_t prefix) {
+std::uint64_t KeySketch::key_order_position(std::string_view text, std::size_t prefix) {
   std::uint64_t position = 0;
   for (std::size_t i = 0; i < 8; ++i) {
     const std::size_t at = prefix + i;
@@ -51,10 +51,10 @@ std::uint64_t KeySketch::position_of(std::string_view text, std::size_t prefix) 
 }
 
 std::vector<std::uint64_t> KeySketch::sorted_positions() const {
-  keep_smallest();
+  keep_smallest_hashes();
   std::vector<std::uint64_t> positions;
   for (const Entry& e : entries_) {
-    positions.push_back(position_of({e.text.data(), e.text.size()}, prefix_));
+    positions.push_back(key_order_position({e.text.data(), e.text.size()}, prefix_));
   }
   std::ranges::sort(positions);
   const auto duplicates = std::ranges::unique(positions);

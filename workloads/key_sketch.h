@@ -18,23 +18,32 @@ class KeySketch {
   static constexpr std::size_t kText = 64;  ///< characters stored per key
 
   void add(std::uint64_t hash, std::string_view text);
-  double distinct() const;
+  double distinct_key_count() const;
   /// The length of the prefix common to all keys, at most kText - 8.
-  std::size_t common_prefix() const { return prefix_; }
-  /// The distinct positions (see position_of) of the keys in the sample, in ascending order.
+  std::size_t common_prefix_length() const { return prefix_; }
+  /// The distinct positions (see key_order_position()) of the keys in the sample, in ascending
+  /// order.
   std::vector<std::uint64_t> sorted_positions() const;
 
   /// An order-preserving integer for a key: the eight bytes after the first `prefix`, big-endian,
   /// padded with zeros.
-  static std::uint64_t position_of(std::string_view text, std::size_t prefix);
+  static std::uint64_t key_order_position(std::string_view text, std::size_t prefix);
+
+  // Compatibility aliases.
+  double distinct() const { return distinct_key_count(); }
+  static std::uint64_t position_of(std::string_view text, std::size_t prefix) {
+    return key_order_position(text, prefix);
+  }
+  std::size_t common_prefix() const { return common_prefix_length(); }
 
  private:
   struct Entry {
     std::uint64_t hash{};
     std::array<char, kText> text{};
   };
-  void keep_smallest() const;
-  mutable std::vector<Entry> entries_;  ///< may hold a key several times, until keep_smallest()
+  void keep_smallest_hashes() const;
+  mutable std::vector<Entry>
+      entries_;  ///< sampled keys; has duplicates until keep_smallest_hashes()
   mutable std::uint64_t max_hash_{UINT64_MAX};  ///< keys with larger hashes are not in the sample
   std::array<char, kText> first_{};
   std::size_t prefix_{};

@@ -23,7 +23,7 @@ namespace {
 
 __extension__ using Wide = unsigned __int128;
 
-std::uint64_t high_product(std::uint64_t a, std::uint64_t b) {
+std::uint64_t multiply_high_64(std::uint64_t a, std::uint64_t b) {
   return static_cast<std::uint64_t>((static_cast<Wide>(a) * b) >> 64);
 }
 
@@ -40,21 +40,22 @@ KeySpace::KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed
   fraction_ = capacity == 1 ? 0 : static_cast<std::uint64_t>(((all % capacity) << 64) / capacity);
 }
 
-std::uint64_t KeySpace::position(std::uint64_t number) const {
+std::uint64_t KeySpace::key_order_position(std::uint64_t number) const {
   // Round up, so that the key with number p/n * capacity falls into the p-th of n equal ranges
   // rather than just below its start.
-  return number * step_ + high_product(number, fraction_) + (number > 0 ? 1 : 0);
+  return number * step_ + multiply_high_64(number, fraction_) + (number > 0 ? 1 : 0);
 }
 
 Key KeySpace::key(std::uint64_t number) const {
   std::array<unsigned char, 8> bytes{};
   for (std::size_t i = 0; i < 8; ++i) bytes[i] = static_cast<unsigned char>(number >> (8 * i));
-  return {.hash = XXH64(bytes.data(), bytes.size(), hash_seed_), .position = position(number)};
+  return {.hash = XXH64(bytes.data(), bytes.size(), hash_seed_),
+          .position = key_order_position(number)};
 }
 
 std::optional<std::uint64_t> KeySpace::number_of(const Key& k) const {
   const std::uint64_t number =
-      high_product(k.position, capacity_);  // since positions are rounded up
+      multiply_high_64(k.position, capacity_);  // since positions are rounded up
   return key(number) == k ? std::optional{number} : std::nullopt;
 }
 

@@ -19,18 +19,18 @@ class Permutation {
   Permutation(std::uint64_t n, std::uint64_t seed);
 
   std::uint64_t operator()(std::uint64_t i) const {
-    do i = forward(i);
+    do i = feistel_forward(i);
     while (i >= n_);
     return i;
   }
   std::uint64_t inverse(std::uint64_t i) const {
-    do i = backward(i);
+    do i = feistel_backward(i);
     while (i >= n_);
     return i;
   }
 
  private:
-  // Must be even, since the rounds alternate between the two halves.
+  // Number of Feistel rounds. Must be even, since the rounds alternate between the two halves.
   static constexpr std::size_t kRounds = 6;
 
   static std::uint64_t round_function(std::uint64_t x, std::uint64_t key, std::uint64_t size) {
@@ -42,7 +42,7 @@ class Permutation {
     const std::uint64_t sum = x + y;
     return sum >= size ? sum - size : sum;
   }
-  std::uint64_t forward(std::uint64_t i) const {
+  std::uint64_t feistel_forward(std::uint64_t i) const {
     std::uint64_t left = i / right_size_;
     std::uint64_t right = i - left * right_size_;
     for (std::size_t r = 0; r < kRounds; r += 2) {
@@ -51,7 +51,7 @@ class Permutation {
     }
     return left * right_size_ + right;
   }
-  std::uint64_t backward(std::uint64_t i) const {
+  std::uint64_t feistel_backward(std::uint64_t i) const {
     std::uint64_t left = i / right_size_;
     std::uint64_t right = i - left * right_size_;
     for (std::size_t r = kRounds; r > 0; r -= 2) {
@@ -85,7 +85,7 @@ class KeySpace {
   std::uint64_t capacity() const { return capacity_; }
   /// Returns the number of the i-th key in order of popularity or insertion. Numbers follow key
   /// order.
-  std::uint64_t number(std::uint64_t i) const { return i < permuted_ ? order_(i) : i; }
+  std::uint64_t key_number_at(std::uint64_t i) const { return i < permuted_ ? order_(i) : i; }
   /// Returns the key with this number, which must be below capacity().
   Key key(std::uint64_t number) const;
   /// Returns the number of a key, or nullopt for a key of another key space.
@@ -93,9 +93,10 @@ class KeySpace {
 
   // Compatibility aliases.
   std::uint64_t room() const { return capacity(); }
+  std::uint64_t number(std::uint64_t i) const { return key_number_at(i); }
 
  private:
-  std::uint64_t position(std::uint64_t number) const;
+  std::uint64_t key_order_position(std::uint64_t number) const;
   std::uint64_t capacity_;
   std::uint64_t permuted_;  ///< number of keys that `order_` permutes
   Permutation order_;

@@ -40,12 +40,12 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
         flash_stream_.bits({.request = request.value, .replica = static_cast<std::uint16_t>(i)});
     if (unit(bits.a) < flash.share) return flash_key(i);
   }
-  return period_ > Duration{0} ? drifted(key, when) : key;
+  return period_ > Duration{0} ? key_after_drift(key, when) : key;
 }
 
 // Each rank is reassigned once per period, at its own random phase. So drift is uniform over time,
 // and a rank's current key can be computed without replaying its history.
-std::uint64_t KeyChanges::drifted(std::uint64_t key, Time when) const {
+std::uint64_t KeyChanges::key_after_drift(std::uint64_t key, Time when) const {
   const auto period = static_cast<std::uint64_t>(period_.count());
   const std::uint64_t phase = below(drift_stream_.bits({.request = key}).a, period);
   const std::uint64_t generation =
@@ -79,7 +79,7 @@ constexpr std::array<Option, 2> kNewKeys{{
     {"anywhere", "between the others, like hashes and random ids; YCSB hashes its keys"},
 }};
 
-void check_hottest(const KeysConfig& c, Fields& f) {
+void check_hottest_key_shares(const KeysConfig& c, Fields& f) {
   double sum = 0;
   for (std::size_t i = 0; i < c.hottest.size(); ++i) {
     sum += c.hottest[i].share;
@@ -105,7 +105,7 @@ void HotKeyConfig::describe(Fields& f) {
 
 std::span<const Option> key_distributions() { return kDistributions; }
 
-void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& f) {
+void describe_key_distribution_fields(KeysConfig& c, KeyDistribution distribution, Fields& f) {
   switch (distribution) {
     case KeyDistribution::zipf:
       f.field("exponent", c.exponent, "Zipf exponent (skew); 0 is uniform.",
@@ -136,7 +136,7 @@ void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& 
               "Zipf exponent of the unlisted keys, which share the remaining requests: rank r has "
               "a share proportional to r^-exponent.",
               {0, Zipf::kMaxExponent});
-      check_hottest(c, f);
+      check_hottest_key_shares(c, f);
       break;
     case KeyDistribution::ycsb_scrambled:
     case KeyDistribution::uniform:
@@ -151,7 +151,7 @@ void KeysConfig::describe(Fields& f) {
                  [this](std::size_t chosen) -> Fields::Describe {
                    const auto member = static_cast<KeyDistribution>(chosen);
                    return [this, member](Fields& inner) {
-                     describe_distribution(*this, member, inner);
+                     describe_key_distribution_fields(*this, member, inner);
                    };
                  });
   distribution = static_cast<KeyDistribution>(index);

@@ -27,15 +27,18 @@ class KeyChanges {
   KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint64_t keys,
              std::uint64_t seed);
 
-  bool any() const { return !flashes_.empty() || period_ > Duration{0}; }
+  bool has_flash_or_drift() const { return !flashes_.empty() || period_ > Duration{0}; }
   /// Returns the index of the key that a request accesses at `when`, given that the distribution
   /// drew `key`.
   std::uint64_t key_at(std::uint64_t key, RequestId request, Time when) const;
   /// Returns the key that the i-th flash makes hot.
   std::uint64_t flash_key(std::size_t i) const;
 
+  // Compatibility aliases.
+  bool any() const { return has_flash_or_drift(); }
+
  private:
-  std::uint64_t drifted(std::uint64_t key, Time when) const;
+  std::uint64_t key_after_drift(std::uint64_t key, Time when) const;
 
   std::vector<FlashConfig> flashes_;
   Duration period_{};  ///< time between two reassignments of a rank; 0 without drift
@@ -77,9 +80,9 @@ struct KeysConfig {
   double latest_exponent{0.99};         ///< exponent of `latest`
   double hot_keys{0.2};                 ///< hotspot: fraction of the keys that are hot
   double hot_requests{0.8};             ///< hotspot: fraction of the requests for hot keys
-  double sigma{3.1};                    ///< parameter of `lognormal`
+  double sigma{3.1};                    ///< shape parameter of the `lognormal` distribution
   std::vector<HotKeyConfig> hottest{};  ///< measured: the hottest keys, the hottest first
-  double tail_exponent{0.99};           ///< measured: exponent of all other keys
+  double tail_exponent{0.99};           ///< measured: Zipf exponent of the unlisted keys
   Locality locality{Locality::scattered};
   NewKeys new_keys{NewKeys::last};
   std::vector<FlashConfig> flash{};
@@ -90,9 +93,14 @@ struct KeysConfig {
   static constexpr std::uint64_t kMostKeys = kMaxKeys;
 };
 
-/// Describes only the fields of one distribution.
-void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& f);
+/// Declares the config fields that are specific to one key distribution.
+void describe_key_distribution_fields(KeysConfig& c, KeyDistribution distribution, Fields& f);
 
 std::span<const Option> key_distributions();
+
+// Compatibility aliases.
+inline void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& f) {
+  describe_key_distribution_fields(c, distribution, f);
+}
 
 }  // namespace shardsim::workloads

@@ -12,15 +12,15 @@ namespace shardsim::workloads {
 
 namespace {
 
-std::string names_of(std::span<const Operation> operations) {
+std::string operation_names_text(std::span<const Operation> operations) {
   std::string all;
   for (const Operation& o : operations) all += fmt::format("{}{}", all.empty() ? "" : ", ", o.name);
   return all;
 }
 
 template <class Predicate>
-std::optional<OperationId> find_first(std::span<const Operation> operations,
-                                      const Predicate& matches) {
+std::optional<OperationId> find_first_operation(std::span<const Operation> operations,
+                                                const Predicate& matches) {
   const auto found = std::ranges::find_if(operations, matches);
   if (found == operations.end()) return {};
   return OperationId{static_cast<std::uint8_t>(found - operations.begin())};
@@ -28,11 +28,12 @@ std::optional<OperationId> find_first(std::span<const Operation> operations,
 }  // namespace
 
 std::optional<OperationId> find_insert_operation(std::span<const Operation> operations) {
-  return find_first(operations, [](const Operation& o) { return o.new_key; });
+  return find_first_operation(operations, [](const Operation& o) { return o.new_key; });
 }
 
 std::optional<OperationId> find_scan_operation(std::span<const Operation> operations) {
-  return find_first(operations, [](const Operation& o) { return o.access == Access::scan; });
+  return find_first_operation(operations,
+                              [](const Operation& o) { return o.access == Access::scan; });
 }
 
 std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operations,
@@ -44,7 +45,7 @@ std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operati
 
 std::optional<OperationId> find_operation(std::span<const Operation> operations,
                                           std::string_view name) {
-  return find_first(operations, [&](const Operation& o) { return o.name == name; });
+  return find_first_operation(operations, [&](const Operation& o) { return o.name == name; });
 }
 
 std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Operation> operations) {
@@ -52,7 +53,7 @@ std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Opera
   for (const auto& [name, share] : mix) {
     if (!find_operation(operations, name)) {
       return fmt::format("the system has no operation \"{}\"; it has {}", name,
-                         names_of(operations));
+                         operation_names_text(operations));
     }
     if (!(share >= 0) || !std::isfinite(share)) {
       return fmt::format("the share of {} is {}; a share is 0 or more, relative to the others",
@@ -63,7 +64,7 @@ std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Opera
   if (sum > 0) return {};
   return fmt::format("{}; give at least one operation a share above 0, out of {}",
                      mix.empty() ? "the mix is empty" : "all shares of the mix are 0",
-                     names_of(operations));
+                     operation_names_text(operations));
 }
 
 MixConfig default_mix(std::span<const Operation> operations) {

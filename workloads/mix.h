@@ -43,7 +43,7 @@ std::optional<OperationId> find_operation(std::span<const Operation> operations,
 /// every machine.
 class Mix {
  public:
-  /// Aborts if mix_error() rejects the mix.
+  /// Builds the operation sampler. Aborts if mix_error() rejects the mix.
   Mix(const MixConfig& mix, std::span<const Operation> operations);
   OperationId draw(std::uint64_t bits) const {
     std::uint8_t i = 0;
@@ -57,7 +57,7 @@ class Mix {
   }
 
  private:
-  std::vector<double> shares_;  ///< by operation; they add up to 1
+  std::vector<double> shares_;  ///< request share of each operation; sums to 1
   /// Cumulative thresholds: random bits below end_[i] select an operation <= i.
   std::vector<std::uint64_t> end_;
   std::uint8_t last_{};  ///< index of the last operation whose share is above 0
@@ -82,7 +82,7 @@ struct ScanLength {
   }
 };
 
-/// Describes the section under `name`.
+/// Declares the scan length settings as the config section `name`.
 void describe_scan_length(ScanLength& s, std::string_view name, Fields& f);
 
 // Compatibility aliases.

@@ -84,7 +84,7 @@ std::vector<WorkloadPart> built_in_workload_parts() {
        "Real keys, skew and times; a request starts at its recorded time divided by speed. Without "
        "named columns: the column order of Twitter's cache traces.",
        ""});
-  for (const Preset& p : presets()) {
+  for (const Preset& p : ycsb_presets()) {
     parts.push_back({p.name, "preset", p.summary,
                      "Records of 1,000 bytes. `zipfian` is YCSB's own generator (ycsb_scrambled).",
                      "Cooper et al., Benchmarking cloud serving systems with YCSB, SoCC 2010"});
@@ -95,7 +95,7 @@ std::vector<WorkloadPart> built_in_workload_parts() {
          "get and gets are get; set, add, cas, incr, prepend and delete are put. Values "
          "of the mean size, exact Zipf keys, Poisson arrivals at the rate of one traced "
          "instance. The key count was not published: give /workload/keys/count.",
-         profile_source()});
+         profile_citation_text()});
   }
   return parts;
 }

@@ -11,7 +11,7 @@ namespace {
 /// Sentinel for an unpublished exponent. Sizes, rates and counts use 0 instead.
 constexpr double kNoExponent = -1;
 
-std::string summary_of(const Profile& p) {
+std::string profile_summary_text(const Profile& p) {
   const auto format_value = [](std::string_view format, const std::optional<double>& value) {
     return value ? fmt::format(fmt::runtime(format), *value) : std::string{"not published"};
   };
@@ -29,12 +29,12 @@ std::string summary_of(const Profile& p) {
 
 std::span<const Profile> profiles() { return kTwitterProfiles; }
 
-std::string_view profile_source() { return kTwitterSource; }
+std::string_view profile_citation_text() { return kTwitterSource; }
 
 std::span<const Option> profile_options() {
   static const std::vector<std::string> summaries = [] {
     std::vector<std::string> all;
-    for (const Profile& p : profiles()) all.push_back(summary_of(p));
+    for (const Profile& p : profiles()) all.push_back(profile_summary_text(p));
     return all;
   }();
   static const std::vector<Option> options = [] {
@@ -47,7 +47,7 @@ std::span<const Option> profile_options() {
   return options;
 }
 
-void apply(const Profile& p, GeneratedConfig& c) {
+void apply_profile(const Profile& p, GeneratedConfig& c) {
   c.arrivals.process = ArrivalProcess::poisson;
   c.arrivals.rate = Rate{p.rate_per_s.value_or(0)};
   c.keys.distribution = KeyDistribution::zipf;
@@ -58,7 +58,7 @@ void apply(const Profile& p, GeneratedConfig& c) {
   if (p.get_percent) c.mix = {{"get", *p.get_percent / 100}, {"put", *p.put_percent / 100}};
 }
 
-std::vector<MissingValue> missing_values(const Profile& p, const GeneratedConfig& c) {
+std::vector<MissingValue> missing_profile_values(const Profile& p, const GeneratedConfig& c) {
   std::vector<MissingValue> missing;
   const auto add_missing = [&](std::string_view key, std::string_view what, std::string_view hint) {
     missing.push_back(

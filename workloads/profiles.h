@@ -103,16 +103,16 @@ inline constexpr std::array<Profile, 55> kTwitterProfiles{{
     {"twitter/median", "median", 36, 224, 5260, 1.2117, 0.0375, 87, 13},
 }};
 
-/// All 54 clusters, and "twitter/median".
+/// The workload profiles of all 54 Twitter cache clusters, and "twitter/median".
 std::span<const Profile> profiles();
-std::string_view profile_source();
+std::string_view profile_citation_text();
 
 /// The profiles as the options of a config field, after a first option "none".
 std::span<const Option> profile_options();
 
 /// Copies the profile's values into `config`. The key count and unpublished values are set to
-/// sentinels, which missing_values() reports unless a setting overrides them.
-void apply(const Profile& profile, GeneratedConfig& config);
+/// sentinels, which missing_profile_values() reports unless a setting overrides them.
+void apply_profile(const Profile& profile, GeneratedConfig& config);
 
 /// A value that neither the profile nor the config supplies: the workload setting that would supply
 /// it, and an error message.
@@ -120,10 +120,19 @@ struct MissingValue {
   std::string_view key;
   std::string text;
 };
-std::vector<MissingValue> missing_values(const Profile& profile, const GeneratedConfig& config);
+std::vector<MissingValue> missing_profile_values(const Profile& profile,
+                                                 const GeneratedConfig& config);
 
 // Compatibility aliases.
 using MissingFigure = MissingValue;
-inline constexpr auto& missing_figures = missing_values;
+inline constexpr auto& missing_figures = missing_profile_values;
+inline void apply(const Profile& profile, GeneratedConfig& config) {
+  apply_profile(profile, config);
+}
+inline std::vector<MissingValue> missing_values(const Profile& profile,
+                                                const GeneratedConfig& config) {
+  return missing_profile_values(profile, config);
+}
+inline std::string_view profile_source() { return profile_citation_text(); }
 
 }  // namespace shardsim::workloads

@@ -35,7 +35,7 @@ void RateProfile::select_window(std::int64_t window) {
   }
 }
 
-std::int64_t RateProfile::rounded_to_ns() const {
+std::int64_t RateProfile::timestamp_resolution_ns() const {
   // Up to 1% of the rows may have a finer timestamp than the rest.
   std::uint64_t finer = 0;
   for (std::size_t i = 0; i < kWidths.size(); ++i) {
@@ -45,14 +45,14 @@ std::int64_t RateProfile::rounded_to_ns() const {
   return kWidths.back();
 }
 
-std::int64_t RateProfile::part_ns() const {
+std::int64_t RateProfile::interval_length_ns() const {
   const std::int64_t span = last_ns_ - first_ns_;
-  // At least five parts, but none narrower than a window.
-  std::int64_t part = width();
+  // Use at least five intervals, but none narrower than a histogram window.
+  std::int64_t part = window_width_ns();
   for (const std::int64_t length : kWidths) {
     if (length > part && length <= kHour && length <= span / 5) part = length;
   }
-  return std::max(part, rounded_to_ns());
+  return std::max(part, timestamp_resolution_ns());
 }
 
 std::vector<double> RateProfile::rows_per_interval(std::int64_t length_ns) const {
@@ -60,15 +60,15 @@ std::vector<double> RateProfile::rows_per_interval(std::int64_t length_ns) const
   std::vector<double> rows(static_cast<std::size_t>(last_ns_ / length_ns - first + 1));
   for (const auto& [window, n] : windows_) {
     // A window that starts before the first row belongs to the first interval.
-    const std::int64_t at = std::max(window * width() / length_ns, first);
+    const std::int64_t at = std::max(window * window_width_ns() / length_ns, first);
     rows[static_cast<std::size_t>(at - first)] += static_cast<double>(n);
   }
   return rows;
 }
 
-std::vector<RateProfile::Span> RateProfile::parts() const {
-  const std::int64_t length = part_ns();
-  const std::int64_t end = last_ns_ + rounded_to_ns();
+std::vector<RateProfile::Span> RateProfile::time_intervals() const {
+  const std::int64_t length = interval_length_ns();
+  const std::int64_t end = last_ns_ + timestamp_resolution_ns();
   std::vector<Span> all;
   std::int64_t at = first_ns_ / length * length;
   for (const double rows : rows_per_interval(length)) {
@@ -86,9 +86,9 @@ std::vector<RateProfile::Span> RateProfile::parts() const {
   return all;
 }
 
-RateProfile::Span RateProfile::busiest() const {
-  const std::vector<Span> all = parts();
-  const std::int64_t whole = part_ns();
+RateProfile::Span RateProfile::busiest_interval() const {
+  const std::vector<Span> all = time_intervals();
+  const std::int64_t whole = interval_length_ns();
   const auto rate = [&](const Span& s) {
     const bool truncated = s.length_ns < whole && all.size() > 2;
     return truncated ? 0 : s.rows / static_cast<double>(s.length_ns);
@@ -96,8 +96,8 @@ RateProfile::Span RateProfile::busiest() const {
   return *std::ranges::max_element(all, {}, rate);
 }
 
-std::int64_t RateProfile::busiest(std::int64_t length_ns) const {
-  const std::int64_t windows = std::max<std::int64_t>(length_ns / width(), 1);
+std::int64_t RateProfile::busiest_interval_start_ns(std::int64_t length_ns) const {
+  const std::int64_t windows = std::max<std::int64_t>(length_ns / window_width_ns(), 1);
   std::uint64_t max_rows = 0;
   std::uint64_t rows = 0;
   std::int64_t best = first_ns_;
@@ -107,29 +107,30 @@ std::int64_t RateProfile::busiest(std::int64_t length_ns) const {
     for (; first->first <= window - windows; ++first) rows -= first->second;
     if (rows <= max_rows) continue;
     max_rows = rows;
-    best = first->first * width();
+    best = first->first * window_width_ns();
   }
   return std::max(best, first_ns_);
 }
 
-double RateProfile::rows_in(std::int64_t from_ns, std::int64_t length_ns) const {
+double RateProfile::rows_in_interval(std::int64_t from_ns, std::int64_t length_ns) const {
   double rows = 0;
-  const std::int64_t end = from_ns / width() + std::max<std::int64_t>(length_ns / width(), 1);
-  for (auto w = windows_.lower_bound(from_ns / width()); w != windows_.end() && w->first < end;
-       ++w) {
+  const std::int64_t end =
+      from_ns / window_width_ns() + std::max<std::int64_t>(length_ns / window_width_ns(), 1);
+  for (auto w = windows_.lower_bound(from_ns / window_width_ns());
+       w != windows_.end() && w->first < end; ++w) {
     rows += static_cast<double>(w->second);
   }
   return rows;
 }
 
-std::vector<RateStep> RateProfile::steps() const {
-  const std::vector<Span> all = parts();
+std::vector<RateStep> RateProfile::rate_steps() const {
+  const std::vector<Span> all = time_intervals();
   const auto step = [this](std::int64_t at_ns, double rows, std::int64_t length_ns) {
     return RateStep{Duration{at_ns - first_ns_},
                     Rate{rows / (static_cast<double>(length_ns) * 1e-9)}};
   };
   std::vector<RateStep> steps;
-  if (last_ns_ - first_ns_ >= 3 * kDay && part_ns() == kHour) {
+  if (last_ns_ - first_ns_ >= 3 * kDay && interval_length_ns() == kHour) {
     std::map<std::int64_t, double> day_rows;
     std::array<double, 24> hour_rows{};
     std::array<double, 24> length{};
@@ -154,7 +155,7 @@ std::vector<RateStep> RateProfile::steps() const {
     }
     return steps;
   }
-  // Merge parts whose difference is explained by Poisson noise and burstiness.
+  // Merge intervals whose rate difference is explained by Poisson noise and burstiness.
   double index = 1;
   for (const Dispersion& d : dispersions()) index = std::max(index, d.index);
   Span now = all.front();
@@ -176,18 +177,19 @@ std::vector<RateStep> RateProfile::steps() const {
 
 std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
   std::vector<Dispersion> all;
-  const std::int64_t part = part_ns();
+  const std::int64_t part = interval_length_ns();
   const double rate = static_cast<double>(rows_) / static_cast<double>(last_ns_ - first_ns_ + 1);
   for (const std::int64_t window : kWidths) {
     // Windows near or below the timestamp resolution carry no information.
-    if (window < width() || window < 2 * rounded_to_ns() || window > part / 10) continue;
+    if (window < window_width_ns() || window < 2 * timestamp_resolution_ns() || window > part / 10)
+      continue;
     if (static_cast<double>(window) * rate < 0.5) continue;
     const auto windows_per_part = static_cast<std::size_t>(part / window);
     const std::vector<double> rows = rows_per_interval(window);
     // The first and last window are truncated, so they are skipped.
     std::vector<double> indices;
     const auto dof = static_cast<double>(windows_per_part - 1);
-    // Second and third cumulant of rate / mean, summed over the parts.
+    // Second and third cumulant of rate / mean, summed over the intervals.
     double second = 0;
     double third = 0;
     for (std::size_t from = 1; from + windows_per_part < rows.size(); from += windows_per_part) {
@@ -261,7 +263,7 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
     best_a = a;
   }
   if (!(best_a > 0)) return false;
-  // Relative to the squared mean.
+  // Variance of the arrival rate, relative to the squared mean rate.
   const double variance = best_a / (2 * rate.per_second * 1e-9 * best_t);
   // The skewness determines the fraction of time spent in bursts. It is visible only in windows
   // shorter than a burst, and the widest of those is the least noisy.
@@ -283,7 +285,7 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
 
 std::vector<RateStep> read_rate_steps(const std::string& path, const std::string& name) {
   TableReader table{path, name, "table of rates", {"time", "rate"}};
-  TimeColumn times{unit_in_name(table.columns()[table.column_index(0)])};
+  TimeColumn times{time_unit_from_column_name(table.columns()[table.file_column_of(0)])};
   NumberColumn rates{false};
   std::vector<RateStep> steps;
   Duration first{};
@@ -292,10 +294,10 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
       throw UsageError(fmt::format("{}:{}: {}", name, table.line(), what));
     };
     if (found == TableReader::Found::bad_row) fail(table.problem());
-    const std::string time{trimmed_field(table.fields()[table.column_index(0)])};
-    const std::string rate{trimmed_field(table.fields()[table.column_index(1)])};
+    const std::string time{trimmed_field(table.fields()[table.file_column_of(0)])};
+    const std::string rate{trimmed_field(table.fields()[table.file_column_of(1)])};
     std::int64_t ns = 0;
-    if (table.read_field(times, table.column_index(0), ns) != TimeColumn::Outcome::time) {
+    if (table.read_field(times, table.file_column_of(0), ns) != TimeColumn::Outcome::time) {
       const Parsed<Duration> span = parse_duration(JsonValue::of_string(time));
       const std::optional<DateText> clock = parse_date("1970-01-01 " + time);  // 09:00
       if (!span.value && !clock) {
@@ -306,7 +308,7 @@ std::vector<RateStep> read_rate_steps(const std::string& path, const std::string
     }
     const Duration at{ns};
     double per_second = 0;
-    if (table.read_field(rates, table.column_index(1), per_second) !=
+    if (table.read_field(rates, table.file_column_of(1), per_second) !=
         NumberColumn::Outcome::number) {
       const Parsed<Rate> with_unit = parse_rate(JsonValue::of_string(rate));
       if (!with_unit.value) fail(with_unit.wrong.text());

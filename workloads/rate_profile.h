@@ -16,8 +16,8 @@ namespace shardsim::workloads {
 class RateProfile {
  public:
   void add(std::int64_t time_ns) {
-    count_rounding(time_ns);
-    const std::int64_t window = time_ns / width();
+    count_timestamp_divisibility(time_ns);
+    const std::int64_t window = time_ns / window_width_ns();
     if (window != last_window_ || rows_ == 0) select_window(window);
     ++*last_count_;
     ++rows_;
@@ -28,38 +28,39 @@ class RateProfile {
   std::int64_t first_ns() const { return first_ns_; }
   std::int64_t last_ns() const { return last_ns_; }
   /// The current width of the histogram's windows; one of kWidths.
-  std::int64_t window_ns() const { return width(); }
+  std::int64_t window_ns() const { return window_width_ns(); }
   /// The timestamp resolution: the unit of which nearly all timestamps are multiples.
-  std::int64_t rounded_to_ns() const;
+  std::int64_t timestamp_resolution_ns() const;
 
   /// A time interval and its row count.
   using Span = FileFacts::Part;
-  /// Splits the file's time span into intervals ("parts"): hours, or shorter ones for a short file.
+  /// Splits the file's time span into intervals: hours, or shorter ones for a short file.
   /// The first and last are truncated to the span.
-  std::vector<Span> parts() const;
+  std::vector<Span> time_intervals() const;
   /// The interval with the highest rate, ignoring truncated ones.
-  Span busiest() const;
+  Span busiest_interval() const;
 
   /// The start of the interval of this length that contains the most rows.
-  std::int64_t busiest(std::int64_t length_ns) const;
+  std::int64_t busiest_interval_start_ns(std::int64_t length_ns) const;
   /// The number of rows in this interval, to the precision of one window.
-  double rows_in(std::int64_t from_ns, std::int64_t length_ns) const;
+  double rows_in_interval(std::int64_t from_ns, std::int64_t length_ns) const;
 
-  /// The rate as a step function. Consecutive parts() with no significant difference are merged. If
-  /// the file covers three days or more, each hour is a step whose rate is the day's rate times the
-  /// typical share of that hour of day, because single hours have too few rows for a reliable
-  /// estimate.
-  std::vector<RateStep> steps() const;
+  /// The rate as a step function. Consecutive time_intervals() with no significant difference are
+  /// merged. If the file covers three days or more, each hour is a step whose rate is the day's
+  /// rate times the typical share of that hour of day, because single hours have too few rows for a
+  /// reliable estimate.
+  std::vector<RateStep> rate_steps() const;
 
   /// The burstiness of the row counts at one window width.
   struct Dispersion {
     std::int64_t window_ns{};
-    /// Index of dispersion (variance / mean), median over all parts; 1 for Poisson.
+    /// Index of dispersion (variance / mean), median over all intervals; 1 for Poisson.
     double index{};
     double uncertainty{};  ///< standard error of `index` under Poisson arrivals
     double skew{};         ///< skewness of the underlying rate
   };
-  /// One entry per window width, from half a row per window up to a tenth of a part.
+  /// The index of dispersion per window width, from half a row per window up to a tenth of an
+  /// interval.
   std::vector<Dispersion> dispersions() const;
 
   static constexpr std::array<std::int64_t, 11> kWidths{
@@ -67,24 +68,36 @@ class RateProfile {
       1'000'000'000,     10'000'000'000,     60'000'000'000,       600'000'000'000,
       3'600'000'000'000, 86'400'000'000'000, 8'640'000'000'000'000};
 
+  // Compatibility aliases.
+  std::int64_t rounded_to_ns() const { return timestamp_resolution_ns(); }
+  std::vector<Span> parts() const { return time_intervals(); }
+  Span busiest() const { return busiest_interval(); }
+  std::int64_t busiest(std::int64_t length_ns) const {
+    return busiest_interval_start_ns(length_ns);
+  }
+  std::vector<RateStep> steps() const { return rate_steps(); }
+  double rows_in(std::int64_t from_ns, std::int64_t length_ns) const {
+    return rows_in_interval(from_ns, length_ns);
+  }
+
  private:
   static constexpr std::size_t kMaxWindows = 150'000;
-  std::int64_t width() const { return kWidths[width_index_]; }
+  std::int64_t window_width_ns() const { return kWidths[width_index_]; }
   void select_window(std::int64_t window);
-  void count_rounding(std::int64_t time_ns) {
+  void count_timestamp_divisibility(std::int64_t time_ns) {
     std::size_t i = 0;
     while (i < kWidths.size() && time_ns % kWidths[i] == 0) ++i;
     ++divisible_counts_[i];
   }
-  std::int64_t part_ns() const;
+  std::int64_t interval_length_ns() const;
   std::vector<double> rows_per_interval(std::int64_t length_ns) const;
 
   std::map<std::int64_t, std::uint64_t> windows_;
-  /// Timestamps by the number of kWidths that divide them.
+  /// Row counts, indexed by how many of the window widths (kWidths) divide the row's timestamp.
   std::array<std::uint64_t, kWidths.size() + 1> divisible_counts_{};
   std::size_t width_index_{};
   std::int64_t last_window_{};   ///< the window of the last row
-  std::uint64_t* last_count_{};  ///< row count of that window
+  std::uint64_t* last_count_{};  ///< row count of last_window_
   std::uint64_t rows_{};
   std::int64_t first_ns_{};
   std::int64_t last_ns_{};

@@ -39,7 +39,7 @@ std::uint64_t RoundedTimes::count_rows_at_next_time() {
   for (;;) {
     switch (lookahead_.next(row)) {
       case TraceReader::Found::row: {
-        const std::int64_t time_ns = rounded(row.time_ns);
+        const std::int64_t time_ns = round_down_to_interval(row.time_ns);
         const bool another = rows > 0 && time_ns != time_ns_;
         time_ns_ = time_ns;
         if (another) return rows;
@@ -105,20 +105,21 @@ void Replay::resolve_speed_and_start() {
     trace.speed *=
         trace.peak_rate.per_second * static_cast<double>(peak.length_ns) * 1e-9 / peak.rows;
   }
-  from_ns_ = rounded_time(trace.from == TraceFrom::busiest ? summary_.rate.busiest(replayed_ns())
-                                                           : summary_.first_ns);
+  from_ns_ =
+      rounded_time(trace.from == TraceFrom::busiest ? summary_.rate.busiest(replayed_duration_ns())
+                                                    : summary_.first_ns);
 }
 
-std::int64_t Replay::replayed_ns() const {
-  const Duration part = repeats_part() ? std::min(run_, config_.trace.repeat_after) : run_;
+std::int64_t Replay::replayed_duration_ns() const {
+  const Duration part = is_repeating_segment() ? std::min(run_, config_.trace.repeat_after) : run_;
   const double taken = static_cast<double>(part.count()) * config_.trace.speed;
   return static_cast<std::int64_t>(std::min(taken, 4e18));
 }
 
-std::string Replay::describe_replayed_part() const {
-  const std::int64_t end = std::min(from_ns_ + replayed_ns(), summary_.last_ns);
+std::string Replay::describe_replayed_segment() const {
+  const std::int64_t end = std::min(from_ns_ + replayed_duration_ns(), summary_.last_ns);
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
-  if (all || (config_.trace.loop && !repeats_part())) return "";
+  if (all || (config_.trace.loop && !is_repeating_segment())) return "";
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
   return fmt::format("; the run replays its {}, {}", which,
                      reader_.has_dates()
@@ -129,7 +130,7 @@ std::string Replay::describe_replayed_part() const {
 
 TraceSummary Replay::scan_and_sort(const WorkloadInput& input) {
   TraceSummary summary = summarize_trace(reader_, config_.trace, input);
-  if (reader_.in_order()) return summary;
+  if (reader_.is_in_time_order()) return summary;
   bad_rows_ = summary.bad_rows;
   sorted_ = true;
   reader_.sort();
@@ -144,22 +145,23 @@ std::vector<FileRead> Replay::files_read() const {
   const double first_s = static_cast<double>(s.first_ns) * 1e-9;
   const double last_s = static_cast<double>(s.last_ns) * 1e-9;
   return {{"/workload/trace/file",
-           file_read_summary(config_.trace.file, reader_.layout(), counted(s.rows, "row"),
-                             dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
-                                   : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
-                             reader_.merged_rows() > 0
-                                 ? fmt::format("{} merged by \"{}\"",
-                                               counted(reader_.merged_rows(), "more line item"),
-                                               config_.trace.columns.order_id)
-                                 : "",
-                             sorted_ ? "sorted by time" : "",
-                             s.bad_rows > 0 ? counted(s.bad_rows, "row") + " left out" : "") +
-               describe_replayed_part()}};
+           file_read_summary(
+               config_.trace.file, reader_.layout(), format_count_with_noun(s.rows, "row"),
+               dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
+                     : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
+               reader_.merged_rows() > 0
+                   ? fmt::format("{} merged by \"{}\"",
+                                 format_count_with_noun(reader_.merged_rows(), "more line item"),
+                                 config_.trace.columns.order_id)
+                   : "",
+               sorted_ ? "sorted by time" : "",
+               s.bad_rows > 0 ? format_count_with_noun(s.bad_rows, "row") + " left out" : "") +
+               describe_replayed_segment()}};
 }
 
 std::vector<RatePeriod> Replay::rate_periods(Duration run) const {
   constexpr std::int64_t kMaxPeriods = 16'384;
-  const std::int64_t length = std::min(replayed_ns(), summary_.last_ns - from_ns_);
+  const std::int64_t length = std::min(replayed_duration_ns(), summary_.last_ns - from_ns_);
   // Periods shorter than the timestamp resolution would show peaks that are not replayed.
   const std::int64_t min_width =
       std::max({summary_.rate.window_ns(), summary_.resolution_ns, length / kMaxPeriods});
@@ -173,7 +175,7 @@ std::vector<RatePeriod> Replay::rate_periods(Duration run) const {
   };
   std::vector<RatePeriod> periods;
   for (std::int64_t offset = -(from_ns_ % width); offset <= length; offset += width) {
-    const double rows = summary_.rate.rows_in(from_ns_ + offset, width);
+    const double rows = summary_.rate.rows_in_interval(from_ns_ + offset, width);
     periods.push_back(
         {run_time(offset), run_time(offset + width), rows * speed / seconds(Duration{width})});
   }
@@ -184,7 +186,7 @@ std::int64_t Replay::loop_period_ns() const {
   const std::int64_t span = rounded_time(summary_.last_ns) - rounded_time(summary_.first_ns);
   const std::int64_t gap =
       summary_.rows > 1 ? span / static_cast<std::int64_t>(summary_.rows - 1) : 0;
-  // The period includes the interval that the last timestamp stands for.
+  // The loop period includes the rounding interval of the last timestamp.
   if (rounded_) return span + std::max(gap, summary_.resolution_ns);
   // If all rows have the same time, the trace repeats every second.
   return span > 0 ? span + gap : 1'000'000'000;
@@ -200,7 +202,7 @@ bool Replay::next_row(TraceRow& row) {
         if (loops_ == 0) ++bad_rows_;
         break;
       case TraceReader::Found::end:
-        if (!config_.trace.loop || repeats_part()) return false;
+        if (!config_.trace.loop || is_repeating_segment()) return false;
         ++loops_;
         reader_.rewind();
         break;
@@ -209,7 +211,7 @@ bool Replay::next_row(TraceRow& row) {
 }
 
 bool Replay::next(Request& request) {
-  if (repeats_part()) return next_in_repeated_part(request);
+  if (is_repeating_segment()) return next_in_repeated_segment(request);
   TraceRow row;
   std::int64_t jitter_ns = 0;
   do {
@@ -218,15 +220,16 @@ bool Replay::next(Request& request) {
     jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
   } while (loops_ == 0 && rounded_time(row.time_ns) < from_ns_);
   const double loops_ns = static_cast<double>(loops_) * static_cast<double>(loop_period_ns());
-  schedule(row, static_cast<double>(rounded_time(row.time_ns) - from_ns_ + jitter_ns) + loops_ns,
-           request);
+  schedule_request_from_row(
+      row, static_cast<double>(rounded_time(row.time_ns) - from_ns_ + jitter_ns) + loops_ns,
+      request);
   return true;
 }
 
-bool Replay::next_in_repeated_part(Request& request) {
-  const std::int64_t part_ns = replayed_ns();
+bool Replay::next_in_repeated_segment(Request& request) {
+  const std::int64_t part_ns = replayed_duration_ns();
   request.id = RequestId{next_id_};
-  // A whole pass without a request means that the repeated part is empty.
+  // A whole pass over the trace without a request means that the repeated segment is empty.
   for (int pass = 0; pass < 2; ++pass) {
     for (TraceRow row; next_row(row);) {
       const std::int64_t offset = rounded_time(row.time_ns) - from_ns_;
@@ -234,7 +237,7 @@ bool Replay::next_in_repeated_part(Request& request) {
       if (offset < 0) continue;
       if (offset + jitter_ns >= part_ns) break;
       const double loops_ns = static_cast<double>(loops_) * static_cast<double>(part_ns);
-      schedule(row, static_cast<double>(offset + jitter_ns) + loops_ns, request);
+      schedule_request_from_row(row, static_cast<double>(offset + jitter_ns) + loops_ns, request);
       return true;
     }
     ++loops_;
@@ -246,23 +249,23 @@ bool Replay::next_in_repeated_part(Request& request) {
 
 /// Turns `row` into the next request. `recorded_ns` is its offset from the run's start, in trace
 /// time.
-void Replay::schedule(const TraceRow& row, double recorded_ns, Request& request) {
+void Replay::schedule_request_from_row(const TraceRow& row, double recorded_ns, Request& request) {
   ++next_id_;
   const double start = std::min(recorded_ns / config_.trace.speed, 4e18);
   request.intended_start = Time{Duration{static_cast<std::int64_t>(start)}};
-  fill(row, request);
+  fill_request_from_row(row, request);
 }
 
 void Replay::draw(Request& request) {
   TraceRow row;
-  if (next_row(row)) fill(row, request);
+  if (next_row(row)) fill_request_from_row(row, request);
 }
 
-void Replay::fill(const TraceRow& row, Request& request) {
+void Replay::fill_request_from_row(const TraceRow& row, Request& request) {
   const DrawKey draw_key{.request = request.id.value};
   last_hash_ = hash_of_name_(row.key);
   request.key = {.hash = last_hash_,
-                 .position = KeySketch::position_of(row.key, summary_.common_prefix)};
+                 .position = KeySketch::key_order_position(row.key, summary_.common_prefix)};
   request.detail() = request.key;
   if (!row.page.empty()) {
     // The page key must differ from the row's key, even if both have the same text.
@@ -315,7 +318,7 @@ Bytes Replay::mean_value_size() const {
 }
 
 std::optional<Duration> Replay::length() const {
-  if (config_.trace.loop || repeats_part()) return {};
+  if (config_.trace.loop || is_repeating_segment()) return {};
   const std::int64_t left_ns = loop_period_ns() - (from_ns_ - rounded_time(summary_.first_ns));
   const double left = std::min(static_cast<double>(left_ns) / config_.trace.speed, 9e18);
   const Duration length{static_cast<std::int64_t>(left)};
@@ -324,12 +327,12 @@ std::optional<Duration> Replay::length() const {
 }
 
 Rate Replay::mean_rate() const {
-  if (repeats_part()) {
+  if (is_repeating_segment()) {
     const Duration part = std::min(run_, config_.trace.repeat_after);
-    return Rate{summary_.rate.rows_in(from_ns_, replayed_ns()) / seconds(part)};
+    return Rate{summary_.rate.rows_in_interval(from_ns_, replayed_duration_ns()) / seconds(part)};
   }
   if (config_.trace.from == TraceFrom::busiest && !config_.trace.loop) {
-    return Rate{summary_.rate.rows_in(from_ns_, replayed_ns()) / seconds(run_)};
+    return Rate{summary_.rate.rows_in_interval(from_ns_, replayed_duration_ns()) / seconds(run_)};
   }
   const double period_s = static_cast<double>(loop_period_ns()) * 1e-9 / config_.trace.speed;
   const double run_s = seconds(run_);

@@ -25,12 +25,18 @@ class RoundedTimes {
 
   /// Rounds a timestamp down to the start of its interval. This also rounds the few rows with a
   /// finer timestamp than the rest.
-  std::int64_t rounded(std::int64_t time_ns) const { return time_ns - time_ns % resolution_ns_; }
-  /// Returns the request's offset from its rounded() time: 0 to `resolution_ns`. Call it for every
-  /// valid row, in order, from the start of the trace. Wraps around at the end of the trace.
+  std::int64_t round_down_to_interval(std::int64_t time_ns) const {
+    return time_ns - time_ns % resolution_ns_;
+  }
+  /// Returns the request's offset from its round_down_to_interval() time: 0 to `resolution_ns`.
+  /// Call it for every valid row, in order, from the start of the trace. Wraps around at the end of
+  /// the trace.
   std::int64_t next(RequestId request);
   /// Starts again with the first row.
   void rewind();
+
+  // Compatibility aliases.
+  std::int64_t rounded(std::int64_t time_ns) const { return round_down_to_interval(time_ns); }
 
  private:
   std::uint64_t count_rows_at_next_time();
@@ -96,18 +102,18 @@ class Replay final : public Workload {
   /// Derives the replay speed from `peak_rate`, and the start time from `from`.
   void resolve_speed_and_start();
   /// The length of trace time that the run, or its repeated part, covers.
-  std::int64_t replayed_ns() const;
-  std::string describe_replayed_part() const;
+  std::int64_t replayed_duration_ns() const;
+  std::string describe_replayed_segment() const;
   bool next_row(TraceRow& row);
-  bool repeats_part() const { return config_.trace.repeat_after > Duration{0}; }
-  /// Replaces next() if the config repeats a part of the trace.
-  bool next_in_repeated_part(Request& request);
-  void schedule(const TraceRow& row, double recorded_ns, Request& request);
+  bool is_repeating_segment() const { return config_.trace.repeat_after > Duration{0}; }
+  /// Produces the next request when the config repeats a segment of the trace.
+  bool next_in_repeated_segment(Request& request);
+  void schedule_request_from_row(const TraceRow& row, double recorded_ns, Request& request);
   std::int64_t loop_period_ns() const;
   std::int64_t rounded_time(std::int64_t time_ns) const {
-    return rounded_ ? rounded_->rounded(time_ns) : time_ns;
+    return rounded_ ? rounded_->round_down_to_interval(time_ns) : time_ns;
   }
-  void fill(const TraceRow& row, Request& request);
+  void fill_request_from_row(const TraceRow& row, Request& request);
   Key scan_end_key(const Key& first, std::uint32_t rows) const;
 
   ReplayConfig config_;
@@ -118,10 +124,10 @@ class Replay final : public Workload {
   bool sorted_{};
   TraceSummary summary_;
   std::optional<RoundedTimes>
-      rounded_;             ///< absent if no rows share a time, or if the times are exact
-  std::optional<Mix> mix_;  ///< absent if the trace has an operation column
+      rounded_;             ///< timestamp jitter; absent if timestamps are distinct or exact
+  std::optional<Mix> mix_;  ///< operation mix; absent if the trace has an operation column
   std::optional<OperationId> scan_op_;
-  std::vector<std::uint32_t> keys_per_request_;  ///< by operation; see keys_per_operation()
+  std::vector<std::uint32_t> keys_per_request_;  ///< key count, indexed by operation
   std::uint32_t zones_;
   RandomStream operation_stream_;
   RandomStream size_stream_;

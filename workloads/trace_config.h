@@ -40,7 +40,7 @@ struct TraceConfig {
   TraceFrom from{TraceFrom::start};
   bool loop{false};
   BadRows bad_rows{BadRows::error};
-  Duration repeat_after{};  ///< in simulated time; 0: never
+  Duration repeat_after{};  ///< simulated time after which the replay restarts; 0: never
   void describe(Fields& f);
 };
 

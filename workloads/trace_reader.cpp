@@ -38,7 +38,7 @@ struct SortedRowHeader {
   std::int16_t operation{-1};
 };
 
-std::vector<std::string> named_columns(const TraceColumns& c) {
+std::vector<std::string> configured_column_names(const TraceColumns& c) {
   std::vector<std::string> names{c.time, c.key};
   for (const std::string& more : {c.operation, c.value_size, c.client, c.page, c.order_id}) {
     if (!more.empty()) names.push_back(more);
@@ -52,7 +52,7 @@ TraceReader::TraceReader(const TraceConfig& config, const std::string& path,
                          std::span<const Operation> operations)
     : config_(config), path_(path), times_(config.time_unit) {
   build_operation_aliases(operations);
-  open();
+  open_trace_file();
 }
 
 TraceReader::TraceReader(const TraceReader& other)
@@ -63,7 +63,7 @@ TraceReader::TraceReader(const TraceReader& other)
       sorted_(other.sorted_),
       times_(other.times_),
       sizes_(other.sizes_) {
-  open();
+  open_trace_file();
   if (sorted_) sorted_rows_ = std::make_unique<SortedRecords::Reader>(sorted_);
 }
 
@@ -87,24 +87,24 @@ void TraceReader::build_operation_aliases(std::span<const Operation> operations)
                     "post", "patch"});
 }
 
-void TraceReader::open() {
-  if (!config_.has_columns && !web_log()) {
+void TraceReader::open_trace_file() {
+  if (!config_.has_columns && !is_web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
     columns_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
     times_.learn("0");  // force numeric timestamps, even for values like 20240301
     return;
   }
-  const std::vector<std::string> names = named_columns(config_.columns);
+  const std::vector<std::string> names = configured_column_names(config_.columns);
   std::size_t next = 0;
   const std::vector<std::string> log_columns{kWebLogColumns.begin(), kWebLogColumns.end()};
-  if (web_log()) {
+  if (is_web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
   } else {
     table_ = std::make_unique<TableReader>(path_, config_.file, "trace", names);
   }
   const auto column_index = [&](const std::string& column) -> std::optional<std::size_t> {
     if (column.empty()) return {};
-    if (table_) return table_->column_index(next++);
+    if (table_) return table_->file_column_of(next++);
     const std::size_t found = find_column_index(log_columns, column, config_.file);
     if (found == log_columns.size()) {
       throw UsageError(fmt::format("{}: there is no column \"{}\" in a web log; it has {}",
@@ -116,7 +116,7 @@ void TraceReader::open() {
   const TraceColumns& c = config_.columns;
   columns_.time = *column_index(c.time);
   if (table_ && config_.time_unit == TimeUnit::s) {
-    times_ = TimeColumn{unit_in_name(table_->columns()[columns_.time])};
+    times_ = TimeColumn{time_unit_from_column_name(table_->columns()[columns_.time])};
   }
   columns_.key = *column_index(c.key);
   columns_.operation = column_index(c.operation);
@@ -140,9 +140,9 @@ void TraceReader::rewind() {
 }
 
 std::string_view TraceReader::column_name(std::size_t column) const {
-  return table_      ? std::string_view{table_->columns()[column]}
-         : web_log() ? kWebLogColumns[column]
-                     : kTwitterColumns[column];
+  return table_         ? std::string_view{table_->columns()[column]}
+         : is_web_log() ? kWebLogColumns[column]
+                        : kTwitterColumns[column];
 }
 
 bool TraceReader::reject_field(std::size_t column, const std::string& what) {
@@ -153,7 +153,7 @@ bool TraceReader::reject_line(const std::string& what) {
   return false;
 }
 
-bool TraceReader::split_twitter(std::string_view rest) {
+bool TraceReader::split_twitter_trace_line(std::string_view rest) {
   for (std::size_t i = 6; i > 1; --i) {
     const std::size_t comma = rest.rfind(',');
     if (comma == rest.npos) return false;
@@ -168,9 +168,10 @@ bool TraceReader::split_twitter(std::string_view rest) {
 }
 
 TraceReader::Found TraceReader::next(TraceRow& row) {
-  if (sorted_rows_) return next_sorted(row);
+  if (sorted_rows_) return next_sorted_row(row);
   Found found = next_fields();
-  for (; found == Found::row && continues_order(); found = next_fields()) ++merged_in_pass_;
+  for (; found == Found::row && is_line_item_of_previous_order(); found = next_fields())
+    ++merged_in_pass_;
   if (found == Found::end) merged_in_file_ = merged_in_pass_;
   if (found != Found::row) return found;
   if (!parse_row(row)) return Found::bad_row;
@@ -191,7 +192,7 @@ std::string_view TraceReader::field(std::optional<std::size_t> column) const {
 /// Whether the current row is another line item of the last order. Some exports fill the order's
 /// own fields in its first row only, so an empty field matches. Another operation at another time
 /// is a later event of the order, not a line item.
-bool TraceReader::continues_order() const {
+bool TraceReader::is_line_item_of_previous_order() const {
   if (order_.id.empty() || field(columns_.order_id) != order_.id) return false;
   const auto matches = [this](std::optional<std::size_t> column, const std::string& first) {
     return field(column).empty() || field(column) == first;
@@ -220,13 +221,13 @@ TraceReader::Found TraceReader::next_fields() {
   fields_ = headerless_fields_;
   if (line.too_long) {
     reject_line("the row is longer than 1 MiB");
-  } else if (web_log()) {
-    if (split_web_log(line.text(), headerless_fields_)) return Found::row;
+  } else if (is_web_log()) {
+    if (split_web_log_line(line.text(), headerless_fields_)) return Found::row;
     reject_line(
         "the line is not in common log format; example: 10.0.0.1 - - [05/Jan/2024:10:00:00 +0000] "
         "\"GET /page HTTP/1.1\" 200 1977");
   } else {
-    if (split_twitter(line.text())) return Found::row;
+    if (split_twitter_trace_line(line.text())) return Found::row;
     reject_line(
         "the row has fewer than the 7 columns of Twitter's cache traces; for other traces "
         "name the columns (/workload/trace/columns), for web logs the format "
@@ -237,8 +238,8 @@ TraceReader::Found TraceReader::next_fields() {
 
 bool TraceReader::parse_time_field(std::int64_t& ns) {
   const std::string_view text = trimmed_field(fields_[columns_.time]);
-  if (web_log()) {
-    const std::optional<std::int64_t> time = web_log_time(text);
+  if (is_web_log()) {
+    const std::optional<std::int64_t> time = parse_web_log_time_ns(text);
     if (!time) {
       return reject_field(
           columns_.time,
@@ -322,7 +323,7 @@ void TraceReader::sort() {
   rewind();
 }
 
-TraceReader::Found TraceReader::next_sorted(TraceRow& row) {
+TraceReader::Found TraceReader::next_sorted_row(TraceRow& row) {
   std::string_view bytes;
   if (!sorted_rows_->next(row.time_ns, bytes)) return Found::end;
   SortedRowHeader head;
@@ -336,7 +337,7 @@ TraceReader::Found TraceReader::next_sorted(TraceRow& row) {
   return Found::row;
 }
 
-std::string TraceReader::layout() const {
+std::string TraceReader::describe_layout() const {
   return table_ ? table_->layout() : lines_->text().encoding();
 }
 

@@ -24,10 +24,10 @@ struct TraceRow {
   /// The row's timestamp; the epoch depends on the trace.
   std::int64_t time_ns{};
   std::string_view key{};
-  std::string_view client{};               ///< empty if the trace has no client column
-  std::string_view page{};                 ///< empty if the trace has no page column
-  std::optional<OperationId> operation{};  ///< absent if the trace has no operation column
-  std::optional<Bytes> value_size{};       ///< absent if the trace has no column of sizes
+  std::string_view client{};               ///< client id; empty without a client column
+  std::string_view page{};                 ///< page key; empty without a page column
+  std::optional<OperationId> operation{};  ///< operation; absent without such a column
+  std::optional<Bytes> value_size{};       ///< value size; absent without such a column
 };
 
 /// Reads the rows of a trace one by one. Memory is constant, and only the message about a bad row
@@ -53,7 +53,7 @@ class TraceReader {
   void rewind();
 
   /// Whether the rows read so far are in time order.
-  bool in_order() const { return in_order_; }
+  bool is_in_time_order() const { return in_order_; }
   /// Sorts the rows by time and drops the bad ones. If the timestamps never increased, rows with
   /// equal timestamps are reversed too.
   void sort();
@@ -64,10 +64,14 @@ class TraceReader {
 
   bool has_operations() const { return columns_.operation.has_value(); }
   bool has_value_sizes() const { return columns_.value_size.has_value(); }
-  /// Whether the times count from 1970.
-  bool has_dates() const { return web_log() || times_.since_1970(); }
+  /// Whether the timestamps are absolute (Unix time) rather than relative.
+  bool has_dates() const { return is_web_log() || times_.has_absolute_times(); }
   /// A human-readable description of the file format: "UTF-16, semicolons".
-  std::string layout() const;
+  std::string describe_layout() const;
+
+  // Compatibility aliases.
+  bool in_order() const { return is_in_time_order(); }
+  std::string layout() const { return describe_layout(); }
 
  private:
   struct ColumnIndices {
@@ -93,28 +97,28 @@ class TraceReader {
   };
 
   void build_operation_aliases(std::span<const Operation> operations);
-  void open();
+  void open_trace_file();
   Found next_fields();
   std::string_view field(std::optional<std::size_t> column) const;
-  bool continues_order() const;
-  Found next_sorted(TraceRow& row);
-  bool split_twitter(std::string_view rest);
+  bool is_line_item_of_previous_order() const;
+  Found next_sorted_row(TraceRow& row);
+  bool split_twitter_trace_line(std::string_view rest);
   bool parse_time_field(std::int64_t& ns);
   bool parse_size_field(double& size);
   bool parse_row(TraceRow& row);
   bool reject_field(std::size_t column, const std::string& what);
   bool reject_line(const std::string& what);
   std::string_view column_name(std::size_t column) const;
-  bool web_log() const { return config_.format == TraceFormat::common_log; }
+  bool is_web_log() const { return config_.format == TraceFormat::common_log; }
 
   TraceConfig config_;
   std::string path_;
   std::string operation_names_;
   std::vector<OperationAlias> operation_aliases_;
-  std::unique_ptr<TableReader> table_;  ///< absent if the trace has no header
-  std::unique_ptr<LineReader> lines_;   ///< used if the trace has no header
+  std::unique_ptr<TableReader> table_;  ///< reader for traces with a header, or null
+  std::unique_ptr<LineReader> lines_;   ///< reader for traces without a header, or null
   std::shared_ptr<const SortedRecords> sorted_;
-  std::unique_ptr<SortedRecords::Reader> sorted_rows_;  ///< null until sort() is called
+  std::unique_ptr<SortedRecords::Reader> sorted_rows_;  ///< sorted rows; null before sort()
   ColumnIndices columns_{};
   TimeColumn times_;
   NumberColumn sizes_;
@@ -125,7 +129,7 @@ class TraceReader {
   std::int64_t last_time_ns_{};
   bool in_order_{true};
   bool time_increased_{};  ///< whether any row was later than its predecessor
-  Order order_{};          ///< the order of the last valid row
+  Order order_{};          ///< the purchase order of the last valid row
   std::uint64_t merged_in_pass_{};
   std::uint64_t merged_in_file_{};
   std::string problem_;

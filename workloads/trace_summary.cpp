@@ -41,7 +41,7 @@ class ResolutionDetector {
     ++rows_[last_];
     ++total_;
   }
-  std::int64_t ns() const {
+  std::int64_t resolution_ns() const {
     std::uint64_t finer = total_;
     for (std::size_t i = 0;; ++i) {
       finer -= rows_[i];
@@ -60,7 +60,7 @@ class ResolutionDetector {
   std::size_t last_{};
 };
 
-void rank_keys(TraceSummary& s) {
+void rank_keys_by_popularity(TraceSummary& s) {
   struct Count {
     std::uint64_t count{};
     std::uint64_t hash{};
@@ -139,12 +139,12 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
                                                   config.file, s.bad_rows, problems.front())
                                     : fmt::format("{}: the trace has no rows", config.file));
   }
-  s.resolution_ns = s.last_ns > 0 ? resolution.ns() : unit_ns(config.time_unit);
+  s.resolution_ns = s.last_ns > 0 ? resolution.resolution_ns() : unit_ns(config.time_unit);
   s.keys = sketch.distinct();
   s.common_prefix = sketch.common_prefix();
   s.sorted_positions = sketch.sorted_positions();
   for (std::uint32_t i = 0; i < words.size(); ++i) s.words[numbers.hash(i)] = std::move(words[i]);
-  if (all_keys_tracked) rank_keys(s);
+  if (all_keys_tracked) rank_keys_by_popularity(s);
   return s;
 }
 

@@ -29,14 +29,14 @@ struct TraceSummary {
   std::uint64_t bad_rows{};
   std::int64_t first_ns{};
   std::int64_t last_ns{};
-  bool equal_times{};  ///< whether some rows share a time
+  bool equal_times{};  ///< whether some rows have the same timestamp
   /// The apparent timestamp resolution: the largest of a day, an hour, a minute, a second or a
   /// decimal fraction of a second that divides at least 99% of the timestamps, so that outliers do
   /// not matter. If all timestamps are 0, this is the column's unit.
   std::int64_t resolution_ns{};
-  RateProfile rate{};  ///< rows over time
+  RateProfile rate{};  ///< histogram of the rows over time
   double keys{};
-  /// Length of the prefix that all keys share; see KeySketch::position_of.
+  /// Length of the prefix that all keys share; see KeySketch::key_order_position().
   std::size_t common_prefix{};
   std::vector<std::uint64_t> sorted_positions{};
   std::vector<std::uint64_t> operations{};          ///< number of rows, by operation

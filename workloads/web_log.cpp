@@ -29,7 +29,7 @@ std::string_view take_word(std::string_view& text) {
   return word;
 }
 
-bool is_address(std::string_view word) {
+bool is_network_address(std::string_view word) {
   if (word.size() < 2 || word.size() >= INET6_ADDRSTRLEN) return false;
   std::array<char, INET6_ADDRSTRLEN> text{};
   std::ranges::copy(word, text.begin());
@@ -43,36 +43,36 @@ bool is_address(std::string_view word) {
 bool has_port(std::string_view word) {
   const std::size_t colon = word.rfind(':');
   return colon != word.npos && colon + 1 < word.size() &&
-         word.find_first_not_of("0123456789", colon + 1) == word.npos && !is_address(word);
+         word.find_first_not_of("0123456789", colon + 1) == word.npos && !is_network_address(word);
 }
 
 /// Extracts the client from the text before the timestamp, and leaves the identity and the user in
 /// `text`. Returns an empty string if the client is ambiguous.
-std::string_view take_client(std::string_view& text) {
+std::string_view take_client_address(std::string_view& text) {
   const std::string_view first = take_word(text);
   if (first.ends_with(',')) {
     while (take_word(text).ends_with(',')) {
     }
-    if (is_address(first_word(text))) take_word(text);  // the last proxy, repeated
+    if (is_network_address(first_word(text))) take_word(text);  // the last proxy, repeated
     return first.substr(0, first.size() - 1);
   }
   const std::string_view second = first_word(text);
   const bool virtual_host = has_port(first);
   if (second == "-") return virtual_host ? "" : first;
-  const bool address = is_address(second);
-  if (virtual_host || address) return address && is_address(first) ? "" : take_word(text);
+  const bool address = is_network_address(second);
+  if (virtual_host || address) return address && is_network_address(first) ? "" : take_word(text);
   // Four words are ambiguous: a virtual host and a client, or a user name that contains a space.
   const bool more = std::ranges::count(text, ' ') > 1;
-  return more && !is_address(first) ? "" : first;
+  return more && !is_network_address(first) ? "" : first;
 }
 
 }  // namespace
 
-bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
+bool split_web_log_line(std::string_view line, std::span<std::string_view> fields) {
   std::string_view front;
   std::string_view time;
   if (!take_until(line, " [", front) || !take_until(line, "] \"", time)) return false;
-  const std::string_view host = take_client(front);
+  const std::string_view host = take_client_address(front);
   const std::string_view identity = take_word(front);
   const std::string_view user = front;
   if (host.empty() || identity.empty() || user.empty()) return false;
@@ -102,7 +102,7 @@ bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
   return true;
 }
 
-std::optional<std::int64_t> web_log_time(std::string_view text) {
+std::optional<std::int64_t> parse_web_log_time_ns(std::string_view text) {
   constexpr std::string_view kExample = "05/Jan/2024:10:00:00 +0000";
   if (text.size() != kExample.size() || text[2] != '/' || text[11] != ':') return {};
   const std::optional<DateText> date = parse_date(text);

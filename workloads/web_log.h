@@ -18,10 +18,18 @@ inline constexpr std::array<std::string_view, 7> kWebLogColumns{"host", "user", 
 /// The host is the client, also after a virtual host (www.example.com:80 10.0.0.1 - - [...) and at
 /// the head of a proxy list (10.0.0.1, 192.0.2.7 - - [...). Returns false if the line has another
 /// format or the client is ambiguous.
-bool split_web_log(std::string_view line, std::span<std::string_view> fields);
+bool split_web_log_line(std::string_view line, std::span<std::string_view> fields);
 
 /// Converts a time such as "05/Jan/2024:10:00:00 +0000" to ns since 1970; nullopt if the text is
 /// not a time or is before 1970.
-std::optional<std::int64_t> web_log_time(std::string_view text);
+std::optional<std::int64_t> parse_web_log_time_ns(std::string_view text);
+
+// Compatibility aliases.
+inline std::optional<std::int64_t> web_log_time(std::string_view text) {
+  return parse_web_log_time_ns(text);
+}
+inline bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
+  return split_web_log_line(line, fields);
+}
 
 }  // namespace shardsim::workloads

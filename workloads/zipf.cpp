@@ -6,21 +6,21 @@ namespace shardsim::workloads {
 
 namespace {
 
-double weight(double k, double s) { return portable::exp(-s * portable::log(k)); }
+double zipf_rank_weight(double k, double s) { return portable::exp(-s * portable::log(k)); }
 
 }  // namespace
 
-double harmonic(double from, double to, double s) {
+double generalized_harmonic_sum(double from, double to, double s) {
   constexpr double kDirect = 64;
   double sum = 0;
   double k = from + 1;
   // Adding the small terms first would be more precise, but by less than the promised error.
-  for (; k <= to && k <= kDirect; k += 1) sum += weight(k, s);
+  for (; k <= to && k <= kDirect; k += 1) sum += zipf_rank_weight(k, s);
   if (k > to) return sum;
   // Euler-Maclaurin for the sum from k to `to`: the integral, half of both end terms, and two
   // derivative corrections.
-  const double a = weight(k, s);
-  const double b = weight(to, s);
+  const double a = zipf_rank_weight(k, s);
+  const double b = zipf_rank_weight(to, s);
   const double log_ratio = portable::log(to / k);
   const double area = a * k * log_ratio * portable::expm1_over((1 - s) * log_ratio);
   const double first = s / 12 * (a / k - b / to);
@@ -33,17 +33,17 @@ Zipf::Zipf(std::uint64_t n, double s)
       n_(static_cast<double>(n)),
       s_(s),
       near_one_(s > 1 - 1e-3 && s < 1 + 1e-3),
-      total_(harmonic(0, n_, s)) {
+      total_(generalized_harmonic_sum(0, n_, s)) {
   SHARDSIM_CHECK(n >= 1 && s >= 0 && s <= kMaxExponent,
                  "a Zipf distribution needs n >= 1 and an exponent from 0 to 10");
   if (!near_one_) inverse_slope_ = 1 / (1 - s);
-  low_ = integral(1.5) - 1;
-  high_ = integral(n_ + 0.5);
-  squeeze_ = 2 - inverse(integral(2.5) - term(2));
+  low_ = density_integral(1.5) - 1;
+  high_ = density_integral(n_ + 0.5);
+  squeeze_ = 2 - inverse_density_integral(density_integral(2.5) - unnormalized_density(2));
 }
 
 double Zipf::share(std::uint64_t rank) const {
-  return term(static_cast<double>(rank) + 1) / total_;
+  return unnormalized_density(static_cast<double>(rank) + 1) / total_;
 }
 
 }  // namespace shardsim::workloads

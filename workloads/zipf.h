@@ -12,7 +12,7 @@ namespace shardsim::workloads {
 /// The sum of k^-s over k in (from, to], which is H(to, s) - H(from, s). Requires integers from <=
 /// to, and s <= 10. The relative error is below 1e-9. Sums at most 64 terms directly and the rest
 /// by the Euler-Maclaurin formula.
-double harmonic(double from, double to, double s);
+double generalized_harmonic_sum(double from, double to, double s);
 
 /// An exact Zipf sampler: rank r of [0, n) has probability (r + 1)^-s / H(n, s). Supports s >= 0
 /// and n up to 1e10 in constant memory. A draw takes about 45 ns and on average at most 1.02 random
@@ -35,34 +35,37 @@ class Zipf {
     for (;; ++key.attempt) {
       const RandomBits bits = stream.bits(key);
       std::uint64_t rank = 0;
-      if (accept(bits.a, rank) || accept(bits.b, rank)) return rank;
+      if (try_accept_rank(bits.a, rank) || try_accept_rank(bits.b, rank)) return rank;
     }
   }
   /// The exact probability of one rank, and the total probability of the first `ranks` ranks.
   double share(std::uint64_t rank) const;
-  double top(double ranks) const { return harmonic(0, std::min(ranks, n_), s_) / total_; }
+  double top_ranks_probability(double ranks) const {
+    return generalized_harmonic_sum(0, std::min(ranks, n_), s_) / total_;
+  }
 
   std::uint64_t size() const { return count_; }
   double exponent() const { return s_; }
 
   // Compatibility aliases.
   static constexpr double kMostExponent = kMaxExponent;
+  double top(double ranks) const { return top_ranks_probability(ranks); }
 
  private:
-  bool accept(std::uint64_t bits, std::uint64_t& rank) const {
+  bool try_accept_rank(std::uint64_t bits, std::uint64_t& rank) const {
     const double u = high_ + unit(bits) * (low_ - high_);
-    const double x = inverse(u);
+    const double x = inverse_density_integral(u);
     const double k = std::clamp(static_cast<double>(static_cast<std::int64_t>(x + 0.5)), 1.0, n_);
     rank = static_cast<std::uint64_t>(k) - 1;
-    return k - x <= squeeze_ || u >= integral(k + 0.5) - term(k);
+    return k - x <= squeeze_ || u >= density_integral(k + 0.5) - unnormalized_density(k);
   }
-  double term(double x) const { return portable::exp(-s_ * portable::log(x)); }
+  double unnormalized_density(double x) const { return portable::exp(-s_ * portable::log(x)); }
   /// The integral of t^-s for t from 1 to x.
-  double integral(double x) const {
+  double density_integral(double x) const {
     const double log_x = portable::log(x);
     return log_x * portable::expm1_over((1 - s_) * log_x);
   }
-  double inverse(double y) const {
+  double inverse_density_integral(double y) const {
     // Rounding may make the argument 0; the result is then larger than every rank.
     const double w = std::max(1 + y * (1 - s_), 0x1p-53);
     // Unless s is close to 1, the plain formula is precise to 1e-13.
@@ -81,5 +84,10 @@ class Zipf {
   double squeeze_{};
   double total_;
 };
+
+// Compatibility aliases.
+inline double harmonic(double from, double to, double s) {
+  return generalized_harmonic_sum(from, to, s);
+}
 
 }  // namespace shardsim::workloads

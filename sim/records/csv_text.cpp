@@ -6,7 +6,7 @@ namespace shardsim {
 
 namespace {
 
-bool is_formula(std::string_view text) {
+bool is_spreadsheet_formula(std::string_view text) {
   if (text.empty() || std::string_view{"=+-@\t\r"}.find(text[0]) == std::string_view::npos) {
     return false;
   }
@@ -18,8 +18,8 @@ bool is_formula(std::string_view text) {
 
 }  // namespace
 
-std::string csv_cell(std::string_view text) {
-  std::string cell = is_formula(text) ? "'" : "";
+std::string format_csv_cell(std::string_view text) {
+  std::string cell = is_spreadsheet_formula(text) ? "'" : "";
   cell += text;
   if (cell.find_first_of(",\"\n\r") == std::string::npos) return cell;
   std::string quoted = "\"";

@@ -7,6 +7,9 @@ namespace shardsim {
 
 /// Formats text as a CSV cell, quoted if necessary. Text that a spreadsheet would evaluate as a
 /// formula, such as =1+1, is escaped with a leading apostrophe.
-std::string csv_cell(std::string_view text);
+std::string format_csv_cell(std::string_view text);
+
+// Compatibility aliases.
+inline std::string csv_cell(std::string_view text) { return format_csv_cell(text); }
 
 }  // namespace shardsim

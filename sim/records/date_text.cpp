@@ -59,20 +59,20 @@ class DateReader {
  public:
   explicit DateReader(std::string_view text) : text_(text) {}
 
-  std::optional<DateText> read() {
+  std::optional<DateText> parse_date_text() {
     while (at_ < text_.size()) {
-      const char c = front();
+      const char c = peek_char();
       // Ignore a trailing long zone name, or Go's monotonic clock reading (m=+0.01).
       if (at_ > 0 && (c == '(' || c == '[' || text_.substr(at_).starts_with("m="))) break;
       const bool known =
           is_digit(c)    ? take_number()
           : is_letter(c) ? take_word()
           : (c == '+' || c == '-') && after_time_
-              ? take_zone()
+              ? take_utc_offset()
               : std::string_view{" ,-/.:_"}.find(c) != std::string_view::npos && at_++ > 0;
       if (!known) return {};
     }
-    return assemble();
+    return assemble_date();
   }
 
  private:
@@ -81,17 +81,17 @@ class DateReader {
     std::size_t digits{};
   };
 
-  char front() const { return at_ < text_.size() ? text_[at_] : '\0'; }
+  char peek_char() const { return at_ < text_.size() ? text_[at_] : '\0'; }
   bool take(char c) {
-    if (front() != c) return false;
+    if (peek_char() != c) return false;
     ++at_;
     return true;
   }
   /// Consumes up to `max_digits` digits.
-  Number digits(std::size_t max_digits) {
+  Number take_digits(std::size_t max_digits) {
     Number n;
-    for (; n.digits < max_digits && is_digit(front()); ++n.digits, ++at_) {
-      n.value = 10 * n.value + static_cast<unsigned>(front() - '0');
+    for (; n.digits < max_digits && is_digit(peek_char()); ++n.digits, ++at_) {
+      n.value = 10 * n.value + static_cast<unsigned>(peek_char() - '0');
     }
     return n;
   }
@@ -104,13 +104,13 @@ class DateReader {
     while (at_ + size < text_.size() && is_digit(text_[at_ + size])) ++size;
     const char after = at_ + size < text_.size() ? text_[at_ + size] : '\0';
     if (count_ == 0 && month_ == 0 && (size == 8 || size == 12 || size == 14)) {
-      numbers_ = {digits(4), digits(2), digits(2)};
+      numbers_ = {take_digits(4), take_digits(2), take_digits(2)};
       count_ = 3;
-      return size == 8 || take_time(size - 8);
+      return size == 8 || take_time_of_day(size - 8);
     }
     const bool within_date = !has_date() && count_ > 0 && before == ':';  // 2024:03:01
     if (!has_time_ && !within_date && (has_date() || (size <= 2 && after == ':'))) {
-      return take_time(size);
+      return take_time_of_day(size);
     }
     if (has_date() || size > 4) return false;
     if (month_ == 0 && count_ > 0 && before != (count_ == 1 ? first_separator_ : separator_)) {
@@ -118,42 +118,43 @@ class DateReader {
     }
     if (count_ == 0) first_separator_ = after;
     if (count_ == 1) separator_ = before;
-    numbers_[count_++] = digits(size);
+    numbers_[count_++] = take_digits(size);
     after_time_ = false;
     return true;
   }
 
   /// Consumes a time: 10:00, 10.00.00,5, 1000, 100000 or an hour alone. Its first number has `size`
   /// digits.
-  bool take_time(std::size_t size) {
+  bool take_time_of_day(std::size_t size) {
     if (size != 1 && size != 2 && size != 4 && size != 6) return false;
-    hour_ = digits(std::min<std::size_t>(size, 2)).value;
+    hour_ = take_digits(std::min<std::size_t>(size, 2)).value;
     if (size > 2) {
-      minute_ = digits(2).value;
-      if (size == 6) second_ = digits(2).value;
-    } else if (const char between = front(); between == ':' || between == '.') {
+      minute_ = take_digits(2).value;
+      if (size == 6) second_ = take_digits(2).value;
+    } else if (const char between = peek_char(); between == ':' || between == '.') {
       ++at_;
-      const Number minute = digits(2);
+      const Number minute = take_digits(2);
       if (minute.digits != 2) return false;
       minute_ = minute.value;
       if (take(between)) {
-        const Number second = digits(2);
+        const Number second = take_digits(2);
         if (second.digits != 2) return false;
         second_ = second.value;
       }
     }
-    if ((front() == '.' || front() == ',') && at_ + 1 < text_.size() && is_digit(text_[at_ + 1])) {
+    if ((peek_char() == '.' || peek_char() == ',') && at_ + 1 < text_.size() &&
+        is_digit(text_[at_ + 1])) {
       ++at_;
-      for (std::int64_t unit = kSecond / 10; is_digit(front()); unit /= 10, ++at_) {
-        fraction_ns_ += (front() - '0') * unit;
+      for (std::int64_t unit = kSecond / 10; is_digit(peek_char()); unit /= 10, ++at_) {
+        fraction_ns_ += (peek_char() - '0') * unit;
       }
     }
-    return has_time_ = after_time_ = !is_digit(front());
+    return has_time_ = after_time_ = !is_digit(peek_char());
   }
 
   bool take_word() {
     const std::size_t begin = at_;
-    while (is_letter(front())) ++at_;
+    while (is_letter(peek_char())) ++at_;
     const std::string_view word = text_.substr(begin, at_ - begin);
     if (matches_lowercase_name(word, "t")) return has_date() && !has_time_;
     if (has_time_ && (matches_lowercase_name(word, "am") || matches_lowercase_name(word, "pm"))) {
@@ -174,9 +175,9 @@ class DateReader {
   }
 
   /// Consumes a UTC offset: +1, +01:00 or -0500.
-  bool take_zone() {
+  bool take_utc_offset() {
     const bool west = text_[at_++] == '-';
-    Number hours = digits(4);
+    Number hours = take_digits(4);
     unsigned minutes = 0;
     if (hours.digits == 4) {
       minutes = hours.value % 100;
@@ -184,7 +185,7 @@ class DateReader {
     } else if (hours.digits == 0 || hours.digits == 3) {
       return false;
     } else if (take(':')) {
-      minutes = digits(2).value;
+      minutes = take_digits(2).value;
     }
     utc_offset_s_ = (hours.value * std::int64_t{60} + minutes) * (west ? -60 : 60);
     has_offset_ = true;
@@ -192,7 +193,7 @@ class DateReader {
     return hours.value <= 14 && minutes <= 59;
   }
 
-  std::optional<DateText> assemble() const {
+  std::optional<DateText> assemble_date() const {
     if (!has_date()) return {};
     DateText date;
     Number year = numbers_[0];
@@ -242,7 +243,9 @@ class DateReader {
 
 }  // namespace
 
-std::optional<DateText> parse_date(std::string_view text) { return DateReader{text}.read(); }
+std::optional<DateText> parse_date(std::string_view text) {
+  return DateReader{text}.parse_date_text();
+}
 
 std::optional<std::int64_t> ns_since_1970(const DateText& date, bool day_first) {
   const bool swapped = date.open && day_first;

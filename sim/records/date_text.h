@@ -14,7 +14,7 @@ struct DateText {
   unsigned first{};          ///< the month, or the first of two numbers
   unsigned second{};         ///< the day, or the second of two numbers
   bool open{};               ///< whether the order of day and month is ambiguous
-  std::int64_t of_day_ns{};  ///< since UTC midnight; the zone offset may put it outside the day
+  std::int64_t of_day_ns{};  ///< time since UTC midnight; a zone offset may exceed the day
 };
 
 /// Parses a date with an optional time and time zone; nullopt if the text is not a date.

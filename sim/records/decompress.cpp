@@ -57,7 +57,7 @@ class Decompressor : public ByteSource {
   virtual bool decode(std::span<char>& in, std::span<char>& out) = 0;
   virtual void reset() = 0;
 
-  bool within_frame() const { return within_frame_; }
+  bool is_within_frame() const { return within_frame_; }
   [[noreturn]] void fail(std::string_view what) const {
     throw UsageError(fmt::format("{}: {}", name_, what));
   }
@@ -86,7 +86,7 @@ class GzipDecompressor final : public Decompressor {
 
  private:
   bool decode(std::span<char>& in, std::span<char>& out) override {
-    if (!within_frame()) {
+    if (!is_within_frame()) {
       while (!in.empty() && in.front() == '\0') in = in.subspan(1);  // padding, as tar adds it
       if (in.empty()) return false;
     }
@@ -154,8 +154,8 @@ class ZstdDecompressor final : public Decompressor {
 
 bool is_compressed(std::string_view head) { return is_gzip(head) || is_zstd(head); }
 
-std::unique_ptr<ByteSource> decompressed(std::unique_ptr<ByteSource> source, std::string_view head,
-                                         const std::string& name) {
+std::unique_ptr<ByteSource> make_decompressor(std::unique_ptr<ByteSource> source,
+                                              std::string_view head, const std::string& name) {
   if (is_gzip(head)) return std::make_unique<GzipDecompressor>(std::move(source), name);
   return std::make_unique<ZstdDecompressor>(std::move(source), name);
 }

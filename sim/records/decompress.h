@@ -14,7 +14,13 @@ bool is_compressed(std::string_view head);
 /// Decompresses `source`, which begins with `head`. Concatenated gzip members and zstd frames are
 /// one stream. Reading throws UsageError, which calls the file `name`, if the data is corrupt or
 /// truncated, or if anything but zero padding follows the last gzip member.
-std::unique_ptr<ByteSource> decompressed(std::unique_ptr<ByteSource> source, std::string_view head,
-                                         const std::string& name);
+std::unique_ptr<ByteSource> make_decompressor(std::unique_ptr<ByteSource> source,
+                                              std::string_view head, const std::string& name);
+
+// Compatibility aliases.
+inline std::unique_ptr<ByteSource> decompressed(std::unique_ptr<ByteSource> source,
+                                                std::string_view head, const std::string& name) {
+  return make_decompressor(std::move(source), head, name);
+}
 
 }  // namespace shardsim

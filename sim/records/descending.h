@@ -12,7 +12,7 @@ namespace shardsim {
 /// The indexes 0 to `count` - 1, stably sorted by descending key(index). Uses an LSD radix sort,
 /// which scales linearly; a comparison sort does not once the keys exceed the CPU cache.
 template <class KeyOf>
-LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key) {
+LargeVector<std::uint32_t> indexes_by_descending_key(std::size_t count, const KeyOf& key) {
   constexpr int kDigitBits = 11;
   constexpr std::size_t kDigits = 6;
   using Counts = std::array<std::uint32_t, std::size_t{1} << kDigitBits>;
@@ -38,6 +38,12 @@ LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key) {
     order.swap(sorted);
   }
   return order;
+}
+
+// Compatibility aliases.
+template <class KeyOf>
+LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key) {
+  return indexes_by_descending_key(count, key);
 }
 
 }  // namespace shardsim

@@ -23,15 +23,18 @@ enum class EdgeColumnRole : std::uint8_t {
 };
 
 EdgeColumnRole edge_column_role(const ColumnPreview& column) {
-  if (column.has_word("follower subscriber fan")) return EdgeColumnRole::follower;
-  if (column.has_word("followed") && column.has_word("by")) return EdgeColumnRole::follower;
-  if (column.has_word("followed followee following follow friend leader idol")) {
+  if (column.has_any_word_in_name("follower subscriber fan")) return EdgeColumnRole::follower;
+  if (column.has_any_word_in_name("followed") && column.has_any_word_in_name("by"))
+    return EdgeColumnRole::follower;
+  if (column.has_any_word_in_name("followed followee following follow friend leader idol")) {
     return EdgeColumnRole::followed;
   }
   // Source and target give no follow direction, because posts flow from followee to follower.
-  if (column.has_word("source src from fromnode origin")) return EdgeColumnRole::comes_first;
-  if (column.has_word("target dst dest destination to tonode")) return EdgeColumnRole::comes_second;
-  const bool user = column.has_word(
+  if (column.has_any_word_in_name("source src from fromnode origin"))
+    return EdgeColumnRole::comes_first;
+  if (column.has_any_word_in_name("target dst dest destination to tonode"))
+    return EdgeColumnRole::comes_second;
+  const bool user = column.has_any_word_in_name(
       "user user1 user2 account member person node node1 node2 id1 id2 graph network edge");
   return user ? EdgeColumnRole::user : EdgeColumnRole::nothing;
 }
@@ -68,7 +71,7 @@ std::optional<EdgeColumns> find_edge_columns(const TablePreview& preview) {
 
 }  // namespace
 
-bool EdgeReader::has_users(const TablePreview& preview, bool follows) {
+bool EdgeReader::has_user_columns(const TablePreview& preview, bool follows) {
   const std::optional<EdgeColumns> users =
       preview.names ? find_edge_columns(preview) : std::nullopt;
   return users && (users->followed_first || !follows);
@@ -78,10 +81,10 @@ EdgeReader::EdgeReader(const std::string& path, const std::string& name, bool fo
     : lines_(path, name),
       preview_(preview_table(lines_)),
       rows_(lines_, preview_.words || preview_.columns.size() < 2 ? ' ' : preview_.separator) {
-  find_columns(followed_first);
+  detect_user_columns(followed_first);
 }
 
-void EdgeReader::find_columns(bool followed_first) {
+void EdgeReader::detect_user_columns(bool followed_first) {
   std::optional<EdgeColumns> users = preview_.names ? find_edge_columns(preview_) : std::nullopt;
   const bool header = users || preview_.header;
   const std::vector<ColumnPreview>& columns = preview_.columns;
@@ -93,7 +96,7 @@ void EdgeReader::find_columns(bool followed_first) {
         fmt::format("{}:{}: {} columns, {}, and it is unclear which two hold the users; name them "
                     "follower and followed in a header, or remove the others",
                     lines_.name(), preview_.line, columns.size(),
-                    header ? preview_.names_text() : "of which the first is a row number"));
+                    header ? preview_.column_names_text() : "of which the first is a row number"));
   }
   if (!users) users = EdgeColumns{0, 1};
   if (users->followed_first.value_or(followed_first)) std::swap(users->first, users->second);
@@ -125,7 +128,7 @@ bool EdgeReader::next(std::pair<std::string_view, std::string_view>& edge) {
   }
 }
 
-std::size_t EdgeReader::line_size() const {
+std::size_t EdgeReader::last_line_bytes() const {
   const auto fields = rows_.fields();
   return static_cast<std::size_t>(fields.back().data() - fields[0].data()) + fields.back().size() +
          1;
@@ -137,7 +140,7 @@ void EdgeReader::throw_bad_edge() const {
                   lines_.name(), rows_.line(), field_excerpt(rows_.text())));
 }
 
-std::string EdgeReader::how_read() const {
+std::string EdgeReader::describe_detected_format() const {
   std::string text = lines_.text().encoding();
   const auto add = [&](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
   const std::vector<ColumnPreview>& columns = preview_.columns;
@@ -146,9 +149,10 @@ std::string EdgeReader::how_read() const {
   } else if (first_line_ > 1) {
     add(fmt::format("from line {} on", first_line_));
   }
-  if (columns.size() > 2) add(counted(columns.size() - 2, "extra column") + " ignored");
+  if (columns.size() > 2)
+    add(format_count_with_noun(columns.size() - 2, "extra column") + " ignored");
   if (self_loops_ > 0) {
-    add(counted(self_loops_, "self-loop") + " ignored");
+    add(format_count_with_noun(self_loops_, "self-loop") + " ignored");
   }
   return text;
 }

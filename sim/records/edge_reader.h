@@ -23,21 +23,28 @@ class EdgeReader {
   EdgeReader(const std::string& path, const std::string& name, bool followed_first = false);
 
   /// Whether the header names two user columns and, if `follows` is set, also the edge direction.
-  static bool has_users(const TablePreview& preview, bool follows);
+  static bool has_user_columns(const TablePreview& preview, bool follows);
 
   /// Reads the next (follower, followee) pair, valid until the next call. Self-loops are skipped
   /// and counted. Throws UsageError for a line that is not an edge.
   bool next(std::pair<std::string_view, std::string_view>& edge);
   /// Approximate length of the last edge's line, in bytes.
-  std::size_t line_size() const;
+  std::size_t last_line_bytes() const;
   /// The size of the file, as it is on disk.
   std::uint64_t file_size() const { return lines_.text().bytes().size(); }
   /// The detected encoding and columns and the skipped data, for display; empty for a plain edge
   /// list.
-  std::string how_read() const;
+  std::string describe_detected_format() const;
+
+  // Compatibility aliases.
+  static bool has_users(const TablePreview& preview, bool follows) {
+    return has_user_columns(preview, follows);
+  }
+  std::string how_read() const { return describe_detected_format(); }
+  std::size_t line_size() const { return last_line_bytes(); }
 
  private:
-  void find_columns(bool followed_first);
+  void detect_user_columns(bool followed_first);
   [[noreturn]] void throw_bad_edge() const;
 
   LineReader lines_;
@@ -45,7 +52,7 @@ class EdgeReader {
   RecordReader rows_;
   std::size_t follower_{0};
   std::size_t followed_{1};
-  std::uint64_t first_line_{1};  ///< the line that has the first edge
+  std::uint64_t first_line_{1};  ///< line number of the first edge
   std::uint64_t self_loops_{};
 };
 

@@ -4,14 +4,14 @@
 
 namespace shardsim {
 
-std::string with_commas(std::uint64_t number) {
+std::string format_with_commas(std::uint64_t number) {
   std::string text = fmt::format("{}", number);
   for (std::size_t at = text.size(); at > 3;) text.insert(at -= 3, 1, ',');
   return text;
 }
 
-std::string counted(std::uint64_t number, const std::string& thing) {
-  return with_commas(number) + " " + thing + (number == 1 ? "" : "s");
+std::string format_count_with_noun(std::uint64_t number, const std::string& thing) {
+  return format_with_commas(number) + " " + thing + (number == 1 ? "" : "s");
 }
 
 }  // namespace shardsim

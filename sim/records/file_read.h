@@ -13,9 +13,9 @@ struct FileRead {
 };
 
 /// Formats a number with thousands separators: "200,000".
-std::string with_commas(std::uint64_t number);
+std::string format_with_commas(std::uint64_t number);
 /// A count with its noun, pluralized: "1 row", "200,000 rows".
-std::string counted(std::uint64_t number, const std::string& thing);
+std::string format_count_with_noun(std::uint64_t number, const std::string& thing);
 
 /// Builds the text of a FileRead: "file: part, part". Empty parts are omitted.
 template <class... Parts>
@@ -33,6 +33,10 @@ std::string file_read_summary(const std::string& file, const Parts&... parts) {
 template <class... Parts>
 std::string line_of(const std::string& file, const Parts&... parts) {
   return file_read_summary(file, parts...);
+}
+inline std::string with_commas(std::uint64_t number) { return format_with_commas(number); }
+inline std::string counted(std::uint64_t number, const std::string& thing) {
+  return format_count_with_noun(number, thing);
 }
 
 }  // namespace shardsim

@@ -52,16 +52,17 @@ constexpr std::array kUnsupportedFormats{
     UnsupportedFormat{{"SQLite format 3", 15}, "an SQLite database; write the table as CSV"},
 };
 
-RunError unreadable(const std::string& name, int error) {
+RunError unreadable_file_error(const std::string& name, int error) {
   return RunError(fmt::format("{}: can't be read: {}", name, std::strerror(error)));
 }
 
 /// Reads one block, retrying on EINTR. Returns 0 at the end of the file.
-std::size_t read_some(const Descriptor& file, std::vector<char>& block, const std::string& name) {
+std::size_t read_file_block(const Descriptor& file, std::vector<char>& block,
+                            const std::string& name) {
   for (;;) {
     const ssize_t n = ::read(file.get(), block.data(), block.size());
     if (n >= 0) return static_cast<std::size_t>(n);
-    if (errno != EINTR) throw unreadable(name, errno);
+    if (errno != EINTR) throw unreadable_file_error(name, errno);
   }
 }
 
@@ -76,7 +77,7 @@ std::shared_ptr<const Descriptor> spool_pipe(const Descriptor& pipe, const std::
   const std::filesystem::path folder = std::filesystem::temp_directory_path();
   const std::size_t max_bytes =
       std::min(kMaxPipeBytes, std::filesystem::space(folder).available / 2);
-  while (const std::size_t n = read_some(pipe, block, name)) {
+  while (const std::size_t n = read_file_block(pipe, block, name)) {
     const std::string_view text{block.data(), n};
     write_all(copy->get(), text, folder);
     lines = lines || text.find_first_of("\r\n") != text.npos;
@@ -127,7 +128,7 @@ class FileSource final : public ByteSource {
       const ssize_t n = ::pread(file_->get(), to + size, room - size, offset_);
       if (n == 0) break;
       if (n < 0 && errno == EINTR) continue;
-      if (n < 0) throw unreadable(name_, errno);
+      if (n < 0) throw unreadable_file_error(name_, errno);
       size += static_cast<std::size_t>(n);
       offset_ += n;
     }
@@ -215,7 +216,7 @@ InputFile::InputFile(const std::string& path, std::string name) : name_(std::mov
   // A download may compress a compressed file again. The limit stops self-reproducing archives.
   constexpr int kMaxLayers = 2;
   for (int layer = 0; layer < kMaxLayers && is_compressed(head); ++layer) {
-    source_ = decompressed(std::move(source_), head, name_);
+    source_ = make_decompressor(std::move(source_), head, name_);
     compressed_ = true;
     head = magic_bytes(*source_);
   }
@@ -224,11 +225,11 @@ InputFile::InputFile(const std::string& path, std::string name) : name_(std::mov
   }
 }
 
-std::string path_from(const std::string& folder, const std::string& file) {
+std::string resolve_data_file_path(const std::string& folder, const std::string& file) {
   return file == "-" ? file : (std::filesystem::path{folder} / file).lexically_normal().string();
 }
 
-bool is_missing(const std::string& path) {
+bool is_file_missing(const std::string& path) {
   std::error_code unknown;
   return std::filesystem::status(path, unknown).type() == std::filesystem::file_type::not_found;
 }

@@ -53,7 +53,10 @@ class InputFile {
   /// How many bytes the file has on disk.
   std::uint64_t size() const { return size_; }
   /// The uncompressed size; 0 if that is unknown.
-  std::uint64_t plain_size() const { return compressed_ ? 0 : size_; }
+  std::uint64_t uncompressed_size() const { return compressed_ ? 0 : size_; }
+
+  // Compatibility aliases.
+  std::uint64_t plain_size() const { return uncompressed_size(); }
 
  private:
   std::string name_;
@@ -63,10 +66,10 @@ class InputFile {
 };
 
 /// Resolves a path from a config against the config's folder. "-" is returned unchanged.
-std::string path_from(const std::string& folder, const std::string& file);
+std::string resolve_data_file_path(const std::string& folder, const std::string& file);
 
 /// Whether the file definitely does not exist; false for other errors, such as denied access.
-bool is_missing(const std::string& path);
+bool is_file_missing(const std::string& path);
 
 /// The XXH64 hash of a file's bytes as they are on disk, in 16 hexadecimal digits. Throws
 /// UsageError where the file can't be read; the message calls the file `name`.
@@ -75,5 +78,9 @@ std::string hash_of_file(const std::string& path, const std::string& name);
 // Compatibility aliases.
 inline constexpr auto& nameless_file = anonymous_temp_file;
 using ByteReader = InputFile;
+inline std::string path_from(const std::string& folder, const std::string& file) {
+  return resolve_data_file_path(folder, file);
+}
+inline bool is_missing(const std::string& path) { return is_file_missing(path); }
 
 }  // namespace shardsim

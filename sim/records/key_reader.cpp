@@ -32,19 +32,20 @@ std::optional<double> parse_key_weight(std::string_view text) {
 }
 
 /// The rest of a line after a redis-cli prefix such as `12) `; empty without such a prefix.
-std::string_view after_redis_cli_number(std::string_view line) {
+std::string_view strip_redis_cli_prefix(std::string_view line) {
   const std::size_t digits = std::min(line.find_first_not_of("0123456789"), line.size());
   return digits > 0 && line.substr(digits).starts_with(") ") ? line.substr(digits + 2) : "";
 }
 
 /// Whether a single-column file has a header, such as user_id.
-bool has_heading(const TablePreview& preview) {
+bool has_single_column_header(const TablePreview& preview) {
   const auto is_word = [](std::string_view text) {
     return std::ranges::none_of(text, [](char c) { return c != '_' && c != ' ' && c < 'A'; });
   };
   const ColumnPreview& keys = preview.columns[0];
-  return preview.header || (preview.names && keys.has_word("key id") && is_word(keys.name) &&
-                            preview.rows > 1 && std::ranges::none_of(keys.values, is_word));
+  return preview.header ||
+         (preview.names && keys.has_any_word_in_name("key id") && is_word(keys.name) &&
+          preview.rows > 1 && std::ranges::none_of(keys.values, is_word));
 }
 
 }  // namespace
@@ -52,19 +53,19 @@ bool has_heading(const TablePreview& preview) {
 KeyReader::KeyReader(const std::string& path, const std::string& name, const std::string& column)
     : lines_(path, name) {
   const TablePreview preview = preview_table(lines_);
-  const bool table =
-      lines_.text().adds_header() ||
-      (preview.columns.size() > 1 && preview.separator != ' ' &&
-       (preview.header || (preview.names && preview.named("key") < preview.columns.size())));
+  const bool table = lines_.text().has_synthetic_header() ||
+                     (preview.columns.size() > 1 && preview.separator != ' ' &&
+                      (preview.header || (preview.names && preview.find_column_named_any_of("key") <
+                                                               preview.columns.size())));
   if (table || !column.empty()) {
     open_table(preview, column);
     table_ = std::make_unique<TableReader>(path, name, "list of keys", wanted_);
     return;
   }
-  if (preview.columns.size() == 1 && has_heading(preview)) {
+  if (preview.columns.size() == 1 && has_single_column_header(preview)) {
     header_ = preview.line;
   } else {
-    find_weights();
+    detect_weight_format();
   }
   seen_key_ = false;
   lines_.rewind();
@@ -74,7 +75,7 @@ void KeyReader::open_table(const TablePreview& preview, const std::string& colum
   constexpr const char* kCounts = "request count hit call access frequency weight load";
   const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_weight = [&](const ColumnPreview& c, const char* words) {
-    return c.filled > 0 && c.numbers && c.has_word(words) && c.name != column;
+    return c.filled > 0 && c.numbers && c.has_any_word_in_name(words) && c.name != column;
   };
   const ColumnPreview* weight = nullptr;
   for (const char* words : {kCounts, "size byte"}) {
@@ -88,12 +89,12 @@ void KeyReader::open_table(const TablePreview& preview, const std::string& colum
     for (const ColumnPreview& c : columns) {
       if (&c != weight && !c.name.empty()) possible.push_back(c.name);
     }
-    const std::size_t named = preview.named("key");
+    const std::size_t named = preview.find_column_named_any_of("key");
     if (named < columns.size()) possible = {columns[named].name};
     if (possible.size() != 1) {
       throw UsageError(fmt::format(
           "{}: is a table with the columns {}; --key (/lab/key_column) selects the key column",
-          lines_.name(), preview.names_text()));
+          lines_.name(), preview.column_names_text()));
     }
     key = possible[0];
   }
@@ -120,8 +121,8 @@ bool KeyReader::next_line() {
   return false;
 }
 
-bool KeyReader::split(std::string_view line, std::string_view& key,
-                      std::string_view& weight) const {
+bool KeyReader::split_key_and_weight(std::string_view line, std::string_view& key,
+                                     std::string_view& weight) const {
   line = trimmed_field(line);
   const std::size_t at = weight_first_ ? line.find(separator_) : line.rfind(separator_);
   if (at == line.npos || at == 0) return false;
@@ -130,7 +131,7 @@ bool KeyReader::split(std::string_view line, std::string_view& key,
   return !key.empty();
 }
 
-void KeyReader::find_weights() {
+void KeyReader::detect_weight_format() {
   constexpr std::size_t kPreviewLines = 1000;
   struct Form {
     char separator;
@@ -150,10 +151,10 @@ void KeyReader::find_weights() {
     std::set<std::string, std::less<>> keys;
     for (; distinct && seen < kPreviewLines && next_line(); ++seen) {
       const std::string_view line = trimmed_field(line_.text());
-      numbered += after_redis_cli_number(line).empty() ? 0 : 1;
+      numbered += strip_redis_cli_prefix(line).empty() ? 0 : 1;
       std::string_view key;
       std::string_view weight;
-      if (!split(line, key, weight) || !parse_key_weight(weight)) continue;
+      if (!split_key_and_weight(line, key, weight) || !parse_key_weight(weight)) continue;
       // Two numbers, such as 52.5,13.4, are coordinates rather than a weight and a key.
       if (weight_first_ && separator_ != ' ' && parse_key_weight(key)) continue;
       ++weighed;
@@ -163,7 +164,7 @@ void KeyReader::find_weights() {
     }
     numbered_ = seen > 0 && numbered == seen;
     if (numbered_) break;
-    // Accept the form if 90% of the lines have a weight; next() reports the others as errors.
+    // Accept this line format if 90% of the lines have a weight; next() rejects the others.
     if (distinct && weighed > 0 && weighed * 10 >= seen * 9) return;
   }
   separator_ = '\0';
@@ -174,10 +175,10 @@ bool KeyReader::next_row(std::string_view& key, double& weight) {
     const TableReader::Found found = table_->next();
     if (found == TableReader::Found::end) return false;
     if (found == TableReader::Found::bad_row) throw_at_line(table_->line(), table_->problem());
-    key = trimmed_field(table_->fields()[table_->column_index(0)]);
+    key = trimmed_field(table_->fields()[table_->file_column_of(0)]);
     weight = 1;
     if (wanted_.size() > 1) {
-      const std::string_view text = table_->fields()[table_->column_index(1)];
+      const std::string_view text = table_->fields()[table_->file_column_of(1)];
       const std::optional<double> number = parse_key_weight(text);
       if (!number) {
         throw_at_line(table_->line(),
@@ -195,12 +196,12 @@ bool KeyReader::next(std::string_view& key, double& weight) {
   if (!next_line()) return false;
   key = trimmed_field(line_.text());
   weight = 1;
-  if (numbered_) key = after_redis_cli_number(key);
+  if (numbered_) key = strip_redis_cli_prefix(key);
   if (separator_ != '\0') {
     std::string_view text;
     const std::string_view line = key;
     const std::optional<double> found =
-        split(line, key, text) ? parse_key_weight(text) : std::nullopt;
+        split_key_and_weight(line, key, text) ? parse_key_weight(text) : std::nullopt;
     if (!found) {
       throw_at_line(line_.number, fmt::format("\"{}\" has no weight, unlike the other lines",
                                               field_excerpt(line)));
@@ -211,7 +212,7 @@ bool KeyReader::next(std::string_view& key, double& weight) {
   return true;
 }
 
-std::string KeyReader::how_read() const {
+std::string KeyReader::describe_detected_format() const {
   std::string text = lines_.text().encoding();
   const auto add = [&](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
   if (table_) add(fmt::format("keys \"{}\"", wanted_[0]));

@@ -26,27 +26,31 @@ class KeyReader {
   /// can't be read.
   bool next(std::string_view& key, double& weight);
   /// The uncompressed file size in bytes; 0 if unknown.
-  std::uint64_t size() const { return lines_.text().bytes().plain_size(); }
+  std::uint64_t size() const { return lines_.text().bytes().uncompressed_size(); }
   /// The detected encoding, key column and weights, for display; empty for a plain list.
-  std::string how_read() const;
+  std::string describe_detected_format() const;
+
+  // Compatibility aliases.
+  std::string how_read() const { return describe_detected_format(); }
 
  private:
   bool next_line();
   bool next_row(std::string_view& key, double& weight);
   void open_table(const TablePreview& preview, const std::string& column);
-  void find_weights();
+  void detect_weight_format();
   /// Splits a line into a key and its weight.
-  bool split(std::string_view line, std::string_view& key, std::string_view& weight) const;
+  bool split_key_and_weight(std::string_view line, std::string_view& key,
+                            std::string_view& weight) const;
   [[noreturn]] void throw_at_line(std::uint64_t line, const std::string& what) const;
 
   LineReader lines_;
   TextLine line_{};
-  char separator_{};        ///< between a key and its weight; 0 if there are no weights
+  char separator_{};        ///< character between key and weight; 0 without weights
   bool weight_first_{};     ///< whether the weight precedes the key
   bool numbered_{};         ///< whether lines have redis-cli's number prefix
-  std::uint64_t header_{};  ///< the line of a list's header; 0 if there is none
+  std::uint64_t header_{};  ///< line number of a list's header; 0 if there is none
   bool seen_key_{};         ///< whether a key has been read, which ends the leading comments
-  std::unique_ptr<TableReader> table_;  ///< null for a list
+  std::unique_ptr<TableReader> table_;  ///< reader of a table file; null for a key list
   std::vector<std::string> wanted_;     ///< names of the key column and the optional weight column
 };
 

@@ -17,15 +17,15 @@ constexpr std::size_t kRefill = std::size_t{64} * 1024;
 
 LineReader::LineReader(const std::string& path, std::string name)
     : text_reader_(path, std::move(name)), text_(kMaxLineBytes + kRefill) {
-  begin();
+  reset_to_first_line();
 }
 
-void LineReader::begin() {
+void LineReader::reset_to_first_line() {
   begin_ = first_ = at_ = end_ = 0;
   // A synthesized header is line 0, so that data rows keep their line numbers in the file.
-  number_ = text_reader_.adds_header() ? UINT64_MAX : 0;
+  number_ = text_reader_.has_synthetic_header() ? UINT64_MAX : 0;
   cr_line_ends_ = false;
-  while (end_ < kRefill && refill(0)) {
+  while (end_ < kRefill && refill_buffer(0)) {
   }
   const std::string_view text{text_.data(), end_};
   cr_line_ends_ = text.find('\n') == text.npos && text.find('\r') != text.npos;
@@ -34,10 +34,10 @@ void LineReader::begin() {
 
 void LineReader::rewind() {
   text_reader_.rewind();
-  begin();
+  reset_to_first_line();
 }
 
-bool LineReader::refill(std::size_t keep) {
+bool LineReader::refill_buffer(std::size_t keep) {
   std::memmove(text_.data(), text_.data() + keep, end_ - keep);
   end_ -= keep;
   at_ -= keep;
@@ -49,7 +49,7 @@ bool LineReader::refill(std::size_t keep) {
   return n > 0;
 }
 
-void LineReader::finish(TextLine& line) {
+void LineReader::set_line_bounds(TextLine& line) {
   line.first = text_.data() + begin_;
   line.size = at_ - begin_;
   if (line.size > 0 && line.first[line.size - 1] == '\n') --line.size;
@@ -82,7 +82,7 @@ bool LineReader::next(TextLine& line) {
     } else {
       searched = left;
     }
-    if (refill(at_)) continue;
+    if (refill_buffer(at_)) continue;
     if (left == 0 && !line.too_long) return false;
     begin_ = at_;
     at_ = end_;
@@ -90,7 +90,7 @@ bool LineReader::next(TextLine& line) {
   }
   ++number_;
   first_ = at_ - begin_;
-  finish(line);
+  set_line_bounds(line);
   if (line.too_long || line.size > kMaxLineBytes) {
     line.too_long = true;
     line.size = 0;
@@ -98,7 +98,7 @@ bool LineReader::next(TextLine& line) {
   return true;
 }
 
-bool LineReader::extend(TextLine& line) {
+bool LineReader::append_next_line(TextLine& line) {
   std::size_t searched = at_;
   for (;;) {
     const void* const found = std::memchr(text_.data() + searched, '\n', end_ - searched);
@@ -108,23 +108,23 @@ bool LineReader::extend(TextLine& line) {
     }
     const std::size_t shifted = begin_;
     searched = end_ - shifted;
-    const bool more = searched <= kMaxLineBytes && refill(begin_);
+    const bool more = searched <= kMaxLineBytes && refill_buffer(begin_);
     if (more) continue;
     const bool last = searched <= kMaxLineBytes && at_ < end_;
     if (last) at_ = end_;
-    finish(line);
+    set_line_bounds(line);
     if (!last) return false;
     break;
   }
   ++number_;
-  finish(line);
+  set_line_bounds(line);
   return line.size <= kMaxLineBytes;
 }
 
-void LineReader::undo_extend(TextLine& line) {
+void LineReader::undo_append(TextLine& line) {
   at_ = begin_ + first_;
   number_ = line.number;
-  finish(line);
+  set_line_bounds(line);
 }
 
 }  // namespace shardsim

@@ -38,11 +38,11 @@ class LineReader {
 
   bool next(TextLine& line);
   /// Appends the next line to `line`, including the line break between them. Returns false at the
-  /// end of the file or if the result would exceed kMaxLineBytes; undo_extend() then restores
+  /// end of the file or if the result would exceed kMaxLineBytes; undo_append() then restores
   /// `line`.
-  bool extend(TextLine& line);
+  bool append_next_line(TextLine& line);
   /// Restores `line` to what next() returned. The appended lines will be read again.
-  void undo_extend(TextLine& line);
+  void undo_append(TextLine& line);
   /// Starts again with the first line.
   void rewind();
 
@@ -52,19 +52,21 @@ class LineReader {
   // Compatibility aliases.
   static constexpr auto kLongest = kMaxLineBytes;
   static constexpr auto kEndless = kMaxSkippedBytes;
-  void take_back(TextLine& line) { undo_extend(line); }
+  void take_back(TextLine& line) { undo_append(line); }
+  bool extend(TextLine& line) { return append_next_line(line); }
+  void undo_extend(TextLine& line) { undo_append(line); }
 
  private:
-  void begin();
+  void reset_to_first_line();
   /// Moves the buffer's contents from offset `keep` on to the front and reads more after them.
   /// Returns false at the end of the file.
-  bool refill(std::size_t keep);
-  void finish(TextLine& line);
+  bool refill_buffer(std::size_t keep);
+  void set_line_bounds(TextLine& line);
 
   TextReader text_reader_;
   std::vector<char> text_;
   std::size_t begin_{};  ///< offset of the current line
-  std::size_t first_{};  ///< its length before extend(), including the line break
+  std::size_t first_{};  ///< its length before append_next_line(), including the line break
   std::size_t at_{};     ///< offset of the next line
   std::size_t end_{};
   bool cr_line_ends_{};  ///< whether lines end in \r alone

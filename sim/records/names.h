@@ -22,18 +22,18 @@ class NameNumbers {
   std::uint64_t hash(std::uint32_t number) const { return hashes_[number]; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(hashes_.size()); }
   std::optional<std::uint32_t> find(std::uint64_t hash) const {
-    const std::uint32_t slot = slots_[probe(hash)];
-    return slot == kNone ? std::nullopt : std::optional{number_in(slot)};
+    const std::uint32_t slot = slots_[find_slot_index(hash)];
+    return slot == kNone ? std::nullopt : std::optional{id_in_slot(slot)};
   }
   std::uint32_t add(std::uint64_t hash) {
-    std::size_t at = probe(hash);
-    if (slots_[at] != kNone) return number_in(slots_[at]);
+    std::size_t at = find_slot_index(hash);
+    if (slots_[at] != kNone) return id_in_slot(slots_[at]);
     if (4 * (hashes_.size() + 1) > 3 * slots_.size()) {
       index();
-      at = probe(hash);
+      at = find_slot_index(hash);
     }
     hashes_.push_back(hash);
-    slots_[at] = slot_of(hash, size() - 1);
+    slots_[at] = encode_slot(hash, size() - 1);
     return size() - 1;
   }
   /// Adds a name that is known to be new. find() sees it only after the next index().
@@ -49,10 +49,10 @@ class NameNumbers {
   void index() { index(hashes_.size()); }
   /// Cache misses dominate, so insert in batches: call prefetch_slot() for every name of a batch,
   /// then prefetch_hash() for each, then add() for each.
-  void prefetch_slot(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask()]); }
+  void prefetch_slot(std::uint64_t hash) const { prefetch_line(&slots_[hash & slot_mask()]); }
   void prefetch_hash(std::uint64_t hash) const {
-    const std::uint32_t slot = slots_[hash & mask()];
-    if (tag_matches(slot, hash)) prefetch_line(&hashes_[number_in(slot)]);
+    const std::uint32_t slot = slots_[hash & slot_mask()];
+    if (has_matching_tag(slot, hash)) prefetch_line(&hashes_[id_in_slot(slot)]);
   }
   /// Changes each id n to to[n]. find() works again after the next index().
   void renumber(std::span<const std::uint32_t> to) {
@@ -82,31 +82,31 @@ class NameNumbers {
     constexpr std::uint32_t kAhead = 16;
     for (std::uint32_t i = 0; i < size(); ++i) {
       if (i + kAhead < size()) prefetch_slot(hashes_[i + kAhead]);
-      slots_[probe(hashes_[i])] = slot_of(hashes_[i], i);
+      slots_[find_slot_index(hashes_[i])] = encode_slot(hashes_[i], i);
     }
   }
   // A slot's low bits hold the name's id, which is below three quarters of the mask. The high bits
   // hold a tag from the name's hash, which rules out most other names without reading their full
   // hashes.
   static constexpr std::uint32_t kNone = UINT32_MAX;
-  std::uint32_t mask() const { return static_cast<std::uint32_t>(slots_.size() - 1); }
-  std::uint32_t number_in(std::uint32_t slot) const { return slot & mask(); }
-  std::uint32_t slot_of(std::uint64_t hash, std::uint32_t number) const {
-    return (static_cast<std::uint32_t>(hash >> 32) & ~mask()) | number;
+  std::uint32_t slot_mask() const { return static_cast<std::uint32_t>(slots_.size() - 1); }
+  std::uint32_t id_in_slot(std::uint32_t slot) const { return slot & slot_mask(); }
+  std::uint32_t encode_slot(std::uint64_t hash, std::uint32_t number) const {
+    return (static_cast<std::uint32_t>(hash >> 32) & ~slot_mask()) | number;
   }
-  bool tag_matches(std::uint32_t slot, std::uint64_t hash) const {
-    return slot != kNone && ((slot ^ static_cast<std::uint32_t>(hash >> 32)) & ~mask()) == 0;
+  bool has_matching_tag(std::uint32_t slot, std::uint64_t hash) const {
+    return slot != kNone && ((slot ^ static_cast<std::uint32_t>(hash >> 32)) & ~slot_mask()) == 0;
   }
-  std::size_t probe(std::uint64_t hash) const {
-    std::size_t at = hash & mask();
+  std::size_t find_slot_index(std::uint64_t hash) const {
+    std::size_t at = hash & slot_mask();
     while (slots_[at] != kNone &&
-           !(tag_matches(slots_[at], hash) && hashes_[number_in(slots_[at])] == hash)) {
-      at = (at + 1) & mask();
+           !(has_matching_tag(slots_[at], hash) && hashes_[id_in_slot(slots_[at])] == hash)) {
+      at = (at + 1) & slot_mask();
     }
     return at;
   }
 
-  LargeVector<std::uint64_t> hashes_;  ///< indexed by number
+  LargeVector<std::uint64_t> hashes_;  ///< name hashes, indexed by id
   LargeVector<std::uint32_t> slots_ = LargeVector<std::uint32_t>(64, kNone);
 };
 
@@ -144,12 +144,12 @@ class NameTexts {
 
  private:
   LargeVector<char> text_;
-  LargeVector<std::uint64_t> ends_;  ///< where each name ends in text_
+  LargeVector<std::uint64_t> ends_;  ///< end offset of each name in text_
 };
 
 /// Splits an identifier or phrase into lowercase words and drops the plural s of words with more
 /// than three letters: both CustomerKeys and customer_key give "customer", "key".
-inline std::vector<std::string> words_in(std::string_view name) {
+inline std::vector<std::string> split_into_words(std::string_view name) {
   std::vector<std::string> words{""};
   bool after_lowercase = false;
   for (const char c : name) {
@@ -167,5 +167,8 @@ inline std::vector<std::string> words_in(std::string_view name) {
   }
   return words;
 }
+
+// Compatibility aliases.
+inline std::vector<std::string> words_in(std::string_view name) { return split_into_words(name); }
 
 }  // namespace shardsim

@@ -17,7 +17,7 @@ bool digit(char c) { return c >= '0' && c <= '9'; }
 
 /// Removes the thousands separators that are unambiguous in every locale: spaces, including the
 /// no-break spaces that spreadsheets write, and apostrophes.
-std::string_view without_group_spaces(std::string_view text, std::array<char, 48>& buffer) {
+std::string_view strip_thousands_spaces(std::string_view text, std::array<char, 48>& buffer) {
   std::size_t size = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const std::string_view rest = text.substr(i);
@@ -38,7 +38,7 @@ std::string_view without_group_spaces(std::string_view text, std::array<char, 48
 }  // namespace
 
 /// Parses `text` with `group` as thousands separator and the other of ',' and '.' as decimal mark.
-std::optional<double> NumberColumn::read_as(std::string_view text, char group) const {
+std::optional<double> NumberColumn::parse_with_separator(std::string_view text, char group) const {
   const char decimal = group == ',' ? '.' : ',';
   const std::size_t point = std::min(text.find(decimal), text.size());
   std::array<char, 48> buffer{};
@@ -85,9 +85,11 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) 
     return good ? Outcome::number : Outcome::wrong;
   }
   std::array<char, 48> buffer{};
-  text = without_group_spaces(text, buffer);
-  const std::optional<double> comma = group_ == '.' ? std::nullopt : read_as(text, ',');
-  const std::optional<double> point = group_ == ',' ? std::nullopt : read_as(text, '.');
+  text = strip_thousands_spaces(text, buffer);
+  const std::optional<double> comma =
+      group_ == '.' ? std::nullopt : parse_with_separator(text, ',');
+  const std::optional<double> point =
+      group_ == ',' ? std::nullopt : parse_with_separator(text, '.');
   if (!comma && !point) return Outcome::wrong;
   if (comma && point && *comma != *point && !groups_) return Outcome::undecided;
   number = comma && point ? std::max(*comma, *point) : comma ? *comma : *point;
@@ -109,9 +111,9 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, std::int64_t& nu
 std::string NumberColumn::both_readings(std::string_view text) {
   const NumberColumn any{false};
   std::array<char, 48> buffer{};
-  text = without_group_spaces(text, buffer);
-  return fmt::format("{} or {}", any.read_as(text, ',').value_or(0),
-                     any.read_as(text, '.').value_or(0));
+  text = strip_thousands_spaces(text, buffer);
+  return fmt::format("{} or {}", any.parse_with_separator(text, ',').value_or(0),
+                     any.parse_with_separator(text, '.').value_or(0));
 }
 
 void NumberColumn::learn(std::string_view text) {
@@ -121,9 +123,9 @@ void NumberColumn::learn(std::string_view text) {
     return;
   }
   std::array<char, 48> buffer{};
-  text = without_group_spaces(text, buffer);
-  const bool comma = read_as(text, ',').has_value();
-  const bool point = read_as(text, '.').has_value();
+  text = strip_thousands_spaces(text, buffer);
+  const bool comma = parse_with_separator(text, ',').has_value();
+  const bool point = parse_with_separator(text, '.').has_value();
   if (comma != point) group_ = comma ? ',' : '.';
 }
 

@@ -18,7 +18,7 @@ class NumberColumn {
   enum class Outcome : std::uint8_t { number, wrong, undecided };
   /// Parses a number. Returns `undecided` if it is ambiguous and no row has resolved the ambiguity.
   Outcome read(std::string_view text, double& number) const;
-  /// Overload for integers.
+  /// Parses an integer; ambiguous values are handled as for floating-point numbers.
   Outcome read(std::string_view text, std::int64_t& number) const;
 
   /// Infers the column's thousands separator from one of its fields.
@@ -32,12 +32,12 @@ class NumberColumn {
   static constexpr const char* kClear = "numbers without thousands separators";
 
  private:
-  std::optional<double> read_as(std::string_view text, char group) const;
+  std::optional<double> parse_with_separator(std::string_view text, char group) const;
 
   bool counts_;
   char group_{};   ///< the thousands separator, '.' or ','; 0 while unknown
-  bool small_{};   ///< whether there are plain integers below 1000
-  bool large_{};   ///< whether there are larger integers without a separator
+  bool small_{};   ///< whether the column has plain integers below 1000
+  bool large_{};   ///< whether it has integers of 1000 or more without a separator
   bool groups_{};  ///< whether ambiguous separators are read as thousands separators
 };
 

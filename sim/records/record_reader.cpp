@@ -39,16 +39,16 @@ RecordReader::Found RecordReader::next() {
     }
     if (line_.size == 0) continue;
     if (separator_ == ' ') {
-      split_words();
+      split_into_word_fields();
       if (fields_.empty()) continue;
       return Found::row;
     }
     if (std::memchr(line_.first, '"', line_.size) == nullptr) {
-      split();
-    } else if (close_quotes()) {
-      split_quoted();
+      split_fields();
+    } else if (read_until_quotes_close()) {
+      split_quoted_fields();
     } else {
-      lines_.undo_extend(line_);
+      lines_.undo_append(line_);
       problem_ = "a quote is not closed";
       return Found::bad_row;
     }
@@ -61,7 +61,7 @@ RecordReader::Found RecordReader::next() {
   return Found::end;
 }
 
-void RecordReader::split() {
+void RecordReader::split_fields() {
   const char* at = line_.first;
   const char* const end = at + line_.size;
   for (;;) {
@@ -73,7 +73,7 @@ void RecordReader::split() {
   }
 }
 
-void RecordReader::split_words() {
+void RecordReader::split_into_word_fields() {
   char* at = line_.first;
   char* const end = at + line_.size;
   while (true) {
@@ -94,11 +94,11 @@ void RecordReader::split_words() {
   }
 }
 
-bool RecordReader::close_quotes() {
+bool RecordReader::read_until_quotes_close() {
   enum class In : std::uint8_t { front, plain, quoted, after_quote } in{In::front};
   std::size_t at = 0;
   std::size_t fields = 1;
-  std::size_t filled = 0;  // the number of the last field that is not empty
+  std::size_t filled = 0;  // 1-based index of the last non-empty field
   for (bool one_line = true;; one_line = false) {
     for (; at < line_.size; ++at) {
       const char c = line_.first[at];
@@ -125,11 +125,11 @@ bool RecordReader::close_quotes() {
     if (in != In::quoted) {
       return one_line || expected_ == 0 || (fields >= expected_ && filled <= expected_);
     }
-    if (!lines_.extend(line_)) return false;
+    if (!lines_.append_next_line(line_)) return false;
   }
 }
 
-void RecordReader::split_quoted() {
+void RecordReader::split_quoted_fields() {
   char* at = line_.first;
   char* const end = at + line_.size;
   for (;;) {

@@ -30,19 +30,20 @@ class RecordReader {
   std::string_view text() const { return line_.text(); }
   /// Sets the expected number of fields per row. A multi-line quoted field that yields a different
   /// number is treated as an unclosed quote.
-  void set_fields_in_a_row(std::size_t fields) { expected_ = fields; }
+  void set_expected_field_count(std::size_t fields) { expected_ = fields; }
   /// The error message for the last bad row.
   const char* problem() const { return problem_; }
 
   // Compatibility aliases.
-  void expect(std::size_t fields) { set_fields_in_a_row(fields); }
+  void expect(std::size_t fields) { set_expected_field_count(fields); }
+  void set_fields_in_a_row(std::size_t fields) { set_expected_field_count(fields); }
 
  private:
   /// Appends lines until all open quotes are closed. Returns false if that fails.
-  bool close_quotes();
-  void split();
-  void split_words();
-  void split_quoted();
+  bool read_until_quotes_close();
+  void split_fields();
+  void split_into_word_fields();
+  void split_quoted_fields();
 
   LineReader& lines_;
   char separator_;

@@ -29,7 +29,7 @@ void SortedRecords::Store::write() {
   unwritten_.clear();
 }
 
-void SortedRecords::Store::map() {
+void SortedRecords::Store::map_into_memory() {
   write();
   if (size_ == 0) return;
   void* const data = ::mmap(nullptr, size_, PROT_READ | PROT_WRITE, MAP_SHARED, file_->get(), 0);
@@ -51,8 +51,8 @@ void SortedRecords::add(std::int64_t number, std::string_view bytes) {
 }
 
 void SortedRecords::finish() {
-  bytes_.map();
-  index_.map();
+  bytes_.map_into_memory();
+  index_.map_into_memory();
   std::ranges::sort(index_entries(), [this](const IndexEntry& a, const IndexEntry& b) {
     if (a.number != b.number) return a.number < b.number;
     return reversed_ ? a.at > b.at : a.at < b.at;

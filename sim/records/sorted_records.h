@@ -18,7 +18,7 @@ class SortedRecords {
   explicit SortedRecords(bool reversed) : reversed_(reversed) {}
 
   void add(std::int64_t number, std::string_view bytes);
-  /// Call it after the last add(), before the first Reader.
+  /// Sorts the records. Call it after the last add() and before creating a Reader.
   void finish();
 
   /// Iterates over the records in sorted order. Several readers may share the same records.
@@ -43,7 +43,7 @@ class SortedRecords {
     ~Store();
     std::uint64_t size() const { return size_; }
     void add(std::string_view bytes);
-    void map();
+    void map_into_memory();
     char* data() const { return data_; }
 
    private:
@@ -51,7 +51,7 @@ class SortedRecords {
     std::shared_ptr<const Descriptor> file_;
     std::string unwritten_{};
     std::uint64_t size_{};
-    char* data_{};  ///< null until it is mapped
+    char* data_{};  ///< start of the memory mapping; null until the file is mapped
   };
   struct IndexEntry {
     std::int64_t number{};

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t kTablePreviewRows = 500;
 
-bool reads_as_number(std::string_view text, double& number) {
+bool try_parse_number_field(std::string_view text, double& number) {
   // Accept a decimal comma. Dates don't match, because they have two separators.
   std::string point{text};
   if (std::ranges::count(point, ',') == 1) std::ranges::replace(point, ',', '.');
@@ -25,7 +25,7 @@ bool reads_as_number(std::string_view text, double& number) {
   return error == std::errc{} && rest == point.data() + point.size();
 }
 
-bool reads_as_date(std::string_view text) {
+bool is_date_field(std::string_view text) {
   std::int64_t ns = 0;
   return TimeColumn{TimeUnit::s}.read(text, ns) != TimeColumn::Outcome::wrong;
 }
@@ -43,14 +43,14 @@ struct RowSample {
   double modal_share{};  ///< the share of rows with that number of fields
 };
 
-RowSample read_rows(LineReader& lines, char separator) {
+RowSample read_row_sample(LineReader& lines, char separator) {
   lines.rewind();
   RecordReader reader{lines, separator};
   RowSample sample{.separator = separator};
   while (sample.rows.size() < kTablePreviewRows) {
     const RecordReader::Found found = reader.next();
     if (found == RecordReader::Found::end) break;
-    if (found == RecordReader::Found::bad_row || begins_comment(reader.fields()[0]) ||
+    if (found == RecordReader::Found::bad_row || is_comment_start(reader.fields()[0]) ||
         is_sql_client_decoration(reader.text())) {
       continue;
     }
@@ -86,7 +86,7 @@ RowSample sample_with_best_separator(LineReader& lines) {
   for (const char separator : {',', ';', '\t', '|', ' '}) {
     // Spaces also occur inside text fields, so they are tried only if no other separator fits.
     if (separator == ' ' && best.width > 1) break;
-    RowSample sample = read_rows(lines, separator);
+    RowSample sample = read_row_sample(lines, separator);
     double score = sample.width > 1 ? sample.modal_share : 0;
     if (score > 0 && sample.rows[0].fields.size() >= sample.width) score += 0.5;
     if (separator == ' ' && sample.modal_share < 0.6) continue;
@@ -107,28 +107,28 @@ void ColumnPreview::add(std::string_view field) {
   runs += filled == 1 || field != before ? 1 : 0;
   before = field;
   double number = 0;
-  const bool is = reads_as_number(field, number);
+  const bool is = try_parse_number_field(field, number);
   numbers = numbers && is;
-  dates = dates && !is && reads_as_date(field);
+  dates = dates && !is && is_date_field(field);
   whole = whole && field.find_first_not_of("0123456789") == field.npos;
   rises = rises && is && number >= last;
   last = number;
 }
 
-bool ColumnPreview::has_word(std::string_view some) const {
+bool ColumnPreview::has_any_word_in_name(std::string_view some) const {
   const std::string all = fmt::format(" {} ", some);
-  return std::ranges::any_of(words_in(name), [&](const std::string& word) {
+  return std::ranges::any_of(split_into_words(name), [&](const std::string& word) {
     return all.find(" " + word + " ") != all.npos;
   });
 }
 
-std::size_t TablePreview::named(std::string_view some) const {
-  const auto found =
-      std::ranges::find_if(columns, [&](const ColumnPreview& c) { return c.has_word(some); });
+std::size_t TablePreview::find_column_named_any_of(std::string_view some) const {
+  const auto found = std::ranges::find_if(
+      columns, [&](const ColumnPreview& c) { return c.has_any_word_in_name(some); });
   return static_cast<std::size_t>(found - columns.begin());
 }
 
-std::string TablePreview::names_text() const {
+std::string TablePreview::column_names_text() const {
   std::vector<std::string> all;
   for (const ColumnPreview& c : columns) all.push_back(field_excerpt(c.name));
   return fmt::format("{}", fmt::join(all, ", "));
@@ -136,7 +136,7 @@ std::string TablePreview::names_text() const {
 
 TablePreview preview_table(LineReader& lines) {
   const RowSample sample = sample_with_best_separator(lines);
-  const RowSample in_words = read_rows(lines, ' ');
+  const RowSample in_words = read_row_sample(lines, ' ');
   lines.rewind();
   TablePreview preview{
       .separator = sample.separator,
@@ -153,7 +153,7 @@ TablePreview preview_table(LineReader& lines) {
     double number = 0;
     // pandas writes an unnamed index as the first column.
     preview.names = preview.names && (!name.empty() || (i == 0 && sample.width > 1)) &&
-                    !reads_as_number(name, number) && !reads_as_date(name);
+                    !try_parse_number_field(name, number) && !is_date_field(name);
   }
   for (auto row = preview.names ? first + 1 : first; row != sample.rows.end(); ++row) {
     // Concatenated files repeat their header.

@@ -25,17 +25,19 @@ struct ColumnPreview {
 
   void add(std::string_view field);
   /// Whether more than 10% of the fields repeat an earlier value, in a column that is not constant.
-  bool has_repeats() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
+  bool has_repeated_values() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
   /// Whether the column name contains one of the space-separated `words`.
-  bool has_word(std::string_view words) const;
+  bool has_any_word_in_name(std::string_view words) const;
 
   // Compatibility aliases.
-  bool comes_again() const { return has_repeats(); }
+  bool comes_again() const { return has_repeated_values(); }
+  bool has_word(std::string_view words) const { return has_any_word_in_name(words); }
+  bool has_repeats() const { return has_repeated_values(); }
 };
 
 /// The layout of a table, as detected from its first rows.
 struct TablePreview {
-  char separator{','};   ///< a space means that any word separator splits fields
+  char separator{','};   ///< field separator; a space stands for any word separator
   bool words{};          ///< whether splitting into words gives the same layout
   std::uint64_t line{};  ///< line number of the first row; 0 if there is none
   std::size_t rows{};    ///< number of previewed rows below the header
@@ -46,9 +48,13 @@ struct TablePreview {
   std::vector<ColumnPreview> columns{};
 
   /// Index of the first column whose name contains one of `words`; `columns.size()` if none does.
-  std::size_t named(std::string_view words) const;
+  std::size_t find_column_named_any_of(std::string_view words) const;
   /// The names of the columns for a message: "time, customer".
-  std::string names_text() const;
+  std::string column_names_text() const;
+
+  // Compatibility aliases.
+  std::size_t named(std::string_view any_of) const { return find_column_named_any_of(any_of); }
+  std::string names_text() const { return column_names_text(); }
 };
 
 /// Detects a table's layout from its first rows. It picks the separator that gives most rows the
@@ -56,7 +62,7 @@ struct TablePreview {
 TablePreview preview_table(LineReader& lines);
 
 /// Whether a row's first field starts a comment. Order numbers (#1001) and tags (#cats) do not.
-inline bool begins_comment(std::string_view field) {
+inline bool is_comment_start(std::string_view field) {
   return field.starts_with('%') || field == "#" || field.starts_with("# ");
 }
 
@@ -64,5 +70,6 @@ inline bool begins_comment(std::string_view field) {
 using ColumnLook = ColumnPreview;
 using TableLook = TablePreview;
 inline constexpr auto& look_at_table = preview_table;
+inline bool begins_comment(std::string_view field) { return is_comment_start(field); }
 
 }  // namespace shardsim

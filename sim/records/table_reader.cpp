@@ -35,7 +35,7 @@ std::string normalized_column_name(std::string_view name) {
 }
 
 /// The separator declared by an Excel "sep=;" line; 0 if this is not such a line.
-char named_separator(const TextLine& line) {
+char declared_excel_separator(const TextLine& line) {
   std::string_view text = trimmed_field(line.text());
   if (text.starts_with('"') && text.ends_with('"') && text.size() > 1) {
     text = text.substr(1, text.size() - 2);
@@ -76,7 +76,7 @@ TableReader::TableReader(const std::string& path, const std::string& name, std::
   rewind();
 }
 
-const std::string* TableReader::locate_wanted() {
+const std::string* TableReader::locate_requested_columns() {
   column_indexes_.clear();
   for (const std::string& column : wanted_) {
     const std::size_t index =
@@ -87,7 +87,7 @@ const std::string* TableReader::locate_wanted() {
   return nullptr;
 }
 
-bool TableReader::find_header_with(char separator, bool skip_first) {
+bool TableReader::find_header_with_separator(char separator, bool skip_first) {
   if (wanted_.empty()) return false;
   separator_ = separator;
   lines_->rewind();
@@ -101,7 +101,7 @@ bool TableReader::find_header_with(char separator, bool skip_first) {
     columns_.clear();
     for (const std::string_view field : rows.fields()) columns_.emplace_back(trimmed_field(field));
     while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
-    if (locate_wanted() == nullptr) return true;
+    if (locate_requested_columns() == nullptr) return true;
   }
   return false;
 }
@@ -111,11 +111,11 @@ void TableReader::find_header() {
   if (!lines_->next(first)) {
     throw UsageError(fmt::format("{}: the {} is empty: not even a header", name_, thing_));
   }
-  const char named = named_separator(first);
+  const char named = declared_excel_separator(first);
   for (const auto& [separator, word] : kSeparators) {
-    // Any title line splits at spaces, so spaces count only if the rows have no other separator.
+    // Title lines contain spaces too, so a space is the separator only if rows have no other.
     if (separator == ' ' || (named != '\0' && named != separator)) continue;
-    if (find_header_with(separator, named != '\0')) return;
+    if (find_header_with_separator(separator, named != '\0')) return;
   }
   const TablePreview preview = preview_table(*lines_);
   if (preview.columns.empty()) throw UsageError(fmt::format("{}: the {} is empty", name_, thing_));
@@ -123,20 +123,21 @@ void TableReader::find_header() {
   header_line_ = preview.line;
   columns_.clear();
   for (const ColumnPreview& c : preview.columns) columns_.push_back(c.name);
-  const std::string* const missing = locate_wanted();
-  if (missing == nullptr || (preview.separator == ' ' && find_header_with(' ', false))) return;
+  const std::string* const missing = locate_requested_columns();
+  if (missing == nullptr || (preview.separator == ' ' && find_header_with_separator(' ', false)))
+    return;
   throw UsageError(fmt::format("{}:{}: there is no column \"{}\" in the {}'s header; it has {}",
                                name_, preview.line, field_excerpt(*missing), thing_,
-                               preview.names_text()));
+                               preview.column_names_text()));
 }
 
 void TableReader::rewind() {
   lines_->rewind();
   if (!records_) records_ = std::make_unique<RecordReader>(*lines_, separator_);
-  records_->set_fields_in_a_row(0);
+  records_->set_expected_field_count(0);
   while (records_->next() != Found::end && records_->line() < header_line_) {
   }
-  records_->set_fields_in_a_row(columns_.size());
+  records_->set_expected_field_count(columns_.size());
 }
 
 TableReader::Found TableReader::next() {
@@ -171,8 +172,8 @@ bool TableReader::has_wrong_field_count() {
                              [](std::string_view f) { return !trimmed_field(f).empty(); });
 }
 
-void TableReader::throw_ambiguous(std::size_t index, const std::string& readings,
-                                  const char* clear) const {
+void TableReader::throw_ambiguous_value(std::size_t index, const std::string& readings,
+                                        const char* clear) const {
   throw UsageError(fmt::format(
       "{}:{}: column \"{}\": \"{}\" is {}, and no other row resolves the ambiguity; write {}",
       name_, line(), columns_[index], field_excerpt(trimmed_field(fields()[index])), readings,
@@ -188,10 +189,10 @@ bool TableReader::scan_column(std::size_t index,
   return false;
 }
 
-std::string TableReader::layout() const {
+std::string TableReader::describe_layout() const {
   std::string text = lines_->text().encoding();
   const auto used = std::ranges::find(kSeparators, separator_, &Separator::character);
-  if (columns_.size() > 1 && !lines_->text().adds_header())
+  if (columns_.size() > 1 && !lines_->text().has_synthetic_header())
     text += (text.empty() ? "" : ", ") + std::string{used->name};
   if (header_line_ > 1) text += fmt::format(", header on line {}", header_line_);
   return text;

@@ -42,8 +42,10 @@ class TableReader {
 
   /// The names of all columns, as the file has them.
   const std::vector<std::string>& columns() const { return columns_; }
-  /// The 0-based position in the file of the column at index `wanted` of the constructor's list.
-  std::size_t column_index(std::size_t wanted) const { return column_indexes_[wanted]; }
+  /// The 0-based position in the file of a column, given its index in the constructor's list.
+  std::size_t file_column_of(std::size_t requested_column) const {
+    return column_indexes_[requested_column];
+  }
 
   /// Parses a field of the current row with its column's parser, a TimeColumn or a NumberColumn. An
   /// ambiguous value is resolved by scanning the column. Throws UsageError if no row resolves it.
@@ -58,7 +60,7 @@ class TableReader {
       return undecided();
     });
     if (!resolved) column.end_learning();
-    if (undecided()) throw_ambiguous(index, column.both_readings(text), Column::kClear);
+    if (undecided()) throw_ambiguous_value(index, column.both_readings(text), Column::kClear);
     return column.read(text, value);
   }
   /// Calls `learn` with each field of a column until it returns false. Returns whether the scan
@@ -68,23 +70,25 @@ class TableReader {
   char separator() const { return separator_; }
   const TextReader& text() const { return lines_->text(); }
   /// The detected format, for display: "UTF-16, semicolons, header on line 3".
-  std::string layout() const;
+  std::string describe_layout() const;
 
   // Compatibility aliases.
-  std::size_t place(std::size_t wanted) const { return column_index(wanted); }
+  std::size_t place(std::size_t wanted) const { return file_column_of(wanted); }
   bool ask_column(std::size_t index, const std::function<bool(std::string_view)>& visit) const {
     return scan_column(index, visit);
   }
+  std::size_t column_index(std::size_t wanted) const { return file_column_of(wanted); }
+  std::string layout() const { return describe_layout(); }
 
  private:
   void find_header();
   /// Looks for a row with all wanted columns under this separator. `skip_first` skips a "sep="
   /// line.
-  bool find_header_with(char separator, bool skip_first);
+  bool find_header_with_separator(char separator, bool skip_first);
   /// Sets column_indexes_ from columns_. Returns the first missing wanted column, or null.
-  const std::string* locate_wanted();
-  [[noreturn]] void throw_ambiguous(std::size_t index, const std::string& readings,
-                                    const char* clear) const;
+  const std::string* locate_requested_columns();
+  [[noreturn]] void throw_ambiguous_value(std::size_t index, const std::string& readings,
+                                          const char* clear) const;
   bool has_wrong_field_count();
 
   std::string path_;

@@ -32,12 +32,12 @@ bool for_each_json_field(const JsonValue& object, const std::string& outer, cons
   });
 }
 
-std::string text_of_field(const JsonValue& value) {
+std::string json_field_text(const JsonValue& value) {
   if (value.is_null()) return "";
   return value.is_string() || value.is_number() ? value.text : compact(value);
 }
 
-void add_field(std::string& row, std::string_view field) {
+void append_csv_field(std::string& row, std::string_view field) {
   if (field.find_first_of(",\"\r\n") == field.npos) {
     row += field;
     return;
@@ -47,10 +47,10 @@ void add_field(std::string& row, std::string_view field) {
   row += '"';
 }
 
-void add_line(std::string& table, const std::vector<std::string>& fields) {
+void append_csv_row(std::string& table, const std::vector<std::string>& fields) {
   for (std::size_t i = 0; i < fields.size(); ++i) {
     if (i > 0) table += ',';
-    add_field(table, fields[i]);
+    append_csv_field(table, fields[i]);
   }
   table += '\n';
 }
@@ -86,7 +86,7 @@ std::size_t utf8_char_length(std::string_view text) {
 }
 
 /// Length of the longest prefix of `text` that consists of complete, valid UTF-8 characters.
-std::size_t valid_utf8_prefix(std::string_view text) {
+std::size_t valid_utf8_prefix_length(std::string_view text) {
   std::size_t at = 0;
   while (at < text.size()) {
     std::uint64_t eight = 0;
@@ -122,7 +122,8 @@ char32_t from_windows_1252(unsigned char c) {
 /// Converts whole characters from the front of `text`, whose code units have Width bytes, while
 /// they fit between `out` and `end`. An invalid code unit becomes the replacement character.
 template <std::size_t Width>
-char* convert_units(std::string_view& text, bool big_endian, char* out, const char* end) {
+char* convert_code_units_to_utf8(std::string_view& text, bool big_endian, char* out,
+                                 const char* end) {
   const auto unit = [&](std::size_t index) {
     char32_t value = 0;
     for (std::size_t i = 0; i < Width; ++i) {
@@ -146,9 +147,11 @@ char* convert_units(std::string_view& text, bool big_endian, char* out, const ch
   return out;
 }
 
-/// Calls convert_units() for a named encoding, such as "UTF-16LE".
-char* convert_wide(std::string_view& text, std::string_view encoding, char* out, const char* end) {
-  const auto convert = encoding.starts_with("UTF-32") ? &convert_units<4> : &convert_units<2>;
+/// Calls convert_code_units_to_utf8() for a named encoding, such as "UTF-16LE".
+char* convert_wide_to_utf8(std::string_view& text, std::string_view encoding, char* out,
+                           const char* end) {
+  const auto convert = encoding.starts_with("UTF-32") ? &convert_code_units_to_utf8<4>
+                                                      : &convert_code_units_to_utf8<2>;
   return convert(text, encoding.ends_with("BE"), out, end);
 }
 
@@ -179,13 +182,13 @@ bool JsonTable::looks_like_json(std::string_view begin) {
   return first != begin.npos && begin[first] == '{';
 }
 
-std::unique_ptr<JsonTable> JsonTable::of(std::string_view begin, const std::string& name,
-                                         Source more) {
+std::unique_ptr<JsonTable> JsonTable::try_create(std::string_view begin, const std::string& name,
+                                                 Source more) {
   std::unique_ptr<JsonTable> table{new JsonTable{begin, name, std::move(more)}};
   std::vector<JsonValue> rows;
   try {
     while (rows.size() < kPreviewObjects) {
-      JsonValue object = table->next();
+      JsonValue object = table->next_object();
       if (object.is_null()) break;
       const auto add = [&](const std::string& column, const JsonValue&) {
         std::vector<std::string>& all = table->columns_;
@@ -198,12 +201,12 @@ std::unique_ptr<JsonTable> JsonTable::of(std::string_view begin, const std::stri
     return {};
   }
   if (table->columns_.empty()) return {};
-  add_line(table->table_, table->columns_);
-  for (const JsonValue& row : rows) table->add_row(row);
+  append_csv_row(table->table_, table->columns_);
+  for (const JsonValue& row : rows) table->append_object_as_row(row);
   return table;
 }
 
-bool JsonTable::fill() {
+bool JsonTable::refill_buffer() {
   text_.erase(0, at_);
   at_ = 0;
   const std::size_t before = text_.size();
@@ -213,18 +216,18 @@ bool JsonTable::fill() {
   return text_.size() > before;
 }
 
-JsonValue JsonTable::next() {
+JsonValue JsonTable::next_object() {
   do {
     at_ = std::min(text_.find_first_not_of(" \t\r\n[],", at_), text_.size());
-  } while (at_ == text_.size() && fill());
+  } while (at_ == text_.size() && refill_buffer());
   if (at_ == text_.size()) return {};
   int depth = 0;
   bool quoted = false;
   for (std::size_t i = 0;; ++i) {
-    if (at_ + i == text_.size() && (i > kMaxJsonObjectBytes || !fill())) break;
+    if (at_ + i == text_.size() && (i > kMaxJsonObjectBytes || !refill_buffer())) break;
     const char c = text_[at_ + i];
     if (quoted && c == '\\') {
-      if (at_ + ++i == text_.size() && !fill()) break;
+      if (at_ + ++i == text_.size() && !refill_buffer()) break;
     } else if (c == '"') {
       quoted = !quoted;
     } else if (!quoted && (c == '{' || c == '}')) {
@@ -238,16 +241,16 @@ JsonValue JsonTable::next() {
   throw UsageError(name_ + ": a JSON object is unterminated or larger than 1 MiB");
 }
 
-void JsonTable::add_row(const JsonValue& object) {
+void JsonTable::append_object_as_row(const JsonValue& object) {
   fields_.assign(columns_.size(), "");
   std::size_t expected = 0;  // most objects have their members in the same order
   for_each_json_field(object, "", [&](const std::string& name, const JsonValue& value) {
     if (expected >= columns_.size() || columns_[expected] != name) {
       expected = static_cast<std::size_t>(std::ranges::find(columns_, name) - columns_.begin());
     }
-    if (expected < columns_.size()) fields_[expected++] = text_of_field(value);
+    if (expected < columns_.size()) fields_[expected++] = json_field_text(value);
   });
-  add_line(table_, fields_);
+  append_csv_row(table_, fields_);
 }
 
 std::size_t JsonTable::read(char* to, std::size_t room) {
@@ -255,9 +258,9 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
     table_.clear();
     sent_ = 0;
     while (table_.size() < room) {
-      const JsonValue object = next();
+      const JsonValue object = next_object();
       if (object.is_null()) break;
-      add_row(object);
+      append_object_as_row(object);
     }
   }
   const std::size_t size = std::min(room, table_.size() - sent_);
@@ -268,12 +271,12 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
 
 TextReader::TextReader(const std::string& path, std::string name)
     : bytes_(path, std::move(name)), raw_(kTextBufferBytes) {
-  begin();
+  open_at_start();
 }
 
-void TextReader::begin() {
+void TextReader::open_at_start() {
   json_.reset();
-  read_first();
+  decode_first_block();
   // Keys may contain a few control characters, but only binary files contain many different ones.
   std::uint32_t kinds = 0;
   for (const char c : first_) {
@@ -284,24 +287,24 @@ void TextReader::begin() {
     throw UsageError(fmt::format("{}: this is not a text file", name()));
   }
   if (!JsonTable::looks_like_json(first_)) return;
-  json_ = JsonTable::of(first_, name(),
-                        [this](char* to, std::size_t room) { return decode(to, room); });
+  json_ = JsonTable::try_create(
+      first_, name(), [this](char* to, std::size_t room) { return decode_to_utf8(to, room); });
   if (json_) return;
   bytes_.rewind();
-  read_first();
+  decode_first_block();
 }
 
-void TextReader::read_first() {
-  find_encoding();
+void TextReader::decode_first_block() {
+  detect_encoding();
   first_.resize(kTextBufferBytes);
-  first_.resize(decode(first_.data(), first_.size()));
+  first_.resize(decode_to_utf8(first_.data(), first_.size()));
   first_at_ = 0;
 }
 
-void TextReader::find_encoding() {
+void TextReader::detect_encoding() {
   at_ = end_ = 0;
   wide_ = "";
-  fill();
+  refill_buffer();
   const std::string_view text{raw_.data(), end_};
   if (text.starts_with(kByteOrderMark)) {
     at_ = kByteOrderMark.size();
@@ -314,10 +317,10 @@ void TextReader::find_encoding() {
 
 void TextReader::rewind() {
   bytes_.rewind();
-  begin();
+  open_at_start();
 }
 
-bool TextReader::fill() {
+bool TextReader::refill_buffer() {
   std::memmove(raw_.data(), raw_.data() + at_, end_ - at_);
   end_ -= at_;
   at_ = 0;
@@ -328,23 +331,23 @@ bool TextReader::fill() {
 
 std::size_t TextReader::read(char* to, std::size_t room) {
   if (json_) return json_->read(to, room);
-  if (first_at_ == first_.size()) return decode(to, room);
+  if (first_at_ == first_.size()) return decode_to_utf8(to, room);
   const std::size_t size = std::min(room, first_.size() - first_at_);
   std::memcpy(to, first_.data() + first_at_, size);
   first_at_ += size;
   return size;
 }
 
-std::size_t TextReader::decode(char* to, std::size_t room) {
-  if (*wide_ != '\0') return read_wide(to, room);
+std::size_t TextReader::decode_to_utf8(char* to, std::size_t room) {
+  if (*wide_ != '\0') return decode_wide_to_utf8(to, room);
   char* out = to;
   char* const last = to + room - kMaxUtf8CharBytes;
   while (out < last) {
-    if (end_ - at_ < kMaxUtf8CharBytes) fill();
+    if (end_ - at_ < kMaxUtf8CharBytes) refill_buffer();
     if (at_ == end_) break;
     const std::string_view text{raw_.data() + at_, end_ - at_};
     const std::size_t good =
-        valid_utf8_prefix(text.substr(0, static_cast<std::size_t>(last - out)));
+        valid_utf8_prefix_length(text.substr(0, static_cast<std::size_t>(last - out)));
     out = std::ranges::copy(text.substr(0, good), out).out;
     at_ += good;
     if (at_ == end_ || out == last) continue;
@@ -360,13 +363,13 @@ std::size_t TextReader::decode(char* to, std::size_t room) {
   return static_cast<std::size_t>(out - to);
 }
 
-std::size_t TextReader::read_wide(char* to, std::size_t room) {
+std::size_t TextReader::decode_wide_to_utf8(char* to, std::size_t room) {
   char* out = to;
   do {
     std::string_view text{raw_.data() + at_, end_ - at_};
-    out = convert_wide(text, wide_, out, to + room);
+    out = convert_wide_to_utf8(text, wide_, out, to + room);
     at_ = end_ - text.size();
-  } while (out == to && fill());
+  } while (out == to && refill_buffer());
   return static_cast<std::size_t>(out - to);
 }
 
@@ -376,13 +379,13 @@ std::string TextReader::encoding() const {
   return saw_invalid_utf8_ ? "not UTF-8, assumed to be Windows-1252" : "";
 }
 
-std::string as_utf8(std::string text) {
+std::string convert_to_utf8(std::string text) {
   if (text.starts_with(kByteOrderMark)) return text.substr(kByteOrderMark.size());
   const auto [wide, mark] = detect_wide_encoding(text);
   if (*wide == '\0') return text;
   std::string utf8(2 * text.size(), '\0');  // a character of two bytes takes at most three
   std::string_view rest = std::string_view{text}.substr(mark);
-  const char* const out = convert_wide(rest, wide, utf8.data(), utf8.data() + utf8.size());
+  const char* const out = convert_wide_to_utf8(rest, wide, utf8.data(), utf8.data() + utf8.size());
   utf8.resize(static_cast<std::size_t>(out - utf8.data()));
   return utf8;
 }

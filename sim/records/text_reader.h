@@ -26,24 +26,28 @@ class JsonTable {
   static bool looks_like_json(std::string_view begin);
   /// `begin` is the start of the input, and `more` supplies the rest. Returns null if the input is
   /// not a sequence of such objects. `name` is the file's name in messages.
-  static std::unique_ptr<JsonTable> of(std::string_view begin, const std::string& name,
-                                       Source more);
+  static std::unique_ptr<JsonTable> try_create(std::string_view begin, const std::string& name,
+                                               Source more);
 
   /// Reads up to `room` bytes of CSV into `to` and returns the number read.
   std::size_t read(char* to, std::size_t room);
 
   // Compatibility aliases.
   static bool may_be(std::string_view begin) { return looks_like_json(begin); }
+  static std::unique_ptr<JsonTable> of(std::string_view begin, const std::string& name,
+                                       Source more) {
+    return try_create(begin, name, std::move(more));
+  }
 
  private:
   static constexpr std::size_t kPreviewObjects = 100;
 
   JsonTable(std::string_view begin, std::string name, Source more)
       : text_(begin), name_(std::move(name)), more_(std::move(more)) {}
-  bool fill();
+  bool refill_buffer();
   /// Reads the next object; null at the end, or where there is no object.
-  JsonValue next();
-  void add_row(const JsonValue& object);
+  JsonValue next_object();
+  void append_object_as_row(const JsonValue& object);
 
   std::string text_;
   std::size_t at_{};
@@ -71,31 +75,37 @@ class TextReader {
   /// The detected encoding, for display; empty for UTF-8.
   std::string encoding() const;
   /// Whether the reader synthesizes a header line, as it does for JSON.
-  bool adds_header() const { return json_ != nullptr; }
+  bool has_synthetic_header() const { return json_ != nullptr; }
   const InputFile& bytes() const { return bytes_; }
 
+  // Compatibility aliases.
+  bool adds_header() const { return has_synthetic_header(); }
+
  private:
-  void begin();
-  void read_first();
-  void find_encoding();
+  void open_at_start();
+  void decode_first_block();
+  void detect_encoding();
   /// Decodes the next bytes of the file into UTF-8.
-  std::size_t decode(char* to, std::size_t room);
+  std::size_t decode_to_utf8(char* to, std::size_t room);
   /// Refills raw_, keeping its undecoded bytes. Returns false at the end of the file.
-  bool fill();
-  std::size_t read_wide(char* to, std::size_t room);
+  bool refill_buffer();
+  std::size_t decode_wide_to_utf8(char* to, std::size_t room);
 
   InputFile bytes_;
-  const char* wide_{""};     ///< the name of UTF-16 or UTF-32; empty for other text
+  const char* wide_{""};     ///< encoding name if UTF-16 or UTF-32, otherwise empty
   bool saw_invalid_utf8_{};  ///< whether any byte was decoded as Windows-1252
   std::vector<char> raw_;    ///< bytes that were read but are not decoded yet, from at_ to end_
   std::size_t at_{};
   std::size_t end_{};
   std::string first_{};  ///< the first decoded block, consumed up to first_at_
   std::size_t first_at_{};
-  std::unique_ptr<JsonTable> json_;  ///< null unless the file is JSON
+  std::unique_ptr<JsonTable> json_;  ///< JSON-to-CSV converter; null unless the file is JSON
 };
 
 /// Converts UTF-16 or UTF-32 text to UTF-8, and strips any byte-order mark.
-std::string as_utf8(std::string text);
+std::string convert_to_utf8(std::string text);
+
+// Compatibility aliases.
+inline std::string as_utf8(std::string text) { return convert_to_utf8(std::move(text)); }
 
 }  // namespace shardsim

@@ -21,21 +21,22 @@ constexpr std::int64_t kDay = 86'400'000'000'000;
 /// The spreadsheet serial date of 1 January 1970.
 constexpr std::int64_t kSerialOf1970 = 25'569;
 
-bool all_digits(std::string_view text) {
+bool is_digit_string(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
 /// Parses YYYYMMDD, YYYYMMDDhhmm or YYYYMMDDhhmmss into Unix nanoseconds; nullopt otherwise.
-std::optional<std::int64_t> date_of_digits(std::string_view text) {
+std::optional<std::int64_t> parse_compact_date(std::string_view text) {
   const bool size = text.size() == 8 || text.size() == 12 || text.size() == 14;
-  if (!size || (!text.starts_with("19") && !text.starts_with("20")) || !all_digits(text)) return {};
+  if (!size || (!text.starts_with("19") && !text.starts_with("20")) || !is_digit_string(text))
+    return {};
   const std::optional<DateText> date = parse_date(text);
   return date ? ns_since_1970(*date, false) : std::nullopt;
 }
 
 /// Parses digits with optional decimals, in units of `unit` ns. The result is exact, rounded down
 /// to nanoseconds.
-std::optional<std::int64_t> parse_decimal(std::string_view text, std::int64_t unit) {
+std::optional<std::int64_t> parse_decimal_time(std::string_view text, std::int64_t unit) {
   std::uint64_t whole = 0;
   const char* const end = text.data() + text.size();
   auto [rest, error] = std::from_chars(text.data(), end, whole);
@@ -54,10 +55,11 @@ std::optional<std::int64_t> parse_decimal(std::string_view text, std::int64_t un
 
 /// Whether a comma is ambiguous, as in 1,200: a thousands separator (1200) or a decimal comma
 /// (1.2).
-bool may_be_grouped(std::string_view text) {
+bool can_be_thousands_grouped(std::string_view text) {
   const std::size_t comma = text.find(',');
   return comma != text.npos && comma > 0 && comma <= 3 && text.size() == comma + 4 &&
-         text[0] != '0' && all_digits(text.substr(0, comma)) && all_digits(text.substr(comma + 1));
+         text[0] != '0' && is_digit_string(text.substr(0, comma)) &&
+         is_digit_string(text.substr(comma + 1));
 }
 
 /// Parses scientific notation, which pandas writes for very small and large numbers: 5e-05,
@@ -89,14 +91,14 @@ std::optional<std::int64_t> parse_serial_date(std::string_view text) {
 }
 
 /// Whether a number is in the range of spreadsheet serial dates for the years 2000 to 2099.
-bool in_serial_date_range(std::string_view text) {
+bool is_in_serial_date_range(std::string_view text) {
   return std::min(text.find_first_of(".,"), text.size()) == 5 && text >= "36526" && text < "73050";
 }
 
 /// Whether a number looks like a serial date with a time of day: it has at least five decimals and
 /// is a whole second within their precision.
 bool is_serial_date_time(std::string_view text) {
-  if (text.size() < 11 || !in_serial_date_range(text)) return false;
+  if (text.size() < 11 || !is_in_serial_date_range(text)) return false;
   const std::optional<std::int64_t> ns = parse_serial_date(text);
   const auto exact = static_cast<std::int64_t>(
       43'200e9 * std::pow(10, 6 - static_cast<double>(text.size())) + 1e6);
@@ -119,11 +121,11 @@ std::int64_t unit_ns(TimeUnit unit) {
   return kNs[static_cast<std::size_t>(unit)];
 }
 
-TimeUnit unit_in_name(std::string_view column) {
+TimeUnit time_unit_from_column_name(std::string_view column) {
   static constexpr std::array<std::string_view, 4> kNames{
       " s sec second ", " ms msec milli millisecond ", " us usec micro microsecond ",
       " ns nsec nano nanosecond "};
-  for (const std::string& word : words_in(column)) {
+  for (const std::string& word : split_into_words(column)) {
     const auto found = std::ranges::find_if(
         kNames, [&](std::string_view names) { return names.find(" " + word + " ") != names.npos; });
     if (found != kNames.end()) return static_cast<TimeUnit>(found - kNames.begin());
@@ -131,28 +133,28 @@ TimeUnit unit_in_name(std::string_view column) {
   return TimeUnit::s;
 }
 
-std::optional<std::int64_t> TimeColumn::read_number(std::string_view text) {
+std::optional<std::int64_t> TimeColumn::parse_numeric_timestamp(std::string_view text) {
   if (unit_ == TimeUnit::days || days_ == Digits::date) {
     const std::optional<std::int64_t> ns = parse_serial_date(text);
     since_1970_ = since_1970_ || ns.value_or(0) > 0;
     return ns;
   }
-  std::optional<std::int64_t> ns = parse_decimal(text, unit_ns(unit_));
+  std::optional<std::int64_t> ns = parse_decimal_time(text, unit_ns(unit_));
   const std::size_t digits = std::min(text.find_first_of(".,"), text.size());
-  if (!ns && all_digits(text.substr(0, digits))) {
+  if (!ns && is_digit_string(text.substr(0, digits))) {
     // As seconds, 12 or more digits would lie after the year 5138, so assume a finer unit.
     const std::int64_t unit = digits >= 12 && digits <= 14   ? 1'000'000
                               : digits >= 15 && digits <= 17 ? 1'000
                               : digits >= 18                 ? 1
                                                              : 0;
-    if (unit > 0) ns = parse_decimal(text, unit);
+    if (unit > 0) ns = parse_decimal_time(text, unit);
   }
   if (!ns) ns = parse_scientific_time(text, unit_ns(unit_));
   if (ns) since_1970_ = *ns >= 1'000'000'000 * std::int64_t{1'000'000'000};
   return ns;
 }
 
-std::optional<std::int64_t> TimeColumn::read_iso(std::string_view text) {
+std::optional<std::int64_t> TimeColumn::parse_iso_timestamp(std::string_view text) {
   if (text.ends_with('Z')) text.remove_suffix(1);
   std::int64_t decimals = 0;
   if (text.size() > 20 && text[19] == '.') {
@@ -194,12 +196,12 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
     ns = time.value_or(0);
     return time ? Outcome::time : Outcome::wrong;
   };
-  if (const std::optional<std::int64_t> iso = read_iso(text)) {
+  if (const std::optional<std::int64_t> iso = parse_iso_timestamp(text)) {
     since_1970_ = true;
     return found(iso);
   }
   if (unit_ == TimeUnit::s) {
-    const std::optional<std::int64_t> date = date_of_digits(text);
+    const std::optional<std::int64_t> date = parse_compact_date(text);
     // 12 or 14 digits are a date: as Unix milliseconds they would lie before 2002 or after 2500.
     if (date && (text.size() > 8 || eight_digits_ != Digits::number)) {
       if (text.size() == 8 && eight_digits_ == Digits::unknown) return Outcome::undecided;
@@ -208,8 +210,9 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
     }
     if (days_ == Digits::unknown && is_serial_date_time(text)) return Outcome::undecided;
   }
-  if (!decimal_commas_ && may_be_grouped(text)) return Outcome::undecided;
-  if (const std::optional<std::int64_t> number = read_number(text)) return found(number);
+  if (!decimal_commas_ && can_be_thousands_grouped(text)) return Outcome::undecided;
+  if (const std::optional<std::int64_t> number = parse_numeric_timestamp(text))
+    return found(number);
   const std::optional<DateText> date = parse_date(text);
   if (!date) return Outcome::wrong;
   if (date->open && order_ == Order::unknown) {
@@ -224,12 +227,13 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
 
 void TimeColumn::learn(std::string_view text) {
   if (text.empty()) return;
-  if (parse_decimal(text, 1)) {
-    if (!date_of_digits(text) && eight_digits_ == Digits::unknown) eight_digits_ = Digits::number;
+  if (parse_decimal_time(text, 1)) {
+    if (!parse_compact_date(text) && eight_digits_ == Digits::unknown)
+      eight_digits_ = Digits::number;
     const bool maybe =
-        is_serial_date_time(text) || (text.size() < 11 && in_serial_date_range(text));
+        is_serial_date_time(text) || (text.size() < 11 && is_in_serial_date_range(text));
     if (days_ == Digits::unknown && !maybe) days_ = Digits::number;
-    decimal_commas_ |= text.find(',') != text.npos && !may_be_grouped(text);
+    decimal_commas_ |= text.find(',') != text.npos && !can_be_thousands_grouped(text);
     return;
   }
   if (order_ != Order::unknown) return;

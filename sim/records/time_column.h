@@ -14,7 +14,7 @@ enum class TimeUnit : std::uint8_t { s, ms, us, ns, days };
 /// The length of a unit in nanoseconds.
 std::int64_t unit_ns(TimeUnit unit);
 /// The unit implied by a column name, such as time_ms; seconds by default.
-TimeUnit unit_in_name(std::string_view column);
+TimeUnit time_unit_from_column_name(std::string_view column);
 
 /// Parses a column of timestamps into nanoseconds. Values are numbers, such as 12.5 or
 /// 1709287200000, or dates, such as 2024-03-01 10:00:00.375, 2024-03-01T10:00:00+01:00, 3/1/2024
@@ -39,19 +39,22 @@ class TimeColumn {
   TimeUnit unit() const { return unit_; }
   /// Whether timestamps are absolute (dates or Unix time) rather than relative to the first
   /// request.
-  bool since_1970() const { return since_1970_; }
+  bool has_absolute_times() const { return since_1970_; }
   /// Both interpretations of an ambiguous value, for error messages: "3 Apr 2024 or 4 Mar 2024".
   static std::string both_readings(std::string_view text);
   /// The unambiguous notation that error messages recommend.
   static constexpr const char* kClear = "dates as 2024-04-03, and numbers as 1234.5";
 
+  // Compatibility aliases.
+  bool since_1970() const { return has_absolute_times(); }
+
  private:
   enum class Order : std::uint8_t { unknown, day_first, month_first };
   enum class Digits : std::uint8_t { unknown, number, date };
-  std::optional<std::int64_t> read_number(std::string_view text);
+  std::optional<std::int64_t> parse_numeric_timestamp(std::string_view text);
   /// Fast path for 2024-03-01 10:00:00, with optional T, fractional seconds and Z; nullopt for
   /// other formats.
-  std::optional<std::int64_t> read_iso(std::string_view text);
+  std::optional<std::int64_t> parse_iso_timestamp(std::string_view text);
 
   TimeUnit unit_;
   Order order_{};
@@ -71,5 +74,6 @@ std::string format_utc_range(std::int64_t first_ns, std::int64_t last_ns);
 // Compatibility aliases.
 inline constexpr auto& shown_moment = format_utc_time;
 inline constexpr auto& shown_span = format_utc_range;
+inline TimeUnit unit_in_name(std::string_view column) { return time_unit_from_column_name(column); }
 
 }  // namespace shardsim

@@ -88,10 +88,10 @@ struct FileFacts {
   };
   std::vector<HotKey> hottest{};  ///< the hottest keys, in descending order of share
   double exponent{};              ///< exponent of the best-fitting Zipf law
-  double keys_of_law{};           ///< key count of that law, including unobserved keys
-  double gap{};                   ///< max error of the law's share of the top n keys, over all n
+  double keys_of_law{};           ///< key count of the Zipf fit, including unobserved keys
+  double gap{};                   ///< max CDF error of the Zipf fit over the key ranks
   double tail_exponent{};         ///< Zipf exponent of the tail: all keys except `hottest`
-  double keys_in_all{};           ///< key count of `hottest` plus the tail law
+  double keys_in_all{};           ///< key count of `hottest` plus the tail's Zipf fit
 
   /// Value size statistics; absent if the file has no sizes.
   struct ValueSizes {
@@ -105,7 +105,7 @@ struct FileFacts {
   std::vector<std::pair<std::string, std::uint64_t>> operations{};
 
   std::string order_id{};       ///< the column by which rows were merged; empty if none were
-  std::uint64_t merged_rows{};  ///< line items that `rows` does not count
+  std::uint64_t merged_rows{};  ///< line items merged into orders; not counted in `rows`
 };
 
 // Compatibility aliases.

@@ -17,7 +17,7 @@ namespace {
 // Above this load imbalance (max/mean), adding nodes helps little.
 constexpr double kImbalanceThreshold = 1.5;
 
-std::string percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
+std::string format_load_percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
 
 Problem load_warning(std::string setting, std::string what, std::string instead) {
   return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
@@ -28,7 +28,7 @@ struct LoadCheckInput {
   const Workload& workload;
   const Pilot& pilot;
   /// The mean request rate while there are requests; a trace may be shorter than the run.
-  double rate() const {
+  double mean_request_rate() const {
     const auto length = workload.length();
     return pilot.rate / (length ? std::min(1.0, seconds(*length) / seconds(e.duration)) : 1);
   }
@@ -46,31 +46,31 @@ struct LoadCheckInput {
 /// cluster is nearly idle.
 void check_node_utilization(const LoadCheckInput& p, std::vector<Problem>& found) {
   const Pilot& t = p.pilot;
-  const double rate = p.rate();
+  const double rate = p.mean_request_rate();
   const std::string pace = p.workload.pace().first;
   const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
   if (busy(t.disks) >= 1) {
     found.push_back(load_warning(
         "/cluster/node/memory",
         fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
-                    percent(busy(t.disks))),
+                    format_load_percent(busy(t.disks))),
         "more memory, or more /cluster/nodes"));
   }
   if (busy(t.interfaces) >= 1) {
     found.push_back(load_warning(
         "/cluster/network/bandwidth",
         fmt::format("the most loaded network interface is saturated: it would need {} utilization",
-                    percent(busy(t.interfaces))),
+                    format_load_percent(busy(t.interfaces))),
         "more bandwidth"));
   }
-  const double mean = rate * t.servers.mean_ns() * 1e-9;
+  const double mean = rate * t.servers.mean_busy_ns_per_request() * 1e-9;
   const double peak = busy(t.servers);
   if (mean >= 1) {
     found.push_back(load_warning(
         pace,
         fmt::format("the cluster is overloaded: nodes would need {} CPU utilization on "
                     "average, so queues grow until they are full",
-                    percent(mean)),
+                    format_load_percent(mean)),
         "a lower request rate, or more /cluster/nodes"));
   } else if (peak >= 1) {
     const bool due_to_hot_key =
@@ -83,7 +83,7 @@ void check_node_utilization(const LoadCheckInput& p, std::vector<Problem>& found
         load_warning(due_to_hot_key ? "/workload/keys" : pace,
                      fmt::format("the most loaded node would need {} CPU utilization, "
                                  "against a mean of {}{}: its queue grows until it is full",
-                                 percent(peak), percent(mean), why),
+                                 format_load_percent(peak), format_load_percent(mean), why),
                      "a lower request rate, or better load balance"));
   } else if (peak < 0.01) {
     found.push_back(
@@ -106,7 +106,7 @@ double max_cpu_wait_s(const LoadCheckInput& p) {
 void check_rate_peaks(const LoadCheckInput& p, const std::vector<RatePeriod>& rates,
                       std::vector<Problem>& found) {
   const Pilot& t = p.pilot;
-  if (p.rate() >= t.max_throughput()) return;  // check_node_utilization() has warned
+  if (p.mean_request_rate() >= t.max_throughput()) return;  // check_node_utilization() has warned
   const double timeout_s = seconds(p.e.clients.timeout);
   struct Resource {
     const char* name;
@@ -114,7 +114,7 @@ void check_rate_peaks(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
     double max_wait_s;
   };
   // Load-aware routing can at best spread a peak evenly over the nodes.
-  const double rebalanced = t.load_aware_routing ? t.servers.max_over_mean() : 1;
+  const double rebalanced = t.load_aware_routing ? t.servers.load_imbalance() : 1;
   for (const Resource& r :
        {Resource{"CPU", t.servers.max_throughput() * rebalanced, max_cpu_wait_s(p)},
         Resource{"disk", t.disks.max_throughput(), timeout_s},
@@ -160,7 +160,7 @@ Time end_of_slowdown(const Scenario& e, const EventConfig& slow, std::uint32_t n
 }
 
 /// The mechanism by which requests can avoid a slow node; null if there is none.
-const char* slow_node_bypass(const LoadCheckInput& p) {
+const char* slow_node_bypass_name(const LoadCheckInput& p) {
   if (p.e.store().replicas() < 2 || p.e.cluster.nodes < 2) return nullptr;
   if (p.pilot.load_aware_routing) return "load-aware replica choice";
   if (!p.e.clients.hedge.on) return nullptr;
@@ -179,7 +179,7 @@ void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
   for (std::size_t i = 0; i < p.e.events.size(); ++i) {
     const EventConfig& event = p.e.events[i];
     const double factor = event.factor.value_or(1);
-    double utilization = 0;  // without the slowdown
+    double utilization = 0;  // the node's utilization without the slowdown
     std::uint32_t most_loaded = 0;
     for (const std::uint32_t node : event.slow) {
       const double rate =
@@ -193,10 +193,10 @@ void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
     // A node that is saturated anyway is reported by the other checks.
     if (utilization >= 1 || utilization * factor < 1) continue;
     const std::string setting = fmt::format("/events/{}/factor", i);
-    const std::string what =
-        fmt::format("node {} is at {} utilization and would need {} when {:g} times slower",
-                    most_loaded, percent(utilization), percent(utilization * factor), factor);
-    if (const char* bypass = slow_node_bypass(p)) {
+    const std::string what = fmt::format(
+        "node {} is at {} utilization and would need {} when {:g} times slower", most_loaded,
+        format_load_percent(utilization), format_load_percent(utilization * factor), factor);
+    if (const char* bypass = slow_node_bypass_name(p)) {
       found.push_back({Problem::Kind::note, setting,
                        fmt::format("{}, but requests may avoid it by {}", what, bypass)});
       continue;
@@ -212,17 +212,17 @@ void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
 }
 
 /// Warns if the most loaded log consumer can't keep up with its partition.
-void check_consumers(const LoadCheckInput& p, std::vector<Problem>& found) {
+void check_log_consumer_load(const LoadCheckInput& p, std::vector<Problem>& found) {
   const NodeWork& consumers = p.pilot.consumers;
-  const double utilization = p.rate() / consumers.max_throughput();
+  const double utilization = p.mean_request_rate() / consumers.max_throughput();
   if (utilization < 1) return;
-  const double mean = utilization / consumers.max_over_mean();
-  const bool skewed = mean < 1 && consumers.max_over_mean() > kImbalanceThreshold;
+  const double mean = utilization / consumers.load_imbalance();
+  const bool skewed = mean < 1 && consumers.load_imbalance() > kImbalanceThreshold;
   found.push_back(load_warning(
       skewed ? "/workload/keys" : p.workload.pace().first,
       fmt::format("the most loaded log consumer needs {} of its one core: "
                   "its lag keeps growing, although no request fails for it",
-                  percent(utilization)),
+                  format_load_percent(utilization)),
       fmt::format("a rate below {}/s, or {} (/{})", readable_count(consumers.max_throughput()),
                   skewed ? "a partition key that spreads hot keys" : "more partitions",
                   p.e.system().name)));
@@ -239,7 +239,7 @@ std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& wor
   check_node_utilization(input, found);
   check_rate_peaks(input, rates, found);
   check_slow_nodes(input, rates, found);
-  check_consumers(input, found);
+  check_log_consumer_load(input, found);
   return found;
 }
 
@@ -248,7 +248,7 @@ std::optional<Problem> hot_key_note(const Scenario& scenario, const Workload& wo
   const LoadCheckInput p{scenario, workload, pilot};
   const double share = p.hottest_key_share();
   const double replicas = p.hottest_key_replicas();
-  const double imbalance = pilot.servers.max_over_mean();
+  const double imbalance = pilot.servers.load_imbalance();
   if (scenario.cluster.nodes * share <= replicas || imbalance < kImbalanceThreshold) return {};
   return Problem{
       Problem::Kind::note, "/workload/keys",

@@ -70,7 +70,7 @@ LoadCurve::LoadCurve(const Workload& workload, Duration run)
   }
 }
 
-std::size_t LoadCurve::bin_of(Time t) const {
+std::size_t LoadCurve::bin_index_at(Time t) const {
   return static_cast<std::size_t>(
       std::clamp<std::int64_t>((t - kStart) / bin_width_, 0, kLoadCurveBins - 1));
 }
@@ -79,16 +79,16 @@ Time LoadCurve::bin_start(std::size_t bin) const {
   return bin == rates_.size() ? end_ : kStart + static_cast<std::int64_t>(bin) * bin_width_;
 }
 
-std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
+std::optional<Overload> LoadCurve::next_period_above_rate(double per_s, Time t) const {
   if (t >= end_) return {};
-  std::size_t i = bin_of(t);
+  std::size_t i = bin_index_at(t);
   while (i < rates_.size() && rates_[i] <= per_s) ++i;
   if (i == rates_.size()) return {};
   Overload found{.from = std::max(t, bin_start(i))};
   for (; i < rates_.size() && rates_[i] > per_s; ++i) {
     found.to = bin_start(i + 1);
     found.requests += rates_[i] * seconds(found.to - std::max(found.from, bin_start(i)));
-    // Rounding noise must not move the peak.
+    // Ignore rate increases below 0.1%, so that rounding noise does not move the peak time.
     if (rates_[i] <= 1.001 * found.peak_per_s) continue;
     found.peak = std::max(found.from, bin_start(i));
     found.peak_per_s = rates_[i];
@@ -96,7 +96,7 @@ std::optional<Overload> LoadCurve::next_above(double per_s, Time t) const {
   return found;
 }
 
-std::vector<RatePeriod> LoadCurve::periods() const {
+std::vector<RatePeriod> LoadCurve::rate_periods() const {
   std::vector<RatePeriod> all;
   for (std::size_t i = 0; i < rates_.size() && bin_start(i) < end_; ++i) {
     all.push_back({bin_start(i), bin_start(i + 1), rates_[i]});
@@ -104,7 +104,7 @@ std::vector<RatePeriod> LoadCurve::periods() const {
   return all;
 }
 
-Problem overload_problem(const Overload& o, const OverloadedCluster& c) {
+Problem overload_budget_error(const Overload& o, const OverloadedCluster& c) {
   const double capacity = kSuggestedUtilization * c.carried_per_s;
   const std::string peak =
       o.peak > o.from ? fmt::format(", and the rate peaks at {}/s after {}",
@@ -130,7 +130,7 @@ PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
     const Time end = i + 1 < changes.size() ? changes[i + 1].from : kStart + e.duration;
     const double capacity = carried_per_s * changes[i].servers / changes[0].servers;
     for (Time t = changes[i].from; t < end;) {
-      std::optional<Overload> next = curve.next_above(capacity, t);
+      std::optional<Overload> next = curve.next_period_above_rate(capacity, t);
       if (!next || next->from >= end) break;
       next->to = std::min(next->to, end);
       next->requests = workload.expected_until(next->to) - workload.expected_until(next->from);

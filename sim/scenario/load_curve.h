@@ -26,14 +26,20 @@ class LoadCurve {
  public:
   LoadCurve(const Workload& workload, Duration run);
   /// The rate at which the workload is expected to send requests at this time.
-  double rate_at(Time t) const { return rates_[bin_of(t)]; }
+  double rate_at(Time t) const { return rates_[bin_index_at(t)]; }
   /// The next period, from `t` on, in which the request rate exceeds `per_s`. O(bins).
-  std::optional<Overload> next_above(double per_s, Time t) const;
-  /// All bins, in order.
-  std::vector<RatePeriod> periods() const;
+  std::optional<Overload> next_period_above_rate(double per_s, Time t) const;
+  /// The request rate of every time bin, in time order.
+  std::vector<RatePeriod> rate_periods() const;
+
+  // Compatibility aliases.
+  std::optional<Overload> next_above(double per_s, Time t) const {
+    return next_period_above_rate(per_s, t);
+  }
+  std::vector<RatePeriod> periods() const { return rate_periods(); }
 
  private:
-  std::size_t bin_of(Time t) const;
+  std::size_t bin_index_at(Time t) const;
   /// Start time of a bin. Bin widths are rounded, so the last bin extends to the end of the run.
   Time bin_start(std::size_t bin) const;
   Time end_;
@@ -41,7 +47,7 @@ class LoadCurve {
   std::vector<double> rates_;
 };
 
-/// The capacity and simulation cost that overload_problem() reports.
+/// The capacity and simulation cost that overload_budget_error() reports.
 struct OverloadedCluster {
   /// Max throughput: the request rate that saturates the most loaded node.
   double carried_per_s{};
@@ -51,7 +57,7 @@ struct OverloadedCluster {
 
 /// The error for an overload that exceeds the event budget: when it starts, why it cannot be
 /// sampled, and which request rate would avoid it.
-Problem overload_problem(const Overload& overload, const OverloadedCluster& cluster);
+Problem overload_budget_error(const Overload& overload, const OverloadedCluster& cluster);
 
 /// Totals over all predicted overloads of a run. A sampled run simulates overloads in full.
 struct PredictedOverload {
@@ -73,7 +79,7 @@ struct SaturatingPeak {
   Time from{};  ///< when the backlog begins to grow
   Time to{};    ///< when the backlog is largest
   double peak_per_s{};
-  double max_throughput{};  ///< at the time of the highest rate
+  double max_throughput{};  ///< max throughput at the time of the peak rate
   double wait_s{};          ///< the longest queueing delay, if no request were dropped
 };
 /// The peak with the longest queueing delay, by a fluid model: the backlog grows by the rate above
@@ -85,5 +91,8 @@ SaturatingPeak worst_saturating_peak(const Scenario& e, const std::vector<RatePe
 // Compatibility aliases.
 using ForeseenOverload = PredictedOverload;
 inline constexpr auto& foreseen_overload = predict_overload;
+inline Problem overload_problem(const Overload& overload, const OverloadedCluster& cluster) {
+  return overload_budget_error(overload, cluster);
+}
 
 }  // namespace shardsim

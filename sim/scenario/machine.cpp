@@ -15,14 +15,14 @@ namespace shardsim {
 
 namespace {
 
-std::optional<std::uint64_t> number_in_file(const std::string& path) {
+std::optional<std::uint64_t> read_number_from_file(const std::string& path) {
   std::ifstream in{path};
   std::uint64_t value = 0;
   if (in >> value) return value;
-  return {};  // there is no such file, or it says "max"
+  return {};  // the file is missing or contains "max" (no limit)
 }
 
-std::optional<std::uint64_t> available_bytes() {
+std::optional<std::uint64_t> available_memory_bytes() {
   std::ifstream in{"/proc/meminfo"};
   std::string name;
   std::string unit;
@@ -39,7 +39,7 @@ std::optional<std::uint64_t> available_bytes() {
 /// data segment, which limit_memory() limits.
 constexpr int kStatmAddressSpace = 1;
 constexpr int kStatmData = 6;
-std::optional<std::uint64_t> bytes_used(int column) {
+std::optional<std::uint64_t> statm_column_bytes(int column) {
   std::ifstream in{"/proc/self/statm"};
   std::uint64_t pages = 0;
   for (int i = 0; i < column; ++i) in >> pages;
@@ -50,8 +50,8 @@ std::optional<std::uint64_t> bytes_used(int column) {
 }  // namespace
 
 std::optional<std::uint64_t> cgroup_memory_left(const std::string& folder) {
-  const auto limit = number_in_file(folder + "/memory.max");
-  auto used = number_in_file(folder + "/memory.current");
+  const auto limit = read_number_from_file(folder + "/memory.max");
+  auto used = read_number_from_file(folder + "/memory.current");
   if (!limit || !used) return {};
   std::ifstream stat{folder + "/memory.stat"};
   std::string name;
@@ -67,11 +67,11 @@ double cpu_seconds() {
   return static_cast<double>(now.tv_sec) + static_cast<double>(now.tv_nsec) * 1e-9;
 }
 
-std::optional<double> memory_left() {
+std::optional<double> memory_left_bytes() {
   std::optional<double> min_left;
   for (const auto& [which, column] :
        {std::pair{RLIMIT_DATA, kStatmData}, std::pair{RLIMIT_AS, kStatmAddressSpace}}) {
-    const auto used = bytes_used(column);
+    const auto used = statm_column_bytes(column);
     rlimit limit{};
     if (!used || getrlimit(which, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) continue;
     const auto left =
@@ -81,11 +81,13 @@ std::optional<double> memory_left() {
   return min_left;
 }
 
-double memory_used() { return static_cast<double>(bytes_used(kStatmData).value_or(0)); }
+double memory_used_bytes() {
+  return static_cast<double>(statm_column_bytes(kStatmData).value_or(0));
+}
 
 void limit_memory() {
-  const auto left = available_bytes();
-  const auto data = bytes_used(kStatmData);
+  const auto left = available_memory_bytes();
+  const auto data = statm_column_bytes(kStatmData);
   rlimit limit{};
   if (!left || !data || getrlimit(RLIMIT_DATA, &limit) != 0) return;
   // Leave 5% of the free memory for other programs.

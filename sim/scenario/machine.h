@@ -15,11 +15,15 @@ void limit_memory();
 /// page cache counts as free, because the kernel reclaims it before it kills a process.
 std::optional<std::uint64_t> cgroup_memory_left(const std::string& folder);
 /// How many bytes the process may still allocate; nullopt if it has no limit.
-std::optional<double> memory_left();
+std::optional<double> memory_left_bytes();
 /// Size of the process's data segment, in bytes.
-double memory_used();
+double memory_used_bytes();
 
 /// CPU time that this thread has used, in seconds.
 double cpu_seconds();
+
+// Compatibility aliases.
+inline std::optional<double> memory_left() { return memory_left_bytes(); }
+inline double memory_used() { return memory_used_bytes(); }
 
 }  // namespace shardsim

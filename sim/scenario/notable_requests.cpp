@@ -14,12 +14,13 @@ void NotableRequests::finished(const Attempt& last, const Reply& reply, Time end
                          .attempts = last.attempts,
                          .parts = LatencyParts::of(last, reply),
                          .end = end};
-  const bool slow = reply.good() && limits_.slowest > 0 &&
-                    (slowest_.size() < limits_.slowest || one.took() > slowest_.back().took());
+  const bool slow =
+      reply.good() && limits_.slowest > 0 &&
+      (slowest_.size() < limits_.slowest || one.latency() > slowest_.back().latency());
   if (slow) {
     if (slowest_.size() == limits_.slowest) slowest_.pop_back();
     const auto slower = [](const EndedRequest& a, const EndedRequest& b) {
-      return a.took() > b.took();
+      return a.latency() > b.latency();
     };
     slowest_.insert(std::ranges::upper_bound(slowest_, one, slower), one);
   }

@@ -19,7 +19,10 @@ struct EndedRequest {
   LatencyParts parts{};
   Time end{};
   std::string key{};  ///< name of the requested key; set only at the end of the run
-  Duration took() const { return end - request.intended_start; }
+  Duration latency() const { return end - request.intended_start; }
+
+  // Compatibility aliases.
+  Duration took() const { return latency(); }
 };
 
 /// Selects the requests of a run that are worth tracing: the slowest successful ones and a uniform
@@ -42,7 +45,10 @@ class NotableRequests final : public RunObserver {
   std::span<const EndedRequest> slowest() const { return slowest_; }
   /// The requests that were drawn at random, in random order. When the run is over, those that are
   /// also among the slowest are removed.
-  std::span<const EndedRequest> drawn() const { return drawn_; }
+  std::span<const EndedRequest> random_sample() const { return drawn_; }
+
+  // Compatibility aliases.
+  std::span<const EndedRequest> drawn() const { return random_sample(); }
 
  private:
   Count limits_;

@@ -30,14 +30,14 @@ double NodeWork::max_busy_ns() const {
   return busy_ns_.empty() ? 0 : *std::ranges::max_element(busy_ns_);
 }
 
-double NodeWork::mean_ns() const {
+double NodeWork::mean_busy_ns_per_request() const {
   if (!(requests_ > 0)) return 0;
   const double all = std::accumulate(busy_ns_.begin(), busy_ns_.end(), 0.0);
   return all / static_cast<double>(busy_ns_.size()) / requests_;
 }
 
-double NodeWork::max_over_mean() const {
-  const double mean = mean_ns() * requests_;
+double NodeWork::load_imbalance() const {
+  const double mean = mean_busy_ns_per_request() * requests_;
   return mean > 0 ? max_busy_ns() / mean : 1;
 }
 
@@ -57,7 +57,7 @@ double OverloadPredictor::add_sample(const NodeWork::Busy& busy_ns, double reque
   const double all = std::accumulate(busy_ns.begin(), busy_ns.end(), 0.0);
   if (!autoscaling_ || !(all > 0)) return 1;
   all_work_.add({all}, requests);
-  return all_work_.mean_ns() * requests / all;
+  return all_work_.mean_busy_ns_per_request() * requests / all;
 }
 
 void OverloadPredictor::reset() {
@@ -65,20 +65,22 @@ void OverloadPredictor::reset() {
   next_.reset();
 }
 
-void OverloadPredictor::find_next(Time now, double events_per_request, double events_left) {
+void OverloadPredictor::predict_next_overload(Time now, double events_per_request,
+                                              double events_left) {
   const double capacity = work_.max_throughput();
-  next_ = curve_.next_above(kSaturated * capacity, now);
+  next_ = curve_.next_period_above_rate(kSaturated * capacity, now);
   is_peak_ = false;
   // Peaks are not predicted with autoscaling, which may have added nodes by then.
   if (autoscaling_) return;
-  const std::optional<Overload> peak = curve_.next_above(kPeakUtilization * capacity, now);
+  const std::optional<Overload> peak =
+      curve_.next_period_above_rate(kPeakUtilization * capacity, now);
   if (!peak || peak->from <= now || (next_ && next_->from < peak->from)) return;
   if ((in_peaks_ + peak->requests) * events_per_request > kMaxPeakEventShare * plan_.most_events)
     return;
   if (plan_.may_fail) {
     double to_come = peak->requests;
     for (const PlannedSample& s : plan_.samples) {
-      if (s.from > now) to_come += requests_in(s.from - plan_.lead, s.to);
+      if (s.from > now) to_come += expected_requests_between(s.from - plan_.lead, s.to);
     }
     if (to_come * events_per_request > events_left) return;
   }
@@ -86,15 +88,15 @@ void OverloadPredictor::find_next(Time now, double events_per_request, double ev
   is_peak_ = true;
 }
 
-bool OverloadPredictor::is_ongoing(double max_utilization) const {
+bool OverloadPredictor::is_overload_ongoing(double max_utilization) const {
   return max_utilization > (is_peak_ ? kPeakEndUtilization : kOverloadEndUtilization);
 }
 
-double OverloadPredictor::requests_in(Time from, Time to) const {
+double OverloadPredictor::expected_requests_between(Time from, Time to) const {
   return to > from ? workload_.expected_until(to) - workload_.expected_until(from) : 0;
 }
 
-Duration OverloadPredictor::lead_at(Time t) const {
+Duration OverloadPredictor::lead_in_duration_at(Time t) const {
   // Queues reach steady state after about 1 / (1 - sqrt(load))^2 service times (the relaxation time
   // of an M/M/1 queue; Cohen, The single server queue, 1982, II.2.1).
   const double load = std::min(kSaturated, curve_.rate_at(t) / work_.max_throughput());

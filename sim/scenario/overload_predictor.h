@@ -22,9 +22,9 @@ class NodeWork {
   void reset() { *this = {}; }
 
   /// Busy time per request, averaged over the nodes, in nanoseconds; 0 without samples.
-  double mean_ns() const;
+  double mean_busy_ns_per_request() const;
   /// Load imbalance: busy time of the most loaded node over the mean.
-  double max_over_mean() const;
+  double load_imbalance() const;
   /// Max throughput: the request rate that saturates the most loaded node. Infinite without
   /// samples.
   double max_throughput() const;
@@ -34,6 +34,8 @@ class NodeWork {
   // Compatibility aliases.
   void begin_anew() { reset(); }
   double carried_per_s() const { return max_throughput(); }
+  double mean_ns() const { return mean_busy_ns_per_request(); }
+  double max_over_mean() const { return load_imbalance(); }
 
  private:
   double max_busy_ns() const;
@@ -63,26 +65,28 @@ class OverloadPredictor {
   /// Discards the work estimates and the predicted overload, after a membership or placement
   /// change.
   void reset();
-  const NodeWork& work() const { return work_; }
+  const NodeWork& work_per_request() const { return work_; }
 
   /// Predicts the next overload or peak. `events_left` is the run's remaining event budget.
-  void find_next(Time now, double events_per_request, double events_left);
+  void predict_next_overload(Time now, double events_per_request, double events_left);
   /// The upcoming or ongoing overload or peak, if any.
-  const std::optional<Overload>& next() const { return next_; }
-  bool next_is_peak() const { return next_ && is_peak_; }
+  const std::optional<Overload>& next_overload() const { return next_; }
+  bool is_next_overload_a_peak() const { return next_ && is_peak_; }
   /// Whether the lead-in of the predicted overload or peak has started.
-  bool next_begins(Time now) const { return next_ && now >= next_->from - lead_at(next_->from); }
+  bool has_lead_in_started(Time now) const {
+    return next_ && now >= next_->from - lead_in_duration_at(next_->from);
+  }
   /// Charges the requests of a finished peak to the event budget for peaks.
   void record_peak(double requests) { in_peaks_ += requests; }
   /// Whether the measured utilization of the most loaded node confirms the predicted overload or
   /// peak. Before the predicted end, only a clearly lower utilization refutes the prediction.
-  bool is_ongoing(double max_utilization) const;
+  bool is_overload_ongoing(double max_utilization) const;
 
   /// Expected number of requests between two times.
-  double requests_in(Time from, Time to) const;
+  double expected_requests_between(Time from, Time to) const;
   /// Length of the lead-in of a sample at time `t`: how long clients must send requests beforehand
   /// for queues to reach steady state.
-  Duration lead_at(Time t) const;
+  Duration lead_in_duration_at(Time t) const;
 
   // Compatibility aliases.
   static constexpr auto kFull = kSaturated;
@@ -90,7 +94,17 @@ class OverloadPredictor {
   double learn(const NodeWork::Busy& busy, double requests) { return add_sample(busy, requests); }
   void forget() { reset_work(); }
   void had_peak(double requests) { record_peak(requests); }
-  bool lasts(double max_utilization) const { return is_ongoing(max_utilization); }
+  bool lasts(double max_utilization) const { return is_overload_ongoing(max_utilization); }
+  void find_next(Time now, double events_per_request, double events_left) {
+    predict_next_overload(now, events_per_request, events_left);
+  }
+  bool next_is_peak() const { return is_next_overload_a_peak(); }
+  bool next_begins(Time now) const { return has_lead_in_started(now); }
+  Duration lead_at(Time t) const { return lead_in_duration_at(t); }
+  double requests_in(Time from, Time to) const { return expected_requests_between(from, to); }
+  const std::optional<Overload>& next() const { return next_overload(); }
+  const NodeWork& work() const { return work_per_request(); }
+  bool is_ongoing(double max_utilization) const { return is_overload_ongoing(max_utilization); }
 
  private:
   const SamplePlan& plan_;

@@ -31,18 +31,19 @@ constexpr double kMaxPilotEvents = 1.5e6;  // about 0.2 s of CPU time
 constexpr double kSurgeFactor = 3;
 constexpr double kMinSurgeEvents = 1e5;
 constexpr double kPilotSaturation = 0.97;
-// The first requests may need fewer events than later ones, but not by this factor.
+// Safety factor on the pilot's event estimate: early requests may need fewer events than later
+// ones.
 constexpr double kPilotSafetyFactor = 10;
 constexpr Duration kUnloadedPilotTimeout = std::chrono::hours{1};
 
 /// Whether there are more closed-loop clients than queue slots in the cluster. The excess clients
 /// are rejected and retry at a rate that depends on the queues, so the pilot needs the real
 /// capacity.
-bool clients_overflow_queues(const Scenario& e, const Workload& workload) {
+bool can_clients_overflow_queues(const Scenario& e, const Workload& workload) {
   return workload.closed_loop_clients() > std::uint64_t{e.cluster.nodes} * e.cluster.node.queue;
 }
 
-ClusterConfig overprovisioned(ClusterConfig c) {
+ClusterConfig overprovisioned_cluster_config(ClusterConfig c) {
   c.node.servers *= kPilotOverprovisioning;
   c.node.storage.places *= kPilotOverprovisioning;
   for (NodeClassConfig& of : c.classes) {
@@ -90,7 +91,8 @@ struct PilotSnapshot {
   double jobs{};  ///< jobs started on all nodes
 };
 
-NodeWork work_between(const NodeWork::Busy& before, const NodeWork::Busy& after, double requests) {
+NodeWork node_work_between(const NodeWork::Busy& before, const NodeWork::Busy& after,
+                           double requests) {
   NodeWork::Busy busy = after;
   for (std::size_t i = 0; i < before.size(); ++i) busy[i] -= before[i];
   NodeWork work;
@@ -105,14 +107,15 @@ class PilotRun {
       : scenario_(scenario),
         workload_(workload),
         real_capacity_(real_capacity),
-        cluster_config_(real_capacity_ ? scenario.cluster : overprovisioned(scenario.cluster)),
+        cluster_config_(real_capacity_ ? scenario.cluster
+                                       : overprovisioned_cluster_config(scenario.cluster)),
         cluster_(simulation_, cluster_config_),
         log_(simulation_, scenario.system().operations.size()),
         system_(scenario.store().build({simulation_, cluster_, workload, scenario.seed, true})),
         clients_(simulation_, *system_, workload, pilot_client_config(scenario.clients, timeout),
                  scenario.seed, log_) {}
 
-  /// `many_events`: see run_pilot().
+  /// Runs the pilot; stops early if the full run clearly needs fewer than `many_events` events.
   Pilot run(double many_events) {
     const Time end = kStart + scenario_.duration;
     const SampleRules rules = scenario_.store().sample_rules(false);
@@ -125,15 +128,16 @@ class PilotRun {
     clients_.start(end);
     // Each step doubles the simulated time, so the cost of the first requests, with cold caches and
     // no adaptation, has little weight in the result.
-    std::vector<PilotSnapshot> snapshots{PilotSnapshot{.consumers = consumer_demand()}};
+    std::vector<PilotSnapshot> snapshots{PilotSnapshot{.consumers = log_consumer_demand_ns()}};
     bool surged = false;
     for (Duration length{1000};; length *= 2) {
       const Time until = std::min(end, kStart + length);
-      snapshots.push_back(run_until(until, std::max(kMinSurgeEvents, kSurgeFactor * events())));
+      snapshots.push_back(
+          run_until(until, std::max(kMinSurgeEvents, kSurgeFactor * simulated_event_count())));
       surged = snapshots.back().at < until;
       if (surged) {
-        // A peak has begun, or requests have become costlier. Only that phase is measured.
-        snapshots.push_back(run_until(end, events() + kMaxPilotEvents / 2));
+        // A rate peak has begun or the work per request has risen, so measure only this phase.
+        snapshots.push_back(run_until(end, simulated_event_count() + kMaxPilotEvents / 2));
         break;
       }
       const PilotSnapshot& now = snapshots.back();
@@ -144,22 +148,23 @@ class PilotRun {
       const double all_events = all_requests * now.events / now.requests;
       if (now.requests > kMinPilotRequests && kPilotSafetyFactor * all_events < many_events) break;
       if (snapshots.size() < 4 || length < min_duration || now.requests < min_requests) continue;
-      const double latest = measure_between(snapshots[snapshots.size() - 2], now).max_utilization();
-      const double before =
-          measure_between(snapshots[snapshots.size() - 3], snapshots[snapshots.size() - 2])
-              .max_utilization();
+      const double latest =
+          measure_between_snapshots(snapshots[snapshots.size() - 2], now).max_utilization();
+      const double before = measure_between_snapshots(snapshots[snapshots.size() - 3],
+                                                      snapshots[snapshots.size() - 2])
+                                .max_utilization();
       if (std::abs(latest - before) <= kPilotConvergence * latest) break;
     }
     const std::size_t steps = surged ? 1 : 2;
     const bool partial = snapshots.size() > steps + 1 && snapshots.back().at < end;
     const std::size_t first = partial ? snapshots.size() - 1 - steps : 0;
-    Pilot pilot = measure_between(snapshots[first], snapshots.back());
+    Pilot pilot = measure_between_snapshots(snapshots[first], snapshots.back());
     for (std::size_t i = 0; i < log_.ended.size(); ++i) {
       pilot.too_late.push_back(log_.late[i] / std::max(log_.ended[i], 1.0));
     }
     return pilot;
   }
-  double events() const { return static_cast<double>(simulation_.events()); }
+  double simulated_event_count() const { return static_cast<double>(simulation_.events()); }
   std::vector<double> mean_latencies_s() const {
     std::vector<double> all;
     for (std::size_t i = 0; i < log_.ended.size(); ++i) {
@@ -181,7 +186,7 @@ class PilotRun {
     return snapshot();
   }
 
-  NodeWork::Busy consumer_demand() const {
+  NodeWork::Busy log_consumer_demand_ns() const {
     NodeWork::Busy all;
     for (const Duration d : system_->consumer_demand())
       all.push_back(static_cast<double>(d.count()));
@@ -192,7 +197,7 @@ class PilotRun {
     PilotSnapshot now{.at = simulation_.now(),
                       .requests = log_.sent,
                       .events = static_cast<double>(simulation_.events()),
-                      .consumers = consumer_demand()};
+                      .consumers = log_consumer_demand_ns()};
     const double bits_per_ns = scenario_.cluster.network.bandwidth.bits_per_second * 1e-9;
     const StorageShared* storage = cluster_.storage();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
@@ -212,19 +217,20 @@ class PilotRun {
     return now;
   }
 
-  Pilot measure_between(const PilotSnapshot& a, const PilotSnapshot& b) const {
+  Pilot measure_between_snapshots(const PilotSnapshot& a, const PilotSnapshot& b) const {
     const double requests = b.requests - a.requests;
     Pilot t;
     if (!(requests > 0)) return t;
     t.events_of_request = (b.events - a.events) / requests;
-    t.servers = work_between(a.servers, b.servers, requests);
-    t.disks = work_between(a.disks, b.disks, requests);
-    t.interfaces = work_between(a.interfaces, b.interfaces, requests);
+    t.servers = node_work_between(a.servers, b.servers, requests);
+    t.disks = node_work_between(a.disks, b.disks, requests);
+    t.interfaces = node_work_between(a.interfaces, b.interfaces, requests);
     if (!b.consumers.empty() && a.consumers.size() == b.consumers.size()) {
-      t.consumers = work_between(a.consumers, b.consumers, requests);
+      t.consumers = node_work_between(a.consumers, b.consumers, requests);
     }
     const double jobs_per_node = std::max(1.0, b.jobs - a.jobs) / scenario_.cluster.nodes;
-    const double seconds_per_job = t.servers.mean_ns() * 1e-9 * requests / jobs_per_node;
+    const double seconds_per_job =
+        t.servers.mean_busy_ns_per_request() * 1e-9 * requests / jobs_per_node;
     t.full_queue_s = scenario_.cluster.node.queue * seconds_per_job;
     t.load_aware_routing = system_->watches_nodes();
     t.rate = requests / seconds(b.at - a.at);
@@ -260,19 +266,19 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, double many_events
     const double built = cpu_seconds();
     Pilot pilot = beginning.run(many_events);
     pilot.build_s = built - begun;
-    pilot.each_event_s = (cpu_seconds() - built) / std::max(1.0, beginning.events());
+    pilot.each_event_s = (cpu_seconds() - built) / std::max(1.0, beginning.simulated_event_count());
     return pilot;
   };
-  Pilot pilot = run(workload, clients_overflow_queues(scenario, workload));
+  Pilot pilot = run(workload, can_clients_overflow_queues(scenario, workload));
   if (pilot.max_utilization() < 1 || pilot.mean_utilization() >= 1) return pilot;
   // Load-aware routing may steer requests away from a saturated node, which shows only with the
   // real capacity.
-  Pilot real = run(*workload_of(scenario), true);
+  Pilot real = run(*build_scenario_workload(scenario), true);
   return real.max_utilization() < kPilotSaturation ? real : pilot;
 }
 
 std::vector<double> unloaded_latencies(const Scenario& scenario) {
-  const std::unique_ptr<Workload> workload = workload_of(scenario);
+  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
   PilotRun run{scenario, *workload, false, kUnloadedPilotTimeout};
   run.run(0);
   return run.mean_latencies_s();

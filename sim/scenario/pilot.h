@@ -43,7 +43,7 @@ struct Pilot {
   double max_throughput() const;
   /// Offered utilization: the mean over the nodes' CPUs, and that of the most loaded resource.
   /// Above 1 under overload.
-  double mean_utilization() const { return rate * servers.mean_ns() * 1e-9; }
+  double mean_utilization() const { return rate * servers.mean_busy_ns_per_request() * 1e-9; }
   double max_utilization() const { return rate / max_throughput(); }
 
   // Compatibility aliases.

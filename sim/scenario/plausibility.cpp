@@ -25,10 +25,10 @@ struct PlausibilityInput {
   const Pilot& pilot;
 };
 
-Problem note(std::string setting, std::string what, std::string instead = {}) {
+Problem make_plausibility_note(std::string setting, std::string what, std::string instead = {}) {
   return {Problem::Kind::note, std::move(setting), std::move(what), std::move(instead)};
 }
-Problem warning(std::string setting, std::string what, std::string instead = {}) {
+Problem make_plausibility_warning(std::string setting, std::string what, std::string instead = {}) {
   return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
 }
 
@@ -37,11 +37,12 @@ Problem warning(std::string setting, std::string what, std::string instead = {})
 void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& found) {
   const Scenario& e = p.e;
   if (e.store().replicas() <= e.cluster.nodes) return;
-  found.push_back(warning("/store/replication/replicas",
-                          fmt::format("replication factor {} exceeds the number of nodes "
-                                      "(/cluster/nodes): each record has only {}",
-                                      e.store().replicas(), e.cluster.nodes),
-                          fmt::format("at most {}", e.cluster.nodes)));
+  found.push_back(
+      make_plausibility_warning("/store/replication/replicas",
+                                fmt::format("replication factor {} exceeds the number of nodes "
+                                            "(/cluster/nodes): each record has only {}",
+                                            e.store().replicas(), e.cluster.nodes),
+                                fmt::format("at most {}", e.cluster.nodes)));
 }
 
 void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& found) {
@@ -49,30 +50,31 @@ void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& fou
   if (!length) return;
   const double part = seconds(p.e.duration) / seconds(*length);
   if (part < 0.99) {
-    found.push_back(warning(
+    found.push_back(make_plausibility_warning(
         "/duration",
         fmt::format("the run replays only the first {} of its trace", readable_percent(part)),
         fmt::format("{:.0f}s replays all of it, and /workload/trace/from \"busiest\" selects its "
                     "peak period",
                     std::ceil(seconds(*length)))));
   } else if (part > 1.1) {
-    found.push_back(warning("/duration",
-                            fmt::format("the trace ends after {}, and nodes are idle from then on, "
-                                        "which lowers their mean utilization",
-                                        readable_us(seconds(*length) * 1e6)),
-                            "omit /duration to end the run with the trace"));
+    found.push_back(make_plausibility_warning(
+        "/duration",
+        fmt::format("the trace ends after {}, and nodes are idle from then on, "
+                    "which lowers their mean utilization",
+                    readable_us(seconds(*length) * 1e6)),
+        "omit /duration to end the run with the trace"));
   }
 }
 
-void check_load(const PlausibilityInput& p, std::vector<Problem>& found) {
+void check_offered_load(const PlausibilityInput& p, std::vector<Problem>& found) {
   std::ranges::move(load_warnings(p.e, p.workload, p.pilot), std::back_inserter(found));
 }
 
 /// Warns of operations that exceed the client timeout even without queueing.
 void check_client_timeout(const PlausibilityInput& p, std::vector<Problem>& found) {
-  for (const std::string& slow : too_slow_for_clients(p.e, p.pilot)) {
-    found.push_back(warning("/clients/timeout", slow + ", then retry",
-                            "a longer timeout, or less work per request"));
+  for (const std::string& slow : describe_operations_exceeding_timeout(p.e, p.pilot)) {
+    found.push_back(make_plausibility_warning("/clients/timeout", slow + ", then retry",
+                                              "a longer timeout, or less work per request"));
   }
 }
 
@@ -90,7 +92,7 @@ void check_percentile_samples(const PlausibilityInput& p, std::vector<Problem>& 
     const bool few = samples < 1000;
     const double needed =
         std::ceil(seconds(p.e.warmup) + (few ? 1000 : 10'000) / (rate * shares[op]));
-    found.push_back((few ? warning : note)(
+    found.push_back((few ? make_plausibility_warning : make_plausibility_note)(
         "/duration",
         fmt::format("about {:.0f} measured {} requests: fewer than 10 lie above {}", samples,
                     p.e.system().operations[op].name, few ? "p99" : "p99.9"),
@@ -104,7 +106,7 @@ std::string run_cost_text(const PlausibilityInput& p) {
 }
 
 /// Whether the run is long and spends most of its events on overloads, which cannot be sampled.
-bool overload_dominates_run_time(const PlausibilityInput& p) {
+bool is_run_time_dominated_by_overload(const PlausibilityInput& p) {
   const double of_overload = p.run.overload.requests / p.run.whole.requests * p.run.whole.events;
   return of_overload > p.run.events / 2 && p.run.takes_s > kLongRunSeconds;
 }
@@ -134,10 +136,10 @@ void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
                      "a shorter /duration or a lower request rate is faster"});
     return;
   }
-  if (overload_dominates_run_time(p)) found.push_back(long_overload_note(p));
+  if (is_run_time_dominated_by_overload(p)) found.push_back(long_overload_note(p));
   if (p.run.events >= whole.events) return;
   const bool changing = p.e.cluster.autoscaling.on;
-  found.push_back(note(
+  found.push_back(make_plausibility_note(
       "/detail", fmt::format("the whole run would take {} events: about {} of them are "
                              "simulated{}, in samples that are extrapolated to the whole run, so "
                              "results have a sampling error; \"all\" disables sampling",
@@ -147,47 +149,50 @@ void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
                                       : "")));
 }
 
-void check_skew(const PlausibilityInput& p, std::vector<Problem>& found) {
+void check_hot_key_imbalance(const PlausibilityInput& p, std::vector<Problem>& found) {
   if (auto skew = hot_key_note(p.e, p.workload, p.pilot)) found.push_back(std::move(*skew));
 }
 
 void check_run_cost(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const bool explained = !p.run.why_whole.empty() || overload_dominates_run_time(p);
+  const bool explained = !p.run.why_whole.empty() || is_run_time_dominated_by_overload(p);
   if (p.run.takes_s > kLongRunSeconds && !explained) {
     const bool could_sample = p.e.detail == Fields::kAll &&
                               p.run.whole.events > Scenario::kDefaultMaxEvents &&
                               sample_rules(p.e, p.workload).needs_all.empty();
-    found.push_back(note(
+    found.push_back(make_plausibility_note(
         "/duration",
         fmt::format("the run takes about {} ({:.2g} requests)", run_cost_text(p), p.run.requests),
         could_sample ? "without \"detail\": \"all\", the run is sampled, which is faster" : ""));
   }
   if (p.run.memory_bytes > 16e9) {
     const MemoryUse& largest = *std::ranges::max_element(p.run.memory, {}, &MemoryUse::bytes);
-    found.push_back(warning(largest.pointer, fmt::format("{} need about {} of memory", largest.what,
-                                                         readable_bytes(largest.bytes))));
+    found.push_back(make_plausibility_warning(
+        largest.pointer,
+        fmt::format("{} need about {} of memory", largest.what, readable_bytes(largest.bytes))));
   }
 }
 
-void check_new_keys(const PlausibilityInput& p, std::vector<Problem>& found) {
+void check_inserted_key_position(const PlausibilityInput& p, std::vector<Problem>& found) {
   if (!p.workload.new_keys_last()) return;
-  found.push_back(note(std::string{kNewKeysSetting},
-                       "new keys are assumed to increase monotonically, like sequence numbers or "
-                       "timestamps: range partitioning sends all inserts to one node",
-                       "if your keys are hashed or random, use \"anywhere\" (which needs the "
-                       "locality \"scattered\")"));
+  found.push_back(make_plausibility_note(
+      std::string{kNewKeysSetting},
+      "new keys are assumed to increase monotonically, like sequence numbers or "
+      "timestamps: range partitioning sends all inserts to one node",
+      "if your keys are hashed or random, use \"anywhere\" (which needs the "
+      "locality \"scattered\")"));
 }
 
 void check_warmup(const PlausibilityInput& p, std::vector<Problem>& found) {
   for (std::size_t i = 0; i < p.e.events.size(); ++i) {
     if (p.e.events[i].at >= p.e.warmup) continue;
-    found.push_back(note(fmt::format("/events/{}/at", i),
-                         "the event happens during the warm-up, whose requests are not measured"));
+    found.push_back(make_plausibility_note(
+        fmt::format("/events/{}/at", i),
+        "the event happens during the warm-up, whose requests are not measured"));
   }
 }
 
 /// Collects the system's warnings about its own settings.
-void check_system(const PlausibilityInput& p, std::vector<Problem>& found) {
+void add_system_warnings(const PlausibilityInput& p, std::vector<Problem>& found) {
   const bool data_moves =
       p.e.cluster.autoscaling.on || std::ranges::any_of(p.e.events, [](const EventConfig& c) {
         return c.add_nodes || !c.remove.empty();
@@ -202,19 +207,21 @@ void add_file_notes(std::vector<FileRead> files, std::vector<Problem>& found) {
     found.push_back({Problem::Kind::file, std::move(f.setting), std::move(f.text)});
   }
 }
-void check_files(const PlausibilityInput& p, std::vector<Problem>& found) {
+void add_input_file_notes(const PlausibilityInput& p, std::vector<Problem>& found) {
   add_file_notes(p.workload.files_read(), found);
 }
 
-/// Findings are printed in this order.
+/// All plausibility checks, in the order in which their warnings are printed.
 constexpr std::array kChecks{
-    check_files,          check_replication_factor, check_length_of_trace, check_load,
-    check_client_timeout, check_percentile_samples, check_sampling,        check_skew,
-    check_system,         check_run_cost,           check_new_keys,        check_warmup};
+    add_input_file_notes, check_replication_factor,    check_length_of_trace,
+    check_offered_load,   check_client_timeout,        check_percentile_samples,
+    check_sampling,       check_hot_key_imbalance,     add_system_warnings,
+    check_run_cost,       check_inserted_key_position, check_warmup};
 
 }  // namespace
 
-std::vector<std::string> too_slow_for_clients(const Scenario& e, const Pilot& pilot) {
+std::vector<std::string> describe_operations_exceeding_timeout(const Scenario& e,
+                                                               const Pilot& pilot) {
   std::vector<std::string> all;
   std::vector<double> times_s;
   for (std::size_t op = 0; op < pilot.too_late.size(); ++op) {
@@ -241,7 +248,7 @@ std::vector<Problem> scenario_warnings(const Scenario& e, RunEstimate& run) {
     add_file_notes(e.study()->files_read(), findings);
     return findings;
   }
-  const std::unique_ptr<Workload> workload = workload_of(e);
+  const std::unique_ptr<Workload> workload = build_scenario_workload(e);
   run = estimate(e, *workload);
   for (const auto& check : kChecks) check({e, *workload, run, run.pilot}, findings);
   return findings;

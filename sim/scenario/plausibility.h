@@ -15,7 +15,8 @@ inline constexpr std::string_view kNewKeysSetting = "/workload/keys/new_keys";
 
 /// One sentence fragment for each operation whose latency exceeds the client timeout even without
 /// queueing. It names the operation, its latency and the timeout.
-std::vector<std::string> too_slow_for_clients(const Scenario& scenario, const Pilot& pilot);
+std::vector<std::string> describe_operations_exceeding_timeout(const Scenario& scenario,
+                                                               const Pilot& pilot);
 
 /// The warnings and notes that users should see before they trust a scenario's results, such as
 /// overloaded nodes or too few requests for a percentile. They are based on a pilot run;
@@ -29,6 +30,9 @@ std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& ru
 inline std::vector<Problem> doubts_about(const Scenario& s) { return scenario_warnings(s); }
 inline std::vector<Problem> doubts_about(const Scenario& s, RunEstimate& run) {
   return scenario_warnings(s, run);
+}
+inline std::vector<std::string> too_slow_for_clients(const Scenario& scenario, const Pilot& pilot) {
+  return describe_operations_exceeding_timeout(scenario, pilot);
 }
 
 }  // namespace shardsim

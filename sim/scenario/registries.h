@@ -11,7 +11,7 @@
 #include "sim/scenario/file_facts.h"
 #include "sim/scenario/study.h"
 
-// Released programs got the metrics and cluster headers through this one.
+// For compatibility: external programs may rely on these transitive includes.
 #ifndef SHARDSIM_OWN_BUILD
 #include <sim/metrics/metrics_json.h>
 #endif
@@ -35,7 +35,7 @@ struct Registries {
   std::vector<const SystemKind*> systems;
   std::vector<WorkloadPart> workload_parts;
   std::unique_ptr<WorkloadFactory> (*make_workload)(){};
-  /// Without studies, configs can't choose the system "lab".
+  /// The available studies. If empty, configs can't choose the system "lab".
   std::vector<const StudyKind*> studies{};
   /// Analyzes a user's data file for `fit`. Throws UsageError and RunError. If null, the `fit`
   /// command is unavailable.
@@ -47,10 +47,15 @@ std::vector<MetricName> metric_names(const Registries& registries, const StudyKi
 /// The metrics of a system: the common metrics, then the system-specific ones.
 std::vector<MetricName> metric_names(const SystemKind& system);
 /// The system-specific metrics. A result stores them in an object named after the system.
-std::vector<MetricName> own_metric_names(const SystemKind& system);
+std::vector<MetricName> system_specific_metric_names(const SystemKind& system);
 /// All metrics that results can have: those of systems, then those of studies.
 std::vector<MetricName> metric_names(const Registries& registries);
 /// The JSON Schema of a result's metrics, as text.
 std::string metrics_schema(const Registries& registries);
+
+// Compatibility aliases.
+inline std::vector<MetricName> own_metric_names(const SystemKind& system) {
+  return system_specific_metric_names(system);
+}
 
 }  // namespace shardsim

@@ -67,7 +67,7 @@ class Tracer final : public RunObserver {
     const EndedRequest& request = requests_[i].of;
     const Time begin = request.request.intended_start;
     for (std::int64_t sample = 0; sample <= kSamplesPerRequest; ++sample) {
-      const Time at = begin + request.took() * sample / kSamplesPerRequest;
+      const Time at = begin + request.latency() * sample / kSamplesPerRequest;
       if (at > simulation().now()) co_await simulation().until(at);
       for (const Span& s : log_.of(i)) {
         if (s.at != kNoNode) sample_queue(s.at, simulation().now());
@@ -112,8 +112,8 @@ std::string_view traced_fault_name(NodeFault what) {
 
 /// The node faults, merged where kind, start and end are equal, and the network faults that the
 /// config lists.
-std::vector<TracedFault> faults_of(std::span<const FaultSpan> of_nodes,
-                                   const std::vector<EventConfig>& events, Time end) {
+std::vector<TracedFault> collect_traced_faults(std::span<const FaultSpan> of_nodes,
+                                               const std::vector<EventConfig>& events, Time end) {
   std::vector<TracedFault> faults;
   for (const FaultSpan& f : of_nodes) {
     const Time until = std::min(f.end, end);
@@ -156,7 +156,7 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& cho
   Tracer tracer{trace.requests, ids, scenario.duration};
   run_scenario(scenario, {.progress = progress, .observer = &tracer});
   trace.places = std::move(tracer.places);
-  trace.faults = faults_of(tracer.faults, scenario.events, kStart + scenario.duration);
+  trace.faults = collect_traced_faults(tracer.faults, scenario.events, kStart + scenario.duration);
   std::vector<bool> visited(trace.places.size());
   for (const TracedRequest& r : trace.requests) {
     for (const Span& s : r.spans) {

@@ -15,7 +15,7 @@ namespace shardsim {
 /// A request with the spans of all its work, including work after the client got its reply.
 struct TracedRequest {
   EndedRequest of{};
-  bool slowest{};  ///< true: among the slowest; false: sampled at random
+  bool slowest{};  ///< whether the request is among the slowest, or a random sample
   std::vector<Span> spans{};
   std::vector<FailedAttempt> failures{};  ///< failed attempts that the client retried
 };
@@ -23,7 +23,7 @@ struct TracedRequest {
 /// A fault that hit one or more nodes over the same period, or a network fault.
 struct TracedFault {
   std::string what{};
-  std::vector<NodeId> nodes{};  ///< empty for a network fault
+  std::vector<NodeId> nodes{};  ///< the affected nodes; empty for a network fault
   Time begin{};
   Time end{};
 };
@@ -41,7 +41,7 @@ struct RequestTrace {
   /// Queue lengths of the nodes that served the traced requests, in time order. They are sampled
   /// periodically, and more often while a traced request is at the node.
   std::vector<QueueLength> queues;
-  std::vector<TracedFault> faults;  ///< in order of time
+  std::vector<TracedFault> faults;  ///< the run's faults, in time order
 };
 
 /// Replays the run from which the requests were chosen and records their spans. If there are more

@@ -60,17 +60,18 @@ class Run {
         cluster_(simulation_, scenario.cluster, scenario.seed),
         workload_(std::move(workload)),
         recorder_(recorder_setup()),
-        system_(scenario.store().build({simulation_, cluster_, *workload_, scenario.seed,
-                                        scenario.steady() && options.observer == nullptr})),
+        system_(
+            scenario.store().build({simulation_, cluster_, *workload_, scenario.seed,
+                                    scenario.has_static_cluster() && options.observer == nullptr})),
         tee_(recorder_, options.observer),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,
                     .faults = scenario.faults,
                     .seed = scenario.seed,
-                    .joined = [this](NodeId n) { record_node(n); },
+                    .joined = [this](NodeId n) { register_node_with_recorder(n); },
                     .resized =
                         [this](NodeId n) {
-                          recorder_.tick(simulation_.now(), counters());
+                          recorder_.tick(simulation_.now(), snapshot_node_counters());
                           recorder_.resize_node(n, cluster_.servers(n), cluster_.member(n).weight);
                         }}),
         autoscaler_(cluster_, incidents_),
@@ -87,7 +88,7 @@ class Run {
 
   RunResult execute() {
     const auto begun = std::chrono::steady_clock::now();
-    for (std::uint32_t i = 0; i < cluster_.size(); ++i) record_node(NodeId{i});
+    for (std::uint32_t i = 0; i < cluster_.size(); ++i) register_node_with_recorder(NodeId{i});
     system_->start();
     if (options_.observer != nullptr) options_.observer->begun(parts());
     incidents_.start();
@@ -97,18 +98,19 @@ class Run {
     } else {
       clients_.start(end_);
     }
-    tick();
+    tick_recorder_periodically();
     if (scenario_.warmup > Duration{0}) end_warmup();
     // The run is simulated in slices. Between them it reports its progress and can be interrupted.
     const std::int64_t slices = options_.progress ? 200 : 1;
     for (std::int64_t i = 1; i <= slices; ++i) {
       simulation_.run_until(kStart + scenario_.duration / slices * i);
       if (options_.progress) {
-        options_.progress({.simulated = simulation_.now() - kStart,
-                           .duration = scenario_.duration,
-                           .requests = sampler_ ? sampler_->samples().requests() : offered(),
-                           .cluster = &cluster_,
-                           .events = simulation_.events()});
+        options_.progress(
+            {.simulated = simulation_.now() - kStart,
+             .duration = scenario_.duration,
+             .requests = sampler_ ? sampler_->samples().requests() : offered_request_count(),
+             .cluster = &cluster_,
+             .events = simulation_.events()});
       }
     }
     simulation_.run_until(end_);
@@ -117,22 +119,22 @@ class Run {
       if (left != kNever) recorder_.remove_node(NodeId{i}, left);
     }
     if (sampler_) sampler_->end();
-    recorder_.finish(end_, counters());
+    recorder_.finish(end_, snapshot_node_counters());
     RunResult result;
     if (sampler_) {
       sampler_->report();
       result.sampling = sampler_->json();
     }
-    report(result);
+    write_metrics_to(result);
     result.events = simulation_.events();
-    result.requests = sampler_ ? sampler_->samples().requests() : offered();
+    result.requests = sampler_ ? sampler_->samples().requests() : offered_request_count();
     result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
     if (options_.observer != nullptr) options_.observer->ended(parts(), result.metrics);
     return result;
   }
 
   /// The largest relative sampling error; 0 if the run is not sampled.
-  double error() const { return sampler_ ? sampler_->worst_error() : 0; }
+  double max_sampling_error() const { return sampler_ ? sampler_->max_relative_error() : 0; }
 
  private:
   RunParts parts() { return {simulation_, cluster_, *system_, clients_, *workload_}; }
@@ -146,7 +148,7 @@ class Run {
     setup.interval = scenario_.metrics.interval;
     setup.sampled = !plan_.samples.empty();
     if (setup.sampled) {
-      // Limit the heat map's columns so that each contains a sample.
+      // Limit the heat map's time columns so that each overlaps a simulated sample.
       const std::int64_t columns = scenario_.duration / plan_.widest - 1;
       setup.heatmap_columns = static_cast<std::size_t>(
           std::clamp<std::int64_t>(columns, 2, static_cast<std::int64_t>(setup.heatmap_columns)));
@@ -162,13 +164,13 @@ class Run {
     return setup;
   }
 
-  void record_node(NodeId id) {
+  void register_node_with_recorder(NodeId id) {
     recorder_.add_node({.servers = cluster_.servers(id),
                         .weight = cluster_.member(id).weight,
                         .joined = simulation_.now()});
   }
 
-  std::uint64_t offered() const {
+  std::uint64_t offered_request_count() const {
     std::uint64_t n = 0;
     for (std::size_t op = 0; op < recorder_.operations(); ++op) {
       n += recorder_.operation(OperationId{static_cast<std::uint8_t>(op)}).offered;
@@ -176,7 +178,7 @@ class Run {
     return n;
   }
 
-  std::span<const NodeCounters> counters() {
+  std::span<const NodeCounters> snapshot_node_counters() {
     counters_.clear();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       counters_.push_back(cluster_[NodeId{i}].counters());
@@ -184,12 +186,12 @@ class Run {
     return counters_;
   }
 
-  Process tick() {
+  Process tick_recorder_periodically() {
     for (;;) {
       const Time next = recorder_.next_tick(simulation_.now());
       if (next >= end_) co_return;
       co_await simulation_.until(next);
-      recorder_.tick(simulation_.now(), counters());
+      recorder_.tick(simulation_.now(), snapshot_node_counters());
     }
   }
 
@@ -197,23 +199,23 @@ class Run {
     co_await simulation_.until(kStart + scenario_.warmup);
     system_->begin_measurement();
     cluster_.counters().end_warmup();
-    if (sampler_) sampler_->measurement_begins();
+    if (sampler_) sampler_->begin_measurement();
     clients_before_ = clients_.counters();
   }
 
-  void report(RunResult& result) const {
+  void write_metrics_to(RunResult& result) const {
     MetricsInput input;
     input.recorder = &recorder_;
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       input.node_places.push_back(cluster_.topology().name_of(cluster_[NodeId{i}].setup().rack));
       input.nodes.push_back(cluster_.member(NodeId{i}));
     }
-    input.faults = faults();
-    if (cluster_.storage() != nullptr) input.storage = storage();
+    input.faults = fault_metrics_input();
+    if (cluster_.storage() != nullptr) input.storage = storage_metrics_input();
     input.autoscaling = autoscaler_.tally();
     input.network = cluster_.network().counters();
     input.bandwidth = scenario_.cluster.network.bandwidth;
-    input.steady = scenario_.stationary();
+    input.steady = scenario_.has_static_cluster_and_placement();
     input.has_rate = workload_->closed_loop_clients() == 0;
     input.clients = clients_.counters().since(clients_before_);
     input.system.wants_storage = options_.stored;
@@ -243,7 +245,7 @@ class Run {
     if (options_.tables) result.tables = metric_tables(input);
   }
 
-  StorageInput storage() const {
+  StorageInput storage_metrics_input() const {
     const StorageShared& all = *cluster_.storage();
     StorageInput input{.counters = all.counters};
     const double offered = seconds(recorder_.window()) * scenario_.cluster.node.storage.places;
@@ -256,7 +258,7 @@ class Run {
     return input;
   }
 
-  FaultsInput faults() const {
+  FaultsInput fault_metrics_input() const {
     FaultsInput input{.nodes = cluster_.node_faults().tallies(end_),
                       .incidents = incidents_.tally(),
                       .detection = cluster_.detection()};
@@ -316,14 +318,14 @@ RunResult run_study(const Scenario& scenario, const RunOptions& options) {
   JsonSink sink;
   scenario.study()->run(input, sink);
   result.metrics = sink.take();
-  if (options.tables) result.tables = tables_of_lists(RunMetrics{result.metrics}.json());
+  if (options.tables) result.tables = metric_lists_to_csv_tables(RunMetrics{result.metrics}.json());
   result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
   return result;
 }
 
 }  // namespace
 
-std::unique_ptr<Workload> workload_of(const Scenario& e) {
+std::unique_ptr<Workload> build_scenario_workload(const Scenario& e) {
   const WorkloadInput input{.seed = e.seed,
                             .duration = e.duration,
                             .operations = e.system().operations,
@@ -365,13 +367,13 @@ std::uint64_t replication_seed(std::uint64_t seed, std::uint32_t replication) {
   return mix64(seed, replication) >> 11;
 }
 
-std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications) {
+std::vector<double> predicted_load_imbalances(Scenario& scenario, std::uint32_t replications) {
   std::vector<double> skews;
   if (scenario.study() != nullptr) return skews;
   const std::uint64_t seed = scenario.seed;
   for (std::uint32_t r = 0; r < replications; ++r) {
     scenario.seed = replication_seed(seed, r);
-    const std::unique_ptr<Workload> workload = workload_of(scenario);
+    const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
     skews.push_back(scenario.store().foreseen_skew(scenario.cluster, *workload, scenario.seed));
     if (!std::isfinite(skews.back())) break;
   }
@@ -382,18 +384,18 @@ std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replicatio
 
 RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
   if (scenario.study() != nullptr) return run_study(scenario, options);
-  std::unique_ptr<Workload> workload = workload_of(scenario);
+  std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
   try {
     FullRunCost whole;
     if (may_exceed_event_budget(scenario, *workload)) {
       whole = full_run_cost(scenario, run_pilot(scenario, *workload, scenario.max_events()));
-      workload = workload_of(scenario);
+      workload = build_scenario_workload(scenario);
     }
     SamplePlan plan = plan_samples(scenario, *workload, whole, kFirstPassSamples);
     double events = 0;
     double wall_s = 0;
     RunOptions pass_options = options;
-    double expected_events = 2 * events_in_samples(*workload, whole, plan);
+    double expected_events = 2 * estimated_events_in_samples(*workload, whole, plan);
     double shown = 0;
     std::uint64_t requests = 0;
     if (options.progress && !plan.samples.empty()) {
@@ -415,14 +417,16 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       result.events = static_cast<std::uint64_t>(events);
       const double left = std::max(0.0, plan.most_events - events);
       const std::size_t more =
-          options.observer == nullptr ? samples_needed(plan, run.error(), left / pass_events) : 0;
+          options.observer == nullptr
+              ? next_pass_sample_count(plan, run.max_sampling_error(), left / pass_events)
+              : 0;
       if (more == 0) return result;
-      workload = workload_of(scenario);
+      workload = build_scenario_workload(scenario);
       plan = plan_samples(scenario, *workload, whole, more);
-      expected_events = events + events_in_samples(*workload, whole, plan);
+      expected_events = events + estimated_events_in_samples(*workload, whole, plan);
     }
   } catch (const std::bad_alloc&) {
-    throw RunError(out_of_memory_message(scenario, *workload_of(scenario)));
+    throw RunError(out_of_memory_message(scenario, *build_scenario_workload(scenario)));
   }
 }
 

@@ -29,17 +29,20 @@ struct RunProgress {
   Duration simulated{};
   Duration duration{};
   std::uint64_t requests{};
-  const Cluster* cluster{};  ///< null in a study
+  const Cluster* cluster{};  ///< the simulated cluster; null in a study
   std::vector<NodeProgress> nodes() const;
   std::uint64_t events{};
   /// The completed fraction of the work, set where it differs from the fraction of simulated time:
   /// a sampled run skips time and may restart with more samples.
   std::optional<double> work{};
   /// The completed fraction of the run, from 0 to 1.
-  double part() const {
+  double completed_fraction() const {
     if (work) return *work;
     return duration > Duration{0} ? seconds(simulated) / seconds(duration) : 0;
   }
+
+  // Compatibility aliases.
+  double part() const { return completed_fraction(); }
 };
 
 class RunObserver;
@@ -47,7 +50,7 @@ class RunObserver;
 struct RunOptions {
   /// Called periodically on the run's thread. It may throw to stop the run. May be empty.
   std::function<void(const RunProgress&)> progress{};
-  bool tables{false};      ///< fill RunResult::tables
+  bool tables{false};      ///< whether to produce the CSV tables in RunResult::tables
   std::size_t threads{1};  ///< how many threads a study may use
   /// Whether a study may measure wall-clock times; false if concurrent runs would distort them.
   bool timed{true};
@@ -63,7 +66,7 @@ struct RunOptions {
 inline bool needs_random_baseline(std::string_view metric) { return metric.ends_with("/chance"); }
 
 /// Whether a run computes this metric only if RunOptions::stored is set.
-inline bool needs_stored(std::string_view metric) {
+inline bool needs_stored_data_sizes(std::string_view metric) {
   return metric.starts_with("/metrics/hotspot/storage");
 }
 
@@ -82,15 +85,15 @@ struct RunResult {
 };
 
 /// Builds the workload of a scenario that simulates a system.
-std::unique_ptr<Workload> workload_of(const Scenario& scenario);
+std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario);
 
-/// The number of seeds for which predicted_skews() is asked to predict the load imbalance. All
-/// predictions together cost as much as one or two runs.
+/// The number of seeds for which predicted_load_imbalances() is asked to predict the load
+/// imbalance. All predictions together cost as much as one or two runs.
 inline constexpr std::uint32_t kSkewPredictions = 200;
 
 /// Predicted load imbalance (max/mean) for the seeds of the first `replications` replications, from
 /// SystemFactory::foreseen_skew(). Empty if the system can't predict it.
-std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications);
+std::vector<double> predicted_load_imbalances(Scenario& scenario, std::uint32_t replications);
 
 /// The seed of a replication. The first replication has the config's own seed. The seeds of the
 /// others are hashes of that seed and the replication's number. Seeds are below 2^53, so that every
@@ -104,6 +107,13 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options = {})
 // Compatibility aliases.
 inline constexpr auto& needs_chance = needs_random_baseline;
 inline constexpr auto kForeseen = kSkewPredictions;
-inline constexpr auto& foreseen_skews = predicted_skews;
+inline constexpr auto& foreseen_skews = predicted_load_imbalances;
+inline std::unique_ptr<Workload> workload_of(const Scenario& scenario) {
+  return build_scenario_workload(scenario);
+}
+inline std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications) {
+  return predicted_load_imbalances(scenario, replications);
+}
+inline bool needs_stored(std::string_view metric) { return needs_stored_data_sizes(metric); }
 
 }  // namespace shardsim

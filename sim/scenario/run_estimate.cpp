@@ -14,7 +14,7 @@ namespace shardsim {
 
 namespace {
 
-// Measured on a typical machine.
+// Time and memory costs for run estimates, measured on a typical machine.
 constexpr double kRunOverheadSeconds = 0.02;
 constexpr double kSecondsPerEvent = 140e-9;
 constexpr double kRunOverheadBytes = 1.1e7;
@@ -25,7 +25,7 @@ constexpr double kBytesPerQueuedRequest = 1'200;
 constexpr double kBytesPerPendingEvent = 20;    // per future event of a waiting request
 constexpr double kBytesPerQueuedMessage = 200;  // queued at a network interface
 constexpr double kBytesPerMigrationFlow = 800;  // per node pair during rebalancing
-// Events for an attempt that is rejected or times out in a queue.
+// Simulator events per request attempt that is rejected or times out in a queue.
 constexpr double kEventsPerUnservedAttempt = 2.5;
 // Larger clusters get no pilot run, because building them takes about as long as the run itself.
 constexpr double kMaxPilotNodes = 5'000;
@@ -35,8 +35,8 @@ constexpr double kBuildSecondsPerNode = 6e-5;
 constexpr double kBuildSecondsPerPartition = 4e-7;
 
 /// The memory that a run allocates at startup, by component.
-std::vector<MemoryUse> memory_at_start(const Scenario& e, const Workload& workload,
-                                       const SystemSize& size) {
+std::vector<MemoryUse> startup_memory_uses(const Scenario& e, const Workload& workload,
+                                           const SystemSize& size) {
   std::vector<MemoryUse> all = size.memory;
   const double clients = workload.closed_loop_clients();
   all.push_back({"/workload/arrivals/clients", readable_count(clients) + " clients",
@@ -53,7 +53,7 @@ double total_memory_bytes(const std::vector<MemoryUse>& all) {
 }
 
 void require_enough_memory(const std::vector<MemoryUse>& uses) {
-  const std::optional<double> left = memory_left();
+  const std::optional<double> left = memory_left_bytes();
   if (!left || total_memory_bytes(uses) < 2 * *left) return;
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   throw UsageError(largest.pointer,
@@ -61,7 +61,7 @@ void require_enough_memory(const std::vector<MemoryUse>& uses) {
                                readable_bytes(largest.bytes), readable_bytes(*left)));
 }
 
-double share_of_writes(const Scenario& e, const Workload& workload) {
+double write_request_fraction(const Scenario& e, const Workload& workload) {
   const std::vector<double> shares = workload.operation_shares();
   double writes = 0;
   for (std::size_t op = 0; op < shares.size(); ++op) {
@@ -73,7 +73,9 @@ double share_of_writes(const Scenario& e, const Workload& workload) {
 
 /// The request rate in excess of the nodes' combined capacity for one resource.
 double excess_request_rate(const Pilot& t, const NodeWork& work) {
-  return work.mean_ns() > 0 ? std::max(0.0, t.rate - 1e9 / work.mean_ns()) : 0;
+  return work.mean_busy_ns_per_request() > 0
+             ? std::max(0.0, t.rate - 1e9 / work.mean_busy_ns_per_request())
+             : 0;
 }
 
 /// Mean number of attempts per unanswered request. Retries after the end of the run don't count.
@@ -96,16 +98,16 @@ FullRunCost full_run_cost(const Scenario& e, const Pilot& t) {
           .carried_per_s = t.max_throughput()};
 }
 
-RunEstimate estimate(const Scenario& e) {
+RunEstimate estimate_run_cost(const Scenario& e) {
   if (e.study() != nullptr) return {};
-  return estimate(e, *workload_of(e));
+  return estimate_run_cost(e, *build_scenario_workload(e));
 }
 
-RunEstimate estimate(const Scenario& e, Workload& workload) {
+RunEstimate estimate_run_cost(const Scenario& e, Workload& workload) {
   if (e.study() != nullptr) return {};
   RunEstimate r;
   const SystemSize size = e.store().size(e.cluster, workload, e.duration);
-  r.memory = memory_at_start(e, workload, size);
+  r.memory = startup_memory_uses(e, workload, size);
   require_enough_memory(r.memory);
   if (e.cluster.nodes <= kMaxPilotNodes && size.partitions <= kMaxPilotPartitions) {
     try {
@@ -142,8 +144,9 @@ RunEstimate estimate(const Scenario& e, Workload& workload) {
   r.takes_s = t.build_s + r.events * t.each_event_s;
   r.reference_s = kRunOverheadSeconds + r.events * kSecondsPerEvent;
 
-  const double written = std::min(r.requests * share_of_writes(e, workload), workload.key_count()) +
-                         (e.steady() ? 0 : size.log_records * simulated);
+  const double written =
+      std::min(r.requests * write_request_fraction(e, workload), workload.key_count()) +
+      (e.has_static_cluster() ? 0 : size.log_records * simulated);
   r.memory.push_back({"/workload/keys/count", readable_count(written) + " written keys",
                       written * kBytesPerWrittenKey});
   const double max_wait_s = std::min(run_s, seconds(e.clients.timeout) * (e.clients.retries + 1.0));
@@ -181,10 +184,10 @@ double run_overhead_s(Scenario e, const RunOptions& options) {
 
 std::string out_of_memory_message(const Scenario& e, const Workload& workload) {
   const std::vector<MemoryUse> uses =
-      memory_at_start(e, workload, e.store().size(e.cluster, workload, e.duration));
+      startup_memory_uses(e, workload, e.store().size(e.cluster, workload, e.duration));
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   // Memory freed by the failed run stays with the process, so used memory counts as available.
-  const bool known = largest.bytes > (memory_left().value_or(0) + memory_used()) / 2;
+  const bool known = largest.bytes > (memory_left_bytes().value_or(0) + memory_used_bytes()) / 2;
   return fmt::format(
       "the run is out of memory: {}",
       known ? fmt::format("{} need about {} ({})", largest.what, readable_bytes(largest.bytes),

@@ -16,7 +16,7 @@ struct RunEstimate {
   Pilot pilot{};
   double requests{};
   double events{};
-  FullRunCost whole{};           ///< the cost without sampling
+  FullRunCost whole{};           ///< events and requests of the run without sampling
   std::string why_whole{};       ///< why a long run is not sampled; see SamplePlan
   PredictedOverload overload{};  ///< overloads that a sampled run simulates in full
   double takes_s{};              ///< CPU time on this host under its current load
@@ -24,15 +24,16 @@ struct RunEstimate {
   /// Memory use by component, excluding the fixed 11 MB of every run.
   std::vector<MemoryUse> memory{};
   double memory_bytes{};      ///< total memory of the run
-  double mean_utilisation{};  ///< see Pilot::mean_utilization()
+  double mean_utilisation{};  ///< mean offered CPU utilization of the nodes
 };
 /// Extrapolates a pilot run to the cost of the full run without sampling.
 FullRunCost full_run_cost(const Scenario& scenario, const Pilot& pilot);
 /// Estimates a run's cost. Throws UsageError, before allocating for the run, if it would need more
 /// than twice the available memory; the message names the setting that needs the most.
-RunEstimate estimate(const Scenario& scenario);
-/// Overload for a workload already built by workload_of(). Consumes its first requests.
-RunEstimate estimate(const Scenario& scenario, Workload& workload);
+RunEstimate estimate_run_cost(const Scenario& scenario);
+/// Estimates a run's cost with a workload from build_scenario_workload(). Consumes its first
+/// requests.
+RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload);
 
 struct RunOptions;
 /// The fixed CPU time of a run's setup and reporting, measured with a 1 ms run.
@@ -46,5 +47,9 @@ std::string out_of_memory_message(const Scenario& scenario, const Workload& work
 inline constexpr auto& whole_run = full_run_cost;
 inline constexpr auto& empty_run_s = run_overhead_s;
 inline constexpr auto& out_of_memory = out_of_memory_message;
+inline RunEstimate estimate(const Scenario& scenario) { return estimate_run_cost(scenario); }
+inline RunEstimate estimate(const Scenario& scenario, Workload& workload) {
+  return estimate_run_cost(scenario, workload);
+}
 
 }  // namespace shardsim

@@ -17,7 +17,7 @@ namespace shardsim {
 
 namespace {
 
-// Queues reach steady state after a few hundred service times, unless nodes are overloaded.
+// Lead-in length in service times: queues reach steady state by then, unless nodes are overloaded.
 constexpr std::int64_t kLeadServiceTimes = 400;
 constexpr Duration kMinSampleLead = 50ms;
 constexpr double kRequestsPerSample = 1000;
@@ -113,13 +113,13 @@ std::vector<TimeSpan> incident_spans(const Scenario& e, Duration lead, Duration 
   return merged;
 }
 
-double requests_in(const Workload& workload, Time from, Time to) {
+double expected_requests_in(const Workload& workload, Time from, Time to) {
   return workload.expected_until(to) - workload.expected_until(from);
 }
 
-double requests_in(const Workload& workload, const std::vector<TimeSpan>& spans) {
+double expected_requests_in(const Workload& workload, const std::vector<TimeSpan>& spans) {
   double all = 0;
-  for (const TimeSpan& s : spans) all += requests_in(workload, s.from, s.to);
+  for (const TimeSpan& s : spans) all += expected_requests_in(workload, s.from, s.to);
   return all;
 }
 
@@ -145,14 +145,14 @@ class SampleDensity {
       until_[i + 1] = until_[i] + (changing ? (even + here / changes) / 2 : even);
     }
   }
-  double at(Time t) const {
+  double cumulative_density_at(Time t) const {
     const double position = static_cast<double>((t - kStart).count()) /
                             static_cast<double>(run_.count()) * static_cast<double>(kBins);
     const std::size_t part = std::min(kBins - 1, static_cast<std::size_t>(position));
     const double rest = position - static_cast<double>(part);
     return until_[part] + rest * (until_[part + 1] - until_[part]);
   }
-  Time inverse(double density) const {
+  Time time_at_cumulative_density(double density) const {
     const auto next = std::ranges::upper_bound(until_, density);
     if (next == until_.end()) return kStart + run_;
     if (next == until_.begin()) return kStart;
@@ -173,17 +173,18 @@ class SampleDensity {
 };
 
 /// Spreads samples over a time span without cluster events or faults.
-void add_samples(TimeSpan in, std::size_t samples, const SampleDensity& density, SamplePlan& plan) {
+void spread_samples_over_span(TimeSpan in, std::size_t samples, const SampleDensity& density,
+                              SamplePlan& plan) {
   const Duration min_spacing = (plan.lead + plan.length) * 3 / 2;
   const auto room = static_cast<std::size_t>((in.to - in.from) / min_spacing);
   const auto n = static_cast<std::int64_t>(
       std::clamp<std::size_t>(samples, 1, std::max<std::size_t>(room, 1)));
-  const double first = density.at(in.from);
-  const double all = density.at(in.to) - first;
+  const double first = density.cumulative_density_at(in.from);
+  const double all = density.cumulative_density_at(in.to) - first;
   Time from = in.from;
   for (std::int64_t i = 1; i <= n; ++i) {
     const double share = static_cast<double>(i) / static_cast<double>(n);
-    const Time wanted = i == n ? in.to : density.inverse(first + share * all);
+    const Time wanted = i == n ? in.to : density.time_at_cumulative_density(first + share * all);
     const Time to =
         i == n ? in.to : std::clamp(wanted, from + min_spacing, in.to - (n - i) * min_spacing);
     // The first sample starts immediately, because the balancer and autoscaler observe the load
@@ -206,9 +207,9 @@ void reject_overload_beyond_budget(const Scenario& e, const Workload& workload,
                                   .events_of_request = whole.events / whole.requests,
                                   .most_events = e.max_events()};
   const LoadCurve curve{workload, e.duration};
-  const std::optional<Overload> first = curve.next_above(cluster.carried_per_s, kStart);
+  const std::optional<Overload> first = curve.next_period_above_rate(cluster.carried_per_s, kStart);
   const bool lasts = first && first->requests * cluster.events_of_request > cluster.most_events;
-  if (lasts) throw UsageError(overload_problem(*first, cluster));
+  if (lasts) throw UsageError(overload_budget_error(*first, cluster));
 }
 
 }  // namespace
@@ -229,11 +230,11 @@ SampleRules sample_rules(const Scenario& e, const Workload& workload) {
   return rules;
 }
 
-double events_in_samples(const Workload& workload, const FullRunCost& whole,
-                         const SamplePlan& plan) {
+double estimated_events_in_samples(const Workload& workload, const FullRunCost& whole,
+                                   const SamplePlan& plan) {
   double requests = 0;
   for (const PlannedSample& s : plan.samples) {
-    requests += requests_in(workload, std::max(kStart, s.from - plan.lead), s.to);
+    requests += expected_requests_in(workload, std::max(kStart, s.from - plan.lead), s.to);
   }
   return whole.requests > 0 ? requests / whole.requests * whole.events : 0;
 }
@@ -241,8 +242,8 @@ double events_in_samples(const Workload& workload, const FullRunCost& whole,
 double simulated_event_share(const Workload& workload, const FullRunCost& whole,
                              const SamplePlan& plan, double in_overloads) {
   if (plan.samples.empty()) return 1;
-  const double once =
-      events_in_samples(workload, whole, plan) + in_overloads / whole.requests * whole.events;
+  const double once = estimated_events_in_samples(workload, whole, plan) +
+                      in_overloads / whole.requests * whole.events;
   // A second pass is often needed, unless the first has used up the event budget. With the default
   // budget, an overload may exceed it.
   const double passes = std::min(2 * once, plan.most_events);
@@ -273,8 +274,8 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   plan.may_fail = e.detail != Fields::kAuto;
   const double each = whole.events / whole.requests;
   const std::vector<TimeSpan> events = incident_spans(e, plan.lead, plan.length);
-  const double incident_events = requests_in(workload, events) * each;
-  // The default budget grows to cover the faults.
+  const double incident_events = expected_requests_in(workload, events) * each;
+  // The default event budget is raised to cover the samples for faults.
   plan.most_events = std::max(
       e.max_events(), plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
   if (incident_events > kMaxIncidentBudgetShare * plan.most_events) {
@@ -314,16 +315,18 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
 
   const SampleDensity density{workload, e.duration};
   const Time end = kStart + e.duration;
-  // A warm-up that is too short for a sample is a part of the first one.
+  // A warm-up too short for its own sample is covered by the run's first sample.
   const Time measured = e.warmup < plan.lead + plan.length ? kStart : kStart + e.warmup;
   const auto add_quiet_span = [&](Time from, Time to) {
     // Split at the end of the warm-up, so that no sample represents both warm-up and measured time.
     for (const TimeSpan part :
          {TimeSpan{from, std::min(to, measured)}, TimeSpan{std::max(from, measured), to}}) {
       if (part.to - part.from < plan.lead + plan.length) continue;
-      const double share = density.at(part.to) - density.at(part.from);
-      add_samples(part, static_cast<std::size_t>(share * static_cast<double>(samples) + 0.5),
-                  density, plan);
+      const double share =
+          density.cumulative_density_at(part.to) - density.cumulative_density_at(part.from);
+      spread_samples_over_span(part,
+                               static_cast<std::size_t>(share * static_cast<double>(samples) + 0.5),
+                               density, plan);
     }
   };
   Time from = kStart;
@@ -346,7 +349,7 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   return plan;
 }
 
-std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
+std::size_t next_pass_sample_count(const SamplePlan& plan, double error, double affordable) {
   if (plan.samples.empty() || error <= kTargetSamplingError) return 0;
   // The error shrinks with the square root of the number of samples. 20% extra is a safety margin.
   const double needed = 1.2 * (error / kTargetSamplingError) * (error / kTargetSamplingError);

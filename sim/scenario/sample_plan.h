@@ -25,7 +25,7 @@ struct PlannedSample {
 struct SamplePlan {
   static constexpr Duration kMaxLead{10'000'000'000};
 
-  std::vector<PlannedSample> samples{};  ///< in time order; empty if the run is not sampled
+  std::vector<PlannedSample> samples{};  ///< samples in time order; empty for a full run
   /// Why the run is not sampled although it exceeds the default event budget.
   std::string why_whole{};
   /// Lead-in: unmeasured load before each sample, so that queues reach steady state.
@@ -33,7 +33,7 @@ struct SamplePlan {
   Duration length{};     ///< length of a sample without cluster events or faults
   Duration service{};    ///< mean service time of a request at a node
   Duration widest{};     ///< the longest interval between sample starts
-  double most_events{};  ///< event budget for all passes together
+  double most_events{};  ///< total event budget of all sampling passes
   /// Whether exceeding the event budget is an error, which it is if the user set the budget. With
   /// the default budget the run just takes longer.
   bool may_fail{};
@@ -53,14 +53,14 @@ struct FullRunCost {
 SampleRules sample_rules(const Scenario& e, const Workload& workload);
 
 /// Estimated number of events in a plan's samples, including their lead-ins.
-double events_in_samples(const Workload& workload, const FullRunCost& whole,
-                         const SamplePlan& plan);
+double estimated_events_in_samples(const Workload& workload, const FullRunCost& whole,
+                                   const SamplePlan& plan);
 /// Estimates the share of a full run's events that this plan simulates. `in_overloads` is the
 /// number of requests in overloads, which are simulated in full.
 double simulated_event_share(const Workload& workload, const FullRunCost& whole,
                              const SamplePlan& plan, double in_overloads);
 
-/// Fewer samples give no reliable error estimate.
+/// Minimum number of samples in a sampled run; fewer give no reliable error estimate.
 inline constexpr std::size_t kMinPlannedSamples = 20;
 /// The number of samples in the first pass of a sampled run.
 inline constexpr std::size_t kFirstPassSamples = 100;
@@ -74,12 +74,19 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
 /// The number of samples for the next pass, after a pass whose largest relative error was `error`.
 /// Returns 0 if the error is small enough, or if another pass could not have many more samples.
 /// `affordable` is the remaining event budget as a multiple of this pass's events.
-std::size_t samples_needed(const SamplePlan& plan, double error, double affordable);
+std::size_t next_pass_sample_count(const SamplePlan& plan, double error, double affordable);
 
 // Compatibility aliases.
 using WholeRun = FullRunCost;
 inline constexpr auto& part_in_detail = simulated_event_share;
 inline constexpr auto kFewestSamples = kMinPlannedSamples;
 inline constexpr auto kUsualSamples = kFirstPassSamples;
+inline std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
+  return next_pass_sample_count(plan, error, affordable);
+}
+inline double events_in_samples(const Workload& workload, const FullRunCost& whole,
+                                const SamplePlan& plan) {
+  return estimated_events_in_samples(workload, whole, plan);
+}
 
 }  // namespace shardsim

@@ -30,7 +30,7 @@ constexpr Duration kOverloadConfirmationTime = 10s;
 
 /// Time of the next counter update: at most `step` away, and just before the recorder's next tick,
 /// so that each timeline interval gets its own load.
-Time next_update(const Recorder& recorder, Time now, Duration step) {
+Time next_counter_update_time(const Recorder& recorder, Time now, Duration step) {
   return std::min(now + step, recorder.next_tick(now + 1ns) - 1ns);
 }
 
@@ -46,61 +46,61 @@ Sampler::Sampler(const SamplePlan& plan, const Parts& parts)
 
 void Sampler::start() {
   double all = 0;
-  for (const auto& some : {counters(), node_counters()}) {
+  for (const auto& some : {shared_load_counters(), node_load_counters()}) {
     for (const LoadCounters& c : some) all += static_cast<double>(c.size()) / sizeof(double);
   }
   const double steps = std::ceil(all * seconds(end_ - kStart) / kMaxCounterUpdates);
   step_ = kCounterUpdateStep * static_cast<std::int64_t>(std::max(1.0, steps));
-  send_in_samples();
+  run_sample_schedule();
 }
 
 // Scheduling of samples.
 
-void Sampler::enter(State next) {
+void Sampler::enter_state(State next) {
   SHARDSIM_CHECK(static_cast<int>(next) == (static_cast<int>(state_) + 1) % 4,
                  "sampler states advance in cyclic order");
   state_ = next;
 }
 
-Process Sampler::send_in_samples() {
+Process Sampler::run_sample_schedule() {
   for (const PlannedSample& planned : plan_.samples) {
-    // An extended earlier sample may already cover this one.
+    // Skip a planned sample that an extended earlier sample has already covered.
     while (planned.to > simulation().now()) {
-      const Duration lead = predictor_.lead_at(planned.from);
+      const Duration lead = predictor_.lead_in_duration_at(planned.from);
       const Time begin = std::max(kStart, planned.from - lead);
-      const bool reached = co_await rest_until(begin);
+      const bool reached = co_await skip_time_until(begin);
       PlannedSample next = planned;
       Duration needed = begin == kStart ? 0ns : lead;
       if (!reached) {
         const Time now = simulation().now();
         // The time until a predicted overload starts serves as its lead-in.
-        const bool ahead = sample_.overloaded && predictor_.next()->from > now;
-        next.from = ahead ? predictor_.next()->from : now;
+        const bool ahead = sample_.overloaded && predictor_.next_overload()->from > now;
+        next.from = ahead ? predictor_.next_overload()->from : now;
         next.to = next.from + plan_.length;
         next.stands_until = kNever;
-        needed = ahead ? 0ns : predictor_.lead_at(now);
+        needed = ahead ? 0ns : predictor_.lead_in_duration_at(now);
       }
-      const bool goes_on = co_await simulate(next, needed);
+      const bool goes_on = co_await simulate_sample(next, needed);
       if (!goes_on) co_return;
       if (reached) break;
     }
   }
   for (;;) {
-    if (parts_.recorder.in_flight() == 0) take_sample();
+    if (parts_.recorder.in_flight() == 0) close_drained_sample();
     if (simulation().now() >= end_) co_return;
     co_await simulation().until(
-        std::min(next_update(parts_.recorder, simulation().now(), step_), end_));
+        std::min(next_counter_update_time(parts_.recorder, simulation().now(), step_), end_));
     extrapolate_counters();
   }
 }
 
-Task<bool> Sampler::rest_until(Time begin) {
+Task<bool> Sampler::skip_time_until(Time begin) {
   for (;;) {
     const Time now = simulation().now();
     if (parts_.recorder.in_flight() == 0) {
-      take_sample();
+      close_drained_sample();
       detect_cluster_changes();
-      sample_.overloaded = predictor_.next_begins(now);
+      sample_.overloaded = predictor_.has_lead_in_started(now);
       if (!sample_.overloaded && now >= begin) co_return true;
       if (sample_.overloaded || now >= std::min(next_after_change_, sample_start_before_join())) {
         // A sample from before a cluster change must not represent the time after it.
@@ -111,14 +111,14 @@ Task<bool> Sampler::rest_until(Time begin) {
       }
     }
     const Time next = std::min(begin, sample_start_before_join());
-    co_await simulation().until(now < next
-                                    ? std::min(next_update(parts_.recorder, now, step_), next)
-                                    : now + kDrainPollInterval);
+    co_await simulation().until(
+        now < next ? std::min(next_counter_update_time(parts_.recorder, now, step_), next)
+                   : now + kDrainPollInterval);
     extrapolate_counters();
   }
 }
 
-Task<bool> Sampler::simulate(PlannedSample planned, Duration lead) {
+Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
   const Time from = std::max(planned.from, simulation().now() + lead);
   if (last_) {
     const Sample& last = last_->sample;
@@ -131,39 +131,39 @@ Task<bool> Sampler::simulate(PlannedSample planned, Duration lead) {
                                             : last.span.to + (from - last.span.to) / 2);
   }
   if (from >= end_) co_return false;
-  enter(State::leading);
+  enter_state(State::leading);
   sample_.span = {from, std::min(end_, std::max(planned.to, from + plan_.length))};
   sample_.stands_until = planned.stands_until;
   Time& to = sample_.span.to;
-  send_until(to);
+  send_requests_until(to);
   co_await simulation().until(from);
-  enter(State::sampling);
+  enter_state(State::sampling);
   parts_.recorder.begin_sample(std::max(from, std::min(measured_from_, to)), to);
-  sample_.busy_before_ns = busy_ns();
+  sample_.busy_before_ns = total_node_busy_ns();
   sample_.busy_at_begin = member_busy_ns();
   // Extrapolate from the end of a long sample, when its cluster events are over.
   reference_ = {std::max(from, to - plan_.length), to};
   co_await simulation().until(reference_.from);
   begin_reference_window();
   co_await simulation().until(to);
-  while (to < end_ && !settled()) {
+  while (to < end_ && !can_end_sample()) {
     // Planned samples may slightly exceed the event budget, but extensions may not.
-    if (plan_.may_fail && sample_.overloaded) check_overload();
-    if (plan_.may_fail && events_left() < 0) throw_budget_exhausted();
+    if (plan_.may_fail && sample_.overloaded) check_overload_fits_budget();
+    if (plan_.may_fail && remaining_event_budget() < 0) throw_budget_exhausted();
     if (sample_.overloaded) snapshot_counts();
     reference_ = {to, std::min(end_, to + std::max<Duration>(plan_.length, kCounterUpdateStep))};
     to = reference_.to;
     parts_.recorder.prolong_sample(to);
     begin_reference_window();
-    send_until(to);
+    send_requests_until(to);
     co_await simulation().until(to);
   }
   if (sample_.overloaded) snapshot_counts();
-  load_.sample_ends(counters());
-  node_load_.sample_ends(node_counters());
-  sample_.busy_ns = busy_ns() - sample_.busy_before_ns;
+  load_.sample_ends(shared_load_counters());
+  node_load_.sample_ends(node_load_counters());
+  sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
   update_predictions();
-  enter(State::draining);
+  enter_state(State::draining);
   co_return true;
 }
 
@@ -176,12 +176,12 @@ void Sampler::snapshot_counts() {
 }
 
 void Sampler::begin_reference_window() {
-  load_.sample_begins(counters());
-  node_load_.sample_begins(node_counters());
+  load_.sample_begins(shared_load_counters());
+  node_load_.sample_begins(node_load_counters());
   busy_at_reference_ = member_busy_ns();
 }
 
-void Sampler::send_until(Time end) {
+void Sampler::send_requests_until(Time end) {
   const Time now = simulation().now();
   if (!sent_.empty() && sent_.back().to == now) {
     sent_.back().to = end;
@@ -195,14 +195,14 @@ void Sampler::send_until(Time end) {
   parts_.clients.start(end);
 }
 
-bool Sampler::settled() {
+bool Sampler::can_end_sample() {
   if (parts_.system.recovering()) return false;
   // An overload that starts before the next sample could start is merged into this sample.
-  if (!sample_.overloaded && predictor_.next_begins(simulation().now())) {
+  if (!sample_.overloaded && predictor_.has_lead_in_started(simulation().now())) {
     sample_.overloaded = true;
     return false;
   }
-  if (sample_.overloaded && overload_ongoing()) return false;
+  if (sample_.overloaded && is_overload_ongoing()) return false;
   std::uint64_t ended = 0;
   std::uint64_t failed = 0;
   for (std::size_t i = 0; i < parts_.recorder.operations(); ++i) {
@@ -221,10 +221,11 @@ bool Sampler::settled() {
   return true;
 }
 
-bool Sampler::overload_ongoing() const {
-  const std::optional<Overload>& overload = predictor_.next();
+bool Sampler::is_overload_ongoing() const {
+  const std::optional<Overload>& overload = predictor_.next_overload();
   if (overload && parts_.simulation.now() < overload->to) {
-    return predictor_.is_ongoing(max_utilization_since(sample_.span.from, sample_.busy_at_begin));
+    return predictor_.is_overload_ongoing(
+        max_utilization_since(sample_.span.from, sample_.busy_at_begin));
   }
   return max_utilization_since(reference_.from, busy_at_reference_) > OverloadPredictor::kSaturated;
 }
@@ -243,7 +244,7 @@ Time Sampler::sample_start_before_join() const {
   const Time now = parts_.simulation.now();
   const Time join = parts_.incidents.next_change(now);
   if (join == kNever) return kNever;
-  const Time begin = join - plan_.length - predictor_.lead_at(join);
+  const Time begin = join - plan_.length - predictor_.lead_in_duration_at(join);
   // Less than half a sample fits before the join, for example because its sample was already taken.
   const bool too_late = now > begin + plan_.length / 2;
   return too_late ? kNever : std::max(begin, now);
@@ -262,20 +263,22 @@ void Sampler::detect_cluster_changes() {
 
 void Sampler::update_predictions() {
   const Time now = simulation().now();
-  const std::optional<Overload> overload = sample_.overloaded ? predictor_.next() : std::nullopt;
+  const std::optional<Overload> overload =
+      sample_.overloaded ? predictor_.next_overload() : std::nullopt;
   sample_.whole = overload && now >= overload->to;
-  const bool was_peak = sample_.whole && predictor_.next_is_peak();
-  if (was_peak) predictor_.record_peak(predictor_.requests_in(sample_.span.from, now));
+  const bool was_peak = sample_.whole && predictor_.is_next_overload_a_peak();
+  if (was_peak)
+    predictor_.record_peak(predictor_.expected_requests_between(sample_.span.from, now));
   detect_cluster_changes();
   TimeSpan span = reference_;
-  if (predictor_.next() && overload && now < overload->to) {
+  if (predictor_.next_overload() && overload && now < overload->to) {
     // The predicted overload did not occur, so the whole sample measures the work per request.
     span = sample_.span;
     busy_at_reference_ = sample_.busy_at_begin;
   } else if (sample_.overloaded && !was_peak) {
     predictor_.reset_work();
   }
-  const double requests = predictor_.requests_in(span.from, span.to);
+  const double requests = predictor_.expected_requests_between(span.from, span.to);
   NodeWork::Busy busy = member_busy_ns();
   work_correction_ = 1;
   // Migration work would inflate the estimate of work per request.
@@ -288,43 +291,45 @@ void Sampler::update_predictions() {
   // widest planned interval, the planned samples suffice.
   const Duration distance = (now - changed_) / 2;
   next_after_change_ = changed_ > kStart && distance < plan_.widest ? now + distance : kNever;
-  predictor_.find_next(now, events_per_request(), events_left());
+  predictor_.predict_next_overload(now, events_per_request(), remaining_event_budget());
 }
 
 // Event budget.
 
 double Sampler::events_per_request() const {
   double sent = 0;
-  for (const TimeSpan& s : sent_) sent += predictor_.requests_in(s.from, s.to);
+  for (const TimeSpan& s : sent_) sent += predictor_.expected_requests_between(s.from, s.to);
   return sent > 0 ? static_cast<double>(parts_.simulation.events()) / sent : 0;
 }
 
-double Sampler::events_left() const {
+double Sampler::remaining_event_budget() const {
   return plan_.most_events - static_cast<double>(parts_.simulation.events());
 }
 
-void Sampler::check_overload() const {
+void Sampler::check_overload_fits_budget() const {
   // Autoscaling may end the overload, and a short measurement may be noise.
   const Duration passed = parts_.simulation.now() - sample_.span.from;
   if (parts_.cluster.config().autoscaling.on || passed < kOverloadConfirmationTime) return;
-  if (!predictor_.next() || max_utilization_since(sample_.span.from, sample_.busy_at_begin) <
-                                OverloadPredictor::kSaturated) {
+  if (!predictor_.next_overload() ||
+      max_utilization_since(sample_.span.from, sample_.busy_at_begin) <
+          OverloadPredictor::kSaturated) {
     return;
   }
-  Overload known = *predictor_.next();
+  Overload known = *predictor_.next_overload();
   for (const PlannedSample& s : plan_.samples) {
     const bool event = s.to - s.from > plan_.length;
     if (!event || s.from <= known.from || s.from >= known.to) continue;
-    known.requests = predictor_.requests_in(known.from, s.from);
+    known.requests = predictor_.expected_requests_between(known.from, s.from);
     break;
   }
   const double each = events_per_request();
-  const double to_come =
-      known.requests * each - predictor_.requests_in(known.from, sample_.span.to) * each;
-  if (to_come < events_left()) return;
-  throw RunError(overload_problem(known, {.carried_per_s = predictor_.work().max_throughput(),
-                                          .events_of_request = each,
-                                          .most_events = events_left()}));
+  const double to_come = known.requests * each -
+                         predictor_.expected_requests_between(known.from, sample_.span.to) * each;
+  if (to_come < remaining_event_budget()) return;
+  throw RunError(
+      overload_budget_error(known, {.carried_per_s = predictor_.work_per_request().max_throughput(),
+                                    .events_of_request = each,
+                                    .most_events = remaining_event_budget()}));
 }
 
 void Sampler::throw_budget_exhausted() const {
@@ -340,14 +345,14 @@ void Sampler::throw_budget_exhausted() const {
 
 // Extrapolation and weighting of samples.
 
-std::vector<LoadCounters> Sampler::counters() {
+std::vector<LoadCounters> Sampler::shared_load_counters() {
   std::vector<LoadCounters> all = parts_.cluster.counters().growing();
   std::ranges::copy(parts_.system.load_counters(), std::back_inserter(all));
   all.push_back(parts_.clients.load_counters());
   return all;
 }
 
-std::vector<LoadCounters> Sampler::node_counters() {
+std::vector<LoadCounters> Sampler::node_load_counters() {
   std::vector<LoadCounters> all;
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     Node& node = parts_.cluster[NodeId{i}];
@@ -358,8 +363,8 @@ std::vector<LoadCounters> Sampler::node_counters() {
 }
 
 void Sampler::extrapolate_counters() {
-  load_.extrapolate(counters(), skipped_load_factor());
-  node_load_.extrapolate(node_counters(), skipped_load_factor() * work_correction_);
+  load_.extrapolate(shared_load_counters(), skipped_load_factor());
+  node_load_.extrapolate(node_load_counters(), skipped_load_factor() * work_correction_);
 }
 
 NodeWork::Busy Sampler::member_busy_ns() const {
@@ -377,7 +382,7 @@ NodeWork::Busy Sampler::member_busy_ns() const {
   return all;
 }
 
-double Sampler::busy_ns() const {
+double Sampler::total_node_busy_ns() const {
   double all = 0;
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     all += static_cast<double>(parts_.cluster[NodeId{i}].counters().busy_ns);
@@ -386,23 +391,25 @@ double Sampler::busy_ns() const {
 }
 
 double Sampler::skipped_load_factor() const {
-  const double had = predictor_.requests_in(reference_.from, reference_.to);
-  return had > 0 ? predictor_.requests_in(reference_.to, parts_.simulation.now()) / had : 0;
+  const double had = predictor_.expected_requests_between(reference_.from, reference_.to);
+  return had > 0
+             ? predictor_.expected_requests_between(reference_.to, parts_.simulation.now()) / had
+             : 0;
 }
 
-void Sampler::measurement_begins() {
+void Sampler::begin_measurement() {
   // The counters were just reset, so a sample in progress needs new baselines.
-  load_.restart(counters(), skipped_load_factor());
-  node_load_.restart(node_counters(), skipped_load_factor() * work_correction_);
+  load_.restart(shared_load_counters(), skipped_load_factor());
+  node_load_.restart(node_load_counters(), skipped_load_factor() * work_correction_);
   begin_reference_window();
   const Time now = simulation().now();
   if (reference_.from < now && now < reference_.to) reference_.from = now;
-  sample_.busy_before_ns = busy_ns();
+  sample_.busy_before_ns = total_node_busy_ns();
 }
 
-void Sampler::take_sample() {
+void Sampler::close_drained_sample() {
   if (state_ != State::draining) return;
-  enter(State::resting);
+  enter_state(State::resting);
   if (StorageShared* storage = parts_.cluster.storage()) storage->pause_compaction();
   SHARDSIM_CHECK(!last_.has_value(),
                  "the previous sample was recorded before the next one is taken");
@@ -419,38 +426,40 @@ void Sampler::weight_last_sample(Time planned) {
   const Time from = std::max(measured_from_, represented_until_);
   SHARDSIM_CHECK(until >= represented_until_, "samples represent consecutive periods");
   represented_until_ = until;
-  const double had = predictor_.requests_in(std::max(span.from, measured_from_), span.to);
+  const double had =
+      predictor_.expected_requests_between(std::max(span.from, measured_from_), span.to);
   if (until <= measured_from_ || !(had > 0)) return;
-  const double weight = std::max(1.0, predictor_.requests_in(from, until) / had);
+  const double weight = std::max(1.0, predictor_.expected_requests_between(from, until) / had);
   samples_.add(std::move(last.counted), weight, last.sample.busy_ns, std::move(last.sample.looks));
 }
 
-void Sampler::end() {
+void Sampler::end_last_sample() {
   extrapolate_counters();
   if (sent_.empty() || sent_.back().to < end_) parts_.workload.skip_to(end_);
-  if (state_ == State::sampling) enter(State::draining);
+  if (state_ == State::sampling) enter_state(State::draining);
   if (state_ == State::draining && sample_.span.to >= end_) {
-    sample_.busy_ns = busy_ns() - sample_.busy_before_ns;
+    sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
   }
-  take_sample();
+  close_drained_sample();
   if (last_) weight_last_sample(end_);
 }
 
-void Sampler::report() {
-  parts_.recorder.set_extrapolated(samples_.all(),
-                                   [this](Time from, Time to) { return simulated_part(from, to); });
+void Sampler::report_weighted_totals() {
+  parts_.recorder.set_extrapolated(samples_.all(), [this](Time from, Time to) {
+    return simulated_request_share_between(from, to);
+  });
 }
 
-SimulatedPart Sampler::simulated_part(Time from, Time to) const {
+SimulatedPart Sampler::simulated_request_share_between(Time from, Time to) const {
   double simulated = 0;
   for (const TimeSpan& s : sent_) {
-    simulated += predictor_.requests_in(std::max(s.from, from), std::min(s.to, to));
+    simulated += predictor_.expected_requests_between(std::max(s.from, from), std::min(s.to, to));
   }
-  const double all = predictor_.requests_in(from, std::min(to, end_));
+  const double all = predictor_.expected_requests_between(from, std::min(to, end_));
   return {.times = simulated > 0 ? all / simulated : 0, .requests = all};
 }
 
-double Sampler::worst_error() const {
+double Sampler::max_relative_error() const {
   std::vector<Samples::Operations> asked{samples_.every_operation()};
   double offered = 0;
   for (const OperationRecord& r : samples_.all().operations)

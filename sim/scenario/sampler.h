@@ -25,7 +25,7 @@ class Workload;
 ///   state      clients send  requests measured  ends when
 ///   resting    no            -                  the next sample's lead-in is due
 ///   leading    yes           no                 queues have reached steady state
-///   sampling   yes           yes                the sample's time is over and settled() finds no
+///   sampling   yes           yes                the sample's time is over and there is no
 ///                                               backlog that would affect a later sample
 ///   draining   no            the sample's       all requests in flight have finished
 ///
@@ -53,19 +53,26 @@ class Sampler {
   Simulation& simulation() { return parts_.simulation; }
 
   void start();
-  /// Call it at the end of the warm-up, after all counters have been reset.
-  void measurement_begins();
+  /// Starts measuring. Call it at the end of the warm-up, after all counters have been reset.
+  void begin_measurement();
   /// Ends the last sample when the run ends, before Recorder::finish().
-  void end();
+  void end_last_sample();
   /// Passes the weighted totals of all samples to the recorder. Call it after Recorder::finish().
-  void report();
+  void report_weighted_totals();
 
   const Samples& samples() const { return samples_; }
   /// The largest relative sampling error of p50 and p99 latency, over all requests together and
   /// over each operation with more than 5% of the requests.
-  double worst_error() const;
+  double max_relative_error() const;
   /// The sampling errors per metric and the sample size, as JSON.
-  std::string json() const;
+  std::string sampling_errors_json() const;
+
+  // Compatibility aliases.
+  double worst_error() const { return max_relative_error(); }
+  std::string json() const { return sampling_errors_json(); }
+  void measurement_begins() { begin_measurement(); }
+  void report() { report_weighted_totals(); }
+  void end() { end_last_sample(); }
 
  private:
   enum class State : std::uint8_t { resting, leading, sampling, draining };
@@ -73,16 +80,16 @@ class Sampler {
   /// The current sample, or the next one while resting.
   struct Sample {
     TimeSpan span{};
-    Time stands_until{kNever};  ///< from the plan; kNever for an unplanned sample
-    bool overloaded{};          ///< whether it covers an overload or a peak
-    bool whole{};               ///< whether it covers all of it, and so represents only itself
+    Time stands_until{kNever};  ///< end of the represented period; kNever if unplanned
+    bool overloaded{};          ///< whether the sample covers an overload or a rate peak
+    bool whole{};               ///< whether it spans the whole overload, so is not scaled up
     /// In an overload: a snapshot of the request counts at each extension of the sample.
     std::vector<Samples::Snapshot> looks{};
     double busy_before_ns{};  ///< total busy time of all nodes at the sample's start
     double busy_ns{};         ///< total busy time of all nodes in the sample
     NodeWork::Busy busy_at_begin{};
-    std::uint64_t ended{};   ///< finished requests at the last settled() call
-    std::uint64_t failed{};  ///< failed requests at the last settled() call
+    std::uint64_t ended{};   ///< finished requests at the last can_end_sample() call
+    std::uint64_t failed{};  ///< failed requests at the last can_end_sample() call
   };
   /// A finished sample that has no weight yet, because the period it represents is still open.
   struct FinishedSample {
@@ -91,22 +98,22 @@ class Sampler {
   };
 
   // Scheduling of samples.
-  void enter(State next);
-  Process send_in_samples();
+  void enter_state(State next);
+  Process run_sample_schedule();
   /// Skips time until `begin`. Returns false if an unplanned sample is due earlier.
-  Task<bool> rest_until(Time begin);
+  Task<bool> skip_time_until(Time begin);
   /// Simulates a lead-in and then the sample. Returns false if the run ends first.
-  Task<bool> simulate(PlannedSample planned, Duration lead);
-  void send_until(Time end);
+  Task<bool> simulate_sample(PlannedSample planned, Duration lead);
+  void send_requests_until(Time end);
   /// Snapshots all load counters at the start of the reference window.
   void begin_reference_window();
   /// Appends the current request counts to the sample's snapshots.
   void snapshot_counts();
   /// Whether the sample may end: no recovery, overload, failures or backlog would carry over into a
   /// later sample.
-  bool settled();
+  bool can_end_sample();
   /// Whether the overload continues, judged by the recent utilization of the most loaded node.
-  bool overload_ongoing() const;
+  bool is_overload_ongoing() const;
   /// Utilization of the most loaded node since `from`, when the busy times were `before`.
   double max_utilization_since(Time from, const NodeWork::Busy& before) const;
 
@@ -124,25 +131,25 @@ class Sampler {
   // Event budget.
   /// Mean number of simulator events per request so far.
   double events_per_request() const;
-  double events_left() const;
+  double remaining_event_budget() const;
   /// Throws RunError if the current overload would exceed the remaining event budget.
-  void check_overload() const;
+  void check_overload_fits_budget() const;
   [[noreturn]] void throw_budget_exhausted() const;
 
   // Extrapolation and weighting of samples.
-  std::vector<LoadCounters> counters();
-  std::vector<LoadCounters> node_counters();
+  std::vector<LoadCounters> shared_load_counters();
+  std::vector<LoadCounters> node_load_counters();
   void extrapolate_counters();
   /// Per live member: its busy time per core, or its disk's busy time per queue slot if that is
   /// larger.
   NodeWork::Busy member_busy_ns() const;
-  double busy_ns() const;
+  double total_node_busy_ns() const;
   /// Expected requests since the end of the reference window, divided by those within it.
   double skipped_load_factor() const;
-  void take_sample();
+  void close_drained_sample();
   /// Records the last sample, weighted to represent the time up to `until`.
   void weight_last_sample(Time until);
-  SimulatedPart simulated_part(Time from, Time to) const;
+  SimulatedPart simulated_request_share_between(Time from, Time to) const;
 
   const SamplePlan& plan_;
   Parts parts_;
@@ -160,7 +167,7 @@ class Sampler {
   std::optional<FinishedSample> last_{};
   Time represented_until_{};  ///< end of the time that recorded samples represent
   Samples samples_;
-  std::vector<TimeSpan> sent_{};  ///< when clients sent requests
+  std::vector<TimeSpan> sent_{};  ///< time spans in which clients sent requests
   OverloadPredictor predictor_;
   Time changed_{kStart};            ///< time of the last membership or migration change
   bool moving_{};                   ///< whether data was migrating at the last check

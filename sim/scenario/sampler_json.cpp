@@ -10,7 +10,7 @@
 
 namespace shardsim {
 
-std::string Sampler::json() const {
+std::string Sampler::sampling_errors_json() const {
   Duration simulated{};
   for (const TimeSpan& s : sent_) simulated += s.to - s.from;
   nlohmann::ordered_json errors = nlohmann::ordered_json::object();

@@ -16,14 +16,14 @@ void MetricsConfig::describe(Fields& f) {
 Scenario::Scenario(const Registries& registries) : registries_(&registries) {
   for (const SystemKind* s : registries.systems) systems_.push_back({s->name, s->summary});
   workload_ = registries.make_workload();
-  choose_store();
+  create_system_factory();
   for (const StudyKind* s : registries.studies) studies_.push_back({s->name, s->summary});
   if (studies_.empty()) return;
   systems_.push_back(kLab);
   study_ = study_kind().make(registries.placements);
 }
 
-void Scenario::choose_store() {
+void Scenario::create_system_factory() {
   store_ = system().make(registries_->placements);
   store_->set_base_folder(base_folder_);
   store_operations_ = system().operations;
@@ -41,12 +41,12 @@ void Scenario::describe(Fields& f) {
           "as the rate in an overload test.");
   const std::size_t before = system_;
   f.choice("system", system_, systems_, "The system under study.");
-  if (system_ != before && !in_lab()) choose_store();
+  if (system_ != before && !is_study()) create_system_factory();
   f.field("seed", seed, "Seed for all random draws.");
-  f.only_where(!in_lab(), registries_->systems.front()->name,
+  f.only_where(!is_study(), registries_->systems.front()->name,
                [this](Fields& inner) { describe_system(inner); });
   if (!studies_.empty()) {
-    f.only_where(in_lab(), kLab.name, [this](Fields& inner) { describe_lab(inner); });
+    f.only_where(is_study(), kLab.name, [this](Fields& inner) { describe_study_settings(inner); });
   }
 }
 
@@ -68,7 +68,7 @@ Fields::Describe Scenario::all_settings(const Registries& registries) {
   };
 }
 
-void Scenario::describe_own_settings(Fields& f) {
+void Scenario::describe_system_specific_settings(Fields& f) {
   for (std::size_t i = 0; i < registries_->systems.size(); ++i) {
     const SystemKind& kind = *registries_->systems[i];
     if (!kind.has_settings) continue;
@@ -87,7 +87,7 @@ void Scenario::describe_own_settings(Fields& f) {
   }
 }
 
-void Scenario::describe_lab(Fields& f) {
+void Scenario::describe_study_settings(Fields& f) {
   f.family("lab", "study", chosen_study_, studies_, "The study and its parameters.",
            [this](std::size_t chosen) -> Fields::Describe {
              chosen_study_ = chosen;
@@ -107,7 +107,7 @@ void Scenario::set_base_folder(const std::string& folder) {
 }
 
 std::string Scenario::content_hash() const {
-  return in_lab() ? study_->content_hash() : workload_->content_hash() + store_->content_hash();
+  return is_study() ? study_->content_hash() : workload_->content_hash() + store_->content_hash();
 }
 
 void Scenario::describe_system(Fields& f) {
@@ -120,7 +120,7 @@ void Scenario::describe_system(Fields& f) {
                  "billion, or unlimited where sampling would be inaccurate.",
                  {1'000'000});
   f.field("cluster", cluster, "The nodes, their topology and their network.");
-  describe_own_settings(f);
+  describe_system_specific_settings(f);
   f.object("store", "The data store: placement, replication and rebalancing.",
            [this](Fields& inner) { store_->describe(inner, cluster); });
   f.object("workload", "The requests that clients send: operations, keys and arrivals.",
@@ -144,7 +144,8 @@ void Scenario::describe_system(Fields& f) {
 
 namespace {
 
-void add_objections(const std::vector<std::string>& objections, std::vector<Problem>& errors) {
+void add_objections_as_errors(const std::vector<std::string>& objections,
+                              std::vector<Problem>& errors) {
   for (const std::string& text : objections) errors.push_back(parse_objection(text));
 }
 
@@ -217,14 +218,14 @@ double Scenario::max_events() const {
 
 std::vector<Problem> Scenario::problems() const {
   std::vector<Problem> errors;
-  add_objections(in_lab() ? study_->objections() : store_->objections(cluster), errors);
-  if (in_lab()) return errors;
+  add_objections_as_errors(is_study() ? study_->objections() : store_->objections(cluster), errors);
+  if (is_study()) return errors;
   if (errors.empty()) {
     // Check again with the nodes that join later. They belong to no class of nodes, so only the
     // number of nodes without a class grows.
     ClusterConfig grown = cluster;
     for (const EventConfig& e : events) grown.nodes += e.add_nodes.value_or(0);
-    add_objections(store_->objections(grown), errors);
+    add_objections_as_errors(store_->objections(grown), errors);
     for (Problem& p : errors) p.what += " (once the nodes that /events adds have joined)";
   }
   add_autoscaling_conflicts(*this, errors);

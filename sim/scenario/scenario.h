@@ -42,7 +42,7 @@ class Scenario {
 
   /// Errors for values that are valid alone but contradict each other.
   std::vector<Problem> problems() const;
-  /// The messages of problems().
+  /// The error messages for settings that contradict each other; see problems().
   std::vector<std::string> contradictions() const { return texts_of(problems()); }
 
   std::string name;
@@ -65,13 +65,17 @@ class Scenario {
   std::vector<FaultConfig> faults{};
 
   /// Whether the cluster stays the same during the run: no node fails, joins or leaves.
-  bool steady() const { return events.empty() && faults.empty() && !cluster.autoscaling.on; }
+  bool has_static_cluster() const {
+    return events.empty() && faults.empty() && !cluster.autoscaling.on;
+  }
   /// Whether no data moves either, so that utilization is proportional to the offered rate.
-  bool stationary() const { return steady() && !store().has_planner(); }
+  bool has_static_cluster_and_placement() const {
+    return has_static_cluster() && !store().has_planner();
+  }
 
   /// The study, if the system is "lab", and null otherwise. With a study, system() and store() must
   /// not be called.
-  const Study* study() const { return in_lab() ? study_.get() : nullptr; }
+  const Study* study() const { return is_study() ? study_.get() : nullptr; }
   const StudyKind& study_kind() const { return *registries_->studies[chosen_study_]; }
   const SystemKind& system() const { return *registries_->systems[system_]; }
   const SystemFactory& store() const { return *store_; }
@@ -80,7 +84,7 @@ class Scenario {
   const Registries& registries() const { return *registries_; }
   /// The operations for which there are separate metrics. A study has none.
   std::span<const Operation> operations() const {
-    return in_lab() ? std::span<const Operation>{} : system().operations;
+    return is_study() ? std::span<const Operation>{} : system().operations;
   }
   /// Sets the config's folder, against which relative paths are resolved.
   void set_base_folder(const std::string& folder);
@@ -90,13 +94,15 @@ class Scenario {
   // Compatibility aliases.
   static constexpr auto kUsualDetail = kDefaultMaxEvents;
   double most_events() const { return max_events(); }
+  bool steady() const { return has_static_cluster(); }
+  bool stationary() const { return has_static_cluster_and_placement(); }
 
  private:
-  bool in_lab() const { return system_ == registries_->systems.size(); }
-  void choose_store();
+  bool is_study() const { return system_ == registries_->systems.size(); }
+  void create_system_factory();
   void describe_system(Fields& f);
-  void describe_own_settings(Fields& f);
-  void describe_lab(Fields& f);
+  void describe_system_specific_settings(Fields& f);
+  void describe_study_settings(Fields& f);
 
   const Registries* registries_;
   std::vector<Option> systems_;

@@ -10,11 +10,11 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-void add_cells(const Json& object, const std::string& prefix, std::vector<std::string>& columns,
-               std::vector<std::string>& cells) {
+void flatten_object_into_cells(const Json& object, const std::string& prefix,
+                               std::vector<std::string>& columns, std::vector<std::string>& cells) {
   for (const auto& [name, value] : object.items()) {
     if (value.is_object()) {
-      add_cells(value, prefix + name + "_", columns, cells);
+      flatten_object_into_cells(value, prefix + name + "_", columns, cells);
     } else if (!value.is_array()) {
       columns.push_back(prefix + name);
       cells.push_back(value.is_null()     ? ""
@@ -26,14 +26,14 @@ void add_cells(const Json& object, const std::string& prefix, std::vector<std::s
 
 }  // namespace
 
-std::vector<CsvTable> tables_of_lists(const Json& metrics) {
+std::vector<CsvTable> metric_lists_to_csv_tables(const Json& metrics) {
   std::vector<CsvTable> tables;
   for (const auto& [name, list] : metrics.items()) {
     if (!list.is_array() || list.empty() || !list.front().is_object()) continue;
     CsvTable table{.name = name};
     for (const Json& object : list) {
       table.columns.clear();
-      add_cells(object, "", table.columns, table.rows.emplace_back());
+      flatten_object_into_cells(object, "", table.columns, table.rows.emplace_back());
     }
     tables.push_back(std::move(table));
   }

@@ -24,7 +24,7 @@ double log_factorial(double n) { return std::lgamma(n + 1); }
 
 /// P(X >= k) for a Poisson variable X with the given mean, by the Wilson-Hilferty approximation,
 /// which is accurate to 0.1% for k > 10.
-double poisson_at_least(double k, double mean) {
+double poisson_tail_probability(double k, double mean) {
   const double z = 3 * std::sqrt(k) * (std::cbrt(mean / k) - 1 + 1 / (9 * k));
   return 0.5 * std::erfc(-z * 0.7071067811865476);
 }
@@ -34,14 +34,16 @@ class ZipfCountModel {
  public:
   ZipfCountModel(double rows, double skipped_ranks, double exponent, double keys)
       : skipped_ranks_(skipped_ranks), exponent_(exponent), keys_(keys) {
-    const double scale = rows / harmonic(skipped_ranks, skipped_ranks + keys, exponent);
+    const double scale =
+        rows / generalized_harmonic_sum(skipped_ranks, skipped_ranks + keys, exponent);
     // The ranks are grouped as in a workload, but more coarsely.
     for (double from = skipped_ranks; from < skipped_ranks + keys;) {
       const double width =
           from < skipped_ranks + 256
               ? 1
               : std::min(std::floor((from - skipped_ranks) / 16), skipped_ranks + keys - from);
-      groups_.push_back({scale * harmonic(from, from + width, exponent) / width, width});
+      groups_.push_back(
+          {scale * generalized_harmonic_sum(from, from + width, exponent) / width, width});
       from += width;
     }
   }
@@ -83,7 +85,7 @@ class ZipfCountModel {
     return sum;
   }
   /// The expected number of keys that occur at least c times (c an integer), and their total rows.
-  KeyCount occurring_at_least(double c) const {
+  KeyCount keys_occurring_at_least(double c) const {
     KeyCount sum;
     for (const Group& g : groups_) {
       if (g.mean < c - 8 * std::sqrt(c) - 8) break;
@@ -122,7 +124,7 @@ class ZipfCountModel {
       } else if (g.mean < c - 8 * std::sqrt(c)) {
         break;
       } else {
-        keys += g.keys * poisson_at_least(c, g.mean);
+        keys += g.keys * poisson_tail_probability(c, g.mean);
       }
     }
     return keys;
@@ -165,7 +167,7 @@ double distinct_keys(const KeyCurve& curve) {
   return sum;
 }
 
-double top_rows(const KeyCurve& curve, double n) {
+double rows_of_top_keys(const KeyCurve& curve, double n) {
   double sum = 0;
   for (const KeyCount& k : curve) {
     const double taken = std::min(k.keys, n);
@@ -176,7 +178,7 @@ double top_rows(const KeyCurve& curve, double n) {
   return sum;
 }
 
-KeyCurve without_top(const KeyCurve& curve, double n) {
+KeyCurve curve_without_top_keys(const KeyCurve& curve, double n) {
   KeyCurve rest;
   for (const KeyCount& k : curve) {
     const double taken = std::min(k.keys, n);
@@ -215,8 +217,8 @@ double max_cdf_error(const KeyCurve& curve, const ZipfFit& fit) {
   const ZipfCountModel model{rows, 0, fit.exponent, fit.keys};
   double largest = 0;
   for (double c = 1; c <= curve.front().count; c = std::floor(c * 1.1) + 1) {
-    const KeyCount top = model.occurring_at_least(c);
-    largest = std::max(largest, std::abs(top.count - top_rows(curve, top.keys)) / rows);
+    const KeyCount top = model.keys_occurring_at_least(c);
+    largest = std::max(largest, std::abs(top.count - rows_of_top_keys(curve, top.keys)) / rows);
   }
   return largest;
 }
@@ -231,7 +233,7 @@ KeyCensus::Entry& KeyCensus::slot_for(std::uint64_t hash) {
   return entries_[at];
 }
 
-void KeyCensus::grow_or_subsample() {
+void KeyCensus::grow_table_or_subsample() {
   const bool grow = used_ < kMaxCounted;
   std::vector<Entry> all(grow ? 2 * entries_.size() : entries_.size());
   all.swap(entries_);
@@ -265,22 +267,24 @@ void KeyCensus::add(std::string_view key) {
     return;
   }
   e = {.hash = hash, .count = 1};
-  if (++used_ > entries_.size() / 2) grow_or_subsample();
+  if (++used_ > entries_.size() / 2) grow_table_or_subsample();
 }
 
 double KeyCensus::sample_weight() const {
   return max_hash_ == UINT64_MAX ? 1 : 0x1p64 / static_cast<double>(max_hash_);
 }
 
-double KeyCensus::keys() const { return static_cast<double>(used_) * sample_weight(); }
+double KeyCensus::distinct_key_count() const {
+  return static_cast<double>(used_) * sample_weight();
+}
 
 std::uint64_t KeyCensus::exact_count(std::uint64_t hash) const {
   if (hash > max_hash_) return 0;
   return const_cast<KeyCensus*>(this)->slot_for(hash).count;
 }
 
-KeyCurve KeyCensus::curve() const {
-  std::map<double, double, std::greater<>> keys;  // by count
+KeyCurve KeyCensus::frequency_histogram() const {
+  std::map<double, double, std::greater<>> keys;  // number of keys, by occurrence count
   // When sampling, heavy hitters come from the sketch with weight 1 and are not scaled up.
   const double weight = sample_weight();
   double hot = 0;
@@ -303,9 +307,9 @@ KeyCurve KeyCensus::curve() const {
   return curve;
 }
 
-std::vector<KeyCensus::HotKey> KeyCensus::hottest(std::size_t max_keys) const {
+std::vector<KeyCensus::HotKey> KeyCensus::hottest_keys(std::size_t max_keys) const {
   std::vector<HotKey> all;
-  std::map<std::uint64_t, std::string> text;  // by hash
+  std::map<std::uint64_t, std::string> text;  // key names, by hash
   for (const Name& n : names_) {
     if (n.size > 0) text[n.hash] = {n.text.data(), n.size};
   }

@@ -21,9 +21,9 @@ using KeyCurve = std::vector<KeyCount>;
 double total_rows(const KeyCurve& curve);
 double distinct_keys(const KeyCurve& curve);
 /// The total number of rows of the `n` most frequent keys.
-double top_rows(const KeyCurve& curve, double n);
+double rows_of_top_keys(const KeyCurve& curve, double n);
 /// The curve without its `n` most frequent keys.
-KeyCurve without_top(const KeyCurve& curve, double n);
+KeyCurve curve_without_top_keys(const KeyCurve& curve, double n);
 
 /// A fitted Zipf distribution over `keys` keys: the popularity of rank r is proportional to
 /// r^-exponent.
@@ -62,8 +62,8 @@ class KeyCensus {
 
   std::uint64_t rows() const { return hottest_.total(); }
   /// The number of distinct keys: exact without sampling, otherwise with a standard error of 0.15%.
-  double keys() const;
-  KeyCurve curve() const;
+  double distinct_key_count() const;
+  KeyCurve frequency_histogram() const;
 
   struct HotKey {
     std::string name{};
@@ -71,22 +71,26 @@ class KeyCensus {
   };
   /// Up to `max_keys` keys, hottest first. Omits keys whose count is uncertain by more than 5% or
   /// too small to be significant.
-  std::vector<HotKey> hottest(std::size_t max_keys) const;
+  std::vector<HotKey> hottest_keys(std::size_t max_keys) const;
   /// The name of one of the counted keys.
-  std::string any_name() const { return {names_[0].text.data(), names_[0].size}; }
+  std::string example_key_name() const { return {names_[0].text.data(), names_[0].size}; }
 
   // Compatibility aliases.
   static constexpr std::size_t kMostCounted = kMaxCounted;
+  std::string any_name() const { return example_key_name(); }
+  KeyCurve curve() const { return frequency_histogram(); }
+  std::vector<HotKey> hottest(std::size_t max_keys) const { return hottest_keys(max_keys); }
+  double keys() const { return distinct_key_count(); }
 
  private:
   struct Entry {
     std::uint64_t hash{};
-    std::uint64_t count{};  ///< 0 for an empty slot
+    std::uint64_t count{};  ///< occurrences of the key; 0 marks an empty hash table slot
   };
   static constexpr std::size_t kSketchCounters = 8192;
   static constexpr std::uint64_t kMinHotCount = 25;
   Entry& slot_for(std::uint64_t hash);
-  void grow_or_subsample();
+  void grow_table_or_subsample();
   double sample_weight() const;
   std::uint64_t exact_count(std::uint64_t hash) const;
 
@@ -99,12 +103,16 @@ class KeyCensus {
     std::uint8_t size{};
     std::array<char, 55> text{};
   };
-  std::vector<Name> names_;  ///< indexed by the key's counter in the HeavyHitters sketch
+  std::vector<Name> names_;  ///< key names, indexed by HeavyHitters counter
 };
 
 // Compatibility aliases.
 inline double rows_of(const KeyCurve& curve) { return total_rows(curve); }
 inline double keys_of(const KeyCurve& curve) { return distinct_keys(curve); }
 inline constexpr auto& largest_gap = max_cdf_error;
+inline double top_rows(const KeyCurve& curve, double n) { return rows_of_top_keys(curve, n); }
+inline KeyCurve without_top(const KeyCurve& curve, double n) {
+  return curve_without_top_keys(curve, n);
+}
 
 }  // namespace shardsim::workloads

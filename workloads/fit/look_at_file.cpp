@@ -38,7 +38,7 @@ constexpr std::string_view kItemWords = "item lineitem product sku article stock
 /// Whether a column name is `document`, alone or with an id suffix: "order", "OrderID", "order_no",
 /// "Order #", "sales_order_number", but not "order_date" or "order_status".
 bool is_id_column_of(std::string_view column, const std::string& document) {
-  const std::vector<std::string> words = words_in(column);
+  const std::vector<std::string> words = split_into_words(column);
   const std::string name = fmt::format("{}", fmt::join(words, ""));
   constexpr std::array kSuffixes{"id",   "no",  "nr",  "num",      "number",
                                  "code", "key", "ref", "reference"};
@@ -53,9 +53,9 @@ class ColumnGuesser {
   ColumnGuesser(const FitFileRequest& question, const TablePreview& look)
       : question_(question), look_(look) {}
 
-  std::string time() const {
+  std::string guess_time_column() const {
     if (!question_.time.empty()) return question_.time;
-    const auto named = [](const ColumnPreview& c) { return c.has_word(kTimeWords); };
+    const auto named = [](const ColumnPreview& c) { return c.has_any_word_in_name(kTimeWords); };
     for (const bool by_name : {true, false}) {
       const ColumnPreview* best = nullptr;  // the column that is filled in the most rows
       for (const ColumnPreview& c : look_.columns) {
@@ -69,20 +69,21 @@ class ColumnGuesser {
     }
     return "";
   }
-  std::string key(const std::string& time) const {
+  std::string guess_key_column(const std::string& time) const {
     if (!question_.key.empty()) return question_.key;
     for (const std::string& word : question_.key_words) {
       const ColumnPreview* best = nullptr;
       for (const ColumnPreview& c : look_.columns) {
-        if (c.name == time || c.filled == 0 || !c.has_word(word)) continue;
-        const bool better = best != nullptr && c.has_word("id") && !best->has_word("id");
+        if (c.name == time || c.filled == 0 || !c.has_any_word_in_name(word)) continue;
+        const bool better =
+            best != nullptr && c.has_any_word_in_name("id") && !best->has_any_word_in_name("id");
         if (best == nullptr || better) best = &c;
       }
       if (best != nullptr) return best->name;
     }
     for (const ColumnPreview& c : look_.columns) {
-      const bool name = !c.numbers || (c.whole && c.has_word(kIdWords));
-      if (c.name != time && name && !c.dates && c.has_repeats()) return c.name;
+      const bool name = !c.numbers || (c.whole && c.has_any_word_in_name(kIdWords));
+      if (c.name != time && name && !c.dates && c.has_repeated_values()) return c.name;
     }
     // With very many keys, the first rows may contain no repeated key.
     for (const ColumnPreview& c : look_.columns) {
@@ -90,28 +91,29 @@ class ColumnGuesser {
     }
     return "";
   }
-  std::string size() const {
+  std::string guess_size_column() const {
     if (!question_.size.empty()) return question_.size;
     for (const ColumnPreview& c : look_.columns) {
-      if (c.filled > 0 && c.whole && c.has_word(kSizeWords)) return c.name;
+      if (c.filled > 0 && c.whole && c.has_any_word_in_name(kSizeWords)) return c.name;
     }
     return "";
   }
-  std::string operation(const std::string& key) const {
+  std::string guess_operation_column(const std::string& key) const {
     if (!question_.operation.empty()) return question_.operation;
     for (const ColumnPreview& c : look_.columns) {
       const bool few = c.filled > 0 && c.values.size() <= 20 && !c.numbers && !c.dates;
-      const bool operation = c.has_word(kOperationWords) && !c.has_word(kShopWords);
+      const bool operation =
+          c.has_any_word_in_name(kOperationWords) && !c.has_any_word_in_name(kShopWords);
       if (c.name != key && few && operation) return c.name;
     }
     return "";
   }
-  /// The order id, if the table also has a column of items.
-  std::string order_id(const std::string& key) const {
+  /// The name of the order id column, if the table also has a column of line items.
+  std::string guess_order_id_column(const std::string& key) const {
     if (!question_.order_id.empty()) return question_.order_id == "none" ? "" : question_.order_id;
-    if (look_.named(kItemWords) == look_.columns.size()) return "";
+    if (look_.find_column_named_any_of(kItemWords) == look_.columns.size()) return "";
     // Shopify's export calls the order id "Name".
-    const bool shopify = look_.named("lineitem") < look_.columns.size();
+    const bool shopify = look_.find_column_named_any_of("lineitem") < look_.columns.size();
     for (const char* document : {"order", "invoice", "receipt"}) {
       for (const ColumnPreview& c : look_.columns) {
         const bool id = is_id_column_of(c.name, document) || (shopify && c.name == "Name");
@@ -123,7 +125,7 @@ class ColumnGuesser {
   [[noreturn]] void throw_missing_column(const char* what, const char* option) const {
     throw UsageError(
         fmt::format("{}: no column seems to have {}; it has {}. Name the column with {}",
-                    question_.file, what, look_.names_text(), option));
+                    question_.file, what, look_.column_names_text(), option));
   }
 
  private:
@@ -131,32 +133,33 @@ class ColumnGuesser {
   const TablePreview& look_;
 };
 
-void find_columns(const FitFileRequest& question, const TablePreview& look, TraceColumns& columns) {
+void guess_trace_columns(const FitFileRequest& question, const TablePreview& look,
+                         TraceColumns& columns) {
   const ColumnGuesser guess{question, look};
-  columns.time = guess.time();
+  columns.time = guess.guess_time_column();
   if (columns.time.empty()) guess.throw_missing_column("times", "--time");
-  columns.key = guess.key(columns.time);
+  columns.key = guess.guess_key_column(columns.time);
   if (columns.key.empty()) guess.throw_missing_column("keys, such as customers", "--key");
-  columns.value_size = guess.size();
-  columns.client = guess.operation(columns.key);
-  columns.order_id = guess.order_id(columns.key);
+  columns.value_size = guess.guess_size_column();
+  columns.client = guess.guess_operation_column(columns.key);
+  columns.order_id = guess.guess_order_id_column(columns.key);
 }
 
 /// Classifies a table that has a header.
-FileKind kind_of_table(const FitFileRequest& question, const TablePreview& look) {
+FileKind classify_table_file(const FitFileRequest& question, const TablePreview& look) {
   const auto has = [&](std::string_view name) {
     return std::ranges::count(look.columns, name, &ColumnPreview::name) > 0;
   };
   if (!question.time.empty() || !question.key.empty()) return FileKind::table;
   if (has("video") && has("creator") && has("tags")) return FileKind::videos;
-  const bool no_time_column = ColumnGuesser{question, look}.time().empty();
-  if (EdgeReader::has_users(look, !no_time_column)) return FileKind::followers;
+  const bool no_time_column = ColumnGuesser{question, look}.guess_time_column().empty();
+  if (EdgeReader::has_user_columns(look, !no_time_column)) return FileKind::followers;
   const bool keys = no_time_column && look.header && look.columns.size() == 2;
   return keys || look.columns.size() == 1 ? FileKind::keys : FileKind::table;
 }
 
 /// Classifies a list without a header. Throws UsageError if its kind is ambiguous.
-FileKind kind_of_list(const FitFileRequest& question, const TablePreview& look) {
+FileKind classify_list_file(const FitFileRequest& question, const TablePreview& look) {
   const std::vector<ColumnPreview>& columns = look.columns;
   const auto is_name = [](const ColumnPreview& c) { return !c.numbers && !c.dates; };
   if (columns.size() == 1) {
@@ -173,7 +176,7 @@ FileKind kind_of_list(const FitFileRequest& question, const TablePreview& look) 
     const bool users = std::ranges::any_of(columns[0].values, [&](const std::string& name) {
       return columns[1].values.contains(name);
     });
-    const bool numbers = columns[0].whole && columns[1].whole && columns[0].has_repeats();
+    const bool numbers = columns[0].whole && columns[1].whole && columns[0].has_repeated_values();
     if ((users && is_name(columns[0]) && is_name(columns[1])) || numbers) {
       return FileKind::followers;
     }
@@ -186,7 +189,7 @@ FileKind kind_of_list(const FitFileRequest& question, const TablePreview& look) 
 
 }  // namespace
 
-FileLayout find_layout(const FitFileRequest& question) {
+FileLayout detect_file_layout(const FitFileRequest& question) {
   LineReader lines{question.file, question.file};
   FileLayout layout;
   layout.trace.file = question.file;
@@ -194,7 +197,7 @@ FileLayout find_layout(const FitFileRequest& question) {
   TextLine line;
   std::array<std::string_view, kWebLogColumns.size()> fields{};
   if (!lines.next(line)) throw UsageError(fmt::format("{}: the file is empty", question.file));
-  if (split_web_log(line.text(), fields)) {
+  if (split_web_log_line(line.text(), fields)) {
     layout.kind = FileKind::web_log;
     layout.columns.assign(kWebLogColumns.begin(), kWebLogColumns.end());
     layout.trace.format = TraceFormat::common_log;
@@ -215,18 +218,19 @@ FileLayout find_layout(const FitFileRequest& question) {
     return layout;
   }
   const bool header =
-      look.names && (look.header || columns.size() > 2 || EdgeReader::has_users(look, false) ||
-                     columns[0].has_word(kTimeWords) || !question.time.empty());
-  layout.kind = header ? kind_of_table(question, look) : kind_of_list(question, look);
+      look.names &&
+      (look.header || columns.size() > 2 || EdgeReader::has_user_columns(look, false) ||
+       columns[0].has_any_word_in_name(kTimeWords) || !question.time.empty());
+  layout.kind = header ? classify_table_file(question, look) : classify_list_file(question, look);
   if (!header) return layout;
   if (look.rows == 0) {
     throw UsageError(fmt::format("{}: there is a header, {}, but no row below it", question.file,
-                                 look.names_text()));
+                                 look.column_names_text()));
   }
   for (const ColumnPreview& c : columns) layout.columns.push_back(c.name);
   if (layout.kind == FileKind::table) {
     layout.trace.has_columns = true;
-    find_columns(question, look, layout.trace.columns);
+    guess_trace_columns(question, look, layout.trace.columns);
   }
   return layout;
 }
@@ -273,7 +277,7 @@ void count_bad_row(FileCounts& c, const std::string& problem) {
 constexpr std::array<Operation, 2> kCacheOperations{
     {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
 
-void read_trace(const FileLayout& layout, FileCounts& c) {
+void count_trace_rows(const FileLayout& layout, FileCounts& c) {
   const bool cache = layout.kind == FileKind::cache_trace;
   TraceReader reader{
       layout.trace, layout.trace.file,
@@ -298,7 +302,7 @@ void read_trace(const FileLayout& layout, FileCounts& c) {
   c.layout = reader.layout();
 }
 
-void read_list(const FileLayout& layout, FileCounts& c) {
+void count_list_rows(const FileLayout& layout, FileCounts& c) {
   const std::string& file = layout.trace.file;
   if (layout.kind == FileKind::keys) {
     double weight = 0;
@@ -324,9 +328,10 @@ void read_list(const FileLayout& layout, FileCounts& c) {
   } else {
     TableReader videos{file, file, "catalogue", {"creator"}};
     for (auto found = videos.next(); found != TableReader::Found::end; found = videos.next()) {
-      const std::string_view creator = found == TableReader::Found::row
-                                           ? trimmed_field(videos.fields()[videos.column_index(0)])
-                                           : "";
+      const std::string_view creator =
+          found == TableReader::Found::row
+              ? trimmed_field(videos.fields()[videos.file_column_of(0)])
+              : "";
       if (!creator.empty()) {
         c.keys.add(creator);
       } else {
@@ -337,7 +342,7 @@ void read_list(const FileLayout& layout, FileCounts& c) {
   }
 }
 
-void describe_keys(const FileCounts& c, FileFacts& facts) {
+void fill_key_statistics(const FileCounts& c, FileFacts& facts) {
   const KeyCurve curve = c.keys.curve();
   const ZipfFit fit = fit_zipf(curve);
   facts.keys = c.keys.keys();
@@ -348,12 +353,12 @@ void describe_keys(const FileCounts& c, FileFacts& facts) {
     facts.hottest.push_back({std::move(key.name), key.share});
   }
   const auto listed = static_cast<double>(facts.hottest.size());
-  const ZipfFit tail = fit_zipf(without_top(curve, listed), listed);
+  const ZipfFit tail = fit_zipf(curve_without_top_keys(curve, listed), listed);
   facts.tail_exponent = tail.exponent;
   facts.keys_in_all = listed + std::max(0.0, tail.keys);
 }
 
-FileFacts::Times describe_times(const FileCounts& c) {
+FileFacts::Times arrival_statistics(const FileCounts& c) {
   const RateProfile& rate = c.rate;
   FileFacts::Times t{.dates = c.dates,
                      .first_ns = rate.first_ns(),
@@ -394,15 +399,15 @@ double FileFacts::Times::mean_rate() const {
   return counted / seconds;
 }
 
-FileFacts look_at_file(const FitFileRequest& question) {
+FileFacts analyze_data_file(const FitFileRequest& question) {
   using namespace workloads;
-  const FileLayout layout = find_layout(question);
+  const FileLayout layout = detect_file_layout(question);
   FileCounts c;
   const bool times = !layout.trace.columns.time.empty();
   if (times) {
-    read_trace(layout, c);
+    count_trace_rows(layout, c);
   } else {
-    read_list(layout, c);
+    count_list_rows(layout, c);
   }
   if (c.keys.rows() == 0) {
     throw UsageError(fmt::format("{}: none of its {} rows can be read; the first: {}",
@@ -418,7 +423,7 @@ FileFacts look_at_file(const FitFileRequest& question) {
         fmt::format("{}: all rows have the same key, {}, so there is nothing to spread over nodes. "
                     "--key names another column; if these are measurements of a database, --costs "
                     "calibrates service times from them",
-                    question.file, c.keys.any_name()));
+                    question.file, c.keys.example_key_name()));
   }
   FileFacts facts{.kind = layout.kind,
                   .columns = layout.columns,
@@ -432,10 +437,10 @@ FileFacts look_at_file(const FitFileRequest& question) {
                   .first_bad = c.first_bad};
   if (c.merged_rows > 0) facts.order_id = layout.trace.columns.order_id;
   facts.merged_rows = c.merged_rows;
-  describe_keys(c, facts);
-  if (times) facts.times = describe_times(c);
+  fill_key_statistics(c, facts);
+  if (times) facts.times = arrival_statistics(c);
   if (c.sizes.rows() > 0) {
-    facts.sizes = FileFacts::ValueSizes{.measured = c.sizes.measured(),
+    facts.sizes = FileFacts::ValueSizes{.measured = c.sizes.size_distribution(),
                                         .mean = c.sizes.mean(),
                                         .median = c.sizes.quantile(0.5),
                                         .p99 = c.sizes.quantile(0.99)};

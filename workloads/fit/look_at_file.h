@@ -11,22 +11,32 @@ namespace shardsim::workloads {
 /// How to parse a user's file.
 struct FileLayout {
   FileKind kind{};
-  std::vector<std::string> columns{};  ///< empty if there is no header
-  /// For files with timestamps. The operation column is read as `columns.client`, because a trace's
-  /// operation column accepts only the operations of a system. If an order spans several rows,
-  /// `columns.order_id` names its id column.
+  std::vector<std::string> columns{};  ///< column names; empty if there is no header
+  /// Trace settings, for files with timestamps. The operation column is read as `columns.client`,
+  /// because a trace's operation column accepts only the operations of a system. If an order spans
+  /// several rows, `columns.order_id` names its id column.
   TraceConfig trace{};
 };
 
 /// Detects the kind of a file from its first rows, and guesses the columns that `question` does not
 /// name. Throws UsageError if a column is missing or the kind is ambiguous.
-FileLayout find_layout(const FitFileRequest& question);
+FileLayout detect_file_layout(const FitFileRequest& question);
+
+// Compatibility aliases.
+inline FileLayout find_layout(const FitFileRequest& question) {
+  return detect_file_layout(question);
+}
 
 }  // namespace shardsim::workloads
 
 namespace shardsim {
 
 /// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
-FileFacts look_at_file(const FitFileRequest& question);
+FileFacts analyze_data_file(const FitFileRequest& question);
+
+// Compatibility aliases.
+inline FileFacts look_at_file(const FitFileRequest& question) {
+  return analyze_data_file(question);
+}
 
 }  // namespace shardsim

@@ -31,7 +31,7 @@ double SizeProfile::quantile(double q) const {
   return 0;
 }
 
-Sizes SizeProfile::measured() const {
+Sizes SizeProfile::size_distribution() const {
   // A mixture component ends at this share of the rows or of the bytes, so that rare large values
   // get their own component.
   constexpr double kMinShare = 0.1;

@@ -16,7 +16,10 @@ class SizeProfile {
   /// The q-quantile of the sizes, overestimated by at most an eighth.
   double quantile(double q) const;
   /// The sizes as a mixture of at most about 20 uniform distributions, with the same mean.
-  Sizes measured() const;
+  Sizes size_distribution() const;
+
+  // Compatibility aliases.
+  Sizes measured() const { return size_distribution(); }
 
  private:
   /// A histogram bucket; its sizes differ by less than a ninth.
