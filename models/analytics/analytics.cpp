@@ -40,7 +40,7 @@ class EventStream final : public DerivedWorkload {
     set_rows(r, config_.dashboard_rows, AnalyticsConfig::kCount);
   }
   void set_range_query_size(Request& r) const { set_rows(r, config_.range_events, r.value_size); }
-  /// Nodes aggregate their own counts and return no rows.
+  /// A `top` query has zero-size rows: nodes aggregate their own counts and return no rows.
   void set_top_query_size(Request& r) const { set_rows(r, config_.top_rows, Bytes{0}); }
   void set_batch_query_size(Request& r) const {
     set_rows(r, config_.batch_events, AnalyticsConfig::kCount);
@@ -66,7 +66,7 @@ class SentEvents {
   static constexpr std::uint32_t kNoPartition = UINT32_MAX >> 1;
   struct Sent {
     std::uint32_t partition : 31 {kNoPartition};
-    std::uint32_t stored : 1 {};  ///< whether the log has the event
+    std::uint32_t stored : 1 {};  ///< whether the event was appended to the log
     std::uint32_t number{};       ///< global sequence number of the event
   };
 
@@ -112,7 +112,7 @@ class ClientSloTracker {
  private:
   struct Events {
     std::uint32_t sent{};
-    std::uint32_t in_time{};  ///< events that were stored in time
+    std::uint32_t in_time{};  ///< events stored within the ingestion SLO
   };
   KeyMap<Events> clients_;
 };
@@ -228,7 +228,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   Route route_dashboard(const Request& r) {
     return {&dashboards_, by_client_.key(r.key.hash, r.key.hash)};
   }
-  /// For scatter-gather requests, which any node may coordinate.
+  /// Routes a scatter-gather request to a random log partition, since any node may coordinate it.
   Route route_to_any_node(const Request& r) {
     return route_to_log_partition(log_.key(random_log_partition(r), 0));
   }
@@ -255,7 +255,8 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   std::uint32_t random_log_partition(const Request& request) const {
     return static_cast<std::uint32_t>(spread_bits(request.id.value) % log_.count());
   }
-  /// Routes are cached per partition and refreshed only after a cluster change.
+  /// The route to an event's log partition. Routes are cached per partition and refreshed only
+  /// after a cluster change.
   const Route& route_to_log_partition(const Key& event) {
     Route& route = routes_[LogPartitions::partition_of(event)];
     route.key = event;
@@ -383,7 +384,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   EventPartitioner partitioner_;
   SentEvents sent_;
   std::uint32_t next_event_number_{};
-  std::vector<Route> routes_;  ///< indexed by partition of the log
+  std::vector<Route> routes_;  ///< one per log partition
   ClientSloTracker client_slo_;
   /// Per node and client: the newest cached pane of the client's dashboard.
   NodeFetchCache dashboard_cache_;
@@ -391,7 +392,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   std::vector<std::uint64_t>
       sent_before_;  ///< events sent to each partition before the measurement
   ConsumerContext consumer_context_;
-  std::vector<PartitionConsumer> consumers_;  ///< indexed by partition of the log
+  std::vector<PartitionConsumer> consumers_;  ///< one per log partition
   // Scratch buffers, reused so that requests do not allocate.
   std::vector<std::uint32_t> partitions_;
   std::vector<Key> scan_keys_;
@@ -464,7 +465,7 @@ class AnalyticsFactory final : public StoreFactory {
     all.log_records = rate * seconds(duration);
     // Simulator memory to record an event's partition.
     constexpr double kBytesPerEvent = 16;
-    constexpr double kBytesPerPendingEvent = 100;  // until the event is aggregated
+    constexpr double kBytesPerPendingEvent = 100;  // simulator memory per event not yet aggregated
     all.memory.push_back(
         {.pointer = "/workload/arrivals/rate",
          .what = fmt::format("{} events", readable_count(all.log_records)),

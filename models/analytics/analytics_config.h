@@ -30,20 +30,20 @@ enum class EventsBy : std::uint8_t {
 
 /// How log partitions are assigned to nodes.
 enum class LogPlacement : std::uint8_t {
-  even,   ///< the same number per node, to within one
-  store,  ///< the store's placement
+  even,   ///< every node gets the same number of log partitions, to within one
+  store,  ///< the store's placement strategy assigns the log partitions
 };
 
 /// How events are aggregated into dashboard counts.
 enum class Counting : std::uint8_t {
-  each_event,  ///< each event causes one write
+  each_event,  ///< each event causes one dashboard write
   combined,    ///< pre-aggregated: one write per partition, client and pane
 };
 
 /// How distinct users are counted.
 enum class Distinct : std::uint8_t {
   none,
-  exact,   ///< the ids of all users are kept
+  exact,   ///< each sum keeps the exact set of its user ids
   sketch,  ///< a HyperLogLog estimates the number of users
 };
 
@@ -72,8 +72,10 @@ struct AnalyticsConfig {
   double complete{0};  ///< quantile of event delays that sets the allowed lateness; 0: off
   double late_share{0};
   Duration late_by{std::chrono::seconds{1}};
-  Duration prompt{std::chrono::seconds{1}};  ///< ingestion SLO
-  /// The default of Kafka's `session.timeout.ms` (kafka.apache.org/documentation/#consumerconfigs).
+  /// Ingestion SLO: max time from sending an event to storing it.
+  Duration prompt{std::chrono::seconds{1}};
+  /// Consumer session timeout; defaults to Kafka's `session.timeout.ms`
+  /// (kafka.apache.org/documentation/#consumerconfigs).
   Duration session_timeout{std::chrono::seconds{45}};
   Distinct distinct{Distinct::none};
   std::uint32_t users{1'000'000};
@@ -86,10 +88,11 @@ struct AnalyticsConfig {
   std::uint32_t batch_events{100'000};
   std::uint32_t batch_groups{1'000};
 
-  static constexpr Bytes kCount{16};  ///< size of a key with its count
+  static constexpr Bytes kCount{16};  ///< size in bytes of one aggregated row: a key and its count
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
   static constexpr std::int64_t kMaxPanes = 1'000;
-  /// The highest quantile that can be estimated from 1,000 events.
+  /// Upper limit of the `complete` setting: the highest quantile that can be estimated from 1,000
+  /// events.
   static constexpr double kMaxComplete = 0.999;
 
   bool is_partitioned_by_time() const {
@@ -106,7 +109,7 @@ struct AnalyticsConfig {
   double heavy_threshold() const {
     return heavy_share > 0 ? heavy_share : 1.0 / (5.0 * partitions);
   }
-  /// Panes per window.
+  /// The number of panes (slide intervals) in one sliding window; 1 for tumbling windows.
   std::uint32_t panes_per_window() const {
     return counting == Counting::combined && window ? static_cast<std::uint32_t>(*window / pane)
                                                     : 1;
@@ -143,7 +146,8 @@ struct AnalyticsConfig {
   void validate_sliding_window(Objections& problems) const;
 
   std::uint32_t nodes_{};
-  std::uint32_t default_partitions_{kDefaultPartitions};  ///< the last computed default
+  /// The last computed default of `partitions`.
+  std::uint32_t default_partitions_{kDefaultPartitions};
 };
 
 // Compatibility aliases.

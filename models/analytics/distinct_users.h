@@ -15,9 +15,10 @@ class HyperLogLog {
  public:
   static constexpr std::uint32_t kBits = 12;
   static constexpr std::uint32_t kRegisters = 1U << kBits;
-  static constexpr std::int64_t kBytes = kRegisters * 6 / 8;  ///< wire size: 6 bits each
+  /// Serialized sketch size, at 6 bits per register.
+  static constexpr std::int64_t kBytes = kRegisters * 6 / 8;
 
-  /// `hash` has 64 random bits.
+  /// Adds an element to the sketch, given as a uniformly distributed 64-bit hash.
   void add(std::uint64_t hash);
   void merge(const HyperLogLog& other);
   double estimate() const;
@@ -54,7 +55,7 @@ class DistinctUsers {
 
  private:
   const AnalyticsConfig& config_;
-  std::vector<HyperLogLog> sketches_;  ///< indexed by partition
+  std::vector<HyperLogLog> sketches_;  ///< one sketch per log partition
   std::vector<bool> seen_;             ///< per user: whether any event was added
   std::uint64_t users_{};              ///< number of set bits in seen_
 };

@@ -25,15 +25,17 @@ struct EventCounts {
   std::uint64_t heavy_clients{};
   double busiest_partition{NAN};  ///< partition imbalance (max/mean)
   double clients_hurt{NAN};       ///< fraction of clients that miss the ingestion SLO
-  std::uint64_t most_unread{};    ///< peak backlog of one partition
-  std::uint64_t moves{};          ///< partition reassignments
-  std::uint64_t read_again{};     ///< events replayed
+  std::uint64_t most_unread{};    ///< peak number of unread events in one log partition
+  std::uint64_t moves{};          ///< reassignments of log partitions to consumer nodes
+  std::uint64_t read_again{};     ///< events replayed after a consumer lost its state
   Lag lag{};
-  Histogram freshness{};                      ///< of published panes
-  std::vector<InFlightStarts::Age> unseen{};  ///< ages of unpublished panes, ascending
+  /// Time from a pane's first event until a dashboard shows it.
+  Histogram freshness{};
+  /// Ages of the panes not yet on a dashboard, ascending.
+  std::vector<InFlightStarts::Age> unseen{};
 };
 
-/// The metrics of the `analytics` system.
+/// Writes the metrics of the `analytics` system, with their descriptions, to `sink`.
 void describe_counts(const EventCounts& c, MetricSink& sink, Time now = kStart);
 
 }  // namespace shardsim

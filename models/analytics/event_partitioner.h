@@ -25,10 +25,11 @@ class LogPartitions {
       : count_(count), positions_per_partition_(UINT64_MAX / count) {}
 
   std::uint32_t count() const { return count_; }
-  // With two bits more than kMaxPartitions needs, a hash stays in the middle half of its range.
+  // The key scheme of the log table. With two bits more than kMaxPartitions needs, a hash stays in
+  // the middle half of its range.
   KeyScheme scheme() const { return KeyScheme::in_parts(std::uint64_t{1} << kBits, 14); }
-  /// The key of a record in a partition. Versions stores records with consecutive numbers
-  /// adjacently in memory.
+  /// The key of a record in a partition. The version store (Versions) keeps records with
+  /// consecutive numbers adjacently in memory.
   Key key(std::uint32_t partition, std::uint32_t record) const {
     return {.hash = std::uint64_t{partition} << kBits | record,
             .position = partition * positions_per_partition_ + positions_per_partition_ / 2};
@@ -71,7 +72,7 @@ class KeysInLog final : public Keys {
 struct PageEvent {
   Key client{};
   std::uint64_t id{};
-  std::uint64_t page{};  ///< 1-based; 0 unless events are partitioned by page
+  std::uint64_t page{};  ///< page number, from 1; 0 unless events are partitioned by page
   Time time{};           ///< event time; earlier than the send time for late events
 };
 
@@ -146,11 +147,12 @@ class EventPartitioner {
   const AnalyticsConfig& config_;
   RandomStream draws_;
   std::vector<std::uint64_t> sent_;   ///< events sent, per partition
-  std::vector<std::uint32_t> all_;    ///< the numbers of all partitions
-  std::vector<std::uint32_t> drawn_;  ///< buffer of candidate_partitions()
-  HeavyHitters clients_;              ///< events per client in the current second
-  Time next_detection_;               ///< when detect_heavy_clients() runs next
-  KeyMap<std::uint32_t> heavy_;       ///< per heavy client: its largest partition count so far
+  std::vector<std::uint32_t> all_;    ///< all partition numbers: 0, 1, 2, ...
+  std::vector<std::uint32_t> drawn_;  ///< result buffer of candidate_partitions()
+  /// Heavy-hitter sketch of events per client in the current second.
+  HeavyHitters clients_;
+  Time next_detection_;          ///< when detect_heavy_clients() runs next
+  KeyMap<std::uint32_t> heavy_;  ///< per heavy client: its largest partition count so far
   std::vector<HeavyHitters::Hitter> heaviest_;
   std::vector<double> shares_;
 };

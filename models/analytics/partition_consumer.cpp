@@ -155,7 +155,7 @@ Time PartitionConsumer::next_window_close_time() const {
   return due_.empty() ? kNever : due_.top().ends + shared_.allowed_lateness();
 }
 
-/// Prefetches the top of the heap and the slot where the next entry will go.
+/// Prefetches the top of the pending-sum heap and the array element of its next insertion.
 void PartitionConsumer::prefetch_pending_sums() const {
   if (due_.empty()) return;
   prefetch_line(&due_.top());
@@ -198,7 +198,8 @@ Process PartitionConsumer::write_sum(std::uint64_t number) {
   }
 }
 
-/// Updates the metrics once the dashboard shows `fresh` of a sum's fresh events (see PartialSum).
+/// Updates the metrics after a sum was written to its dashboard. `fresh` is the number of its
+/// events whose earliest window is this one.
 void PartitionConsumer::record_published_sum(WindowSum& sum, std::uint32_t fresh) {
   EventCounts& counts = shared_.counts;
   ++counts.writes;

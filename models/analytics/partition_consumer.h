@@ -71,7 +71,7 @@ struct ConsumerContext {
   MeanSize written_sums;
   Bytes held{};  ///< size of all sums that consumers have in memory
 
-  /// The allowed lateness: how far the watermark trails the log.
+  /// The allowed lateness: how far the event-time watermark trails the log append time.
   Duration allowed_lateness() const {
     if (config.counting == Counting::each_event) return Duration{0};
     return config.complete > 0 ? lateness.value().value_or(config.wait_for_late)
@@ -79,7 +79,7 @@ struct ConsumerContext {
   }
   /// A consumer's mean service time per event, with full poll batches.
   Duration service_time_per_event() const;
-  /// The size of a sum of `events` events.
+  /// The size of one aggregate over `events` events: its count plus its distinct-user set.
   Bytes aggregate_size(std::uint64_t events) const {
     return AnalyticsConfig::kCount + DistinctUsers::user_set_size(config, events);
   }
@@ -112,8 +112,8 @@ class alignas(64) PartitionConsumer {
   }
   Simulation& simulation() const { return shared_.cluster.simulation(); }
   static constexpr Duration kPoll = std::chrono::milliseconds{10};
-  static constexpr std::uint64_t kMaxPollRecords =
-      500;  ///< the default of Kafka's max.poll.records
+  /// Max events per poll batch; the default of Kafka's max.poll.records.
+  static constexpr std::uint64_t kMaxPollRecords = 500;
 
   /// Hands the consumer an event that was just appended to its partition.
   void append(const LoggedEvent& event);
@@ -123,7 +123,7 @@ class alignas(64) PartitionConsumer {
   std::uint64_t events_read() const { return events_read_; }
   /// The CPU time that all events appended so far need on the consumer's current node.
   Duration cpu_demand() const;
-  /// See PartitionSums::unpublished_panes().
+  /// Lists the panes that ended but are not on a dashboard; see PartitionSums::unpublished_panes().
   void unpublished_panes(Time ended, std::vector<Time>& first_events) const {
     sums_.unpublished_panes(ended, first_events);
   }
@@ -137,7 +137,7 @@ class alignas(64) PartitionConsumer {
  private:
   /// A sum that has not been written to its dashboard yet.
   struct Due {
-    Time ends{};  ///< the end of its window
+    Time ends{};  ///< end time of the sum's window
     std::uint64_t sum{};
     bool operator>(const Due& other) const {
       return ends != other.ends ? ends > other.ends : sum > other.sum;
@@ -169,9 +169,9 @@ class alignas(64) PartitionConsumer {
   Process write_sum(std::uint64_t number);
   void record_published_sum(WindowSum& sum, std::uint32_t fresh);
 
-  std::uint32_t process_{};    ///< the number of the process that polls; 0 while idle
-  std::uint32_t processes_{};  ///< how many processes have started
-  std::uint32_t batches_{};    ///< poll batches started
+  std::uint32_t process_{};    ///< id of the current polling process; 0 while idle
+  std::uint32_t processes_{};  ///< number of polling processes started so far
+  std::uint32_t batches_{};    ///< number of poll batches started; keys their random draws
   bool aggregating_{};         ///< whether the process is waiting for an aggregation job
   PartitionSums sums_;
   DueSums due_;

@@ -63,7 +63,7 @@ struct LoggedEvent {
   std::uint64_t id{};
   Time time{};  ///< event time
   Time stored{};
-  std::uint32_t missed{};  ///< number of its windows that were closed when it was read
+  std::uint32_t missed{};  ///< number of the event's windows that had closed when it was consumed
   /// Distance in the log to the next event of the same partition; 0 if there is none yet.
   std::uint32_t after{};
 };
@@ -77,10 +77,10 @@ using EventLog = NumberedQueue<LoggedEvent>;
 struct WindowSum {
   std::uint64_t name{};    ///< hash that identifies the sum within its partition
   std::uint64_t client{};  ///< the hash of the client's key
-  Time ends{};             ///< the end of the window
+  Time ends{};             ///< end time of the sum's window
   std::uint64_t from{};    ///< log offset of the sum's first event
-  Time first{};            ///< event time of the first fresh event; see PartialSum
-  std::uint32_t shown{};   ///< fresh events that the dashboard shows
+  Time first{};            ///< event time of the first event counted in PartialSum::fresh
+  std::uint32_t shown{};   ///< how many of the events in PartialSum::fresh the dashboard shows
   bool late{};             ///< whether the sum is a single event that came too late
   bool written{};          ///< whether the dashboard write was acknowledged
 };
@@ -88,9 +88,10 @@ struct WindowSum {
 /// The running totals of a sum. Every event looks one up, so they are kept small and separate from
 /// WindowSum.
 struct PartialSum {
-  std::uint32_t sum{};     ///< the number of the sum; see PartitionSums::sum()
-  std::uint32_t events{};  ///< how many events were added so far
-  std::uint32_t fresh{};   ///< events whose earliest window is this one
+  /// Sequence number of the corresponding WindowSum; see PartitionSums::sum().
+  std::uint32_t sum{};
+  std::uint32_t events{};  ///< number of events aggregated so far
+  std::uint32_t fresh{};   ///< number of events whose earliest sliding window is this sum's
 };
 /// The unwritten partial sums of all partitions, keyed by sum id and partition.
 using PartialSums = KeyMap<PartialSum>;
@@ -199,14 +200,16 @@ class PartitionSums {
   PartialSums* partial_sums_;
   std::uint64_t partition_salt_;
   // Log offsets.
-  std::uint64_t last_{kNone};  ///< the newest event
-  std::uint64_t next_{kNone};  ///< the next event to be read; kNone: all events have been read
+  std::uint64_t last_{kNone};  ///< log offset of the partition's newest event
+  std::uint64_t next_{kNone};  ///< log offset of the next unread event; kNone if all are read
   std::uint64_t first_{
       kNone};  ///< the first event that is still needed; see oldest_needed_offset()
   std::uint64_t unread_{};
   const AnalyticsConfig* config_;
-  NumberedQueue<WindowSum> sums_;  ///< starts at the oldest unwritten sum
-  std::uint64_t read_{};           ///< high-water mark of the offsets read
+  /// Window sums, from the oldest one not yet written to a dashboard.
+  NumberedQueue<WindowSum> sums_;
+  /// One past the highest log offset ever read; lower offsets are replays.
+  std::uint64_t read_{};
   std::uint64_t held_sums_{};
   std::uint64_t held_events_{};
   Time watermark_{Time::min()};

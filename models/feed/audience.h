@@ -15,8 +15,8 @@
 
 namespace shardsim {
 
-/// The keys of users, for their home timelines and their lists of followers. They depend on the
-/// seed.
+/// Maps user numbers to the record keys of their home timelines and follower lists. The keys depend
+/// on the seed.
 class UserKeys final : public Keys {
  public:
   UserKeys(std::uint64_t users, std::uint64_t seed) : users_(users), identity_(spread_bits(seed)) {}
@@ -133,7 +133,7 @@ class Audience {
   std::vector<AudiencePart> followers_by_partition(std::uint64_t user, std::uint64_t followers,
                                                    std::uint64_t post);
   void recycle(std::vector<AudiencePart> parts) { spare_.push_back(std::move(parts)); }
-  /// Prefetches the placement entries for the last two parts.
+  /// Prefetches the placement lookups for the last two follower groups in `parts`.
   void prefetch_last_placements(std::span<const AudiencePart> parts) const;
 
   // Compatibility aliases.
@@ -158,11 +158,11 @@ class Audience {
   const Shards& timelines_;
   std::uint32_t max_followed_;
   std::vector<AudiencePart> parts_;  ///< the result that followers_by_partition() is building
-  /// Recycled result vectors.
+  /// Vectors returned by recycle(), which followers_by_partition() reuses to avoid allocation.
   std::vector<std::vector<AudiencePart>> spare_;
-  std::vector<AudiencePart> partitions_;  ///< sampled users per partition
+  std::vector<AudiencePart> partitions_;  ///< number of sampled users in each timeline partition
   std::uint64_t sampled_{};               ///< how many users were sampled
-  std::uint32_t epoch_{UINT32_MAX};       ///< placement epoch of partitions_
+  std::uint32_t epoch_{UINT32_MAX};       ///< placement epoch for which partitions_ was sampled
 };
 
 /// Decides for each author and reader between fan-out on write (push) and fan-out on read (pull).
@@ -180,7 +180,7 @@ class FanOutRule {
   std::uint64_t push_reader_limit(std::uint64_t author) const;
   /// Posts are pushed to this reader's timeline by the authors from this user number on.
   std::uint64_t first_pushed_author(std::uint64_t reader) const;
-  /// Users below this number have a materialized home timeline.
+  /// The number of active users. Users numbered below it have a materialized home timeline.
   std::uint64_t active_user_count() const { return active_; }
 
   // Compatibility aliases.
@@ -189,7 +189,7 @@ class FanOutRule {
   std::uint64_t active() const { return active_user_count(); }
 
  private:
-  /// Users with the same activity.
+  /// A range of consecutively numbered users who have the same request rate.
   struct Group {
     std::uint64_t end{};  ///< the first user of the next group
     double reads{};       ///< each user's timeline reads, as a share of all requests
@@ -202,9 +202,9 @@ class FanOutRule {
 
   std::uint64_t users_;
   std::uint64_t active_;
-  /// Posts of authors below this number are always pulled, never pushed.
+  /// The number of top authors whose posts always use fan-out on read (pull).
   std::uint64_t pulled_authors_{};
-  /// Most active first; empty unless the strategy is FanOut::rates.
+  /// Users grouped by request rate, most active first. Empty unless the strategy is FanOut::rates.
   std::vector<Group> groups_{};
 };
 

@@ -198,7 +198,7 @@ class EdgeList final : public SocialGraph {
 /// index a plain table: hashing 10^8 names would take half a minute.
 class UserNames {
  public:
-  /// A name that is a small number, or the hash of any other name.
+  /// A parsed user name: its value if it is a small integer, otherwise its hash.
   struct Name {
     std::uint64_t value{};
     bool small{};
@@ -248,7 +248,7 @@ class UserNames {
   std::vector<std::uint32_t> small_;  ///< user number by numeric name
 };
 
-/// A chunk of edges whose users are not numbered yet.
+/// A chunk of parsed follow edges whose user names are not yet mapped to user numbers.
 struct NamedEdges {
   std::vector<std::pair<UserNames::Name, UserNames::Name>> edges{};
   std::uint64_t bytes{};  ///< how many bytes of text the edges took in the file
@@ -257,7 +257,7 @@ struct NamedEdges {
 /// Numbers the users of each chunk and collects the packed edges.
 class NumberedEdges {
  public:
-  /// `bytes` is the size of the file.
+  /// `bytes` is the size of the edge list file, used to estimate the edge count.
   NumberedEdges(std::uint64_t bytes, NameHash hash_of_name) : bytes_(bytes), names_(hash_of_name) {}
 
   void add(const NamedEdges& more) {

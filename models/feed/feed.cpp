@@ -126,9 +126,10 @@ class Feed final : public ServiceByTable<Feed> {
   /// The state of one post's fan-out.
   struct PostToDeliver {
     Attempt attempt{};
-    Route tweet;  ///< its replicas send the fan-out messages
+    Route tweet;  ///< route to the tweet, whose replicas send the fan-out messages
     Delivery delivery{};
-    std::vector<AudiencePart> remaining{};  ///< followers not yet sent to
+    /// Follower groups that still await their fan-out message.
+    std::vector<AudiencePart> remaining{};
   };
 
   /// Pushes a post to the home timelines of its author's first `readers` followers. The tweet's
@@ -176,7 +177,7 @@ class Feed final : public ServiceByTable<Feed> {
     done.answer(0);
   }
 
-  /// The numbers of an author's last posts.
+  /// The sequence numbers of an author's newest stored and newest fully delivered post.
   struct Newest {
     std::uint64_t stored{};     ///< newest post in the tweet table
     std::uint64_t delivered{};  ///< newest post whose fan-out is complete
@@ -358,7 +359,7 @@ class Feed final : public ServiceByTable<Feed> {
   Audience audience_;
   NodeFetchCache cache_;
   KeyMap<std::uint64_t> posted_;  ///< 1-based post number of each acknowledged tweet
-  KeyMap<Newest> newest_;         ///< indexed by author
+  KeyMap<Newest> newest_;         ///< newest post numbers per author
   FeedCounts counts_;
   // The plan of the next fetch_tweets(), reused so that requests do not allocate.
   std::vector<std::uint64_t> fetch_partition_keys_;

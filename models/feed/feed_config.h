@@ -54,8 +54,8 @@ struct FeedConfig {
   /// A watched user, who posts at a given time and whose delivery lag is reported separately.
   struct Watch {
     bool on{};
-    std::uint64_t rank{1};  ///< by followers: 1 is the most followed
-    std::string name{};     ///< name in the graph file; empty: use `rank`
+    std::uint64_t rank{1};  ///< the watched user's rank by follower count: 1 is the most followed
+    std::string name{};     ///< the watched user's name in the graph file; empty: use `rank`
     Duration posts_at{1'000'000'000};
   } watch{};
 

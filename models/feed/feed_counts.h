@@ -15,7 +15,7 @@ class MetricSink;
 /// The progress of one post's fan-out to home timelines.
 struct Delivery {
   Time posted{};
-  /// The number of timelines to write.
+  /// The number of followers whose home timelines must receive the post.
   std::uint64_t followers{};
   std::uint64_t reached{};  ///< timelines written so far
   bool watched{};           ///< whether the author is the watched user

@@ -17,7 +17,7 @@ namespace shardsim {
 /// first. Request::detail() holds a random tweet id and the user number.
 class FeedStream final : public DerivedWorkload {
  public:
-  /// `watched`: the number of the user of FeedConfig::watch, if there is one.
+  /// `watched` is the user whose delivery lag is reported separately (FeedConfig::watch), if any.
   FeedStream(std::unique_ptr<Workload> users, const WorkloadInput& input, const FeedConfig& config,
              std::shared_ptr<const SocialGraph> graph, std::optional<std::uint64_t> watched = {})
       : DerivedWorkload(std::move(users), input, "user"),

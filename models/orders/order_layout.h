@@ -14,7 +14,7 @@ namespace shardsim {
 /// order's id and time.
 struct Order {
   Key customer{};
-  std::uint64_t id{};    ///< a random number
+  std::uint64_t id{};    ///< random order id
   std::uint64_t time{};  ///< when the order was placed, in ns; runs begin at kOpening
 
   /// The order timestamp at which a run starts; large enough to leave room for older orders.

@@ -33,7 +33,7 @@ class OrderStream final : public DerivedWorkload {
   std::string_view needs_every_request() const override;
   std::optional<std::uint64_t> last_rank() const override;
 
-  // Per operation: choose the target order or the number of rows.
+  // One function per operation, which sets a request's target order or its row count.
   void draw_new_order(Request& request, RandomBits bits);
   void draw_existing_order(Request& request, RandomBits bits);
   void set_customer_list_size(Request& request, RandomBits bits);
@@ -51,12 +51,12 @@ class OrderStream final : public DerivedWorkload {
   Duration run_;
   RandomStream stream_;
   RequestId next_request_{UINT64_MAX};  ///< predicted id of the next request
-  RandomBits next_bits_{};              ///< random bits drawn ahead for that request
+  RandomBits next_bits_{};              ///< random bits drawn in advance for next_request_
   KeyMap<std::uint32_t> placed_by_;     ///< orders placed in this run, per customer
-  std::uint64_t all_placed_{};          ///< orders placed in this run
+  std::uint64_t all_placed_{};          ///< total number of orders placed in this run
   std::vector<Order> placed_;           ///< the last recent_orders orders, as a ring buffer
-  std::size_t next_{};   ///< the oldest entry of that ring, which is overwritten next
-  bool own_customer_{};  ///< whether the last request is about the customer drawn for it
+  std::size_t next_{};   ///< index of the oldest entry of placed_, which is overwritten next
+  bool own_customer_{};  ///< whether the last request kept the customer that the workload drew
 };
 
 /// Counters of the orders system since the end of the warm-up. describe_counts() documents each.
@@ -64,7 +64,8 @@ struct OrderCounts {
   std::uint64_t placed{};
   std::uint64_t half_written{};
   std::uint64_t in_doubt{};
-  Duration longest_doubt{};  ///< kForever if the longest in-doubt period is still open
+  /// Longest time an order was in doubt (two-phase commit); kForever if it still is.
+  Duration longest_doubt{};
   std::uint64_t waited{};
   std::uint64_t split{};
 };
@@ -75,7 +76,7 @@ struct OrderBacklog {
   std::uint64_t without_entry{};  ///< how many acknowledged orders are missing in an index
 };
 
-/// The metrics of the `orders` system.
+/// Writes the metrics of the `orders` system, with their descriptions, to `sink`.
 void describe_counts(const OrderCounts& c, const OrderBacklog& b, const KaplanMeier& lag,
                      MetricSink& sink) {
   sink.integer("placed", c.placed, "Orders that were placed and acknowledged.");
@@ -205,7 +206,8 @@ class Orders final : public ServiceByTable<Orders> {
   Route route_to_order(const OrderTable& t, const Order& order) const {
     return {t.table, order_key(t.layout, order)};
   }
-  /// If `t` is null, the request is a scatter-gather, which any node may coordinate.
+  /// Routes to the order's record in table `t`. If `t` is null, the request is a scatter-gather,
+  /// which any node may coordinate.
   Route route_to_order_or_any_node(const OrderTable* t, const Order& order) const {
     return t == nullptr ? Route{tables_[0].table, {order.id, spread_bits(order.id)}}
                         : route_to_order(*t, order);
@@ -251,7 +253,8 @@ class Orders final : public ServiceByTable<Orders> {
     return Bytes{std::max<std::int64_t>(r.value_size.count / config_.records_per_order(), 1)};
   }
 
-  // Fast path: orders are rarely in doubt, and while none is, no extra coroutine is needed.
+  // Reads an order by id, first waiting if it is in doubt. Orders are rarely in doubt, and while
+  // none is, no extra coroutine is needed.
   Task<Reply> get_order(CoordinatedRequest coordinated) {
     return in_doubt_ > 0 ? get_order_after_in_doubt_wait(coordinated)
                          : read_order_by_id(coordinated);
@@ -467,9 +470,10 @@ class Orders final : public ServiceByTable<Orders> {
   const OrdersConfig& config_;
   /// The primary table, partitioned by `partition_by`, followed by the global indexes.
   std::vector<OrderTable> tables_;
-  KeyMap<char> placed_;                  ///< ids of acknowledged orders
-  HotKeys splits_;                       ///< counts how many orders each customer places
-  KeyMap<std::uint64_t> split_since_;    ///< split time per customer, in units of Order::time
+  KeyMap<char> placed_;  ///< ids of acknowledged orders
+  HotKeys splits_;       ///< hot-key detector that finds the customers to split
+  /// When each hot customer was split over several partition keys, in units of Order::time.
+  KeyMap<std::uint64_t> split_since_;
   KeyMap<std::uint32_t> in_doubt_keys_;  ///< in-doubt counts by order id, customer and kAnyOrder
   std::uint32_t in_doubt_{};             ///< how many orders are in doubt
   Lag in_doubt_time_;                    ///< how long orders are in doubt

@@ -57,7 +57,7 @@ struct OrdersConfig {
   std::uint32_t range_orders{100};
   std::uint32_t batch_orders{10'000};
 
-  /// Limit on the partition keys per customer or time bucket.
+  /// The maximum number of salts (partition keys) per customer or time bucket.
   static constexpr std::uint32_t kMaxSalts = 64;
 
   OrderIndex index_kind(OrdersBy by) const;

@@ -113,7 +113,7 @@ Duration PointMaintenance::roll_up_cpu_time(const ServiceConfig& service,
 Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t part,
                                                std::uint32_t parts) {
   const Cluster& cluster = points_.shards().cluster();
-  // Stagger the start times of nodes and of a node's parts.
+  // Stagger the start times of the purge across nodes and across a node's cores.
   const std::uint64_t begins = below(spread_bits(node.value * std::uint64_t{parts} + part),
                                      static_cast<std::uint64_t>(kMaintenanceRetryDelay.count()));
   co_await simulation().delay(Duration{static_cast<std::int64_t>(begins)});

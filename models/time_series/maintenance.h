@@ -18,7 +18,7 @@ namespace shardsim {
 /// CPU; each time slice occupies one core for a few milliseconds.
 class PointMaintenance : public CountedByCluster {
  public:
-  /// `write` is the mean size of a device's write.
+  /// `write` is the mean size in bytes of one write (a batch of data points) from a device.
   PointMaintenance(Table& points, const TimeSeriesConfig& config, Bytes write, std::uint64_t seed)
       : points_(points),
         config_(config),
@@ -53,14 +53,14 @@ class PointMaintenance : public CountedByCluster {
   bool has_any_unmerged_points() const { return unmerged_.size() > 0; }
 
   struct Counts {
-    std::uint64_t merges{};     ///< sealed blocks rewritten
+    std::uint64_t merges{};     ///< sealed blocks rewritten to merge late data points
     Bytes rewritten{};          ///< bytes rewritten by merges and purges
-    Duration work{};            ///< CPU time of the rewrites
-    Duration behind{};          ///< maximum lag of the purge behind its schedule
-    std::uint64_t rolled_up{};  ///< points rolled up, counted per replica
+    Duration work{};            ///< CPU time of block merges and retention purges
+    Duration behind{};          ///< maximum lag of the retention purge behind its schedule
+    std::uint64_t rolled_up{};  ///< data points downsampled into roll-ups, counted per replica
     Duration rolling_up{};      ///< CPU time of the roll-ups
   };
-  /// Counters since the end of the warm-up.
+  /// Compaction, roll-up and retention counters since the end of the warm-up.
   const Counts& counts() const { return counts_; }
   static void describe_metrics(const Counts& counts, MetricSink& sink);
 
@@ -79,7 +79,8 @@ class PointMaintenance : public CountedByCluster {
  private:
   /// The bytes that a node rewrites in one time slice.
   static Bytes bytes_per_time_slice(const ServiceConfig& service, const TimeSeriesConfig& config);
-  static constexpr std::uint64_t kPointsPerSlice = 2500;  ///< roll-up batch size
+  /// Data points that one roll-up job processes.
+  static constexpr std::uint64_t kPointsPerSlice = 2500;
 
   Process merge_block_after_delay(Key record, std::uint64_t block);
   Process merge_block_on_node(NodeId node);
@@ -98,9 +99,10 @@ class PointMaintenance : public CountedByCluster {
   Bytes block_;
   Bytes slice_bytes_;
   RandomStream service_;
-  std::uint64_t roll_ups_{};               ///< roll-up jobs started
+  /// Number of roll-up jobs started; keys their random draws.
+  std::uint64_t roll_ups_{};
   KeyMap<char> unmerged_;                  ///< ids of blocks with unmerged late points
-  std::vector<std::uint64_t> to_roll_up_;  ///< per node: points awaiting roll-up
+  std::vector<std::uint64_t> to_roll_up_;  ///< per node: number of data points awaiting roll-up
   std::vector<double> stored_;             ///< stored bytes per node
   /// The epoch of the placement for which stored_ was computed.
   std::uint32_t stored_epoch_{UINT32_MAX};

@@ -12,8 +12,8 @@
 
 namespace shardsim {
 
-/// Maps points to partition keys. The id of a partition key is derived from the device, the time
-/// window and the salt.
+/// Maps time-series data points to partition keys. The id of a partition key is derived from the
+/// device, the time window and the salt.
 class PointLayout {
  public:
   explicit PointLayout(const TimeSeriesConfig& config) : config_(config) {}
@@ -81,7 +81,7 @@ class PointLayout {
   bool shared_by_devices() const { return is_partitioned_by_window_only(); }
 
  private:
-  /// How far into its window 0 a device is when the run starts.
+  /// The time that has elapsed in a device's current time window when the run starts.
   Duration window_offset(const Key& device) const {
     const auto length = static_cast<std::uint64_t>(config_.window.count());
     return Duration{static_cast<std::int64_t>(config_.staggered ? spread_bits(device.hash) % length
@@ -162,7 +162,8 @@ class PointsAtStart final : public Keys {
   const PointLayout& layout_;
   const TimeSeriesConfig& config_;
   std::uint64_t windows_;
-  std::int64_t newest_{};  ///< stays 0 unless windows are created during the run
+  /// Index of the newest time window; stays 0 unless windows are created during the run.
+  std::int64_t newest_{};
 };
 
 // Compatibility aliases.

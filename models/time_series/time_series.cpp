@@ -65,14 +65,14 @@ class PointStream final : public DerivedWorkload {
 
 /// Counters of the time-series system since the end of the warm-up.
 struct PointCounts {
-  std::uint64_t points{};    ///< points in acknowledged writes
+  std::uint64_t points{};    ///< data points in acknowledged writes
   std::uint64_t refused{};   ///< late points that were rejected
   std::uint64_t late{};      ///< written points that arrived late
   std::uint64_t too_late{};  ///< late points that arrived after their block was sealed
-  std::uint64_t windows{};   ///< first writes of a device in a window
+  std::uint64_t windows{};   ///< writes that were a device's first in a time window
 };
 
-/// The metrics of the `time_series` system.
+/// Writes the metrics of the `time_series` system, with their descriptions, to `sink`.
 void describe_counts(const PointCounts& c, const PointMaintenance::Counts& maintenance,
                      MetricSink& sink) {
   sink.integer("points_written", c.points, "Points whose writes were acknowledged.");
@@ -101,7 +101,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
         maintenance_(points_, config_, input.workload.mean_value_size(), input.seed),
         lateness_(input.seed, Purpose::event) {
     cluster_.counters().add(counts_);
-    // `first_write: n` is charged as n records, each at the full price of a put.
+    // `first_write: n` is simulated as n records, each with the full service time of a put.
     ServiceConfig& costs = points_.shards().costs();
     costs.multi_put = costs.put;
     // The working set is each device's most recent points.
@@ -229,8 +229,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   Task<Reply> read_device_history(CoordinatedRequest coordinated) {
     return read_points_of_devices(coordinated, 1, config_.clamp_to_retention(config_.history));
   }
-  /// Reads the last `time` of `devices` devices: the request's own, and the others on its
-  /// dashboard.
+  /// Reads the data points of the last `time` for `devices` devices: the request's own, and the
+  /// others on its dashboard.
   Task<Reply> read_points_of_devices(CoordinatedRequest coordinated, std::uint32_t devices,
                                      Duration time) {
     const Request& r = coordinated.request();
@@ -295,7 +295,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   RandomStream lateness_;
   PointCounts counts_;
   // Scratch buffers, reused so that reads do not allocate.
-  std::vector<std::uint64_t> scan_partition_keys_;  ///< one entry per lookup
+  /// Partition key ids of the current read, one per lookup.
+  std::vector<std::uint64_t> scan_partition_keys_;
   std::vector<Key> scan_keys_;
 };
 

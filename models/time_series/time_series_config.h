@@ -28,7 +28,7 @@ enum class NewWindows : std::uint8_t { hashed, fewest_partitions, least_data };
 
 /// The `time_series` section of a config.
 struct TimeSeriesConfig {
-  std::size_t preset{0};  ///< 0: no preset; n: the n-th of points_presets()
+  std::size_t preset{0};  ///< selected database preset; 0: none; n: the n-th of points_presets()
   PointsBy partition_by{PointsBy::device};
   Duration window{std::chrono::hours{2}};
   bool staggered{};
@@ -38,7 +38,7 @@ struct TimeSeriesConfig {
   std::uint32_t first_write{1};
   Duration interval{std::chrono::seconds{15}};
   std::vector<std::string> roll_ups{};
-  std::vector<Duration> rolled_up_to{};  ///< `roll_ups`, parsed
+  std::vector<Duration> rolled_up_to{};  ///< roll-up resolutions, parsed from `roll_ups`
   Duration resolution{std::chrono::hours{1}};
   Duration recent{std::chrono::minutes{5}};
   std::uint32_t dashboard_devices{100};
@@ -54,7 +54,7 @@ struct TimeSeriesConfig {
   bool refuse_late{};
   Duration merge_after{0};
 
-  /// The size of a point in a message: a time and a value.
+  /// The size of a data point in a message: a timestamp and a value.
   static constexpr Bytes kPoint{16};
   /// Limit on the partition keys that one query may read.
   static constexpr std::int64_t kMaxPartitionsPerQuery = 100'000;
@@ -81,14 +81,14 @@ struct TimeSeriesConfig {
   Bytes block_size(Bytes write_size) const;
   /// The resolution of the points that `history` and `across` read.
   Duration query_resolution() const;
-  /// Points read and written per raw point that is rolled up. Each roll-up is computed from the
-  /// next finer one.
+  /// I/O of downsampling: data points read and written per raw point that is rolled up. Each
+  /// roll-up is computed from the next finer one.
   struct RollUp {
     double read{};
     double written{};
   };
   RollUp roll_up_io_per_point() const;
-  /// The number of points in `time` at one point per `every`; at least one.
+  /// The number of data points in the time span `time` at sampling interval `every`; at least one.
   static std::uint32_t point_count(Duration time, Duration every) {
     return static_cast<std::uint32_t>(std::clamp<std::int64_t>(time / every, 1, 1'000'000'000));
   }

@@ -18,7 +18,8 @@ namespace shardsim {
 /// Takes 12 to 16 bytes per number; a draw reads about two entries regardless of n.
 class WeightedNumbers {
  public:
-  /// The first weight must be positive, and the sum must be below 2^64.
+  /// Builds the distribution from one weight per number. The first weight must be positive, and the
+  /// sum must be below 2^64.
   explicit WeightedNumbers(std::vector<std::uint64_t> weights);
   /// Zipf's law: number n of `count` has the weight (n + 1)^-exponent.
   static WeightedNumbers zipf(std::uint32_t count, double exponent);
@@ -39,14 +40,15 @@ class WeightedNumbers {
 
  private:
   std::vector<std::uint64_t> cumulative_;  ///< CDF scaled to 2^64, inclusive
-  std::vector<std::uint32_t> guide_;       ///< start of the search, indexed by the top random bits
+  /// Guide table: first CDF index to search, indexed by the top random bits.
+  std::vector<std::uint32_t> guide_;
   int shift_;
 };
 
 /// The video of a request.
 struct Video {
   Key key{};
-  bool rising{};  ///< whether the rising creator made it; see VideoConfig::Rising
+  bool rising{};  ///< whether it belongs to the creator who goes viral; see VideoConfig::Rising
 
   static Video from_request(const Request& r) {
     return {.key = r.key, .rising = r.detail().hash != 0};
@@ -61,7 +63,7 @@ struct Video {
 struct VideoGroup {
   std::uint64_t id{};
   std::uint32_t places{1};  ///< number of partition keys (salts)
-  double videos{};          ///< expected number of videos
+  double videos{};          ///< expected number of videos of this creator or tag
 
   /// An arbitrary record key with the i-th partition key, for routing.
   Key routing_key(std::uint32_t i) const { return salted_key(i, id + i); }
@@ -85,9 +87,11 @@ struct Listing {
   double shown{1};        ///< selectivity: share of the scanned videos that match
   std::uint32_t page{1};  ///< the page's number, from 1
 
-  /// Entries that one partition reads for the page; at most VideoConfig::kMaxRowsRead.
+  /// The number of index entries that one partition reads for the page; at most
+  /// VideoConfig::kMaxRowsRead.
   double rows_per_partition(const VideoConfig& config) const;
-  /// Entries that `places` partitions read in total, capped by the entries that exist.
+  /// The total number of index entries read from `places` partitions, capped by the entries that
+  /// exist.
   std::uint32_t total_rows_read(const VideoConfig& config, double places) const;
 
   // Compatibility aliases.
@@ -102,7 +106,8 @@ struct Listing {
 class Catalogue {
  public:
   struct Tags {
-    std::array<std::uint32_t, VideoConfig::kMaxTags> all{};  ///< distinct tags
+    /// The video's distinct tag ids; the first n are valid.
+    std::array<std::uint32_t, VideoConfig::kMaxTags> all{};
     std::uint32_t n{};
 
     std::uint32_t operator[](std::uint32_t i) const { return all[i]; }
@@ -137,7 +142,7 @@ class Catalogue {
   /// The i-th (video, tag) pair, as the video's number and the tag's index within the video. The
   /// first n pairs are a fair sample for any n.
   std::pair<std::uint64_t, std::uint64_t> video_tag_pair(std::uint64_t i) const;
-  /// The user's catalog file; null if videos are generated.
+  /// The videos imported from the user's catalog file; null if videos are generated.
   const VideoList* imported_videos() const { return list_ ? &*list_ : nullptr; }
 
   // Compatibility aliases.

@@ -31,8 +31,8 @@ struct VideoCounts {
   std::uint64_t cached{};      ///< top lists served from a node's cache
 };
 
-/// The metrics of the `video` system. `in_outbox` is the outbox backlog, and `lag` the time until a
-/// change has reached all indexes.
+/// Writes the metrics of the `video` system to `sink`. `in_outbox` is the outbox backlog, and `lag`
+/// the time until a change has reached all indexes.
 void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexFaults& faults,
                      const KaplanMeier& lag, MetricSink& sink) {
   sink.integer("views_counted", c.views, "Views written to the counters.");
@@ -125,7 +125,7 @@ class Videos final : public ServiceByTable<Videos> {
 
   Key video_key(const Video& video) const;
   static Key counter_key(const Key& video, std::uint64_t shard);
-  /// The write of a view to a counter, and the write of an upload or an edit.
+  /// Build the Write that increments a view counter, and the Write that stores a video record.
   Write make_view_counter_write(const Request& r) const;
   Write make_video_record_write(const Request& r) const;
 
@@ -157,7 +157,8 @@ class Videos final : public ServiceByTable<Videos> {
                : write_record_and_indexes(coordinated,
                                           make_view_counter_write(coordinated.request()));
   }
-  /// `edit` is the number of the edit that causes the write, or 0 for an upload or a view.
+  /// Writes `first`, then its index entries. `edit` is the number of the edit that causes the
+  /// write, or 0 for an upload or a view.
   Task<Reply> write_record_and_indexes(CoordinatedRequest coordinated, Write first,
                                        std::uint64_t edit = 0);
   Process write_via_outbox(Attempt attempt, NodeId node, EntryWrites change);
@@ -168,13 +169,13 @@ class Videos final : public ServiceByTable<Videos> {
 
   const VideoConfig& config_;
   const Catalogue& catalogue_;
-  std::vector<std::unique_ptr<Keys>> at_start_;  ///< by table: its records when the run begins
+  std::vector<std::unique_ptr<Keys>> at_start_;  ///< the initial records of each table
   VideoIndexes indexes_;
   Table* videos_{};
   Table* counters_{};
   Outbox outbox_;
   KeyMap<std::uint64_t> batches_;  ///< buffered views per node and video
-  KeyMap<Time> top_list_expiry_;   ///< per node, tag and page
+  KeyMap<Time> top_list_expiry_;   ///< expiry time of each cached top list, by node, tag and page
   /// Scratch buffer, reused so that requests do not allocate.
   std::vector<Key> scan_keys_;
   VideoCounts counts_;
@@ -470,7 +471,8 @@ class VideoFactory final : public StoreFactory {
     return config_.catalogue.on ? hash_of_file(catalog_file_path(), config_.catalogue.file)
                                 : std::string{};
   }
-  /// Tables: 0 for videos, 1 for view counters, and one per list. A list counts as one small read.
+  /// The table capacity that an operation consumes. Table numbers: 0 for videos, 1 for view
+  /// counters, and one per list. A list counts as one small read.
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
     const Operation& op = system_operations_[operation];
     if (op.name == "view") {

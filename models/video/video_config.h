@@ -33,8 +33,8 @@ enum class VideoIndex : std::uint8_t {
 
 /// The pagination method of lists.
 enum class Paging : std::uint8_t {
-  cursor,  ///< reads one page, starting after the previous page's last video
-  offset,  ///< reads all pages up to the requested one
+  cursor,  ///< keyset pagination: reads one page, starting after the previous page's last video
+  offset,  ///< offset pagination: reads all pages up to the requested one
 };
 
 /// The `video` section of a config.
@@ -73,8 +73,8 @@ struct VideoConfig {
   /// A previously unknown creator who goes viral.
   struct Rising {
     bool on{};
-    Duration at{0};                 ///< start of the ramp-up
-    Duration over{10'000'000'000};  ///< duration of the ramp-up
+    Duration at{0};                 ///< when the creator's share of the requests starts to grow
+    Duration over{10'000'000'000};  ///< time until the creator's share of the requests is reached
     double share{0.3};              ///< the creator's final share of the requests
     std::uint32_t videos{100};      ///< number of the creator's videos that are requested
   } rising{};

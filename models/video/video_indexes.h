@@ -18,7 +18,7 @@ struct EntryWrites {
   Version by{};
   /// The first `deletions` writes delete their entries; the rest insert or update.
   std::uint32_t deletions{};
-  std::uint32_t n{};  ///< how many writes there are
+  std::uint32_t n{};  ///< number of valid elements in `writes`
   std::array<Write, 2 * VideoConfig::kMaxTags + 4> writes{};
 
   void add(Table* index, const Key& entry, Bytes size) { writes[n++] = {index, entry, size}; }
@@ -27,8 +27,8 @@ struct EntryWrites {
 
 /// Inconsistencies between the indexes and the primary table.
 struct IndexFaults {
-  std::uint64_t missing{};    ///< videos without one of their entries
-  std::uint64_t left_over{};  ///< entries under tags that their video no longer has
+  std::uint64_t missing{};    ///< videos that lack at least one index entry
+  std::uint64_t left_over{};  ///< stale index entries under tags that their video no longer has
 };
 
 /// Tracks the expected and the written index entries of every video uploaded or edited in this run.
@@ -79,12 +79,12 @@ class VideoIndexes {
     Version version{};
     std::uint64_t edit{};  ///< the number of the video's last edit; 0 if it was never edited
     bool uploaded{};       ///< whether it was uploaded in this run
-    bool rising{};         ///< see Video::rising
+    bool rising{};         ///< whether it belongs to the creator who goes viral
   };
-  /// An entry that was written in this run.
+  /// The state of an index entry that was written in this run.
   struct Entry {
     Version by{};   ///< the version of the video that wrote it last
-    bool exists{};  ///< false if deleted
+    bool exists{};  ///< false if the last write deleted the entry
   };
   /// The indexes in which a video has one entry per tag.
   static constexpr std::array kByTags{VideosBy::tag, VideosBy::creator_and_tag};
@@ -100,10 +100,11 @@ class VideoIndexes {
 
   const VideoConfig& config_;
   const Catalogue& catalogue_;
-  std::array<Table*, 4> tables_{};  ///< by VideosBy; null if no table is partitioned by it
+  /// The table for each partition key (VideosBy); null if there is none.
+  std::array<Table*, 4> tables_{};
   KeyMap<Changed> videos_;
   KeyMap<Entry> entries_;
-  std::uint64_t existing_entries_{};  ///< how many of entries_ exist
+  std::uint64_t existing_entries_{};  ///< number of entries in entries_ that are not deleted
 };
 
 }  // namespace shardsim

@@ -20,7 +20,7 @@ WeightedNumbers view_weighted_distribution(const VideoList& list) {
   return WeightedNumbers{std::move(views)};
 }
 
-/// Videos with the same number of views are one group.
+/// The key popularity implied by view counts; videos with equal counts form one popularity group.
 Popularity popularity_of(const WeightedNumbers& views) {
   Popularity p{.groups = {}, .key_count = static_cast<double>(views.size())};
   for (std::uint32_t i = 0; i < views.size(); ++i) {
@@ -92,7 +92,7 @@ void VideoStream::draw_video_by_view_count(Request& request, bool uploads) {
   }
 }
 
-/// The rising creator's share of the requests at a time of the run.
+/// The viral creator's share of the requests at a time of the run.
 double VideoStream::viral_creator_share_at(Duration at) const {
   const VideoConfig::Rising& r = config_.rising;
   if (!r.on || at < r.at) return 0;

@@ -81,10 +81,10 @@ class VideoStream final : public DerivedWorkload {
   Catalogue catalogue_;
   /// Draws catalog videos by their views; empty if the underlying workload chooses the videos.
   std::optional<WeightedNumbers> views_;
-  Popularity popularity_;  ///< the popularity of the listed videos
+  Popularity popularity_;  ///< key popularity of the videos in the catalog file
   RandomStream stream_;
   std::uint64_t rank_{};    ///< the popularity rank of the last request's video
-  bool last_was_rising_{};  ///< whether the last request was for the rising creator
+  bool last_was_rising_{};  ///< whether the last request was for the creator who goes viral
 };
 
 }  // namespace shardsim
