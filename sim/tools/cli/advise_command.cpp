@@ -32,11 +32,11 @@ struct AdviseArguments : SearchArguments {
   }
 
   /// The config and the options that affect the search, for a command that repeats it.
-  std::string shell_words() const {
-    std::string words = shell_word(config);
-    for (const std::string& bound : objective) words += " --slo " + shell_word(bound);
-    for (const std::string& setting : set) words += " --set " + shell_word(setting);
-    return seed ? words + " --seed " + shell_word(*seed) : words;
+  std::string rerun_arguments_text() const {
+    std::string words = quote_for_shell(config);
+    for (const std::string& bound : objective) words += " --slo " + quote_for_shell(bound);
+    for (const std::string& setting : set) words += " --set " + quote_for_shell(setting);
+    return seed ? words + " --seed " + quote_for_shell(*seed) : words;
   }
 };
 
@@ -82,7 +82,7 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
   if (a.json) {
     t.out << advice_json(config, advice, file);
   } else {
-    print(session, advice_document(config, advice, a.shell_words(), file), level);
+    print(session, advice_document(config, advice, a.rerun_arguments_text(), file), level);
   }
   return signal.status();
 }

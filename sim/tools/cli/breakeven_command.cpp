@@ -82,7 +82,9 @@ int find_breakeven(const Session& session, const BreakevenArguments& a) {
   }
   config.objective.clear();  // the SLO does not choose the default metric
   const std::vector<std::string> named = config.requested_metrics();
-  options.metric = !a.metric.empty() ? named_metric(a.metric) : named.empty() ? kP99 : named[0];
+  options.metric = !a.metric.empty() ? resolve_metric_pointer(a.metric)
+                   : named.empty()   ? kP99
+                                     : named[0];
   if (!a.out.empty()) check_writable(a.out);
   ProgressBar progress{session.terminal, a.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
@@ -90,7 +92,8 @@ int find_breakeven(const Session& session, const BreakevenArguments& a) {
       breakeven_map(load, options,
                     a.over.size() > 1 ? std::optional{parse_over_option(a.over[1])} : std::nullopt);
   progress.clear();
-  if (!a.out.empty()) write_atomically(a.out, report_file_of(breakeven_report(config, map)));
+  if (!a.out.empty())
+    write_atomically(a.out, format_search_report_file(breakeven_report(config, map)));
   if (a.json) {
     session.terminal.out << json_text(breakeven_json(map), 1) << "\n";
   } else {

@@ -85,10 +85,11 @@ int find_capacity(const Session& session, const CapacityArguments& a) {
   const Capacities found = capacities(config, options);
   const Document doc = capacity_document(config, found, options);
   if (!a.out.empty()) {
-    write_atomically(a.out, report_file_of({{"name", config.name},
-                                            {"question", "What is the max throughput?"},
-                                            {"answer", as_sentences(doc.summary_lines())},
-                                            {"load", load_curves_json(config, found, options)}}));
+    write_atomically(
+        a.out, format_search_report_file({{"name", config.name},
+                                          {"question", "What is the max throughput?"},
+                                          {"answer", as_sentences(doc.summary_lines())},
+                                          {"load", load_curves_json(config, found, options)}}));
   }
   progress.clear();
   if (a.json) {

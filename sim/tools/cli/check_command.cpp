@@ -35,15 +35,16 @@ struct CheckArguments {
   }
 };
 
-ConfigCheck check_argument(const Session& session, const CheckArguments& a,
-                           const std::string& file) {
+ConfigCheck check_config_argument(const Session& session, const CheckArguments& a,
+                                  const std::string& file) {
   ConfigCheck check{file};
   try {
-    const ConfigFile config = load_config(
-        resolve_config_path(file, &session.terminal),
-        {.set = a.set, .seed = a.seed, .built_in = names_built_in(file)}, session.registries);
+    const ConfigFile config =
+        load_config(resolve_config_path(file, &session.terminal),
+                    {.set = a.set, .seed = a.seed, .built_in = is_built_in_scenario_name(file)},
+                    session.registries);
     check_config(config, check);
-    if (a.resolved && !a.json) print(session, resolved_document(config));
+    if (a.resolved && !a.json) print(session, resolved_settings_document(config));
   } catch (const UsageError& e) {
     for (const Problem& p : e.problems()) check.findings.push_back({p});
   } catch (const RunError& e) {
@@ -59,7 +60,7 @@ int check_configs(const Session& session, const CheckArguments& a) {
   int status = kGood;
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const std::string& file : a.configs) {
-    const ConfigCheck check = check_argument(session, a, file);
+    const ConfigCheck check = check_config_argument(session, a, file);
     const bool valid = check.count(Problem::Kind::error) == 0;
     if (!valid) status = kBadUsage;
     all.push_back(check_json(check));

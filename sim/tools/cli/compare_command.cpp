@@ -56,8 +56,8 @@ struct CompareArguments {
 
 /// The path of the result for an argument. A config runs first, and its result's name begins with
 /// the argument's `position`.
-std::string result_for_argument(const Session& session, const std::string& given,
-                                std::size_t position) {
+std::string obtain_result_path(const Session& session, const std::string& given,
+                               std::size_t position) {
   std::error_code unknown;
   if (std::filesystem::is_directory(given, unknown)) return given;
   std::string file = resolve_config_path(given, &session.terminal);
@@ -80,7 +80,7 @@ int compare_to_measurements(const Session& session, const CompareArguments& a,
                             const std::string& result, const std::string& measured) {
   if (!a.fail_if.empty()) throw UsageError("--fail-if: applies to results, not to measurements");
   const MeasuredComparison c =
-      compare_with_measurements(result_for_argument(session, result, 1), measured);
+      compare_with_measurements(obtain_result_path(session, result, 1), measured);
   if (!a.out.empty()) {
     if (c.curves.empty()) {
       throw UsageError(fmt::format(
@@ -103,8 +103,8 @@ int compare_results(const Session& session, const CompareArguments& a) {
   std::vector<std::string> all = a.results;
   if (!a.baseline.empty()) all.insert(all.begin(), a.baseline);
   if (all.size() < 2) throw UsageError("compare: give at least two results, or one and --baseline");
-  if (all.size() == 2 && may_be_measured(all[0])) std::swap(all[0], all[1]);
-  if (all.size() == 2 && may_be_measured(all[1])) {
+  if (all.size() == 2 && may_be_measurement_file(all[0])) std::swap(all[0], all[1]);
+  if (all.size() == 2 && may_be_measurement_file(all[1])) {
     return compare_to_measurements(session, a, all[0], all[1]);
   }
   if (!a.out.empty()) {
@@ -112,7 +112,7 @@ int compare_results(const Session& session, const CompareArguments& a) {
   }
   std::vector<ChangeLimit> limits;
   for (const std::string& text : a.fail_if) limits.push_back(parse_change_limit(text));
-  for (std::size_t i = 0; i < all.size(); ++i) all[i] = result_for_argument(session, all[i], i + 1);
+  for (std::size_t i = 0; i < all.size(); ++i) all[i] = obtain_result_path(session, all[i], i + 1);
   const std::vector<ComparedResult> compared =
       compare_with_first(all, limits, a.force, session.registries);
   // A changed default alters the workload, so it is reported even where settings are not listed.

@@ -8,7 +8,7 @@ namespace shardsim {
 
 namespace {
 
-CommandSyntax syntax_of(const CLI::App& program) {
+CommandSyntax extract_command_syntax(const CLI::App& program) {
   CommandSyntax syntax;
   for (const CLI::App* app : program.get_subcommands({})) {
     CommandSyntax::Subcommand command{app->get_name()};
@@ -32,7 +32,7 @@ Command::Run add_completion_options(CLI::App& command) {
   const auto shell = std::make_shared<std::string>();
   command.add_option("shell", *shell, "bash or zsh")->required()->type_name("");
   return [&command, shell](const Session& session) {
-    session.terminal.out << completion_script(*shell, syntax_of(*command.get_parent()),
+    session.terminal.out << completion_script(*shell, extract_command_syntax(*command.get_parent()),
                                               session.registries);
     return kGood;
   };

@@ -73,8 +73,8 @@ struct FitArguments {
 };
 
 template <class T>
-std::optional<T> positive_option(const std::string& text, const char* option,
-                                 Parsed<T> (*parse)(const JsonValue&)) {
+std::optional<T> parse_positive_option(const std::string& text, const char* option,
+                                       Parsed<T> (*parse)(const JsonValue&)) {
   if (text.empty()) return {};
   const Parsed<T> read = parse(option_value(text, option));
   if (!read.value) throw UsageError(fmt::format("{}: {}", option, read.wrong.text()));
@@ -101,7 +101,7 @@ std::string checked_config_path(const FitArguments& a) {
   return config;
 }
 
-bool asks_for_costs(const FitArguments& a) {
+bool should_calibrate_costs(const FitArguments& a) {
   if (a.costs || a.writes || !a.latency.empty() || a.files.size() > 1) return true;
   return a.system.empty() && a.columns.key.empty() && !a.replay && is_measurement(a.files[0]);
 }
@@ -111,7 +111,7 @@ int fit_measurements(const Session& session, const FitArguments& a) {
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
   CostChoices choices{.cores = a.cores, .quiet = a.quiet};
   choices.config = checked_config_path(a);
-  choices.rate = positive_option(a.rate, "--rate", &parse_rate);
+  choices.rate = parse_positive_option(a.rate, "--rate", &parse_rate);
   choices.measured = {.files = a.files,
                       .time = a.columns.time,
                       .latency = a.latency,
@@ -123,14 +123,14 @@ int fit_measurements(const Session& session, const FitArguments& a) {
   return kGood;
 }
 
-int fit_file(const Session& session, const FitArguments& a) {
-  if (asks_for_costs(a)) return fit_measurements(session, a);
+int fit_config_to_file(const Session& session, const FitArguments& a) {
+  if (should_calibrate_costs(a)) return fit_measurements(session, a);
   const Registries& registries = session.registries;
   if (registries.look_at_file == nullptr) throw UsageError("fit: this program can't read files");
   const SystemKind* system = system_by_name(a.system, registries);
   FitChoices choices{.file = a.files[0], .names = a.names, .nodes = a.nodes, .replay = a.replay};
-  choices.rate = positive_option(a.rate, "--rate", &parse_rate);
-  choices.whole = positive_option(a.whole, "--whole", &parse_duration);
+  choices.rate = parse_positive_option(a.rate, "--rate", &parse_rate);
+  choices.whole = parse_positive_option(a.whole, "--whole", &parse_duration);
   if (a.nodes == 0) throw UsageError("--nodes: must be above 0");
   if (a.replay && choices.whole && choices.rate) {
     throw UsageError(
@@ -160,6 +160,6 @@ constinit const Command commands::fit{
   shardsim fit access.log --nodes 12 --rate 20k/s
   shardsim fit events.csv --system analytics --key tenant -o tenants.json
   shardsim fit measured.csv --cores 4            calibrate request costs)",
-    .add_options = &add_options<FitArguments, fit_file>};
+    .add_options = &add_options<FitArguments, fit_config_to_file>};
 
 }  // namespace shardsim

@@ -103,7 +103,7 @@ constexpr std::array kCommands{
 #undef COMMAND
 };
 
-std::string version_and_commit() {
+std::string version_and_commit_text() {
   const std::string version = fmt::format("shardsim {}", kVersion);
   return commit().empty() ? version : fmt::format("{} (commit {})", version, commit());
 }
@@ -113,7 +113,7 @@ class CommandLine {
  public:
   CommandLine() {
     app_.require_subcommand(1);
-    app_.set_version_flag("--version", version_and_commit());
+    app_.set_version_flag("--version", version_and_commit_text());
     app_.footer(kExamples);
     app_.get_formatter()->column_width(30);
     for (const Command* command : kCommands) {
@@ -126,7 +126,7 @@ class CommandLine {
 
   /// The help of the named command, or of all. It appends the examples itself, because newer
   /// versions of CLI11 reflow footers.
-  std::string help() {
+  std::string help_text() {
     const std::vector<CLI::App*> chosen = app_.get_subcommands();
     CLI::App& command = chosen.empty() ? app_ : *chosen.front();
     const std::string examples = command.get_footer();
@@ -153,7 +153,7 @@ class CommandLine {
   std::vector<std::pair<const CLI::App*, Command::Run>> runs_;
 };
 
-int fail(const Terminal& terminal, const std::string& message, int status) {
+int print_error_and_return(const Terminal& terminal, const std::string& message, int status) {
   terminal.out.flush();
   tell(terminal, "error: " + message);
   return status;
@@ -168,19 +168,20 @@ int parse_and_run(std::vector<std::string> arguments, const Session& session) {
   try {
     line.app().parse(std::move(arguments));
   } catch (const CLI::CallForHelp&) {
-    terminal.out << line.help();
+    terminal.out << line.help_text();
     return kGood;
   } catch (const CLI::CallForVersion&) {
-    terminal.out << version_and_commit() << "\n";
+    terminal.out << version_and_commit_text() << "\n";
     return kGood;
   } catch (const CLI::ParseError& e) {
-    return fail(terminal, parse_error_message(line.app(), given, e) + " (see shardsim --help)",
-                kBadUsage);
+    return print_error_and_return(
+        terminal, parse_error_message(line.app(), given, e) + " (see shardsim --help)", kBadUsage);
   }
   const int status = line.run(session);
   terminal.out.flush();
   // Output to a full disk or a closed pipe is an error, even if the command succeeded.
-  if (!terminal.out) return fail(terminal, "the output can't be written", kRunFailed);
+  if (!terminal.out)
+    return print_error_and_return(terminal, "the output can't be written", kRunFailed);
   return status;
 }
 
@@ -199,20 +200,21 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
                           .width = given.width};
   const Session session{registries, terminal};
   forget_files_read();
-  know_metrics([registries] { return metric_names(registries); });
+  register_metric_declarations([registries] { return metric_names(registries); });
   try {
     return parse_and_run(std::move(arguments), session);
   } catch (const UsageError& e) {
-    for (const std::string& m : e.messages()) fail(terminal, m, kBadUsage);
+    for (const std::string& m : e.messages()) print_error_and_return(terminal, m, kBadUsage);
     return kBadUsage;
   } catch (const RunError& e) {
-    return fail(terminal, e.what(), kRunFailed);
+    return print_error_and_return(terminal, e.what(), kRunFailed);
   } catch (const std::bad_alloc&) {
-    return fail(terminal, "out of memory", kRunFailed);
+    return print_error_and_return(terminal, "out of memory", kRunFailed);
   } catch (const std::exception& e) {
-    return fail(terminal, fmt::format("internal error: {}", e.what()), kRunFailed);
+    return print_error_and_return(terminal, fmt::format("internal error: {}", e.what()),
+                                  kRunFailed);
   } catch (...) {
-    return fail(terminal, "internal error: unknown exception", kRunFailed);
+    return print_error_and_return(terminal, "internal error: unknown exception", kRunFailed);
   }
 }
 

@@ -39,7 +39,7 @@ void print_footer(const std::string& footer, std::ostream& out) {
 }
 
 /// The placeholder of an option's value, such as N, without CLI11's validator; empty for a flag.
-std::string value_name(const CLI::Option& option) {
+std::string option_value_placeholder(const CLI::Option& option) {
   if (option.get_items_expected_max() == 0) return {};
   const std::string type = option.get_type_name();
   return type.substr(0, type.find(':'));
@@ -51,7 +51,7 @@ void print_option(const CLI::Option& o, std::ostream& out) {
   for (const std::string& name : o.get_lnames()) names.push_back("--" + name);
   if (o.get_positional()) names = {o.get_name(true)};
   out << ".TP\n\\fB" << escape_groff(fmt::format("{}", fmt::join(names, ", "))) << "\\fR";
-  const std::string value = o.get_positional() ? std::string{} : value_name(o);
+  const std::string value = o.get_positional() ? std::string{} : option_value_placeholder(o);
   if (!value.empty()) out << " \\fI" << escape_groff(value) << "\\fR";
   out << "\n" << escape_groff(o.get_description()) << "\n";
 }

@@ -22,25 +22,25 @@ namespace {
 constexpr const char* kPartitionConfig =
     R"({"name": "partition", "system": "lab", "lab": {"study": "placements"}})";
 
-JsonValue string_option(const std::string& text, const char* option) {
+JsonValue parse_string_option(const std::string& text, const char* option) {
   JsonValue value = JsonValue::of_string(text);
   value.origin = option;
   return value;
 }
 
-JsonValue option_object(const char* option,
-                        std::vector<std::pair<std::string, JsonValue>> members) {
+JsonValue make_option_object(const char* option,
+                             std::vector<std::pair<std::string, JsonValue>> members) {
   return {.kind = JsonValue::Kind::object, .members = std::move(members), .origin = option};
 }
 
 /// Parses a number, or else keeps the text.
-JsonValue scalar_option(const std::string& text, const char* option) {
+JsonValue parse_scalar_option(const std::string& text, const char* option) {
   try {
     const JsonValue parsed = parse_json(text, option);
     if (parsed.is_number()) return {.kind = parsed.kind, .text = parsed.text, .origin = option};
   } catch (const UsageError&) {  // a word, or a number with a unit
   }
-  return string_option(text, option);
+  return parse_string_option(text, option);
 }
 
 std::vector<std::string> split_option(const std::string& list, char separator = ',') {
@@ -57,7 +57,7 @@ std::vector<std::string> split_option(const std::string& list, char separator = 
 
 /// Parses a comma-separated list, each item with `ParseItem`.
 template <JsonValue (*ParseItem)(const std::string&, const char*)>
-JsonValue list_option(const std::string& text, const char* option) {
+JsonValue parse_list_option(const std::string& text, const char* option) {
   JsonValue list{.kind = JsonValue::Kind::array, .origin = option};
   for (const std::string& item : split_option(text))
     list.elements.push_back(ParseItem(item, option));
@@ -65,25 +65,27 @@ JsonValue list_option(const std::string& text, const char* option) {
 }
 
 /// Parses an item of --weights into a weight group of one node.
-JsonValue weight_item(const std::string& text, const char* option) {
-  return option_object(option, {{"weight", scalar_option(text, option)}});
+JsonValue parse_weight_item(const std::string& text, const char* option) {
+  return make_option_object(option, {{"weight", parse_scalar_option(text, option)}});
 }
 
 /// Parses an item of --reweight, such as "7=0.5".
-JsonValue reweight_item(const std::string& text, const char* option) {
+JsonValue parse_reweight_item(const std::string& text, const char* option) {
   const std::size_t equals = text.find('=');
   if (equals == std::string::npos) {
     throw UsageError(fmt::format("{}: \"{}\" is not NODE=WEIGHT, such as 0=2", option, text));
   }
-  return option_object(option, {{"node", scalar_option(text.substr(0, equals), option)},
-                                {"weight", scalar_option(text.substr(equals + 1), option)}});
+  return make_option_object(option,
+                            {{"node", parse_scalar_option(text.substr(0, equals), option)},
+                             {"weight", parse_scalar_option(text.substr(equals + 1), option)}});
 }
 
 /// Parses an item of --strategies, such as "ring:virtual_nodes=256:tokens=random".
-JsonValue strategy_item(const std::string& text, const char* option) {
+JsonValue parse_strategy_item(const std::string& text, const char* option) {
   const std::vector<std::string> parts = split_option(text, ':');
-  if (parts.size() == 1) return string_option(text, option);
-  JsonValue strategy = option_object(option, {{"strategy", string_option(parts[0], option)}});
+  if (parts.size() == 1) return parse_string_option(text, option);
+  JsonValue strategy =
+      make_option_object(option, {{"strategy", parse_string_option(parts[0], option)}});
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::size_t equals = parts[i].find('=');
     const std::string setting = parts[i].substr(0, equals);
@@ -95,7 +97,8 @@ JsonValue strategy_item(const std::string& text, const char* option) {
     if (strategy.find(setting) != nullptr) {
       throw UsageError(fmt::format("{}: \"{}\": {} is set twice", option, text, setting));
     }
-    strategy.members.emplace_back(setting, scalar_option(parts[i].substr(equals + 1), option));
+    strategy.members.emplace_back(setting,
+                                  parse_scalar_option(parts[i].substr(equals + 1), option));
   }
   return strategy;
 }
@@ -109,34 +112,35 @@ struct SettingOption {
   JsonValue (*parse)(const std::string& text, const char* option);
 };
 constexpr std::array<SettingOption, 18> kPartitionOptions{{
-    {"--keys", "keys", "N", "Number of generated keys: 1000, 10k, 1M [1M]", &scalar_option},
+    {"--keys", "keys", "N", "Number of generated keys: 1000, 10k, 1M [1M]", &parse_scalar_option},
     {"--key-file", "key_file", "FILE", "Read keys from a file, one per line; - for standard input",
-     &string_option},
-    {"--key", "key_column", "COLUMN", "The key column, if the file is a table", &string_option},
+     &parse_string_option},
+    {"--key", "key_column", "COLUMN", "The key column, if the file is a table",
+     &parse_string_option},
     {"--zipf", "zipf", "S", "Zipf exponent of key popularity, 0 for uniform [0.99]",
-     &scalar_option},
-    {"--nodes", "nodes", "N", "Nodes at the start [10]", &scalar_option},
+     &parse_scalar_option},
+    {"--nodes", "nodes", "N", "Nodes at the start [10]", &parse_scalar_option},
     {"--weights", "weights", "LIST", "Weights of the first nodes: 1,1,4 [all 1]",
-     &list_option<weight_item>},
-    {"--replicas", "replicas", "N", "Replication factor [1]", &scalar_option},
+     &parse_list_option<parse_weight_item>},
+    {"--replicas", "replicas", "N", "Replication factor [1]", &parse_scalar_option},
     {"--spread", "spread", "WORD", "Failure domain of replicas: node, rack or zone [node]",
-     &scalar_option},
-    {"--zones", "zones", "N", "Zones, filled round-robin [3]", &scalar_option},
-    {"--racks", "racks", "N", "Racks per zone [4]", &scalar_option},
+     &parse_scalar_option},
+    {"--zones", "zones", "N", "Zones, filled round-robin [3]", &parse_scalar_option},
+    {"--racks", "racks", "N", "Racks per zone [4]", &parse_scalar_option},
     {"--strategies", "strategies", "LIST",
      "Strategies with optional settings, or all: ring:virtual_nodes=256,jump [modulo,ring,jump]",
-     &list_option<strategy_item>},
-    {"--add", "add", "N", "Nodes to add [1]", &scalar_option},
-    {"--remove", "remove", "N", "Nodes to remove [1]", &scalar_option},
+     &parse_list_option<parse_strategy_item>},
+    {"--add", "add", "N", "Nodes to add [1]", &parse_scalar_option},
+    {"--remove", "remove", "N", "Nodes to remove [1]", &parse_scalar_option},
     {"--remove-order", "remove_order", "WORD",
-     "Which nodes to remove: last, first or random [last]", &scalar_option},
+     "Which nodes to remove: last, first or random [last]", &parse_scalar_option},
     {"--remove-nodes", "remove_nodes", "LIST", "IDs of the nodes to remove: 3,7",
-     &list_option<scalar_option>},
+     &parse_list_option<parse_scalar_option>},
     {"--reweight", "reweight", "LIST", "Weight changes: 0=2,7=0.5 [none]",
-     &list_option<reweight_item>},
-    {"--salt", "salt", "N", "Salts per hot key, 1 for none [1]", &scalar_option},
+     &parse_list_option<parse_reweight_item>},
+    {"--salt", "salt", "N", "Salts per hot key, 1 for none [1]", &parse_scalar_option},
     {"--salted-keys", "salted_keys", "N",
-     "Number of hottest keys to salt [those above 1/(5 nodes) of the load]", &scalar_option},
+     "Number of hottest keys to salt [those above 1/(5 nodes) of the load]", &parse_scalar_option},
 }};
 
 struct PartitionArguments {
@@ -166,7 +170,7 @@ struct PartitionArguments {
 };
 
 /// The expansion of `--strategies all`: "ring,jump,…".
-std::string all_strategies(const Registries& registries) {
+std::string all_strategy_names_text(const Registries& registries) {
   std::string all;
   for (const PlacementStrategy* p : registries.placements) {
     all += fmt::format("{}{}", all.empty() ? "" : ",", p->name);
@@ -181,7 +185,7 @@ ConfigOverrides partition_overrides(const Registries& registries, const Partitio
     const SettingOption& option = kPartitionOptions[i];
     if (!a.settings[i]) continue;
     const bool all = std::string_view{option.setting} == "strategies" && *a.settings[i] == "all";
-    const std::string text = all ? all_strategies(registries) : *a.settings[i];
+    const std::string text = all ? all_strategy_names_text(registries) : *a.settings[i];
     o.values.emplace_back(fmt::format("/lab/{}", option.setting), option.parse(text, option.name));
   }
   return o;
@@ -211,7 +215,7 @@ int compare_placements(const Session& session, const PartitionArguments& a) {
   if (a.json) {
     session.terminal.out << study_json(result);
   } else {
-    Document doc = placements_setup(config, result).append(study_document(result));
+    Document doc = placement_study_header(config, result).append(study_document(result));
     for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
     print(session, doc.append(study_summary(result)), verbosity_of(a.quiet, a.verbose));
   }

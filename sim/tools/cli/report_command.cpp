@@ -42,7 +42,7 @@ struct ReportArguments {
   }
 };
 
-int report_atlas(const Session& session, const ReportArguments& a) {
+int write_atlas_report(const Session& session, const ReportArguments& a) {
   if (!a.results.empty() || !a.figures.empty() || !a.data.empty()) {
     throw UsageError("report: --atlas shows the built-in scenarios and takes only --out");
   }
@@ -57,21 +57,21 @@ int report_atlas(const Session& session, const ReportArguments& a) {
   return kGood;
 }
 
-int report_laboratory(const Session& session, const ReportArguments& a) {
+int write_laboratory_report(const Session& session, const ReportArguments& a) {
   if (a.atlas || !a.results.empty() || !a.figures.empty() || !a.data.empty()) {
     throw UsageError("report: --laboratory takes only --out; reports of `partition` include it");
   }
   const std::string out = a.out.empty() ? "laboratory.html" : a.out;
   check_writable(out);
-  check_laboratory();
+  require_laboratory_wasm_module();
   write_atomically(out, report_page("{}", true));
   print(session, Document{}.verbatim("Laboratory: " + out));
   return kGood;
 }
 
 int write_report(const Session& session, const ReportArguments& a) {
-  if (a.laboratory) return report_laboratory(session, a);
-  if (a.atlas) return report_atlas(session, a);
+  if (a.laboratory) return write_laboratory_report(session, a);
+  if (a.atlas) return write_atlas_report(session, a);
   if (a.results.empty()) {
     throw UsageError("report: give result files or sweep folders, or --atlas or --laboratory");
   }

@@ -17,7 +17,7 @@ struct RunCommandArguments : RunArguments {
   }
 };
 
-int run_and_answer(const Session& session, const RunCommandArguments& a) {
+int execute_run_command(const Session& session, const RunCommandArguments& a) {
   return run_config(session, a);
 }
 
@@ -32,6 +32,6 @@ constinit const Command commands::run{
   shardsim run config.json --set replications=10    exactly ten seeds per point
   shardsim run results/hot_keys.json       rerun a result and check that it is bit-identical
   shardsim run results/shop                the same for a whole sweep)",
-    .add_options = &add_options<RunCommandArguments, run_and_answer>};
+    .add_options = &add_options<RunCommandArguments, execute_run_command>};
 
 }  // namespace shardsim

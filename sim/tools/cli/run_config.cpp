@@ -37,8 +37,8 @@ void print_no_effect_warnings(const Session& session, const RunArguments& a,
 
 /// Prints a note if the runs will take long, and returns whether it did. The estimates are for a
 /// reference machine, so that a config gets the same note everywhere.
-bool note_long_runs(const Session& session, const RunArguments& a, const ConfigFile& config,
-                    const std::vector<RunEstimate>& points) {
+bool warn_if_runs_take_long(const Session& session, const RunArguments& a, const ConfigFile& config,
+                            const std::vector<RunEstimate>& points) {
   constexpr double kLongS = 20;  // of CPU time: ten seconds on two cores
   double takes_s = 0;
   double requests = 0;
@@ -49,9 +49,10 @@ bool note_long_runs(const Session& session, const RunArguments& a, const ConfigF
   for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
     takes_s += max_throughput_search_s(config, i);
   }
-  const std::uint32_t runs = config.replications_given || a.once
-                                 ? config.replications
-                                 : looks_until(max_replications(points.size(), requests)).front();
+  const std::uint32_t runs =
+      config.replications_given || a.once
+          ? config.replications
+          : interim_look_sample_sizes(max_replications(points.size(), requests)).front();
   if (a.quiet || a.merge || this_rank() > 0 || takes_s * runs <= kLongS) return false;
   const std::size_t all = points.size() * runs;
   tell(session.terminal,
@@ -63,8 +64,9 @@ bool note_long_runs(const Session& session, const RunArguments& a, const ConfigF
 }
 
 /// Prints how many results of a sweep equal those of the stored one. Returns the exit status.
-int compare_with_sweep(const Session& session, const ConfigFile& config,
-                       const std::filesystem::path& earlier, const std::filesystem::path& now) {
+int print_sweep_rerun_comparison(const Session& session, const ConfigFile& config,
+                                 const std::filesystem::path& earlier,
+                                 const std::filesystem::path& now) {
   const Comparison c = compare_sweeps(config, earlier, now);
   const Terminal& t = session.terminal;
   (t.tables == TableFormat::text ? t.out : t.err) << wrapped(c.text, t.width) << "\n";
@@ -139,7 +141,7 @@ int run_config(const Session& session, const RunArguments& given) {
                             .seed = a.seed,
                             .any_size = a.yes,
                             .rank_by = a.rank_by,
-                            .built_in = names_built_in(a.config)};
+                            .built_in = is_built_in_scenario_name(a.config)};
   for (const std::string& over : a.over) {
     auto swept = parse_swept_values(over);
     if (std::ranges::count(overrides.values, swept.first, &decltype(swept)::first) > 0) {
@@ -172,14 +174,14 @@ int run_config(const Session& session, const RunArguments& given) {
     tell(session.terminal, fmt::format("note: {}: {}", d.setting, d.sentence()));
     noted = true;
   }
-  const bool takes_long = noted || note_long_runs(session, a, config, points);
-  if (!config.swept) return run_single(session, a, config, std::move(warnings));
+  const bool takes_long = noted || warn_if_runs_take_long(session, a, config, points);
+  if (!config.swept) return run_single_simulation(session, a, config, std::move(warnings));
   const std::optional<int> finished = run_whole_sweep(session, a, config, warnings, takes_long);
   if (!finished) return kGood;
   const int status = *finished;
   const bool changed = !a.set.empty() || a.seed || !a.over.empty();
   if (!is_rerun || changed || a.json) return status;
-  const int compared = compare_with_sweep(session, config, file, a.out);
+  const int compared = print_sweep_rerun_comparison(session, config, file, a.out);
   return status == kGood ? compared : status;
 }
 

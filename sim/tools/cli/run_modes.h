@@ -10,8 +10,8 @@
 
 namespace shardsim {
 
-int run_single(const Session& session, const RunArguments& a, const ConfigFile& config,
-               std::vector<ConfigWarning> doubts);
+int run_single_simulation(const Session& session, const RunArguments& a, const ConfigFile& config,
+                          std::vector<ConfigWarning> doubts);
 
 /// Returns nullopt if another task of the launcher prints the output. `takes_long`: also print the
 /// summary after the first run of each point.
@@ -28,6 +28,6 @@ inline constexpr const char* kNotWritten = "Results were not written completely;
 int status_of(const std::vector<Verdict>& verdicts);
 
 /// The `capacity` command for the same config and settings, quoted for a shell.
-std::string capacity_command(const RunArguments& a, const ConfigFile& config);
+std::string capacity_command_text(const RunArguments& a, const ConfigFile& config);
 
 }  // namespace shardsim

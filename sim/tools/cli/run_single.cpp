@@ -20,18 +20,18 @@ int status_of(const std::vector<Verdict>& verdicts) {
   return std::ranges::all_of(verdicts, &Verdict::passed) ? kGood : kExpectFailed;
 }
 
-std::string capacity_command(const RunArguments& a, const ConfigFile& config) {
-  std::string command = "shardsim capacity " + shell_word(a.config);
+std::string capacity_command_text(const RunArguments& a, const ConfigFile& config) {
+  std::string command = "shardsim capacity " + quote_for_shell(a.config);
   for (const std::string& set : config.set) {
     const std::string setting = as_pointer(set.substr(0, set.find('=')));
     if (setting != "/replications" && setting != "/rank_by" && setting != "/objective")
-      command += " --set " + shell_word(set);
+      command += " --set " + quote_for_shell(set);
   }
   return command;
 }
 
-int run_single(const Session& session, const RunArguments& a, const ConfigFile& config,
-               std::vector<ConfigWarning> doubts) {
+int run_single_simulation(const Session& session, const RunArguments& a, const ConfigFile& config,
+                          std::vector<ConfigWarning> doubts) {
   const std::filesystem::path file =
       a.out.empty() ? std::filesystem::path{"results"} / (file_name(config.name) + ".json")
                     : std::filesystem::path{a.out};
@@ -48,7 +48,7 @@ int run_single(const Session& session, const RunArguments& a, const ConfigFile& 
   RunOptions options;
   options.tables = !a.csv.empty();
   options.progress = [&](const RunProgress& p) {
-    if (a.live) progress.print(live.due(p));
+    if (a.live) progress.print(live.take_due_lines(p));
     progress.show(p.part(), static_cast<double>(p.requests));
   };
   options.threads = effective_thread_count(a.jobs);
@@ -68,7 +68,7 @@ int run_single(const Session& session, const RunArguments& a, const ConfigFile& 
   result.expect = check_expectations(config.expectations, runs);
   const std::vector<Expectation> slo = config.ranking_criteria().objective;
   const std::string authored = config.answer.filled(result.expect, runs, kDefaultAlpha);
-  result.answer = authored.empty() ? run_answer(result, slo) : authored;
+  result.answer = authored.empty() ? run_summary_text(result, slo) : authored;
 
   const std::string replaced = keep ? result_member(file, "config") : "";
   const std::optional<RunError> unwritten = write_result(result, keep ? file : "", a.csv);
@@ -86,19 +86,20 @@ int run_single(const Session& session, const RunArguments& a, const ConfigFile& 
     session.terminal.out << result_text(result);
   } else {
     RunDocumentOptions shown{
-        .capacity = config.points[0].closed_loop ? "" : capacity_command(a, config),
+        .capacity = config.points[0].closed_loop ? "" : capacity_command_text(a, config),
         .utf8 = session.terminal.utf8};
     if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
     print(session,
           setup_document(config, runs[0].metrics)
               .append(run_document(result, shown))
-              .append(closing_document(result.doubts, Document{}.verbatim(where).verbatim(traced)))
+              .append(warnings_and_files_document(result.doubts,
+                                                  Document{}.verbatim(where).verbatim(traced)))
               .append(run_summary(result, slo))
               .summary(authored),
           verbosity_of(a.quiet, a.verbose));
   }
   if (config.earlier_metrics) {
-    const Comparison c = compare_with_earlier(config, result.metrics);
+    const Comparison c = compare_with_stored_result(config, result.metrics);
     (a.json || session.terminal.tables != TableFormat::text ? session.terminal.err
                                                             : session.terminal.out)
         << c.text << "\n";

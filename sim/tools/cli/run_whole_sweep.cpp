@@ -19,13 +19,13 @@ namespace shardsim {
 
 namespace {
 
-std::filesystem::path folder_of_sweep(const RunArguments& a, const std::string& name) {
+std::filesystem::path sweep_output_folder(const RunArguments& a, const std::string& name) {
   return a.out.empty() ? std::filesystem::path{"results"} / file_name(name)
                        : std::filesystem::path{a.out};
 }
 
-std::filesystem::path sweep_folder(const RunArguments& a, const ConfigFile& config) {
-  std::filesystem::path folder = folder_of_sweep(a, config.name);
+std::filesystem::path checked_sweep_output_folder(const RunArguments& a, const ConfigFile& config) {
+  std::filesystem::path folder = sweep_output_folder(a, config.name);
   std::error_code unknown;  // ignored: execute_sweep() reports a bad path
   if (std::filesystem::exists(folder, unknown) && !std::filesystem::is_directory(folder, unknown)) {
     throw UsageError(
@@ -36,7 +36,7 @@ std::filesystem::path sweep_folder(const RunArguments& a, const ConfigFile& conf
     return folder;  // the results' names differ, so none identifies the sweep
   std::set<std::string> results;
   for (std::size_t i = 0; i < config.points.size(); ++i) results.insert(result_name(config, i));
-  const std::string other = folder_scenario(folder, std::move(results));
+  const std::string other = scenario_name_in_folder(folder, std::move(results));
   if (!other.empty() && other != config.name) {
     throw UsageError(fmt::format(
         "{}: has the results of \"{}\", which those of \"{}\" would replace; --out names "
@@ -46,8 +46,8 @@ std::filesystem::path sweep_folder(const RunArguments& a, const ConfigFile& conf
   return folder;
 }
 
-SweepOptions options_of(const RunArguments& a, const std::filesystem::path& folder,
-                        ProgressBar& progress) {
+SweepOptions make_sweep_options(const RunArguments& a, const std::filesystem::path& folder,
+                                ProgressBar& progress) {
   return {.folder = folder,
           .csv = a.csv,
           .jobs = a.jobs,
@@ -79,10 +79,10 @@ int print_errors(const Session& session, const std::filesystem::path& folder,
 
 /// Prints a note if the folder's results are from another model version, so that all points must
 /// run again.
-void note_other_model(const Session& session, const std::filesystem::path& folder,
-                      const ConfigFile& config) {
+void warn_if_model_version_differs(const Session& session, const std::filesystem::path& folder,
+                                   const ConfigFile& config) {
   for (std::size_t i = 0; i < config.points.size(); ++i) {
-    const std::optional<int> model = result_model(folder / result_name(config, i));
+    const std::optional<int> model = result_model_version(folder / result_name(config, i));
     if (!model) continue;
     if (*model != kModelVersion) {
       tell(session.terminal, fmt::format("note: {}: has results from model version {}; this is "
@@ -98,16 +98,16 @@ void note_other_model(const Session& session, const std::filesystem::path& folde
 std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
                                    ConfigFile& config, const std::vector<ConfigWarning>& doubts,
                                    bool takes_long) {
-  const std::filesystem::path folder = sweep_folder(a, config);
+  const std::filesystem::path folder = checked_sweep_output_folder(a, config);
   if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
-  if (!a.fresh && (!a.quiet || a.merge)) note_other_model(session, folder, config);
+  if (!a.fresh && (!a.quiet || a.merge)) warn_if_model_version_differs(session, folder, config);
   SweepResult sweep;
   const bool shared = !a.alone && ranks_started() > 1;
   std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
   {
     ProgressBar progress{session.terminal, a.quiet || (shared && this_rank() > 0)};
     LiveLoad live{session.terminal};
-    SweepOptions options = options_of(a, folder, progress);
+    SweepOptions options = make_sweep_options(a, folder, progress);
     if (shared) {
       options.jobs = 1;
       bool complete = true;
@@ -117,7 +117,7 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
         tell(session.terminal, "note: " + note);
       });
       if (!coordinator) return {};
-      options = options_of(a, folder, progress);
+      options = make_sweep_options(a, folder, progress);
       if (complete) {  // the tasks have written all results and tables
         options.fresh = false;
         options.csv.clear();
@@ -133,7 +133,7 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
     if (a.budget) options.budget = *a.budget;
     if (a.live) {
       options.fresh = true;
-      options.first_run = [&](const RunProgress& p) { progress.print(live.due(p)); };
+      options.first_run = [&](const RunProgress& p) { progress.print(live.take_due_lines(p)); };
     }
     sweep = config.replications_given || a.once ? execute_sweep(config, options)
                                                 : execute_sweep_until_settled(config, options);
@@ -164,7 +164,7 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
   } else {
     print(session,
           sweep_document(ranked, doubts, Document{}.verbatim(where).verbatim(traced),
-                         capacity_command(a, config)),
+                         capacity_command_text(a, config)),
           verbosity_of(a.quiet, a.verbose));
   }
   return status == kGood ? status_of(sweep.verdicts) : status;
@@ -172,10 +172,10 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
 
 int run_shard(const Session& session, const RunArguments& a, const ConfigFile& config,
               const SweepPart& part) {
-  const std::filesystem::path folder = sweep_folder(a, config);
+  const std::filesystem::path folder = checked_sweep_output_folder(a, config);
   ProgressBar progress{session.terminal, a.quiet};
   const std::vector<RunRecord> outcomes =
-      execute_sweep_part(config, part, options_of(a, folder, progress));
+      execute_sweep_part(config, part, make_sweep_options(a, folder, progress));
   progress.clear();
   const int status = print_errors(session, folder, outcomes);
   if (a.quiet || a.json) return status;  // only the whole sweep has a summary

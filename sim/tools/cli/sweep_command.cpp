@@ -21,7 +21,7 @@ struct SweepArguments : RunArguments {
   }
 };
 
-int run_each_point(const Session& session, const SweepArguments& a) {
+int execute_sweep_command(const Session& session, const SweepArguments& a) {
   return run_config(session, a);
 }
 
@@ -36,6 +36,6 @@ constinit const Command commands::sweep{
   shardsim sweep config.json --shard $SLURM_ARRAY_TASK_ID/8 --out /shared/results
   shardsim sweep config.json --merge --out /shared/results
   mpirun -n 64 shardsim sweep config.json --out /shared/results)",
-    .add_options = &add_options<SweepArguments, run_each_point>};
+    .add_options = &add_options<SweepArguments, execute_sweep_command>};
 
 }  // namespace shardsim

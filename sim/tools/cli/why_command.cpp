@@ -40,7 +40,7 @@ struct WhyArguments {
   }
 };
 
-int explain_slowest(const Session& session, const WhyArguments& a) {
+int explain_slowest_requests(const Session& session, const WhyArguments& a) {
   const Terminal& t = session.terminal;
   const ConfigFile config = load_config(resolve_config_path(a.config, &t),
                                         {.set = a.set, .seed = a.seed}, session.registries);
@@ -58,7 +58,8 @@ int explain_slowest(const Session& session, const WhyArguments& a) {
     trace_line = write_trace(session, config, points.front().requests, a.trace_out, a.quiet);
     if (!on_screen && !a.quiet && !a.json) t.err << trace_line << "\n";
   }
-  if (!a.out.empty()) write_atomically(a.out, report_file_of(why_report(config, points)));
+  if (!a.out.empty())
+    write_atomically(a.out, format_search_report_file(why_report(config, points)));
   if (a.json) {
     t.out << why_json(config, points);
   } else {
@@ -82,6 +83,6 @@ constinit const Command commands::why{
     .examples = R"(Examples:
   shardsim why config.json
   shardsim why results/hot_keys/000_modulo.json --requests 30)",
-    .add_options = &add_options<WhyArguments, explain_slowest>};
+    .add_options = &add_options<WhyArguments, explain_slowest_requests>};
 
 }  // namespace shardsim

@@ -70,13 +70,13 @@ class MeasurementMatcher {
         std::ranges::none_of(spans, [](const auto& s) { return std::isnan(s.start_s); });
     const auto [min, max] = std::ranges::minmax(spans, {}, &MeasuredSpan::rate);
     const bool constant = rates && max.rate() < kConstantLoadRatio * min.rate();
-    if (times && runs_.size() == 1 && !constant && simulated_load_varies()) {
+    if (times && runs_.size() == 1 && !constant && has_varying_simulated_load()) {
       const double first_s = std::ranges::min(spans, {}, &MeasuredSpan::start_s).start_s;
-      for (const MeasuredSpan& s : spans) match_time(s, s.start_s - first_s);
+      for (const MeasuredSpan& s : spans) compare_with_timeline(s, s.start_s - first_s);
     } else {
-      match_loads(spans, rates);
+      match_measurements_by_load(spans, rates);
     }
-    for (const MeasuredSpan& s : spans) add_to_curves(s);
+    for (const MeasuredSpan& s : spans) add_to_latency_curves(s);
     std::erase_if(out_.curves, [](const LatencyCurves& c) { return c.predicted.empty(); });
     for (const auto& [name, unused] : runs_[0].json("/metrics/ops").items()) {
       const std::string op = "/metrics/ops/" + name;
@@ -93,7 +93,7 @@ class MeasurementMatcher {
  private:
   /// The JSON pointer of the simulated operation with the same name, or else of get or put; of
   /// multi_get or multi_put if the measured requests had several records.
-  std::optional<std::string> operation_of(const MeasuredSpan& span) const {
+  std::optional<std::string> simulated_operation_pointer(const MeasuredSpan& span) const {
     if (span.operation.empty()) return kAllRequests;
     const std::string single = writes_by_name(span.operation, false) ? "put" : "get";
     const bool multi = span.reads.records + span.writes.records > 1.5 * span.requests();
@@ -105,13 +105,13 @@ class MeasurementMatcher {
 
   MeasuredPoint& add_point(const MeasuredSpan& span) {
     MeasuredPoint& point =
-        out_.points.emplace_back(MeasuredPoint{span.operation, operation_of(span)});
+        out_.points.emplace_back(MeasuredPoint{span.operation, simulated_operation_pointer(span)});
     if (!point.metrics) point.unmatched = "the result has no such operation";
     return point;
   }
 
   /// Groups measurements of one operation whose rates are within 10%.
-  void match_loads(std::vector<MeasuredSpan> spans, bool rates) {
+  void match_measurements_by_load(std::vector<MeasuredSpan> spans, bool rates) {
     if (std::ranges::any_of(spans, &MeasuredSpan::steady)) {
       std::erase_if(spans, [](const MeasuredSpan& s) { return !s.steady; });
     }
@@ -122,12 +122,12 @@ class MeasurementMatcher {
       const auto end = std::find_if(first + 1, spans.end(), [&](const MeasuredSpan& s) {
         return s.operation != first->operation || (rates && s.rate() >= 1.1 * first->rate());
       });
-      match_load({first, end}, rates ? first[(end - first) / 2].rate() : kNotMeasured);
+      compare_at_closest_load({first, end}, rates ? first[(end - first) / 2].rate() : kNotMeasured);
       first = end;
     }
   }
 
-  void match_load(std::span<const MeasuredSpan> repeated, double rate) {
+  void compare_at_closest_load(std::span<const MeasuredSpan> repeated, double rate) {
     MeasuredPoint& point = add_point(repeated[0]);
     point.rate = rate;
     const MetricValues* closest = runs_.data();
@@ -156,7 +156,7 @@ class MeasurementMatcher {
   }
 
   /// Compares a measurement with the interval of the timeline that contains `time_s`.
-  void match_time(const MeasuredSpan& span, double time_s) {
+  void compare_with_timeline(const MeasuredSpan& span, double time_s) {
     MeasuredPoint& point = add_point(span);
     point.time_s = time_s;
     const double interval_s = runs_[0]["/metrics/timeline/interval_s"];
@@ -180,15 +180,15 @@ class MeasurementMatcher {
     add_statistic(point, "throughput", {&span, 1}, throughput, predict("completed") / interval_s);
   }
 
-  bool simulated_load_varies() const {
+  bool has_varying_simulated_load() const {
     auto offered = runs_[0].json("/metrics/timeline/offered").get<std::vector<double>>();
     if (offered.size() < 3) return false;
     offered.pop_back();  // the last interval may be shorter
     return std::ranges::max(offered) > kConstantLoadRatio * std::ranges::min(offered);
   }
 
-  void add_to_curves(const MeasuredSpan& s) {
-    const std::optional<std::string> op = operation_of(s);
+  void add_to_latency_curves(const MeasuredSpan& s) {
+    const std::optional<std::string> op = simulated_operation_pointer(s);
     if (!op || !s.steady || !(s.rate() > 0)) return;
     const std::string name = s.operation.empty() ? "all" : s.operation;
     auto curves = std::ranges::find(out_.curves, name, &LatencyCurves::operation);
@@ -210,7 +210,7 @@ class MeasurementMatcher {
 
 }  // namespace
 
-bool may_be_measured(const std::string& path) {
+bool may_be_measurement_file(const std::string& path) {
   std::error_code unknown;
   if (!std::filesystem::is_regular_file(path, unknown)) return false;
   std::ifstream file{path};

@@ -46,7 +46,7 @@ struct MeasuredComparison {
 };
 
 /// Whether the path is a file that does not begin like JSON, such as a table of measurements.
-bool may_be_measured(const std::string& path);
+bool may_be_measurement_file(const std::string& path);
 
 /// Matches each measurement with the run of a result or sweep that has the closest load. If a
 /// single run's load varies, measurements with timestamps are matched with its timeline. Throws
@@ -56,5 +56,6 @@ MeasuredComparison compare_with_measurements(const std::string& result,
 
 // Compatibility aliases.
 using MeasuredFigure = LatencyCurves;
+inline constexpr auto& may_be_measured = may_be_measurement_file;
 
 }  // namespace shardsim

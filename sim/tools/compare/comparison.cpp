@@ -115,7 +115,7 @@ bool is_compared_by_default(const std::string& metric) {
 }
 
 /// Two single runs without batch means give a difference no confidence interval.
-bool lacks_interval(const Series& x, const Series& y) {
+bool lacks_confidence_interval(const Series& x, const Series& y) {
   return x.values.size() == 1 && y.values.size() == 1 &&
          (x.batches.size() < 2 || y.batches.size() < 2);
 }
@@ -136,12 +136,12 @@ class BaselineComparer {
 
   ComparedResult compare(std::size_t result, std::vector<std::string> settings) const {
     ComparedResult c{results_[0].path, results_[result].path, std::move(settings)};
-    c.runs = seeds_note(result);
+    c.runs = describe_seed_pairing(result);
     for (const PointRuns& p : points_[0]) {
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
         const bool limited = std::ranges::find(limited_, metric) != limited_.end();
         if (!limited && !is_compared_by_default(metric)) continue;
-        std::optional<Change> change = change_of(result, p.values, metric);
+        std::optional<Change> change = metric_change(result, p.values, metric);
         if (!change || (change->before.value == 0 && change->after.value == 0 && !limited))
           continue;
         c.changes.push_back(std::move(*change));
@@ -158,14 +158,14 @@ class BaselineComparer {
     return found == points_[result].end() ? Series{} : found->series(metric);
   }
 
-  RatioInterval ratio_bounds(std::size_t result, const Change& c) const {
+  RatioInterval ratio_confidence_interval(std::size_t result, const Change& c) const {
     return ratio_interval(series(result, c.point, c.metric), series(0, c.point, c.metric),
                           kDefaultAlpha);
   }
 
   /// Nullopt if one of the two results lacks the point or the metric.
-  std::optional<Change> change_of(std::size_t result, const Selection& point,
-                                  const std::string& metric) const {
+  std::optional<Change> metric_change(std::size_t result, const Selection& point,
+                                      const std::string& metric) const {
     const Series x = series(0, point, metric);
     const Series y = series(result, point, metric);
     if (x.values.empty() || y.values.empty()) return std::nullopt;
@@ -174,7 +174,7 @@ class BaselineComparer {
     c.relative = ratio_of(y, x, kDefaultAlpha);
     c.relative.value -= 1;
     const bool unequal = c.before.value != c.after.value;
-    c.chance = unequal && lacks_interval(x, y) ? 0 : p_value(y, x);
+    c.chance = unequal && lacks_confidence_interval(x, y) ? 0 : p_value(y, x);
     c.luck = unequal && x.values.size() == 1 &&
              (metric.starts_with("/metrics/hotspot/") || is_strategy_metric(metric));
     return c;
@@ -195,18 +195,18 @@ class BaselineComparer {
                       ? c.chance <= threshold
                       : c.letter_after.find_first_of(c.letter_before) == std::string::npos;
       c.luck = c.luck && c.differs;
-      if (c.differs) c.times = ratio_bounds(result, c);
+      if (c.differs) c.times = ratio_confidence_interval(result, c);
     }
   }
 
   /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
   /// so the error rate replaces it, or the number of failures in results of earlier versions.
-  Change checked_change(std::size_t result, const Change& c) const {
+  Change change_subject_to_limit(std::size_t result, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
     const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
     const std::string operation = latency.substr(0, latency.rfind('/'));
     for (const std::string& errors : {latency + "/never_fraction", operation + "/failed/total"}) {
-      if (const auto change = change_of(result, c.point, errors)) return *change;
+      if (const auto change = metric_change(result, c.point, errors)) return *change;
     }
     return c;
   }
@@ -224,23 +224,24 @@ class BaselineComparer {
     const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
     for (Change& listed : compared.changes) {
       if (listed.metric != limit.metric) continue;
-      Change c = checked_change(result, listed);
+      Change c = change_subject_to_limit(result, listed);
       if (c.before.value == c.after.value && c.chance == 1) continue;
       const Series x = series(0, c.point, c.metric);
       const Series y = series(result, c.point, c.metric);
       const double bound = limit.times * c.before.value;
       const bool exceeded = limit.above ? c.after.value > bound : c.after.value < bound;
-      const bool decided = !c.luck && (lacks_interval(x, y) || p_value(y, x, limit.times) <= alpha);
+      const bool decided =
+          !c.luck && (lacks_confidence_interval(x, y) || p_value(y, x, limit.times) <= alpha);
       if (decided && !exceeded) continue;
       // The summary must not report "no significant difference" beside an exceeded limit.
       if (decided) c.differs = listed.differs = true;
-      c.times = ratio_bounds(result, c);
+      c.times = ratio_confidence_interval(result, c);
       compared.limits.push_back({limit.text, std::move(c), !decided});
     }
   }
 
   /// Empty if the result has as many seeds as the baseline.
-  std::string seeds_note(std::size_t result) const {
+  std::string describe_seed_pairing(std::size_t result) const {
     const std::size_t a = seeds_[0];
     const std::size_t b = seeds_[result];
     if (a == b) return {};

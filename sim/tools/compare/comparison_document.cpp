@@ -34,18 +34,18 @@ std::string relative_change_text(const Change& c, bool csv = false) {
   return low == high ? change : fmt::format("{} ({} to {})", change, low, high);
 }
 
-std::string change_cell(const Change& c, bool csv) {
+std::string change_cell_text(const Change& c, bool csv) {
   if (c.none()) return "none";
   if (!c.differs) return csv ? "can't tell" : "not significant";
   return relative_change_text(c, csv) + (!c.luck ? "" : csv ? " or luck" : ", 1 seed");
 }
 
 /// "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
-std::string change_line(const Change& c) {
+std::string format_change_line(const Change& c) {
   const std::string relative = relative_change_text(c);
   return fmt::format("{}{} {} to {}{}", c.point.empty() ? "" : "[" + design_name(c.point) + "] ",
-                     metric_label(c.metric), labeled_value(c.metric, c.before.value),
-                     labeled_value(c.metric, c.after.value),
+                     metric_label(c.metric), format_table_value(c.metric, c.before.value),
+                     format_table_value(c.metric, c.after.value),
                      relative == "-" ? "" : ", " + relative);
 }
 
@@ -111,7 +111,7 @@ Document side_by_side_tables(std::span<const ComparedResult> all) {
   return change_tables(all[0].changes, short_file_names(paths), cells, true);
 }
 
-std::string comparison_summary(const ComparedResult& compared) {
+std::string comparison_summary_text(const ComparedResult& compared) {
   if (compared.changes.empty()) return "The results have no point and metric in common";
   std::vector<Change> significant = compared.changes;
   std::erase_if(significant, [](const Change& c) {
@@ -126,7 +126,7 @@ std::string comparison_summary(const ComparedResult& compared) {
   const auto size = [](const Change& c) {
     return std::isfinite(c.relative.value) ? std::abs(c.relative.value) : HUGE_VAL;
   };
-  const std::string largest = change_line(*std::ranges::max_element(significant, {}, size));
+  const std::string largest = format_change_line(*std::ranges::max_element(significant, {}, size));
   return significant.size() == 1
              ? "Significant change: " + largest
              : fmt::format("Largest of {} significant changes: {}", significant.size(), largest);
@@ -149,17 +149,17 @@ Document result_document(const ComparedResult& compared, bool alone) {
   std::vector<Change> changes = compared.changes;
   if (!alone) std::erase_if(changes, [](const Change& c) { return !c.differs; });
   const auto cells = [](const Change& c, bool csv) {
-    return std::vector<TableCell>{baseline_cell(c), result_cell(c), change_cell(c, csv)};
+    return std::vector<TableCell>{baseline_cell(c), result_cell(c), change_cell_text(c, csv)};
   };
   doc.append(change_tables(changes, {"before", "after", "change"}, cells, alone));
   if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
   doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose).gap();
   for (const LimitCheck& limit : compared.limits) {
     doc.summary(fmt::format("{}: {}: {}{}", limit.needs_runs ? "Inconclusive" : "Failed",
-                            limit.text, change_line(limit.change),
+                            limit.text, format_change_line(limit.change),
                             limit.needs_runs ? "; try more seeds (--set replications=N)" : ""));
   }
-  return doc.summary(comparison_summary(compared));
+  return doc.summary(comparison_summary_text(compared));
 }
 
 Json compared_result_json(const ComparedResult& compared) {
@@ -181,9 +181,9 @@ Json compared_result_json(const ComparedResult& compared) {
   }
   for (const LimitCheck& limit : compared.limits) {
     all[limit.needs_runs ? "undecided" : "broken"].push_back(limit.text + ": " +
-                                                             change_line(limit.change));
+                                                             format_change_line(limit.change));
   }
-  all["answer"] = comparison_summary(compared) + ".";
+  all["answer"] = comparison_summary_text(compared) + ".";
   return all;
 }
 

@@ -83,14 +83,15 @@ std::string latency_curves_chart(const LatencyCurves& curves, const Terminal& te
          "  Predicted: - p99, . p50\n  Measured:  x p99, o p50\n";
 }
 
-std::string measured_operation(const MeasuredPoint& p) {
+std::string measured_operation_name(const MeasuredPoint& p) {
   return p.operation.empty() ? "all" : p.operation;
 }
 
 /// "get at 9.00k ops/s", "get from 12s"
 std::string measured_point_name(const MeasuredPoint& p) {
-  if (!std::isnan(p.time_s)) return measured_operation(p) + " from " + readable_seconds(p.time_s);
-  return measured_operation(p) + (std::isnan(p.rate) ? "" : " at " + format_rate(p.rate));
+  if (!std::isnan(p.time_s))
+    return measured_operation_name(p) + " from " + readable_seconds(p.time_s);
+  return measured_operation_name(p) + (std::isnan(p.rate) ? "" : " at " + format_rate(p.rate));
 }
 
 std::string prediction_error_text(const MeasuredStatistic& s) {
@@ -111,7 +112,7 @@ DataTable predictions_table(const std::vector<MeasuredPoint>& points) {
     const std::string rate = std::isnan(p.rate) ? "" : readable_count(p.rate);
     for (const MeasuredStatistic& s : p.statistics) {
       const char* unit = s.name == "throughput" ? kGoodput : kP99;
-      table.rows.push_back({measured_operation(p), by_time ? readable_seconds(p.time_s) : rate,
+      table.rows.push_back({measured_operation_name(p), by_time ? readable_seconds(p.time_s) : rate,
                             s.name, NumberCell{unit, {s.median}}, NumberCell{unit, {s.predicted}},
                             prediction_error_text(s)});
       if (s.spread > 0) table.rows.back().emplace_back(readable_percent(s.spread));
@@ -123,7 +124,7 @@ DataTable predictions_table(const std::vector<MeasuredPoint>& points) {
 }
 
 /// For each operation, the command that simulates the measured loads which the result lacks.
-Document missing_load_commands(const MeasuredComparison& c) {
+Document suggest_runs_for_missing_loads(const MeasuredComparison& c) {
   std::map<std::string, std::set<double>> missing;
   for (const MeasuredPoint& p : c.points) {
     if (!p.unmatched.empty() && p.metrics && p.rate > 0) missing[*p.metrics].insert(p.rate);
@@ -135,14 +136,14 @@ Document missing_load_commands(const MeasuredComparison& c) {
     const std::string op = metrics.substr(metrics.rfind('/') + 1);
     std::vector<std::string> loads;
     for (const double rate : rates) loads.push_back(fmt::format("\"{}/s\"", readable_count(rate)));
-    doc.verbatim(fmt::format("  shardsim run {} --out {} \\", shell_word(c.result),
-                             shell_word("results/" + op)));
+    doc.verbatim(fmt::format("  shardsim run {} --out {} \\", quote_for_shell(c.result),
+                             quote_for_shell("results/" + op)));
     if (metrics.starts_with("/metrics/ops/")) {
-      doc.verbatim("    --set " + shell_word("workload.mix={\"" + op + "\": 1}") + " \\");
+      doc.verbatim("    --set " + quote_for_shell("workload.mix={\"" + op + "\": 1}") + " \\");
     }
-    doc.verbatim("    --set " +
-                 shell_word(fmt::format(R"(sweep={{"grid": {{"/workload/arrivals/rate": [{}]}}}})",
-                                        fmt::join(loads, ", "))));
+    doc.verbatim("    --set " + quote_for_shell(fmt::format(
+                                    R"(sweep={{"grid": {{"/workload/arrivals/rate": [{}]}}}})",
+                                    fmt::join(loads, ", "))));
   }
   return doc;
 }
@@ -178,8 +179,8 @@ Document measured_document(const MeasuredComparison& c, const std::string& data_
   if (!unmatched.empty()) {
     doc.text(fmt::format("Measured but not simulated: {}", fmt::join(unmatched, "; ")));
   }
-  doc.append(missing_load_commands(c));
-  if (!data_file.empty()) doc.verbatim("Chart: shardsim report " + shell_word(data_file));
+  doc.append(suggest_runs_for_missing_loads(c));
+  if (!data_file.empty()) doc.verbatim("Chart: shardsim report " + quote_for_shell(data_file));
   return doc.summary(summary);
 }
 
@@ -219,7 +220,7 @@ std::string measured_report_file(const std::vector<LatencyCurves>& curves,
                        {"curve", loads_json(c.predicted)},
                        {"measured", loads_json(c.measured)}});
   }
-  return report_file_of(
+  return format_search_report_file(
       {{"name", name},
        {"question", "How close are the predicted latencies to the measured ones?"},
        {"answer", ""},

@@ -41,7 +41,7 @@ void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimat
 }
 
 /// The changes to the cluster during a run that the pilot run does not cover.
-std::vector<std::string_view> unchecked_changes(const Scenario& scenario) {
+std::vector<std::string_view> events_not_covered_by_pilot_run(const Scenario& scenario) {
   std::vector<std::string_view> changes;
   for (const EventConfig& e : scenario.events) {
     if (!e.crash.empty() || !e.outage.empty()) changes.emplace_back("crashes");
@@ -57,7 +57,7 @@ std::vector<std::string_view> unchecked_changes(const Scenario& scenario) {
   return changes;
 }
 
-std::vector<std::string> unchecked_parts(const ConfigFile& config) {
+std::vector<std::string> describe_unchecked_config_parts(const ConfigFile& config) {
   std::vector<std::string_view> changes;
   std::vector<const SystemKind*> systems;
   const auto add_once = [](auto& list, const auto& item) {
@@ -66,7 +66,8 @@ std::vector<std::string> unchecked_parts(const ConfigFile& config) {
   for (std::size_t run = 0; run < config.runs(); run += config.replications) {
     const std::shared_ptr<const Scenario> scenario = config.known_scenario(run);
     if (scenario->study() != nullptr) continue;
-    for (const std::string_view change : unchecked_changes(*scenario)) add_once(changes, change);
+    for (const std::string_view change : events_not_covered_by_pilot_run(*scenario))
+      add_once(changes, change);
     add_once(systems, &scenario->system());
   }
   std::vector<std::string> parts;
@@ -88,7 +89,7 @@ std::vector<std::string> unchecked_parts(const ConfigFile& config) {
   return parts;
 }
 
-std::string range_or_value(const std::string& low, const std::string& high) {
+std::string format_range_or_value(const std::string& low, const std::string& high) {
   return low == high ? low : low + " to " + high;
 }
 
@@ -96,8 +97,8 @@ std::string config_cost_text(const ConfigCheck& check) {
   if (!check.cost) return "no estimate of a study's time and memory";
   const ConfigCost& cost = *check.cost;
   return fmt::format("about {}{} and {}",
-                     range_or_value(readable_seconds(cost.wall_s * check.min_passes),
-                                    readable_seconds(cost.wall_s * check.max_passes)),
+                     format_range_or_value(readable_seconds(cost.wall_s * check.min_passes),
+                                           readable_seconds(cost.wall_s * check.max_passes)),
                      cost.cores > 1 ? fmt::format(" on {} cores", cost.cores) : "",
                      readable_bytes(cost.memory_bytes));
 }
@@ -114,12 +115,12 @@ void check_config(const ConfigFile& config, ConfigCheck& check) {
   for (const Problem& p : config.without_effect) check.findings.push_back({p});
   std::vector<RunEstimate> points;
   std::ranges::move(config_warnings(config, points), std::back_inserter(check.findings));
-  check.not_checked = unchecked_parts(config);
+  check.not_checked = describe_unchecked_config_parts(config);
   if (!config.replications_given) {
     double requests = 0;
     for (const RunEstimate& point : points) requests += point.requests;
     check.max_passes = max_replications(config.points.size(), requests);
-    check.min_passes = looks_until(check.max_passes).front();
+    check.min_passes = interim_look_sample_sizes(check.max_passes).front();
   }
   if (config.first->study() != nullptr) return check.cost.reset();
   estimate_config_cost(config, points, check);
@@ -141,9 +142,10 @@ Document check_document(const ConfigCheck& check) {
   Document doc;
   doc.verbatim(fmt::format(
       "{}: {}, {}; {} {}, {}", check.file,
-      warnings == 0 ? "no warning" : count_of(warnings, "warning"),
-      count_of(static_cast<double>(check.count(Problem::Kind::note)), "note"),
-      range_or_value(std::to_string(check.runs * check.min_passes), std::to_string(max_runs)),
+      warnings == 0 ? "no warning" : format_counted_noun(warnings, "warning"),
+      format_counted_noun(static_cast<double>(check.count(Problem::Kind::note)), "note"),
+      format_range_or_value(std::to_string(check.runs * check.min_passes),
+                            std::to_string(max_runs)),
       max_runs == 1 ? "run" : "runs", config_cost_text(check)));
   if (check.not_checked.empty()) return doc;
   return doc.verbatim(

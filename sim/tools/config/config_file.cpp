@@ -26,7 +26,7 @@ std::string folder_of(const std::string& file) {
 }
 
 /// The folder of the config that produced a result, which stores it relative to its own folder.
-std::string original_folder(const JsonValue& result, const std::string& file) {
+std::string original_config_folder(const JsonValue& result, const std::string& file) {
   const JsonValue* run = result.find("run");
   const JsonValue* relative = run == nullptr ? nullptr : run->find("config_folder");
   const std::filesystem::path own{folder_of(file)};
@@ -77,7 +77,7 @@ std::string file_name(const std::string& name) {
   return safe.empty() || safe.front() == '.' ? "_" + safe : safe;
 }
 
-void give_default_name(const std::string& file, JsonValue& config) {
+void set_default_config_name(const std::string& file, JsonValue& config) {
   if (!config.is_object() || config.find("name") != nullptr) return;
   const std::filesystem::path path{file};
   // A config from a pipe has no meaningful file name.
@@ -121,12 +121,12 @@ std::vector<std::string> ConfigFile::requested_metrics() const {
 
 std::vector<std::string> ConfigFile::named_metrics() const {
   std::vector<std::string> names = requested_metrics();
-  if (recommends() || names.empty())
+  if (is_seed_count_set_by_ranking() || names.empty())
     names.insert(names.end(), {kP99, kMaxThroughput, kErrorRate, kGoodput});
   return names;
 }
 
-bool ConfigFile::recommends() const {
+bool ConfigFile::is_seed_count_set_by_ranking() const {
   return !objective.empty() || (expectations.empty() && answer.empty());
 }
 
@@ -205,7 +205,7 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
     // A rerun is compared with the stored metrics, unless the command line changes the config.
     if (!config.overridden) config.earlier_metrics = std::string{*member_text(text, "metrics")};
     config.earlier_model = model_version_of(text);
-    config.folder = original_folder(root, file);
+    config.folder = original_config_folder(root, file);
     JsonValue inner = std::move(*root.find("config"));
     root = std::move(inner);
   }
@@ -213,8 +213,8 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
     throw UsageError(fmt::format("{}:{}: a config is an object: {{ … }}", file, root.line));
   }
   apply_setting_renames(root, file);
-  give_default_name(file, root);
-  config.text = compact(without_authored_answer(root, overrides));
+  set_default_config_name(file, root);
+  config.text = compact(without_expectations_and_answer(root, overrides));
   config.set = overrides.set;
   for (const auto& [setting, value] : overrides.values) {
     config.set.push_back(setting + "=" + compact(value));

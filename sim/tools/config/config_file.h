@@ -88,7 +88,7 @@ struct ConfigFile {
   std::vector<std::string> requested_metrics() const;
   /// Whether the ranking decides how many seeds are needed. Otherwise the config's own expectations
   /// do.
-  bool recommends() const;
+  bool is_seed_count_set_by_ranking() const;
   RankingCriteria ranking_criteria() const;
   /// The same config with every point repeated `times` times, under different seeds. The config
   /// must have a single replication so far.
@@ -108,6 +108,7 @@ struct ConfigFile {
   }
   std::vector<std::string> named_metrics() const;
   RankingCriteria demands() const { return ranking_criteria(); }
+  bool recommends() const { return is_seed_count_set_by_ranking(); }
 };
 
 /// Reads a config or a result file. Throws UsageError with all distinct errors.
@@ -134,10 +135,13 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
 std::string file_name(const std::string& name);
 
 /// Names a config that has no `name` after its file.
-void give_default_name(const std::string& file, JsonValue& config);
+void set_default_config_name(const std::string& file, JsonValue& config);
 
 /// Sets the source location of a problem: the "file:line" or the option of its setting or, if the
 /// config omits the setting, of the nearest enclosing section.
 Problem located(Problem problem, const JsonValue& config, const std::string& file);
+
+// Compatibility aliases.
+inline constexpr auto& give_default_name = set_default_config_name;
 
 }  // namespace shardsim

@@ -22,7 +22,7 @@ namespace shardsim {
 namespace {
 
 /// Removes the members that TopSettings declares from a config's root, and returns them.
-JsonValue take_top_settings(JsonValue& root) {
+JsonValue extract_top_level_settings(JsonValue& root) {
   const std::vector<std::string> names = names_of_fields<TopSettings>();
   JsonValue top = JsonValue::of_object();
   for (auto& member : std::exchange(root.members, {})) {
@@ -45,13 +45,13 @@ class ConfigReader {
   void read(JsonValue root) {
     for (const auto& [pointer, value] : overrides_) set(root, pointer, value);
     refuse_unknown_keys(root);
-    const JsonValue top_object = take_top_settings(root);
+    const JsonValue top_object = extract_top_level_settings(root);
     const auto top = settings_in<TopSettings>(top_object);
-    if (top.source != nullptr) config_.source = text(*top.source, "/source");
+    if (top.source != nullptr) config_.source = read_string_setting(*top.source, "/source");
     if (top.objective != nullptr) read_slo(*top.objective);
-    if (top.matters != nullptr) read_matters(*top.matters);
-    if (top.answer != nullptr && answer_applies()) {
-      config_.answer = AnswerTemplate{text(*top.answer, "/answer")};
+    if (top.matters != nullptr) read_tie_threshold(*top.matters);
+    if (top.answer != nullptr && is_answer_template_valid_after_overrides()) {
+      config_.answer = AnswerTemplate{read_string_setting(*top.answer, "/answer")};
     }
     if (top.replications != nullptr) read_replications(*top.replications);
     config_.swept = top.sweep != nullptr || config_.replications > 1;
@@ -68,22 +68,22 @@ class ConfigReader {
     if (top.rank_by != nullptr) read_rank_by(*top.rank_by);
     drop_unknown_settings(combinations);
     const bool names_are_valid = errors_.size() == earlier_errors;
-    find_pins(combinations);
+    find_overridden_sweep_settings(combinations);
     for (const SweepValues& values : combinations) add_point(root, values);
-    refuse_unused_lab(root);
+    reject_unused_lab_section(root);
     warn_of_unused_settings();
     if (!names_are_valid) return;
     check_expectation_targets(combinations);
-    if (top.show != nullptr) check_show(*top.show);
-    if (top.rank_by != nullptr) check_rank_by(*top.rank_by);
-    if (!config_.answer.empty()) check_answer(*top.answer);
+    if (top.show != nullptr) validate_shown_metrics(*top.show);
+    if (top.rank_by != nullptr) validate_ranking_metric(*top.rank_by);
+    if (!config_.answer.empty()) validate_answer_template(*top.answer);
   }
 
  private:
   std::string location(const JsonValue& value) const { return source_of(value, config_.file); }
 
-  void refuse(const JsonValue& value, std::string setting, std::string what,
-              std::string instead = {}) {
+  void add_config_error(const JsonValue& value, std::string setting, std::string what,
+                        std::string instead = {}) {
     errors_.push_back({Problem::Kind::error, std::move(setting), std::move(what),
                        std::move(instead), location(value)});
   }
@@ -102,7 +102,7 @@ class ConfigReader {
       known_.set(config, pointer, value);
       apply_setting_renames(config, config_.file);
     } catch (const UsageError& e) {
-      refuse(value, section, e.what());
+      add_config_error(value, section, e.what());
     }
   }
 
@@ -116,13 +116,13 @@ class ConfigReader {
       std::string hint = did_you_mean(name, names);
       if (hint.empty()) hint = known_.hint("/" + pointer_step(name));
       if (hint.empty()) hint = fmt::format("; there are {}", fmt::join(names, ", "));
-      refuse(value, "/" + name, "there is no such setting" + hint);
+      add_config_error(value, "/" + name, "there is no such setting" + hint);
       return true;
     });
   }
 
-  std::string text(const JsonValue& value, std::string_view at) {
-    if (!value.is_string()) refuse(value, std::string{at}, "must be text");
+  std::string read_string_setting(const JsonValue& value, std::string_view at) {
+    if (!value.is_string()) add_config_error(value, std::string{at}, "must be text");
     return value.text;
   }
 
@@ -130,10 +130,11 @@ class ConfigReader {
     if (value.is_string() && !value.origin.empty()) {  // --set 'slo=p99 < 5ms'
       config_.objective.push_back(value.text);
     } else if (!value.is_array() || value.elements.empty()) {
-      return refuse(value, "/objective",
-                    "must be a list such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]");
+      return add_config_error(value, "/objective",
+                              "must be a list such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]");
     }
-    for (const JsonValue& v : value.elements) config_.objective.push_back(text(v, "/objective"));
+    for (const JsonValue& v : value.elements)
+      config_.objective.push_back(read_string_setting(v, "/objective"));
     try {
       read_objective(config_.objective, location(value), *config_.registries);
     } catch (const UsageError& e) {
@@ -141,10 +142,11 @@ class ConfigReader {
     }
   }
 
-  void read_matters(const JsonValue& value) {
+  void read_tie_threshold(const JsonValue& value) {
     config_.matters = value.is_number() ? value.number() : -1;
     if (config_.matters >= 0 && config_.matters < 1) return;
-    refuse(value, "/matters", compact(value) + " is not a fraction from 0 to below 1, such as 0.1");
+    add_config_error(value, "/matters",
+                     compact(value) + " is not a fraction from 0 to below 1, such as 0.1");
   }
 
   void read_rank_by(JsonValue value) {
@@ -161,8 +163,8 @@ class ConfigReader {
   void read_replications(const JsonValue& value) {
     const double n = value.is_number() ? value.number() : 0;
     if (!(n >= 1 && n <= 10'000) || n != std::floor(n)) {
-      return refuse(value, "/replications",
-                    compact(value) + " is not a whole number from 1 to 10000");
+      return add_config_error(value, "/replications",
+                              compact(value) + " is not a whole number from 1 to 10000");
     }
     config_.replications = static_cast<std::uint32_t>(n);
     config_.replications_given = true;
@@ -173,8 +175,8 @@ class ConfigReader {
     constexpr double kMaxRuns = 100'000;
     const double runs = sweep_size(sweep) * config_.replications;
     if (options_.any_size || runs <= kMaxRuns) return;
-    refuse(sweep, "/sweep", fmt::format("makes {:.0f} runs", runs),
-           "sweep fewer values, or --yes runs them");
+    add_config_error(sweep, "/sweep", fmt::format("makes {:.0f} runs", runs),
+                     "sweep fewer values, or --yes runs them");
     throw UsageError(errors_);
   }
 
@@ -193,12 +195,12 @@ class ConfigReader {
   /// Whether the setting exists. If not, reports an error for the setting `at`.
   bool check_setting_name(const std::string& pointer, const JsonValue& value, std::string at) {
     if (known_.has(pointer)) return true;
-    refuse(value, std::move(at),
-           fmt::format("there is no setting {}{}", pointer, known_.hint(pointer)));
+    add_config_error(value, std::move(at),
+                     fmt::format("there is no setting {}{}", pointer, known_.hint(pointer)));
     return false;
   }
 
-  void find_pins(const std::vector<SweepValues>& combinations) {
+  void find_overridden_sweep_settings(const std::vector<SweepValues>& combinations) {
     for (const auto& override_value : overrides_) {
       const std::string& pointer = override_value.first;
       const auto overlaps = [&](const auto& v) {
@@ -209,8 +211,8 @@ class ConfigReader {
         const auto swept = std::ranges::find_if(values, overlaps);
         if (swept == values.end() && std::ranges::none_of(values, linked)) continue;
         if (swept != values.end() && !swept->second.origin.empty()) {
-          refuse(override_value.second, pointer, swept->second.origin + " also sweeps it",
-                 "keep only one");
+          add_config_error(override_value.second, pointer, swept->second.origin + " also sweeps it",
+                           "keep only one");
         }
         pins_.push_back(override_value);
         break;
@@ -291,10 +293,11 @@ class ConfigReader {
   }
 
   /// A `lab` section under another system would silently simulate a store instead of the study.
-  void refuse_unused_lab(const JsonValue& root) {
+  void reject_unused_lab_section(const JsonValue& root) {
     const JsonValue* lab = root.find(kLab.name);
     if (lab == nullptr || config_.resolved || has_study_) return;
-    refuse(*lab, "/lab", "studies need \"system\": \"lab\"", "set it, or leave this section out");
+    add_config_error(*lab, "/lab", "studies need \"system\": \"lab\"",
+                     "set it, or leave this section out");
   }
 
   void check_metric(const std::string& metric, const std::string& where) {
@@ -305,14 +308,14 @@ class ConfigReader {
   /// Checks that the metrics and the points that the expectations name exist.
   void check_expectation_targets(const std::vector<SweepValues>& combinations) {
     for (const Expectation& e : config_.expectations) check_metric(e.metric, e.where + "/metric");
-    if (!pins_.empty()) drop_pinned_expectations(combinations);
+    if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
     for (std::string& text : unmatched_selections(config_.expectations, selections_)) {
       errors_.push_back({.what = std::move(text)});
     }
   }
 
   /// Drops, with a warning, the expectations about points that the command line has removed.
-  void drop_pinned_expectations(const std::vector<SweepValues>& combinations) {
+  void drop_expectations_of_removed_points(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) {
       Selection& one = written.emplace_back();
@@ -330,7 +333,7 @@ class ConfigReader {
     });
   }
 
-  void check_show(const JsonValue& show) {
+  void validate_shown_metrics(const JsonValue& show) {
     for (std::size_t i = 0; i < config_.show.size(); ++i) {
       check_metric(shown_metric(config_.show[i]),
                    fmt::format("{}: /show/{}", location(show.elements[i]), i));
@@ -338,7 +341,7 @@ class ConfigReader {
     warn_unless_swept(show, "/show", "a single run has no table of points");
   }
 
-  void check_rank_by(const JsonValue& value) {
+  void validate_ranking_metric(const JsonValue& value) {
     const std::string metric = shown_metric(config_.rank_by);
     // A built-in scenario's metric may no longer exist after --set; the default ranking applies.
     if (options_.built_in && options_.changes_settings() && value.origin.empty() &&
@@ -350,20 +353,20 @@ class ConfigReader {
   }
 
   /// The config's `answer` may be false if the command line changes what is simulated.
-  bool answer_applies() const {
+  bool is_answer_template_valid_after_overrides() const {
     return std::ranges::all_of(overrides_, [](const auto& value) {
       return value.first == "/seed" || value.first == "/replications" || value.first == "/rank_by";
     });
   }
 
-  void check_answer(const JsonValue& answer) {
+  void validate_answer_template(const JsonValue& answer) {
     std::vector<std::string> errors =
         config_.answer.objections(config_.expectations.size(), selections_);
     for (const std::string& metric : config_.answer.metrics()) {
       errors.push_back(metrics_.validate_name(shown_metric(metric)));
     }
     for (std::string& error : errors) {
-      if (!error.empty()) refuse(answer, "/answer", std::move(error));
+      if (!error.empty()) add_config_error(answer, "/answer", std::move(error));
     }
   }
 
@@ -393,7 +396,7 @@ class ConfigReader {
 
 }  // namespace
 
-JsonValue without_authored_answer(JsonValue root, const ConfigOverrides& overrides) {
+JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides& overrides) {
   if (!overrides.built_in || !overrides.changes_settings()) return root;
   const bool own_expect = std::ranges::any_of(overrides.set, [](const std::string& set) {
     return is_within(as_pointer(set.substr(0, set.find('='))), "/expect");
@@ -406,7 +409,7 @@ JsonValue without_authored_answer(JsonValue root, const ConfigOverrides& overrid
 
 void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors) {
-  const JsonValue authored = std::exchange(root, without_authored_answer(root, overrides));
+  const JsonValue authored = std::exchange(root, without_expectations_and_answer(root, overrides));
   ConfigReader reader{config, root, overrides, errors};
   const bool dropped = authored.find("expect") != nullptr && root.find("expect") == nullptr;
   reader.read(std::move(root));

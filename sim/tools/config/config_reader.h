@@ -11,6 +11,6 @@ void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& over
                  std::vector<Problem>& errors);
 
 /// The config without the `expect` and `answer` that ConfigOverrides::built_in drops.
-JsonValue without_authored_answer(JsonValue root, const ConfigOverrides& overrides);
+JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides& overrides);
 
 }  // namespace shardsim

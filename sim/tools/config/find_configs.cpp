@@ -61,12 +61,12 @@ std::filesystem::path write_to_cache(const std::vector<EmbeddedFile>& files) {
 }
 
 /// Collects the values of all members named "file".
-void add_named_files(const JsonValue& value, std::vector<std::string>& files) {
+void collect_referenced_data_files(const JsonValue& value, std::vector<std::string>& files) {
   for (const auto& [name, member] : value.members) {
     if (name == "file" && member.is_string()) files.push_back(member.text);
-    add_named_files(member, files);
+    collect_referenced_data_files(member, files);
   }
-  for (const JsonValue& element : value.elements) add_named_files(element, files);
+  for (const JsonValue& element : value.elements) collect_referenced_data_files(element, files);
 }
 
 const EmbeddedFile* embedded_file(std::string_view path) {
@@ -80,7 +80,7 @@ const EmbeddedFile* embedded_file(std::string_view path) {
 std::filesystem::path unpack_scenario(const EmbeddedFile& config) {
   const std::filesystem::path path{config.path};
   std::vector<std::string> named;
-  add_named_files(parse_json(config.text, path.string()), named);
+  collect_referenced_data_files(parse_json(config.text, path.string()), named);
   std::vector<EmbeddedFile> files{config};
   for (const std::string& name : named) {
     const std::string needed = (path.parent_path() / name).lexically_normal().generic_string();
@@ -96,7 +96,7 @@ std::filesystem::path unpack_scenario(const EmbeddedFile& config) {
   return write_to_cache(files) / path;
 }
 
-void unpack_data_for(std::string_view text) {
+void unpack_data_files_for_rerun(std::string_view text) {
   if (text.find(kUnpackedFolder) == std::string_view::npos) return;
   std::vector<EmbeddedFile> data;
   for (const EmbeddedFile& f : embedded_files()) {
@@ -108,7 +108,7 @@ void unpack_data_for(std::string_view text) {
 namespace {
 
 /// A config that cannot be parsed is still listed, under the name of its file.
-BuiltInScenario describe_built_in(const std::filesystem::path& path, std::string_view text) {
+BuiltInScenario parse_built_in_scenario(const std::filesystem::path& path, std::string_view text) {
   BuiltInScenario scenario{path.string(), path.stem().string(), {}};
   try {
     for (const auto& [key, value] : parse_json(text, path.string()).members) {
@@ -122,7 +122,7 @@ BuiltInScenario describe_built_in(const std::filesystem::path& path, std::string
   return scenario;
 }
 
-std::string text_if_readable(const std::filesystem::path& path) {
+std::string read_file_if_readable(const std::filesystem::path& path) {
   try {
     return read_whole(path);
   } catch (const UsageError&) {
@@ -130,25 +130,26 @@ std::string text_if_readable(const std::filesystem::path& path) {
   }
 }
 
-bool configs_folder_is_set() {
+bool has_configs_folder_override() {
   const char* named = std::getenv("SHARDSIM_CONFIGS");
   return named != nullptr && *named != '\0';
 }
 
 /// Adds the embedded configs, except those that a file in `folder` shadows.
-void add_embedded(const std::filesystem::path& folder, std::vector<BuiltInScenario>& all) {
+void add_embedded_scenarios(const std::filesystem::path& folder,
+                            std::vector<BuiltInScenario>& all) {
   std::error_code ignored;
   for (const EmbeddedFile& file : embedded_files()) {
     constexpr std::string_view kConfigs = "configs/";
     if (!file.path.starts_with(kConfigs)) continue;
     const std::filesystem::path same = folder / file.path.substr(kConfigs.size());
     if (!folder.empty() && std::filesystem::exists(same, ignored)) continue;
-    all.push_back(describe_built_in(file.path, file.text));
+    all.push_back(parse_built_in_scenario(file.path, file.text));
   }
 }
 
 /// A path at which a built-in scenario can be read; an embedded one is unpacked first.
-std::string readable_path(const std::string& path) {
+std::string unpack_if_embedded(const std::string& path) {
   std::error_code ignored;
   if (std::filesystem::exists(path, ignored)) return path;
   const EmbeddedFile* file = embedded_file(path);
@@ -164,7 +165,7 @@ bool path_ends_with(std::string path, const std::string& written) {
 }  // namespace
 
 std::filesystem::path configs_folder() {
-  if (configs_folder_is_set()) return std::getenv("SHARDSIM_CONFIGS");
+  if (has_configs_folder_override()) return std::getenv("SHARDSIM_CONFIGS");
   std::error_code ignored;
   if (std::filesystem::is_directory("configs", ignored)) return "configs";
   const std::filesystem::path installed = installed_folder() / "configs";
@@ -180,9 +181,9 @@ std::vector<BuiltInScenario> built_in_scenarios() {
        !error && at != std::filesystem::recursive_directory_iterator{}; at.increment(error)) {
     if (!at->is_regular_file(ignored) || at->path().extension() != ".json") continue;
     if (at->path().filename().string().ends_with(".schema.json")) continue;
-    all.push_back(describe_built_in(at->path(), text_if_readable(at->path())));
+    all.push_back(parse_built_in_scenario(at->path(), read_file_if_readable(at->path())));
   }
-  if (!configs_folder_is_set()) add_embedded(folder, all);
+  if (!has_configs_folder_override()) add_embedded_scenarios(folder, all);
   std::ranges::sort(all, {}, &BuiltInScenario::path);
   return all;
 }
@@ -190,8 +191,8 @@ std::vector<BuiltInScenario> built_in_scenarios() {
 namespace {
 
 /// The paths of the built-in scenarios named `written`, or else of those whose path ends in it.
-std::vector<std::string> matching_built_ins(const std::string& written,
-                                            const std::vector<BuiltInScenario>& scenarios) {
+std::vector<std::string> matching_scenario_paths(const std::string& written,
+                                                 const std::vector<BuiltInScenario>& scenarios) {
   std::vector<std::string> by_name;
   std::vector<std::string> by_path;
   for (const BuiltInScenario& c : scenarios) {
@@ -214,9 +215,9 @@ std::string existing_config_file(const std::string& written) {
 
 }  // namespace
 
-bool names_built_in(const std::string& written) {
+bool is_built_in_scenario_name(const std::string& written) {
   return existing_config_file(written).empty() &&
-         !matching_built_ins(written, built_in_scenarios()).empty();
+         !matching_scenario_paths(written, built_in_scenarios()).empty();
 }
 
 std::string resolve_config_path(const std::string& written, const Terminal* notes) {
@@ -224,9 +225,10 @@ std::string resolve_config_path(const std::string& written, const Terminal* note
   std::string file = existing_config_file(written);
   const bool plain = written.find('/') == std::string::npos && !written.ends_with(".json");
   if (!file.empty()) {
-    if (std::filesystem::is_regular_file(file, ignored)) unpack_data_for(read_whole(file));
+    if (std::filesystem::is_regular_file(file, ignored))
+      unpack_data_files_for_rerun(read_whole(file));
     if (!plain || notes == nullptr) return file;
-    const std::vector<std::string> others = matching_built_ins(written, built_in_scenarios());
+    const std::vector<std::string> others = matching_scenario_paths(written, built_in_scenarios());
     if (!others.empty()) {
       notes->err << fmt::format(
           "shardsim: note: {} is the file {} here; the built-in scenario is {}\n", written, file,
@@ -235,8 +237,8 @@ std::string resolve_config_path(const std::string& written, const Terminal* note
     return file;
   }
   const std::vector<BuiltInScenario> scenarios = built_in_scenarios();
-  const std::vector<std::string> matches = matching_built_ins(written, scenarios);
-  if (matches.size() == 1) return readable_path(matches.front());
+  const std::vector<std::string> matches = matching_scenario_paths(written, scenarios);
+  if (matches.size() == 1) return unpack_if_embedded(matches.front());
   if (matches.size() > 1) {
     throw UsageError(fmt::format("{}: the name is ambiguous; use one of these paths: {}", written,
                                  fmt::join(matches, ", ")));

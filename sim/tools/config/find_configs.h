@@ -18,7 +18,7 @@ struct Terminal;
 std::filesystem::path unpack_scenario(const EmbeddedFile& config);
 
 /// If `text` is the result of an embedded config, restores the data files that a rerun needs.
-void unpack_data_for(std::string_view text);
+void unpack_data_files_for_rerun(std::string_view text);
 
 /// The folder of the built-in scenarios: $SHARDSIM_CONFIGS, or else `configs/` in the working
 /// directory, or else the installed folder. Empty if none exists; the embedded configs remain.
@@ -45,7 +45,7 @@ std::string resolve_config_path(const std::string& written, const Terminal* note
 
 /// Whether resolve_config_path() takes `written` for the name of a built-in scenario rather than a
 /// path.
-bool names_built_in(const std::string& written);
+bool is_built_in_scenario_name(const std::string& written);
 
 // Compatibility aliases.
 using ReadyConfig = BuiltInScenario;
@@ -54,5 +54,6 @@ inline constexpr auto& unpacked = unpack_scenario;
 inline std::string config_meant(const std::string& written, const Terminal* notes = nullptr) {
   return resolve_config_path(written, notes);
 }
+inline constexpr auto& unpack_data_for = unpack_data_files_for_rerun;
 
 }  // namespace shardsim

@@ -16,15 +16,16 @@ namespace shardsim {
 
 namespace {
 
-std::vector<FieldRow> rows_of_a_run(const Registries& registries) {
+std::vector<FieldRow> single_run_setting_rows(const Registries& registries) {
   std::vector<FieldRow> rows = field_rows(Scenario::all_settings(registries));
   std::ranges::move(shorthand_rows(), std::back_inserter(rows));
   return rows;
 }
 
 /// Drops the settings of systems that the config does not choose.
-std::vector<FieldRow> rows_for_hints(std::vector<FieldRow> rows, const JsonValue& config,
-                                     const Registries& registries) {
+std::vector<FieldRow> setting_rows_of_chosen_system(std::vector<FieldRow> rows,
+                                                    const JsonValue& config,
+                                                    const Registries& registries) {
   const JsonValue* system = config.find("system");
   const bool lab = system != nullptr && system->text == kLab.name;
   for (const SystemKind* other : registries.systems) {
@@ -44,13 +45,13 @@ std::vector<FieldRow> rows_for_hints(std::vector<FieldRow> rows, const JsonValue
 }  // namespace
 
 KnownSettings::KnownSettings(const Registries& registries, const JsonValue& config)
-    : KnownSettings(registries, config, rows_of_a_run(registries)) {}
+    : KnownSettings(registries, config, single_run_setting_rows(registries)) {}
 
 KnownSettings::KnownSettings(const Registries& registries, const JsonValue& config,
                              std::vector<FieldRow> rows)
     : registries_(registries),
       open_{kConsistencySetting},
-      hints_(rows_for_hints(rows, config, registries)) {
+      hints_(setting_rows_of_chosen_system(rows, config, registries)) {
   for (FieldRow& r : rows) {
     if (r.type.starts_with("shares") || r.type.find("distribution") != std::string::npos) {
       open_.push_back(r.pointer);
@@ -77,7 +78,7 @@ std::vector<std::string> KnownSettings::top_names() const {
 
 void KnownSettings::set(JsonValue& config, const std::string& pointer,
                         const JsonValue& value) const {
-  split_consistency(config, pointer);
+  split_read_write_consistency(config, pointer);
   hints_.expand_short_forms(config, pointer);
   insert_default_mix(config, pointer);
   set_value(config, pointer, value);
@@ -124,7 +125,7 @@ void KnownMetrics::add(const Scenario& scenario) {
 std::string KnownMetrics::validate_name(const std::string& metric) const {
   const auto matches = [&](const std::string& m) { return metric_matches_pattern(metric, m); };
   if (std::ranges::any_of(metrics_, matches)) return {};
-  return fmt::format("{} is no metric of {}{}", metric, kinds_text(),
+  return fmt::format("{} is no metric of {}{}", metric, system_and_study_names_text(),
                      did_you_mean_path(metric, metrics_));
 }
 
@@ -144,7 +145,7 @@ std::string KnownMetrics::validate(const std::string& named) const {
                      fmt::join(operations_, ", "), did_you_mean(steps[2], operations_));
 }
 
-std::string KnownMetrics::kinds_text() const {
+std::string KnownMetrics::system_and_study_names_text() const {
   std::string text;
   for (const std::string& kind : kinds_) {
     text += (text.empty() ? "" : " or ") +

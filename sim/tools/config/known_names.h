@@ -61,7 +61,7 @@ class KnownMetrics {
   std::string unknown(const std::string& metric) const { return validate_name(metric); }
 
  private:
-  std::string kinds_text() const;
+  std::string system_and_study_names_text() const;
 
   std::vector<std::string> metrics_;  ///< the JSON pointers of the metrics
   /// The systems and studies whose metrics are in metrics_ already.

@@ -29,7 +29,7 @@ std::filesystem::path executable_path() {
 
 /// `report` runs scripts from these folders. Below /tmp, anybody could create one at the expected
 /// path, so it must belong to the user, to root or to the owner of the binary.
-std::filesystem::path if_trusted(const std::filesystem::path& folder) {
+std::filesystem::path folder_if_owner_is_trusted(const std::filesystem::path& folder) {
   struct stat status {};
   if (::stat(folder.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) return {};
   const uid_t owner = status.st_uid;
@@ -51,12 +51,13 @@ std::optional<std::string_view> bundled_file(std::string_view path) {
   return found->text;
 }
 
-std::filesystem::path source_folder() { return if_trusted(build_paths().source); }
+std::filesystem::path source_folder() { return folder_if_owner_is_trusted(build_paths().source); }
 
 std::filesystem::path installed_folder() {
   const std::filesystem::path executable = executable_path();
   if (executable.empty()) return {};
-  return if_trusted((executable.parent_path() / build_paths().share_from_bin).lexically_normal());
+  return folder_if_owner_is_trusted(
+      (executable.parent_path() / build_paths().share_from_bin).lexically_normal());
 }
 
 }  // namespace shardsim

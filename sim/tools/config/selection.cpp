@@ -71,7 +71,7 @@ std::string selection_text(const Selection& selection) {
   return text;
 }
 
-std::string with_point(const std::string& text) {
+std::string format_sweep_point_clause(const std::string& text) {
   return text.starts_with("at ") ? text : "with " + text;
 }
 

@@ -32,9 +32,12 @@ std::string value_text(std::string_view json);
 /// its setting; a word stands alone. A point with a name is called by it.
 std::string selection_text(const Selection& selection);
 /// Prefixes such a label with its preposition: "with 3 replicas", or "at 3h".
-std::string with_point(const std::string& text);
+std::string format_sweep_point_clause(const std::string& text);
 
 /// Writes a selection with the name of every setting, as in "strategy ring, nodes 20".
 std::string full_selection_text(const Selection& selection);
+
+// Compatibility aliases.
+inline constexpr auto& with_point = format_sweep_point_clause;
 
 }  // namespace shardsim

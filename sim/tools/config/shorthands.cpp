@@ -20,7 +20,7 @@ constexpr const char* kReadFromSetting = kShorthandTargets[2];
 constexpr const char* kKeyCountSetting = kShorthandTargets[3];
 
 /// Removes a setting from a config and returns its value.
-std::optional<JsonValue> take_setting(JsonValue& config, std::string_view pointer) {
+std::optional<JsonValue> extract_setting(JsonValue& config, std::string_view pointer) {
   const JsonValue* found = value_at(config, pointer);
   if (found == nullptr) return {};
   JsonValue value = *found;
@@ -31,14 +31,14 @@ std::optional<JsonValue> take_setting(JsonValue& config, std::string_view pointe
 }
 
 /// `value` with the source location of `source`, so that messages point to the shorthand.
-JsonValue located_like(JsonValue value, const JsonValue& source) {
+JsonValue with_source_location_of(JsonValue value, const JsonValue& source) {
   value.line = source.line;
   value.origin = source.origin;
   return value;
 }
 
 /// The number of replicas that a consistency level waits for; 0 if the level is unknown.
-std::uint64_t quorum_of_level(std::string level, std::uint64_t replicas) {
+std::uint64_t quorum_of_consistency_level(std::string level, std::uint64_t replicas) {
   for (char& c : level) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   if (level == "ONE") return 1;
   if (level == "QUORUM") return replicas / 2 + 1;
@@ -54,55 +54,59 @@ class ShorthandExpander {
         swept_(swept),
         file_(config.file),
         values_(read_scenario(point, config.file, config.folder, *config.registries).report.values),
-        replicas_(parse_count(resolved("/store/replication/replicas")).value.value_or(1)) {}
+        replicas_(parse_count(setting_value_or_default("/store/replication/replicas"))
+                      .value.value_or(1)) {}
 
   void expand_consistency(const JsonValue& value) {
-    const JsonValue scheme = resolved("/store/replication/scheme");
+    const JsonValue scheme = setting_value_or_default("/store/replication/scheme");
     if (scheme.text != "leaderless") {
-      return refuse(kConsistencySetting, value, "consistency levels need leaderless replication",
-                    scheme.is_null() ? "this system has no replicated store"
-                                     : fmt::format("the scheme \"{}\" has a leader, so use "
-                                                   "/store/replication/reads instead",
-                                                   scheme.text));
+      return add_config_error(
+          kConsistencySetting, value, "consistency levels need leaderless replication",
+          scheme.is_null() ? "this system has no replicated store"
+                           : fmt::format("the scheme \"{}\" has a leader, so use "
+                                         "/store/replication/reads instead",
+                                         scheme.text));
     }
     if (value.members.empty()) {
-      set_level(kConsistencySetting, value, kReadQuorumSetting);
-      set_level(kConsistencySetting, value, kWriteQuorumSetting);
+      set_quorum_from_level(kConsistencySetting, value, kReadQuorumSetting);
+      set_quorum_from_level(kConsistencySetting, value, kWriteQuorumSetting);
     }
     for (const auto& [name, level] : value.members) {
       const std::string at = fmt::format("{}/{}", kConsistencySetting, pointer_step(name));
       if (name == "reads" || name == "read") {
-        set_level(at, level, kReadQuorumSetting);
+        set_quorum_from_level(at, level, kReadQuorumSetting);
       } else if (name == "writes" || name == "write") {
-        set_level(at, level, kWriteQuorumSetting);
+        set_quorum_from_level(at, level, kWriteQuorumSetting);
       } else {
-        refuse(at, level, "there is no such key", "one of reads, writes");
+        add_config_error(at, level, "there is no such key", "one of reads, writes");
       }
     }
-    set_read_from();
+    set_read_replica_policy();
   }
 
   void expand_data_size(const JsonValue& value) {
     const bool has_trace = value_at(point_, "/workload/trace") != nullptr;
-    if (has_trace || resolved("/system").text != "kv_store") {
-      return refuse(kDataSizeSetting, value,
-                    has_trace ? "a trace has its own keys (/workload/trace)"
-                              : "only \"system\": \"kv_store\" supports it",
-                    "remove it");
+    if (has_trace || setting_value_or_default("/system").text != "kv_store") {
+      return add_config_error(kDataSizeSetting, value,
+                              has_trace ? "a trace has its own keys (/workload/trace)"
+                                        : "only \"system\": \"kv_store\" supports it",
+                              "remove it");
     }
     const Parsed<Bytes> size = parse_bytes(value);
-    if (!size.value) return refuse(kDataSizeSetting, value, size.wrong.what, size.wrong.instead);
-    const Parsed<Sizes> sizes = parse_sizes(resolved("/workload/value_size"));
+    if (!size.value)
+      return add_config_error(kDataSizeSetting, value, size.wrong.what, size.wrong.instead);
+    const Parsed<Sizes> sizes = parse_sizes(setting_value_or_default("/workload/value_size"));
     if (!sizes.value) return;  // the workload has no value size, which the reader reports
     const double mean = std::clamp(std::round(sizes.value->bytes().mean()), 1.0, 1e15);
     const double per_key = mean * static_cast<double>(replicas_);
     const double keys = static_cast<double>(size.value->count) / per_key;
     if (keys < 1) {
-      return refuse(kDataSizeSetting, value, compact(value) + " is less than one replicated record",
-                    "at least " + readable_bytes(per_key));
+      return add_config_error(kDataSizeSetting, value,
+                              compact(value) + " is less than one replicated record",
+                              "at least " + readable_bytes(per_key));
     }
-    set_target(kDataSizeSetting, value, kKeyCountSetting,
-               JsonValue::of_number(fmt::format("{:.0f}", keys)));
+    set_expanded_setting(kDataSizeSetting, value, kKeyCountSetting,
+                         JsonValue::of_number(fmt::format("{:.0f}", keys)));
   }
 
   std::vector<Problem> take_errors() { return std::move(errors_); }
@@ -111,18 +115,19 @@ class ShorthandExpander {
   enum class Source : std::uint8_t { file, sweep, command_line };
 
   /// The value of a setting, or its default. Null if the point has no such setting.
-  JsonValue resolved(std::string_view setting) const {
+  JsonValue setting_value_or_default(std::string_view setting) const {
     const auto found = std::ranges::find(values_, setting, &ResolvedValue::pointer);
     return found == values_.end() ? JsonValue{} : parse_json(found->value, file_);
   }
 
-  Source source(std::string_view setting, const JsonValue& value) const {
+  Source setting_source(std::string_view setting, const JsonValue& value) const {
     if (!value.origin.empty()) return Source::command_line;
     const auto covers = [&](const auto& swept) { return is_within(setting, swept.first); };
     return std::ranges::any_of(swept_, covers) ? Source::sweep : Source::file;
   }
 
-  void refuse(std::string setting, const JsonValue& value, std::string what, std::string instead) {
+  void add_config_error(std::string setting, const JsonValue& value, std::string what,
+                        std::string instead) {
     errors_.push_back({.setting = std::move(setting),
                        .what = std::move(what),
                        .instead = std::move(instead),
@@ -130,36 +135,39 @@ class ShorthandExpander {
   }
 
   /// Sets `target` for the shorthand at `at`, unless a source of higher precedence has set it.
-  void set_target(const std::string& at, const JsonValue& shorthand, std::string_view target,
-                  JsonValue value) {
+  void set_expanded_setting(const std::string& at, const JsonValue& shorthand,
+                            std::string_view target, JsonValue value) {
     if (const JsonValue* given = value_at(point_, target)) {
-      if (source(target, *given) > source(at, shorthand)) return;
-      if (source(target, *given) == source(at, shorthand)) {
-        return refuse(at, shorthand, fmt::format("conflicts with {}", target), "keep only one");
+      if (setting_source(target, *given) > setting_source(at, shorthand)) return;
+      if (setting_source(target, *given) == setting_source(at, shorthand)) {
+        return add_config_error(at, shorthand, fmt::format("conflicts with {}", target),
+                                "keep only one");
       }
     }
     try {
-      set_value(point_, target, located_like(std::move(value), shorthand));
+      set_value(point_, target, with_source_location_of(std::move(value), shorthand));
     } catch (const UsageError&) {  // a section is not an object, which the reader reports
     }
   }
 
-  void set_level(const std::string& at, const JsonValue& level, std::string_view target) {
-    const std::uint64_t quorum = quorum_of_level(level.text, replicas_);
+  void set_quorum_from_level(const std::string& at, const JsonValue& level,
+                             std::string_view target) {
+    const std::uint64_t quorum = quorum_of_consistency_level(level.text, replicas_);
     if (quorum == 0) {
-      return refuse(at, level, compact(level) + " is not a consistency level",
-                    "one of \"ONE\", \"QUORUM\", \"ALL\"");
+      return add_config_error(at, level, compact(level) + " is not a consistency level",
+                              "one of \"ONE\", \"QUORUM\", \"ALL\"");
     }
-    set_target(at, level, target, JsonValue::of_number(fmt::format("{}", quorum)));
+    set_expanded_setting(at, level, target, JsonValue::of_number(fmt::format("{}", quorum)));
     if (target == kReadQuorumSetting) read_level_ = &level;
   }
 
   /// As in Cassandra, a read contacts only the replicas that it waits for. If it waits for all,
   /// read_from has no effect, and setting it would cause a warning.
-  void set_read_from() {
+  void set_read_replica_policy() {
     if (read_level_ == nullptr || value_at(point_, kReadFromSetting) != nullptr) return;
     if (parse_count(*value_at(point_, kReadQuorumSetting)).value >= replicas_) return;
-    set_value(point_, kReadFromSetting, located_like(JsonValue::of_string("quorum"), *read_level_));
+    set_value(point_, kReadFromSetting,
+              with_source_location_of(JsonValue::of_string("quorum"), *read_level_));
   }
 
   JsonValue& point_;
@@ -201,19 +209,19 @@ bool mentions_shorthand(std::string_view json) {
   return json.find("\"consistency\":") != json.npos || json.find("\"data_size\":") != json.npos;
 }
 
-void split_consistency(JsonValue& config, std::string_view pointer) {
+void split_read_write_consistency(JsonValue& config, std::string_view pointer) {
   if (!is_within(pointer, kConsistencySetting) || pointer == kConsistencySetting) return;
   const JsonValue* level = value_at(config, kConsistencySetting);
   if (level == nullptr || !level->is_string()) return;
-  JsonValue both = located_like(JsonValue::of_object(), *level);
+  JsonValue both = with_source_location_of(JsonValue::of_object(), *level);
   both.members = {{"reads", *level}, {"writes", *level}};
   set_value(config, kConsistencySetting, std::move(both));
 }
 
 std::vector<Problem> expand_shorthands(JsonValue& point, const SweepValues& swept,
                                        const ConfigFile& config) {
-  const std::optional<JsonValue> consistency = take_setting(point, kConsistencySetting);
-  const std::optional<JsonValue> data_size = take_setting(point, kDataSizeSetting);
+  const std::optional<JsonValue> consistency = extract_setting(point, kConsistencySetting);
+  const std::optional<JsonValue> data_size = extract_setting(point, kDataSizeSetting);
   if (!consistency && !data_size) return {};
   ShorthandExpander expander{point, swept, config};
   if (consistency) expander.expand_consistency(*consistency);

@@ -31,7 +31,7 @@ bool mentions_shorthand(std::string_view json);
 
 /// If `pointer` is the read or the write level of a `consistency` that is a single word, turns that
 /// word into an object, so that the other level keeps its value.
-void split_consistency(JsonValue& config, std::string_view pointer);
+void split_read_write_consistency(JsonValue& config, std::string_view pointer);
 
 /// Replaces the shorthands in the config of one point, and returns the errors. `swept` has the
 /// values that the sweep set. Between a shorthand and its target, the command line overrides the

@@ -19,7 +19,7 @@ constexpr std::string_view kWorst = "worst ";
 
 }  // namespace
 
-bool ShownMetric::holds(double value) const {
+bool ShownMetric::is_satisfied_by(double value) const {
   if (sign == "<") return value < bound;
   if (sign == "<=") return value <= bound;
   if (sign == ">") return value > bound;
@@ -46,7 +46,7 @@ ShownMetric parse_shown_metric(std::string_view name) {
   return shown;
 }
 
-std::string named_metric(std::string_view written) {
+std::string resolve_metric_pointer(std::string_view written) {
   std::string label{written};
   std::ranges::replace_if(
       label, [](char c) { return c == '_' || c == '-'; }, ' ');
@@ -56,12 +56,13 @@ std::string named_metric(std::string_view written) {
   return metric_pointer(written);
 }
 
-std::string shown_name(std::string_view written) {
+std::string expand_column_spec(std::string_view written) {
   const bool worst = written.starts_with(kWorst);
   if (worst) written.remove_prefix(kWorst.size());
   const std::optional<MetricBound> condition = split_metric_bound(written);
-  ShownMetric shown{.metric = named_metric(trimmed(condition ? condition->metric : written)),
-                    .worst = worst && !condition};
+  ShownMetric shown{
+      .metric = resolve_metric_pointer(trimmed(condition ? condition->metric : written)),
+      .worst = worst && !condition};
   if (condition) {
     const auto bound = plain_number(JsonValue::of_string(std::string{condition->bound}));
     const bool in_us = shown.metric.find("_us") != std::string::npos;

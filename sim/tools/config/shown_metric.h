@@ -20,23 +20,29 @@ struct ShownMetric {
 
   bool is_condition() const { return !sign.empty(); }
   /// Whether the condition holds in a run with this value.
-  bool holds(double value) const;
+  bool is_satisfied_by(double value) const;
   std::string name() const;
+
+  // Compatibility aliases.
+  bool holds(double value) const { return is_satisfied_by(value); }
 };
 
 ShownMetric parse_shown_metric(std::string_view name);
 
 /// The JSON pointer of a metric that a user names: by its path, or a headline metric by its label,
 /// such as "max_throughput" or "errors".
-std::string named_metric(std::string_view written);
+std::string resolve_metric_pointer(std::string_view written);
 
 /// Expands a short form such as "worst ops.get.p99" or "ops.get.p99 > 20ms", without validation.
-std::string shown_name(std::string_view written);
+std::string expand_column_spec(std::string_view written);
 
 /// The JSON pointer of the metric that a column is about.
 std::string shown_metric(std::string_view name);
 
 /// Whether the column is a share of the runs or their worst value, which need many seeds.
 bool needs_many_runs(std::string_view name);
+
+// Compatibility aliases.
+inline constexpr auto& shown_name = expand_column_spec;
 
 }  // namespace shardsim

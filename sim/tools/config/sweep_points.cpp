@@ -22,46 +22,47 @@ class SweepReader {
   std::vector<SweepValues> read(const JsonValue& sweep) {
     std::vector<SweepValues> points{{}};
     if (!sweep.is_object()) {
-      refuse(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
+      add_config_error(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
       return points;
     }
     const auto known = settings_in<SweepSettings>(sweep);
     for (const auto& [name, block] : sweep.members) {
       const std::string at = "/sweep/" + name;
       if (&block == known.grid) {
-        multiply(points, grid(block, at));
+        apply_cartesian_product(points, expand_grid_block(block, at));
       } else if (&block == known.zip) {
-        multiply(points, zip(block, at));
+        apply_cartesian_product(points, expand_zip_block(block, at));
       } else if (&block == known.list) {
-        multiply(points, list(block, at));
+        apply_cartesian_product(points, expand_list_block(block, at));
       } else if (&block == known.names) {
         continue;
       } else {
-        refuse_key(name, block, at);
+        reject_unknown_key(name, block, at);
       }
     }
     if (sweep.members.empty()) {
-      refuse(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
+      add_config_error(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
     }
-    check_duplicates(points);
+    reject_duplicate_points(points);
     if (known.names != nullptr) name_points(points, *known.names, sweep);
-    for (const SweepValues& values : points) check_overwrites(values);
+    for (const SweepValues& values : points) reject_overlapping_settings(values);
     return points;
   }
 
  private:
-  void refuse_key(const std::string& name, const JsonValue& value, const std::string& at) {
+  void reject_unknown_key(const std::string& name, const JsonValue& value, const std::string& at) {
     const std::vector<std::string> known = names_of_fields<SweepSettings>();
     const std::string all = fmt::format("{}", fmt::join(known, ", "));
     if (value.is_array()) {
-      refuse(
+      add_config_error(
           value, "/sweep",
           fmt::format("there is no \"{}\"; one of {}; did you mean {{ \"grid\": {{ \"{}\": {} }} "
                       "}}?",
                       name, all, name, compact(value)));
     } else {
-      refuse(value, at,
-             fmt::format("there is no such key; one of {}{}", all, did_you_mean(name, known)));
+      add_config_error(
+          value, at,
+          fmt::format("there is no such key; one of {}{}", all, did_you_mean(name, known)));
     }
   }
   /// Names the points, unless the command line has changed the sweep and made the names stale.
@@ -69,7 +70,7 @@ class SweepReader {
                    const JsonValue& sweep) {
     const bool texts =
         names.is_array() && std::ranges::all_of(names.elements, &JsonValue::is_string);
-    if (!texts) return refuse(names, "/sweep/names", "must be a list of texts");
+    if (!texts) return add_config_error(names, "/sweep/names", "must be a list of texts");
     for (const auto& [name, block] : sweep.members) {
       if (std::ranges::any_of(block.members,
                               [](const auto& m) { return !m.second.origin.empty(); })) {
@@ -77,7 +78,7 @@ class SweepReader {
       }
     }
     if (names.elements.size() != points.size()) {
-      return refuse(
+      return add_config_error(
           names, "/sweep/names",
           fmt::format("has {} names for {} point{}; each needs one", names.elements.size(),
                       points.size(), points.size() == 1 ? "" : "s"));
@@ -86,28 +87,29 @@ class SweepReader {
     for (std::size_t i = 0; i < points.size(); ++i) {
       const JsonValue& name = names.elements[i];
       if (!seen.insert(name.text).second) {
-        return refuse(name, "/sweep/names", fmt::format("two points are called {}", compact(name)));
+        return add_config_error(name, "/sweep/names",
+                                fmt::format("two points are called {}", compact(name)));
       }
       points[i].emplace_back(std::string{kPointName}, name);
     }
   }
   /// Refuses a sweep in which a later value would overwrite an earlier one.
-  void check_overwrites(const SweepValues& values) {
+  void reject_overlapping_settings(const SweepValues& values) {
     for (std::size_t i = 1; i < values.size(); ++i) {
       for (std::size_t before = 0; before < i; ++before) {
         const auto& [pointer, value] = values[i];
         if (!is_within(values[before].first, pointer) || !replaced_.insert(pointer).second)
           continue;
-        refuse(value, "/sweep",
-               values[before].first == pointer
-                   ? fmt::format("{} is swept twice; sweep it once", pointer)
-                   : fmt::format("{} replaces {}, which is swept before it; put it first", pointer,
-                                 values[before].first));
+        add_config_error(value, "/sweep",
+                         values[before].first == pointer
+                             ? fmt::format("{} is swept twice; sweep it once", pointer)
+                             : fmt::format("{} replaces {}, which is swept before it; put it first",
+                                           pointer, values[before].first));
       }
     }
   }
   /// Refuses a sweep with two equal points, since their results would have the same name.
-  void check_duplicates(const std::vector<SweepValues>& points) {
+  void reject_duplicate_points(const std::vector<SweepValues>& points) {
     std::set<std::string> seen;
     for (const SweepValues& values : points) {
       std::string point;
@@ -115,14 +117,15 @@ class SweepReader {
         point += fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, compact(value));
       }
       if (seen.insert(point).second) continue;
-      return refuse(values.back().second, "/sweep",
-                    fmt::format("{} is listed twice; list it once", point));
+      return add_config_error(values.back().second, "/sweep",
+                              fmt::format("{} is listed twice; list it once", point));
     }
   }
-  void refuse(const JsonValue& value, const std::string& at, const std::string& what) {
+  void add_config_error(const JsonValue& value, const std::string& at, const std::string& what) {
     errors_.push_back({.setting = at, .what = what, .place = source_of(value, file_)});
   }
-  static void multiply(std::vector<SweepValues>& points, const std::vector<SweepValues>& by) {
+  static void apply_cartesian_product(std::vector<SweepValues>& points,
+                                      const std::vector<SweepValues>& by) {
     if (by.empty()) return;  // an earlier error left no values, and it was reported already
     std::vector<SweepValues> all;
     all.reserve(points.size() * by.size());
@@ -135,14 +138,14 @@ class SweepReader {
     points = std::move(all);
   }
   /// The values that a sweep gives for one setting; null if they are not a list or there are none.
-  const std::vector<JsonValue>* values(const std::string& pointer, const JsonValue& value,
-                                       const std::string& at) {
+  const std::vector<JsonValue>* read_swept_values(const std::string& pointer,
+                                                  const JsonValue& value, const std::string& at) {
     if (!value.is_array()) {
-      refuse(value, at, pointer + " must have a list of values");
+      add_config_error(value, at, pointer + " must have a list of values");
       return nullptr;
     }
     if (value.elements.empty()) {
-      refuse(value, at, pointer + " has no values; at least one");
+      add_config_error(value, at, pointer + " has no values; at least one");
       return nullptr;
     }
     return &value.elements;
@@ -150,38 +153,38 @@ class SweepReader {
   static std::string value_count_text(std::size_t n) {
     return fmt::format("{} {}", n, n == 1 ? "value" : "values");
   }
-  bool check_block(const JsonValue& block, const std::string& at) {
+  bool validate_sweep_block(const JsonValue& block, const std::string& at) {
     if (!block.is_object()) {
-      refuse(block, at,
-             "must be an object of pointers with lists of values, such as "
-             "{\"/cluster/nodes\": [10, 20]}");
+      add_config_error(block, at,
+                       "must be an object of pointers with lists of values, such as "
+                       "{\"/cluster/nodes\": [10, 20]}");
       return false;
     }
-    if (block.members.empty()) refuse(block, at, "sweeps nothing; at least one pointer");
+    if (block.members.empty()) add_config_error(block, at, "sweeps nothing; at least one pointer");
     return !block.members.empty();
   }
-  std::vector<SweepValues> grid(const JsonValue& block, const std::string& at) {
-    if (!check_block(block, at)) return {};
+  std::vector<SweepValues> expand_grid_block(const JsonValue& block, const std::string& at) {
+    if (!validate_sweep_block(block, at)) return {};
     std::vector<SweepValues> points{{}};
     for (const auto& [pointer, value] : block.members) {
-      const auto* list = values(pointer, value, at);
+      const auto* list = read_swept_values(pointer, value, at);
       if (list == nullptr) continue;
       std::vector<SweepValues> one;
       for (const JsonValue& v : *list) one.push_back({{as_pointer(pointer), v}});
-      multiply(points, one);
+      apply_cartesian_product(points, one);
     }
     return points;
   }
-  std::vector<SweepValues> zip(const JsonValue& block, const std::string& at) {
-    if (!check_block(block, at)) return {};
+  std::vector<SweepValues> expand_zip_block(const JsonValue& block, const std::string& at) {
+    if (!validate_sweep_block(block, at)) return {};
     std::vector<SweepValues> points;
     const std::string& first = block.members.front().first;
     for (const auto& [pointer, value] : block.members) {
-      const auto* list = values(pointer, value, at);
+      const auto* list = read_swept_values(pointer, value, at);
       if (list == nullptr) continue;
       if (points.empty()) points.resize(list->size());
       if (list->size() != points.size()) {
-        refuse(
+        add_config_error(
             value, at,
             fmt::format("{} has {} and {} has {}; zipped lists must have the same length", pointer,
                         value_count_text(list->size()), first, value_count_text(points.size())));
@@ -192,17 +195,17 @@ class SweepReader {
     }
     return points;
   }
-  std::vector<SweepValues> list(const JsonValue& block, const std::string& at) {
+  std::vector<SweepValues> expand_list_block(const JsonValue& block, const std::string& at) {
     std::vector<SweepValues> points;
     if (!block.is_array() || block.elements.empty()) {
-      refuse(block, at, "must be a list of points, such as [{\"/cluster/nodes\": 10}]");
+      add_config_error(block, at, "must be a list of points, such as [{\"/cluster/nodes\": 10}]");
       return points;
     }
     for (std::size_t i = 0; i < block.elements.size(); ++i) {
       const JsonValue& element = block.elements[i];
       const std::string here = fmt::format("{}/{}", at, i);
       if (!element.is_object() || element.members.empty()) {
-        refuse(element, here, "must be an object of pointers with values");
+        add_config_error(element, here, "must be an object of pointers with values");
         continue;
       }
       SweepValues point;
@@ -216,7 +219,7 @@ class SweepReader {
 
   const std::string& file_;
   std::vector<Problem>& errors_;
-  /// Pointers for which check_overwrites() has reported an error already.
+  /// Pointers for which reject_overlapping_settings() has reported an error already.
   std::set<std::string> replaced_;
 };
 

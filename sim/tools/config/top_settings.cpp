@@ -46,7 +46,7 @@ constexpr JsonForm kPublished{.type = "object", .schema = R"({"type": "object",
 
 /// Declares the fields of a default-constructed struct, for `explain` and the schema.
 template <DescribesFields Struct>
-void describe_blank(Fields& f) {
+void declare_default_fields(Fields& f) {
   Struct blank;
   f.add(blank);
 }
@@ -91,7 +91,7 @@ void TopSettings::describe(Fields& f) {
   f.json("sweep", sweep, kSweep,
          "The points to run: all combinations of \"grid\", \"zip\" and \"list\". \"names\" labels "
          "them.",
-         describe_blank<SweepSettings>);
+         declare_default_fields<SweepSettings>);
   f.json("replications", replications, kReplications, "Runs of each point, with different seeds.");
   f.json("source", source, kTextOrNothing,
          "The paper or document whose published results `expect` reproduces.");
@@ -117,7 +117,7 @@ void TopSettings::describe(Fields& f) {
          "Assertions on the results, such as \"ops.get.p99 < 20ms\". An object has a \"metric\" "
          "and a bound (at_most, at_least, equals), or a bound on the ratio (at_most_times, "
          "at_least_times) between the points \"of\" and \"than\". A failure gives exit status 3.",
-         describe_blank<ExpectSettings>);
+         declare_default_fields<ExpectSettings>);
 }
 
 }  // namespace shardsim

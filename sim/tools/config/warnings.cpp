@@ -15,7 +15,7 @@ namespace shardsim {
 namespace {
 
 /// Identifies a warning across points, whose numbers differ.
-std::string without_numbers(std::string text) {
+std::string strip_digits_from_text(std::string text) {
   std::erase_if(text, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
   return text;
 }
@@ -25,7 +25,7 @@ constexpr std::size_t kMaxCheckedPoints = 100;
 
 /// Selects the first point, the last, and others at a golden-ratio stride. A round stride could hit
 /// the same value of a grid's last setting every time.
-std::vector<bool> sample_of_points(std::size_t points) {
+std::vector<bool> sample_sweep_points(std::size_t points) {
   std::vector<bool> chosen(points);
   chosen.back() = true;
   auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(points - 1));
@@ -43,7 +43,7 @@ class WarningCollector {
     const std::size_t points = config_.points.size() / config_.replications;
     const bool all = points <= kMaxCheckedPoints || config_.first->study() != nullptr;
     const std::vector<bool> chosen =
-        all ? std::vector<bool>(points, true) : sample_of_points(points);
+        all ? std::vector<bool>(points, true) : sample_sweep_points(points);
     for (std::size_t i = 0; i < points; ++i) {
       const std::size_t run = i * config_.replications;
       if (chosen[i]) {
@@ -52,7 +52,7 @@ class WarningCollector {
         runs_.push_back(runs_.back());
       }
     }
-    if (!all) note_sampling(points);
+    if (!all) add_note_on_sampled_points(points);
     if (!errors_.empty()) throw UsageError(errors_);
     for (const auto& [about, where] : reported_) {
       if (where.similar == 0) continue;
@@ -75,7 +75,7 @@ class WarningCollector {
         if (std::ranges::any_of(scenario.accept, is_it)) continue;
         const std::string text = p.text();
         const auto [first, is_new] =
-            reported_.try_emplace(without_numbers(text), Reported{warnings_.size(), text});
+            reported_.try_emplace(strip_digits_from_text(text), Reported{warnings_.size(), text});
         if (!is_new) {
           first->second.similar += text == first->second.text ? 0 : 1;
           continue;
@@ -83,13 +83,13 @@ class WarningCollector {
         warnings_.push_back({located(std::move(p), point.config, config_.file), point.values});
       }
     } catch (const UsageError& e) {
-      for (const Problem& p : e.problems()) refuse(point, p);
+      for (const Problem& p : e.problems()) add_config_error(point, p);
     } catch (const RunError& e) {
-      refuse(point, e.problem());
+      add_config_error(point, e.problem());
     }
   }
 
-  void refuse(const Point& point, Problem p) {
+  void add_config_error(const Point& point, Problem p) {
     if (p.setting.empty()) {
       // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
       // not start with a section of the config.
@@ -107,7 +107,7 @@ class WarningCollector {
     errors_.push_back(located(std::move(p), point.config, config_.file));
   }
 
-  void note_sampling(std::size_t points) {
+  void add_note_on_sampled_points(std::size_t points) {
     const std::string text = fmt::format(
         "{} of the {} points were sampled: the others may have other warnings, and are assumed to "
         "take as long; --set checks a specific point",

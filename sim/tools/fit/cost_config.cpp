@@ -25,7 +25,7 @@ std::string half_width_text(double within_us) {
 
 namespace {
 
-std::string interval_comment(const CostEstimate& cost) {
+std::string confidence_interval_comment(const CostEstimate& cost) {
   return "± " + half_width_text(cost.within_us);
 }
 
@@ -38,35 +38,35 @@ struct ServiceLine {
 
 /// Adds the settings of reads or of writes. Costs that the measurements do not separate are
 /// included in the per-request cost.
-void add_service_lines(const CalibratedWork& work, const char* one, const char* further,
-                       const char* kib, bool several, const std::string& note,
-                       std::vector<ServiceLine>& lines) {
+void add_service_time_settings(const CalibratedWork& work, const char* one, const char* further,
+                               const char* kib, bool several, const std::string& note,
+                               std::vector<ServiceLine>& lines) {
   const std::string within = fmt::format("included in \"{}\"", one);
   lines.push_back({one,
                    work.has_cv
                        ? fmt::format(R"({{ "gamma": {{ "mean": "{}", "cv": {:.3g} }} }})",
                                      cost_text(work.request.us), work.cv)
                        : fmt::format(R"({{ "exponential": "{}" }})", cost_text(work.request.us)),
-                   note.empty() ? interval_comment(work.request) : note});
+                   note.empty() ? confidence_interval_comment(work.request) : note});
   if (work.record.known || several) {
     lines.push_back({further, fmt::format("\"{}\"", cost_text(work.record.us)),
-                     work.record.known ? interval_comment(work.record) : within});
+                     work.record.known ? confidence_interval_comment(work.record) : within});
   }
   lines.push_back({kib, fmt::format("\"{}\"", cost_text(work.kib.us)),
-                   work.kib.known ? interval_comment(work.kib) : within});
+                   work.kib.known ? confidence_interval_comment(work.kib) : within});
 }
 
-std::string service_text(const CalibratedCosts& costs) {
+std::string format_service_time_settings(const CalibratedCosts& costs) {
   // Unmeasured reads get the costs of writes and vice versa, rather than a database's defaults.
   const bool reads = costs.reads.request.known;
   const bool writes = costs.writes.request.known;
   std::vector<ServiceLine> lines{{"coordinate", "\"0s\"", ""}};
-  add_service_lines(reads ? costs.reads : costs.writes, "get", "multi_get", "read_kib",
-                    costs.mix.multi_get > 0, reads ? "" : "as \"put\": no reads were measured",
-                    lines);
-  add_service_lines(writes ? costs.writes : costs.reads, "put", "multi_put", "write_kib",
-                    costs.mix.multi_put > 0, writes ? "" : "as \"get\": no writes were measured",
-                    lines);
+  add_service_time_settings(reads ? costs.reads : costs.writes, "get", "multi_get", "read_kib",
+                            costs.mix.multi_get > 0,
+                            reads ? "" : "as \"put\": no reads were measured", lines);
+  add_service_time_settings(writes ? costs.writes : costs.reads, "put", "multi_put", "write_kib",
+                            costs.mix.multi_put > 0,
+                            writes ? "" : "as \"get\": no writes were measured", lines);
   std::string text;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const ServiceLine& l = lines[i];
@@ -76,7 +76,7 @@ std::string service_text(const CalibratedCosts& costs) {
   return text;
 }
 
-std::string log_text(const CalibratedLog& log) {
+std::string format_write_ahead_log_settings(const CalibratedLog& log) {
   if (!log.flush.known) return {};
   const std::string stalls =
       log.stall_us > 0
@@ -86,14 +86,14 @@ std::string log_text(const CalibratedLog& log) {
   return fmt::format(
       "      // Writes wait for a log flush (group commit).\n"
       "      \"log\": {{ \"flush\": \"{}\"{} }},  // {}\n",
-      cost_text(log.flush.us), stalls, interval_comment(log.flush));
+      cost_text(log.flush.us), stalls, confidence_interval_comment(log.flush));
 }
 
-std::string wake_and_pauses_text(const CalibratedCosts& costs) {
+std::string format_wakeup_and_pause_settings(const CalibratedCosts& costs) {
   std::string text;
   if (costs.wake.known) {
     text += fmt::format("      \"wake\": \"{}\",  // {}; for a request that finds a core idle\n",
-                        cost_text(costs.wake.us), interval_comment(costs.wake));
+                        cost_text(costs.wake.us), confidence_interval_comment(costs.wake));
   }
   if (costs.pauses.share > 0) {
     text += fmt::format(
@@ -122,7 +122,7 @@ std::string network_text(const CalibratedWork& usual) {
 constexpr double kMaxKeys = 1000;  ///< limit of `multi_keys`
 
 /// Caps the keys per request at the config's limit, and scales up the cost per record to match.
-CalibratedCosts with_capped_keys(CalibratedCosts costs) {
+CalibratedCosts with_capped_keys_per_request(CalibratedCosts costs) {
   if (costs.mix.keys <= kMaxKeys) return costs;
   const double more = (costs.mix.keys - 1) / (kMaxKeys - 1);
   for (CostEstimate* cost : {&costs.reads.record, &costs.writes.record}) {
@@ -160,7 +160,7 @@ std::string workload_text(const CalibratedCosts& costs, double rate, double& rec
 
 std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, double rate,
                         const std::string& name, const std::string& files) {
-  const CalibratedCosts costs = with_capped_keys(calibrated);
+  const CalibratedCosts costs = with_capped_keys_per_request(calibrated);
   const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
   double records = 1;
   const std::string workload = workload_text(costs, rate, records);
@@ -197,8 +197,9 @@ std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, 
 }}
 )",
       compact(JsonValue::of_string(name)), run_s, warmup_ms, cores,
-      wake_and_pauses_text(costs) + log_text(costs.log), files, service_text(costs),
-      network_text(reads ? costs.reads : costs.writes), workload);
+      format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log), files,
+      format_service_time_settings(costs), network_text(reads ? costs.reads : costs.writes),
+      workload);
 }
 
 SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,

@@ -25,17 +25,18 @@ bool has_quantiles(const MeasuredSpan& s) {
   return !std::isnan(s.latency.p50) && !std::isnan(s.latency.p99);
 }
 
-double mean_cost_us(const CalibratedCosts& costs, const MeasuredSpan& s) {
+double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& s) {
   return (costs.reads.mean_us(s.reads) * s.reads.requests +
           costs.writes.mean_us(s.writes) * s.writes.requests) /
          s.requests();
 }
 
 /// Combines the measurements of one load level.
-MeasuredLoad load_level(const Spans& spans, const CalibratedCosts& costs) {
+MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
   MeasuredLoad load{
       .rate = span_median(spans, [](const MeasuredSpan& s) { return s.rate(); }),
-      .mean_us = span_median(spans, [&](const MeasuredSpan& s) { return mean_cost_us(costs, s); }),
+      .mean_us =
+          span_median(spans, [&](const MeasuredSpan& s) { return mean_service_time_us(costs, s); }),
       .p50_us = span_median(spans, [](const MeasuredSpan& s) { return s.latency.p50; })};
   for (const MeasuredSpan& s : spans) load.latencies.push_back(s.latency);
   return load;
@@ -46,7 +47,7 @@ std::vector<MeasuredLoad> top_load_levels(Spans spans, const CalibratedCosts& co
   std::vector<MeasuredLoad> loads;
   while (!spans.empty() && loads.size() < 3) {
     const Spans top = highest_load_spans(spans);
-    loads.push_back(load_level(top, costs));
+    loads.push_back(merge_into_load_level(top, costs));
     const double min_load = std::ranges::min(top, {}, &MeasuredSpan::rate).rate();
     std::erase_if(spans, [&](const MeasuredSpan& s) { return s.rate() >= min_load; });
   }
@@ -54,7 +55,7 @@ std::vector<MeasuredLoad> top_load_levels(Spans spans, const CalibratedCosts& co
 }
 
 /// The read-only or write-only spans that have the fewest records per request.
-Spans single_kind_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
+Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
   Spans found;
   double min_records = INFINITY;
   for (const MeasuredSpan& s : spans) {
@@ -71,15 +72,16 @@ Spans single_kind_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
 
 /// The median non-CPU part of the p50 over all loads, including queueing.
 double non_cpu_latency_us(const Spans& spans, const CalibratedCosts& costs) {
-  return span_median(spans,
-                     [&](const MeasuredSpan& s) { return s.latency.p50 - mean_cost_us(costs, s); });
+  return span_median(
+      spans, [&](const MeasuredSpan& s) { return s.latency.p50 - mean_service_time_us(costs, s); });
 }
 
 /// Whether writes have a non-CPU delay beyond that of reads. A difference below a quarter of the
 /// write latency may be noise.
-bool writes_wait_for_log(const Spans& reads, const Spans& writes, const CalibratedCosts& costs) {
+bool has_write_ahead_log_delay(const Spans& reads, const Spans& writes,
+                               const CalibratedCosts& costs) {
   if (reads.empty() || writes.empty()) return false;
-  const double min_us = load_level(highest_load_spans(writes), costs).p50_us / 4;
+  const double min_us = merge_into_load_level(highest_load_spans(writes), costs).p50_us / 4;
   return costs.writes.way_us - costs.reads.way_us > min_us &&
          non_cpu_latency_us(writes, costs) - non_cpu_latency_us(reads, costs) > min_us;
 }
@@ -103,29 +105,29 @@ CalibratedLog extract_log_wait(Spans& spans, const CalibratedCosts& costs) {
   const double within_us =
       more_us.size() > 2 ? jackknife_half_width(more_us) / static_cast<double>(more_us.size() - 1)
                          : kNotMeasured;
-  return log_from_mean_wait(median_value(rates), median_value(more_us), within_us);
+  return fit_write_ahead_log_to_wait(median_value(rates), median_value(more_us), within_us);
 }
 
-void calibrate_latency_shape(const Spans& spans, std::uint32_t cores, const Registries& registries,
-                             CalibratedCosts& costs) {
+void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
+                                    const Registries& registries, CalibratedCosts& costs) {
   // Pauses affect reads and writes alike. Reads show them better, since they wait for no disk.
   const auto calibrate = [&](const Spans& from, CalibratedWork& work) {
     if (from.empty()) return;
-    calibrate_variability(top_load_levels(from, costs), cores, registries, !costs.reads.has_cv,
-                          costs, work);
+    calibrate_service_time_cv(top_load_levels(from, costs), cores, registries, !costs.reads.has_cv,
+                              costs, work);
   };
   // The calibrated cv is that of whole requests. Per-record and per-KiB costs are constant, so the
   // per-request cost gets all of the variance.
   const auto scale_cv_to_request = [&](const Spans& from, CalibratedWork& work) {
     if (from.empty() || !(work.request.us > 0)) return;
-    work.cv *= load_level(highest_load_spans(from), costs).mean_us / work.request.us;
+    work.cv *= merge_into_load_level(highest_load_spans(from), costs).mean_us / work.request.us;
   };
-  const Spans reads = single_kind_spans(spans, &MeasuredSpan::reads);
-  const Spans writes = single_kind_spans(spans, &MeasuredSpan::writes);
+  const Spans reads = read_only_or_write_only_spans(spans, &MeasuredSpan::reads);
+  const Spans writes = read_only_or_write_only_spans(spans, &MeasuredSpan::writes);
   calibrate(reads, costs.reads);
   calibrate(writes, costs.writes);
-  if (writes_wait_for_log(reads, writes, costs)) {
-    calibrate_log(top_load_levels(writes, costs), cores, registries, costs);
+  if (has_write_ahead_log_delay(reads, writes, costs)) {
+    calibrate_write_ahead_log(top_load_levels(writes, costs), cores, registries, costs);
   }
   scale_cv_to_request(reads, costs.reads);
   scale_cv_to_request(writes, costs.writes);
@@ -143,14 +145,14 @@ void calibrate_latency_shape(const Spans& spans, std::uint32_t cores, const Regi
 
 /// The mean queueing delay: exact for exponential costs (Erlang C), and for any distribution on one
 /// core (Pollaczek-Khinchine).
-double mean_wait_us(double rate, std::uint32_t cores, double mean_us, double cv) {
+double mean_queueing_delay_us(double rate, std::uint32_t cores, double mean_us, double cv) {
   const double load = rate * mean_us * 1e-6;
   if (load >= cores) return INFINITY;
   return erlang_wait_probability(load, cores) * mean_us / (cores - load) * (1 + cv * cv) / 2;
 }
 
 /// The mean cost that best fits the rise of the mean latency with load.
-double cost_from_latency_rise(const Spans& spans, std::uint32_t cores, double cv) {
+double fit_service_time_to_latency_us(const Spans& spans, std::uint32_t cores, double cv) {
   double max_rate = 0;
   for (const MeasuredSpan& s : spans) max_rate = std::max(max_rate, s.rate());
   double best = 0;
@@ -161,7 +163,8 @@ double cost_from_latency_rise(const Spans& spans, std::uint32_t cores, double cv
     double round_trip = 0;
     std::vector<double> rest;
     for (const MeasuredSpan& s : spans) {
-      rest.push_back(s.latency.mean - mean_us - mean_wait_us(s.rate(), cores, mean_us, cv));
+      rest.push_back(s.latency.mean - mean_us -
+                     mean_queueing_delay_us(s.rate(), cores, mean_us, cv));
       round_trip += rest.back() / static_cast<double>(spans.size());
     }
     round_trip = std::max(round_trip, 0.0);
@@ -218,8 +221,8 @@ void summarize_workload(const Spans& spans, CalibratedCosts& costs) {
     requests += s.requests();
     records += s.reads.records + s.writes.records;
     kib += s.reads.kib + s.writes.kib;
-    work_us += mean_cost_us(costs, s) * s.requests();
-    max_us = std::max(max_us, mean_cost_us(costs, s) * s.rate());
+    work_us += mean_service_time_us(costs, s) * s.requests();
+    max_us = std::max(max_us, mean_service_time_us(costs, s) * s.rate());
   }
   set_keys_per_request(spans, costs, mix);
   costs.spans = spans.size();
@@ -247,7 +250,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
   }
   costs.mix = {};
   summarize_workload(spans, costs);
-  const MeasuredLoad target = load_level(spans, costs);
+  const MeasuredLoad target = merge_into_load_level(spans, costs);
   const bool known = !std::isnan(target.p50_us) && (costs.reads.has_cv || costs.writes.has_cv);
   const CalibratedPauses pauses = std::exchange(costs.pauses, {});
   SimulatedCosts run =
@@ -271,7 +274,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
 Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::uint32_t cores) {
   Spans calm = spans;
   std::erase_if(calm, [&](const MeasuredSpan& s) {
-    return s.rate() * mean_cost_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
+    return s.rate() * mean_service_time_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
   });
   return calm.empty() ? spans : calm;
 }
@@ -283,14 +286,14 @@ CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
   costs.log = extract_log_wait(spans, costs);
   CalibratedWork& work = costs.reads;
   for (int i = 0; i < 2; ++i) {
-    work.request = {.us = cost_from_latency_rise(spans, cores, work.cv),
+    work.request = {.us = fit_service_time_to_latency_us(spans, cores, work.cv),
                     .within_us = kNotMeasured,
                     .known = true};
     costs.writes.request = work.request;
     Spans calm = steady_load_spans(spans, costs, cores);
     std::erase_if(calm, [](const MeasuredSpan& s) { return !has_quantiles(s); });
     if (calm.empty()) break;
-    calibrate_variability(top_load_levels(calm, costs), cores, registries, true, costs, work);
+    calibrate_service_time_cv(top_load_levels(calm, costs), cores, registries, true, costs, work);
   }
   const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
   std::vector<double> others;
@@ -299,7 +302,7 @@ CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
     for (std::size_t i = 0; i < spans.size(); ++i) {
       if (i % groups != g) rest.push_back(spans[i]);
     }
-    others.push_back(cost_from_latency_rise(rest, cores, work.cv));
+    others.push_back(fit_service_time_to_latency_us(rest, cores, work.cv));
   }
   if (groups > 3) work.request.within_us = jackknife_half_width(others);
   costs.writes = work;
@@ -314,7 +317,7 @@ CalibratedCosts calibrate_from_cpu_time(const Spans& spans, std::uint32_t cores,
                                         const Registries& registries) {
   CalibratedCosts costs{.least_busy = 1};
   calibrate_mean_costs(spans, cores, costs);
-  calibrate_latency_shape(steady_load_spans(spans, costs, cores), cores, registries, costs);
+  calibrate_latency_distribution(steady_load_spans(spans, costs, cores), cores, registries, costs);
   summarize_workload(spans, costs);
   for (const MeasuredSpan& s : spans) {
     costs.least_busy = std::min(costs.least_busy, span_utilization(s, cores));

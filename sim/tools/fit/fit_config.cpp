@@ -27,10 +27,10 @@ double round_significant(double number, int digits) {
   return unit < 1 ? std::round(number / unit) / std::round(1 / unit)
                   : std::round(number / unit) * unit;
 }
-std::string text_of_rounded(Rate rate) {
+std::string format_three_digits(Rate rate) {
   return text_of(Rate{round_significant(rate.per_second, 3)});
 }
-std::string text_of_rounded(Duration d) {
+std::string format_three_digits(Duration d) {
   return text_of(Duration{static_cast<std::int64_t>(
       std::max(1.0, round_significant(static_cast<double>(d.count()), 3)))});
 }
@@ -57,7 +57,7 @@ std::string comma_separated_lines(const std::vector<std::string>& items, std::si
 }
 
 /// Keys often identify people, and configs get shared, so keys are numbered unless `names` is set.
-std::string keys_text(const FileFacts& facts, bool names) {
+std::string format_key_settings(const FileFacts& facts, bool names) {
   // A steep Zipf law extrapolates to a huge number of keys that are almost never requested.
   const double count = std::round(std::min(facts.keys_in_all, 10 * facts.keys));
   std::string text = fmt::format("\"keys\": {{ \"count\": {:.0f}, ", count);
@@ -79,7 +79,7 @@ std::string keys_text(const FileFacts& facts, bool names) {
 
 /// The file's operation counts as JSON members; empty unless over 95% of the rows name operations
 /// of the system.
-std::string file_mix_members(const FileFacts& facts, const SystemKind& system) {
+std::string format_measured_operation_mix(const FileFacts& facts, const SystemKind& system) {
   std::string mix;
   double known = 0;
   double all = 0;
@@ -97,7 +97,7 @@ std::string file_mix_members(const FileFacts& facts, const SystemKind& system) {
 }
 
 /// The system's default mix as JSON members.
-std::string default_mix_members(const SystemKind& system) {
+std::string format_default_operation_mix(const SystemKind& system) {
   std::string mix;
   for (const Operation& o : system.operations) {
     if (o.share <= 0) continue;
@@ -107,16 +107,16 @@ std::string default_mix_members(const SystemKind& system) {
   return mix;
 }
 
-std::string mix_text(const FileFacts& facts, const SystemKind& system) {
-  const std::string own = file_mix_members(facts, system);
-  const std::string mix = own.empty() ? default_mix_members(system) : own;
+std::string format_operation_mix_setting(const FileFacts& facts, const SystemKind& system) {
+  const std::string own = format_measured_operation_mix(facts, system);
+  const std::string mix = own.empty() ? format_default_operation_mix(system) : own;
   return mix.empty() ? "" : fmt::format(",\n    \"mix\": {{ {} }}", mix);
 }
 
 /// Whether a replay reads each row's operation from the file, and so needs no mix.
-bool replays_operations(const FileFacts& facts, const SystemKind& system) {
+bool can_replay_operations_from_file(const FileFacts& facts, const SystemKind& system) {
   return facts.kind == FileKind::cache_trace ||
-         (!facts.operation.empty() && !file_mix_members(facts, system).empty());
+         (!facts.operation.empty() && !format_measured_operation_mix(facts, system).empty());
 }
 
 /// The speedup that compresses the file's time span to `whole`.
@@ -129,7 +129,7 @@ std::string arrivals_text(const FileFacts& facts, const FitChoices& choices, dou
   const FileFacts::Times* times = facts.times ? &*facts.times : nullptr;
   // The speedup of arrivals relative to the file.
   double faster = times != nullptr ? rate / times->busiest.rate() : 1;
-  std::string text = json_quoted(text_of_rounded(Rate{rate}));
+  std::string text = json_quoted(format_three_digits(Rate{rate}));
   if (times != nullptr && choices.whole) {
     const double speed = replay_speedup(facts, *choices.whole);
     std::vector<std::string> steps;
@@ -138,7 +138,7 @@ std::string arrivals_text(const FileFacts& facts, const FitChoices& choices, dou
       constexpr double kMicrosecond = 1000;
       const double at =
           std::round(static_cast<double>(step.at.count()) / speed / kMicrosecond) * kMicrosecond;
-      const std::string now = json_quoted(text_of_rounded(Rate{step.rate.per_second * faster}));
+      const std::string now = json_quoted(format_three_digits(Rate{step.rate.per_second * faster}));
       if (now != last) {
         steps.push_back(fmt::format(
             "[{}, {}]", json_quoted(text_of(Duration{static_cast<std::int64_t>(at)})), now));
@@ -151,7 +151,7 @@ std::string arrivals_text(const FileFacts& facts, const FitChoices& choices, dou
   }
   if (times == nullptr || !times->bursts) return fmt::format("{{ \"rate\": {} }}", text);
   const auto length = [&](Duration d) {
-    return json_quoted(text_of_rounded(
+    return json_quoted(format_three_digits(
         Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) / faster)}));
   };
   return fmt::format(
@@ -162,7 +162,7 @@ std::string arrivals_text(const FileFacts& facts, const FitChoices& choices, dou
 }
 
 /// The data file's path, relative to the config's folder.
-std::string path_from_config(const FitChoices& choices) {
+std::string data_path_relative_to_config(const FitChoices& choices) {
   namespace fs = std::filesystem;
   const fs::path folder = fs::absolute(fs::path{choices.config}).parent_path();
   const fs::path file = fs::absolute(fs::path{choices.file}).lexically_normal();
@@ -170,8 +170,8 @@ std::string path_from_config(const FitChoices& choices) {
   return relative.empty() ? file.string() : relative.string();
 }
 
-std::string trace_setting(const FileFacts& facts, const SystemKind& system,
-                          const FitChoices& choices, double rate) {
+std::string format_trace_setting(const FileFacts& facts, const SystemKind& system,
+                                 const FitChoices& choices, double rate) {
   std::string columns;
   bool some_bad = facts.bad_rows > 0;
   if (facts.kind != FileKind::cache_trace) {
@@ -179,7 +179,7 @@ std::string trace_setting(const FileFacts& facts, const SystemKind& system,
         ",\n      \"columns\": {{ \"time\": {}, \"key\": {}{}", json_quoted(facts.time),
         json_quoted(facts.key),
         facts.size.empty() ? "" : fmt::format(", \"value_size\": {}", json_quoted(facts.size)));
-    if (replays_operations(facts, system)) {
+    if (can_replay_operations_from_file(facts, system)) {
       columns += fmt::format(", \"operation\": {}", json_quoted(facts.operation));
       some_bad = true;  // a few rows may have unknown operations
     }
@@ -192,22 +192,22 @@ std::string trace_setting(const FileFacts& facts, const SystemKind& system,
       choices.whole ? fmt::format("\"speed\": {}",
                                   round_significant(replay_speedup(facts, *choices.whole), 12))
                     : fmt::format("\"from\": \"busiest\", \"peak_rate\": {}",
-                                  json_quoted(text_of_rounded(Rate{rate})));
+                                  json_quoted(format_three_digits(Rate{rate})));
   return fmt::format("\"trace\": {{ \"file\": {}{}{}{},\n      {} }}",
-                     json_quoted(path_from_config(choices)),
+                     json_quoted(data_path_relative_to_config(choices)),
                      facts.kind == FileKind::web_log ? ", \"format\": \"common_log\"" : "", columns,
                      some_bad ? ", \"bad_rows\": \"skip\"" : "", pace);
 }
 
 /// The setting that loads a follower graph or a video catalog; empty for other files.
-std::string dataset_setting(const FileFacts& facts, const SystemKind& system,
-                            const FitChoices& choices) {
+std::string format_dataset_setting(const FileFacts& facts, const SystemKind& system,
+                                   const FitChoices& choices) {
   const char* setting = facts.kind == FileKind::followers ? "graph"
                         : facts.kind == FileKind::videos  ? "catalogue"
                                                           : nullptr;
   if (setting == nullptr) return "";
   return fmt::format("  \"{}\": {{ \"{}\": {{ \"file\": {} }} }},\n", system.name, setting,
-                     json_quoted(path_from_config(choices)));
+                     json_quoted(data_path_relative_to_config(choices)));
 }
 
 std::string fitted_config_text(const FileFacts& facts, const SystemKind& system,
@@ -217,14 +217,15 @@ std::string fitted_config_text(const FileFacts& facts, const SystemKind& system,
       choices.whole ? seconds(*choices.whole) : std::clamp(std::round(70'000 / rate), 2.0, 60.0);
   const Duration run{static_cast<std::int64_t>(seconds_of_run * 1e9)};
   std::string workload;
-  const bool list = !dataset_setting(facts, system, choices).empty();
+  const bool list = !format_dataset_setting(facts, system, choices).empty();
   if (choices.replay) {
-    workload = trace_setting(facts, system, choices, rate);
+    workload = format_trace_setting(facts, system, choices, rate);
   } else {
     workload = "\"arrivals\": " + arrivals_text(facts, choices, rate);
-    if (!list) workload += ",\n    " + keys_text(facts, choices.names);
+    if (!list) workload += ",\n    " + format_key_settings(facts, choices.names);
   }
-  if (!choices.replay || !replays_operations(facts, system)) workload += mix_text(facts, system);
+  if (!choices.replay || !can_replay_operations_from_file(facts, system))
+    workload += format_operation_mix_setting(facts, system);
   if (facts.sizes && !choices.replay) {
     workload += ",\n    \"value_size\": " + compact(json_of(facts.sizes->measured));
   }
@@ -236,13 +237,13 @@ std::string fitted_config_text(const FileFacts& facts, const SystemKind& system,
       "{{\n  \"name\": {},\n  \"system\": \"{}\",\n  \"duration\": \"{}\", \"warmup\": \"{}\",\n"
       "  \"cluster\": {{ \"nodes\": {} }},\n{}  \"workload\": {{\n    {}\n  }}{}\n}}\n",
       json_quoted(name), system.name, text_of(run), text_of(choices.whole ? Duration{0} : run / 10),
-      choices.nodes, dataset_setting(facts, system, choices), workload, sweep);
+      choices.nodes, format_dataset_setting(facts, system, choices), workload, sweep);
 }
 
 }  // namespace
 
-std::string assumed_mix(const FileFacts& facts, const SystemKind& system) {
-  if (!file_mix_members(facts, system).empty()) return "";
+std::string describe_assumed_mix(const FileFacts& facts, const SystemKind& system) {
+  if (!format_measured_operation_mix(facts, system).empty()) return "";
   double all = 0;
   for (const Operation& o : system.operations) all += o.share;
   std::vector<std::string> shares;
@@ -324,7 +325,7 @@ FittedConfig fitted_config(const FileFacts& facts, const SystemKind& system,
   double own = facts.times->busiest.rate();
   if (choices.whole) own *= replay_speedup(facts, *choices.whole);
   const double utilization = utilization_per_op * own;
-  const std::string cluster = count_of(choices.nodes, "node");
+  const std::string cluster = format_counted_noun(choices.nodes, "node");
   const std::string peak =
       fmt::format("the file peaks at {}{}", format_rate(own), choices.whole ? " when sped up" : "");
   // The replay speed then determines the rate.

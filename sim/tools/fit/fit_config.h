@@ -26,7 +26,7 @@ const SystemKind* detect_system(const FileFacts& facts, const std::string& file,
 
 /// Describes the operation mix that the config assumes. Empty if the file has a mix, or if the
 /// system has only one operation.
-std::string assumed_mix(const FileFacts& facts, const SystemKind& system);
+std::string describe_assumed_mix(const FileFacts& facts, const SystemKind& system);
 
 struct FittedConfig {
   std::string text{};
@@ -40,5 +40,6 @@ FittedConfig fitted_config(const FileFacts& facts, const SystemKind& system,
 
 // Compatibility aliases.
 inline constexpr auto& system_meant = detect_system;
+inline constexpr auto& assumed_mix = describe_assumed_mix;
 
 }  // namespace shardsim

@@ -46,8 +46,8 @@ DataTable calibrated_costs_table(const CalibratedCosts& costs) {
 }
 
 /// "1.20ms (+4%)": a measurement, and the relative error of its prediction.
-std::string with_prediction_error(double measured, double predicted,
-                                  std::string (*format)(double)) {
+std::string format_value_and_prediction_error(double measured, double predicted,
+                                              std::string (*format)(double)) {
   if (std::isnan(measured)) return "";
   if (std::isnan(predicted)) return format(measured);
   if (std::isinf(predicted)) return format(measured) + " (overload)";
@@ -59,17 +59,18 @@ DataTable holdout_table(const CalibratedCosts& costs) {
   for (const char* title : {"ops/s", "CPU", "p50", "p99"})
     table.columns.push_back({title, Align::right});
   for (const HoldoutCheck& h : costs.held_out) {
-    table.rows.push_back({h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
-                          std::isnan(h.busy)
-                              ? format_percent(h.busy_predicted)
-                              : with_prediction_error(h.busy, h.busy_predicted, &format_percent),
-                          with_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
-                          with_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
+    table.rows.push_back(
+        {h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
+         std::isnan(h.busy)
+             ? format_percent(h.busy_predicted)
+             : format_value_and_prediction_error(h.busy, h.busy_predicted, &format_percent),
+         format_value_and_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
+         format_value_and_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
   }
   return table;
 }
 
-std::string calibration_basis(const CalibratedCosts& costs, std::uint32_t cores) {
+std::string describe_calibration_inputs(const CalibratedCosts& costs, std::uint32_t cores) {
   if (costs.by_latency) {
     return fmt::format(
         "the rise of latency with load in {} measurements; the server's CPU time would be more "
@@ -80,7 +81,7 @@ std::string calibration_basis(const CalibratedCosts& costs, std::uint32_t cores)
       "CPU time in {} of {} measurements, at {} to {} utilization of {}. Requests cost more on an "
       "idle server, and latency is unpredictable near saturation",
       costs.spans, costs.all, format_percent(costs.least_busy), format_percent(costs.most_busy),
-      count_of(cores, "core"));
+      format_counted_noun(cores, "core"));
 }
 
 }  // namespace
@@ -99,7 +100,8 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   write_atomically(choices.config, text);
 
   Document doc;
-  doc.title(files).text("Calibrated from " + calibration_basis(costs, choices.cores) + ".");
+  doc.title(files).text("Calibrated from " + describe_calibration_inputs(costs, choices.cores) +
+                        ".");
   if (!assumed_unit.empty()) doc.text("Assumed: the column " + assumed_unit);
   doc.gap().table(calibrated_costs_table(costs)).gap();
   if (std::ranges::any_of(spans, &MeasuredSpan::of_statements)) {
@@ -125,8 +127,8 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
                          format_percent(costs.most_busy)));
   }
   doc.summary(fmt::format("Wrote {}: one node with these costs", choices.config))
-      .verbatim("  shardsim run " + shell_word(choices.config))
-      .verbatim("  shardsim capacity " + shell_word(choices.config));
+      .verbatim("  shardsim run " + quote_for_shell(choices.config))
+      .verbatim("  shardsim capacity " + quote_for_shell(choices.config));
   return doc;
 }
 

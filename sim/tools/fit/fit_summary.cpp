@@ -29,7 +29,7 @@ std::string time_span_text(std::int64_t ns) {
 }
 
 /// The length of a time bucket, to follow "the busiest": "hour", "10 minutes".
-std::string bucket_text(std::int64_t ns) {
+std::string time_bucket_length_text(std::int64_t ns) {
   for (const auto& [length, name] : {std::pair{kHour, "hour"},
                                      {60'000'000'000, "minute"},
                                      {600'000'000'000, "10 minutes"},
@@ -87,7 +87,7 @@ std::string rate_sparkline(const FileFacts::Times& t, bool utf8) {
   return block_sparkline(rows, utf8) + " from the first row to the last";
 }
 
-std::string used_columns(const FileFacts& f) {
+std::string describe_used_columns(const FileFacts& f) {
   std::vector<std::string> used;
   const auto add = [&](const char* what, const std::string& column) {
     if (!column.empty()) used.push_back(fmt::format("{} \"{}\"", what, column));
@@ -118,7 +118,7 @@ std::string file_kind_noun(FileKind kind) {
   return "";
 }
 
-void add_arrival_facts(Document& doc, const FileFacts::Times& t, bool utf8) {
+void add_arrival_statistics(Document& doc, const FileFacts::Times& t, bool utf8) {
   const std::string peak_start =
       t.dates ? format_utc_time(t.busiest.at_ns)
               : time_span_text(t.busiest.at_ns - t.first_ns) + " after the first row";
@@ -127,7 +127,7 @@ void add_arrival_facts(Document& doc, const FileFacts::Times& t, bool utf8) {
       .value("Peak rate", fmt::format("{} ({}x the mean) in the busiest {}, from {}",
                                       row_rate_text(t.busiest.rate()),
                                       readable_ratio(t.busiest.rate() / t.mean_rate()),
-                                      bucket_text(t.busiest.length_ns), peak_start));
+                                      time_bucket_length_text(t.busiest.length_ns), peak_start));
   if (t.window == Duration{0}) {
     doc.value("Arrivals", "too few rows to measure burstiness");
     return;
@@ -140,7 +140,7 @@ void add_arrival_facts(Document& doc, const FileFacts::Times& t, bool utf8) {
                                     readable_ratio(t.dispersion), text_of(t.window)));
 }
 
-void add_key_facts(Document& doc, const FileFacts& f) {
+void add_key_statistics(Document& doc, const FileFacts& f) {
   std::string keys = readable_count(f.keys);
   if (f.keys_in_all > 1.2 * f.keys && f.keys_in_all < 10 * f.keys) {
     keys += fmt::format("; about {} including unobserved ones", readable_count(f.keys_in_all));
@@ -170,7 +170,7 @@ void add_key_facts(Document& doc, const FileFacts& f) {
 }
 
 /// The shares of the six most frequent operations.
-std::string operation_shares(const FileFacts& f) {
+std::string format_operation_shares(const FileFacts& f) {
   double all = 0;
   for (const auto& [name, rows] : f.operations) all += static_cast<double>(rows);
   std::vector<std::string> shares;
@@ -200,19 +200,20 @@ Document file_facts_document(const FileFacts& f, const std::string& file, bool u
   if (!f.layout.empty() && f.layout != "commas") head += "; read as " + f.layout;
   Document doc;
   doc.title(file).value("Contents", head);
-  if (!f.time.empty() && f.kind != FileKind::cache_trace) doc.value("Columns", used_columns(f));
+  if (!f.time.empty() && f.kind != FileKind::cache_trace)
+    doc.value("Columns", describe_used_columns(f));
   if (f.merged_rows > 0) doc.value("Merged", merged_rows_text(f));
   if (f.bad_rows > 0) {
     doc.value("Skipped",
               fmt::format("{}; the first: {}", counted(f.bad_rows, "unreadable row"), f.first_bad));
   }
-  if (f.times) add_arrival_facts(doc, *f.times, utf8);
-  add_key_facts(doc, f);
+  if (f.times) add_arrival_statistics(doc, *f.times, utf8);
+  add_key_statistics(doc, f);
   if (f.sizes) {
     doc.value("Sizes", fmt::format("mean {}, p50 {}, p99 {}", readable_bytes(f.sizes->mean),
                                    readable_bytes(f.sizes->median), readable_bytes(f.sizes->p99)));
   }
-  doc.value("Operations", operation_shares(f));
+  doc.value("Operations", format_operation_shares(f));
   return doc;
 }
 

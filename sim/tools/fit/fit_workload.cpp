@@ -64,13 +64,13 @@ Document write_fitted_config(const FileFacts& facts, const SystemKind* system,
   // Parsed before it is written, so that no input can produce an invalid config.
   const ConfigFile config = config_from_text(fitted.text, choices.config, {}, registries);
   write_atomically(choices.config, fitted.text);
-  const std::string path = shell_word(choices.config);
+  const std::string path = quote_for_shell(choices.config);
   return setup_document(config, {})
       .value("Rate", fitted.note)
-      .value("Mix", assumed_mix(facts, *system))
+      .value("Mix", describe_assumed_mix(facts, *system))
       .gap()
       .summary(fmt::format("Wrote {}: system {}, {}", choices.config, system->name,
-                           count_of(choices.nodes, "node")))
+                           format_counted_noun(choices.nodes, "node")))
       .verbatim("  shardsim run " + path + "       # compares designs")
       .verbatim("  shardsim capacity " + path + "  # finds the max throughput");
 }

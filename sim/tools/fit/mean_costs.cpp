@@ -38,10 +38,9 @@ std::vector<double> regressors_of(const MeasuredSpan& s, double at_rest_per_s) {
   return row;
 }
 
-std::optional<std::vector<double>> solve_without_group(const Spans& spans,
-                                                       const std::vector<std::vector<double>>& rows,
-                                                       const std::vector<std::size_t>& columns,
-                                                       std::size_t without, std::size_t groups) {
+std::optional<std::vector<double>> solve_jackknife_subsample(
+    const Spans& spans, const std::vector<std::vector<double>>& rows,
+    const std::vector<std::size_t>& columns, std::size_t without, std::size_t groups) {
   std::vector<std::vector<double>> x;
   std::vector<double> y;
   for (std::size_t i = 0; i < spans.size(); ++i) {
@@ -53,14 +52,14 @@ std::optional<std::vector<double>> solve_without_group(const Spans& spans,
   return non_negative_least_squares(x, y);
 }
 
-MeasuredWork summed_work(const MeasuredWork& a, const MeasuredWork& b) {
+MeasuredWork sum_request_totals(const MeasuredWork& a, const MeasuredWork& b) {
   return {a.requests + b.requests, a.records + b.records, a.kib + b.kib, a.busy_s + b.busy_s};
 }
 
 /// The spans with all requests counted as reads.
-Spans merged_as_reads(Spans spans) {
+Spans with_writes_counted_as_reads(Spans spans) {
   for (MeasuredSpan& s : spans) {
-    s.reads = summed_work(s.reads, s.writes);
+    s.reads = sum_request_totals(s.reads, s.writes);
     s.writes = {};
   }
   return spans;
@@ -68,16 +67,17 @@ Spans merged_as_reads(Spans spans) {
 
 /// Fits the mean costs to the CPU time, and returns the residual sum of squares. `wakes` has, for
 /// each span, how many times per second `costs.wake` is incurred.
-double solve_means(const Spans& spans, const std::vector<double>& wakes, CalibratedCosts& costs) {
+double fit_mean_service_times(const Spans& spans, const std::vector<double>& wakes,
+                              CalibratedCosts& costs) {
   std::vector<std::vector<double>> rows;
   for (std::size_t i = 0; i < spans.size(); ++i) rows.push_back(regressors_of(spans[i], wakes[i]));
   const std::vector<std::size_t> columns = independent_columns(rows);
-  const auto best = solve_without_group(spans, rows, columns, spans.size(), spans.size() + 1);
+  const auto best = solve_jackknife_subsample(spans, rows, columns, spans.size(), spans.size() + 1);
   if (!best) return 0;
   const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
   std::vector<std::vector<double>> estimates;
   for (std::size_t g = 0; g < groups; ++g) {
-    if (auto solved = solve_without_group(spans, rows, columns, g, groups))
+    if (auto solved = solve_jackknife_subsample(spans, rows, columns, g, groups))
       estimates.push_back(std::move(*solved));
   }
   const std::array<CostEstimate*, unknowns> targets{
@@ -100,7 +100,8 @@ double solve_means(const Spans& spans, const std::vector<double>& wakes, Calibra
   return squares;
 }
 
-/// As solve_means(), but reads and writes get equal costs unless the data separates them.
+/// As fit_mean_service_times(), but reads and writes get equal costs unless the data separates
+/// them.
 double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes,
                             CalibratedCosts& costs) {
   MeasuredWork reads;
@@ -109,23 +110,23 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes
   for (const MeasuredSpan& s : spans) {
     for (const auto& [all, work] : {std::pair{&reads, &s.reads}, {&writes, &s.writes}}) {
       timed = timed && (work->busy_s > 0 || work->requests == 0);
-      *all = summed_work(*all, *work);
+      *all = sum_request_totals(*all, *work);
     }
   }
   double squares = 0;
   if (timed) {
     // The CPU time beyond the reported per-operation times is the same for every request.
-    Spans rest = merged_as_reads(spans);
+    Spans rest = with_writes_counted_as_reads(spans);
     for (MeasuredSpan& s : rest) {
       s.processor_s -= s.reads.busy_s;
       s.reads = {.requests = s.reads.requests, .records = s.reads.requests};
     }
-    squares = solve_means(rest, wakes, costs);
+    squares = fit_mean_service_times(rest, wakes, costs);
     costs.writes = costs.reads;
     costs.reads.request.us += 1e6 * reads.busy_s / std::max(reads.requests, 1.0);
     costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
   } else {
-    squares = solve_means(spans, wakes, costs);
+    squares = fit_mean_service_times(spans, wakes, costs);
     const CostEstimate& read = costs.reads.request;
     const CostEstimate& write = costs.writes.request;
     const bool distinct =
@@ -134,7 +135,7 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes
     if (reads.requests > 0 && writes.requests > 0 && !distinct) {
       costs.reads = costs.writes = {};
       costs.wake = {};
-      squares = solve_means(merged_as_reads(spans), wakes, costs);
+      squares = fit_mean_service_times(with_writes_counted_as_reads(spans), wakes, costs);
       costs.writes = costs.reads;
     }
   }

@@ -22,7 +22,7 @@ using Names = std::vector<std::string>;
 bool is_listed_word(std::string_view word, std::string_view words) {
   return words.find(fmt::format(" {} ", word)) != words.npos;
 }
-bool has_any(const Names& names, std::string_view words) {
+bool contains_any_word(const Names& names, std::string_view words) {
   return std::ranges::any_of(names, [&](const std::string& n) { return is_listed_word(n, words); });
 }
 
@@ -35,7 +35,7 @@ double seconds_per_unit(const Names& words) {
        {" ms msec milli millisecond ", 1e-3},
        {kSecond, 1}}};
   for (const auto& [names, seconds] : kUnits) {
-    if (has_any(words, names)) return seconds;
+    if (contains_any_word(words, names)) return seconds;
   }
   return 0;
 }
@@ -49,7 +49,7 @@ Names words_of_column(std::string name) {
     name.replace(at, 1, quantile ? "th" : " percent ");
   }
   Names words = words_in(name);
-  const bool quantile = has_any(words, " percentile pctl quantile ");
+  const bool quantile = contains_any_word(words, " percentile pctl quantile ");
   for (std::string& word : words) {
     const std::size_t digits = word.find_first_not_of("0123456789");
     if (digits != 0 &&
@@ -75,13 +75,13 @@ MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
     return is_listed_word(word, kCounted) || is_listed_word(word, kSecond) ||
            is_listed_word(word, " number of no total all per op ops operation query querie ");
   });
-  const bool per_second = has_any(words, kSecond) && words.size() > 1;
-  const bool counted =
-      has_any(words, kCounted) || (per_second && has_any(words, " op ops operation query querie "));
+  const bool per_second = contains_any_word(words, kSecond) && words.size() > 1;
+  const bool counted = contains_any_word(words, kCounted) ||
+                       (per_second && contains_any_word(words, " op ops operation query querie "));
   if (each && counted) return is(per_second ? Role::throughput : Role::requests);
-  if (has_any(words, " cpu processor ")) {
-    const bool share =
-        has_any(words, " percent pct share busy usage load util utilisation utilization ");
+  if (contains_any_word(words, " cpu processor ")) {
+    const bool share = contains_any_word(
+        words, " percent pct share busy usage load util utilisation utilization ");
     return is(share && column.seconds == 0 ? Role::processor_share : Role::processor);
   }
   struct Words {
@@ -107,18 +107,21 @@ MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
       Words{Role::operation,
             " operation op method action command verb query statement test label type "},
   };
-  column.of_generator = has_any(words, " response request elapsed ");
+  column.of_generator = contains_any_word(words, " response request elapsed ");
   for (const Words& role : kRoles) {
-    if (!has_any(words, role.words)) continue;
-    const bool of_each = role.role == Role::size && has_any(words, " mean average avg ");
+    if (!contains_any_word(words, role.words)) continue;
+    const bool of_each = role.role == Role::size && contains_any_word(words, " mean average avg ");
     return is(of_each ? Role::other : role.role);
   }
   if (column.of_generator) {
-    const bool lasts = words.size() == 1 || column.seconds > 0 || has_any(words, " time duration ");
-    return is(lasts ? Role::latency : has_any(words, " start ") ? Role::time : Role::other);
+    const bool lasts =
+        words.size() == 1 || column.seconds > 0 || contains_any_word(words, " time duration ");
+    return is(lasts                                 ? Role::latency
+              : contains_any_word(words, " start ") ? Role::time
+                                                    : Role::other);
   }
-  if (has_any(words, " second duration length interval ")) return is(Role::length);
-  const bool time = has_any(words, " time timestamp at when date start now ts offset ");
+  if (contains_any_word(words, " second duration length interval ")) return is(Role::length);
+  const bool time = contains_any_word(words, " time timestamp at when date start now ts offset ");
   return is(time ? Role::time : Role::none);
 }
 
@@ -126,21 +129,21 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
     : reader_(file, file, "table of measurements", {}), file_(file) {
   const Names& names = reader_.columns();
   for (const std::string& name : names) columns_.push_back(classify_column(name));
-  detect_statements();
+  detect_pg_stat_statements();
   choose_cpu_columns();
-  sample_rows();
+  infer_formats_from_first_rows();
   const auto reassign = [&](Role role, Role wanted) {
-    if (has(role) && !has(wanted)) columns_[index_of(role)].role = wanted;
+    if (has(role) && !has(wanted)) columns_[column_index_of(role)].role = wanted;
   };
   if (!has_spans()) {
     if (!has(Role::processor)) reassign(Role::length, Role::latency);  // a request's own duration
-  } else if (has(Role::latency) && columns_[index_of(Role::latency)].seconds > 0) {
+  } else if (has(Role::latency) && columns_[column_index_of(Role::latency)].seconds > 0) {
     reassign(Role::latency, Role::mean);
   }
   // A cumulative total is redundant beside a per-second throughput.
   if (has(Role::time) && has(Role::requests) && has(Role::throughput) &&
-      has_any(words_in(name(Role::requests)), " total ")) {
-    columns_[index_of(Role::requests)].role = Role::other;
+      contains_any_word(words_in(name(Role::requests)), " total ")) {
+    columns_[column_index_of(Role::requests)].role = Role::other;
   }
   for (const auto& [column, role] : {std::pair{options.time, Role::time},
                                      {options.latency, Role::latency},
@@ -160,8 +163,9 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
   if (has(Role::time)) times_ = TimeColumn{unit_in_name(name(Role::time))};
 }
 
-void MeasuredTable::detect_statements() {
-  statements_ = has_name("calls") && (has_name("total_exec_time") || has_name("total_time"));
+void MeasuredTable::detect_pg_stat_statements() {
+  statements_ = has_column_named("calls") &&
+                (has_column_named("total_exec_time") || has_column_named("total_time"));
   if (!statements_) return;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const std::string& name = reader_.columns()[i];
@@ -183,7 +187,7 @@ void MeasuredTable::choose_cpu_columns() {
   bool whole = false;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (columns_[i].role != Role::processor) continue;
-    if (has_any(words_in(reader_.columns()[i]), " user usr sys system kernel ")) {
+    if (contains_any_word(words_in(reader_.columns()[i]), " user usr sys system kernel ")) {
       parts.push_back(&columns_[i]);
     } else if (std::exchange(whole, true)) {
       columns_[i].role = Role::other;
@@ -195,7 +199,7 @@ void MeasuredTable::choose_cpu_columns() {
 }
 
 /// Infers the decimal mark and the latency unit from the first rows.
-void MeasuredTable::sample_rows() {
+void MeasuredTable::infer_formats_from_first_rows() {
   constexpr int kRows = 1000;
   for (int row = 0; row < kRows && reader_.next() != TableReader::Found::end; ++row) {
     const auto fields = reader_.fields();
@@ -235,7 +239,7 @@ bool MeasuredTable::has_spans() const {
 bool MeasuredTable::is_measurement() const {
   // A key trace never has a p99, or a mean latency beside a load column.
   const auto has_time = [&](Role role) {
-    return has(role) && columns_[index_of(role)].seconds > 0;
+    return has(role) && columns_[column_index_of(role)].seconds > 0;
   };
   const bool load = has(Role::requests) || has(Role::rate) || has(Role::throughput);
   if (statements_ || has(Role::p99) || (load && (has_time(Role::mean) || has_time(Role::p50)))) {
@@ -282,7 +286,7 @@ bool MeasuredTable::is_total() const {
   });
 }
 
-MeasuredTable::Field MeasuredTable::field(std::size_t column) const {
+MeasuredTable::Field MeasuredTable::parse_field(std::size_t column) const {
   const std::string_view text = trimmed_field(reader_.fields()[column]);
   const std::size_t end = text.find_last_of("0123456789") + 1;
   const std::string_view unit = trimmed_field(text.substr(end));
@@ -304,17 +308,17 @@ MeasuredTable::Field MeasuredTable::field(std::size_t column) const {
 }
 
 double MeasuredTable::number(Role role, double otherwise) const {
-  const std::size_t at = index_of(role);
-  return at < columns_.size() ? field(at).number.value_or(kNotMeasured) : otherwise;
+  const std::size_t at = column_index_of(role);
+  return at < columns_.size() ? parse_field(at).number.value_or(kNotMeasured) : otherwise;
 }
 
 std::string_view MeasuredTable::text(Role role) const {
-  const std::size_t at = index_of(role);
+  const std::size_t at = column_index_of(role);
   return at < columns_.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
 }
 
-double MeasuredTable::time_in(std::size_t column, double usual) const {
-  const Field found = field(column);
+double MeasuredTable::duration_in_column_s(std::size_t column, double usual) const {
+  const Field found = parse_field(column);
   if (!found.number) return kNotMeasured;
   const double named = found.seconds > 0 ? found.seconds : columns_[column].seconds;
   const double unit = named > 0 ? named : usual;
@@ -326,20 +330,20 @@ double MeasuredTable::time_in(std::size_t column, double usual) const {
 }
 
 double MeasuredTable::time(Role role, double usual) const {
-  const std::size_t at = index_of(role);
-  return at < columns_.size() ? time_in(at, usual) : kNotMeasured;
+  const std::size_t at = column_index_of(role);
+  return at < columns_.size() ? duration_in_column_s(at, usual) : kNotMeasured;
 }
 
 double MeasuredTable::processor_s() const {
   double all = has(Role::processor) ? 0 : kNotMeasured;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
-    if (columns_[i].role == Role::processor) all += time_in(i, 1);
+    if (columns_[i].role == Role::processor) all += duration_in_column_s(i, 1);
   }
   return all;
 }
 
-double MeasuredTable::moment() {
-  const std::size_t at = index_of(Role::time);
+double MeasuredTable::timestamp_s() {
+  const std::size_t at = column_index_of(Role::time);
   std::int64_t ns = 0;
   if (at >= columns_.size() || reader_.read_field(times_, at, ns) != TimeColumn::Outcome::time) {
     return kNotMeasured;
@@ -349,14 +353,14 @@ double MeasuredTable::moment() {
 
 double MeasuredTable::kib() const {
   const double size = number(Role::size, 0);
-  const bool in_kib = has(Role::size) && has_any(words_in(name(Role::size)), " kib kb ");
+  const bool in_kib = has(Role::size) && contains_any_word(words_in(name(Role::size)), " kib kb ");
   return std::isnan(size) ? 0 : size / (in_kib ? 1 : 1024);
 }
 
 std::string MeasuredTable::assumed_unit() const {
   for (const Role role : {Role::latency, Role::mean, Role::p50}) {
     if (!has(role)) continue;
-    const Column& c = columns_[index_of(role)];
+    const Column& c = columns_[column_index_of(role)];
     if (c.seconds == 0 || seconds_per_unit(words_of_column(name(role))) > 0) continue;
     return fmt::format("\"{}\" is in {}", name(role), c.seconds == 1 ? "seconds" : "milliseconds");
   }
@@ -367,12 +371,12 @@ std::string MeasuredTable::names() const {
   return fmt::format("{}", fmt::join(reader_.columns(), ", "));
 }
 
-std::size_t MeasuredTable::index_of(Role role) const {
+std::size_t MeasuredTable::column_index_of(Role role) const {
   return static_cast<std::size_t>(std::ranges::find(columns_, role, &Column::role) -
                                   columns_.begin());
 }
 
-bool MeasuredTable::has_name(std::string_view name) const {
+bool MeasuredTable::has_column_named(std::string_view name) const {
   return std::ranges::find(reader_.columns(), name) != reader_.columns().end();
 }
 

@@ -44,7 +44,7 @@ class MeasuredTable {
   MeasuredTable(const std::string& file, const MeasuredFiles& options);
 
   /// Whether the table is a dump of PostgreSQL's pg_stat_statements.
-  bool statements() const { return statements_; }
+  bool is_pg_stat_statements() const { return statements_; }
   /// Whether each row is a time interval rather than a request.
   bool has_spans() const;
   /// Whether the table has latencies or CPU time, and is not a trace of keys.
@@ -57,7 +57,7 @@ class MeasuredTable {
   /// Whether the row is a load generator's total of other rows.
   bool is_total() const;
 
-  bool has(Role role) const { return index_of(role) < columns_.size(); }
+  bool has(Role role) const { return column_index_of(role) < columns_.size(); }
   /// The row's value in the first column with this role.
   double number(Role role, double otherwise = kNotMeasured) const;
   std::string_view text(Role role) const;
@@ -67,15 +67,19 @@ class MeasuredTable {
   /// The row's CPU time in seconds; user and system columns are summed.
   double processor_s() const;
   /// The row's timestamp in seconds; NaN if it has none.
-  double moment();
+  double timestamp_s();
   bool since_1970() const { return times_.since_1970(); }
   double kib() const;
   /// The name of the first column with this role.
-  const std::string& name(Role role) const { return reader_.columns()[index_of(role)]; }
+  const std::string& name(Role role) const { return reader_.columns()[column_index_of(role)]; }
   /// All column names, for messages.
   std::string names() const;
   /// Describes the assumed latency unit; empty if the column's name states it.
   std::string assumed_unit() const;
+
+  // Compatibility aliases.
+  bool statements() const { return statements_; }
+  double moment() { return timestamp_s(); }
 
  private:
   struct Column {
@@ -92,13 +96,13 @@ class MeasuredTable {
   };
 
   static Column classify_column(const std::string& name);
-  void detect_statements();
+  void detect_pg_stat_statements();
   void choose_cpu_columns();
-  void sample_rows();
-  Field field(std::size_t column) const;
-  double time_in(std::size_t column, double usual) const;
-  std::size_t index_of(Role role) const;
-  bool has_name(std::string_view name) const;
+  void infer_formats_from_first_rows();
+  Field parse_field(std::size_t column) const;
+  double duration_in_column_s(std::size_t column, double usual) const;
+  std::size_t column_index_of(Role role) const;
+  bool has_column_named(std::string_view name) const;
 
   TableReader reader_;
   std::string file_;

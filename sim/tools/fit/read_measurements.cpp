@@ -99,9 +99,9 @@ MeasurementFormat detect_measurement_format(const std::string& file) {
 }
 
 /// Converts a row that describes a time interval.
-MeasuredSpan span_of_row(MeasuredTable& table, bool writes) {
+MeasuredSpan parse_measurement_row(MeasuredTable& table, bool writes) {
   MeasuredSpan span{.operation = std::string{table.text(Role::operation)},
-                    .start_s = table.moment(),
+                    .start_s = table.timestamp_s(),
                     .seconds = table.time(Role::length, 1)};
   const double throughput = table.number(Role::throughput);
   const double rate = table.number(Role::rate, throughput);
@@ -241,7 +241,7 @@ Spans MeasurementReader::read_cpu_time(MeasuredTable& table, const std::string& 
   std::vector<CounterSnapshot> all;
   Spans spans;
   while (table.next()) {
-    const double at = table.moment();
+    const double at = table.timestamp_s();
     const double processor = times ? table.processor_s() : table.number(Role::processor_share);
     const double seconds = table.time(Role::length, 1);
     if (std::isnan(at)) continue;
@@ -268,7 +268,7 @@ void MeasurementReader::read_requests(MeasuredTable& table) {
   RequestsLog read;
   while (table.next()) {
     const std::string_view operation = table.text(Role::operation);
-    const double time = table.moment();
+    const double time = table.timestamp_s();
     const double latency_us = table.time(Role::latency) * 1e6;
     if (std::isnan(time) || std::isnan(latency_us)) continue;
     read.requests.push_back(
@@ -290,8 +290,8 @@ void MeasurementReader::read_requests(MeasuredTable& table) {
 
 void MeasurementReader::read_table(const std::string& file) {
   MeasuredTable table{file, options_};
-  if (table.statements()) {
-    Spans spans = spans_between_snapshots(read_statements(table, file), file);
+  if (table.is_pg_stat_statements()) {
+    Spans spans = spans_between_snapshots(read_pg_stat_statements(table, file), file);
     for (MeasuredSpan& s : spans) s.of_statements = true;
     return add(std::move(spans));
   }
@@ -311,7 +311,7 @@ void MeasurementReader::read_table(const std::string& file) {
     Spans spans;
     Spans totals;
     while (table.next()) {
-      MeasuredSpan span = span_of_row(table, options_.writes);
+      MeasuredSpan span = parse_measurement_row(table, options_.writes);
       if (span.seconds > 0) (table.is_total() ? totals : spans).push_back(std::move(span));
     }
     if (spans.empty()) spans = std::move(totals);

@@ -60,7 +60,7 @@ void add_requests(MeasuredSpan& span, std::span<const LoggedRequest> requests,
 
 /// Whether the load changed within a span, as between two runs of a load generator: the request
 /// counts of its halves differ by more than 10% and by more than four standard deviations.
-bool load_changed(const MeasuredSpan& span, std::span<const LoggedRequest> requests) {
+bool has_load_change(const MeasuredSpan& span, std::span<const LoggedRequest> requests) {
   const auto half = std::ranges::lower_bound(requests, span.start_s + span.seconds / 2, {},
                                              &LoggedRequest::time_s);
   const auto first = static_cast<double>(half - requests.begin());
@@ -70,7 +70,7 @@ bool load_changed(const MeasuredSpan& span, std::span<const LoggedRequest> reque
 }
 
 /// 60 or 1 if all timestamps are whole minutes or seconds, as in access logs; otherwise 0.
-double timestamp_resolution(std::span<const LoggedRequest> requests) {
+double timestamp_resolution_s(std::span<const LoggedRequest> requests) {
   for (const double unit : {60.0, 1.0}) {
     if (std::ranges::all_of(
             requests, [&](const LoggedRequest& r) { return std::fmod(r.time_s, unit) == 0; })) {
@@ -109,7 +109,7 @@ std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart) {
   }
   sort_by_time(log);
   const double first = log.requests.front().time_s;
-  const double unit = timestamp_resolution(log.requests);
+  const double unit = timestamp_resolution_s(log.requests);
   const double length = std::max(log.requests.back().time_s + unit - first, 1e-3);
   std::size_t parts =
       std::clamp<std::size_t>(log.requests.size() / kMinSpanRequests, 1, kMaxLogSpans);
@@ -127,7 +127,7 @@ std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart) {
                          : std::ranges::lower_bound(at, log.requests.end(), span.start_s + part, {},
                                                     &LoggedRequest::time_s);
     add_requests(span, {at, end}, log.operations);
-    span.steady = !load_changed(span, {at, end});
+    span.steady = !has_load_change(span, {at, end});
     at = end;
     if (span.requests() > 0) spans.push_back(std::move(span));
   }

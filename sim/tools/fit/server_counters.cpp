@@ -129,7 +129,8 @@ std::vector<CounterSnapshot> read_node_exporter(LineReader& lines) {
   return all;
 }
 
-std::vector<CounterSnapshot> read_statements(MeasuredTable& table, const std::string& file) {
+std::vector<CounterSnapshot> read_pg_stat_statements(MeasuredTable& table,
+                                                     const std::string& file) {
   if (!table.has(MeasuredRole::time)) {
     throw UsageError(
         fmt::format("{}: the counters have no timestamps; dump them repeatedly with SELECT now(), "
@@ -138,7 +139,7 @@ std::vector<CounterSnapshot> read_statements(MeasuredTable& table, const std::st
   }
   std::map<double, CounterSnapshot> moments;
   while (table.next()) {
-    const double time = table.moment();
+    const double time = table.timestamp_s();
     const double calls = table.number(MeasuredRole::requests);
     const double busy_s = table.processor_s();
     const std::string_view statement = table.text(MeasuredRole::operation);

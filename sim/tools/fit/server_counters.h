@@ -22,7 +22,7 @@ std::vector<CounterSnapshot> read_redis_info(LineReader& lines);
 /// Reads concatenated scrapes of node_exporter's metrics page.
 std::vector<CounterSnapshot> read_node_exporter(LineReader& lines);
 /// Reads dumps of pg_stat_statements, which has a row of cumulative counters per statement.
-std::vector<CounterSnapshot> read_statements(MeasuredTable& table, const std::string& file);
+std::vector<CounterSnapshot> read_pg_stat_statements(MeasuredTable& table, const std::string& file);
 
 /// The spans between consecutive snapshots, except those in which the server restarted. Throws
 /// UsageError if there are none.

@@ -19,7 +19,7 @@ constexpr double kSameLoad = 0.85;            ///< rates within this factor are 
 
 using Spans = std::vector<MeasuredSpan>;
 
-std::string whole_percent(double part) { return fmt::format("{:.0f}%", 100 * part); }
+std::string format_whole_percent(double part) { return fmt::format("{:.0f}%", 100 * part); }
 
 constexpr const char* kMeasuringAdvice =
     "measure at 20%, 40% and 60% of the server's max throughput";
@@ -46,21 +46,21 @@ void check_utilizations(const Spans& spans, std::uint32_t cores, const std::stri
                     file, max_load * cores, cores));
   }
   if (min_load > kMaxPredictableLoad) {
-    throw UsageError(
-        fmt::format("{}: all measurements are above 85% CPU utilization ({} to {}), where "
-                    "latencies are unpredictable; {}",
-                    file, whole_percent(min_load), whole_percent(max_load), kMeasuringAdvice));
+    throw UsageError(fmt::format(
+        "{}: all measurements are above 85% CPU utilization ({} to {}), where "
+        "latencies are unpredictable; {}",
+        file, format_whole_percent(min_load), format_whole_percent(max_load), kMeasuringAdvice));
   }
   if (max_load < kMinCalibrationLoad) {
     throw UsageError(
         fmt::format("{}: CPU utilization is at most {}, and a request costs up to twice as much on "
                     "an idle server as under load; {}{}",
-                    file, whole_percent(max_load), kMeasuringAdvice,
+                    file, format_whole_percent(max_load), kMeasuringAdvice,
                     cores > 1 ? fmt::format(", or give fewer --cores than {}", cores) : ""));
   }
   if (max_load < 1.2 * min_load)
     throw_single_load_level(
-        file, whole_percent(span_median(
+        file, format_whole_percent(span_median(
                   spans, [&](const MeasuredSpan& s) { return span_utilization(s, cores); })) +
                   " CPU utilization");
 }
@@ -103,7 +103,8 @@ Spans spans_at_typical_load(const Spans& spans, std::uint32_t cores, const std::
   if (found.empty()) {
     throw UsageError(fmt::format(
         "{}: no measurement has a CPU utilization of {} to {}, where costs are typical; {}", file,
-        whole_percent(kMinCalibrationLoad), whole_percent(kMaxCalibrationLoad), kMeasuringAdvice));
+        format_whole_percent(kMinCalibrationLoad), format_whole_percent(kMaxCalibrationLoad),
+        kMeasuringAdvice));
   }
   return found;
 }

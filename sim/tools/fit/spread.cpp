@@ -28,13 +28,14 @@ class PausedLatencies {
   PausedLatencies(const MeasuredLatency& run, double busy) : run_(run), busy_(busy) {}
 
   /// The fraction of requests slower than `us`; valid above the median.
-  double fraction_above(double us, const CalibratedPauses& pauses) const {
-    const double usual = us < run_.p90   ? 0.5 * std::pow(0.2, between(us, run_.p50, run_.p90))
-                         : us < run_.p99 ? 0.1 * std::pow(0.1, between(us, run_.p90, run_.p99))
-                                         : 0.01 * std::pow(0.1, between(us, run_.p99, run_.p999));
+  double fraction_slower_than(double us, const CalibratedPauses& pauses) const {
+    const double usual =
+        us < run_.p90   ? 0.5 * std::pow(0.2, interpolation_weight(us, run_.p50, run_.p90))
+        : us < run_.p99 ? 0.1 * std::pow(0.1, interpolation_weight(us, run_.p90, run_.p99))
+                        : 0.01 * std::pow(0.1, interpolation_weight(us, run_.p99, run_.p999));
     if (!(pauses.share > 0)) return usual;
-    return usual +
-           delayed_fraction(pauses) * (delayed_beyond((us - run_.mean) / pauses.length_us) - usual);
+    return usual + delayed_fraction(pauses) *
+                       (pause_delay_tail_probability((us - run_.mean) / pauses.length_us) - usual);
   }
   /// Linear interpolation between this run (0) and `other` (1).
   PausedLatencies interpolated(const PausedLatencies& other, double part) const {
@@ -46,13 +47,13 @@ class PausedLatencies {
     }
     return mixed;
   }
-  MeasuredLatency with(const CalibratedPauses& pauses) const {
+  MeasuredLatency latencies_with_pauses(const CalibratedPauses& pauses) const {
     if (!(pauses.share > 0)) return run_;
     const auto exceeded_by = [&](double part, double low) {
       double high = low + run_.p999 + 1000 * pauses.length_us;
       for (int i = 0; i < 12; ++i) {
         const double us = std::sqrt(low * high);
-        (fraction_above(us, pauses) > part ? low : high) = us;
+        (fraction_slower_than(us, pauses) > part ? low : high) = us;
       }
       return low;
     };
@@ -66,11 +67,11 @@ class PausedLatencies {
   /// The second moment of pause lengths, scaled to a mean of 1.
   static constexpr double kSquare = 1 + CalibratedPauses::kCv * CalibratedPauses::kCv;
 
-  static double between(double us, double low, double high) {
+  static double interpolation_weight(double us, double low, double high) {
     return (us - low) / std::max(high - low, 1e-3);
   }
   /// The fraction of delays longer than `x` mean pause lengths: E max(length - x, 0).
-  static double delayed_beyond(double x) {
+  static double pause_delay_tail_probability(double x) {
     if (!(x > 0)) return 1;
     const double variance = std::log(kSquare);
     const auto above = [&](double y) {
@@ -110,12 +111,12 @@ struct LatencyFit {
   double error{INFINITY};
 };
 
-LatencyFit latency_fit(const Loads& loads, const std::vector<PausedLatencies>& runs, double cv,
-                       const CalibratedPauses& pauses) {
+LatencyFit evaluate_latency_fit(const Loads& loads, const std::vector<PausedLatencies>& runs,
+                                double cv, const CalibratedPauses& pauses) {
   LatencyFit e{.cv = cv, .pauses = pauses, .error = 0};
   double terms = 0;
   for (std::size_t i = 0; i < loads.size(); ++i) {
-    const MeasuredLatency run = runs[i].with(pauses);
+    const MeasuredLatency run = runs[i].latencies_with_pauses(pauses);
     if (i == 0) e.way_us = loads[0].p50_us - run.p50;
     for (const MeasuredLatency& measured : loads[i].latencies) {
       for (const auto statistic : {&MeasuredLatency::mean, &MeasuredLatency::p50,
@@ -132,7 +133,7 @@ LatencyFit latency_fit(const Loads& loads, const std::vector<PausedLatencies>& r
 }
 
 /// The search grid for pauses: 0.1% to 20% of the time, and 0.1 to 1,000 times a request's cost.
-std::vector<CalibratedPauses> pause_grid(double cost_us) {
+std::vector<CalibratedPauses> pause_parameter_grid(double cost_us) {
   std::vector<CalibratedPauses> all;
   for (int share = 0; share < 24; ++share) {
     for (int length = 0; length <= 32; ++length) {
@@ -162,14 +163,14 @@ LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Regis
       runs.push_back(by_cv[s][i].interpolated(by_cv[s + 1][i], part));
     }
     const auto consider = [&](const CalibratedPauses& pauses, double penalty) {
-      LatencyFit e = latency_fit(loads, runs, cv, pauses);
+      LatencyFit e = evaluate_latency_fit(loads, runs, cv, pauses);
       e.error += penalty;
       if (e.error < best.error) best = e;
     };
     consider(find_pauses ? CalibratedPauses{} : costs.pauses, 0);
     if (!find_pauses) continue;
     // Pauses must improve the fit by more than the simulation's noise.
-    for (const CalibratedPauses& pauses : pause_grid(std::max(loads[0].mean_us, 1.0))) {
+    for (const CalibratedPauses& pauses : pause_parameter_grid(std::max(loads[0].mean_us, 1.0))) {
       consider(pauses, kLatencyNoise);
     }
   }
@@ -178,7 +179,7 @@ LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Regis
 
 /// A write's mean wait in flush times: its own flush, plus half of one that is in progress. Assumes
 /// Poisson arrivals and a constant flush time.
-double flushes_waited(double rate, double flush_us) {
+double mean_write_wait_in_flushes(double rate, double flush_us) {
   const double writes = rate * flush_us * 1e-6;  // arrivals during one flush
   return 1 + 0.5 * writes / (writes + std::exp(-writes));
 }
@@ -189,27 +190,28 @@ double flush_time_for_wait(double rate, double waited_us) {
   double high = waited_us;
   for (int i = 0; i < 40; ++i) {
     const double us = (low + high) / 2;
-    (us * flushes_waited(rate, us) < waited_us ? low : high) = us;
+    (us * mean_write_wait_in_flushes(rate, us) < waited_us ? low : high) = us;
   }
   return low;
 }
 
 }  // namespace
 
-CalibratedLog log_from_mean_wait(double writes_per_s, double waited_us, double within_us) {
+CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us, double within_us) {
   const double flush_us = flush_time_for_wait(writes_per_s, waited_us);
   return {.flush = {.us = flush_us,
-                    .within_us = within_us / flushes_waited(writes_per_s, flush_us),
+                    .within_us = within_us / mean_write_wait_in_flushes(writes_per_s, flush_us),
                     .known = true}};
 }
 
 MeasuredLatency with_pauses(const MeasuredLatency& run, double busy,
                             const CalibratedPauses& pauses) {
-  return PausedLatencies{run, busy}.with(pauses);
+  return PausedLatencies{run, busy}.latencies_with_pauses(pauses);
 }
 
-void calibrate_variability(const Loads& loads, std::uint32_t cores, const Registries& registries,
-                           bool find_pauses, CalibratedCosts& costs, CalibratedWork& work) {
+void calibrate_service_time_cv(const Loads& loads, std::uint32_t cores,
+                               const Registries& registries, bool find_pauses,
+                               CalibratedCosts& costs, CalibratedWork& work) {
   const LatencyFit best = best_latency_fit(loads, cores, registries, find_pauses, costs, {});
   costs.pauses = best.pauses;
   work.cv = best.cv;
@@ -220,36 +222,37 @@ void calibrate_variability(const Loads& loads, std::uint32_t cores, const Regist
   cheaper.mean_us -= work.request.within_us;
   if (!(cheaper.mean_us > 0)) return;
   const PausedLatencies run = simulate_load(cheaper, work.cv, cores, registries, costs, {});
-  const double within_us = loads[0].p50_us - best.way_us - run.with(best.pauses).p50;
+  const double within_us =
+      loads[0].p50_us - best.way_us - run.latencies_with_pauses(best.pauses).p50;
   if (std::isfinite(within_us)) work.way_within_us = std::abs(within_us);
 }
 
-void calibrate_log(const Loads& loads, std::uint32_t cores, const Registries& registries,
-                   CalibratedCosts& costs) {
+void calibrate_write_ahead_log(const Loads& loads, std::uint32_t cores,
+                               const Registries& registries, CalibratedCosts& costs) {
   const MeasuredLoad& top = loads[0];
   CalibratedWork& writes = costs.writes;
   const double way_us = costs.reads.way_us;
   CalibratedLog log =
-      log_from_mean_wait(top.rate, writes.way_us - way_us,
-                         std::hypot(costs.reads.way_within_us, writes.way_within_us));
+      fit_write_ahead_log_to_wait(top.rate, writes.way_us - way_us,
+                                  std::hypot(costs.reads.way_within_us, writes.way_within_us));
   // Some of the apparent variability of costs is the wait for a flush in progress.
   const LatencyFit best = best_latency_fit(loads, cores, registries, false, costs, log);
   writes.cv = best.cv;
   writes.way_us = way_us;
   double& flush_us = log.flush.us;
-  flush_us = std::max(flush_us / 2,
-                      flush_us + (best.way_us - way_us) / flushes_waited(top.rate, flush_us));
+  flush_us = std::max(flush_us / 2, flush_us + (best.way_us - way_us) /
+                                                   mean_write_wait_in_flushes(top.rate, flush_us));
 
   // A write that arrives during a stall waits for its end, so these waits are uniform.
   const PausedLatencies run = simulate_load(top, writes.cv, cores, registries, costs, log);
-  const MeasuredLatency simulated_top = run.with(costs.pauses);
+  const MeasuredLatency simulated_top = run.latencies_with_pauses(costs.pauses);
   std::vector<double> all_p99_us;
   for (const MeasuredLatency& l : top.latencies) all_p99_us.push_back(l.p99 - way_us);
   std::ranges::sort(all_p99_us);
   const double p99_us = all_p99_us[(all_p99_us.size() - 1) / 2];
   if (p99_us > (1 + 5 * kLatencyNoise) * simulated_top.p99) {
     const double stalled =
-        (0.01 - run.fraction_above(p99_us, costs.pauses)) / CalibratedLog::kStalled;
+        (0.01 - run.fraction_slower_than(p99_us, costs.pauses)) / CalibratedLog::kStalled;
     log.stall_us = (p99_us - simulated_top.p50) / (1 - stalled);
   }
   costs.log = log;

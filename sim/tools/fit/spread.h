@@ -21,26 +21,26 @@ struct MeasuredLoad {
 /// `find_pauses` it also calibrates the pauses; otherwise it uses those of `costs`.
 ///
 /// The cv is at most 1, as for exponential costs; longer tails are attributed to pauses.
-void calibrate_variability(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
-                           const Registries& registries, bool find_pauses, CalibratedCosts& costs,
-                           CalibratedWork& work);
+void calibrate_service_time_cv(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
+                               const Registries& registries, bool find_pauses,
+                               CalibratedCosts& costs, CalibratedWork& work);
 
 /// Calibrates the write-ahead log, assuming that writes have the round-trip time of reads: the
 /// flush time matches the p50, and stalls explain what variability and pauses leave of the p99.
-/// Requires calibrate_variability() for both reads and writes.
-void calibrate_log(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
-                   const Registries& registries, CalibratedCosts& costs);
+/// Requires calibrate_service_time_cv() for both reads and writes.
+void calibrate_write_ahead_log(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
+                               const Registries& registries, CalibratedCosts& costs);
 
 /// Adds the effect of pauses to the latencies of a run without pauses, at CPU utilization `busy`.
 MeasuredLatency with_pauses(const MeasuredLatency& run, double busy,
                             const CalibratedPauses& pauses);
 
 /// The log that causes this mean wait under Poisson arrivals.
-CalibratedLog log_from_mean_wait(double writes_per_s, double waited_us, double within_us);
+CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us, double within_us);
 
 // Compatibility aliases.
-inline constexpr auto& learn_spread = calibrate_variability;
-inline constexpr auto& learn_log = calibrate_log;
-inline constexpr auto& log_by_wait = log_from_mean_wait;
+inline constexpr auto& learn_spread = calibrate_service_time_cv;
+inline constexpr auto& learn_log = calibrate_write_ahead_log;
+inline constexpr auto& log_by_wait = fit_write_ahead_log_to_wait;
 
 }  // namespace shardsim

@@ -71,7 +71,7 @@ complete -o {paths} -F _shardsim ./shardsim
 )sh";
 
 /// The case of the script that completes the arguments of a command.
-std::string argument_case(const CommandSyntax::Subcommand& command) {
+std::string format_shell_case_for_command(const CommandSyntax::Subcommand& command) {
   const std::set<std::string>& names = command.positional;
   if (names.contains("config") || names.contains("configs")) return "configs";
   if (names.contains("results") || names.contains("file")) return "files";
@@ -79,7 +79,7 @@ std::string argument_case(const CommandSyntax::Subcommand& command) {
 }
 
 /// The names of the built-in scenarios that need no quoting.
-std::set<std::string> plain_scenario_names() {
+std::set<std::string> shell_safe_scenario_names() {
   std::set<std::string> names;
   for (const BuiltInScenario& s : built_in_scenarios()) {
     const auto plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; };
@@ -102,7 +102,7 @@ std::string completion_script(const std::string& shell, const CommandSyntax& syn
   for (const CommandSyntax::Subcommand& c : syntax.commands) {
     commands += c.name + " ";
     cases += fmt::format("    {}) options='{}'; arguments={} ;;\n", c.name,
-                         fmt::join(c.options, " "), argument_case(c));
+                         fmt::join(c.options, " "), format_shell_case_for_command(c));
   }
   std::vector<std::string> strategies;
   for (const PlacementStrategy* p : registries.placements) strategies.emplace_back(p->name);
@@ -119,7 +119,7 @@ std::string completion_script(const std::string& shell, const CommandSyntax& syn
       fmt::arg("folders", join(syntax.folder_options, "|")),
       fmt::arg("others", join(syntax.other_options, "|")),
       fmt::arg("keys", join(setting_names(registries))), fmt::arg("strategies", join(strategies)),
-      fmt::arg("configs", join(plain_scenario_names())),
+      fmt::arg("configs", join(shell_safe_scenario_names())),
       fmt::arg("explained", join(top_level_names(registries))));
   if (!zsh) return title + body;
   // With #compdef, zsh autoloads the script at the first completion, which the last line answers.

@@ -62,7 +62,7 @@ Document explain_document(std::span<const Explanation> explanations) {
     explain_metrics(e.metrics, doc.gap());
     doc.gap();
     for (const BuiltInScenario& s : e.scenarios) {
-      doc.verbatim("shardsim run " + shell_word(s.path)).note(s.question);
+      doc.verbatim("shardsim run " + quote_for_shell(s.path)).note(s.question);
     }
     if (e.example.empty()) continue;
     doc.text("An example config, for shardsim run FILE:").gap().verbatim(e.example);

@@ -19,13 +19,14 @@ namespace shardsim {
 
 namespace {
 
-std::vector<FieldRow> rows_below(std::vector<FieldRow> rows, const std::string& pointer) {
+std::vector<FieldRow> setting_rows_under_path(std::vector<FieldRow> rows,
+                                              const std::string& pointer) {
   std::erase_if(rows, [&](const FieldRow& r) { return !r.pointer.starts_with(pointer + "/"); });
   return rows;
 }
 
 /// Whether `pointer` contains the whole segments `part`, such as "/best" or "/node/best".
-bool contains_segments(const std::string& pointer, std::string_view part) {
+bool contains_path_segments(const std::string& pointer, std::string_view part) {
   return (pointer + "/").find(std::string{part} + "/") != std::string::npos;
 }
 
@@ -59,7 +60,7 @@ bool title_matches(std::string_view pattern, std::string_view title) {
 }
 
 /// The row of `workload.mix`, with the default mix of each system as its options.
-FieldRow mix_by_system(const FieldRow& mix, const Registries& registries) {
+FieldRow default_operation_mix_row(const FieldRow& mix, const Registries& registries) {
   FieldRow row{mix.pointer, "shares", "", "", mix.meaning};
   for (const SystemKind* s : registries.systems) {
     double total = 0;
@@ -75,7 +76,8 @@ FieldRow mix_by_system(const FieldRow& mix, const Registries& registries) {
 
 /// The explanation of a placement strategy, system, study or workload part.
 template <class Kind>
-Explanation explain_registered(const Kind& k, std::string kind, std::vector<FieldRow> settings) {
+Explanation explain_registry_entry(const Kind& k, std::string kind,
+                                   std::vector<FieldRow> settings) {
   return {std::string{k.name},   std::move(kind),       std::string{k.summary},
           std::string{k.theory}, std::string{k.source}, std::move(settings)};
 }
@@ -89,10 +91,10 @@ Explainer::Explainer(const Registries& registries)
 
 std::vector<Explanation> Explainer::explain(const std::string& query) const {
   const std::string name = lowercase(query);
-  Explanations found = by_name(query);
-  if (found.empty() && name != query) found = by_name(name);
+  Explanations found = explanations_by_name(query);
+  if (found.empty() && name != query) found = explanations_by_name(name);
   const std::string target = alias_target(name, found.empty());
-  if (found.empty() && !target.empty()) found = by_name(target);
+  if (found.empty() && !target.empty()) found = explanations_by_name(target);
   const bool is_name = !found.empty();
   if (is_name && !found.back().example.empty()) return found;  // the example must come last
 
@@ -100,8 +102,8 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
   if (is_name && !target.empty()) {
     found.front().alias_note = fmt::format("{} is an alias of {}.", query, target);
   }
-  if (!is_name && !is_headline) add_column_title(name, found);
-  if (!is_name) add_values(name, found);
+  if (!is_name && !is_headline) add_metrics_with_column_title(name, found);
+  if (!is_name) add_settings_accepting_value(name, found);
   add_glossary(name, !is_name, found);
   // A misspelled path gets a suggestion rather than search results.
   const bool is_path = name.find(' ') == name.npos && name.find_first_of("./") != name.npos;
@@ -113,13 +115,13 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
   return found;
 }
 
-std::vector<Explanation> Explainer::by_name(const std::string& name) const {
+std::vector<Explanation> Explainer::explanations_by_name(const std::string& name) const {
   Explanations found;
   for (const PlacementStrategy* p : registries_.placements) {
     if (p->name != name) continue;
     const auto factory = p->make();
-    found.push_back(explain_registered(*p, "placement strategy",
-                                       field_rows([&](Fields& f) { factory->describe(f); })));
+    found.push_back(explain_registry_entry(*p, "placement strategy",
+                                           field_rows([&](Fields& f) { factory->describe(f); })));
   }
   for (const SystemKind* s : registries_.systems) {
     if (s->name != name) continue;
@@ -136,9 +138,10 @@ std::vector<Explanation> Explainer::by_name(const std::string& name) const {
   for (const WorkloadPart& w : registries_.workload_parts) {
     if (w.name != name) continue;
     std::vector<FieldRow> own = rows_;
-    std::erase_if(own,
-                  [&](const FieldRow& r) { return !contains_segments(r.pointer, "/" + name); });
-    found.push_back(explain_registered(w, fmt::format("{} of a workload", w.kind), std::move(own)));
+    std::erase_if(
+        own, [&](const FieldRow& r) { return !contains_path_segments(r.pointer, "/" + name); });
+    found.push_back(
+        explain_registry_entry(w, fmt::format("{} of a workload", w.kind), std::move(own)));
   }
   if (!add_setting(name, found) && found.empty()) add_settings_by_suffix(name, found);
   add_metrics(name, found);
@@ -161,9 +164,10 @@ std::vector<std::string> Explainer::names() const {
 }
 
 Explanation Explainer::explain_system(const SystemKind& system) const {
-  Explanation e = explain_registered(
+  Explanation e = explain_registry_entry(
       system, "system",
-      rows_below(rows_, system.has_settings ? fmt::format("/{}", system.name) : "/store"));
+      setting_rows_under_path(rows_,
+                              system.has_settings ? fmt::format("/{}", system.name) : "/store"));
   for (const FieldRow& r : rows_) {
     if (r.pointer != "/cluster/node/database") continue;
     e.settings.emplace_back(r).default_value = fmt::format("\"{}\"", system.database);
@@ -180,8 +184,8 @@ void Explainer::add_studies(const std::string& name, Explanations& found) const 
     studies.push_back(s->name);
     if (s->name != name) continue;
     const auto study = s->make(registries_.placements);
-    found.push_back(explain_registered(*s, "study of the lab",
-                                       field_rows([&](Fields& f) { study->describe(f); })));
+    found.push_back(explain_registry_entry(*s, "study of the lab",
+                                           field_rows([&](Fields& f) { study->describe(f); })));
     found.back().metrics = metric_names(registries_, *s);
   }
   if (studies.empty() || name != kLab.name) return;
@@ -194,13 +198,14 @@ bool Explainer::add_setting(const std::string& name, Explanations& found) const 
   const std::string pointer = as_pointer(name);
   for (const FieldRow& r : rows_) {
     if (r.pointer != pointer) continue;
-    std::vector<FieldRow> members = rows_below(rows_, pointer + "/#");  // of a list's elements
-    if (members.empty()) members = rows_below(rows_, pointer);
+    std::vector<FieldRow> members =
+        setting_rows_under_path(rows_, pointer + "/#");  // of a list's elements
+    if (members.empty()) members = setting_rows_under_path(rows_, pointer);
     if (members.empty()) members.push_back(r);
     const auto depth = [](const FieldRow& m) { return std::ranges::count(m.pointer, '/'); };
     const auto min_depth = depth(std::ranges::min(members, {}, depth));
     std::erase_if(members, [&](const FieldRow& m) { return depth(m) > min_depth; });
-    if (pointer == "/workload/mix") members = {mix_by_system(r, registries_)};
+    if (pointer == "/workload/mix") members = {default_operation_mix_row(r, registries_)};
     found.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
   }
   return found.size() > before;
@@ -217,7 +222,7 @@ void Explainer::add_settings_by_suffix(const std::string& name, Explanations& fo
       return o.pointer == r.pointer && o.range == r.range && o.meaning == r.meaning &&
              o.default_value == r.default_value;
     };
-    if (rows_below(rows_, r.pointer).empty()) {
+    if (setting_rows_under_path(rows_, r.pointer).empty()) {
       if (std::ranges::none_of(rows, same)) rows.push_back(r);
     } else if (std::exchange(last_object, r.pointer) != r.pointer) {
       add_setting(r.pointer, found);
@@ -236,7 +241,7 @@ void Explainer::add_metrics(const std::string& name, Explanations& found) const 
     const bool is_exact = dotted_name(m.pointer) == name || m.pointer == name ||
                           metric_matches_pattern(pointer, "/metrics" + m.pointer);
     if (is_exact && exact == nullptr) exact = &m;
-    if (is_exact || contains_segments(m.pointer, part)) matches.push_back(m);
+    if (is_exact || contains_path_segments(m.pointer, part)) matches.push_back(m);
   }
   // A single word may be the full name of one metric and the last segment of many others.
   if (exact != nullptr && (name.find_first_of("./") != name.npos || matches.size() == 1)) {
@@ -259,7 +264,7 @@ bool Explainer::add_headline_metric(const std::string& name, Explanations& found
   return false;
 }
 
-void Explainer::add_column_title(const std::string& name, Explanations& found) const {
+void Explainer::add_metrics_with_column_title(const std::string& name, Explanations& found) const {
   // "keys moved (first)" is the title "keys moved" of the first entry of a list.
   const std::size_t worst = name.find(", worst ");
   const std::string title = name.substr(0, name.ends_with(')') ? name.find(" (") : worst);
@@ -281,7 +286,7 @@ void Explainer::add_column_title(const std::string& name, Explanations& found) c
   }
 }
 
-void Explainer::add_values(const std::string& name, Explanations& found) const {
+void Explainer::add_settings_accepting_value(const std::string& name, Explanations& found) const {
   for (const FieldRow& r : rows_) {
     for (const auto& [value, meaning] : r.options) {
       if (lowercase(value) != name) continue;

@@ -48,7 +48,7 @@ class Explainer {
  private:
   using Explanations = std::vector<Explanation>;
 
-  Explanations by_name(const std::string& name) const;
+  Explanations explanations_by_name(const std::string& name) const;
   Explanation explain_system(const SystemKind& system) const;
   void add_studies(const std::string& name, Explanations& found) const;
   /// Adds the setting with this full name, or the members of such an object. Returns whether the
@@ -61,9 +61,9 @@ class Explainer {
   /// Adds the metric with this label of kHeadlineLabels. Returns whether there is one.
   bool add_headline_metric(const std::string& name, Explanations& found) const;
   /// Adds the metrics that have this column title, such as "get p99, worst of 20 runs".
-  void add_column_title(const std::string& name, Explanations& found) const;
+  void add_metrics_with_column_title(const std::string& name, Explanations& found) const;
   /// Adds the settings that accept this value, as store.replication.read_from accepts "quorum".
-  void add_values(const std::string& name, Explanations& found) const;
+  void add_settings_accepting_value(const std::string& name, Explanations& found) const;
   void add_glossary(const std::string& name, bool with_references, Explanations& found) const;
 
   const Registries& registries_;

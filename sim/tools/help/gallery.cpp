@@ -52,7 +52,7 @@ std::string bounds_text(const Expectation& e) {
 }
 
 /// Appends the points of an expectation to a metric's name: "max_over_mean: workers 50".
-std::string with_selected_points(const Expectation& e, std::string text) {
+std::string append_sweep_point_labels(const Expectation& e, std::string text) {
   const auto add = [&](const Selection& selection, std::string before) {
     for (const auto& [pointer, value] : selection) {
       text += before + pointer.substr(pointer.rfind('/') + 1) + " " + value_text(value);
@@ -69,7 +69,8 @@ std::string without_prefix(const std::string& text, std::string_view prefix) {
 }
 
 /// The measured value of the expectation with this index; empty if the reference result lacks it.
-std::string reference_value(const nlohmann::ordered_json& reference, std::size_t expectation) {
+std::string reference_result_value_text(const nlohmann::ordered_json& reference,
+                                        std::size_t expectation) {
   const nlohmann::ordered_json::json_pointer at{fmt::format("/expect/{}/measured", expectation)};
   if (!reference.contains(at)) return {};
   return number_text(number_of_json(reference[at]).value_or(std::nan("")));
@@ -86,14 +87,15 @@ std::vector<GalleryRow> gallery_rows(const Registries& registries) {
     for (std::size_t i = 0; i < config.expectations.size(); ++i) {
       const Expectation& e = config.expectations[i];
       if (!e.published) continue;
-      rows.push_back({.config = scenario.path,
-                      .source = config.source,
-                      .in = e.published->in,
-                      .what = with_selected_points(e, without_prefix(e.metric, "/metrics/")),
-                      .words = with_selected_points(e, without_prefix(phrase(e.metric), "the ")),
-                      .published = number_text(e.published->value),
-                      .allowed = bounds_text(e),
-                      .measured = reference_value(reference, i)});
+      rows.push_back(
+          {.config = scenario.path,
+           .source = config.source,
+           .in = e.published->in,
+           .what = append_sweep_point_labels(e, without_prefix(e.metric, "/metrics/")),
+           .words = append_sweep_point_labels(e, without_prefix(phrase(e.metric), "the ")),
+           .published = number_text(e.published->value),
+           .allowed = bounds_text(e),
+           .measured = reference_result_value_text(reference, i)});
     }
   }
   return rows;

@@ -16,7 +16,7 @@ namespace shardsim {
 
 namespace {
 
-void describe_top(Fields& f) {
+void declare_top_level_settings(Fields& f) {
   TopSettings blank;
   f.add(blank);
 }
@@ -51,7 +51,7 @@ nlohmann::ordered_json shorthand_schema(const FieldRow& row) {
 std::vector<FieldRow> setting_rows(const Registries& registries) {
   std::vector<FieldRow> rows = field_rows([&](Fields& f) {
     Scenario::all_settings(registries)(f);
-    describe_top(f);
+    declare_top_level_settings(f);
   });
   std::ranges::move(shorthand_rows(), std::back_inserter(rows));
   return rows;
@@ -89,7 +89,7 @@ std::string dotted(std::string_view pointer) {
   return name;
 }
 
-Document resolved_document(const ConfigFile& config) {
+Document resolved_settings_document(const ConfigFile& config) {
   const ReadScenario read =
       read_scenario(config.points.front().config, config.file, config.folder, *config.registries);
   DataTable table{{{"setting"}, {"value"}, {"from"}}};
@@ -102,8 +102,8 @@ Document resolved_document(const ConfigFile& config) {
 std::string schema_of_configs(const Registries& registries) {
   nlohmann::ordered_json schema = nlohmann::ordered_json::parse(config_schema(
       "A config of shardsim", "config.schema.json", Scenario::all_settings(registries)));
-  schema["properties"].update(
-      nlohmann::ordered_json::parse(config_schema("", "", describe_top))["properties"]);
+  schema["properties"].update(nlohmann::ordered_json::parse(
+      config_schema("", "", declare_top_level_settings))["properties"]);
   for (const FieldRow& row : shorthand_rows()) {
     schema[schema_location(row.pointer)] = shorthand_schema(row);
   }

@@ -24,7 +24,7 @@ std::vector<std::string> top_level_names(const Registries& registries);
 std::string dotted(std::string_view pointer);
 
 /// The value of every setting at the config's first point, and its origin.
-Document resolved_document(const ConfigFile& config);
+Document resolved_settings_document(const ConfigFile& config);
 
 /// The JSON Schema of configs, including shorthands and aliases.
 std::string schema_of_configs(const Registries& registries);

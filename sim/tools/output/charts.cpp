@@ -76,7 +76,7 @@ std::size_t mark_percentiles(std::vector<LatencyBar>& bars) {
 }
 
 /// The name of the only operation with requests, or "all requests".
-std::string charted_operation(const nlohmann::ordered_json& metrics) {
+std::string charted_operation_name(const nlohmann::ordered_json& metrics) {
   std::string one;
   for (const auto& [name, op] : metrics.at("ops").items()) {
     if (op.at("offered").get<double>() <= 0) continue;
@@ -106,7 +106,7 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
   std::size_t marks = 0;
   for (const LatencyBar& b : bars) marks = std::max(marks, b.marks.size());
   const std::size_t width = t.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
-  std::string lines = heading(t, fmt::format("Latency of {}", charted_operation(metrics)));
+  std::string lines = heading(t, fmt::format("Latency of {}", charted_operation_name(metrics)));
   for (std::size_t i = 0; i < bars.size(); ++i) {
     const LatencyBar& b = bars[i];
     const std::string drawn = bar(b.requests / peak, width, t.utf8);
@@ -140,13 +140,14 @@ std::string_view shade_char(const Shade& shade, const Terminal& t) {
   return t.utf8 ? shade.utf8 : shade.ascii;
 }
 
-const Shade& shade_of(double times_mean) {
+const Shade& heat_map_shade_for_load(double times_mean) {
   return *std::ranges::find_if(kShades, [&](const Shade& s) { return times_mean <= s.up_to; });
 }
 
 /// Groups the heat map's columns into at peak `room` time spans, and returns their ends. Each span
 /// has enough requests that no cell reaches twice the mean by chance. The last takes the remainder.
-std::vector<std::size_t> time_span_ends(std::size_t columns, double mean, std::size_t room) {
+std::vector<std::size_t> heat_map_time_bucket_ends(std::size_t columns, double mean,
+                                                   std::size_t room) {
   constexpr double kMinRequestsPerCell = 25;
   const std::size_t to_fit = (columns + room - 1) / room;
   const auto against_noise =
@@ -159,8 +160,8 @@ std::vector<std::size_t> time_span_ends(std::size_t columns, double mean, std::s
 }
 
 /// For each span of time, the highest load of any of these rows, as a multiple of the mean.
-std::vector<double> peak_load_per_span(std::span<const std::vector<double>> rows,
-                                       const std::vector<std::size_t>& ends, double mean) {
+std::vector<double> peak_load_per_time_bucket(std::span<const std::vector<double>> rows,
+                                              const std::vector<std::size_t>& ends, double mean) {
   std::vector<double> hottest;
   std::size_t from = 0;
   for (const std::size_t end : ends) {
@@ -176,7 +177,7 @@ std::vector<double> peak_load_per_span(std::span<const std::vector<double>> rows
   return hottest;
 }
 
-std::string heat_legend(const Terminal& t) {
+std::string heat_map_legend_text(const Terminal& t) {
   std::string text = "peak load as a multiple of the mean: ";
   for (const Shade& s : kShades) {
     if (s.up_to < 1) continue;
@@ -188,7 +189,7 @@ std::string heat_legend(const Terminal& t) {
 
 }  // namespace
 
-std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t) {
+std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Terminal& t) {
   constexpr std::size_t kLines = 10;
   constexpr std::size_t kMargin = 7;  // "  90%  "
   const nlohmann::ordered_json::json_pointer at{"/heatmap/requests"};
@@ -201,7 +202,7 @@ std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t)
   if (mean <= 0 || rows.size() < kLines) return {};
   const std::size_t columns = rows[0].size();
   const std::size_t room = t.width - kMargin;
-  const std::vector<std::size_t> ends = time_span_ends(columns, mean, room);
+  const std::vector<std::size_t> ends = heat_map_time_bucket_ends(columns, mean, room);
   const std::size_t wide = room / ends.size();
 
   std::string lines;
@@ -211,9 +212,9 @@ std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t)
     const std::size_t last = (line + 1) * rows.size() / kLines;
     lines += fmt::format("  {:>2}%  ", line * 100 / kLines);
     for (const double times :
-         peak_load_per_span(std::span{rows}.subspan(first, last - first), ends, mean)) {
+         peak_load_per_time_bucket(std::span{rows}.subspan(first, last - first), ends, mean)) {
       hottest = std::max(hottest, times);
-      for (std::size_t i = 0; i < wide; ++i) lines += shade_char(shade_of(times), t);
+      for (std::size_t i = 0; i < wide; ++i) lines += shade_char(heat_map_shade_for_load(times), t);
     }
     lines += "\n";
   }
@@ -223,7 +224,8 @@ std::string heat_strip(const nlohmann::ordered_json& metrics, const Terminal& t)
   const std::string axis =
       fmt::format("{:{}}0s{:>{}}", "", kMargin, format_duration(end_s), ends.size() * wide - 2);
   return heading(t, "Requests by key range over time") + lines +
-         inked(t, Ink::dim, fmt::format("{}\n{}", axis, wrapped(heat_legend(t), t.width, 2))) +
+         inked(t, Ink::dim,
+               fmt::format("{}\n{}", axis, wrapped(heat_map_legend_text(t), t.width, 2))) +
          "\n";
 }
 

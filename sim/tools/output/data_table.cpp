@@ -37,13 +37,14 @@ void shorten_labels(TextColumns& columns, std::size_t room, std::size_t min_widt
   }
 }
 
-std::string table_lines(const TextColumns& columns, const Terminal& terminal, std::size_t indent) {
+std::string format_table_lines(const TextColumns& columns, const Terminal& terminal,
+                               std::size_t indent) {
   const bool titled = std::ranges::any_of(columns, [](auto& c) { return !c.cells[0].empty(); });
   std::string text;
   for (std::size_t row = titled ? 0 : 1; row < columns[0].cells.size(); ++row) {
     std::string line(indent, ' ');
     for (const TextColumn& c : columns) {
-      const std::string cell = cut_to(c.cells[row], c.width, terminal.utf8);
+      const std::string cell = truncate_to_width(c.cells[row], c.width, terminal.utf8);
       const std::string pad(c.width - std::min(c.width, display_width(cell)), ' ');
       line += (c.align == Align::right ? pad + cell : cell + pad) + "  ";
     }
@@ -54,14 +55,14 @@ std::string table_lines(const TextColumns& columns, const Terminal& terminal, st
   return text;
 }
 
-std::string fitted_lines(TextColumns columns, std::size_t keys, const Terminal& terminal,
-                         std::size_t indent) {
+std::string format_table_to_terminal_width(TextColumns columns, std::size_t keys,
+                                           const Terminal& terminal, std::size_t indent) {
   const std::size_t room = terminal.width - indent;
   const std::size_t min_label = (keys == 1 ? 4 : 3) * terminal.width / 10;
   TextColumns shortened = columns;
   shorten_labels(shortened, room, min_label);
   if (total_width(shortened, 0) <= room || columns.size() <= keys + 1) {
-    return table_lines(shortened, terminal, indent);
+    return format_table_lines(shortened, terminal, indent);
   }
   // The last columns continue below, next to the keys.
   const auto key_end = static_cast<std::ptrdiff_t>(keys);
@@ -71,8 +72,8 @@ std::string fitted_lines(TextColumns columns, std::size_t keys, const Terminal& 
     columns.pop_back();
     shortened.pop_back();
   }
-  return fitted_lines(std::move(columns), keys, terminal, indent) + "\n" +
-         fitted_lines(std::move(below), keys, terminal, indent);
+  return format_table_to_terminal_width(std::move(columns), keys, terminal, indent) + "\n" +
+         format_table_to_terminal_width(std::move(below), keys, terminal, indent);
 }
 
 }  // namespace
@@ -83,7 +84,7 @@ std::string cell_text(const TableCell& cell, bool verbose) {
   const Estimate& e = number->value;
   const bool interval = verbose || number->always_interval || e.within > 0.1 * std::abs(e.value);
   const bool letters = verbose && !number->letters.empty() && !std::isnan(e.value);
-  return labeled_estimate(number->metric, interval ? e : Estimate{.value = e.value}) +
+  return format_table_estimate(number->metric, interval ? e : Estimate{.value = e.value}) +
          (letters ? " " + number->letters : "");
 }
 
@@ -105,7 +106,8 @@ std::string terminal_table(const DataTable& table, const Terminal& terminal, std
   for (auto c = columns.end(); !verbose && c != columns.begin();) {
     if ((--c)->optional && total_width(columns, indent) > terminal.width) c = columns.erase(c);
   }
-  std::string text = fitted_lines(std::move(columns), table.key_columns, terminal, indent);
+  std::string text =
+      format_table_to_terminal_width(std::move(columns), table.key_columns, terminal, indent);
   if (rows < table.rows.size()) {
     text += fmt::format("{:{}}… and {} more, in {}\n", "", indent, table.rows.size() - rows,
                         table.all_rows_in);

@@ -8,14 +8,15 @@ namespace shardsim {
 
 namespace {
 
-bool appears_in(TableIn formats, TableFormat format) {
+bool is_table_shown_in_format(TableIn formats, TableFormat format) {
   if (formats == TableIn::terminal) return format == TableFormat::text;
   if (formats == TableIn::exports) return format != TableFormat::text;
   return formats == TableIn::all || (formats == TableIn::csv) == (format == TableFormat::csv);
 }
 
 /// `prefix`, then the text wrapped so that all its lines start in the same column.
-std::string hanging(const std::string& prefix, const std::string& text, const Terminal& terminal) {
+std::string wrap_with_hanging_indent(const std::string& prefix, const std::string& text,
+                                     const Terminal& terminal) {
   const std::size_t indent = display_width(prefix);
   const std::string lines = wrapped(text, terminal.width, indent);
   return prefix + lines.substr(std::min(indent, lines.size())) + "\n";
@@ -108,13 +109,14 @@ std::string Document::terminal_text(const Terminal& t, Verbosity level) const {
         lines = b.text + "\n";
         break;
       case Kind::value:
-        lines = hanging(fmt::format("  {:<{}}  ", b.label, label_width), b.text, t);
+        lines =
+            wrap_with_hanging_indent(fmt::format("  {:<{}}  ", b.label, label_width), b.text, t);
         break;
       case Kind::warning:
-        lines = hanging(inked(t, Ink::yellow, "Warning: "), b.text, t);
+        lines = wrap_with_hanging_indent(inked(t, Ink::yellow, "Warning: "), b.text, t);
         break;
       case Kind::table:
-        if (!appears_in(b.formats, TableFormat::text)) break;
+        if (!is_table_shown_in_format(b.formats, TableFormat::text)) break;
         lines = terminal_table(b.table, t, 2, level == Verbosity::verbose);
         break;
       case Kind::chart:
@@ -143,7 +145,7 @@ std::string Document::render(const Terminal& terminal, Verbosity level) const {
   }
   const bool verbose = level == Verbosity::verbose;
   for (const Block& b : blocks_) {
-    if (b.kind != Kind::table || !appears_in(b.formats, format)) continue;
+    if (b.kind != Kind::table || !is_table_shown_in_format(b.formats, format)) continue;
     if (!text.empty()) text += "\n";
     text += format == TableFormat::csv     ? csv_table(b.table)
             : format == TableFormat::latex ? latex_table(b.table, verbose)

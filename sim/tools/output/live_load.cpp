@@ -10,7 +10,7 @@
 
 namespace shardsim {
 
-std::vector<LiveLoad::Load> LiveLoad::loads_since_last(const RunProgress& p) {
+std::vector<LiveLoad::Load> LiveLoad::sample_node_utilizations(const RunProgress& p) {
   std::vector<Load> loads;
   const std::vector<NodeProgress> nodes = p.nodes();
   busy_.resize(nodes.size());
@@ -27,10 +27,10 @@ std::vector<LiveLoad::Load> LiveLoad::loads_since_last(const RunProgress& p) {
   return loads;
 }
 
-std::string LiveLoad::due(const RunProgress& p) {
+std::string LiveLoad::take_due_lines(const RunProgress& p) {
   constexpr int kLinesOfRun = 20;
   if (p.cluster == nullptr || p.simulated * kLinesOfRun < p.duration * (lines_ + 1)) return {};
-  std::vector<Load> loads = loads_since_last(p);
+  std::vector<Load> loads = sample_node_utilizations(p);
   // The rest of a line is "  12.5s  " and "  max 99.9% (node 1234); 1234 down".
   const std::size_t margin = 35 + 2 * fmt::formatted_size("{}", loads.size());
   const std::size_t room = terminal_.width - margin;

@@ -18,7 +18,10 @@ class LiveLoad {
   explicit LiveLoad(const Terminal& terminal) : terminal_(terminal) {}
 
   /// The lines that are due since the last call, each with its line break; usually none.
-  std::string due(const RunProgress& progress);
+  std::string take_due_lines(const RunProgress& progress);
+
+  // Compatibility aliases.
+  std::string due(const RunProgress& progress) { return take_due_lines(progress); }
 
  private:
   struct Load {
@@ -27,7 +30,7 @@ class LiveLoad {
     double busy{};  ///< CPU utilization since the last line
     bool up{};      ///< the node is up and belongs to the cluster
   };
-  std::vector<Load> loads_since_last(const RunProgress& progress);
+  std::vector<Load> sample_node_utilizations(const RunProgress& progress);
 
   const Terminal& terminal_;
   int lines_{};

@@ -21,7 +21,7 @@ namespace shardsim {
 namespace {
 
 /// The word for the index of a list's entry: "first" for "0". Empty from the ninth entry on.
-std::string_view ordinal(std::string_view index) {
+std::string_view ordinal_word(std::string_view index) {
   constexpr std::array<std::string_view, 8> kWords{"first", "second", "third",   "fourth",
                                                    "fifth", "sixth",  "seventh", "eighth"};
   const auto i = static_cast<std::size_t>(index.front() - '0');
@@ -32,7 +32,8 @@ constexpr std::string_view kIndex = "<index>";
 
 /// Whether a declared label applies to the list entry that the pointer names. A label without
 /// "<index>" applies only to the first entry; see MetricSink::called().
-bool label_fits_entry(std::string_view label, std::string_view pattern, std::string_view pointer) {
+bool label_applies_to_list_entry(std::string_view label, std::string_view pattern,
+                                 std::string_view pointer) {
   if (label.find(kIndex) != std::string_view::npos) return true;
   const std::vector<std::string> names = pointer_steps(pattern);
   const std::vector<std::string> steps = pointer_steps(pointer);
@@ -43,8 +44,8 @@ bool label_fits_entry(std::string_view label, std::string_view pattern, std::str
 
 /// Replaces the placeholders in a label by the corresponding segments of the pointer. With
 /// `ordinals`, an index becomes "first" to "eighth", and later entries give an empty result.
-std::string fill_label(std::string label, std::string_view pattern, std::string_view pointer,
-                       bool ordinals) {
+std::string fill_label_placeholders(std::string label, std::string_view pattern,
+                                    std::string_view pointer, bool ordinals) {
   const std::vector<std::string> names = pointer_steps(pattern);
   const std::vector<std::string> steps = pointer_steps(pointer);
   // The pointer may start with "/metrics", which the pattern lacks.
@@ -52,7 +53,7 @@ std::string fill_label(std::string label, std::string_view pattern, std::string_
   for (std::size_t i = 0; i < names.size(); ++i) {
     if (!names[i].starts_with('<')) continue;
     std::string_view step = steps[before + i];
-    if (ordinals && names[i] == kIndex) step = ordinal(step);
+    if (ordinals && names[i] == kIndex) step = ordinal_word(step);
     for (std::size_t at; (at = label.find(names[i])) != std::string::npos;) {
       if (step.empty()) return {};
       label.replace(at, names[i].size(), step);
@@ -63,7 +64,7 @@ std::string fill_label(std::string label, std::string_view pattern, std::string_
 
 /// The dotted name that a metric has within an entry of a list: "keys.best" for
 /// "/strategies/<index>/keys/best".
-std::string name_in_entry(std::string_view pattern) {
+std::string metric_name_within_list_entry(std::string_view pattern) {
   const std::size_t at = pattern.rfind(kIndex);
   return dotted_name(at == std::string_view::npos ? pattern : pattern.substr(at + kIndex.size()));
 }
@@ -79,10 +80,11 @@ std::string title_of_metric(std::string_view pointer, LabelTarget target) {
     // column_headings() adds the ordinal of a list entry.
     const std::string& label = !m->heading.empty() ? m->heading : m->title;
     if (target == LabelTarget::terminal && !label.empty()) {
-      return fill_label(label, m->pointer, pointer, false);
+      return fill_label_placeholders(label, m->pointer, pointer, false);
     }
-    const bool own = !m->title.empty() && label_fits_entry(m->title, m->pointer, pointer);
-    return fill_label(own ? m->title : m->usual_title, m->pointer, pointer, false);
+    const bool own =
+        !m->title.empty() && label_applies_to_list_entry(m->title, m->pointer, pointer);
+    return fill_label_placeholders(own ? m->title : m->usual_title, m->pointer, pointer, false);
   }
   std::string step{pointer.substr(last + 1)};
   std::ranges::replace(step, '_', ' ');
@@ -132,9 +134,10 @@ std::string phrase(std::string_view pointer) {
   }
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || (m->phrase.empty() && m->phrase_end.empty())) return dotted_name(pointer);
-  std::string label = (m->phrase.empty() ? name_in_entry(m->pointer) : m->phrase) + m->phrase_end;
-  if (label_fits_entry(label, m->pointer, pointer)) {
-    label = fill_label(std::move(label), m->pointer, pointer, true);
+  std::string label =
+      (m->phrase.empty() ? metric_name_within_list_entry(m->pointer) : m->phrase) + m->phrase_end;
+  if (label_applies_to_list_entry(label, m->pointer, pointer)) {
+    label = fill_label_placeholders(std::move(label), m->pointer, pointer, true);
     if (!label.empty()) return label;
   }
   return dotted_name(pointer);
@@ -160,7 +163,7 @@ bool is_count(std::string_view pointer) {
   return m && m->unit == "count";
 }
 
-std::string phrase_of_any_entry(std::string_view pointer) {
+std::string list_metric_prose_name(std::string_view pointer) {
   const std::optional<MetricName> m = declared_metric(pointer);
   return m ? m->phrase : std::string{};
 }
@@ -168,7 +171,7 @@ std::string phrase_of_any_entry(std::string_view pointer) {
 namespace {
 
 /// The last `n` segments of a pointer in dotted form: "keys.count".
-std::string dotted_suffix(const std::string& pointer, std::size_t n) {
+std::string dotted_path_suffix(const std::string& pointer, std::size_t n) {
   std::size_t begin = pointer.size();
   for (std::size_t i = 0; i < n && begin != std::string::npos && begin > 0; ++i) {
     begin = pointer.rfind('/', begin - 1);
@@ -178,7 +181,7 @@ std::string dotted_suffix(const std::string& pointer, std::size_t n) {
   return name;
 }
 
-bool all_differ(std::vector<std::string> titles) {
+bool are_titles_unique(std::vector<std::string> titles) {
   std::ranges::sort(titles);
   return std::ranges::adjacent_find(titles) == titles.end();
 }
@@ -192,11 +195,11 @@ std::string_view list_entry_ordinal(std::string_view pointer) {
   const std::vector<std::string> steps = pointer_steps(pointer);
   const auto index = std::ranges::find(names, kIndex);
   if (index == names.end()) return {};
-  return ordinal(steps[steps.size() - static_cast<std::size_t>(names.end() - index)]);
+  return ordinal_word(steps[steps.size() - static_cast<std::size_t>(names.end() - index)]);
 }
 
-std::vector<std::string> titles_of(std::span<const std::string> pointers, std::size_t runs,
-                                   LabelTarget target) {
+std::vector<std::string> metric_column_titles(std::span<const std::string> pointers,
+                                              std::size_t runs, LabelTarget target) {
   std::vector<std::string> titles;
   titles.reserve(pointers.size());
   for (const std::string& p : pointers) titles.push_back(column_title(p, runs, target));
@@ -206,8 +209,8 @@ std::vector<std::string> titles_of(std::span<const std::string> pointers, std::s
 }  // namespace
 
 std::vector<std::string> column_titles(std::span<const std::string> pointers, std::size_t runs) {
-  std::vector<std::string> titles = titles_of(pointers, runs, LabelTarget::csv);
-  if (all_differ(titles)) return titles;
+  std::vector<std::string> titles = metric_column_titles(pointers, runs, LabelTarget::csv);
+  if (are_titles_unique(titles)) return titles;
   std::vector<std::string> whole;
   whole.reserve(pointers.size());
   for (const std::string& p : pointers) whole.push_back(dotted_name(p));
@@ -215,7 +218,8 @@ std::vector<std::string> column_titles(std::span<const std::string> pointers, st
 }
 
 std::vector<std::string> column_headings(std::span<const std::string> pointers, std::size_t runs) {
-  const std::vector<std::string> titles = titles_of(pointers, runs, LabelTarget::terminal);
+  const std::vector<std::string> titles =
+      metric_column_titles(pointers, runs, LabelTarget::terminal);
   std::vector<std::string> headings = titles;
   for (std::size_t i = 0; i < titles.size(); ++i) {
     const std::string_view entry = list_entry_ordinal(shown_metric(pointers[i]));
@@ -235,8 +239,9 @@ std::string metric_label(const std::string& pointer) { return column_headings({&
 
 std::vector<std::string> setting_titles(std::span<const std::string> pointers) {
   const auto is_unique = [&](const std::string& pointer, std::size_t steps) {
-    return std::ranges::count(pointers, dotted_suffix(pointer, steps),
-                              [&](const std::string& p) { return dotted_suffix(p, steps); }) < 2;
+    return std::ranges::count(pointers, dotted_path_suffix(pointer, steps),
+                              [&](const std::string& p) { return dotted_path_suffix(p, steps); }) <
+           2;
   };
   constexpr std::size_t kMaxDepth = 16;
   std::vector<std::string> titles;
@@ -244,7 +249,7 @@ std::vector<std::string> setting_titles(std::span<const std::string> pointers) {
   for (const std::string& p : pointers) {
     std::size_t steps = 1;
     while (steps < kMaxDepth && !is_unique(p, steps)) ++steps;
-    titles.push_back(dotted_suffix(p, steps));
+    titles.push_back(dotted_path_suffix(p, steps));
   }
   return titles;
 }

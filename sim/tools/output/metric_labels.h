@@ -21,7 +21,7 @@ std::string dotted_name(std::string_view pointer);
 /// declares no phrase.
 std::string phrase(std::string_view pointer);
 /// The phrase for a metric of list entries, without naming an entry; may be empty.
-std::string phrase_of_any_entry(std::string_view pointer);
+std::string list_metric_prose_name(std::string_view pointer);
 
 /// Whether higher values of a metric are better, as for throughput. For most metrics they are not.
 bool more_is_better(std::string_view pointer);
@@ -44,5 +44,8 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers,
 /// Column titles for settings: the shortest distinguishing suffix of each pointer, such as
 /// "strategy" for "/store/placement/strategy".
 std::vector<std::string> setting_titles(std::span<const std::string> pointers);
+
+// Compatibility aliases.
+inline constexpr auto& phrase_of_any_entry = list_metric_prose_name;
 
 }  // namespace shardsim

@@ -20,7 +20,7 @@ bool has_unit(const std::string& pointer, std::string_view unit) {
 }
 
 /// Inserts the half-width into `text`, the formatted value, with the same scale and decimals.
-std::string with_half_width(const std::string& text, const Estimate& figure) {
+std::string insert_interval_half_width(const std::string& text, const Estimate& figure) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789.-+e"), text.size());
   const std::size_t point = std::min(text.find('.'), digits);
   const int decimals = static_cast<int>(digits - std::min(point + 1, digits));
@@ -33,7 +33,7 @@ std::string with_half_width(const std::string& text, const Estimate& figure) {
 
 /// If a number was shortened by a "k", "M", "G" or "T", as in "37.4k": what its last digit is
 /// worth, here 100. Otherwise 0.
-double step_of_count(std::string_view text) {
+double last_digit_place_value(std::string_view text) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789.-"), text.size());
   const std::string_view unit = text.substr(digits);
   double step = 1;
@@ -56,12 +56,12 @@ std::string readable_figure(const std::string& pointer, const Estimate& figure) 
                        readable_metric(pointer, figure.high));
   }
   if (!std::isfinite(figure.value) || std::isnan(figure.within)) return text;
-  if (const double step = step_of_count(text); step > 0) {
+  if (const double step = last_digit_place_value(text); step > 0) {
     const std::string within =
         figure.within < step / 2 ? "" : " ± " + with_commas(figure.within, step);
     return with_commas(figure.value, step) + within + (text.ends_with("/s") ? "/s" : "");
   }
-  return with_half_width(text, figure);
+  return insert_interval_half_width(text, figure);
 }
 
 std::string readable_metric(const std::string& pointer, double value) {
@@ -101,7 +101,7 @@ std::string format_duration(double seconds) {
                                                  : readable_us(seconds * 1e6);
 }
 
-std::string count_of(double count, std::string_view noun) {
+std::string format_counted_noun(double count, std::string_view noun) {
   return fmt::format("{:.0f} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
@@ -126,7 +126,7 @@ std::string format_estimate(const std::string& pointer, const Estimate& e) {
   if (is_time && text.find(' ') != std::string::npos && !has_unit(pointer, "_per_s")) {
     return text + " ± " + format_value(pointer, e.within);  // "2h 36m"
   }
-  std::string with = with_half_width(text, e);
+  std::string with = insert_interval_half_width(text, e);
   // The suffix of a count stands on both numbers: "330k ± 22k".
   const std::size_t digits = text.find_first_not_of("0123456789.-");
   if (with != text && digits != std::string::npos && std::strchr("kMGT", text[digits]) != nullptr) {
@@ -135,7 +135,7 @@ std::string format_estimate(const std::string& pointer, const Estimate& e) {
   return with;
 }
 
-std::string labeled_estimate(const std::string& pointer, const Estimate& estimate) {
+std::string format_table_estimate(const std::string& pointer, const Estimate& estimate) {
   const std::string metric = shown_metric(pointer);
   const bool times = !is_share(pointer) && std::isfinite(estimate.value) &&
                      (metric.ends_with("max_over_mean") || metric.ends_with("/best") ||
@@ -143,8 +143,8 @@ std::string labeled_estimate(const std::string& pointer, const Estimate& estimat
   return format_estimate(pointer, estimate) + (times ? "x" : "");
 }
 
-std::string labeled_value(const std::string& pointer, double value) {
-  return labeled_estimate(pointer, {.value = value});
+std::string format_table_value(const std::string& pointer, double value) {
+  return format_table_estimate(pointer, {.value = value});
 }
 
 }  // namespace shardsim

@@ -16,19 +16,24 @@ std::string format_value(const std::string& pointer, double value);
 /// "330k ± 22k ops/s", "33.3% (21.7% to 46.7%)".
 std::string format_estimate(const std::string& pointer, const Estimate& estimate);
 /// The same for tables and labeled values, where an imbalance reads "1.35x".
-std::string labeled_estimate(const std::string& pointer, const Estimate& estimate);
-std::string labeled_value(const std::string& pointer, double value);
+std::string format_table_estimate(const std::string& pointer, const Estimate& estimate);
+std::string format_table_value(const std::string& pointer, double value);
 
 std::string format_rate(double ops_per_s);
 std::string format_percent(double share);
 std::string format_duration(double seconds);
 /// "1 node", "3 nodes".
-std::string count_of(double count, std::string_view noun);
+std::string format_counted_noun(double count, std::string_view noun);
 
 // The formats of CSV cells, which are released: "37,400 ± 12,500/s", "9381s".
 std::string readable_figure(const std::string& pointer, const Estimate& figure);
 std::string readable_metric(const std::string& pointer, double value);
 /// A bound, without trailing zeros: "20ms".
 std::string readable_bound(const std::string& pointer, double value);
+
+// Compatibility aliases.
+inline constexpr auto& count_of = format_counted_noun;
+inline constexpr auto& labeled_estimate = format_table_estimate;
+inline constexpr auto& labeled_value = format_table_value;
 
 }  // namespace shardsim

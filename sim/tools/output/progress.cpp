@@ -32,7 +32,7 @@ std::string ProgressBar::line(double share, double requests, double seconds,
   }
   text += fmt::format("  {} left", readable_seconds(left));
   if (!note.empty()) text += "  " + note;
-  return cut_to(text, width - 1, utf8);
+  return truncate_to_width(text, width - 1, utf8);
 }
 
 void ProgressBar::show(double share, double requests, const std::string& note) {

@@ -15,8 +15,8 @@ namespace {
 
 /// Replaces special characters in a text, such as "|" in Markdown. `rules` has the replacement for
 /// each.
-std::string escaped(std::string_view text,
-                    std::initializer_list<std::pair<std::string_view, const char*>> rules) {
+std::string escape_characters(
+    std::string_view text, std::initializer_list<std::pair<std::string_view, const char*>> rules) {
   std::string out;
   while (!text.empty()) {
     std::size_t taken = 1;
@@ -34,36 +34,36 @@ std::string escaped(std::string_view text,
 }
 
 std::string markdown_escaped(const std::string& text) {
-  return escaped(text, {{"\\", "\\\\"},
-                        {"|", "\\|"},
-                        {"<", "\\<"},
-                        {"&", "\\&"},
-                        {"`", "\\`"},
-                        {"*", "\\*"},
-                        {"[", "\\["},
-                        {"~~", "\\~\\~"},
-                        {" _", " \\_"},
-                        {"\n", " "}});
+  return escape_characters(text, {{"\\", "\\\\"},
+                                  {"|", "\\|"},
+                                  {"<", "\\<"},
+                                  {"&", "\\&"},
+                                  {"`", "\\`"},
+                                  {"*", "\\*"},
+                                  {"[", "\\["},
+                                  {"~~", "\\~\\~"},
+                                  {" _", " \\_"},
+                                  {"\n", " "}});
 }
 
 std::string latex_escaped(const std::string& text) {
-  return escaped(text, {{"\\", "\\textbackslash{}"},
-                        {"{", "\\{"},
-                        {"}", "\\}"},
-                        {"_", "\\_"},
-                        {"%", "\\%"},
-                        {"&", "\\&"},
-                        {"#", "\\#"},
-                        {"$", "\\$"},
-                        {"^", "\\textasciicircum{}"},
-                        {"<", "\\textless{}"},
-                        {">", "\\textgreater{}"},
-                        {"~", "\\textasciitilde{}"},
-                        {"|", "\\textbar{}"},
-                        {"`", "\\textasciigrave{}"},
-                        {"--", "-{}-{}"},  // otherwise they become one dash
-                        {"±", "$\\pm$"},
-                        {"\n", " "}});
+  return escape_characters(text, {{"\\", "\\textbackslash{}"},
+                                  {"{", "\\{"},
+                                  {"}", "\\}"},
+                                  {"_", "\\_"},
+                                  {"%", "\\%"},
+                                  {"&", "\\&"},
+                                  {"#", "\\#"},
+                                  {"$", "\\$"},
+                                  {"^", "\\textasciicircum{}"},
+                                  {"<", "\\textless{}"},
+                                  {">", "\\textgreater{}"},
+                                  {"~", "\\textasciitilde{}"},
+                                  {"|", "\\textbar{}"},
+                                  {"`", "\\textasciigrave{}"},
+                                  {"--", "-{}-{}"},  // otherwise they become one dash
+                                  {"±", "$\\pm$"},
+                                  {"\n", " "}});
 }
 
 std::string csv_escaped(const std::string& text) {
@@ -88,20 +88,20 @@ struct RowSyntax {
   std::string (*escape)(const std::string&);
   bool csv{};
 
-  std::string line(std::vector<std::string> cells) const {
+  std::string format_row(std::vector<std::string> cells) const {
     for (std::string& cell : cells) cell = escape(cell);
     return fmt::format("{}{}{}\n", begin, fmt::join(cells, separator), end);
   }
 
-  std::string header(const DataTable& table) const {
+  std::string format_header(const DataTable& table) const {
     std::vector<std::string> titles;
     for (const TableColumn& c : table.columns) {
       titles.push_back(csv && !c.csv_title.empty() ? c.csv_title : c.title);
     }
-    return line(std::move(titles));
+    return format_row(std::move(titles));
   }
 
-  std::string body(const DataTable& table, bool verbose) const {
+  std::string format_body(const DataTable& table, bool verbose) const {
     std::string text;
     for (const std::vector<TableCell>& row : table.rows) {
       std::vector<std::string> cells;
@@ -109,7 +109,7 @@ struct RowSyntax {
         cells.push_back(csv ? csv_text_of(cell) : cell_text(cell, verbose));
       }
       cells.resize(table.columns.size());
-      text += line(std::move(cells));
+      text += format_row(std::move(cells));
     }
     return text;
   }
@@ -123,20 +123,21 @@ std::string markdown_table(const DataTable& table, bool verbose) {
   for (const TableColumn& c : table.columns) {
     rules.emplace_back(c.align == Align::right ? "--:" : "---");
   }
-  return kSyntax.header(table) + kSyntax.line(rules) + kSyntax.body(table, verbose);
+  return kSyntax.format_header(table) + kSyntax.format_row(rules) +
+         kSyntax.format_body(table, verbose);
 }
 
 std::string latex_table(const DataTable& table, bool verbose) {
   constexpr RowSyntax kSyntax{"", " & ", " \\\\", &latex_escaped};
   std::string text = "\\begin{tabular}{";
   for (const TableColumn& c : table.columns) text += c.align == Align::right ? 'r' : 'l';
-  return text + "}\n\\toprule\n" + kSyntax.header(table) + "\\midrule\n" +
-         kSyntax.body(table, verbose) + "\\bottomrule\n\\end{tabular}\n";
+  return text + "}\n\\toprule\n" + kSyntax.format_header(table) + "\\midrule\n" +
+         kSyntax.format_body(table, verbose) + "\\bottomrule\n\\end{tabular}\n";
 }
 
 std::string csv_table(const DataTable& table) {
   constexpr RowSyntax kSyntax{"", ",", "", &csv_escaped, true};
-  return kSyntax.header(table) + kSyntax.body(table, false);
+  return kSyntax.format_header(table) + kSyntax.format_body(table, false);
 }
 
 }  // namespace shardsim

@@ -74,7 +74,7 @@ std::size_t display_width(std::string_view text) {
   return columns;
 }
 
-std::string cut_to(std::string_view text, std::size_t width, bool utf8) {
+std::string truncate_to_width(std::string_view text, std::size_t width, bool utf8) {
   if (display_width(text) <= width) return std::string{text};
   if (width == 0) return {};
   std::size_t columns = 0;
@@ -127,7 +127,7 @@ std::string wrapped(std::string_view text, std::size_t width, std::size_t indent
   return lines;
 }
 
-std::string shell_word(std::string_view text) {
+std::string quote_for_shell(std::string_view text) {
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) != 0 ||
            std::string_view{"_-./=,:+%@"}.find(static_cast<char>(c)) != std::string_view::npos;

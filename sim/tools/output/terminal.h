@@ -39,7 +39,7 @@ std::string heading(const Terminal& terminal, std::string_view text);
 std::size_t display_width(std::string_view text);
 
 /// Truncates a text to `width` columns. A truncated text ends in "…", or in "~" without UTF-8.
-std::string cut_to(std::string_view text, std::size_t width, bool utf8);
+std::string truncate_to_width(std::string_view text, std::size_t width, bool utf8);
 /// A bar that fills `share` (0 to 1) of `width` columns, to an eighth of a column with UTF-8.
 std::string bar(double share, std::size_t width, bool utf8);
 
@@ -48,7 +48,7 @@ std::string bar(double share, std::size_t width, bool utf8);
 std::string wrapped(std::string_view text, std::size_t width, std::size_t indent = 0);
 
 /// Quotes a text, if necessary, so that a shell reads it as one word.
-std::string shell_word(std::string_view text);
+std::string quote_for_shell(std::string_view text);
 
 /// Prints "shardsim: " and a message to `err`. It is word-wrapped only if `err` is a terminal.
 void tell(const Terminal& terminal, std::string_view message);
@@ -84,5 +84,9 @@ class VisibleText final : public std::ostream {
   };
   Buffer buffer_;
 };
+
+// Compatibility aliases.
+inline constexpr auto& cut_to = truncate_to_width;
+inline constexpr auto& shell_word = quote_for_shell;
 
 }  // namespace shardsim

@@ -58,7 +58,7 @@ struct SectionRuns {
   }
 
   /// Adds the ranking that `run` would print, and returns its summary as sentences.
-  std::string rank(RankingCriteria criteria) {
+  std::string rank_and_summarize_designs(RankingCriteria criteria) {
     criteria.closed_loop = std::ranges::all_of(configs, [](const Json& config) {
       return config.value("/workload/arrivals/process"_json_pointer, "") == "closed_loop";
     });
@@ -73,7 +73,7 @@ struct SectionRuns {
 };
 
 /// The answer in a result file, or else the summary that `run` prints.
-std::string stored_answer(const StoredResults& stored) {
+std::string stored_summary_text(const StoredResults& stored) {
   const Json& json = *stored.json;
   if (std::string answer = json.value("answer", ""); !answer.empty()) return answer;
   Result result;
@@ -84,7 +84,7 @@ std::string stored_answer(const StoredResults& stored) {
     result.expect.push_back({v.at("metric").get<std::string>(), v.at("text").get<std::string>(),
                              v.at("passed").get<bool>()});
   }
-  return run_answer(result);
+  return run_summary_text(result);
 }
 
 /// The settings in which flattened configs differ. Nullopt if there are more than three, or if only
@@ -104,7 +104,7 @@ std::optional<std::vector<std::string>> few_differing_settings(const std::vector
 
 /// Makes single results the points of a sweep; results that differ only in the seed are runs of one
 /// point. A point is identified by the few settings that differ, or else by the name of its file.
-void assign_points(SectionRuns& section, const std::vector<std::string>& names) {
+void group_results_into_sweep_points(SectionRuns& section, const std::vector<std::string>& names) {
   std::vector<Json> configs;
   std::vector<Json> conditions;
   for (const Json& config : section.configs) {
@@ -137,7 +137,7 @@ Json side_by_side_section(SectionRuns section) {
   std::vector<std::string> files;
   for (const RunRecord& run : section.runs) files.push_back(run.file);
   const std::vector<std::string> names = short_file_names(files);
-  assign_points(section, names);
+  group_results_into_sweep_points(section, names);
   section.compare_points();
   if (files.size() > 1) {
     std::vector<std::string> answers;
@@ -146,7 +146,7 @@ Json side_by_side_section(SectionRuns section) {
       if (section.answers[i].empty()) continue;
       answers.push_back((name.empty() ? names[i] : name) + ": " + section.answers[i]);
     }
-    const std::string ranked = section.rank({});
+    const std::string ranked = section.rank_and_summarize_designs({});
     section.summary["answer"] = files.size() > kMaxAnswers ? ranked : as_sentences(answers);
   }
   return report_section(section.summary, section.runs, section.charts);
@@ -160,9 +160,9 @@ class ReportReader {
   void add(const std::string& path) {
     std::error_code unknown;
     if (!std::filesystem::is_directory(path, unknown)) {
-      try_reading(path, [&] { add_file(path); });
+      read_or_record_error(path, [&] { add_file(path); });
     } else if (is_sweep_folder(path)) {
-      try_reading(path, [&] { add_sweep(path); });
+      read_or_record_error(path, [&] { add_sweep(path); });
     } else {
       add_folder(path);
     }
@@ -180,7 +180,7 @@ class ReportReader {
   static constexpr std::size_t kMaxResults = 2000;
 
   template <class Read>
-  void try_reading(const std::string& path, const Read& read) {
+  void read_or_record_error(const std::string& path, const Read& read) {
     if (results_ == kMaxResults) return;
     try {
       read();
@@ -194,7 +194,7 @@ class ReportReader {
     }
   }
 
-  StoredResults load_counted(const std::string& path) {
+  StoredResults load_result_within_limit(const std::string& path) {
     if (++results_ == kMaxResults) {
       left_out_.push_back(
           fmt::format("all results after {}: a report reads at most {}", path, kMaxResults));
@@ -225,13 +225,14 @@ class ReportReader {
     const auto slo =
         sweep.json->value("objective", config.value("objective", std::vector<std::string>{}));
     if (registries_ != nullptr && !slo.empty()) {
-      try_reading(folder, [&] { criteria.objective = read_objective(slo, folder, *registries_); });
+      read_or_record_error(folder,
+                           [&] { criteria.objective = read_objective(slo, folder, *registries_); });
     }
     SectionRuns section{*sweep.json};
     for (const RunRecord& run : sweep.runs) {
       if (!std::filesystem::path{run.file}.has_filename()) continue;  // the run failed
-      try_reading(run.file, [&] {
-        const StoredResults one = load_counted(run.file);
+      read_or_record_error(run.file, [&] {
+        const StoredResults one = load_result_within_limit(run.file);
         const bool first = std::ranges::count(section.runs, run.point, &RunRecord::point) == 0;
         section.add(one, run.point,
                     first ? run_chart_data(one.metrics.json(), one.json->at("config")) : Json{});
@@ -240,7 +241,7 @@ class ReportReader {
     // Summaries of earlier releases lack these. Their generated answers give way to the ranking.
     if (!section.summary.contains("compared")) section.compare_points();
     if (!section.summary.contains("ranking")) {
-      const std::string ranked = section.rank(criteria);
+      const std::string ranked = section.rank_and_summarize_designs(criteria);
       const bool authored = config.contains("answer") || !section.summary.at("expect").empty();
       if (!authored && !ranked.empty()) section.summary["answer"] = ranked;
     }
@@ -255,14 +256,14 @@ class ReportReader {
     } else if (member_text(text, "strategies") && member_text(text, "objective")) {
       sections_.push_back(capacity_section(Json::parse(text)));
     } else {
-      add_result(load_counted(path));
+      add_result(load_result_within_limit(path));
     }
   }
 
   void add_result(const StoredResults& result) {
     const Json& metrics = result.metrics.json();
     const Json& config = result.json->at("config");
-    const std::string answer = stored_answer(result);
+    const std::string answer = stored_summary_text(result);
     Json summary{{"answer", answer}, {"doubts", result.json->value("doubts", Json::array())}};
     for (const char* name : {"name", "question", "expect"}) summary[name] = result.json->at(name);
     if (const StudiedStrategies study = studied_strategies(metrics, config); !study.runs.empty()) {
@@ -316,7 +317,7 @@ ReportData report_data(const std::vector<std::string>& paths, const Registries* 
   return std::move(reader).finish();
 }
 
-std::string report_file_of(Json summary) {
+std::string format_search_report_file(Json summary) {
   Json section = report_section(summary, {}, {});
   for (const char* chart : {"load", "turns", "slowest_requests"}) {
     if (summary.contains(chart)) section[chart] = std::move(summary[chart]);

@@ -28,6 +28,9 @@ std::string report_file(const ReportData& data);
 /// A data file for the result of a search. `summary` has a name, question and answer. It may have
 /// `compared` and `ranking` as in summary.json, and the chart data `load` (`report/src/load.js`),
 /// `turns` (`curves.js`) and `slowest_requests` (`waterfall.js`).
-std::string report_file_of(nlohmann::ordered_json summary);
+std::string format_search_report_file(nlohmann::ordered_json summary);
+
+// Compatibility aliases.
+inline constexpr auto& report_file_of = format_search_report_file;
 
 }  // namespace shardsim

@@ -22,8 +22,8 @@ namespace {
 constexpr const char* kLaboratoryFile = "laboratory.json";
 
 /// The script does nothing if the page is newer than its sources.
-void run_page_build(const std::filesystem::path& script) {
-  std::FILE* pipe = ::popen(("/bin/sh " + shell_word(script.string())).c_str(), "r");
+void build_report_page_assets(const std::filesystem::path& script) {
+  std::FILE* pipe = ::popen(("/bin/sh " + quote_for_shell(script.string())).c_str(), "r");
   if (pipe == nullptr) throw RunError(fmt::format("{}: can't be run", script.string()));
   std::string output;
   for (int c = std::fgetc(pipe); c != EOF; c = std::fgetc(pipe)) output += static_cast<char>(c);
@@ -34,7 +34,7 @@ void run_page_build(const std::filesystem::path& script) {
 
 /// The folder with page.html and figures.mjs: $SHARDSIM_REPORT, else the installed one, else that
 /// of the source tree, where they are built first. Empty if they are inside the binary.
-std::filesystem::path page_folder() {
+std::filesystem::path report_assets_folder() {
   const char* named = std::getenv("SHARDSIM_REPORT");
   if (named != nullptr && *named != '\0') return named;
   if (bundled_file("report/page.html")) return {};
@@ -49,12 +49,12 @@ std::filesystem::path page_folder() {
         "this binary has no report page, and the source tree is not available; "
         "use a package or the standalone binary (cmake --workflow --preset package)");
   }
-  run_page_build(source / "report/build");
+  build_report_page_assets(source / "report/build");
   return source / "build/report";
 }
 
-/// A file from page_folder(); empty if there is none.
-std::string page_file(const std::filesystem::path& folder, const std::string& name) {
+/// A file from report_assets_folder(); empty if there is none.
+std::string read_report_asset(const std::filesystem::path& folder, const std::string& name) {
   if (folder.empty()) return std::string{bundled_file("report/" + name).value_or("")};
   std::error_code unknown;
   return std::filesystem::exists(folder / name, unknown) ? read_whole(folder / name) : "";
@@ -83,9 +83,9 @@ class TemporaryScript {
 
 }  // namespace
 
-void check_laboratory() {
+void require_laboratory_wasm_module() {
   // The file is empty if the module could not be compiled.
-  if (!page_file(page_folder(), kLaboratoryFile).empty()) return;
+  if (!read_report_asset(report_assets_folder(), kLaboratoryFile).empty()) return;
   throw RunError(
       "the laboratory was not compiled, since it needs clang for WebAssembly; in the source "
       "tree, run cmake/install_packages laboratory");
@@ -94,11 +94,11 @@ void check_laboratory() {
 std::string report_page(const std::string& data, bool laboratory) {
   constexpr std::string_view kDataMarker = "{{data}}";
   constexpr std::string_view kLaboratoryMarker = "{{laboratory}}";
-  const std::filesystem::path folder = page_folder();
+  const std::filesystem::path folder = report_assets_folder();
   std::string page =
-      folder.empty() ? page_file(folder, "page.html") : read_whole(folder / "page.html");
+      folder.empty() ? read_report_asset(folder, "page.html") : read_whole(folder / "page.html");
   if (const std::size_t at = page.find(kLaboratoryMarker); at != std::string::npos) {
-    const std::string module = laboratory ? page_file(folder, kLaboratoryFile) : "";
+    const std::string module = laboratory ? read_report_asset(folder, kLaboratoryFile) : "";
     page.replace(at, kLaboratoryMarker.size(),
                  module.empty() ? ""
                                 : R"(<script type="application/json" id="laboratory">)" + module +
@@ -114,10 +114,10 @@ std::string report_page(const std::string& data, bool laboratory) {
 
 void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
   const std::string name = "figures.mjs";
-  const std::filesystem::path page = page_folder();
+  const std::filesystem::path page = report_assets_folder();
   std::optional<TemporaryScript> copy;
   const std::string program =
-      page.empty() ? copy.emplace(name, page_file(page, name)).path() : page / name;
+      page.empty() ? copy.emplace(name, read_report_asset(page, name)).path() : page / name;
   if (std::system("command -v node >/dev/null") != 0) {
     throw RunError("--figures needs node, which is not installed: sudo apt-get install -y nodejs");
   }
@@ -130,9 +130,9 @@ void draw_figures(const std::string& data, const std::filesystem::path& folder, 
   if (file == nullptr) throw cannot_write(std::filesystem::temp_directory_path(), errno);
   write_all(fileno(file.get()), data, std::filesystem::temp_directory_path());
   const std::string command =
-      fmt::format("node {} {} {} {} </dev/fd/{}", shell_word(program),
-                  shell_word(std::filesystem::absolute(folder).string()), files.narrow ? 336 : 720,
-                  files.pdf ? "pdf" : "", fileno(file.get()));
+      fmt::format("node {} {} {} {} </dev/fd/{}", quote_for_shell(program),
+                  quote_for_shell(std::filesystem::absolute(folder).string()),
+                  files.narrow ? 336 : 720, files.pdf ? "pdf" : "", fileno(file.get()));
   if (std::system(command.c_str()) != 0) {
     throw RunError(fmt::format("{}: the charts could not be drawn", folder.string()));
   }

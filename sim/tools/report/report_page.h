@@ -13,7 +13,7 @@ namespace shardsim {
 /// WebAssembly module was compiled.
 std::string report_page(const std::string& data, bool laboratory = false);
 /// Throws RunError if the laboratory's WebAssembly module is missing.
-void check_laboratory();
+void require_laboratory_wasm_module();
 
 struct FigureFiles {
   bool pdf{};     ///< also write PDF files
@@ -21,5 +21,8 @@ struct FigureFiles {
 };
 /// Writes the charts as SVG files into a folder. Needs node, but no browser.
 void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files);
+
+// Compatibility aliases.
+inline constexpr auto& check_laboratory = require_laboratory_wasm_module;
 
 }  // namespace shardsim

@@ -132,7 +132,7 @@ Json heat_map_chart_data(const Json& metrics) {
   return {{"column_s", column_s}, {"requests", sums}};
 }
 
-double member_seconds(const Json& entry, const char* member) {
+double json_duration_member_s(const Json& entry, const char* member) {
   if (!entry.contains(member) || !entry.at(member).is_string()) return 0;
   const auto parsed = parse_duration(JsonValue::of_string(entry.at(member)));
   return parsed.value ? seconds(*parsed.value) : 0;
@@ -153,8 +153,8 @@ Json event_markers(const Json& config) {
                   : (nodes ? " node " : ": ") + value_text(json_text(value));
     }
     std::ranges::replace(text, '_', ' ');
-    events.push_back({{"at_s", member_seconds(entry, "at")},
-                      {"for_s", member_seconds(entry, "for")},
+    events.push_back({{"at_s", json_duration_member_s(entry, "at")},
+                      {"for_s", json_duration_member_s(entry, "for")},
                       {"text", std::move(text)}});
   }
   return events;

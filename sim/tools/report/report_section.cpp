@@ -21,7 +21,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-double member_number(const Json& object, const char* name) {
+double json_number_member(const Json& object, const char* name) {
   return number_of_json(object.value(name, Json{})).value_or(NAN);
 }
 
@@ -40,7 +40,7 @@ Json mean_latencies(const PointRuns& point) {
 
 /// The swept settings in order of appearance, or only the point's name if the points are named or
 /// do not all have the same settings.
-std::vector<std::string> section_settings(const Json& points) {
+std::vector<std::string> swept_settings_of_section(const Json& points) {
   std::vector<std::string> settings;
   for (const Json& point : points) {
     for (const auto& [setting, value] : point.at("values").items()) {
@@ -55,8 +55,8 @@ std::vector<std::string> section_settings(const Json& points) {
 
 /// Adds to each entry of `compared` its label, the texts of its settings and metrics, and its chart
 /// data.
-Json section_points(Json points, const std::vector<std::string>& settings,
-                    std::span<const RunRecord> runs, const std::vector<Json>& charts) {
+Json annotated_sweep_points_json(Json points, const std::vector<std::string>& settings,
+                                 std::span<const RunRecord> runs, const std::vector<Json>& charts) {
   const std::vector<PointRuns> grouped = group_by_point(runs);
   for (Json& point : points) {
     Selection values;
@@ -65,9 +65,9 @@ Json section_points(Json points, const std::vector<std::string>& settings,
     }
     if (!point.contains("metrics")) point["metrics"] = Json::object();
     for (auto& [metric, e] : point["metrics"].items()) {
-      const Estimate estimate{member_number(e, "value"), member_number(e, "within"),
-                              member_number(e, "low"), member_number(e, "high")};
-      e.emplace("text", labeled_estimate(metric_of_first_strategy(metric), estimate));
+      const Estimate estimate{json_number_member(e, "value"), json_number_member(e, "within"),
+                              json_number_member(e, "low"), json_number_member(e, "high")};
+      e.emplace("text", format_table_estimate(metric_pointer_for_first_strategy(metric), estimate));
     }
     const std::string label = values.empty() ? "" : design_name(values);
     point["label"] = label;
@@ -89,7 +89,7 @@ Json section_points(Json points, const std::vector<std::string>& settings,
 /// The metrics to display, without those that no point has, and without a second column of the same
 /// imbalance or error rate. `title` names chart files, and `label` is the terminal's column
 /// heading.
-Json section_metrics(const Json& points) {
+Json displayed_metrics_json(const Json& points) {
   if (points.empty()) return Json::array();
   std::vector<std::string> metrics;
   std::vector<std::pair<std::string, std::vector<Json>>> columns;
@@ -110,7 +110,7 @@ Json section_metrics(const Json& points) {
   const std::vector<std::string> labels = column_headings(metrics, runs);
   Json all = Json::array();
   for (std::size_t i = 0; i < metrics.size(); ++i) {
-    const std::string of_study = study_phrase(metrics[i]);
+    const std::string of_study = describe_study_metric(metrics[i]);
     all.push_back({{"pointer", metrics[i]},
                    {"title", of_study.empty() ? titles[i] : of_study},
                    {"phrase", of_study.empty() ? phrase(metrics[i]) : of_study},
@@ -122,10 +122,10 @@ Json section_metrics(const Json& points) {
 }
 
 /// A design's entry in `compared`. `metric` is max throughput, or the key "nodes".
-Json capacity_point(const Json& design, const std::string& metric) {
+Json capacity_comparison_entry(const Json& design, const std::string& metric) {
   const Json& limit = design.at(metric == "nodes" ? "nodes" : "rate_per_s");
-  const double low = member_number(limit, "low");
-  const double high = member_number(limit, "high");
+  const double low = json_number_member(limit, "low");
+  const double high = json_number_member(limit, "high");
   const auto estimate = [](const Json& value, double within = NAN) {
     return Json{{"value", value}, {"within", json_of_number(within)}, {"letters", ""}};
   };
@@ -167,8 +167,8 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   for (const char* name : {"expect", "doubts"}) section[name] = summary.value(name, Json::array());
   if (summary.contains("ranking")) section["ranking"] = summary["ranking"];
   const Json compared = summary.value("compared", Json::array());
-  const std::vector<std::string> settings = section_settings(compared);
-  section["points"] = section_points(compared, settings, runs, charts);
+  const std::vector<std::string> settings = swept_settings_of_section(compared);
+  section["points"] = annotated_sweep_points_json(compared, settings, runs, charts);
   for (const Expectation& part : slo) {
     section["objective"].push_back({{"text", slo_text(part)},
                                     {"metric", part.metric},
@@ -183,7 +183,7 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   for (std::size_t i = 0; i < settings.size(); ++i) {
     section["settings"].push_back({{"pointer", settings[i]}, {"title", titles[i]}});
   }
-  section["metrics"] = section_metrics(section["points"]);
+  section["metrics"] = displayed_metrics_json(section["points"]);
   return section;
 }
 
@@ -197,7 +197,7 @@ Json capacity_section(const Json& capacity) {
       {"doubts", Json::array()},
       {"ranking", {{"metric", metric}, {"summary", capacity.value("summary", Json::array())}}}};
   for (const Json& design : capacity.at("strategies")) {
-    summary["compared"].push_back(capacity_point(design, metric));
+    summary["compared"].push_back(capacity_comparison_entry(design, metric));
     if (!design.contains("error")) continue;
     summary["doubts"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
   }

@@ -37,7 +37,7 @@ Json strategy_load_chart_data(const Json& load) {
 }
 
 /// A list of shares, rounded for charts. Empty if a result of an earlier version lacks it.
-Json rounded_shares(const Json& from, const char* pointer) {
+Json rounded_fractions_json(const Json& from, const char* pointer) {
   const Json::json_pointer at{pointer};
   Json numbers = from.contains(at) ? from.at(at) : Json::array();
   for (Json& n : numbers) n = std::round(n.get<double>() * 1e6) / 1e6;
@@ -45,7 +45,7 @@ Json rounded_shares(const Json& from, const char* pointer) {
 }
 
 /// The data moved between nodes, as rows of {from, to, share of all replicas}.
-Json rounded_moves(const Json& change) {
+Json rounded_data_movement_json(const Json& change) {
   Json rows = change.value("moves", Json::array());
   for (Json& row : rows) row[2] = std::round(row[2].get<double>() * 1e6) / 1e6;
   return {{"nodes", change.at("nodes")}, {"moves", rows}};
@@ -70,16 +70,17 @@ Json placement_chart_data(const Json& strategy, const Json& metrics, const Json&
               {"nodes", metrics.at("nodes")},  // above 1,000, the shares are quantiles
               {"even", !config.contains(weights) || config.at(weights).empty()},
               {"hot_keys", metrics.value("hot_key_count", Json{})},
-              {"keys", rounded_shares(strategy, "/keys/shares")},
-              {"load", rounded_shares(strategy, "/load/shares")},
-              {"hot", rounded_shares(strategy, "/load/hot_shares")}};
+              {"keys", rounded_fractions_json(strategy, "/keys/shares")},
+              {"load", rounded_fractions_json(strategy, "/load/shares")},
+              {"hot", rounded_fractions_json(strategy, "/load/hot_shares")}};
   if (metrics.value("salted_keys", 0) > 0 && metrics.contains(salts)) {
     placed["salts"] = metrics.at(salts);
     placed["reads_per_read"] = metrics.at("reads_per_read");
-    placed["salted"] = rounded_shares(strategy, "/salted_load/shares");
-    placed["salted_hot"] = rounded_shares(strategy, "/salted_load/hot_shares");
+    placed["salted"] = rounded_fractions_json(strategy, "/salted_load/shares");
+    placed["salted_hot"] = rounded_fractions_json(strategy, "/salted_load/hot_shares");
   }
-  for (const char* change : {"add", "remove"}) placed[change] = rounded_moves(strategy.at(change));
+  for (const char* change : {"add", "remove"})
+    placed[change] = rounded_data_movement_json(strategy.at(change));
   placed["with"] = laboratory_settings(strategy, config);
   return placed;
 }
@@ -128,16 +129,17 @@ std::vector<std::string> study_metrics() {
   return metrics;
 }
 
-std::string metric_of_first_strategy(const std::string& metric) {
+std::string metric_pointer_for_first_strategy(const std::string& metric) {
   for (const std::string name : kStudyMetrics) {
     if (metric == kStrategiesPath + name) return kStrategiesPath + ("/0" + name);
   }
   return metric;
 }
 
-std::string study_phrase(const std::string& metric) {
-  const std::string first = metric_of_first_strategy(metric);
-  return first == metric ? std::string{} : phrase_of_any_entry(first).substr(std::strlen("the "));
+std::string describe_study_metric(const std::string& metric) {
+  const std::string first = metric_pointer_for_first_strategy(metric);
+  return first == metric ? std::string{}
+                         : list_metric_prose_name(first).substr(std::strlen("the "));
 }
 
 }  // namespace shardsim

@@ -29,12 +29,14 @@ nlohmann::ordered_json single_strategy_charts(const nlohmann::ordered_json& metr
 std::vector<std::string> study_metrics();
 /// Inserts the index 0 into one of study_metrics(), which makes it a declared metric with a unit.
 /// Other metrics are unchanged.
-std::string metric_of_first_strategy(const std::string& metric);
+std::string metric_pointer_for_first_strategy(const std::string& metric);
 /// The description of one of study_metrics(), without an article; empty for other metrics.
-std::string study_phrase(const std::string& metric);
+std::string describe_study_metric(const std::string& metric);
 
 // Compatibility aliases.
 inline constexpr auto& load_of_only_strategy = single_strategy_load;
 inline constexpr auto& drawn_of_only_strategy = single_strategy_charts;
+inline constexpr auto& study_phrase = describe_study_metric;
+inline constexpr auto& metric_of_first_strategy = metric_pointer_for_first_strategy;
 
 }  // namespace shardsim

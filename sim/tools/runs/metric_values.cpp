@@ -34,7 +34,7 @@ MetricCatalog& metric_catalog() {
 
 }  // namespace
 
-void know_metrics(std::function<std::vector<MetricName>()> names) {
+void register_metric_declarations(std::function<std::vector<MetricName>()> names) {
   MetricCatalog& catalog = metric_catalog();
   const std::lock_guard lock{catalog.mutex};
   catalog.list = std::move(names);

@@ -49,7 +49,7 @@ inline constexpr auto kHeadlineLabels =
 
 /// Registers the metrics of all systems and studies. Without this call only the metrics that every
 /// run has are declared. `names` is called when the first declaration is needed.
-void know_metrics(std::function<std::vector<MetricName>()> names);
+void register_metric_declarations(std::function<std::vector<MetricName>()> names);
 /// The declaration of the metric at this JSON pointer; nullopt if there is none.
 std::optional<MetricName> declared_metric(std::string_view pointer);
 /// The metrics that systems declare as background work; see MetricSink::background().
@@ -98,5 +98,8 @@ BusiestPart busiest_part(const MetricValues& run);
 /// Above this utilization a resource is saturated: its queue grows without bound, which a short run
 /// may not show.
 inline constexpr double kSaturated = 0.99;
+
+// Compatibility aliases.
+inline constexpr auto& know_metrics = register_metric_declarations;
 
 }  // namespace shardsim

@@ -27,7 +27,7 @@ std::string placement_label(const Json& settings, const Json& all) {
     if (std::none_of(all.begin(), all.end(), changes)) continue;
     const Json& value = item.value();
     if (item.key() == "virtual_nodes") {
-      label += ", " + count_of(value.get<double>(), "vnode");
+      label += ", " + format_counted_noun(value.get<double>(), "vnode");
     } else {
       label += fmt::format(", {}={}", item.key(),
                            value.is_string() ? value.get<std::string>() : value.dump());
@@ -50,23 +50,24 @@ PlacementResults::PlacementResults(const Result& result) : metrics(result.metric
   for (const std::string change : {"add", "remove"}) {
     const double after = metrics[strategies[0].path + "/" + change + "/nodes"];
     if (after == before) continue;
-    changes.push_back(
-        {change, (after > before ? "Add " : "Remove ") + count_of(std::abs(after - before), "node"),
-         fmt::format("{:.0f} to {}", before, count_of(after, "node"))});
+    changes.push_back({change,
+                       (after > before ? "Add " : "Remove ") +
+                           format_counted_noun(std::abs(after - before), "node"),
+                       fmt::format("{:.0f} to {}", before, format_counted_noun(after, "node"))});
   }
   if (!settings->value("reweight", Json{}).empty()) {
     changes.push_back({"reweight", "Reweight", "new weights"});
   }
 }
 
-bool PlacementResults::reads_are_exact() const {
+bool PlacementResults::is_salted_read_load_exact() const {
   return !metrics.json("/metrics/strategies/0/salted_load/hot_shares").empty();
 }
 
 double PlacementResults::salted_read_load(const Strategy& strategy) const {
   const std::string writes = strategy.path + "/salted_load";
   // The mean read load is reads_per_read, and no node gets fewer reads than it would get writes.
-  if (!reads_are_exact()) {
+  if (!is_salted_read_load_exact()) {
     return std::max(metrics["/metrics/reads_per_read"], metrics[writes + "/max_over_mean"]);
   }
   const auto shares = metrics.json(writes + "/shares").get<std::vector<double>>();

@@ -27,10 +27,10 @@ struct PlacementResults {
 
   /// The most loaded node's load after salting if all requests are reads, relative to the mean load
   /// without salting. Loads are per unit of node weight. Above 1,000 nodes the metrics lack the
-  /// per-node shares, so this is a lower bound; see reads_are_exact().
+  /// per-node shares, so this is a lower bound; see is_salted_read_load_exact().
   double salted_read_load(const Strategy& strategy) const;
-  bool reads_are_exact() const;
-  bool salted() const { return metrics["/metrics/salted_keys"] > 0; }
+  bool is_salted_read_load_exact() const;
+  bool has_salted_keys() const { return metrics["/metrics/salted_keys"] > 0; }
 
   MetricValues metrics;
   std::shared_ptr<const nlohmann::ordered_json>

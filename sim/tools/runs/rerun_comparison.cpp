@@ -32,7 +32,7 @@ std::string changed_metrics_text(const Numbers& before, const Numbers& after) {
 
 }  // namespace
 
-Comparison compare_with_earlier(const ConfigFile& config, const RunMetrics& metrics) {
+Comparison compare_with_stored_result(const ConfigFile& config, const RunMetrics& metrics) {
   const std::string& before = *config.earlier_metrics;
   Comparison c = compare_metrics(before, metrics.text());
   if (c.same || config.earlier_model == kModelVersion) return c;

@@ -9,6 +9,9 @@ namespace shardsim {
 /// Compares the metrics of a rerun with those of the result file that its config came from. A
 /// difference between model versions is no error: `same` is then true, and the text names both
 /// versions and the main metrics that differ.
-Comparison compare_with_earlier(const ConfigFile& config, const RunMetrics& metrics);
+Comparison compare_with_stored_result(const ConfigFile& config, const RunMetrics& metrics);
+
+// Compatibility aliases.
+inline constexpr auto& compare_with_earlier = compare_with_stored_result;
 
 }  // namespace shardsim

@@ -34,7 +34,7 @@ std::string cpu_model() {
 }
 
 /// The offset at which the JSON value that starts at `at` ends. `json` must be valid.
-std::size_t value_end(std::string_view json, std::size_t at) {
+std::size_t json_value_end_offset(std::string_view json, std::size_t at) {
   int depth = 0;
   for (std::size_t i = at; i < json.size(); ++i) {
     const char c = json[i];
@@ -167,7 +167,7 @@ std::optional<std::string_view> member_text(std::string_view json, std::string_v
     if (at == std::string_view::npos || json[at] != ':') return {};
     at = json.find_first_not_of(kBlank, at + 1);
     if (at == std::string_view::npos) return {};
-    end = value_end(json, at);
+    end = json_value_end_offset(json, at);
     if (key == name) {
       std::string_view value = json.substr(at, end - at);
       while (!value.empty() && kBlank.find(value.back()) != std::string_view::npos) {

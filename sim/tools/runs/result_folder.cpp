@@ -32,7 +32,7 @@ std::string file_text_or_empty(const std::filesystem::path& path) {
 
 /// The result files in a sweep's index.csv: the first cell of each row. Quoted cells may contain
 /// newlines, and are never file names.
-std::set<std::string> results_in_index(std::string_view csv) {
+std::set<std::string> result_files_in_index(std::string_view csv) {
   std::set<std::string> names;
   if (!csv.starts_with("file,")) return names;
   bool quoted = false;
@@ -48,7 +48,7 @@ std::set<std::string> results_in_index(std::string_view csv) {
 }
 
 /// The start of a result file, with the members that precede the long metrics.
-std::string head_of(const std::filesystem::path& file) {
+std::string read_result_file_header(const std::filesystem::path& file) {
   constexpr std::size_t kHead = 16'384;
   std::string head(kHead, '\0');
   std::ifstream text{file, std::ios::binary};
@@ -59,7 +59,7 @@ std::string head_of(const std::filesystem::path& file) {
 
 /// The JSON text of a member of a result file. Empty if there is no such member or no such file.
 std::string member_of_result(const std::filesystem::path& file, std::string_view name) {
-  return std::string{member_text(head_of(file), name).value_or("")};
+  return std::string{member_text(read_result_file_header(file), name).value_or("")};
 }
 
 }  // namespace
@@ -100,13 +100,14 @@ std::string result_config_hash(const std::filesystem::path& file) {
   return hash.size() > 2 ? hash.substr(1, hash.size() - 2) : "";
 }
 
-std::optional<int> result_model(const std::filesystem::path& file) {
-  const std::string head = head_of(file);
+std::optional<int> result_model_version(const std::filesystem::path& file) {
+  const std::string head = read_result_file_header(file);
   if (!member_text(head, "config_hash")) return {};
   return model_version_of(head);
 }
 
-std::string folder_scenario(const std::filesystem::path& folder, std::set<std::string> results) {
+std::string scenario_name_in_folder(const std::filesystem::path& folder,
+                                    std::set<std::string> results) {
   const auto name_in = [&](const std::string& file) {
     const std::string name = member_of_result(folder / file, "name");
     return name.starts_with('"') ? parse_json(name, file).text : "";
@@ -139,7 +140,7 @@ ResultFolder::~ResultFolder() {
 void ResultFolder::clear_earlier_sweep() {
   const std::lock_guard lock{mutex_};
   if (begun_) return;
-  earlier_ = results_in_index(file_text_or_empty(folder_ / "index.csv"));
+  earlier_ = result_files_in_index(file_text_or_empty(folder_ / "index.csv"));
   std::string journal;
   for (const auto* names : {&earlier_, &results_}) {
     for (const std::string& name : *names) journal += name + "\n";

@@ -23,12 +23,13 @@ std::string result_name(const ConfigFile& config, std::size_t point);
 std::string result_config_hash(const std::filesystem::path& file);
 
 /// A result file's model version; nullopt if there is no result.
-std::optional<int> result_model(const std::filesystem::path& file);
+std::optional<int> result_model_version(const std::filesystem::path& file);
 
 /// The name of the scenario whose results are in a sweep's folder; empty if there are none. Without
 /// a summary.json, it comes from the first existing file among `results` and those in the journal
 /// of an unfinished sweep.
-std::string folder_scenario(const std::filesystem::path& folder, std::set<std::string> results);
+std::string scenario_name_in_folder(const std::filesystem::path& folder,
+                                    std::set<std::string> results);
 
 /// The result folder of a sweep, locked against other sweeps. When the sweep has finished, the
 /// results of earlier sweeps are gone, and all other files are untouched.
@@ -71,5 +72,9 @@ class ResultFolder {
   std::set<std::string> earlier_;  ///< results that earlier sweeps may have left in the folder
   std::set<std::string> kept_;     ///< earlier results that are also results of this sweep
 };
+
+// Compatibility aliases.
+inline constexpr auto& result_model = result_model_version;
+inline constexpr auto& folder_scenario = scenario_name_in_folder;
 
 }  // namespace shardsim

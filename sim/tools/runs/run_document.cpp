@@ -21,7 +21,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::string comma_list(const std::vector<std::string>& items) {
+std::string join_with_commas(const std::vector<std::string>& items) {
   return fmt::format("{}", fmt::join(items, ", "));
 }
 
@@ -36,20 +36,20 @@ class RunWriter {
 
   Document write() && {
     write_operations();
-    doc_.append(
-            trace_notes(m_["/metrics/workload/spread_over_s"], m_["/metrics/workload/bad_rows"]))
+    doc_.append(trace_quality_notes(m_["/metrics/workload/spread_over_s"],
+                                    m_["/metrics/workload/bad_rows"]))
         .gap();
-    write_load();
+    write_cpu_and_imbalance();
     write_errors();
     write_rebalancing();
-    write_background();
+    write_background_work();
     doc_.value("Bottleneck", options_.bottleneck.cause);
     doc_.value("Diagnosis", options_.bottleneck.details, Verbosity::verbose);
     const RunMetrics& metrics = result_.metrics;
     doc_.chart(
         [metrics](const Terminal& t) {
           return latency_chart(metrics.json(), t) + utilization_chart(MetricValues{metrics}, t) +
-                 heat_strip(metrics.json(), t);
+                 format_key_heat_map(metrics.json(), t);
         },
         Verbosity::verbose);
     return std::move(doc_);
@@ -57,7 +57,7 @@ class RunWriter {
 
  private:
   /// A latency with its interval: from the samples of a sampled run, and otherwise from batches.
-  TableCell latency(const std::string& metric, bool csv) const {
+  TableCell latency_cell(const std::string& metric, bool csv) const {
     const double value = m_[metric];
     const Json& error = sampling_.contains("error") ? sampling_["error"] : sampling_;
     if (!error.contains(metric)) {
@@ -84,7 +84,7 @@ class RunWriter {
       const std::string op = "/metrics/ops/" + name;
       if (!(m_[op + "/offered"] > 0)) continue;
       const auto cell = [&](const char* which, bool released) {
-        return latency(op + "/latency_us/" + which, released);
+        return latency_cell(op + "/latency_us/" + which, released);
       };
       const double failed = m_[op + "/failed/total"] / m_[op + "/offered"];
       table.rows.push_back(
@@ -114,7 +114,7 @@ class RunWriter {
   }
 
   /// "key 17 (6.50%), key 4 (3.27%)"
-  std::string hottest(const std::string& what, std::size_t count) const {
+  std::string format_hottest_items(const std::string& what, std::size_t count) const {
     std::vector<std::string> items;
     for (const Json& entry : m_.json("/metrics/hotspot/" + what + "/hottest")) {
       if (items.size() == count) break;
@@ -123,10 +123,10 @@ class RunWriter {
           "{} ({})", what == "node" ? fmt::format("node {} in {}", entry["id"].dump(), name) : name,
           format_percent(number_of_json(entry["share"]).value_or(NAN))));
     }
-    return comma_list(items);
+    return join_with_commas(items);
   }
 
-  void write_load() {
+  void write_cpu_and_imbalance() {
     if (!std::isfinite(m_[kImbalance])) return;
     const double serving = m_["/metrics/hotspot/serving_nodes/count"];
     const bool all_serve = std::isnan(serving);
@@ -134,25 +134,26 @@ class RunWriter {
         "CPU by node",
         fmt::format("{} mean {}{}, max {} (node {:.0f})", utilization_sparkline(m_, options_.utf8),
                     format_percent(m_[kMeanUtilization]),
-                    all_serve ? "" : " of " + count_of(serving, "serving node"),
+                    all_serve ? "" : " of " + format_counted_noun(serving, "serving node"),
                     format_percent(m_[kMaxUtilization]), m_["/metrics/hotspot/node/hottest/0/id"]));
     // The baselines are computed for all nodes.
     std::vector<std::string> baselines;
     for (const auto& [label, metric] : {std::pair{"random hash", "/metrics/hotspot/node/chance"},
                                         std::pair{"lower bound", "/metrics/hotspot/node/best"}}) {
       if (!all_serve || !std::isfinite(m_[metric])) continue;
-      baselines.push_back(fmt::format("{} {}", label, labeled_value(metric, m_[metric])));
+      baselines.push_back(fmt::format("{} {}", label, format_table_value(metric, m_[metric])));
     }
-    doc_.value("Imbalance", labeled_value(kImbalance, m_[kImbalance]) + " max/mean" +
-                                (baselines.empty() ? "" : " (" + comma_list(baselines) + ")"));
+    doc_.value("Imbalance",
+               format_table_value(kImbalance, m_[kImbalance]) + " max/mean" +
+                   (baselines.empty() ? "" : " (" + join_with_commas(baselines) + ")"));
     const double error = m_["/metrics/hotspot/key/count_error"];
     const double top_share = m_["/metrics/hotspot/key/hottest/0/share"];
     const std::string within = error > 0.1 * top_share ? ", each ± " + format_percent(error) : "";
     if (top_share > 0) {
-      doc_.value("Hottest keys", hottest("key", 3) + within,
+      doc_.value("Hottest keys", format_hottest_items("key", 3) + within,
                  top_share >= 0.01 ? Verbosity::normal : Verbosity::verbose);
     }
-    doc_.value("Hottest nodes", hottest("node", 5), Verbosity::verbose);
+    doc_.value("Hottest nodes", format_hottest_items("node", 5), Verbosity::verbose);
     const double limit =
         result_.carried_per_s.empty() ? m_[kMaxThroughput] : result_.carried_per_s[0];
     if (!result_.carried_per_s.empty()) {
@@ -176,16 +177,17 @@ class RunWriter {
       causes.push_back(readable_count(m_["/metrics/requests/in_flight"]) +
                        " unanswered at the end");
     }
-    doc_.value("Errors", comma_list(causes));
+    doc_.value("Errors", join_with_commas(causes));
     if (const double down = m_["/metrics/faults/nodes_down_at_end"]; down > 0) {
-      doc_.value("Down at end",
-                 fmt::format("{}; {} of the keys have no live replica", count_of(down, "node"),
-                             format_percent(m_["/metrics/faults/keys_without_replica_fraction"])));
+      doc_.value(
+          "Down at end",
+          fmt::format("{}; {} of the keys have no live replica", format_counted_noun(down, "node"),
+                      format_percent(m_["/metrics/faults/keys_without_replica_fraction"])));
     }
   }
 
   /// The progress of one rebalancing operation, and its estimated duration if it is unfinished.
-  std::string rebalancing(const std::string& op) const {
+  std::string describe_rebalancing_progress(const std::string& op) const {
     const double planned = m_[op + "/planned_bytes"];
     const double moved = m_[op + "/moved_bytes"];
     const double ideal = m_[op + "/least_fraction"];
@@ -214,14 +216,16 @@ class RunWriter {
     };
     if (count > 2) {
       const bool open = m_.json(path(listed - 1) + "/finished") == false;
-      doc_.value("Rebalancing",
-                 fmt::format("{} moved {}{}", count_of(count, "operation"),
-                             readable_bytes(m_["/metrics/rebalance/moved_bytes"]),
-                             open ? "; unfinished: " + rebalancing(path(listed - 1)) : ""),
-                 Verbosity::quiet);
+      doc_.value(
+          "Rebalancing",
+          fmt::format(
+              "{} moved {}{}", format_counted_noun(count, "operation"),
+              readable_bytes(m_["/metrics/rebalance/moved_bytes"]),
+              open ? "; unfinished: " + describe_rebalancing_progress(path(listed - 1)) : ""),
+          Verbosity::quiet);
     }
     for (std::size_t i = 0; i < std::min(listed, kMaxVerbose); ++i) {
-      doc_.value("Rebalancing", rebalancing(path(i)),
+      doc_.value("Rebalancing", describe_rebalancing_progress(path(i)),
                  count > 2 ? Verbosity::verbose : Verbosity::quiet);
       std::vector<std::string> effects;
       for (const auto& [name, unused] : m_.json(path(i) + "/p99_us").items()) {
@@ -231,7 +235,7 @@ class RunWriter {
         effects.push_back(
             fmt::format("{} {} (before: {})", name, readable_us(during), readable_us(before)));
       }
-      doc_.value("p99 meanwhile", comma_list(effects),
+      doc_.value("p99 meanwhile", join_with_commas(effects),
                  count > 1 ? Verbosity::verbose : Verbosity::normal);
     }
     if (const double repeated = m_["/metrics/rebalance/repeated_moves"]; repeated > 0) {
@@ -244,7 +248,7 @@ class RunWriter {
     }
   }
 
-  void write_background() {
+  void write_background_work() {
     std::vector<std::string> items;
     for (const MetricName& metric : background_metrics()) {
       const double value = m_.find(metric.pointer).value_or(0);
@@ -253,7 +257,7 @@ class RunWriter {
     if (const double consumer = m_["/metrics/hotspot/consumer_max"]; consumer > 0) {
       items.push_back("max consumer utilization " + format_percent(consumer));
     }
-    doc_.value("Background", comma_list(items), Verbosity::quiet);
+    doc_.value("Background", join_with_commas(items), Verbosity::quiet);
   }
 
   const Result& result_;
@@ -264,7 +268,7 @@ class RunWriter {
   Document doc_;
 };
 
-std::string headline(const Result& result, const MetricValues& m) {
+std::string format_run_headline(const Result& result, const MetricValues& m) {
   if (!(m["/metrics/requests/offered"] > 0)) return "Summary: no request was measured";
   const Json sampling = result.sampling.empty() ? Json::object() : Json::parse(result.sampling);
   const double error =
@@ -273,7 +277,7 @@ std::string headline(const Result& result, const MetricValues& m) {
       fmt::format("Summary: p99 {} at {}, errors {}, max CPU {}, imbalance {}",
                   format_estimate(kP99, {m[kP99], error * m[kP99]}), format_rate(m[kOfferedRate]),
                   format_percent(m[kErrorRate]), format_percent(m[kMaxUtilization]),
-                  labeled_value(kImbalance, m[kImbalance]));
+                  format_table_value(kImbalance, m[kImbalance]));
   const BusiestPart busiest = busiest_part(m);
   return busiest.busy > kSaturated ? text + fmt::format("; a {} is saturated", busiest.name) : text;
 }
@@ -281,7 +285,7 @@ std::string headline(const Result& result, const MetricValues& m) {
 }  // namespace
 
 Document run_document(const Result& result, const RunDocumentOptions& options) {
-  return is_of_study(result) ? study_document(result) : RunWriter{result, options}.write();
+  return is_study_result(result) ? study_document(result) : RunWriter{result, options}.write();
 }
 
 Document run_summary(const Result& result, std::span<const Expectation> slo) {
@@ -289,8 +293,9 @@ Document run_summary(const Result& result, std::span<const Expectation> slo) {
   for (const Expectation& part : slo) also.push_back(part.metric);
   RunRecord run{.status = RunStatus::ok, .metrics = MetricValues{result.metrics, also}};
   if (!result.carried_per_s.empty()) run.metrics.set(kMaxThroughput, result.carried_per_s[0]);
-  Document doc = is_of_study(result) ? study_summary(result)
-                                     : Document{}.summary(headline(result, run.metrics));
+  Document doc = is_study_result(result)
+                     ? study_summary(result)
+                     : Document{}.summary(format_run_headline(result, run.metrics));
   doc.append(verdicts_document(result.expect));
   const std::vector<SloCheck> checks = check_slo(slo, {.values = {}, .runs = {&run}});
   std::vector<std::string> parts;
@@ -298,15 +303,16 @@ Document run_summary(const Result& result, std::span<const Expectation> slo) {
     if (check.met() == checks.front().met()) parts.push_back(check.text());
   }
   if (!checks.empty())
-    doc.summary((checks.front().met() ? "SLO met: " : "SLO missed: ") + comma_list(parts));
+    doc.summary((checks.front().met() ? "SLO met: " : "SLO missed: ") + join_with_commas(parts));
   return doc;
 }
 
-std::string run_answer(const Result& result, std::span<const Expectation> slo) {
+std::string run_summary_text(const Result& result, std::span<const Expectation> slo) {
   return as_sentences(run_document(result, {}).append(run_summary(result, slo)).summary_lines());
 }
 
-Document closing_document(std::span<const ConfigWarning> warnings, const Document& files) {
+Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
+                                     const Document& files) {
   Document doc;
   doc.gap();
   std::map<std::string_view, std::size_t> count;
@@ -343,7 +349,7 @@ Document verdicts_document(std::span<const Verdict> verdicts) {
   return doc;
 }
 
-Document trace_notes(double spread_over_s, double bad_rows) {
+Document trace_quality_notes(double spread_over_s, double bad_rows) {
   Document doc;
   if (spread_over_s > 0) {
     doc.note(fmt::format(

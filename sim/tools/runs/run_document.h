@@ -23,15 +23,16 @@ Document run_document(const Result& result, const RunDocumentOptions& options);
 Document run_summary(const Result& result, std::span<const Expectation> slo);
 
 /// Everything that --quiet prints of a run, as the `answer` of its result.
-std::string run_answer(const Result& result, std::span<const Expectation> slo = {});
+std::string run_summary_text(const Result& result, std::span<const Expectation> slo = {});
 
 // Parts that sweeps have too.
 
 /// The warnings, the files that were read, and `files`, which says where the results are.
-Document closing_document(std::span<const ConfigWarning> warnings, const Document& files);
+Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
+                                     const Document& files);
 /// A summary line for all expectations that passed, and one for each failure. --verbose lists all.
 Document verdicts_document(std::span<const Verdict> verdicts);
 /// Notes on a trace whose times are rounded or that has unreadable rows.
-Document trace_notes(double spread_over_s, double bad_rows);
+Document trace_quality_notes(double spread_over_s, double bad_rows);
 
 }  // namespace shardsim

@@ -26,7 +26,7 @@ class ScenarioPool {
   explicit ScenarioPool(const ConfigFile& config) : config_(config) {}
 
   template <class Use>
-  auto with(std::size_t run, const Use& use) {
+  auto with_scenario_of_run(std::size_t run, const Use& use) {
     const std::size_t point = run / config_.replications;
     std::optional<Scenario> scenario = take(point);
     if (!scenario) scenario = config_.scenario(run);
@@ -61,13 +61,14 @@ class StoredRuns {
   bool is_cached(std::size_t run) {
     if (store_.fresh || !store_.csv.empty()) return false;
     const std::string hash = result_config_hash(store_.folder / result_name(config_, run));
-    return !hash.empty() && hash == scenarios_.with(run, [](Scenario& s) {
+    return !hash.empty() && hash == scenarios_.with_scenario_of_run(run, [](Scenario& s) {
       return config_hash(resolved_config(s), s.content_hash());
     });
   }
 
-  void fill(std::size_t run, bool cached, const std::function<void(const RunProgress&)>& progress,
-            RunRecord& record) {
+  void load_or_execute_run(std::size_t run, bool cached,
+                           const std::function<void(const RunProgress&)>& progress,
+                           RunRecord& record) {
     const std::string file = result_name(config_, run);
     if (cached) record = load_cached_run(store_.folder / file, store_.keep);
     record.replaced = cached && !record.cached;
@@ -77,7 +78,7 @@ class StoredRuns {
     if (record.cached) return complete(run, record);
     if (store_.read_only) throw RunError("there is no complete result of this point");
 
-    Result result = scenarios_.with(run, [&](Scenario& s) {
+    Result result = scenarios_.with_scenario_of_run(run, [&](Scenario& s) {
       return run_point(s, {.progress = progress, .tables = !store_.csv.empty(), .timed = false});
     });
     record.metrics = MetricValues{result.metrics, store_.keep};
@@ -123,7 +124,8 @@ void record_error(RunRecord& record, RunStatus status, const char* message) {
 
 }  // namespace
 
-std::function<void(const RunnerProgress&)> share_callback(std::function<void(double)> callback) {
+std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
+    std::function<void(double)> callback) {
   if (!callback) return {};
   return [callback = std::move(callback)](const RunnerProgress& p) { callback(p.share); };
 }
@@ -217,7 +219,7 @@ std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std
       progress(p);
     };
     try {
-      stored.fill(runs[i], cached[i], observe, record);
+      stored.load_or_execute_run(runs[i], cached[i], observe, record);
     } catch (const UsageError&) {
       throw;
     } catch (const std::bad_alloc&) {

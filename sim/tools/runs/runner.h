@@ -39,7 +39,8 @@ struct RunnerOptions {
 };
 
 /// Adapts a callback that takes only the share; an empty one stays empty.
-std::function<void(const RunnerProgress&)> share_callback(std::function<void(double)> callback);
+std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
+    std::function<void(double)> callback);
 
 /// A run that a search needs.
 struct RunRequest {
@@ -115,5 +116,8 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
 
 /// Throws the error of a failed run, as UsageError or RunError.
 [[noreturn]] void throw_error(const RunRecord& run);
+
+// Compatibility aliases.
+inline constexpr auto& share_callback = adapt_fraction_done_callback;
 
 }  // namespace shardsim

@@ -28,65 +28,70 @@ class SetupWriter {
     std::ranges::copy(config.varying_settings(), std::back_inserter(varied_));
   }
 
-  std::string simulated() const {
-    std::vector<std::string> parts{value("/system")};
+  std::string describe_simulated_setup() const {
+    std::vector<std::string> parts{setting_value_text("/system")};
     const auto add = [&](std::string text) {
       if (!text.empty()) parts.push_back(std::move(text));
     };
-    const std::string nodes = counted("/cluster/nodes", "node");
-    const std::string cores = counted("/cluster/node/servers", "core");
+    const std::string nodes = format_setting_with_noun("/cluster/nodes", "node");
+    const std::string cores = format_setting_with_noun("/cluster/node/servers", "core");
     add(cores.empty() ? nodes : nodes.empty() ? cores + " per node" : nodes + " x " + cores);
-    add(replication());
-    add(placement());
-    add(data_size());
-    add(load());
+    add(describe_replica_settings());
+    add(describe_placement());
+    add(data_size_text());
+    add(describe_offered_load());
     std::erase(parts, "");
     return fmt::format("{}", fmt::join(parts, ", "));
   }
 
-  std::string assumed() const {
+  std::string describe_assumed_defaults() const {
     std::vector<std::string> parts;
     const auto add = [&](std::string_view setting, const std::string& text) {
       if (is_default(setting) && !text.empty()) parts.push_back(text);
     };
     const bool has_trace = find("/workload/trace/file") != nullptr;
     if (!has_trace && is_default("/workload/preset") && is_default("/workload/profile")) {
-      add("/workload/keys/distribution", key_distribution());
-      add("/workload/mix", mix());
+      add("/workload/keys/distribution", describe_key_distribution());
+      add("/workload/mix", describe_operation_mix());
     }
     if (!has_trace) {
-      add("/workload/keys/count", key_count());
-      add("/workload/value_size", scalar("/workload/value_size", "{} values"));
-      add("/workload/arrivals/rate", rate());
+      add("/workload/keys/count", key_count_text());
+      add("/workload/value_size", format_setting("/workload/value_size", "{} values"));
+      add("/workload/arrivals/rate", arrival_rate_text());
     }
-    if (const std::string times = service_times(); !times.empty()) parts.push_back(times);
-    add("/cluster/nodes", counted("/cluster/nodes", "node"));
-    add("/cluster/node/servers", counted("/cluster/node/servers", "core") + " per node");
+    if (const std::string times = describe_service_times(); !times.empty()) parts.push_back(times);
+    add("/cluster/nodes", format_setting_with_noun("/cluster/nodes", "node"));
+    add("/cluster/node/servers",
+        format_setting_with_noun("/cluster/node/servers", "core") + " per node");
     add("/cluster/node/memory", "all data in memory");
-    add("/store/replication/replicas", scalar("/store/replication/replicas", "RF {}"));
-    if (value("/store/replication/replicas") != "1") {
-      add("/store/replication/read_quorum", scalar("/store/replication/read_quorum", "R={}"));
-      add("/store/replication/write_quorum", scalar("/store/replication/write_quorum", "W={}"));
+    add("/store/replication/replicas", format_setting("/store/replication/replicas", "RF {}"));
+    if (setting_value_text("/store/replication/replicas") != "1") {
+      add("/store/replication/read_quorum",
+          format_setting("/store/replication/read_quorum", "R={}"));
+      add("/store/replication/write_quorum",
+          format_setting("/store/replication/write_quorum", "W={}"));
       add("/store/replication/read_from",
-          value("/store/replication/read_from") == "all" ? "reads go to all replicas" : "");
+          setting_value_text("/store/replication/read_from") == "all" ? "reads go to all replicas"
+                                                                      : "");
     }
     const bool imported = find("/store/shards/file") != nullptr;
     if (!imported)
-      add("/store/placement/strategy", scalar("/store/placement/strategy", "{} placement"));
-    if (!imported && !varies("/store/placement/strategy")) {
-      add("/store/placement/virtual_nodes", counted("/store/placement/virtual_nodes", "vnode"));
+      add("/store/placement/strategy", format_setting("/store/placement/strategy", "{} placement"));
+    if (!imported && !is_swept("/store/placement/strategy")) {
+      add("/store/placement/virtual_nodes",
+          format_setting_with_noun("/store/placement/virtual_nodes", "vnode"));
     }
     if (run_.value_or("/metrics/rebalance/count", 0) > 0) {
       add("/store/rebalance/throttle",
-          scalar("/store/rebalance/throttle", "rebalancing at {}/s per node"));
+          format_setting("/store/rebalance/throttle", "rebalancing at {}/s per node"));
     }
     if (run_.value_or(kErrorRate, 0) > 0 || run_.value_or("/metrics/faults/suspected", 0) > 0) {
-      add("/clients/timeout", scalar("/clients/timeout", "{} timeout"));
-      add("/clients/retries", scalar("/clients/retries", "up to {} retries"));
+      add("/clients/timeout", format_setting("/clients/timeout", "{} timeout"));
+      add("/clients/retries", format_setting("/clients/retries", "up to {} retries"));
     }
     if (run_.value_or("/metrics/faults/suspected", 0) > 0) {
       add("/cluster/failure_detection",
-          scalar("/cluster/failure_detection", "failure detection in {}"));
+          format_setting("/cluster/failure_detection", "failure detection in {}"));
     }
     return parts.empty() ? "no defaults that decide the result"
                          : fmt::format("{}", fmt::join(parts, ", "));
@@ -98,102 +103,104 @@ class SetupWriter {
     return found == values_.end() ? nullptr : &*found;
   }
 
-  bool varies(std::string_view setting) const {
+  bool is_swept(std::string_view setting) const {
     return std::ranges::any_of(varied_, [&](const std::string& v) {
       return is_within(setting, v) || is_within(v, setting);
     });
   }
 
   /// Empty if the setting varies or does not apply.
-  std::string value(std::string_view setting) const {
+  std::string setting_value_text(std::string_view setting) const {
     const ResolvedValue* v = find(setting);
-    return v == nullptr || varies(setting) ? "" : value_text(v->value);
+    return v == nullptr || is_swept(setting) ? "" : value_text(v->value);
   }
 
   /// Whether the config sets neither this setting nor one below it.
   bool is_default(std::string_view setting) const {
-    return find(setting) != nullptr && !varies(setting) &&
+    return find(setting) != nullptr && !is_swept(setting) &&
            std::ranges::none_of(values_, [&](const ResolvedValue& v) {
              return is_within(v.pointer, setting) && v.origin != "default";
            });
   }
 
-  std::string scalar(std::string_view setting, const char* pattern) const {
-    const std::string text = value(setting);
+  std::string format_setting(std::string_view setting, const char* pattern) const {
+    const std::string text = setting_value_text(setting);
     return text.empty() ? "" : fmt::format(fmt::runtime(pattern), text);
   }
 
-  std::string counted(std::string_view setting, std::string_view noun) const {
-    const std::string text = value(setting);
+  std::string format_setting_with_noun(std::string_view setting, std::string_view noun) const {
+    const std::string text = setting_value_text(setting);
     return text.empty() ? "" : fmt::format("{} {}{}", text, noun, text == "1" ? "" : "s");
   }
 
-  std::string replication() const {
-    const std::string factor = scalar("/store/replication/replicas", "RF {}");
+  std::string describe_replica_settings() const {
+    const std::string factor = format_setting("/store/replication/replicas", "RF {}");
     if (factor == "RF 1") return factor;
-    std::vector<std::string> how{scalar("/store/replication/read_quorum", "R={}"),
-                                 scalar("/store/replication/write_quorum", "W={}"),
-                                 value("/store/replication/scheme")};
+    std::vector<std::string> how{format_setting("/store/replication/read_quorum", "R={}"),
+                                 format_setting("/store/replication/write_quorum", "W={}"),
+                                 setting_value_text("/store/replication/scheme")};
     std::erase_if(how, [](const std::string& s) { return s.empty() || s == "leaderless"; });
     if (how.empty()) return factor;
     const std::string details = fmt::format("{}", fmt::join(how, ", "));
     return factor.empty() ? details : fmt::format("{} ({})", factor, details);
   }
 
-  std::string placement() const {
+  std::string describe_placement() const {
     if (find("/store/shards/file") != nullptr)
-      return scalar("/store/shards/file", "shards from {}");
-    const std::string strategy = value("/store/placement/strategy");
-    const std::string vnodes = counted("/store/placement/virtual_nodes", "vnode");
+      return format_setting("/store/shards/file", "shards from {}");
+    const std::string strategy = setting_value_text("/store/placement/strategy");
+    const std::string vnodes = format_setting_with_noun("/store/placement/virtual_nodes", "vnode");
     return strategy.empty() ? ""
            : vnodes.empty() ? strategy + " placement"
                             : strategy + " with " + vnodes;
   }
 
-  std::string key_count() const {
-    const std::string count = value("/workload/keys/count");
+  std::string key_count_text() const {
+    const std::string count = setting_value_text("/workload/keys/count");
     return count.empty() ? "" : readable_count(std::strtod(count.c_str(), nullptr)) + " keys";
   }
 
-  std::string data_size() const {
+  std::string data_size_text() const {
     double bytes = 0;
     if (run_.text("/metrics/hotspot/storage/loads_by") == "id") {
       for (const auto& node : run_.json("/metrics/hotspot/storage/loads")) {
         bytes += node.is_number() ? node.get<double>() : 0;
       }
     }
-    const bool same = !varies("/workload/keys/count") && !varies("/workload/value_size") &&
-                      !varies("/store/replication/replicas") && !varies("/" + value("/system"));
-    return bytes > 0 && same ? readable_bytes(bytes) + " stored" : key_count();
+    const bool same = !is_swept("/workload/keys/count") && !is_swept("/workload/value_size") &&
+                      !is_swept("/store/replication/replicas") &&
+                      !is_swept("/" + setting_value_text("/system"));
+    return bytes > 0 && same ? readable_bytes(bytes) + " stored" : key_count_text();
   }
 
-  std::string rate() const {
+  std::string arrival_rate_text() const {
     const ResolvedValue* v = find("/workload/arrivals/rate");
-    if (v == nullptr || varies(v->pointer)) return {};
+    if (v == nullptr || is_swept(v->pointer)) return {};
     const Parsed<Rate> constant = parse_rate(parse_json(v->value, v->pointer));
     return constant.value ? format_rate(constant.value->per_second) : "a changing rate";
   }
 
-  std::string load() const {
-    std::string text = config_.points.front().closed_loop
-                           ? counted("/workload/arrivals/clients", "closed-loop client")
-                           : scalar("/workload/trace/file", "trace {}");
-    if (text.empty()) text = rate();
-    const std::string duration = value("/duration");
+  std::string describe_offered_load() const {
+    std::string text =
+        config_.points.front().closed_loop
+            ? format_setting_with_noun("/workload/arrivals/clients", "closed-loop client")
+            : format_setting("/workload/trace/file", "trace {}");
+    if (text.empty()) text = arrival_rate_text();
+    const std::string duration = setting_value_text("/duration");
     return text.empty() || duration.empty() ? text + duration : text + " for " + duration;
   }
 
-  std::string key_distribution() const {
-    const std::string exponent = value("/workload/keys/distribution/zipf/exponent");
+  std::string describe_key_distribution() const {
+    const std::string exponent = setting_value_text("/workload/keys/distribution/zipf/exponent");
     const std::string kind =
-        exponent.empty() ? value("/workload/keys/distribution") : "Zipf " + exponent;
+        exponent.empty() ? setting_value_text("/workload/keys/distribution") : "Zipf " + exponent;
     const double hottest =
-        varies("/workload/keys") ? NAN : run_["/metrics/workload/top_1_share/expected"];
+        is_swept("/workload/keys") ? NAN : run_["/metrics/workload/top_1_share/expected"];
     return kind + " keys" +
            (hottest > 0 ? fmt::format(" (hottest key {})", format_percent(hottest)) : "");
   }
 
-  std::string mix() const {
+  std::string describe_operation_mix() const {
     const ResolvedValue* v = find("/workload/mix");
     std::vector<std::string> shares;
     for (const auto& [name, share] : parse_json(v == nullptr ? "{}" : v->value, "mix").members) {
@@ -202,9 +209,9 @@ class SetupWriter {
     return fmt::format("{}", fmt::join(shares, " + "));
   }
 
-  std::string service_times() const {
-    const std::string database = value("/cluster/node/database");
-    if (database.empty() || varies("/cluster/node/service")) return {};
+  std::string describe_service_times() const {
+    const std::string database = setting_value_text("/cluster/node/database");
+    if (database.empty() || is_swept("/cluster/node/service")) return {};
     std::vector<std::string> given;
     bool any_default = false;
     for (const ResolvedValue& v : values_) {
@@ -233,8 +240,8 @@ Document setup_document(const ConfigFile& config, const MetricValues& first_run,
         .text(config.question);
   }
   const SetupWriter setup{config, first_run, std::move(searched)};
-  return doc.title(config.name + ": " + setup.simulated())
-      .text("Assumed: " + setup.assumed())
+  return doc.title(config.name + ": " + setup.describe_simulated_setup())
+      .text("Assumed: " + setup.describe_assumed_defaults())
       .text(config.question.empty() ? "" : "Question: " + config.question);
 }
 

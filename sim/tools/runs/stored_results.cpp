@@ -23,7 +23,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr const char* kSummary = "summary.json";
 
-Json json_of(const std::string& text, const std::string& path) {
+Json parse_stored_json(const std::string& text, const std::string& path) {
   // The last argument allows comments, which configs may have.
   Json all = Json::parse(text, nullptr, false, true);
   if (all.is_discarded()) throw UsageError(fmt::format("{}: is truncated or not valid JSON", path));
@@ -86,8 +86,8 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
 
 /// Throws UsageError if the value at the pointer `rest` below `json` has the wrong type, or is
 /// required and missing. `at` is the pointer of `json` in the file.
-void check_stored(const Json& json, const std::string& at, std::string_view rest,
-                  const StoredValue& value, const std::string& path) {
+void validate_stored_json(const Json& json, const std::string& at, std::string_view rest,
+                          const StoredValue& value, const std::string& path) {
   if (rest.empty()) {
     if ((json.*value.type.has)()) return;
     throw edited_file_error(path, at, fmt::format("must be {}", value.type.name));
@@ -96,30 +96,31 @@ void check_stored(const Json& json, const std::string& at, std::string_view rest
   rest.remove_prefix(step.size() + 1);
   if (step == "*") {
     for (const auto& [name, inner] : json.items()) {
-      check_stored(inner, at + "/" + pointer_step(name), rest, value, path);
+      validate_stored_json(inner, at + "/" + pointer_step(name), rest, value, path);
     }
   } else if (json.contains(step)) {
-    check_stored(json[step], at + "/" + step, rest, value, path);
+    validate_stored_json(json[step], at + "/" + step, rest, value, path);
   } else if (rest.empty() && value.required) {
     throw edited_file_error(path, at + "/" + step, "is missing");
   }
 }
 
-void check_stored(const Json& all, const std::string& path) {
-  for (const StoredValue& value : kStoredValues) check_stored(all, "", value.pointer, value, path);
+void validate_stored_json(const Json& all, const std::string& path) {
+  for (const StoredValue& value : kStoredValues)
+    validate_stored_json(all, "", value.pointer, value, path);
 }
 
-Json json_of_result(const std::string& text, const std::string& path) {
-  Json all = json_of(text, path);
+Json parse_result_json(const std::string& text, const std::string& path) {
+  Json all = parse_stored_json(text, path);
   if (!all.contains("config") || !all.contains("metrics") || !all.contains("shardsim")) {
     throw UsageError(
         fmt::format("{}: is not a result file; \"shardsim run\" creates one from a config", path));
   }
-  check_stored(all, path);
+  validate_stored_json(all, path);
   return all;
 }
 
-Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
+Batches read_latency_batches(const RunMetrics& metrics, const std::string& path) {
   try {
     return metrics.batches();
   } catch (const UsageError& e) {
@@ -130,7 +131,7 @@ Batches batches_in_file(const RunMetrics& metrics, const std::string& path) {
 StoredResults read_result(const std::string& path) {
   std::string text = read_whole(path);
   mark_as_read(std::filesystem::path{path});
-  Json all = json_of_result(text, path);
+  Json all = parse_result_json(text, path);
   const RunMetrics metrics{std::string{member_text(text, "metrics").value_or("")},
                            std::move(all["metrics"])};
   all.erase("metrics");
@@ -145,7 +146,7 @@ StoredResults read_result(const std::string& path) {
           .runs = {{.seed = seed,
                     .status = RunStatus::ok,
                     .metrics = MetricValues{with_current_metric_names(metrics.numbers())},
-                    .batches = batches_in_file(metrics, path),
+                    .batches = read_latency_batches(metrics, path),
                     .file = path}}};
 }
 
@@ -155,10 +156,10 @@ StoredResults read_sweep(const std::string& folder) {
     throw UsageError(fmt::format("{}: has no summary.json, so it is not a finished sweep", folder));
   }
   std::string text = read_whole(summary);
-  auto json = std::make_shared<Json>(json_of(text, summary));
+  auto json = std::make_shared<Json>(parse_stored_json(text, summary));
   StoredResults read{.path = folder, .text = std::move(text), .json = std::move(json)};
   const Json& all = *read.json;
-  check_stored(all, summary);
+  validate_stored_json(all, summary);
   if (!all.contains("points")) throw edited_file_error(summary, "/points", "is missing");
   for (const Json& point : all.at("points")) {
     RunRecord& run = read.runs.emplace_back();
@@ -188,7 +189,7 @@ StoredResults load_results(const std::string& path) {
 }
 
 Json result_json(const std::filesystem::path& file) {
-  return json_of_result(read_whole(file), file.string());
+  return parse_result_json(read_whole(file), file.string());
 }
 
 std::string result_member(const std::filesystem::path& file, std::string_view name) {

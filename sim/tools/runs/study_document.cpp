@@ -21,7 +21,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 using NumberFormat = std::string (*)(double);
 
-std::string as_multiple(double ratio) {
+std::string format_as_multiple(double ratio) {
   return readable_ratio(ratio) + (std::isfinite(ratio) ? "x" : "");
 }
 
@@ -55,9 +55,9 @@ DataTable strategy_table(const PlacementResults& p, std::string title, const std
 
 DataTable imbalance_table(const PlacementResults& p, const char* title, const char* group) {
   return strategy_table(p, title, group,
-                        {{"imbalance (max/mean)", "max_over_mean", &as_multiple},
-                         {"random hash", "chance", &as_multiple},
-                         {"lower bound", "best", &as_multiple}});
+                        {{"imbalance (max/mean)", "max_over_mean", &format_as_multiple},
+                         {"random hash", "chance", &format_as_multiple},
+                         {"lower bound", "best", &format_as_multiple}});
 }
 
 DataTable node_share_table(const PlacementResults& p, const char* title, const char* group) {
@@ -73,14 +73,14 @@ void add_salting_tables(Document& doc, const PlacementResults& p) {
                   Verbosity::verbose);
   DataTable reads{{{"salted reads"}, {"max load/unsalted mean", Align::right}}};
   for (const auto& s : p.strategies) {
-    reads.rows.push_back(
-        {s.label, (p.reads_are_exact() ? "" : "at least ") + as_multiple(p.salted_read_load(s))});
+    reads.rows.push_back({s.label, (p.is_salted_read_load_exact() ? "" : "at least ") +
+                                       format_as_multiple(p.salted_read_load(s))});
   }
   add_study_table(doc, std::move(reads));
 }
 
-void add_movement_tables(Document& doc, const PlacementResults& p,
-                         const PlacementResults::Change& change) {
+void add_data_movement_tables(Document& doc, const PlacementResults& p,
+                              const PlacementResults::Change& change) {
   const std::string group = "/" + change.metric + "/";
   const bool weights = change.metric == "reweight";
   add_study_table(
@@ -89,7 +89,7 @@ void add_movement_tables(Document& doc, const PlacementResults& p,
                            {weights ? "ideal" : "ideal (1/n)", "least_fraction", &format_percent},
                            {weights ? "between other nodes" : "between existing nodes",
                             "moved_between_survivors_fraction", &format_percent, true},
-                           {"imbalance", "max_over_mean", &as_multiple}}));
+                           {"imbalance", "max_over_mean", &format_as_multiple}}));
   add_study_table(doc,
                   strategy_table(p, change.title, group,
                                  {{"hash space moved", "exact_moved_fraction", &format_percent},
@@ -98,8 +98,8 @@ void add_movement_tables(Document& doc, const PlacementResults& p,
 }
 
 /// The nodes of each key before and after a change; nothing if there are too many keys to list.
-void add_key_table(Document& doc, const PlacementResults& p, std::string title,
-                   const std::string& change) {
+void add_key_ownership_table(Document& doc, const PlacementResults& p, std::string title,
+                             const std::string& change) {
   DataTable table{{{std::move(title)}}};
   for (const Json& key : p.metrics.json("/metrics/strategies/0/each_key")) {
     table.rows.emplace_back(1, key.value("name", ""));
@@ -136,7 +136,7 @@ DataTable lookup_cost_table(const PlacementResults& p, const Result& result) {
 /// The three hottest keys as a value, and all ten as a verbose table.
 void add_hottest_keys(Document& doc, const PlacementResults& p) {
   DataTable table{{{"hottest keys"}, {"load share", Align::right}}};
-  if (p.salted()) {
+  if (p.has_salted_keys()) {
     table.columns.push_back({"per salt", Align::right});
     table.columns.push_back({"read fan-out", Align::right});
   }
@@ -160,7 +160,7 @@ struct ShareBar {
 };
 
 /// A bar per node, or bars for quantiles if there are more than 20 nodes.
-std::vector<ShareBar> share_bars(const Json& list) {
+std::vector<ShareBar> node_share_bars(const Json& list) {
   std::vector<ShareBar> bars;
   for (const Json& share : list) {
     bars.push_back(
@@ -205,8 +205,8 @@ std::string node_share_charts(const PlacementResults& p, const Terminal& t) {
   for (const auto& s : p.strategies) {
     lines += heading(t, s.label);
     lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kValueWidth + 2);
-    const std::vector<ShareBar> keys = share_bars(p.metrics.json(s.path + "/keys/shares"));
-    const std::vector<ShareBar> load = share_bars(p.metrics.json(s.path + "/load/shares"));
+    const std::vector<ShareBar> keys = node_share_bars(p.metrics.json(s.path + "/keys/shares"));
+    const std::vector<ShareBar> load = node_share_bars(p.metrics.json(s.path + "/load/shares"));
     for (std::size_t i = 0; i < keys.size() && i < load.size(); ++i) {
       lines += fmt::format("  {:<{}}{} {}\n", keys[i].label, kLabel,
                            cell(keys[i].share, Ink::green), cell(load[i].share, Ink::yellow));
@@ -251,7 +251,7 @@ std::string strategy_values_text(const StrategyValues& values, NumberFormat form
 
 /// Names the baseline that accounts for the imbalance of even the worst strategy, if one does: for
 /// at least nine tenths of its excess over 1.
-std::string imbalance_cause(double worst, double lower_bound, double random_hash) {
+std::string describe_imbalance_cause(double worst, double lower_bound, double random_hash) {
   constexpr double kBalanced = 1.05;
   const auto explains = [&](double baseline) { return baseline - 1 >= 0.9 * (worst - 1); };
   if (worst < kBalanced) return {};
@@ -263,12 +263,12 @@ std::string imbalance_cause(double worst, double lower_bound, double random_hash
 
 }  // namespace
 
-bool is_of_study(const Result& result) {
+bool is_study_result(const Result& result) {
   const Json& metrics = result.metrics.json();
   return metrics.is_object() && !metrics.contains("ops");
 }
 
-Document placements_setup(const ConfigFile& config, const Result& result) {
+Document placement_study_header(const ConfigFile& config, const Result& result) {
   const PlacementResults p{result};
   const JsonValue& given = *config.points.front().config.find("lab");
   std::vector<std::string> studied;
@@ -288,11 +288,11 @@ Document placements_setup(const ConfigFile& config, const Result& result) {
     add("keys", keys);
     add("zipf", fmt::format("Zipf {}", p.settings->value("zipf", 0.0)));
   }
-  add("nodes", count_of(p.metrics["/metrics/nodes"], "node"));
+  add("nodes", format_counted_noun(p.metrics["/metrics/nodes"], "node"));
   add("replicas", fmt::format("RF {}", p.settings->value("replicas", 1)));
-  if (p.salted()) {
-    studied.push_back(count_of(p.metrics["/metrics/salted_keys"], "key") + " with " +
-                      count_of(p.settings->value("salt", 1.0), "salt"));
+  if (p.has_salted_keys()) {
+    studied.push_back(format_counted_noun(p.metrics["/metrics/salted_keys"], "key") + " with " +
+                      format_counted_noun(p.settings->value("salt", 1.0), "salt"));
     assume("salted_keys", "salts for keys above a fifth of a node's mean load");
   }
   for (std::size_t i = 0; i < p.strategies.size(); ++i) {
@@ -319,18 +319,18 @@ Document study_document(const Result& result) {
   if (p.strategies.empty()) return metric_lists_document(result);
   Document doc;
   if (p.changes.empty() || p.changes[0].metric != "add") {
-    add_key_table(doc, p, "nodes of each key", "nodes");
+    add_key_ownership_table(doc, p, "nodes of each key", "nodes");
   }
   for (const auto& change : p.changes) {
     if (change.metric != "reweight")
-      add_key_table(doc, p, "each key, " + change.title, change.metric);
+      add_key_ownership_table(doc, p, "each key, " + change.title, change.metric);
   }
   add_study_table(doc, imbalance_table(p, "keys", "/keys/"), Verbosity::verbose);
   add_study_table(doc, node_share_table(p, "keys per node", "/keys/"), Verbosity::verbose);
   add_study_table(doc, imbalance_table(p, "load", "/load/"));
   add_study_table(doc, node_share_table(p, "load per node", "/load/"), Verbosity::verbose);
-  if (p.salted()) add_salting_tables(doc, p);
-  for (const auto& change : p.changes) add_movement_tables(doc, p, change);
+  if (p.has_salted_keys()) add_salting_tables(doc, p);
+  for (const auto& change : p.changes) add_data_movement_tables(doc, p, change);
   add_study_table(doc, lookup_cost_table(p, result), Verbosity::verbose);
   doc.chart([p](const Terminal& t) { return node_share_charts(p, t); }, Verbosity::verbose);
   add_hottest_keys(doc, p);
@@ -348,24 +348,24 @@ Document study_summary(const Result& result) {
     return values_by_strategy(p, [&](const auto& s) { return p.metrics[s.path + metric]; });
   };
   const auto imbalances = [&](const std::string& group) {
-    return strategy_values_text(values(group + "/max_over_mean"), &as_multiple);
+    return strategy_values_text(values(group + "/max_over_mean"), &format_as_multiple);
   };
   // Baselines and ideals are the same for all strategies.
   const auto shared = [&](const std::string& metric) {
     return p.metrics[p.strategies[0].path + metric];
   };
-  line("Imbalance",
-       fmt::format("{}; random hash {}, lower bound {}", imbalances("/load"),
-                   as_multiple(shared("/load/chance")), as_multiple(shared("/load/best"))));
-  line("Cause", imbalance_cause(values("/load/max_over_mean").back().first, shared("/load/best"),
-                                shared("/load/chance")));
-  if (p.salted()) {
+  line("Imbalance", fmt::format("{}; random hash {}, lower bound {}", imbalances("/load"),
+                                format_as_multiple(shared("/load/chance")),
+                                format_as_multiple(shared("/load/best"))));
+  line("Cause", describe_imbalance_cause(values("/load/max_over_mean").back().first,
+                                         shared("/load/best"), shared("/load/chance")));
+  if (p.has_salted_keys()) {
     const auto reads = values_by_strategy(p, [&](const auto& s) { return p.salted_read_load(s); });
     line("Salted writes", "imbalance " + imbalances("/salted_load"));
     line("Salted reads", fmt::format("read amplification {}; max load over the unsalted mean {}{}",
-                                     as_multiple(p.metrics["/metrics/reads_per_read"]),
-                                     p.reads_are_exact() ? "" : "at least ",
-                                     strategy_values_text(reads, &as_multiple)));
+                                     format_as_multiple(p.metrics["/metrics/reads_per_read"]),
+                                     p.is_salted_read_load_exact() ? "" : "at least ",
+                                     strategy_values_text(reads, &format_as_multiple)));
   }
   for (const auto& change : p.changes) {
     const std::string group = "/" + change.metric;

@@ -10,11 +10,11 @@ namespace shardsim {
 struct ConfigFile;
 
 /// Whether the result comes from a study rather than a simulated system.
-bool is_of_study(const Result& result);
+bool is_study_result(const Result& result);
 
 /// The first lines of `partition`: what was studied, and `Assumed:` with the defaults that decide
 /// the result. `config` must be a single run of the study `placements`.
-Document placements_setup(const ConfigFile& config, const Result& result);
+Document placement_study_header(const ConfigFile& config, const Result& result);
 
 /// The tables of a study. For placement strategies they show the balance, the keys that move, the
 /// cost and the hot keys; for other studies, the lists in the result.
@@ -25,5 +25,8 @@ Document study_summary(const Result& result);
 
 /// The metrics as JSON text. Wall-clock times differ between runs, so they are in the member `run`.
 std::string study_json(const Result& result);
+
+// Compatibility aliases.
+inline constexpr auto& is_of_study = is_study_result;
 
 }  // namespace shardsim

@@ -37,7 +37,7 @@ AnswerPlaceholder parse_placeholder(std::string_view text) {
   }
   constexpr std::string_view kWith = " with ";
   const std::size_t with = inner.find(kWith);
-  placeholder.metric = shown_name(trimmed(inner.substr(0, with)));
+  placeholder.metric = expand_column_spec(trimmed(inner.substr(0, with)));
   if (with == std::string_view::npos) return placeholder;
   inner.remove_prefix(with + kWith.size());
   while (!inner.empty()) {
@@ -74,7 +74,7 @@ bool point_has_values(const Selection& values, const std::vector<std::string>& w
 }
 
 /// Like format_estimate(), but an exact integer has no decimals.
-std::string estimate_in_sentence(const std::string& metric, const Estimate& estimate) {
+std::string format_estimate_for_prose(const std::string& metric, const Estimate& estimate) {
   std::string text = format_estimate(metric, estimate);
   const std::size_t point = text.find('.');
   const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
@@ -83,8 +83,8 @@ std::string estimate_in_sentence(const std::string& metric, const Estimate& esti
   return whole && text.find("±") == std::string::npos ? text.erase(point, end - point) : text;
 }
 
-std::string metric_in_sentence(const AnswerPlaceholder& placeholder,
-                               std::span<const PointRuns> points, double alpha) {
+std::string format_metric_placeholder(const AnswerPlaceholder& placeholder,
+                                      std::span<const PointRuns> points, double alpha) {
   std::vector<Estimate> means;
   for (const PointRuns& p : points) {
     if (!point_has_values(p.values, placeholder.with)) continue;
@@ -93,9 +93,9 @@ std::string metric_in_sentence(const AnswerPlaceholder& placeholder,
   }
   if (means.empty()) return "?";
   const auto [min, max] = std::ranges::minmax_element(means, {}, &Estimate::value);
-  const std::string from = estimate_in_sentence(placeholder.metric, {.value = min->value});
-  const std::string to = estimate_in_sentence(placeholder.metric, {.value = max->value});
-  if (means.size() == 1) return estimate_in_sentence(placeholder.metric, *max);
+  const std::string from = format_estimate_for_prose(placeholder.metric, {.value = min->value});
+  const std::string to = format_estimate_for_prose(placeholder.metric, {.value = max->value});
+  if (means.size() == 1) return format_estimate_for_prose(placeholder.metric, *max);
   return from == to ? to : from + " to " + to;
 }
 
@@ -142,10 +142,10 @@ std::string AnswerTemplate::filled(std::span<const Verdict> verdicts,
        ++placeholder) {
     std::string value;
     if (!placeholder->expectation) {
-      value = metric_in_sentence(*placeholder, points, alpha);
+      value = format_metric_placeholder(*placeholder, points, alpha);
     } else if (*placeholder->expectation < verdicts.size()) {
       const Verdict& v = verdicts[*placeholder->expectation];
-      value = estimate_in_sentence(v.ratio ? "" : v.metric, {v.measured, v.within});
+      value = format_estimate_for_prose(v.ratio ? "" : v.metric, {v.measured, v.within});
     }
     text.replace(static_cast<std::size_t>(placeholder->text.data() - text_.data()),
                  placeholder->text.size(), value);

@@ -13,7 +13,7 @@ namespace {
 
 /// Whether placement and key popularity largely determine a metric, so that
 /// RunRecord::predicted_imbalance works as its control variate.
-bool follows_placement(std::string_view metric) {
+bool is_determined_by_placement(std::string_view metric) {
   if (metric == kImbalance) return true;
   for (const char* of : {"/metrics/hotspot/node/", "/metrics/hotspot/node_requests/"}) {
     if (!metric.starts_with(of)) continue;
@@ -32,7 +32,7 @@ Series PointRuns::series(const std::string& name) const {
   for (const RunRecord* run : runs) {
     const std::optional<double> value = run->metrics.find(metric);
     if (!value || (std::isnan(*value) && (s.share || shown.worst))) continue;
-    s.values.push_back(s.share ? (shown.holds(*value) ? 1 : 0) : *value);
+    s.values.push_back(s.share ? (shown.is_satisfied_by(*value) ? 1 : 0) : *value);
     s.seeds.push_back(run->seed);
   }
   if (s.share || s.values.empty()) return s;
@@ -42,7 +42,7 @@ Series PointRuns::series(const std::string& name) const {
   }
   const std::vector<double>& measured = runs.front()->max_throughputs;
   if (s.values.size() == 1 && metric == kMaxThroughput && !measured.empty()) s.values = measured;
-  if (s.values.size() > 1 && follows_placement(metric))
+  if (s.values.size() > 1 && is_determined_by_placement(metric))
     s.foreseen = runs.front()->predicted_imbalance;
   if (s.values.size() > 1 && metric == kMaxThroughput) {
     // The most loaded node limits the throughput, so the control variate is 1 / imbalance.

@@ -17,7 +17,7 @@ using Designs = std::vector<std::size_t>;
 using SettingTest = bool (*)(std::string_view);
 
 /// The settings of the cluster, without its policies.
-bool is_hardware(std::string_view setting) {
+bool is_hardware_setting(std::string_view setting) {
   constexpr std::array kPolicies{"/cluster/node/queue", "/cluster/node/shedding",
                                  "/cluster/node/codel", "/cluster/autoscaling",
                                  "/cluster/detector",   "/cluster/failure_detection",
@@ -26,7 +26,9 @@ bool is_hardware(std::string_view setting) {
          std::ranges::none_of(kPolicies, [&](const char* p) { return setting.starts_with(p); });
 }
 
-bool is_condition_or_hardware(std::string_view s) { return is_condition(s) || is_hardware(s); }
+bool is_workload_or_hardware_setting(std::string_view s) {
+  return is_condition(s) || is_hardware_setting(s);
+}
 
 /// How the better of two designs relates to the other one.
 enum class Lead : std::uint8_t { clear, tie, settled_tie, uncertain };
@@ -41,13 +43,13 @@ class Ranker {
   }
 
   void rank() {
-    r_.metric = r_.criteria.rank_by.empty() ? default_metric() : r_.criteria.rank_by;
+    r_.metric = r_.criteria.rank_by.empty() ? default_ranking_metric() : r_.criteria.rank_by;
     r_.flags.resize(all_.size());
     for (auto& [conditions, designs] : comparable_groups()) {
       r_.groups.push_back(rank_group(conditions, std::move(designs)));
     }
-    for (const auto& [conditions, designs] : split_by(&is_condition)) {
-      find_smallest(conditions, designs);
+    for (const auto& [conditions, designs] : group_designs_by_settings(&is_condition)) {
+      find_smallest_sufficient_cluster(conditions, designs);
     }
   }
 
@@ -58,20 +60,20 @@ class Ranker {
     return r_.points[design].mean(metric);
   }
 
-  bool known(const Designs& designs, const std::string& metric) const {
+  bool all_have_metric(const Designs& designs, const std::string& metric) const {
     return std::ranges::none_of(designs,
                                 [&](std::size_t d) { return std::isnan(mean(d, metric)); });
   }
 
-  std::string default_metric() const {
-    if (known(all_, kMaxThroughput)) return kMaxThroughput;
+  std::string default_ranking_metric() const {
+    if (all_have_metric(all_, kMaxThroughput)) return kMaxThroughput;
     const char* metric = r_.criteria.closed_loop ? kGoodput : kP99;
-    const auto has_it = [&](std::size_t d) { return known({d}, metric); };
+    const auto has_it = [&](std::size_t d) { return all_have_metric({d}, metric); };
     return std::ranges::any_of(all_, has_it) ? metric : "";
   }
 
   /// Whether the designs differ in a setting for which `test` is false.
-  bool vary_besides(const Designs& designs, SettingTest test) const {
+  bool differ_in_other_settings(const Designs& designs, SettingTest test) const {
     const auto others = [&](std::size_t d) {
       Selection values = r_.points[d].values;
       std::erase_if(values, [&](const auto& v) { return v.first == kPointName || test(v.first); });
@@ -81,7 +83,7 @@ class Ranker {
     return std::ranges::any_of(designs, [&](std::size_t d) { return others(d) != first; });
   }
 
-  Groups split_by(SettingTest test) const {
+  Groups group_designs_by_settings(SettingTest test) const {
     Groups groups;
     std::map<Selection, std::size_t> index;
     for (const std::size_t d : all_) {
@@ -98,19 +100,19 @@ class Ranker {
   /// would leave a design alone.
   Groups comparable_groups() {
     const auto compares = [](const auto& group) { return group.second.size() > 1; };
-    Groups groups = split_by(&is_condition_or_hardware);
+    Groups groups = group_designs_by_settings(&is_workload_or_hardware_setting);
     if (std::ranges::all_of(groups, compares)) return groups;
-    groups = split_by(&is_condition);
+    groups = group_designs_by_settings(&is_condition);
     if (std::ranges::any_of(groups, compares)) return groups;
     // A config that names its points declares them to be designs, unless only conditions vary.
     const bool named = selected_value(r_.points[0].values, kPointName) != nullptr;
-    r_.conditions_only = !named || !vary_besides(all_, &is_condition);
+    r_.conditions_only = !named || !differ_in_other_settings(all_, &is_condition);
     return {{{}, all_}};
   }
 
   /// Differences below this never matter: 0.1 percentage points of a share, and a backlog of 0.1%
   /// of the requests.
-  double negligible(const std::string& metric, std::size_t design) const {
+  double negligible_difference(const std::string& metric, std::size_t design) const {
     if (std::ranges::find(backlogs_, metric) != backlogs_.end()) {
       return kUsualFailures * mean(design, "/metrics/requests/offered");
     }
@@ -121,14 +123,14 @@ class Ranker {
   /// `best` must have the better mean. The leader is tested against each other design at the full
   /// significance level, which needs no correction for having picked it (Hung and Fithian, Annals
   /// of Statistics, 2019). With one run per design, the measured difference decides.
-  Lead lead(std::size_t best, std::size_t other, const std::string& metric) const {
+  Lead classify_lead(std::size_t best, std::size_t other, const std::string& metric) const {
     const Series a = r_.points[best].series(metric);
     const Series b = r_.points[other].series(metric);
     const double x = mean_of(a, 1).value;
     const double y = mean_of(b, 1).value;
     if (x == y && std::isinf(x)) return Lead::settled_tie;
     const double margin = std::max(r_.criteria.matters * std::max(std::abs(x), std::abs(y)),
-                                   negligible(metric, best));
+                                   negligible_difference(metric, best));
     const bool once = a.values.size() < 2 && b.values.size() < 2;
     const double gap = std::abs(x - y);
     if (gap > margin || std::isinf(gap)) {
@@ -151,14 +153,14 @@ class Ranker {
     return designs;
   }
 
-  Contest contest(const Designs& designs, const std::string& metric) const {
+  Contest compare_designs_by_metric(const Designs& designs, const std::string& metric) const {
     Contest c{.metric = metric, .settled = true};
     const Designs order = sorted_by(designs, metric);
     if (order.empty() || !std::isfinite(mean(order[0], metric))) return c;
     c.result = Contest::Result::winner;
     c.leaders = {order[0]};
     for (const std::size_t d : std::span{order}.subspan(1)) {
-      const Lead l = lead(order[0], d, metric);
+      const Lead l = classify_lead(order[0], d, metric);
       if (!c.rival) c.rival = d;
       if (l == Lead::clear) continue;
       c.leaders.push_back(d);
@@ -178,7 +180,7 @@ class Ranker {
   /// "Clearly more" errors: significantly more on average, or more in every run than `fewest` has
   /// in any.
   bool has_more_errors(std::size_t design, std::size_t fewest) const {
-    const Lead l = lead(fewest, design, kErrorRate);
+    const Lead l = classify_lead(fewest, design, kErrorRate);
     if (l != Lead::uncertain) return l == Lead::clear;
     const double worst = std::ranges::max(r_.points[fewest].series(kErrorRate).values);
     return std::ranges::min(r_.points[design].series(kErrorRate).values) >
@@ -190,7 +192,7 @@ class Ranker {
   }
 
   /// Sets the flags, and returns the designs without one.
-  Designs eligible(Designs designs) {
+  Designs flag_and_filter_designs(Designs designs) {
     const auto flag = [&](DesignFlag why, const auto& applies) {
       std::erase_if(designs, [&](std::size_t d) {
         if (applies(d)) r_.flags[d] = why;
@@ -199,27 +201,29 @@ class Ranker {
     };
     flag(DesignFlag::misses_slo, [&](std::size_t d) { return !meets_slo(d); });
     if (!designs.empty() && !r_.conditions_only && r_.metric != kErrorRate &&
-        known(designs, kErrorRate)) {
+        all_have_metric(designs, kErrorRate)) {
       const std::size_t fewest = sorted_by(designs, kErrorRate).front();
       flag(DesignFlag::more_errors,
            [&](std::size_t d) { return d != fewest && has_more_errors(d, fewest); });
     }
     if (!r_.metric.empty()) {
-      flag(DesignFlag::no_value, [&](std::size_t d) { return !known({d}, r_.metric); });
+      flag(DesignFlag::no_value, [&](std::size_t d) { return !all_have_metric({d}, r_.metric); });
     }
     return designs;
   }
 
   RankedGroup rank_group(Selection conditions, Designs designs) {
     RankedGroup g{.conditions = std::move(conditions), .order = sorted_by(designs, r_.metric)};
-    g.sizes_only = !r_.criteria.cores.empty() && !vary_besides(designs, &is_cluster_size);
-    const Designs candidates = eligible(std::move(designs));
+    g.sizes_only =
+        !r_.criteria.cores.empty() && !differ_in_other_settings(designs, &is_cluster_size);
+    const Designs candidates = flag_and_filter_designs(std::move(designs));
     std::ranges::stable_sort(g.order, {}, [&](std::size_t d) { return r_.flags[d]; });
     if (r_.metric.empty() || r_.conditions_only) return g;
-    g.contest = contest(candidates, r_.metric);
+    g.contest = compare_designs_by_metric(candidates, r_.metric);
     if (g.contest.result == Contest::Result::tie && r_.metric != kP99 &&
-        known(g.contest.leaders, kP99)) {
-      if (Contest c = contest(g.contest.leaders, kP99); c.result == Contest::Result::winner) {
+        all_have_metric(g.contest.leaders, kP99)) {
+      if (Contest c = compare_designs_by_metric(g.contest.leaders, kP99);
+          c.result == Contest::Result::winner) {
         const auto winner = std::ranges::find(g.order, c.leaders[0]);
         std::rotate(g.order.begin(), winner, winner + 1);
         g.tie_break = std::move(c);
@@ -230,23 +234,25 @@ class Ranker {
   }
 
   void find_trade_offs(RankedGroup& g, const Designs& candidates) const {
-    const Designs& leaders = g.decisive().leaders.empty() ? candidates : g.decisive().leaders;
+    const Designs& leaders =
+        g.deciding_comparison().leaders.empty() ? candidates : g.deciding_comparison().leaders;
     const std::size_t seeds = r_.points[leaders[0]].runs.size();
-    const bool saturation = known(candidates, kMaxThroughput);
+    const bool saturation = all_have_metric(candidates, kMaxThroughput);
     for (const std::string& metric : ranking_metrics()) {
       const bool same = metric == r_.metric || (metric == kGoodput && saturation) ||
                         (metric == kImbalance && r_.metric.ends_with("/node/max_over_mean"));
-      if (same || !known(candidates, metric)) continue;
+      if (same || !all_have_metric(candidates, metric)) continue;
       const std::size_t better = sorted_by(candidates, metric).front();
       const std::size_t than = sorted_by(leaders, metric).back();
       // One value beside several seeds of everything else cannot be significant.
       if (better == than || (seeds > 1 && r_.points[than].series(metric).values.size() < 2))
         continue;
-      if (lead(better, than, metric) == Lead::clear) g.trade_offs.push_back({metric, better, than});
+      if (classify_lead(better, than, metric) == Lead::clear)
+        g.trade_offs.push_back({metric, better, than});
     }
   }
 
-  bool is_large_enough(std::size_t design) const {
+  bool is_cluster_large_enough(std::size_t design) const {
     if (!r_.criteria.objective.empty()) return meets_slo(design);
     return mean(design, kErrorRate) <= kUsualFailures &&
            std::ranges::none_of(r_.points[design].runs, [](const RunRecord* run) {
@@ -254,7 +260,7 @@ class Ranker {
            });
   }
 
-  void find_smallest(const Selection& conditions, const Designs& designs) {
+  void find_smallest_sufficient_cluster(const Selection& conditions, const Designs& designs) {
     std::map<double, Designs> by_size;
     for (const std::size_t d : designs) {
       const auto cores = r_.criteria.cores.find(r_.points[d].values);
@@ -263,7 +269,7 @@ class Ranker {
     if (by_size.size() < 2) return;
     SmallestCluster& smallest = r_.smallest.emplace_back(SmallestCluster{conditions});
     for (auto& [cores, same_size] : by_size) {
-      std::erase_if(same_size, [&](std::size_t d) { return !is_large_enough(d); });
+      std::erase_if(same_size, [&](std::size_t d) { return !is_cluster_large_enough(d); });
       if (same_size.empty()) continue;
       smallest.designs = sorted_by(same_size, r_.metric);
       return;

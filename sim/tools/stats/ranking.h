@@ -68,7 +68,7 @@ struct RankedGroup {
   std::optional<Contest> tie_break{};  ///< by p99, if that decided
   std::vector<TradeOff> trade_offs{};
   /// The contest that decided.
-  const Contest& decisive() const { return tie_break ? *tie_break : contest; }
+  const Contest& deciding_comparison() const { return tie_break ? *tie_break : contest; }
 };
 
 /// The smallest clusters that meet the SLO under some conditions. Without an SLO, a cluster must

@@ -28,7 +28,7 @@ class RankingWriter {
 
   RankingSummary write() && {
     if (r_.points.empty()) return {};
-    if (!r_.metric.empty()) cite(r_.metric);
+    if (!r_.metric.empty()) record_cited_metric(r_.metric);
     for (const RankedGroup& g :
          std::span{r_.groups}.first(std::min(r_.groups.size(), kMaxListedGroups))) {
       conditions_ = g.conditions;
@@ -39,7 +39,7 @@ class RankingWriter {
       add(fmt::format("{} more groups are ranked in points.csv",
                       r_.groups.size() - kMaxListedGroups));
     }
-    for (const SmallestCluster& s : r_.smallest) write_smallest(s);
+    for (const SmallestCluster& s : r_.smallest) write_smallest_cluster(s);
     return std::move(out_);
   }
 
@@ -51,27 +51,27 @@ class RankingWriter {
         conditions_.empty() ? line : fmt::format("[{}] {}", design_name(conditions_), line));
   }
 
-  void cite(const std::string& metric) {
+  void record_cited_metric(const std::string& metric) {
     if (std::ranges::find(out_.metrics, metric) == out_.metrics.end())
       out_.metrics.push_back(metric);
   }
 
-  std::string name(std::size_t design) const {
+  std::string design_label(std::size_t design) const {
     return design_name(r_.points[design].values, conditions_);
   }
 
-  std::string value(std::size_t design, const std::string& metric) {
-    cite(metric);
-    return labeled_value(metric, r_.points[design].mean(metric));
+  std::string format_metric_mean(std::size_t design, const std::string& metric) {
+    record_cited_metric(metric);
+    return format_table_value(metric, r_.points[design].mean(metric));
   }
 
-  std::string with_value(std::size_t design, const std::string& metric) {
-    return fmt::format("{} ({})", name(design), value(design, metric));
+  std::string format_design_with_value(std::size_t design, const std::string& metric) {
+    return fmt::format("{} ({})", design_label(design), format_metric_mean(design, metric));
   }
 
   template <class Describe>
-  static std::string list(const Designs& designs, const Describe& describe,
-                          const char* separator = "; ") {
+  static std::string format_design_list(const Designs& designs, const Describe& describe,
+                                        const char* separator = "; ") {
     std::vector<std::string> items;
     const std::size_t shown =
         designs.size() > kMaxListedDesigns + 1 ? kMaxListedDesigns : designs.size();
@@ -80,92 +80,94 @@ class RankingWriter {
     return fmt::format("{}", fmt::join(items, separator));
   }
 
-  std::string with_values(const Designs& designs, const std::string& metric,
-                          const char* separator = "; ") {
-    return list(
-        designs, [&](std::size_t d) { return with_value(d, metric); }, separator);
+  std::string format_designs_with_values(const Designs& designs, const std::string& metric,
+                                         const char* separator = "; ") {
+    return format_design_list(
+        designs, [&](std::size_t d) { return format_design_with_value(d, metric); }, separator);
   }
 
   /// The part of the SLO that is closest to its bound, or furthest beyond it.
-  SloCheck worst_part(std::size_t design) const {
+  SloCheck worst_slo_check(std::size_t design) const {
     return check_slo(r_.criteria.objective, r_.points[design]).front();
   }
 
-  std::string slo_state(std::size_t design) {
-    const SloCheck worst = worst_part(design);
-    cite(slo_metric(*worst.part));
+  std::string describe_slo_status(std::size_t design) {
+    const SloCheck worst = worst_slo_check(design);
+    record_cited_metric(slo_metric(*worst.part));
     return worst.text();
   }
 
-  Designs flagged(const RankedGroup& g, DesignFlag flag) const {
+  Designs designs_with_flag(const RankedGroup& g, DesignFlag flag) const {
     Designs designs = g.order;
     std::erase_if(designs, [&](std::size_t d) { return r_.flags[d] != flag; });
     return designs;
   }
 
-  void write_flags(const RankedGroup& g) {
+  void write_disqualified_designs(const RankedGroup& g) {
     const auto missed = [&](std::size_t d) {
-      return fmt::format("{} ({})", name(d), slo_state(d));
+      return fmt::format("{} ({})", design_label(d), describe_slo_status(d));
     };
-    const Designs misses = flagged(g, DesignFlag::misses_slo);
+    const Designs misses = designs_with_flag(g, DesignFlag::misses_slo);
     if (misses.size() == g.order.size()) {
-      const auto usage = [&](std::size_t d) { return worst_part(d).usage; };
+      const auto usage = [&](std::size_t d) { return worst_slo_check(d).usage; };
       add("SLO missed by all; closest: " + missed(*std::ranges::min_element(misses, {}, usage)));
     } else if (!misses.empty()) {
-      add("SLO missed: " + list(misses, missed));
+      add("SLO missed: " + format_design_list(misses, missed));
     } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
       std::vector<std::string> parts;
       for (const Expectation& part : r_.criteria.objective) parts.push_back(slo_text(part));
       add(fmt::format("SLO met by all: {}", fmt::join(parts, ", ")));
     }
-    if (const Designs d = flagged(g, DesignFlag::more_errors); !d.empty()) {
-      add("More errors, so ranked last: " + with_values(d, kErrorRate));
+    if (const Designs d = designs_with_flag(g, DesignFlag::more_errors); !d.empty()) {
+      add("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
     }
-    if (const Designs d = flagged(g, DesignFlag::no_value); !d.empty()) {
-      add(fmt::format("No {}, so ranked last: {}", label_,
-                      list(d, [&](std::size_t design) { return name(design); })));
+    if (const Designs d = designs_with_flag(g, DesignFlag::no_value); !d.empty()) {
+      add(fmt::format(
+          "No {}, so ranked last: {}", label_,
+          format_design_list(d, [&](std::size_t design) { return design_label(design); })));
     }
-    Designs failing = flagged(g, DesignFlag::none);
+    Designs failing = designs_with_flag(g, DesignFlag::none);
     std::erase_if(failing,
                   [&](std::size_t d) { return !(r_.points[d].mean(kErrorRate) > kUsualFailures); });
     if (!failing.empty() && r_.metric != kErrorRate)
-      add("Errors: " + with_values(failing, kErrorRate));
+      add("Errors: " + format_designs_with_values(failing, kErrorRate));
   }
 
-  std::string against_rival(const Contest& c) {
-    const std::string first = with_value(c.leaders[0], c.metric);
+  std::string describe_leader_vs_runner_up(const Contest& c) {
+    const std::string first = format_design_with_value(c.leaders[0], c.metric);
     if (!c.rival) return first + (alone_ ? ", the only design" : ", the only design that passes");
     const bool has_ratio = c.ratio.value > 0 && std::isfinite(c.ratio.value);
     return fmt::format("{}, {} {}", first,
                        has_ratio ? format_estimate("", c.ratio) + "x" : "ahead of",
-                       with_value(*c.rival, c.metric));
+                       format_design_with_value(*c.rival, c.metric));
   }
 
-  void write_contest(const RankedGroup& g) {
+  void write_winner_or_tie(const RankedGroup& g) {
     const Contest& c = g.contest;
     if (c.result == Contest::Result::none) {
-      if (flagged(g, DesignFlag::none).empty()) return;
+      if (designs_with_flag(g, DesignFlag::none).empty()) return;
       return add(fmt::format("No winner by {}: it is unbounded for every design", label_));
     }
     const PointRuns& first = r_.points[c.leaders[0]];
     const std::size_t seeds = std::max(first.series(c.metric).values.size(), first.runs.size());
     const std::string more =
         fmt::format("try {}{}", seeds_option_, std::max<std::size_t>(5, 4 * seeds));
-    const bool one_seed = first.runs.size() == 1 && std::isnan(g.decisive().ratio.within) &&
-                          c.rival && (seeds == 1 || g.tie_break);
+    const bool one_seed = first.runs.size() == 1 &&
+                          std::isnan(g.deciding_comparison().ratio.within) && c.rival &&
+                          (seeds == 1 || g.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
     if (g.tie_break) {
-      add(fmt::format("Best by p99, after a tie in {}: {}{}", label_, against_rival(*g.tie_break),
-                      caveat));
+      add(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
+                      describe_leader_vs_runner_up(*g.tie_break), caveat));
     } else if (c.result == Contest::Result::winner) {
-      add(fmt::format("Best by {}: {}{}", label_, against_rival(c), caveat));
+      add(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
     } else if (c.result == Contest::Result::tie) {
       add(fmt::format("Tie by {}, within {:g}%: {}{}", label_, 100 * r_.criteria.matters,
-                      with_values(c.leaders, c.metric), caveat));
+                      format_designs_with_values(c.leaders, c.metric), caveat));
     } else {
       add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
-                      count_of(static_cast<double>(seeds), "seed"),
-                      with_values(c.leaders, c.metric, " or "), more));
+                      format_counted_noun(static_cast<double>(seeds), "seed"),
+                      format_designs_with_values(c.leaders, c.metric, " or "), more));
     }
   }
 
@@ -173,30 +175,30 @@ class RankingWriter {
     std::vector<std::string> items;
     std::map<std::size_t, std::vector<std::string>> advantages;  // by design
     for (const TradeOff& t : g.trade_offs) {
-      const bool of_winner = g.decisive().result == Contest::Result::winner;
-      advantages[t.better].push_back(
-          fmt::format("{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
-                      metric_label(t.metric), value(t.better, t.metric), value(t.than, t.metric),
-                      of_winner ? "" : " with " + name(t.than)));
+      const bool of_winner = g.deciding_comparison().result == Contest::Result::winner;
+      advantages[t.better].push_back(fmt::format(
+          "{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
+          metric_label(t.metric), format_metric_mean(t.better, t.metric),
+          format_metric_mean(t.than, t.metric), of_winner ? "" : " with " + design_label(t.than)));
     }
     for (const auto& [design, texts] : advantages) {
-      items.push_back(fmt::format("{} has {}", name(design), fmt::join(texts, ", ")));
+      items.push_back(fmt::format("{} has {}", design_label(design), fmt::join(texts, ", ")));
     }
     if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
   /// For points that differ only in their conditions.
-  void write_range(const RankedGroup& g) {
+  void write_metric_range(const RankedGroup& g) {
     Designs known = g.order;
     const auto mean = [&](std::size_t d) { return r_.points[d].mean(r_.metric); };
     std::erase_if(known, [&](std::size_t d) { return std::isnan(mean(d)); });
     if (known.empty()) return;
     const auto [low, high] = std::ranges::minmax_element(known, {}, mean);
-    const std::string lowest = value(*low, r_.metric);
-    add(lowest == value(*high, r_.metric)
+    const std::string lowest = format_metric_mean(*low, r_.metric);
+    add(lowest == format_metric_mean(*high, r_.metric)
             ? fmt::format("Same {} at all points: {}", label_, lowest)
-            : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest, name(*low),
-                          value(*high, r_.metric), name(*high)));
+            : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest, design_label(*low),
+                          format_metric_mean(*high, r_.metric), design_label(*high)));
   }
 
   /// For one point under several seeds.
@@ -206,25 +208,26 @@ class RankingWriter {
     for (const char* metric :
          {r_.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99, kErrorRate}) {
       if (std::isnan(r_.points[0].mean(metric))) continue;
-      items.push_back(metric_label(metric) + " " + value(0, metric));
+      items.push_back(metric_label(metric) + " " + format_metric_mean(0, metric));
     }
     if (!items.empty()) add(fmt::format("Summary: {}", fmt::join(items, ", ")));
     if (r_.criteria.objective.empty()) return;
-    add(fmt::format("SLO {}: {}", worst_part(0).met() ? "met" : "missed", slo_state(0)));
+    add(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
+                    describe_slo_status(0)));
   }
 
   void write_group(const RankedGroup& g) {
     if (r_.points.size() == 1) return write_only_design();
     alone_ = g.order.size() == 1;
-    write_flags(g);
+    write_disqualified_designs(g);
     if (r_.metric.empty()) return;
-    if (r_.conditions_only) return write_range(g);
+    if (r_.conditions_only) return write_metric_range(g);
     if (g.sizes_only && !r_.smallest.empty() && r_.criteria.rank_by.empty()) return;
-    write_contest(g);
+    write_winner_or_tie(g);
     write_trade_offs(g);
   }
 
-  void write_smallest(const SmallestCluster& s) {
+  void write_smallest_cluster(const SmallestCluster& s) {
     conditions_ = s.conditions;
     const bool has_slo = !r_.criteria.objective.empty();
     if (s.designs.empty()) {
@@ -233,10 +236,11 @@ class RankingWriter {
     }
     add(fmt::format("Smallest cluster {}: {}",
                     has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
-                    list(s.designs, [&](std::size_t d) {
-                      return fmt::format(
-                          "{} ({})", name(d),
-                          has_slo ? slo_state(d) : "max CPU " + value(d, kMaxUtilization));
+                    format_design_list(s.designs, [&](std::size_t d) {
+                      return fmt::format("{} ({})", design_label(d),
+                                         has_slo
+                                             ? describe_slo_status(d)
+                                             : "max CPU " + format_metric_mean(d, kMaxUtilization));
                     })));
   }
 
@@ -275,10 +279,11 @@ nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<st
   constexpr std::array kResults{"none", "winner", "tie", "inconclusive"};
   Json groups = Json::array();
   for (const RankedGroup& g : ranking.groups) {
-    groups.push_back({{"order", g.order},
-                      {"result", kResults[static_cast<std::size_t>(g.decisive().result)]},
-                      {"decided_by", g.decisive().metric},
-                      {"leaders", g.decisive().leaders}});
+    groups.push_back(
+        {{"order", g.order},
+         {"result", kResults[static_cast<std::size_t>(g.deciding_comparison().result)]},
+         {"decided_by", g.deciding_comparison().metric},
+         {"leaders", g.deciding_comparison().leaders}});
   }
   Json flags = Json::array();
   for (const DesignFlag flag : ranking.flags) flags.push_back(flag_text(flag));

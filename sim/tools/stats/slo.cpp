@@ -17,7 +17,7 @@ namespace shardsim {
 
 namespace {
 
-double bound_of(const Expectation& part) {
+double slo_threshold(const Expectation& part) {
   return part.at_most.value_or(part.at_least.value_or(0));
 }
 
@@ -31,27 +31,27 @@ double slo_value(const Expectation& part, const MetricValues& run) {
   return run.find(slo_metric(part)).value_or(NAN);
 }
 
-double slo_usage(const Expectation& part, const MetricValues& run) {
+double slo_value_to_bound_ratio(const Expectation& part, const MetricValues& run) {
   const double value = slo_value(part, run);
-  if (value == bound_of(part)) return 1;  // this also covers the case that both are 0
-  const double used = part.at_most ? value / bound_of(part) : bound_of(part) / value;
+  if (value == slo_threshold(part)) return 1;  // this also covers the case that both are 0
+  const double used = part.at_most ? value / slo_threshold(part) : slo_threshold(part) / value;
   if (std::isfinite(used)) return used;
   return std::max(std::exp(3), run[kErrorRate] / kUsualFailures);
 }
 
 std::string slo_text(const Expectation& part) {
   return fmt::format("{} {} {}{}", metric_label(slo_metric(part)), part.at_most ? "<" : ">",
-                     readable_bound(part.metric, bound_of(part)),
+                     readable_bound(part.metric, slo_threshold(part)),
                      part.assumed.empty() ? "" : " (" + part.assumed + ")");
 }
 
 std::string SloCheck::text() const {
   const char* sign = met() == part->at_most.has_value() ? "<" : ">";
-  if (value == bound_of(*part)) sign = "=";
+  if (value == slo_threshold(*part)) sign = "=";
   const std::string label = metric_label(slo_metric(*part));
   if (std::isnan(value)) return label + " not measured";
-  return fmt::format("{} {} {} {}{}", label, labeled_value(part->metric, value), sign,
-                     readable_bound(part->metric, bound_of(*part)),
+  return fmt::format("{} {} {} {}{}", label, format_table_value(part->metric, value), sign,
+                     readable_bound(part->metric, slo_threshold(*part)),
                      part->assumed.empty() ? "" : " (" + part->assumed + ")");
 }
 
@@ -59,18 +59,18 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   std::vector<SloCheck> checks;
   for (const Expectation& part : slo) {
     const double value = point.mean(slo_metric(part));
-    const double usage = part.at_most ? value / bound_of(part) : bound_of(part) / value;
+    const double usage = part.at_most ? value / slo_threshold(part) : slo_threshold(part) / value;
     checks.push_back({&part, value,
-                      value == bound_of(part) ? 1
-                      : std::isnan(usage)     ? HUGE_VAL
-                                              : usage});
+                      value == slo_threshold(part) ? 1
+                      : std::isnan(usage)          ? HUGE_VAL
+                                                   : usage});
   }
   std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);
   return checks;
 }
 
 std::string objective_text(const Expectation& part) {
-  const double bound = bound_of(part);
+  const double bound = slo_threshold(part);
   const char* words = part.at_most ? "at most" : "at least";
   if (part.metric == kFailedShare) {
     return fmt::format("{} {} of the requests fail", words, readable_percent(bound));
@@ -81,7 +81,7 @@ std::string objective_text(const Expectation& part) {
 }
 
 std::string breach_text(const Expectation& part) {
-  const double bound = bound_of(part);
+  const double bound = slo_threshold(part);
   if (part.metric == kFailedShare) {
     return fmt::format("{} of the requests fail", readable_percent(bound));
   }

@@ -24,7 +24,7 @@ double slo_value(const Expectation& part, const MetricValues& run);
 /// The value of a run relative to the bound: above 1, the part is missed. An infinite or missing
 /// value gives at least 20, and more with an error rate above 2%, so that a search still sees
 /// progress.
-double slo_usage(const Expectation& part, const MetricValues& run);
+double slo_value_to_bound_ratio(const Expectation& part, const MetricValues& run);
 
 /// A part of the SLO, checked against the mean of a point's runs.
 struct SloCheck {
@@ -46,5 +46,8 @@ std::string breach_text(const Expectation& part);  ///< "the p99 latency of get 
 /// if a text is invalid or names an operation that the workload lacks.
 std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
                                           const ConfigFile& config);
+
+// Compatibility aliases.
+inline constexpr auto& slo_usage = slo_value_to_bound_ratio;
 
 }  // namespace shardsim

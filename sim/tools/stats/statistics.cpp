@@ -98,7 +98,7 @@ ErrorOfMean error_of_mean(const MeanResiduals& p) {
 /// Welch's degrees of freedom are an estimate. With 4 runs against 12 it is often too high, and 7%
 /// to 10% of comparisons over several metrics are false positives. The degrees of freedom of the
 /// smaller sample are safe but lose power. The geometric mean of both holds the 5% level.
-ErrorOfMean welch_error(const ErrorOfMean& a, const ErrorOfMean& b, double times) {
+ErrorOfMean welch_standard_error(const ErrorOfMean& a, const ErrorOfMean& b, double times) {
   const double one = a.standard * a.standard;
   const double other = times * times * b.standard * b.standard;
   const double both = one + other;
@@ -108,14 +108,14 @@ ErrorOfMean welch_error(const ErrorOfMean& a, const ErrorOfMean& b, double times
   return {std::sqrt(both), std::sqrt(welch * min_freedom)};
 }
 
-double half_width(const ErrorOfMean& error, double alpha) {
+double confidence_half_width(const ErrorOfMean& error, double alpha) {
   const StudentsT t{error.freedom};
   return boost::math::quantile(boost::math::complement(t, alpha / 2)) * error.standard;
 }
 
 Estimate estimate_from_residuals(const MeanResiduals& p, double alpha) {
   Estimate e{.value = p.value};
-  if (p.runs.size() >= 2) e.within = half_width(error_of_mean(p), alpha);
+  if (p.runs.size() >= 2) e.within = confidence_half_width(error_of_mean(p), alpha);
   return e;
 }
 
@@ -150,7 +150,7 @@ std::optional<MeanDifference> mean_difference(const Series& a, const Series& b, 
     return MeanDifference{d.value, error_of_mean(d)};
   }
   return MeanDifference{one.value - times * other.value,
-                        welch_error(error_of_mean(one), error_of_mean(other), times)};
+                        welch_standard_error(error_of_mean(one), error_of_mean(other), times)};
 }
 
 /// The p-value of the difference `a` - `times` * `b` of two means, by Student's t.
@@ -168,7 +168,7 @@ bool all_values_positive(const Series& s) {
 }
 
 /// Replaces each value x by log(`times` * x).
-Series logarithms(Series s, double times) {
+Series log_transformed(Series s, double times) {
   s.foreseen.clear();
   for (std::vector<double>* all : {&s.values, &s.batches}) {
     for (double& x : *all) x = std::log(times * x);
@@ -176,7 +176,9 @@ Series logarithms(Series s, double times) {
   return s;
 }
 
-std::ptrdiff_t infinite_runs(const Series& s) { return std::ranges::count(s.values, kInfinity); }
+std::ptrdiff_t count_infinite_values(const Series& s) {
+  return std::ranges::count(s.values, kInfinity);
+}
 
 /// Fisher's exact test for an event that occurred in `some` of `all` runs at one point and in
 /// `others` of `all_others` independent runs at another.
@@ -208,8 +210,8 @@ double sign_test_p_value(const Series& a, const Series& b, double times) {
       std::ranges::any_of(b.values, unknown)) {
     return 1;
   }
-  const std::ptrdiff_t infinite = infinite_runs(a);
-  const std::ptrdiff_t other_infinite = infinite_runs(b);
+  const std::ptrdiff_t infinite = count_infinite_values(a);
+  const std::ptrdiff_t other_infinite = count_infinite_values(b);
   // One point is infinite in every run and the other in none: no test is needed.
   const bool all = infinite == std::ssize(a.values) && other_infinite == 0;
   if (all || (other_infinite == std::ssize(b.values) && infinite == 0)) return 0;
@@ -232,7 +234,7 @@ double sign_test_p_value(const Series& a, const Series& b, double times) {
 }
 
 /// The share of the runs with the value 1, and its exact binomial confidence interval.
-Estimate clopper_pearson(const Series& s, double alpha) {
+Estimate clopper_pearson_interval(const Series& s, double alpha) {
   const auto runs = static_cast<double>(s.values.size());
   const auto happened = static_cast<double>(std::ranges::count(s.values, 1));
   Estimate e{.value = happened / runs};
@@ -293,12 +295,14 @@ void remove_subsets(LetterSets& sets) {
 Estimate mean_of(const Series& s, double alpha) {
   if (s.values.empty()) return {};
   if (!all_values_finite(s)) return {.value = mean(s.values)};
-  return s.share ? clopper_pearson(s, alpha) : estimate_from_residuals(residuals_of(s), alpha);
+  return s.share ? clopper_pearson_interval(s, alpha)
+                 : estimate_from_residuals(residuals_of(s), alpha);
 }
 
 Estimate difference_of(const Series& a, const Series& b, double alpha) {
   Estimate e{.value = mean_of(a, 1).value - mean_of(b, 1).value};
-  if (const auto d = mean_difference(a, b, 1)) e = {d->value, half_width(d->error, alpha)};
+  if (const auto d = mean_difference(a, b, 1))
+    e = {d->value, confidence_half_width(d->error, alpha)};
   return e;
 }
 
@@ -307,7 +311,7 @@ Estimate ratio_of(const Series& a, const Series& b, double alpha) {
   Estimate e{.value = mean_of(a, 1).value / other};
   if (!std::isfinite(e.value)) return e;
   if (const auto off = mean_difference(a, b, e.value)) {
-    e.within = half_width(off->error, alpha) / std::abs(other);
+    e.within = confidence_half_width(off->error, alpha) / std::abs(other);
   }
   return e;
 }
@@ -318,7 +322,7 @@ double p_value(const Series& a, const Series& b, double times) {
   const double p = t_test_p_value(a, b, times);
   if (has_paired_runs(a, b) || !all_values_positive(a) || !all_values_positive(b) || !(times > 0))
     return p;
-  return std::max(p, t_test_p_value(logarithms(a, 1), logarithms(b, times), 1));
+  return std::max(p, t_test_p_value(log_transformed(a, 1), log_transformed(b, times), 1));
 }
 
 RatioInterval ratio_interval(const Series& a, const Series& b, double alpha) {
@@ -378,7 +382,7 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
   using Level = std::pair<double, std::ptrdiff_t>;
   std::vector<Level> levels;
   for (const Series& s : points) {
-    levels.emplace_back(mean_of(s, alpha).value, infinite_runs(s));
+    levels.emplace_back(mean_of(s, alpha).value, count_infinite_values(s));
   }
   const auto lowest_mean = [&](const std::vector<bool>& set) {
     Level lowest{kInfinity, PTRDIFF_MAX};
@@ -396,13 +400,13 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
   return letters;
 }
 
-std::vector<std::uint32_t> looks_until(std::uint32_t max_runs) {
+std::vector<std::uint32_t> interim_look_sample_sizes(std::uint32_t max_runs) {
   std::vector<std::uint32_t> looks{max_runs};
   while (looks.front() >= 8) looks.insert(looks.begin(), looks.front() / 2);
   return looks;
 }
 
-bool all_decided(std::span<const Series> points, double alpha, double matters) {
+bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha, double matters) {
   return std::ranges::all_of(holm_tests(points, alpha), [&](const PairTest& pair) {
     if (pair.differs) return true;
     const Series& a = points[pair.a];

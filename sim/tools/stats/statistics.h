@@ -80,13 +80,15 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
 /// The numbers of runs per point at the interim looks of a sequential test: `max_runs`, half of it,
 /// a quarter and so on, in ascending order. The caller splits the significance level evenly across
 /// the looks.
-std::vector<std::uint32_t> looks_until(std::uint32_t max_runs);
+std::vector<std::uint32_t> interim_look_sample_sizes(std::uint32_t max_runs);
 
 /// Whether each pair of points either differs significantly, or has a confidence interval of the
 /// difference within `matters` times the larger mean. More runs are then unnecessary.
-bool all_decided(std::span<const Series> points, double alpha, double matters);
+bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha, double matters);
 
 // Compatibility aliases.
 using Figure = Estimate;
+inline constexpr auto& looks_until = interim_look_sample_sizes;
+inline constexpr auto& all_decided = are_all_comparisons_conclusive;
 
 }  // namespace shardsim

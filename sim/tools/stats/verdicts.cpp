@@ -26,7 +26,7 @@ bool selects_point(const Selection& selection, const Selection& values) {
 
 /// Whether two points agree in all settings except those that the expectation's `of` or `than`
 /// names.
-bool is_counterpart(const Expectation& e, const Selection& a, const Selection& b) {
+bool is_matching_baseline_point(const Expectation& e, const Selection& a, const Selection& b) {
   return std::ranges::all_of(a, [&](const auto& value) {
     if (selected_value(e.of, value.first) != nullptr ||
         selected_value(e.than, value.first) != nullptr) {
@@ -60,7 +60,8 @@ std::vector<BoundCheck> bound_checks(const Expectation& e, double value, double 
 
 /// Explains an infinite latency or lag: the percentile falls on a failed request, or on work that
 /// was unfinished at the end of the run.
-std::string infinity_cause(std::string_view metric, const std::vector<const RunRecord*>& runs) {
+std::string describe_infinite_value_cause(std::string_view metric,
+                                          const std::vector<const RunRecord*>& runs) {
   struct Statistic {
     std::string_view name;
     std::string_view words;
@@ -99,20 +100,20 @@ std::string point_text(const Selection& selected_by, const Selection& values) {
 }
 
 /// A note on the unit that was assumed for a bound without one; may be empty.
-std::string assumed_unit_note(const Expectation& e) {
+std::string assumed_unit_note_text(const Expectation& e) {
   return e.assumed.empty() ? "" : "; " + e.assumed;
 }
 
-Verdict verdict_of(const Expectation& e, const BoundCheck& t, const PointRuns& of,
-                   const Estimate& value, const PointRuns* than, const Estimate& other,
-                   const Estimate& ratio) {
+Verdict make_expectation_verdict(const Expectation& e, const BoundCheck& t, const PointRuns& of,
+                                 const Estimate& value, const PointRuns* than,
+                                 const Estimate& other, const Estimate& ratio) {
   const std::string where = point_text(e.of, of.values);
   std::string text = phrase(e.metric) + " is " + format_estimate(e.metric, value);
-  if (!where.empty()) text += " " + with_point(where);
-  if (std::isinf(value.value)) text += infinity_cause(e.metric, of.runs);
+  if (!where.empty()) text += " " + format_sweep_point_clause(where);
+  if (std::isinf(value.value)) text += describe_infinite_value_cause(e.metric, of.runs);
   if (than != nullptr) {
     text += fmt::format(", against {} {}", format_estimate(e.metric, other),
-                        with_point(point_text(e.than, than->values)));
+                        format_sweep_point_clause(point_text(e.than, than->values)));
     // A ratio is meaningless with a zero denominator or an infinite value.
     if (!std::isinf(value.value) && !std::isinf(other.value) && other.value != 0) {
       text += fmt::format(", so {} times", format_estimate("", ratio));
@@ -120,7 +121,7 @@ Verdict verdict_of(const Expectation& e, const BoundCheck& t, const PointRuns& o
     text += fmt::format(" ({} {} times)", t.relation, t.bound);
   } else {
     text += fmt::format(" ({} {}{})", t.relation, format_value(e.metric, t.bound),
-                        assumed_unit_note(e));
+                        assumed_unit_note_text(e));
   }
   return {.metric = e.metric,
           .text = text,
@@ -153,7 +154,7 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> group
            .text = fmt::format("{} is {}{} (expected {})", phrase(e.metric),
                                format_value(e.metric, value),
                                e.of.empty() ? "" : " with " + point_text(e.of, group.values),
-                               format_value(e.metric, *e.equals) + assumed_unit_note(e)),
+                               format_value(e.metric, *e.equals) + assumed_unit_note_text(e)),
            .passed = same,
            .measured = value,
            .bound = *e.equals},
@@ -161,19 +162,20 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> group
     }
     if (e.than.empty()) {
       for (const BoundCheck& t : bound_checks(e, value, 1)) {
-        keep_if_worse(verdict_of(e, t, group, mean, nullptr, {}, {}),
+        keep_if_worse(make_expectation_verdict(e, t, group, mean, nullptr, {}, {}),
                       t.margin() / std::max(std::abs(t.bound), 1e-300));
       }
       continue;
     }
     for (const PointRuns& other : groups) {
-      if (!selects_point(e.than, other.values) || !is_counterpart(e, group.values, other.values))
+      if (!selects_point(e.than, other.values) ||
+          !is_matching_baseline_point(e, group.values, other.values))
         continue;
       const Series others = other.series(e.metric);
       const Estimate base = mean_of(others, alpha);
       const Estimate ratio = ratio_of(series, others, alpha);
       for (const BoundCheck& t : bound_checks(e, value, base.value)) {
-        keep_if_worse(verdict_of(e, t, group, mean, &other, base, ratio),
+        keep_if_worse(make_expectation_verdict(e, t, group, mean, &other, base, ratio),
                       t.margin() / std::max(std::abs(t.bound), 1e-300));
       }
     }
@@ -224,7 +226,7 @@ std::vector<std::string> unmatched_selections(std::span<const Expectation> expec
     for (const Selection& p : points) {
       if (!selects_point(e.of, p)) continue;
       const bool has_other = std::ranges::any_of(points, [&](const Selection& other) {
-        return selects_point(e.than, other) && is_counterpart(e, p, other);
+        return selects_point(e.than, other) && is_matching_baseline_point(e, p, other);
       });
       if (has_other) continue;
       errors.push_back(fmt::format(

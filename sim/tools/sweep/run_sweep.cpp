@@ -24,13 +24,13 @@ namespace {
 constexpr std::uint32_t kMinReplications = 3;
 constexpr std::uint32_t kMaxReplications = 32;
 
-std::vector<std::size_t> all_runs(const ConfigFile& config) {
+std::vector<std::size_t> all_run_indices(const ConfigFile& config) {
   std::vector<std::size_t> all(config.points.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
   return all;
 }
 
-bool names_max_throughput(const ConfigFile& config) {
+bool is_max_throughput_requested(const ConfigFile& config) {
   const std::vector<std::string> named = config.requested_metrics();
   return std::ranges::find(named, kMaxThroughput) != named.end();
 }
@@ -60,10 +60,11 @@ void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint
   if (!values.empty()) record.metrics.set(kMaxThroughput, values.front());
 }
 
-ResultStore store_of(const ConfigFile& config, const SweepOptions& options, ResultFolder* owner) {
-  const bool named = names_max_throughput(config);
+ResultStore make_result_store(const ConfigFile& config, const SweepOptions& options,
+                              ResultFolder* owner) {
+  const bool named = is_max_throughput_requested(config);
   const bool compares = config.points.size() > config.replications;
-  const bool ranked = named || config.recommends() || config.rank_by.empty();
+  const bool ranked = named || config.is_seed_count_set_by_ranking() || config.rank_by.empty();
   const auto complete = [=, &config, &options](std::size_t run, RunRecord& record) {
     if (!compares && !named) return;
     if (config.points[run].replication == 0) {
@@ -98,7 +99,7 @@ void finish_sweep(const ConfigFile& config, SweepResult& sweep, const SweepOptio
 }
 
 /// Throws RunError if results are missing. An index with gaps would pass for a complete one.
-void refuse_gaps(const SweepResult& sweep, const SweepOptions& options) {
+void throw_if_results_missing(const SweepResult& sweep, const SweepOptions& options) {
   constexpr std::size_t kNamed = 5;
   std::vector<std::string> missing;
   for (const RunRecord& o : sweep.runs) {
@@ -114,18 +115,20 @@ void refuse_gaps(const SweepResult& sweep, const SweepOptions& options) {
       missing.size() > named ? ", …" : ""));
 }
 
-bool is_settled(const ConfigFile& config, std::span<const RunRecord> runs, double alpha) {
+bool has_enough_seeds(const ConfigFile& config, std::span<const RunRecord> runs, double alpha) {
   // A share of the runs and the worst run keep improving with every seed.
   if (std::ranges::any_of(config.show, needs_many_runs)) return false;
-  if (config.recommends()) return rank_designs(runs, config.ranking_criteria(), alpha).settled();
+  if (config.is_seed_count_set_by_ranking())
+    return rank_designs(runs, config.ranking_criteria(), alpha).settled();
   constexpr double kNegligible = 0.05;
   const std::vector<PointRuns> points = group_by_point(runs);
-  return std::ranges::all_of(
-      compared_metrics(config.expected_metrics, runs), [&](const std::string& metric) {
-        std::vector<Series> series;
-        for (const PointRuns& p : points) series.push_back(p.series(metric));
-        return metric == kMaxThroughput || all_decided(series, alpha, kNegligible);
-      });
+  return std::ranges::all_of(compared_metrics(config.expected_metrics, runs),
+                             [&](const std::string& metric) {
+                               std::vector<Series> series;
+                               for (const PointRuns& p : points) series.push_back(p.series(metric));
+                               return metric == kMaxThroughput ||
+                                      are_all_comparisons_conclusive(series, alpha, kNegligible);
+                             });
 }
 
 /// The max replications after one run of each point. Results do not count the requests of the
@@ -145,12 +148,12 @@ std::uint32_t affordable_replications(const ConfigFile& config, std::span<const 
 }  // namespace
 
 void complete_max_throughput(const ConfigFile& config, std::size_t run, RunRecord& record) {
-  if (names_max_throughput(config)) measure_max_throughput(config, run, 1, true, record);
+  if (is_max_throughput_requested(config)) measure_max_throughput(config, run, 1, true, record);
 }
 
 double max_throughput_search_s(const ConfigFile& config, std::size_t run) {
   if (config.first->study() != nullptr || config.points[run].stationary ||
-      !names_max_throughput(config)) {
+      !is_max_throughput_requested(config)) {
     return 0;
   }
   try {
@@ -170,8 +173,9 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   ResultFolder folder{options.folder, {}};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   runner.plan_runs(static_cast<double>(config.points.size()));
-  SweepResult sweep{runner.run(config, all_runs(config), store_of(config, options, &folder))};
-  if (options.merge) refuse_gaps(sweep, options);
+  SweepResult sweep{
+      runner.run(config, all_run_indices(config), make_result_store(config, options, &folder))};
+  if (options.merge) throw_if_results_missing(sweep, options);
   finish_sweep(config, sweep, options, folder);
   return sweep;
 }
@@ -183,7 +187,7 @@ std::vector<RunRecord> execute_sweep_part(const ConfigFile& config, const SweepP
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   runner.plan_runs(static_cast<double>(runs.size()));
-  return runner.run(config, runs, store_of(config, options, nullptr));
+  return runner.run(config, runs, make_result_store(config, options, nullptr));
 }
 
 SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& given) {
@@ -191,7 +195,7 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
   SweepOptions options = given;
   // A ranking should not rest on one seed. If each point can run only once, short runs measure its
   // max throughput under further seeds.
-  if (config.recommends() && config.first->study() == nullptr &&
+  if (config.is_seed_count_set_by_ranking() && config.first->study() == nullptr &&
       max_replications(points, estimate(*config.first).requests * static_cast<double>(points),
                        options.budget) == 1) {
     options.carried_seeds = kMinReplications;
@@ -199,19 +203,21 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
   ResultFolder folder{options.folder, {}};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   runner.plan_runs(static_cast<double>(points));
-  SweepResult sweep{runner.run(config, all_runs(config), store_of(config, options, &folder))};
+  SweepResult sweep{
+      runner.run(config, all_run_indices(config), make_result_store(config, options, &folder))};
   const std::uint32_t limit = affordable_replications(config, sweep.runs, options.budget);
   if (limit > 1) {
-    if (options.so_far && config.recommends()) options.so_far(RankedSweep{config, sweep}.answer());
+    if (options.so_far && config.is_seed_count_set_by_ranking())
+      options.so_far(RankedSweep{config, sweep}.answer());
     const ConfigFile all = config.repeated(limit);
     runner.plan_runs(static_cast<double>(all.points.size()));
     in_parallel(points, options.jobs, [&](std::size_t i) {
       Scenario scenario = config.scenario(i);
       sweep.runs[i].predicted_imbalance = predicted_skews(scenario, kForeseen);
     });
-    std::vector<std::uint32_t> looks = looks_until(limit);
+    std::vector<std::uint32_t> looks = interim_look_sample_sizes(limit);
     // Max throughput often differs so much that a few seeds suffice.
-    if (config.recommends() && looks.front() >= 2 * kMinReplications) {
+    if (config.is_seed_count_set_by_ranking() && looks.front() >= 2 * kMinReplications) {
       looks.insert(looks.begin(), kMinReplications);
     }
     sweep.alpha = kDefaultAlpha / static_cast<double>(looks.size());
@@ -221,7 +227,7 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
       for (std::size_t i = 0; i < points; ++i) {
         for (std::uint32_t r = done; r < *look; ++r) next.push_back(i * limit + r);
       }
-      std::vector<RunRecord> more = runner.run(all, next, store_of(all, options, &folder));
+      std::vector<RunRecord> more = runner.run(all, next, make_result_store(all, options, &folder));
       std::vector<RunRecord> before = std::exchange(sweep.runs, {});
       for (std::size_t i = 0; i < points; ++i) {
         std::ranges::move(std::span{before}.subspan(i * done, done),
@@ -229,7 +235,7 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
         std::ranges::move(std::span{more}.subspan(i * (*look - done), *look - done),
                           std::back_inserter(sweep.runs));
       }
-      sweep.settled = is_settled(all, sweep.runs, sweep.alpha);
+      sweep.settled = has_enough_seeds(all, sweep.runs, sweep.alpha);
     }
     config = config.repeated(done);
   }

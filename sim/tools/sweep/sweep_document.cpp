@@ -78,7 +78,7 @@ std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
 
 /// Further columns for a config without `show`, the most important first: what it expects, the
 /// headline metrics and background work unless they are zero throughout, and each operation's p99.
-std::vector<std::string> further_metrics(const RankedSweep& ranked) {
+std::vector<std::string> default_extra_column_metrics(const RankedSweep& ranked) {
   if (!ranked.config.show.empty()) return {};
   std::vector<std::string> all;
   all.insert(all.end(), {ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99,
@@ -102,7 +102,7 @@ DataTable ranked_table(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> metrics = ranked.metrics();
   const std::size_t required = metrics.size();
-  for (const std::string& metric : further_metrics(ranked)) {
+  for (const std::string& metric : default_extra_column_metrics(ranked)) {
     const auto same = [&](const std::string& m) {
       return m == metric || (metric_label(m) == "imbalance" && metric_label(metric) == "imbalance");
     };
@@ -134,10 +134,10 @@ DataTable ranked_table(const RankedSweep& ranked) {
   return table;
 }
 
-std::string legend(const RankedSweep& ranked) {
+std::string table_legend_text(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   const std::uint32_t seeds = ranked.config.replications;
-  std::string text = count_of(seeds, "seed");
+  std::string text = format_counted_noun(seeds, "seed");
   const std::size_t probed = ranked.sweep.runs.front().max_throughputs.size();
   if (probed > seeds) text += fmt::format(" ({} for max throughput)", probed);
   if (seeds > 1 || probed > 1) text += "; ± is a 95% confidence interval";
@@ -146,7 +146,7 @@ std::string legend(const RankedSweep& ranked) {
                                         : "; --rank-by chooses another metric");
 }
 
-std::string authored_answer(const RankedSweep& ranked) {
+std::string filled_answer_template(const RankedSweep& ranked) {
   return ranked.config.answer.filled(ranked.sweep.verdicts, ranked.sweep.runs, ranked.sweep.alpha);
 }
 
@@ -188,7 +188,7 @@ std::vector<std::string> RankedSweep::metrics() const {
 }
 
 std::string RankedSweep::answer() const {
-  if (std::string own = authored_answer(*this); !own.empty()) return own;
+  if (std::string own = filled_answer_template(*this); !own.empty()) return own;
   std::vector<std::string> lines = verdict_lines(sweep.verdicts);
   lines.insert(lines.end(), summary.lines.begin(), summary.lines.end());
   return as_sentences(lines);
@@ -206,17 +206,17 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
   doc.gap()
       .table(ranked_table(ranked), TableIn::all_but_csv)
       .table(points_table(ranked, released_csv_metrics(ranked)), TableIn::csv)
-      .note(legend(ranked))
+      .note(table_legend_text(ranked))
       .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
-      .append(trace_notes(max_of("/metrics/workload/spread_over_s"),
-                          max_of("/metrics/workload/bad_rows")))
-      .append(closing_document(warnings, files));
+      .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
+                                  max_of("/metrics/workload/bad_rows")))
+      .append(warnings_and_files_document(warnings, files));
   if (std::ranges::any_of(runs, &RunRecord::max_throughput_skipped)) {
     doc.verbatim("Max throughput needs a search: " + capacity, Verbosity::quiet);
   }
   doc.append(verdicts_document(ranked.sweep.verdicts));
   for (const std::string& line : ranked.summary.lines) doc.summary(line);
-  return doc.summary(authored_answer(ranked));
+  return doc.summary(filled_answer_template(ranked));
 }
 
 }  // namespace shardsim

@@ -45,7 +45,7 @@ std::string csv_line(const std::vector<std::string>& cells) {
 }
 
 /// main_metrics() of a run. A max throughput that was skipped keeps its column, with a null.
-std::vector<std::string> listed_metrics(const RunRecord& run) {
+std::vector<std::string> metrics_listed_in_index(const RunRecord& run) {
   std::vector<std::string> names = main_metrics(run.metrics.numbers());
   if (run.max_throughput_skipped) {
     names.insert(std::ranges::lower_bound(names, std::string{kMaxThroughput}), kMaxThroughput);
@@ -53,7 +53,7 @@ std::vector<std::string> listed_metrics(const RunRecord& run) {
   return names;
 }
 
-void append_new(std::vector<std::string>& list, const std::vector<std::string>& names) {
+void append_missing_names(std::vector<std::string>& list, const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (std::ranges::find(list, name) == list.end()) list.push_back(name);
   }
@@ -161,9 +161,11 @@ Json compared_json(std::span<const RunRecord> runs, const std::vector<std::strin
 
 std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   std::vector<std::string> metrics;
-  for (const std::string& column : config.show) append_new(metrics, {shown_metric(column)});
-  append_new(metrics, config.expected_metrics);
-  for (const RunRecord& run : sweep.runs) append_new(metrics, listed_metrics(run));
+  for (const std::string& column : config.show)
+    append_missing_names(metrics, {shown_metric(column)});
+  append_missing_names(metrics, config.expected_metrics);
+  for (const RunRecord& run : sweep.runs)
+    append_missing_names(metrics, metrics_listed_in_index(run));
   std::vector<std::string> settings = config.swept_settings();
   std::erase(settings, "/seed");  // each run has its own seed, which is in another column
   const MeansOfPoints means{config, sweep.runs, sweep.alpha};
@@ -192,7 +194,8 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
 std::string points_csv(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> metrics = ranked.metrics();
-  for (const RunRecord& run : ranked.sweep.runs) append_new(metrics, listed_metrics(run));
+  for (const RunRecord& run : ranked.sweep.runs)
+    append_missing_names(metrics, metrics_listed_in_index(run));
   const std::vector<std::string> settings = ranked.config.swept_settings();
   std::vector<std::string> ranks(ranking.points.size());
   for (const RankedGroup& g : ranking.groups) {
@@ -236,7 +239,8 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
       values[pointer] = Json::parse(value, nullptr, false);
     }
     Json metrics = Json::object();
-    for (const std::string& m : listed_metrics(o)) metrics[m] = json_of_number(o.metrics[m]);
+    for (const std::string& m : metrics_listed_in_index(o))
+      metrics[m] = json_of_number(o.metrics[m]);
     Json point = Json::object();
     point["file"] = o.file;
     point["values"] = std::move(values);
@@ -266,7 +270,7 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
   all["objective"] = config.objective;
   all["points"] = std::move(points);
   std::vector<std::string> compared = shown_metrics(config, sweep.runs);
-  append_new(compared, ranked.metrics());
+  append_missing_names(compared, ranked.metrics());
   all["compared"] = compared_json(sweep.runs, compared, sweep.alpha);
   all["ranking"] = ranking_json(ranked.ranking, ranked.summary.lines);
   all["expect"] = std::move(judged);

@@ -90,7 +90,7 @@ Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path&
     ++both;
     same += c.same ? 1 : 0;
     if (c.same) continue;
-    const int model = result_model(earlier / name).value_or(kModelVersion);
+    const int model = result_model_version(earlier / name).value_or(kModelVersion);
     as_expected = as_expected && model != kModelVersion;
     if (!first_difference.empty()) continue;
     first_difference = fmt::format("; {}: {}", name, c.text);
