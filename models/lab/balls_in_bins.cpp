@@ -30,11 +30,11 @@ struct BallsInBins {
         "Whether a ball's candidate bins are distinct; otherwise they are drawn independently.");
   }
 };
-std::vector<std::string> objections_of(const BallsInBins& p) {
-  if (!p.distinct || p.choices <= p.bins) return {};
+std::vector<std::string> objections_of(const BallsInBins& params) {
+  if (!params.distinct || params.choices <= params.bins) return {};
   return {fmt::format(
       "/lab/choices: {} distinct choices among {} bins; at most {}, or /lab/distinct false",
-      p.choices, p.bins, p.bins)};
+      params.choices, params.bins, params.bins)};
 }
 
 struct BallsAnswer {
@@ -42,38 +42,38 @@ struct BallsAnswer {
   double mean{};
 };
 
-BallsAnswer answer_to(const BallsInBins& p, const StudyInput& input) {
+BallsAnswer answer_to(const BallsInBins& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::route};
-  std::vector<std::uint32_t> loads(p.bins, 0);
-  std::vector<std::uint32_t> choices(p.choices);
-  for (std::uint64_t ball = 0; ball < p.balls; ++ball) {
-    report_progress(input, ball, p.balls);
-    draw_choices(stream, ball, p.bins, p.distinct, choices);
+  std::vector<std::uint32_t> loads(params.bins, 0);
+  std::vector<std::uint32_t> choices(params.choices);
+  for (std::uint64_t ball = 0; ball < params.balls; ++ball) {
+    report_progress(input, ball, params.balls);
+    draw_choices(stream, ball, params.bins, params.distinct, choices);
     ++loads[least_loaded<std::uint32_t>(choices, loads)];
   }
   std::ranges::sort(loads);
   return {.sorted = std::move(loads),
-          .mean = static_cast<double>(p.balls) / static_cast<double>(p.bins)};
+          .mean = static_cast<double>(params.balls) / static_cast<double>(params.bins)};
 }
 
-void metrics_of(const BallsAnswer& a, MetricSink& metrics) {
-  metrics.integer("max", a.sorted.back(), "Balls in the fullest bin.");
+void metrics_of(const BallsAnswer& answer, MetricSink& metrics) {
+  metrics.integer("max", answer.sorted.back(), "Balls in the fullest bin.");
   metrics.called("the number of balls in the fullest bin", "", "fullest bin");
-  metrics.integer("min", a.sorted.front(), "Balls in the emptiest bin.");
+  metrics.integer("min", answer.sorted.front(), "Balls in the emptiest bin.");
   metrics.called("the number of balls in the emptiest bin", "", "emptiest bin");
   metrics.more_is_better();
-  metrics.number("mean", a.mean, "Mean number of balls per bin.");
+  metrics.number("mean", answer.mean, "Mean number of balls per bin.");
   metrics.called("the mean number of balls in a bin", "", "mean bin");
-  metrics.number("max_minus_mean", a.sorted.back() - a.mean,
+  metrics.number("max_minus_mean", answer.sorted.back() - answer.mean,
                  "Maximum minus mean bin load (the gap); with two or more choices it is "
                  "independent of the number of balls.");
   metrics.called("the gap between the maximum and mean bin load", "", "max - mean");
-  metrics.number("max_over_mean", a.sorted.back() / a.mean,
+  metrics.number("max_over_mean", answer.sorted.back() / answer.mean,
                  "Load imbalance: max/mean balls per bin.", kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");
   std::vector<std::vector<double>> by_load;
-  for (auto at = a.sorted.begin(); at != a.sorted.end();) {
-    const auto next = std::ranges::upper_bound(at, a.sorted.end(), *at);
+  for (auto at = answer.sorted.begin(); at != answer.sorted.end();) {
+    const auto next = std::ranges::upper_bound(at, answer.sorted.end(), *at);
     by_load.push_back({static_cast<double>(*at), static_cast<double>(next - at)});
     at = next;
   }

@@ -28,12 +28,12 @@ struct DataLoss {
   double failed_fraction{0.01};
   std::uint32_t trials{1000};
 
-  std::uint32_t failed() const {
+  std::uint32_t failed_node_count() const {
     return static_cast<std::uint32_t>(std::lround(failed_fraction * nodes));
   }
   /// The number of chunks whose primary replica is on the same node.
   std::uint32_t chunks_per_node() const { return std::max(1u, copies_per_node / replicas); }
-  std::uint32_t permutations() const { return std::max(1u, scatter_width / (replicas - 1)); }
+  std::uint32_t permutation_count() const { return std::max(1u, scatter_width / (replicas - 1)); }
 
   void describe(Fields& f);
 };
@@ -60,23 +60,23 @@ void DataLoss::describe(Fields& f) {
   }
 }
 
-std::vector<std::string> objections_of(const DataLoss& p) {
+std::vector<std::string> objections_of(const DataLoss& params) {
   std::vector<std::string> errors;
-  if (p.replicas > p.nodes) {
+  if (params.replicas > params.nodes) {
     errors.push_back(fmt::format("/lab/replicas: {} replicas on {} nodes (/lab/nodes); at most {}",
-                                 p.replicas, p.nodes, p.nodes));
+                                 params.replicas, params.nodes, params.nodes));
   }
-  const std::uint32_t min_width = p.replicas - 1;
-  if (p.replica_sets != ReplicaSets::random &&
-      (p.scatter_width < min_width || p.scatter_width >= p.nodes)) {
+  const std::uint32_t min_width = params.replicas - 1;
+  if (params.replica_sets != ReplicaSets::random &&
+      (params.scatter_width < min_width || params.scatter_width >= params.nodes)) {
     errors.push_back(fmt::format(
         "/lab/scatter_width: {} nodes can't hold the other {} replicas of a chunk; {} to {}",
-        p.scatter_width, min_width, min_width, p.nodes - 1));
+        params.scatter_width, min_width, min_width, params.nodes - 1));
   }
-  if (p.failed() < 1) {
+  if (params.failed_node_count() < 1) {
     errors.push_back(
         fmt::format("/lab/failed_fraction: {} of {} nodes is less than one; at least {}",
-                    p.failed_fraction, p.nodes, 1.0 / p.nodes));
+                    params.failed_fraction, params.nodes, 1.0 / params.nodes));
   }
   return errors;
 }
@@ -84,26 +84,26 @@ std::vector<std::string> objections_of(const DataLoss& p) {
 /// Random permutations of the nodes, each cut into copysets of `replicas` nodes.
 class Copysets {
  public:
-  explicit Copysets(const DataLoss& p, std::uint64_t seed) : p_(p) {
+  explicit Copysets(const DataLoss& params, std::uint64_t seed) : p_(params) {
     const RandomStream stream{seed, Purpose::placement};
-    std::vector<std::uint64_t> draw(p.nodes);
-    for (std::uint32_t i = 0; i < p.permutations(); ++i) {
-      std::vector<std::uint32_t> order(p.nodes);
-      for (std::uint32_t n = 0; n < p.nodes; ++n) {
+    std::vector<std::uint64_t> draw(params.nodes);
+    for (std::uint32_t i = 0; i < params.permutation_count(); ++i) {
+      std::vector<std::uint32_t> order(params.nodes);
+      for (std::uint32_t n = 0; n < params.nodes; ++n) {
         order[n] = n;
         draw[n] = stream.bits({.request = i, .entity = n}).a;
       }
       std::ranges::sort(order, [&](std::uint32_t a, std::uint32_t b) {
         return draw[a] != draw[b] ? draw[a] < draw[b] : a < b;
       });
-      std::vector<std::uint32_t>& position = positions_.emplace_back(p.nodes);
-      for (std::uint32_t rank = 0; rank < p.nodes; ++rank) position[order[rank]] = rank;
+      std::vector<std::uint32_t>& position = positions_.emplace_back(params.nodes);
+      for (std::uint32_t rank = 0; rank < params.nodes; ++rank) position[order[rank]] = rank;
       orders_.push_back(std::move(order));
     }
   }
   /// The node's copyset in permutation `order`. If too few nodes remain for the last copyset, it
   /// overlaps the previous one.
-  std::span<const std::uint32_t> group(std::uint32_t order, std::uint32_t node) const {
+  std::span<const std::uint32_t> copyset_of(std::uint32_t order, std::uint32_t node) const {
     const std::uint32_t r = p_.replicas;
     const std::uint32_t first = std::min(positions_[order][node] / r * r, p_.nodes - r);
     return std::span{orders_[order]}.subspan(first, r);
@@ -125,12 +125,12 @@ class SimultaneousFailure {
         copysets_(p.replica_sets == ReplicaSets::copysets ? p : DataLoss{.nodes = 2, .replicas = 2},
                   seed),
         down_(p.nodes, 0),
-        failed_(p.failed()),
+        failed_(p.failed_node_count()),
         others_(p.replicas - 1) {}
 
   /// The number of chunks that are lost in this trial, since all their replicas are on failed
   /// nodes.
-  std::uint64_t lost(std::uint64_t trial) {
+  std::uint64_t count_lost_chunks(std::uint64_t trial) {
     draw_choices(failures_, trial, p_.nodes, true, failed_);
     for (const std::uint32_t node : failed_) down_[node] = 1;
     std::uint64_t chunks = 0;
@@ -140,10 +140,10 @@ class SimultaneousFailure {
   }
 
  private:
-  std::uint64_t chunk(std::uint32_t node, std::uint32_t i) const {
+  std::uint64_t chunk_id(std::uint32_t node, std::uint32_t i) const {
     return static_cast<std::uint64_t>(node) * p_.chunks_per_node() + i;
   }
-  bool all_down(std::span<const std::uint32_t> nodes) const {
+  bool are_all_nodes_down(std::span<const std::uint32_t> nodes) const {
     return std::ranges::all_of(nodes, [&](std::uint32_t n) { return down_[n] != 0; });
   }
 
@@ -151,25 +151,26 @@ class SimultaneousFailure {
   std::uint64_t lost_chunks_of_primary(std::uint32_t node) {
     std::uint64_t chunks = 0;
     if (p_.replica_sets == ReplicaSets::copysets) {
-      for (std::uint32_t order = 0; order < p_.permutations(); ++order) {
-        if (all_down(copysets_.group(order, node))) chunks += chunks_in_copyset(node, order);
+      for (std::uint32_t order = 0; order < p_.permutation_count(); ++order) {
+        if (are_all_nodes_down(copysets_.copyset_of(order, node)))
+          chunks += chunks_in_copyset(node, order);
       }
       return chunks;
     }
     const bool random = p_.replica_sets == ReplicaSets::random;
     for (std::uint32_t i = 0; i < p_.chunks_per_node(); ++i) {
-      draw_choices(placing_, chunk(node, i), random ? p_.nodes - 1 : p_.scatter_width, true,
+      draw_choices(placing_, chunk_id(node, i), random ? p_.nodes - 1 : p_.scatter_width, true,
                    others_);
       for (std::uint32_t& other : others_) other = (node + 1 + other) % p_.nodes;
-      chunks += all_down(others_) ? 1 : 0;
+      chunks += are_all_nodes_down(others_) ? 1 : 0;
     }
     return chunks;
   }
   std::uint64_t chunks_in_copyset(std::uint32_t node, std::uint32_t order) const {
     std::uint64_t chunks = 0;
     for (std::uint32_t i = 0; i < p_.chunks_per_node(); ++i) {
-      const RandomBits bits = placing_.bits({.request = chunk(node, i)});
-      chunks += below(bits.a, p_.permutations()) == order ? 1 : 0;
+      const RandomBits bits = placing_.bits({.request = chunk_id(node, i)});
+      chunks += below(bits.a, p_.permutation_count()) == order ? 1 : 0;
     }
     return chunks;
   }
@@ -190,37 +191,39 @@ struct LossAnswer {
   double expected_chunks{};
 };
 
-LossAnswer answer_to(const DataLoss& p, const StudyInput& input) {
-  SimultaneousFailure failure{p, input.seed};
+LossAnswer answer_to(const DataLoss& params, const StudyInput& input) {
+  SimultaneousFailure failure{params, input.seed};
   std::uint64_t trials_with_loss = 0;
   double chunks = 0;
-  for (std::uint32_t trial = 0; trial < p.trials; ++trial) {
-    if (trial % 64 == 0 && input.progress) input.progress(static_cast<double>(trial) / p.trials);
-    const std::uint64_t lost = failure.lost(trial);
+  for (std::uint32_t trial = 0; trial < params.trials; ++trial) {
+    if (trial % 64 == 0 && input.progress)
+      input.progress(static_cast<double>(trial) / params.trials);
+    const std::uint64_t lost = failure.count_lost_chunks(trial);
     trials_with_loss += lost > 0 ? 1 : 0;
     chunks += static_cast<double>(lost);
   }
   LossAnswer answer;
-  const double trials = p.trials;
+  const double trials = params.trials;
   answer.probability = static_cast<double>(trials_with_loss) / trials;
   answer.error = std::sqrt(answer.probability * (1 - answer.probability) / trials);
   answer.chunks = chunks / trials;
-  answer.expected_chunks = static_cast<double>(p.nodes) * p.chunks_per_node();
-  for (std::uint32_t i = 0; i < p.replicas; ++i) {
-    answer.expected_chunks *= (static_cast<double>(p.failed()) - i) / (p.nodes - i);
+  answer.expected_chunks = static_cast<double>(params.nodes) * params.chunks_per_node();
+  for (std::uint32_t i = 0; i < params.replicas; ++i) {
+    answer.expected_chunks *=
+        (static_cast<double>(params.failed_node_count()) - i) / (params.nodes - i);
   }
   answer.expected_chunks = std::max(0.0, answer.expected_chunks);
   return answer;
 }
 
-void metrics_of(const LossAnswer& a, MetricSink& metrics) {
-  metrics.number("loss_probability", a.probability,
+void metrics_of(const LossAnswer& answer, MetricSink& metrics) {
+  metrics.number("loss_probability", answer.probability,
                  "Fraction of trials in which some chunk lost all replicas.", kFraction);
   metrics.called("the probability that data is lost", "", "data lost");
-  metrics.number("loss_probability_error", a.error, "Standard error of loss_probability.");
-  metrics.number("lost_chunks_mean", a.chunks, "Chunks lost in a trial, on average.");
+  metrics.number("loss_probability_error", answer.error, "Standard error of loss_probability.");
+  metrics.number("lost_chunks_mean", answer.chunks, "Chunks lost in a trial, on average.");
   metrics.called("the mean number of lost chunks", "", "chunks lost");
-  metrics.number("lost_chunks_expected", a.expected_chunks,
+  metrics.number("lost_chunks_expected", answer.expected_chunks,
                  "Expected lost chunks, for any placement scheme: chunks C(f, r) / C(n, r).");
   metrics.called("the expected number of lost chunks", "", "chunks lost in theory");
 }

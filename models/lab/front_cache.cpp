@@ -30,7 +30,7 @@ struct FrontCache {
   double zipf{0.99};
   std::uint32_t placements{50};
 
-  std::uint64_t entries() const {
+  std::uint64_t cache_entry_count() const {
     const double n = nodes;
     return static_cast<std::uint64_t>(cache * n * portable::log(n) + 0.5);
   }
@@ -49,12 +49,12 @@ void FrontCache::describe(Fields& f) {
   f.field("placements", placements, "Number of random key placements to average over.",
           {1, 10'000});
 }
-std::vector<std::string> objections_of(const FrontCache& p) {
-  if (p.entries() < p.keys) return {};
+std::vector<std::string> objections_of(const FrontCache& params) {
+  if (params.cache_entry_count() < params.keys) return {};
   return {
       fmt::format("/lab/cache: {} n ln n are {} entries, which hold all {} keys (/lab/keys); use "
                   "fewer entries or more keys",
-                  p.cache, p.entries(), p.keys)};
+                  params.cache, params.cache_entry_count(), params.keys)};
 }
 
 /// `load` is the maximum node load, as a multiple of R/n: the load of each node if all R requests
@@ -68,7 +68,7 @@ struct FrontCacheAnswer {
 
 /// The numbers of keys that an adversary tries: those just above the size of the cache one by one,
 /// then in steps of 1%.
-std::vector<std::uint64_t> attack_sizes(std::uint64_t entries, std::uint64_t keys) {
+std::vector<std::uint64_t> adversary_key_counts(std::uint64_t entries, std::uint64_t keys) {
   std::vector<std::uint64_t> sizes;
   for (std::uint64_t x = entries + 1; x < keys; x += std::max<std::uint64_t>(1, x / 100)) {
     sizes.push_back(x);
@@ -80,27 +80,27 @@ std::vector<std::uint64_t> attack_sizes(std::uint64_t entries, std::uint64_t key
 /// Finds the number of requested keys that maximizes the peak node load, on average over
 /// placements. If x keys get R/x requests each, a node with u uncached keys has the load u n/x
 /// times R/n.
-FrontCacheAnswer max_load_under_attack(const FrontCache& p, const StudyInput& input) {
+FrontCacheAnswer max_load_under_attack(const FrontCache& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::placement};
-  const std::uint64_t entries = p.entries();
-  const std::vector<std::uint64_t> sizes = attack_sizes(entries, p.keys);
+  const std::uint64_t entries = params.cache_entry_count();
+  const std::vector<std::uint64_t> sizes = adversary_key_counts(entries, params.keys);
   std::vector<double> sums(sizes.size(), 0);
-  std::vector<std::uint64_t> uncached(p.nodes);
-  for (std::uint32_t placement = 0; placement < p.placements; ++placement) {
+  std::vector<std::uint64_t> uncached(params.nodes);
+  for (std::uint32_t placement = 0; placement < params.placements; ++placement) {
     std::ranges::fill(uncached, 0);
     std::uint64_t max_uncached = 0;
     std::size_t at = 0;
-    for (std::uint64_t key = entries; key < p.keys; ++key) {
-      report_progress(input, placement * p.keys + key, p.placements * p.keys);
+    for (std::uint64_t key = entries; key < params.keys; ++key) {
+      report_progress(input, placement * params.keys + key, params.placements * params.keys);
       const RandomBits bits = stream.bits({.request = key, .entity = placement});
-      max_uncached = std::max(max_uncached, ++uncached[below(bits.a, p.nodes)]);
+      max_uncached = std::max(max_uncached, ++uncached[below(bits.a, params.nodes)]);
       if (key + 1 == sizes[at]) sums[at++] += static_cast<double>(max_uncached);
     }
   }
   FrontCacheAnswer worst;
   for (std::size_t i = 0; i < sizes.size(); ++i) {
     const auto asked = static_cast<double>(sizes[i]);
-    const double load = sums[i] / p.placements * p.nodes / asked;
+    const double load = sums[i] / params.placements * params.nodes / asked;
     if (load <= worst.load) continue;
     worst = {.load = load,
              .hit = static_cast<double>(entries) / asked,
@@ -110,32 +110,32 @@ FrontCacheAnswer max_load_under_attack(const FrontCache& p, const StudyInput& in
   return worst;
 }
 
-FrontCacheAnswer max_load_under_zipf(const FrontCache& p, const StudyInput& input) {
+FrontCacheAnswer max_load_under_zipf(const FrontCache& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::placement};
-  const std::uint64_t entries = p.entries();
-  const workloads::Zipf zipf{p.keys, p.zipf};
+  const std::uint64_t entries = params.cache_entry_count();
+  const workloads::Zipf zipf{params.keys, params.zipf};
   std::vector<double> shares;
-  for (std::uint64_t key = entries; key < p.keys; ++key) shares.push_back(zipf.share(key));
+  for (std::uint64_t key = entries; key < params.keys; ++key) shares.push_back(zipf.share(key));
   double sum = 0;
-  std::vector<double> loads(p.nodes);
-  for (std::uint32_t placement = 0; placement < p.placements; ++placement) {
+  std::vector<double> loads(params.nodes);
+  for (std::uint32_t placement = 0; placement < params.placements; ++placement) {
     std::ranges::fill(loads, 0);
     for (std::uint64_t i = 0; i < shares.size(); ++i) {
-      report_progress(input, placement * shares.size() + i, p.placements * shares.size());
+      report_progress(input, placement * shares.size() + i, params.placements * shares.size());
       const RandomBits bits = stream.bits({.request = entries + i, .entity = placement});
-      loads[below(bits.a, p.nodes)] += shares[i];
+      loads[below(bits.a, params.nodes)] += shares[i];
     }
     sum += *std::ranges::max_element(loads);
   }
-  return {.load = sum / p.placements * p.nodes,
+  return {.load = sum / params.placements * params.nodes,
           .hit = zipf.top(static_cast<double>(entries)),
           .entries = entries,
-          .asked = p.keys};
+          .asked = params.keys};
 }
 
-FrontCacheAnswer answer_to(const FrontCache& p, const StudyInput& input) {
-  return p.requests == Requests::adversary ? max_load_under_attack(p, input)
-                                           : max_load_under_zipf(p, input);
+FrontCacheAnswer answer_to(const FrontCache& params, const StudyInput& input) {
+  return params.requests == Requests::adversary ? max_load_under_attack(params, input)
+                                                : max_load_under_zipf(params, input);
 }
 
 void metrics_of(const FrontCacheAnswer& result, MetricSink& metrics) {

@@ -28,25 +28,25 @@ struct JumpStepsAnswer {
   std::uint32_t max_steps{};
 };
 
-JumpStepsAnswer answer_to(const JumpSteps& p, const StudyInput& input) {
+JumpStepsAnswer answer_to(const JumpSteps& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::key};
   JumpStepsAnswer a;
   std::uint64_t sum = 0;
-  for (std::uint64_t key = 0; key < p.keys; ++key) {
-    report_progress(input, key, p.keys);
+  for (std::uint64_t key = 0; key < params.keys; ++key) {
+    report_progress(input, key, params.keys);
     const std::uint32_t steps =
-        jump_hash_with_steps(stream.bits({.request = key}).a, p.buckets).turns;
+        jump_hash_with_steps(stream.bits({.request = key}).a, params.buckets).turns;
     sum += steps;
     a.max_steps = std::max(a.max_steps, steps);
   }
-  a.mean = static_cast<double>(sum) / static_cast<double>(p.keys);
+  a.mean = static_cast<double>(sum) / static_cast<double>(params.keys);
   return a;
 }
 
-void metrics_of(const JumpStepsAnswer& a, MetricSink& metrics) {
-  metrics.number("steps", a.mean, "Mean loop iterations per key.");
+void metrics_of(const JumpStepsAnswer& answer, MetricSink& metrics) {
+  metrics.number("steps", answer.mean, "Mean loop iterations per key.");
   metrics.called("the mean number of iterations per key", "", "iterations");
-  metrics.integer("most_steps", a.max_steps, "Maximum loop iterations for any key.");
+  metrics.integer("most_steps", answer.max_steps, "Maximum loop iterations for any key.");
   metrics.called("the largest number of iterations per key", "", "max iterations");
 }
 

@@ -14,9 +14,9 @@ namespace {
 constexpr std::uint64_t kKeysPerBlock = 65'536;
 constexpr std::size_t kMaxPairwiseNodes = 32;  ///< largest cluster with per-pair move counts
 
-void count_moves(const ReplicaSet& before, const ReplicaSet& after, double share,
-                 std::uint64_t place, const std::vector<bool>& was_member,
-                 const std::vector<bool>& is_member, MovedReplicas& moved) {
+void count_replica_moves(const ReplicaSet& before, const ReplicaSet& after, double share,
+                         std::uint64_t place, const std::vector<bool>& was_member,
+                         const std::vector<bool>& is_member, MovedReplicas& moved) {
   moved.copies += after.size();
   if (before == after) return;
   for (const ReplicaMove& m : pair_replicas(before, after)) {
@@ -36,7 +36,7 @@ void count_moves(const ReplicaSet& before, const ReplicaSet& after, double share
   }
 }
 
-void clear(MovedReplicas& moved, std::size_t nodes) {
+void reset_move_counts(MovedReplicas& moved, std::size_t nodes) {
   std::vector<std::uint64_t> inherited = std::move(moved.inherited);
   std::vector<std::uint64_t> between = std::move(moved.between);
   std::vector<double> loads = std::move(moved.loads);
@@ -65,16 +65,16 @@ struct TallyTask {
     for (StrategyTally& t : tallies) clear_tally(t);
     return tallies;
   }
-  void clear_tally(StrategyTally& t) const {
+  void clear_tally(StrategyTally& tally) const {
     const std::size_t nodes = present.now.size();
-    t.copies.assign(nodes, 0);
-    t.load.assign(nodes, 0);
-    t.cold_load.assign(nodes, 0);
-    t.hot_load.assign(nodes, 0);
-    clear(t.grown, present.grown.size());
-    clear(t.shrunk, nodes);
-    clear(t.reweighted, nodes);
-    clear(t.from_first, nodes);
+    tally.copies.assign(nodes, 0);
+    tally.load.assign(nodes, 0);
+    tally.cold_load.assign(nodes, 0);
+    tally.hot_load.assign(nodes, 0);
+    reset_move_counts(tally.grown, present.grown.size());
+    reset_move_counts(tally.shrunk, nodes);
+    reset_move_counts(tally.reweighted, nodes);
+    reset_move_counts(tally.from_first, nodes);
   }
 };
 
@@ -91,42 +91,42 @@ class KeyBlock {
     task_->keys.fill(first_, std::span{keys_}.first(size), std::span{shares_}.first(size));
     for (std::size_t s = 0; s < tallies.size(); ++s) {
       task_->keys.rehash(first_, std::span{keys_}.first(size), task_->strategies[s].hash_of_name);
-      tally(s, size, tallies[s]);
+      tally_strategy(s, size, tallies[s]);
     }
   }
 
  private:
-  void tally(std::size_t strategy, std::size_t size, StrategyTally& t) {
+  void tally_strategy(std::size_t strategy, std::size_t size, StrategyTally& tally) {
     const EpochsOfStrategy& epochs = task_->strategies[strategy];
     const MembershipFlags& members = task_->present;
-    task_->clear_tally(t);
+    task_->clear_tally(tally);
     for (std::size_t i = 0; i < size; ++i) {
       const Key& key = keys_[i];
       const ReplicaSet now = epochs.now->locate(key).replicas;
       const std::uint64_t place = key_space_position(key, *epochs.now);
       const double share = shares_[i] / static_cast<double>(now.size());
-      std::vector<double>& part = first_ + i < task_->hot ? t.hot_load : t.cold_load;
+      std::vector<double>& part = first_ + i < task_->hot ? tally.hot_load : tally.cold_load;
       for (const NodeId node : now) {
-        ++t.copies[node.index()];
-        t.load[node.index()] += share;
+        ++tally.copies[node.index()];
+        tally.load[node.index()] += share;
         part[node.index()] += share;
       }
       const auto count = [&](const Placement* after, const std::vector<bool>& was_member,
                              const std::vector<bool>& is_member, MovedReplicas& moved) {
         if (after == nullptr) return;
         const ReplicaSet then = after->locate(key).replicas;
-        count_moves(now, then, shares_[i], place, was_member, is_member, moved);
+        count_replica_moves(now, then, shares_[i], place, was_member, is_member, moved);
         for (const NodeId node : then) {
           moved.loads[node.index()] += shares_[i] / static_cast<double>(then.size());
         }
       };
-      count(epochs.grown, members.now, members.grown, t.grown);
-      count(epochs.shrunk, members.now, members.shrunk, t.shrunk);
-      count(epochs.reweighted, members.same_weight, members.same_weight, t.reweighted);
+      count(epochs.grown, members.now, members.grown, tally.grown);
+      count(epochs.shrunk, members.now, members.shrunk, tally.shrunk);
+      count(epochs.reweighted, members.same_weight, members.same_weight, tally.reweighted);
       if (baseline_replicas_.empty()) continue;
       if (strategy == 0) baseline_replicas_[i] = now;
-      count_moves(baseline_replicas_[i], now, shares_[i], place, members.now, members.now,
-                  t.from_first);
+      count_replica_moves(baseline_replicas_[i], now, shares_[i], place, members.now, members.now,
+                          tally.from_first);
     }
   }
 
@@ -174,7 +174,7 @@ class OrderedSums {
     stopped_ = true;
     freed_.notify_all();
   }
-  std::vector<StrategyTally> take() { return std::move(sums_); }
+  std::vector<StrategyTally> take_merged_tallies() { return std::move(sums_); }
 
  private:
   struct alignas(64) PendingBlock {
@@ -187,11 +187,11 @@ class OrderedSums {
       PendingBlock& w = slots_[added_ % slots_.size()];
       if (!w.ready) break;
       w.ready = false;
-      add(w.tallies);
+      add_to_sums(w.tallies);
     }
     freed_.notify_all();
   }
-  void add(const std::vector<StrategyTally>& tallies) {
+  void add_to_sums(const std::vector<StrategyTally>& tallies) {
     for (std::size_t s = 0; s < sums_.size(); ++s) {
       for (std::size_t n = 0; n < sums_[s].load.size(); ++n) {
         sums_[s].copies[n] += tallies[s].copies[n];
@@ -252,7 +252,7 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
       throw;
     }
   });
-  return sums.take();
+  return sums.take_merged_tallies();
 }
 
 }  // namespace shardsim

@@ -57,7 +57,7 @@ class FileKeys final : public LabKeys {
  public:
   FileKeys(const std::string& path, const std::string& name, const std::string& column) {
     KeyReader reader{path, name, column};
-    read(reader);
+    read_all_keys(reader);
     if (weights_.empty()) {
       throw UsageError(fmt::format("{}: the file has no keys; expected one key per line", name));
     }
@@ -73,7 +73,7 @@ class FileKeys final : public LabKeys {
       const std::uint64_t rank = first + i;
       keys[i] = {.hash = numbers_.hash(static_cast<std::uint32_t>(rank)),
                  .position = workloads::KeySketch::position_of(names_[rank], prefix_.size())};
-      shares[i] = share(rank);
+      shares[i] = load_share_of_rank(rank);
     }
   }
   void rehash(std::uint64_t first, std::span<Key> keys, NameHash hash) const override {
@@ -94,9 +94,9 @@ class FileKeys final : public LabKeys {
   }
 
  private:
-  double share(std::uint64_t rank) const { return weights_[rank] / total_; }
+  double load_share_of_rank(std::uint64_t rank) const { return weights_[rank] / total_; }
 
-  void read(KeyReader& reader) {
+  void read_all_keys(KeyReader& reader) {
     // Cache misses take most of the time, so keys are prefetched and interned in batches.
     struct Line {
       std::uint64_t hash{};
@@ -166,7 +166,7 @@ class FileKeys final : public LabKeys {
       if (i > 0 && weights_[i] == weights_[i - 1]) {
         popularity_.groups.back().keys += 1;
       } else {
-        popularity_.groups.push_back({.share_each = share(i), .keys = 1});
+        popularity_.groups.push_back({.share_each = load_share_of_rank(i), .keys = 1});
       }
     }
   }

@@ -51,15 +51,15 @@ struct LoadSplitsAnswer {
 using KeyRange = std::pair<std::uint64_t, std::uint64_t>;
 
 /// Shuffles the keys. Element i of the result is the sum of the rates of the first i keys.
-std::vector<double> cumulative_rates(const LoadSplits& p, std::uint64_t seed) {
-  const workloads::Zipf zipf{p.keys, p.zipf};
+std::vector<double> cumulative_rates(const LoadSplits& params, std::uint64_t seed) {
+  const workloads::Zipf zipf{params.keys, params.zipf};
   const RandomStream stream{seed, Purpose::key};
-  std::vector<double> rates(p.keys);
-  for (std::uint64_t rank = 0; rank < p.keys; ++rank) {
-    rates[rank] = p.rate.per_second * (1 - p.hot_key) * zipf.share(rank);
+  std::vector<double> rates(params.keys);
+  for (std::uint64_t rank = 0; rank < params.keys; ++rank) {
+    rates[rank] = params.rate.per_second * (1 - params.hot_key) * zipf.share(rank);
   }
-  rates[0] += p.rate.per_second * p.hot_key;
-  for (std::uint64_t i = p.keys - 1; i > 0; --i) {
+  rates[0] += params.rate.per_second * params.hot_key;
+  for (std::uint64_t i = params.keys - 1; i > 0; --i) {
     std::swap(rates[i], rates[below(stream.bits({.request = i}).a, i + 1)]);
   }
   std::vector<double> sums{0};
@@ -79,15 +79,15 @@ std::uint64_t load_median_key(const std::vector<double>& sums, const KeyRange& r
   return key > first + 1 && half - sums[key - 1] < sums[key] - half ? key - 1 : key;
 }
 
-LoadSplitsAnswer answer_to(const LoadSplits& p, const StudyInput& input) {
-  const std::vector<double> sums = cumulative_rates(p, input.seed);
+LoadSplitsAnswer answer_to(const LoadSplits& params, const StudyInput& input) {
+  const std::vector<double> sums = cumulative_rates(params, input.seed);
   const auto rate_of = [&](const KeyRange& r) { return sums[r.second] - sums[r.first]; };
-  std::vector<KeyRange> ranges{{0, p.keys}};
-  LoadSplitsAnswer a{.rounds = {{0, 1, p.rate.per_second}}};
-  for (std::uint32_t round = 1; round <= p.rounds; ++round) {
+  std::vector<KeyRange> ranges{{0, params.keys}};
+  LoadSplitsAnswer a{.rounds = {{0, 1, params.rate.per_second}}};
+  for (std::uint32_t round = 1; round <= params.rounds; ++round) {
     std::vector<KeyRange> next;
     for (const KeyRange& r : ranges) {
-      if (rate_of(r) <= p.threshold.per_second || r.second - r.first == 1) {
+      if (rate_of(r) <= params.threshold.per_second || r.second - r.first == 1) {
         next.push_back(r);
         continue;
       }
@@ -100,29 +100,29 @@ LoadSplitsAnswer answer_to(const LoadSplits& p, const StudyInput& input) {
     a.rounds.push_back({static_cast<double>(round), static_cast<double>(ranges.size()),
                         rate_of(*std::ranges::max_element(ranges, {}, rate_of))});
   }
-  for (const KeyRange& r : ranges) a.above += rate_of(r) > p.threshold.per_second ? 1 : 0;
-  for (std::uint64_t k = 0; k < p.keys; ++k) {
+  for (const KeyRange& r : ranges) a.above += rate_of(r) > params.threshold.per_second ? 1 : 0;
+  for (std::uint64_t k = 0; k < params.keys; ++k) {
     a.hottest_key = std::max(a.hottest_key, sums[k + 1] - sums[k]);
   }
   return a;
 }
 
-void metrics_of(const LoadSplitsAnswer& a, MetricSink& metrics) {
-  const std::vector<double>& end = a.rounds.back();
-  metrics.integer("rounds", a.rounds.size() - 1, "Rounds in which a range split.");
+void metrics_of(const LoadSplitsAnswer& answer, MetricSink& metrics) {
+  const std::vector<double>& end = answer.rounds.back();
+  metrics.integer("rounds", answer.rounds.size() - 1, "Rounds in which a range split.");
   metrics.called("the number of rounds in which ranges split");
   metrics.number("ranges", end.empty() ? 0 : end[1], "Final number of ranges.");
   metrics.called("the final number of ranges");
   metrics.number("hottest_range_per_s", end.empty() ? 0 : end[2],
                  "Requests per second of the hottest range, in the end.");
   metrics.called("the rate of requests to the hottest range", "", "hottest range");
-  metrics.number("hottest_key_per_s", a.hottest_key,
+  metrics.number("hottest_key_per_s", answer.hottest_key,
                  "Requests per second of the hottest key: no split gets a range below it.");
   metrics.called("the rate of requests for the hottest key", "", "hottest key");
-  metrics.integer("ranges_above_threshold", a.above,
+  metrics.integer("ranges_above_threshold", answer.above,
                   "Ranges still above the threshold at the end.");
   metrics.called("the number of ranges still above the threshold", "", "ranges too hot");
-  metrics.rows("by_round", a.rounds,
+  metrics.rows("by_round", answer.rounds,
                "[round, ranges after it, requests per second of the hottest range].");
 }
 

@@ -48,39 +48,40 @@ void MaglevFill::describe(Fields& f) {
 }
 
 /// The numbers of the backends that are present, which are those not listed in `without`.
-std::vector<std::uint32_t> present_backends(const MaglevFill& p) {
+std::vector<std::uint32_t> present_backends(const MaglevFill& params) {
   std::vector<std::uint32_t> there;
-  for (std::uint32_t b = 0; b < p.backends.size(); ++b) {
-    if (std::ranges::find(p.without, b) == p.without.end()) there.push_back(b);
+  for (std::uint32_t b = 0; b < params.backends.size(); ++b) {
+    if (std::ranges::find(params.without, b) == params.without.end()) there.push_back(b);
   }
   return there;
 }
 
-std::vector<std::string> objections_of(const MaglevFill& p) {
-  const std::size_t there = present_backends(p).size();
+std::vector<std::string> objections_of(const MaglevFill& params) {
+  const std::size_t there = present_backends(params).size();
   if (there == 0) return {"/lab/backends: no backend is left; at least one is required"};
-  if (there <= p.table_size) return {};
+  if (there <= params.table_size) return {};
   return {fmt::format("/lab/backends: {} are too many for {} slots (/lab/table_size)", there,
-                      p.table_size)};
+                      params.table_size)};
 }
 
 struct MaglevFillAnswer {
   std::vector<std::uint32_t> table{};
 };
 
-MaglevFillAnswer answer_to(const MaglevFill& p, const StudyInput&) {
-  const std::vector<std::uint32_t> there = present_backends(p);
+MaglevFillAnswer answer_to(const MaglevFill& params, const StudyInput&) {
+  const std::vector<std::uint32_t> there = present_backends(params);
   std::vector<MaglevBackend> backends;
   for (const std::uint32_t b : there) {
-    backends.push_back({.offset = p.backends[b].offset, .skip = p.backends[b].skip});
+    backends.push_back({.offset = params.backends[b].offset, .skip = params.backends[b].skip});
   }
   MaglevFillAnswer a;
-  for (const std::uint32_t b : maglev_table(p.table_size, backends)) a.table.push_back(there[b]);
+  for (const std::uint32_t b : maglev_table(params.table_size, backends))
+    a.table.push_back(there[b]);
   return a;
 }
 
-void metrics_of(const MaglevFillAnswer& a, MetricSink& metrics) {
-  metrics.list("slots", a.table, "The table's slots, in order.", [&](std::uint32_t backend) {
+void metrics_of(const MaglevFillAnswer& answer, MetricSink& metrics) {
+  metrics.list("slots", answer.table, "The table's slots, in order.", [&](std::uint32_t backend) {
     metrics.integer("backend", backend, "The backend that owns the slot.");
     metrics.called("the backend of the <index> slot", "", "slot <index>");
   });

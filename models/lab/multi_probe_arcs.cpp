@@ -30,22 +30,22 @@ struct MultiProbeArcsAnswer {
   double min_over_mean{};
 };
 
-MultiProbeArcsAnswer answer_to(const MultiProbeArcs& p, const StudyInput& input) {
+MultiProbeArcsAnswer answer_to(const MultiProbeArcs& params, const StudyInput& input) {
   std::vector<Member> members;
-  for (std::uint32_t i = 0; i < p.nodes; ++i) members.push_back({.node = NodeId{i}});
-  const MultiProbeRing ring{random_tokens(members, 1, input.seed), p.probes};
-  const std::vector<double> shares = ring.shares(members.size());
-  return {.balance = imbalance(shares), .min_over_mean = std::ranges::min(shares) * p.nodes};
+  for (std::uint32_t i = 0; i < params.nodes; ++i) members.push_back({.node = NodeId{i}});
+  const MultiProbeRing ring{random_tokens(members, 1, input.seed), params.probes};
+  const std::vector<double> shares = ring.key_shares_by_member(members.size());
+  return {.balance = imbalance(shares), .min_over_mean = std::ranges::min(shares) * params.nodes};
 }
 
-void metrics_of(const MultiProbeArcsAnswer& a, MetricSink& metrics) {
-  metrics.number("max_over_mean", a.balance.max_over_mean, "Imbalance: max/mean node share.",
+void metrics_of(const MultiProbeArcsAnswer& answer, MetricSink& metrics) {
+  metrics.number("max_over_mean", answer.balance.max_over_mean, "Imbalance: max/mean node share.",
                  kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");
-  metrics.number("min_over_mean", a.min_over_mean, "Min/mean node share.");
+  metrics.number("min_over_mean", answer.min_over_mean, "Min/mean node share.");
   metrics.called("the min/mean share", "", "min/mean");
   metrics.more_is_better();
-  metrics.number("cv", a.balance.cv, "Coefficient of variation of the node shares.");
+  metrics.number("cv", answer.balance.cv, "Coefficient of variation of the node shares.");
   metrics.called("the shares' coefficient of variation", "", "cv");
 }
 

@@ -23,9 +23,10 @@ namespace {
 
 constexpr std::size_t kHotKeys = 10;
 
-std::vector<bool> membership_flags(const Membership& m) {
-  std::vector<bool> there(m.members.empty() ? 0 : m.members.back().node.index() + 1);
-  for (const Member& member : m.members) there[member.node.index()] = true;
+std::vector<bool> membership_flags(const Membership& membership) {
+  std::vector<bool> there(membership.members.empty() ? 0
+                                                     : membership.members.back().node.index() + 1);
+  for (const Member& member : membership.members) there[member.node.index()] = true;
   return there;
 }
 
@@ -71,7 +72,7 @@ std::optional<std::vector<double>> exact_shares(const Placement& placement, std:
   return shares;
 }
 
-Arcs arcs_of(const Placement& placement) {
+Arcs hash_ring_arcs(const Placement& placement) {
   constexpr std::size_t kMaxArcs = 200;
   Arcs arcs;
   if (placement.keeps_order()) return arcs;
@@ -118,7 +119,7 @@ std::string with_lab_setting_paths(std::string text, std::size_t strategy) {
 
 /// The settings that differ from the defaults of the strategy, such as "virtual_nodes=1
 /// tokens=random".
-std::string changed_settings(PlacementFactory& factory, const PlacementStrategy& strategy) {
+std::string format_changed_settings(PlacementFactory& factory, const PlacementStrategy& strategy) {
   const auto values_of = [](PlacementFactory& of) {
     return resolved([&](Fields& f) { of.describe(f); });
   };
@@ -167,7 +168,7 @@ void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const SharedSet
 ShareDistribution share_distribution(std::vector<double> loads, const ShareDistribution& baselines,
                                      const SharedSetup& setup) {
   ShareDistribution s = baselines;
-  s.balance = evenness(loads, setup.weights);
+  s.balance = compute_imbalance_stats(loads, setup.weights);
   s.loads = std::move(loads);
   return s;
 }
@@ -183,8 +184,9 @@ std::vector<double> replica_shares(const std::vector<std::uint64_t>& copies) {
 
 /// Each node's share of the load once the hottest keys are salted. `cold_load` has the shares that
 /// come from all other keys.
-std::vector<double> salted_load(const Placement& placement, std::vector<double> cold_load,
-                                const SharedSetup& setup) {
+std::vector<double> node_loads_after_salting(const Placement& placement,
+                                             std::vector<double> cold_load,
+                                             const SharedSetup& setup) {
   for (std::size_t i = 0; i < setup.salted_keys; ++i) {
     for (std::uint32_t salt = 0; salt < setup.salts; ++salt) {
       const ReplicaSet replicas = placement.locate(salted_lab_key(setup.hottest[i], salt)).replicas;
@@ -199,9 +201,9 @@ std::vector<double> salted_load(const Placement& placement, std::vector<double> 
 
 /// Measures the movement when the placement `now` becomes `after` (null: nothing changes) for
 /// `members`.
-PlacementChange measure_change(const Placement* after, const Membership& members,
-                               const MovedReplicas& counted, const Placement& now,
-                               const SharedSetup& setup) {
+PlacementChange measure_data_movement(const Placement* after, const Membership& members,
+                                      const MovedReplicas& counted, const Placement& now,
+                                      const SharedSetup& setup) {
   PlacementChange c{.nodes = members.members.size(),
                     .least = min_moved_fraction(setup.start, members, setup.replicas),
                     .counted = counted};
@@ -209,7 +211,7 @@ PlacementChange measure_change(const Placement* after, const Membership& members
     c.exact.exact = true;  // no change means that nothing moves, which is exact
     return c;
   }
-  c.arcs = arcs_of(*after);
+  c.arcs = hash_ring_arcs(*after);
   std::vector<double> loads;
   std::vector<double> weights;
   for (const Member& m : members.members) {
@@ -222,29 +224,29 @@ PlacementChange measure_change(const Placement* after, const Membership& members
   return c;
 }
 
-StrategyAnswer strategy_answer(const Epochs& epochs, const StrategyTally& tally,
-                               const SharedSetup& setup) {
+StrategyAnswer summarize_strategy(const Epochs& epochs, const StrategyTally& tally,
+                                  const SharedSetup& setup) {
   const Placement& now = *epochs.now;
   StrategyAnswer a;
   a.keys = share_distribution(replica_shares(tally.copies), setup.key_baselines, setup);
   a.load = share_distribution(tally.load, setup.load_baselines, setup);
   a.load.hot = tally.hot_load;
   a.salted = share_distribution(
-      setup.salted_keys == 0 ? tally.load : salted_load(now, tally.cold_load, setup),
+      setup.salted_keys == 0 ? tally.load : node_loads_after_salting(now, tally.cold_load, setup),
       setup.salted_baselines, setup);
   a.salted.hot = setup.salted_keys == 0 ? tally.hot_load : a.salted.loads;
   if (setup.salted_keys > 0) {
     for (std::size_t n = 0; n < a.salted.hot.size(); ++n) a.salted.hot[n] -= tally.cold_load[n];
   }
   if (const auto exact = exact_shares(now, setup.weights.size())) {
-    a.exact = evenness(*exact, setup.weights);
+    a.exact = compute_imbalance_stats(*exact, setup.weights);
   }
-  a.arcs = arcs_of(now);
+  a.arcs = hash_ring_arcs(now);
   a.memory_bytes = static_cast<double>(now.memory().count);
-  a.add = measure_change(epochs.grown.get(), setup.grown, tally.grown, now, setup);
-  a.remove = measure_change(epochs.shrunk.get(), setup.shrunk, tally.shrunk, now, setup);
-  a.reweight =
-      measure_change(epochs.reweighted.get(), setup.reweighted, tally.reweighted, now, setup);
+  a.add = measure_data_movement(epochs.grown.get(), setup.grown, tally.grown, now, setup);
+  a.remove = measure_data_movement(epochs.shrunk.get(), setup.shrunk, tally.shrunk, now, setup);
+  a.reweight = measure_data_movement(epochs.reweighted.get(), setup.reweighted, tally.reweighted,
+                                     now, setup);
   a.from_first = tally.from_first;
   return a;
 }
@@ -275,7 +277,8 @@ std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs
 }
 
 /// Measures how long each strategy takes to look a key up.
-void measure_lookups(const LabKeys& keys, std::span<const Epochs> epochs, const StudyInput& input) {
+void measure_lookup_times(const LabKeys& keys, std::span<const Epochs> epochs,
+                          const StudyInput& input) {
   // Enough keys to make CPU cache misses count, as in real use.
   std::vector<Key> sample(std::min<std::uint64_t>(keys.count(), 65'536));
   std::vector<double> unused(sample.size());
@@ -326,15 +329,16 @@ class Placements final : public Study {
 
   std::vector<std::string> objections() const override {
     std::vector<std::string> errors;
-    if (!parameters_.key_file.empty() && parameters_.key_file != "-" && is_missing(path())) {
-      errors.push_back(fmt::format("/lab/key_file: {}: there is no such file", path()));
+    if (!parameters_.key_file.empty() && parameters_.key_file != "-" &&
+        is_missing(key_file_path())) {
+      errors.push_back(fmt::format("/lab/key_file: {}: there is no such file", key_file_path()));
     }
     const PlacementsParameters& p = parameters_;
-    PlacementInput input = input_of(0);
+    PlacementInput input = make_placement_input(0);
     const std::pair<Membership, const char*> memberships[] = {
         {members_at_start(p), ""},
-        {grown(p), " (once the nodes of /lab/add have joined)"},
-        {reweighted(p), " (once the weights of /lab/reweight have changed)"}};
+        {members_after_join(p), " (once the nodes of /lab/add have joined)"},
+        {members_after_reweight(p), " (once the weights of /lab/reweight have changed)"}};
     for (const auto& [members, when] : memberships) {
       input.membership = members;
       for (std::size_t i = 0; i < factories_.size(); ++i) {
@@ -351,7 +355,7 @@ class Placements final : public Study {
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
     return parameters_.key_file.empty() ? std::string{}
-                                        : hash_of_file(path(), parameters_.key_file);
+                                        : hash_of_file(key_file_path(), parameters_.key_file);
   }
   std::vector<FileRead> files_read() const override {
     if (parameters_.key_file.empty()) return {};
@@ -370,11 +374,11 @@ class Placements final : public Study {
     std::unique_ptr<PlacementFactory> factory{};
   };
 
-  std::string path() const { return path_from(folder_, parameters_.key_file); }
+  std::string key_file_path() const { return path_from(folder_, parameters_.key_file); }
   std::shared_ptr<const LabKeys> file_keys() const {
-    return read_key_file_cached(path(), parameters_.key_file, parameters_.key_column);
+    return read_key_file_cached(key_file_path(), parameters_.key_file, parameters_.key_column);
   }
-  PlacementInput input_of(std::uint64_t seed) const {
+  PlacementInput make_placement_input(std::uint64_t seed) const {
     PlacementInput input;
     input.membership = members_at_start(parameters_);
     input.replicas = parameters_.replicas;
@@ -382,12 +386,14 @@ class Placements final : public Study {
     input.seed = seed;
     return input;
   }
-  std::uint64_t hot_keys(const LabKeys& keys) const;
-  SharedSetup setup(const LabKeys& keys, std::uint64_t seed) const;
-  Epochs epochs(const PlacementFactory& factory, const SharedSetup& setup, std::uint64_t seed,
-                const LabKeys& keys) const;
-  std::vector<StrategyTally> tally(const LabKeys& keys, std::span<const Epochs> epochs,
-                                   const SharedSetup& setup, const StudyInput& input) const;
+  std::uint64_t count_hot_keys(const LabKeys& keys) const;
+  SharedSetup build_shared_setup(const LabKeys& keys, std::uint64_t seed) const;
+  Epochs build_epoch_placements(const PlacementFactory& factory, const SharedSetup& setup,
+                                std::uint64_t seed, const LabKeys& keys) const;
+  std::vector<StrategyTally> tally_all_strategies(const LabKeys& keys,
+                                                  std::span<const Epochs> epochs,
+                                                  const SharedSetup& setup,
+                                                  const StudyInput& input) const;
   PlacementsAnswer answer(const StudyInput& input) const;
 
   std::span<const PlacementStrategy* const> strategies_;
@@ -399,7 +405,7 @@ class Placements final : public Study {
 };
 
 /// The number of hot keys, which are salted if salting is on.
-std::uint64_t Placements::hot_keys(const LabKeys& keys) const {
+std::uint64_t Placements::count_hot_keys(const LabKeys& keys) const {
   if (parameters_.salted_keys) {
     return std::min<std::uint64_t>(*parameters_.salted_keys, keys.count());
   }
@@ -413,10 +419,10 @@ std::uint64_t Placements::hot_keys(const LabKeys& keys) const {
       std::ranges::count_if(shares, [&](double share) { return share >= head; }));
 }
 
-Epochs Placements::epochs(const PlacementFactory& factory, const SharedSetup& setup,
-                          std::uint64_t seed, const LabKeys& keys) const {
+Epochs Placements::build_epoch_placements(const PlacementFactory& factory, const SharedSetup& setup,
+                                          std::uint64_t seed, const LabKeys& keys) const {
   const PlacementsParameters& p = parameters_;
-  PlacementInput in = input_of(seed);
+  PlacementInput in = make_placement_input(seed);
   in.sorted_positions = keys.sorted_positions();
   Epochs e;
   e.now = factory.build(in);
@@ -427,15 +433,16 @@ Epochs Placements::epochs(const PlacementFactory& factory, const SharedSetup& se
     return factory.build(in);
   };
   e.grown = after(p.add > 0, setup.grown);
-  e.shrunk = after(p.leaving() > 0, setup.shrunk);
+  e.shrunk = after(p.leaving_node_count() > 0, setup.shrunk);
   e.reweighted = after(!p.reweight.empty(), setup.reweighted);
   return e;
 }
 
 /// Looks all keys up in the placements of all strategies.
-std::vector<StrategyTally> Placements::tally(const LabKeys& keys, std::span<const Epochs> epochs,
-                                             const SharedSetup& setup,
-                                             const StudyInput& input) const {
+std::vector<StrategyTally> Placements::tally_all_strategies(const LabKeys& keys,
+                                                            std::span<const Epochs> epochs,
+                                                            const SharedSetup& setup,
+                                                            const StudyInput& input) const {
   std::vector<EpochsOfStrategy> looked_up;
   for (std::size_t i = 0; i < epochs.size(); ++i) {
     const Epochs& e = epochs[i];
@@ -451,15 +458,15 @@ std::vector<StrategyTally> Placements::tally(const LabKeys& keys, std::span<cons
 }
 
 /// Builds the memberships, hot keys and imbalance baselines that all strategies share.
-SharedSetup Placements::setup(const LabKeys& keys, std::uint64_t seed) const {
+SharedSetup Placements::build_shared_setup(const LabKeys& keys, std::uint64_t seed) const {
   const PlacementsParameters& p = parameters_;
   SharedSetup s{.start = members_at_start(p),
-                .grown = study::grown(p),
-                .shrunk = study::shrunk(p, seed),
-                .reweighted = study::reweighted(p),
+                .grown = study::members_after_join(p),
+                .shrunk = study::members_after_leave(p, seed),
+                .reweighted = study::members_after_reweight(p),
                 .replicas = p.replicas,
                 .salts = p.salt,
-                .hot_keys = hot_keys(keys)};
+                .hot_keys = count_hot_keys(keys)};
   s.salted_keys = p.salt == 1 ? 0 : s.hot_keys;
   s.hottest.resize(
       std::min<std::uint64_t>(keys.count(), std::max<std::uint64_t>(s.salted_keys, kHotKeys)));
@@ -489,12 +496,12 @@ PlacementsAnswer Placements::answer(const StudyInput& input) const {
   const PlacementsParameters& p = parameters_;
   const std::shared_ptr<const LabKeys> keys =
       p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : file_keys();
-  const SharedSetup setup = this->setup(*keys, input.seed);
+  const SharedSetup setup = build_shared_setup(*keys, input.seed);
   std::vector<Epochs> epochs;
   for (const StrategyInstance& instance : factories_) {
-    epochs.push_back(this->epochs(*instance.factory, setup, input.seed, *keys));
+    epochs.push_back(build_epoch_placements(*instance.factory, setup, input.seed, *keys));
   }
-  const std::vector<StrategyTally> tallies = tally(*keys, epochs, setup, input);
+  const std::vector<StrategyTally> tallies = tally_all_strategies(*keys, epochs, setup, input);
 
   PlacementsAnswer a;
   a.keys = keys->count();
@@ -504,13 +511,13 @@ PlacementsAnswer Placements::answer(const StudyInput& input) const {
   add_hot_keys(a, *keys, setup);
   for (std::size_t i = 0; i < epochs.size(); ++i) {
     StrategyAnswer& strategy =
-        a.strategies.emplace_back(strategy_answer(epochs[i], tallies[i], setup));
+        a.strategies.emplace_back(summarize_strategy(epochs[i], tallies[i], setup));
     strategy.name = options_[factories_[i].member].name;
     const PlacementStrategy& kind = *strategies_[factories_[i].member];
-    strategy.settings = changed_settings(*factories_[i].factory, kind);
+    strategy.settings = format_changed_settings(*factories_[i].factory, kind);
     strategy.each_key = locate_each_key(*keys, epochs[i], kind.hash_of_name);
   }
-  if (input.measure) measure_lookups(*keys, epochs, input);
+  if (input.measure) measure_lookup_times(*keys, epochs, input);
   return a;
 }
 

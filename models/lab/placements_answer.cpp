@@ -11,7 +11,7 @@ double ratio_of(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole);
 }
 
-Evenness evenness(std::span<const double> shares, std::span<const double> weights) {
+Evenness compute_imbalance_stats(std::span<const double> shares, std::span<const double> weights) {
   constexpr double kOutOfBalance = 0.15;
   Evenness e{.imbalance = imbalance(shares, weights)};
   if (shares.empty()) return e;
@@ -35,16 +35,17 @@ Evenness evenness(std::span<const double> shares, std::span<const double> weight
 
 namespace {
 
-void describe_percentiles(const Evenness& e, MetricSink& sink) {
-  sink.number("range_over_mean", e.range, "(max - min) / mean of the node shares.");
+void emit_share_percentiles(const Evenness& stats, MetricSink& sink) {
+  sink.number("range_over_mean", stats.range, "(max - min) / mean of the node shares.");
   sink.called("the range of the shares relative to the mean", "", "max-min/mean");
-  sink.number("p0_5_over_mean", e.low, "0.5th percentile of the node shares, divided by the mean.");
+  sink.number("p0_5_over_mean", stats.low,
+              "0.5th percentile of the node shares, divided by the mean.");
   sink.called("the 0.5th percentile share relative to the mean", "", "p0.5/mean");
   sink.more_is_better();
-  sink.number("p99_5_over_mean", e.high,
+  sink.number("p99_5_over_mean", stats.high,
               "99.5th percentile of the node shares, divided by the mean.");
   sink.called("the 99.5th percentile share relative to the mean", "", "p99.5/mean");
-  sink.number("out_of_balance_fraction", e.out_of_balance,
+  sink.number("out_of_balance_fraction", stats.out_of_balance,
               "Fraction of nodes more than 15% off the mean.", kFraction);
   sink.called("the fraction of nodes out of balance", "", "out of balance");
 }
@@ -57,22 +58,25 @@ struct DistributionPhrases {
 
 constexpr std::size_t kMaxListedNodes = 1000;  ///< largest cluster with per-node shares
 
-void describe(const ShareDistribution& s, const char* what, const DistributionPhrases& phrases,
-              MetricSink& sink) {
-  const auto [smallest, largest] = std::ranges::minmax_element(s.loads);
-  const bool any = !s.loads.empty();
-  sink.number("max_over_mean", s.balance.imbalance.max_over_mean,
+void emit_share_distribution_metrics(const ShareDistribution& distribution, const char* what,
+                                     const DistributionPhrases& phrases, MetricSink& sink) {
+  const auto [smallest, largest] = std::ranges::minmax_element(distribution.loads);
+  const bool any = !distribution.loads.empty();
+  sink.number("max_over_mean", distribution.balance.imbalance.max_over_mean,
               "Imbalance: max/mean of the weight-normalized node shares; 1 is even.", kAtLeastOne);
   sink.called(phrases.max_over_mean, "", "max/mean");
-  sink.number("best", s.best, "Lower bound on max_over_mean for any placement.", kAtLeastOne);
-  sink.number("chance", s.chance, "Expected max_over_mean under a random hash.", kAtLeastOne);
-  sink.number("cv", s.balance.imbalance.cv, "Coefficient of variation of the node shares.");
+  sink.number("best", distribution.best, "Lower bound on max_over_mean for any placement.",
+              kAtLeastOne);
+  sink.number("chance", distribution.chance, "Expected max_over_mean under a random hash.",
+              kAtLeastOne);
+  sink.number("cv", distribution.balance.imbalance.cv,
+              "Coefficient of variation of the node shares.");
   sink.called(phrases.cv);
-  describe_percentiles(s.balance, sink);
+  emit_share_percentiles(distribution.balance, sink);
   sink.number("max", any ? *largest : kUnknown, "The largest share of a node.");
   sink.number("min", any ? *smallest : kUnknown, "The smallest share of a node.");
   sink.more_is_better();
-  std::vector<double> listed = s.loads;
+  std::vector<double> listed = distribution.loads;
   if (listed.size() > kMaxListedNodes) {
     std::ranges::sort(listed);
     std::vector<double> quantiles;
@@ -84,13 +88,13 @@ void describe(const ShareDistribution& s, const char* what, const DistributionPh
   sink.numbers("shares", listed, what);
 }
 
-void describe_hot_shares(const ShareDistribution& s, MetricSink& sink) {
-  const bool listed = s.hot.size() <= kMaxListedNodes;
-  sink.numbers("hot_shares", listed ? s.hot : std::vector<double>{},
+void emit_hot_key_shares(const ShareDistribution& distribution, MetricSink& sink) {
+  const bool listed = distribution.hot.size() <= kMaxListedNodes;
+  sink.numbers("hot_shares", listed ? distribution.hot : std::vector<double>{},
                "The part of `shares` due to hot keys; empty above 1,000 nodes.");
 }
 
-void describe(const Arcs& arcs, MetricSink& sink) {
+void emit_ring_arcs_metrics(const Arcs& arcs, MetricSink& sink) {
   sink.rows(
       "arcs", arcs,
       "The hash ring by arc: [end as a fraction of the ring, primary node]; empty above 200 arcs.");
@@ -127,7 +131,7 @@ std::vector<std::vector<double>> moved_by_key_range(const MovedReplicas& counted
   return rows;
 }
 
-void describe(const PlacedKey& key, MetricSink& sink) {
+void emit_placed_key_metrics(const PlacedKey& key, MetricSink& sink) {
   sink.text("name", key.name, "The key.");
   sink.number("place", key.place,
               "The key's hash as a fraction of the ring, or its position in key order for ordered "
@@ -138,48 +142,50 @@ void describe(const PlacedKey& key, MetricSink& sink) {
   sink.integers("remove", key.remove, "Replica nodes after nodes have left.");
 }
 
-void describe(const PlacementChange& c, const ChangePhrases& phrases, MetricSink& sink) {
-  const double moved = ratio_of(c.counted.moved, c.counted.copies);
-  sink.integer("nodes", c.nodes, "Number of nodes after the change.");
-  describe(c.arcs, sink);
+void emit_data_movement_metrics(const PlacementChange& change, const ChangePhrases& phrases,
+                                MetricSink& sink) {
+  const double moved = ratio_of(change.counted.moved, change.counted.copies);
+  sink.integer("nodes", change.nodes, "Number of nodes after the change.");
+  emit_ring_arcs_metrics(change.arcs, sink);
   sink.number("keys_moved_fraction", moved,
               "Fraction of key replicas that move to another node, counted over the keys.",
               kFraction);
   sink.called(phrases.moved, "keys moved");
-  sink.number("load_moved_fraction", c.counted.load,
+  sink.number("load_moved_fraction", change.counted.load,
               "Load share of the moved replicas; a key's replicas share its load equally.",
               kFraction);
-  sink.number("exact_moved_fraction", c.exact.exact ? c.exact.keys_moved_fraction : kUnknown,
+  sink.number("exact_moved_fraction",
+              change.exact.exact ? change.exact.keys_moved_fraction : kUnknown,
               "Moved fraction of the whole hash space, computed from the strategy's tokens; null "
               "if it has no hash intervals.",
               kFraction);
   sink.called(phrases.exact_moved, "", "keys moved (exact)");
-  sink.number("least_fraction", c.least,
+  sink.number("least_fraction", change.least,
               "Lower bound on the moved fraction for any placement with weighted shares.",
               kFraction);
   sink.called("", "least to move");
   sink.number(
-      "max_over_mean", c.max_over_mean,
+      "max_over_mean", change.max_over_mean,
       "Weight-normalized load imbalance (max/mean) after the change; null if nothing changes.",
       kAtLeastOne);
-  sink.number("moved_over_least", c.least > 0 ? moved / c.least : kUnknown,
+  sink.number("moved_over_least", change.least > 0 ? moved / change.least : kUnknown,
               "keys_moved_fraction / least_fraction; 1 is minimal.");
   sink.called(phrases.moved_over_least, "", "moved/minimum");
   sink.number("moved_between_survivors_fraction",
-              ratio_of(c.counted.between_survivors, c.counted.copies),
+              ratio_of(change.counted.between_survivors, change.counted.copies),
               "Fraction of replicas moved between nodes that are members before and after (for "
               "weight changes: that keep their weight); avoidable movement.",
               kFraction);
   sink.called(phrases.between_survivors, "", "excess moved");
-  sink.rows("moves", pairwise_moves(c.counted),
+  sink.rows("moves", pairwise_moves(change.counted),
             "Movement by node pair: [source, destination, fraction of all replicas]; empty above "
             "32 nodes.");
-  sink.rows("moved_by_place", moved_by_key_range(c.counted),
+  sink.rows("moved_by_place", moved_by_key_range(change.counted),
             "Movement in each of 256 equal ring segments: [fraction of all replicas, fraction "
             "moved between surviving nodes]; empty if nothing moves.");
 }
 
-void describe_new_owners(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
+void emit_new_owner_metrics(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
   std::uint64_t new_owners = 0;
   std::uint64_t largest = 0;
   std::uint64_t all = 0;
@@ -198,44 +204,47 @@ void describe_new_owners(const std::vector<std::uint64_t>& inherited, MetricSink
 
 }  // namespace
 
-void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
-  sink.integer("keys", a.keys, "Distinct keys.");
-  sink.integer("nodes", a.nodes, "Nodes at the start.");
-  sink.integer("hot_key_count", a.hot_keys,
+void describe_placements(const PlacementsAnswer& answer, MetricSink& sink) {
+  sink.integer("keys", answer.keys, "Distinct keys.");
+  sink.integer("nodes", answer.nodes, "Nodes at the start.");
+  sink.integer("hot_key_count", answer.hot_keys,
                "Number of hot keys: those with at least a fifth of a node's even load share, "
                "unless `salted_keys` sets the count.");
-  sink.integer("salted_keys", a.salted_keys, "How many of the hottest keys are salted.");
-  sink.number("reads_per_read", a.reads_per_read,
+  sink.integer("salted_keys", answer.salted_keys, "How many of the hottest keys are salted.");
+  sink.number("reads_per_read", answer.reads_per_read,
               "Mean read amplification: a read of a salted key fans out to all salts.");
-  sink.list("hot_keys", a.hot, "The ten hottest keys.", [&](const HotKey& k) {
+  sink.list("hot_keys", answer.hot, "The ten hottest keys.", [&](const HotKey& k) {
     sink.text("name", k.name, "The key.");
     sink.number("share", k.share, "The key's share of the load.", kFraction);
     sink.number("share_after_salting", k.share / k.salts, "Load share of each salt of the key.",
                 kFraction);
     sink.integer("reads_after_salting", k.salts, "Read fan-out after salting.");
   });
-  sink.list("strategies", a.strategies, "Results by strategy.", [&](const StrategyAnswer& s) {
+  sink.list("strategies", answer.strategies, "Results by strategy.", [&](const StrategyAnswer& s) {
     sink.members_called("", " with the <index> strategy");
     sink.text("strategy", s.name, "The placement strategy.");
     sink.text("settings", s.settings, "The strategy's non-default settings.");
     sink.object("keys", "Distribution of key replicas over the nodes.", [&] {
-      describe(s.keys, "Share of all replicas by node; 1,000 quantiles in larger clusters.",
-               {.max_over_mean = "the key imbalance (max/mean)",
-                .cv = "the keys' coefficient of variation"},
-               sink);
+      emit_share_distribution_metrics(
+          s.keys, "Share of all replicas by node; 1,000 quantiles in larger clusters.",
+          {.max_over_mean = "the key imbalance (max/mean)",
+           .cv = "the keys' coefficient of variation"},
+          sink);
     });
     sink.object("load", "Expected distribution of load over the nodes, without sampling.", [&] {
-      describe(s.load, "Load share by node; 1,000 quantiles in larger clusters.",
-               {.max_over_mean = "the load imbalance (max/mean)",
-                .cv = "the load's coefficient of variation"},
-               sink);
-      describe_hot_shares(s.load, sink);
+      emit_share_distribution_metrics(s.load,
+                                      "Load share by node; 1,000 quantiles in larger clusters.",
+                                      {.max_over_mean = "the load imbalance (max/mean)",
+                                       .cv = "the load's coefficient of variation"},
+                                      sink);
+      emit_hot_key_shares(s.load, sink);
     });
     sink.object("salted_load", "Distribution of writes after salting; each write goes to one salt.",
                 [&] {
-                  describe(s.salted, "Load share by node; 1,000 quantiles in larger clusters.",
-                           {.max_over_mean = "the load imbalance (max/mean) after salting"}, sink);
-                  describe_hot_shares(s.salted, sink);
+                  emit_share_distribution_metrics(
+                      s.salted, "Load share by node; 1,000 quantiles in larger clusters.",
+                      {.max_over_mean = "the load imbalance (max/mean) after salting"}, sink);
+                  emit_hot_key_shares(s.salted, sink);
                 });
     sink.object("exact_shares", "Node shares of the whole hash space, computed from tokens.", [&] {
       const bool known = s.exact.has_value();
@@ -246,37 +255,40 @@ void describe_placements(const PlacementsAnswer& a, MetricSink& sink) {
       sink.number("cv", known ? e.imbalance.cv : kUnknown,
                   "Coefficient of variation of the node shares.");
       sink.called("the shares' coefficient of variation");
-      describe_percentiles(e, sink);
+      emit_share_percentiles(e, sink);
       sink.number("efficiency", known ? 1 / e.imbalance.max_over_mean : kUnknown,
                   "Load-balancing efficiency (mean/max), as in the Dynamo paper.", kFraction);
       sink.called("the load-balancing efficiency (mean/max)");
       sink.more_is_better();
     });
-    describe(s.arcs, sink);
+    emit_ring_arcs_metrics(s.arcs, sink);
     sink.list("each_key", s.each_key, "Replica nodes of every key; empty above 32 keys.",
-              [&](const PlacedKey& key) { describe(key, sink); });
+              [&](const PlacedKey& key) { emit_placed_key_metrics(key, sink); });
     sink.number("memory_bytes", s.memory_bytes, "Size of the lookup structure.");
     sink.called("the memory of the lookup structure");
     sink.object("add", "Data movement when nodes join.", [&] {
-      describe(s.add,
-               {.moved = "the fraction of keys that move when nodes join",
-                .between_survivors = "the fraction of keys that move between old nodes"},
-               sink);
+      emit_data_movement_metrics(
+          s.add,
+          {.moved = "the fraction of keys that move when nodes join",
+           .between_survivors = "the fraction of keys that move between old nodes"},
+          sink);
     });
     sink.object("remove", "Data movement when nodes leave.", [&] {
-      describe(s.remove,
-               {.moved = "the fraction of keys that move when nodes leave",
-                .exact_moved = "the fraction of keys that move when nodes leave",
-                .moved_over_least = "moved keys relative to the minimum when nodes leave",
-                .between_survivors = "the fraction of keys that move between nodes that stay"},
-               sink);
-      describe_new_owners(s.remove.counted.inherited, sink);
+      emit_data_movement_metrics(
+          s.remove,
+          {.moved = "the fraction of keys that move when nodes leave",
+           .exact_moved = "the fraction of keys that move when nodes leave",
+           .moved_over_least = "moved keys relative to the minimum when nodes leave",
+           .between_survivors = "the fraction of keys that move between nodes that stay"},
+          sink);
+      emit_new_owner_metrics(s.remove.counted.inherited, sink);
     });
     sink.object("reweight", "Data movement when weights change.", [&] {
-      describe(s.reweight,
-               {.moved = "the fraction of keys that move when weights change",
-                .between_survivors = "the fraction of keys that move unnecessarily"},
-               sink);
+      emit_data_movement_metrics(
+          s.reweight,
+          {.moved = "the fraction of keys that move when weights change",
+           .between_survivors = "the fraction of keys that move unnecessarily"},
+          sink);
     });
     sink.object(
         "from_first", "Data movement when switching from the first strategy to this one.", [&] {

@@ -26,7 +26,7 @@ struct Evenness {
 };
 
 /// Requires as many weights as shares, all above 0. Takes O(n log n).
-Evenness evenness(std::span<const double> shares, std::span<const double> weights);
+Evenness compute_imbalance_stats(std::span<const double> shares, std::span<const double> weights);
 
 /// The distribution of keys or load over the nodes, with two baselines for max/mean: `best` is the
 /// lower bound for any placement, and `chance` the expected value under a random hash.
@@ -103,6 +103,9 @@ void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
 double ratio_of(std::uint64_t part, std::uint64_t whole);
 
 // Compatibility aliases.
+inline Evenness evenness(std::span<const double> shares, std::span<const double> weights) {
+  return compute_imbalance_stats(shares, weights);
+}
 inline constexpr auto describe_answer = describe_placements;
 using OfStrategy = StrategyAnswer;
 using Spreading = ShareDistribution;

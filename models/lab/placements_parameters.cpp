@@ -16,44 +16,44 @@ constexpr std::uint32_t kMaxLabSalts = 10'000;
 constexpr std::uint32_t kMaxLabDomains = 10'000;
 constexpr Range<double> kWeights{0, 1e9, true};
 
-void validate_removals(const PlacementsParameters& p, Fields& f) {
-  if (p.leaving() >= p.nodes) {
+void validate_removals(const PlacementsParameters& params, Fields& f) {
+  if (params.leaving_node_count() >= params.nodes) {
     f.objection(
-        p.remove_nodes.empty() ? "remove" : "remove_nodes",
+        params.remove_nodes.empty() ? "remove" : "remove_nodes",
         fmt::format("can't remove {} of {} nodes (./nodes), since one must remain; at most {}",
-                    p.leaving(), p.nodes, p.nodes - 1));
+                    params.leaving_node_count(), params.nodes, params.nodes - 1));
   }
-  for (const std::uint32_t node : p.remove_nodes) {
-    if (node >= p.nodes) {
+  for (const std::uint32_t node : params.remove_nodes) {
+    if (node >= params.nodes) {
       f.objection("remove_nodes", fmt::format("there is no node {}; they are 0 to {} (./nodes)",
-                                              node, p.nodes - 1));
+                                              node, params.nodes - 1));
     }
-    if (std::ranges::count(p.remove_nodes, node) > 1) {
+    if (std::ranges::count(params.remove_nodes, node) > 1) {
       f.objection("remove_nodes", fmt::format("node {} is listed more than once", node));
     }
   }
 }
 
-void validate_placements_parameters(const PlacementsParameters& p, Fields& f) {
-  if (p.replicas > p.nodes) {
+void validate_placements_parameters(const PlacementsParameters& params, Fields& f) {
+  if (params.replicas > params.nodes) {
     f.objection(
         "replicas",
         fmt::format("{} replicas on distinct nodes need as many nodes (./nodes); at most {}",
-                    p.replicas, p.nodes));
+                    params.replicas, params.nodes));
   }
-  validate_removals(p, f);
+  validate_removals(params, f);
   std::uint64_t weighted = 0;
-  for (const WeightGroup& g : p.weights) weighted += g.count;
-  if (weighted > p.nodes) {
+  for (const WeightGroup& g : params.weights) weighted += g.count;
+  if (weighted > params.nodes) {
     f.objection("weights", fmt::format("the weights cover {} nodes, but there are {} (./nodes)",
-                                       weighted, p.nodes));
+                                       weighted, params.nodes));
   }
-  for (const NewWeight& n : p.reweight) {
-    if (n.node >= p.nodes) {
+  for (const NewWeight& n : params.reweight) {
+    if (n.node >= params.nodes) {
       f.objection("reweight", fmt::format("there is no node {}; they are 0 to {} (./nodes)", n.node,
-                                          p.nodes - 1));
+                                          params.nodes - 1));
     }
-    if (std::ranges::count(p.reweight, n.node, &NewWeight::node) > 1) {
+    if (std::ranges::count(params.reweight, n.node, &NewWeight::node) > 1) {
       f.objection("reweight", fmt::format("node {} has more than one new weight", n.node));
     }
   }
@@ -61,28 +61,28 @@ void validate_placements_parameters(const PlacementsParameters& p, Fields& f) {
 
 // Nodes are distributed as in a cluster (sim/cluster/topology.h): round-robin over zones, and over
 // racks within a zone.
-Member member_of(const PlacementsParameters& p, std::uint32_t node) {
-  const std::uint32_t zone = node % p.zones;
-  const std::uint32_t rack = node / p.zones % p.racks;
+Member make_cluster_member(const PlacementsParameters& params, std::uint32_t node) {
+  const std::uint32_t zone = node % params.zones;
+  const std::uint32_t rack = node / params.zones % params.racks;
   return {.node = NodeId{node},
           .weight = 1,
-          .rack = RackId{zone * p.racks + rack},
+          .rack = RackId{zone * params.racks + rack},
           .zone = ZoneId{zone}};
 }
 
 /// The nodes that leave, in the order in which they leave.
-std::vector<std::uint32_t> removed_nodes(const PlacementsParameters& p, std::uint64_t seed) {
-  if (!p.remove_nodes.empty()) return p.remove_nodes;
-  std::vector<std::uint32_t> nodes(p.nodes);
-  for (std::uint32_t i = 0; i < p.nodes; ++i) nodes[i] = i;
-  if (p.remove_order == RemoveOrder::last) std::ranges::reverse(nodes);
-  if (p.remove_order == RemoveOrder::random) {
+std::vector<std::uint32_t> removed_nodes(const PlacementsParameters& params, std::uint64_t seed) {
+  if (!params.remove_nodes.empty()) return params.remove_nodes;
+  std::vector<std::uint32_t> nodes(params.nodes);
+  for (std::uint32_t i = 0; i < params.nodes; ++i) nodes[i] = i;
+  if (params.remove_order == RemoveOrder::last) std::ranges::reverse(nodes);
+  if (params.remove_order == RemoveOrder::random) {
     const RandomStream stream{seed, Purpose::failure};
-    for (std::uint32_t i = 0; i < p.remove; ++i) {
-      std::swap(nodes[i], nodes[i + below(stream.bits({.request = i}).a, p.nodes - i)]);
+    for (std::uint32_t i = 0; i < params.remove; ++i) {
+      std::swap(nodes[i], nodes[i + below(stream.bits({.request = i}).a, params.nodes - i)]);
     }
   }
-  nodes.resize(p.remove);
+  nodes.resize(params.remove);
   return nodes;
 }
 
@@ -160,11 +160,12 @@ void PlacementsParameters::describe(Fields& f) {
   if (salt == 1) f.without_effect("salted_keys", "nothing is salted (./salt)");
 }
 
-Membership members_at_start(const PlacementsParameters& p) {
+Membership members_at_start(const PlacementsParameters& params) {
   Membership m;
-  for (std::uint32_t i = 0; i < p.nodes; ++i) m.members.push_back(member_of(p, i));
+  for (std::uint32_t i = 0; i < params.nodes; ++i)
+    m.members.push_back(make_cluster_member(params, i));
   std::size_t next = 0;
-  for (const WeightGroup& g : p.weights) {
+  for (const WeightGroup& g : params.weights) {
     for (std::uint32_t i = 0; i < g.count && next < m.members.size(); ++i) {
       m.members[next++].weight = g.weight;
     }
@@ -172,26 +173,27 @@ Membership members_at_start(const PlacementsParameters& p) {
   return m;
 }
 
-Membership grown(const PlacementsParameters& p) {
-  Membership m = members_at_start(p);
+Membership members_after_join(const PlacementsParameters& params) {
+  Membership m = members_at_start(params);
   m.epoch = 1;
-  for (std::uint32_t i = 0; i < p.add; ++i) m.members.push_back(member_of(p, p.nodes + i));
+  for (std::uint32_t i = 0; i < params.add; ++i)
+    m.members.push_back(make_cluster_member(params, params.nodes + i));
   return m;
 }
 
-Membership shrunk(const PlacementsParameters& p, std::uint64_t seed) {
-  Membership m = members_at_start(p);
+Membership members_after_leave(const PlacementsParameters& params, std::uint64_t seed) {
+  Membership m = members_at_start(params);
   m.epoch = 1;
-  std::vector<bool> leaves(p.nodes);
-  for (const std::uint32_t node : removed_nodes(p, seed)) leaves[node] = true;
+  std::vector<bool> leaves(params.nodes);
+  for (const std::uint32_t node : removed_nodes(params, seed)) leaves[node] = true;
   std::erase_if(m.members, [&](const Member& member) { return leaves[member.node.index()]; });
   return m;
 }
 
-Membership reweighted(const PlacementsParameters& p) {
-  Membership m = members_at_start(p);
+Membership members_after_reweight(const PlacementsParameters& params) {
+  Membership m = members_at_start(params);
   m.epoch = 1;
-  for (const NewWeight& n : p.reweight) m.members[n.node].weight = n.weight;
+  for (const NewWeight& n : params.reweight) m.members[n.node].weight = n.weight;
   return m;
 }
 

@@ -46,16 +46,28 @@ struct PlacementsParameters {
   std::uint32_t salt{1};
   std::optional<std::uint32_t> salted_keys{};
 
-  std::size_t leaving() const { return remove_nodes.empty() ? remove : remove_nodes.size(); }
+  std::size_t leaving_node_count() const {
+    return remove_nodes.empty() ? remove : remove_nodes.size();
+  }
   void describe(Fields& f);
+
+  // Compatibility aliases.
+  std::size_t leaving() const { return leaving_node_count(); }
 };
 
 Membership members_at_start(const PlacementsParameters& p);
 /// The members after the nodes of `add` have joined. These have weight 1 and the next free IDs.
-Membership grown(const PlacementsParameters& p);
+Membership members_after_join(const PlacementsParameters& p);
 /// The members after nodes have left; `seed` decides which ones if the order is random.
-Membership shrunk(const PlacementsParameters& p, std::uint64_t seed);
+Membership members_after_leave(const PlacementsParameters& p, std::uint64_t seed);
 /// The members with the new weights of `reweight`.
-Membership reweighted(const PlacementsParameters& p);
+Membership members_after_reweight(const PlacementsParameters& p);
+
+// Compatibility aliases.
+inline Membership reweighted(const PlacementsParameters& p) { return members_after_reweight(p); }
+inline Membership shrunk(const PlacementsParameters& p, std::uint64_t seed) {
+  return members_after_leave(p, seed);
+}
+inline Membership grown(const PlacementsParameters& p) { return members_after_join(p); }
 
 }  // namespace shardsim::study

@@ -69,13 +69,13 @@ void QuorumStaleness::describe(Fields& f) {
   });
 }
 
-std::vector<std::string> objections_of(const QuorumStaleness& p) {
+std::vector<std::string> objections_of(const QuorumStaleness& params) {
   std::vector<std::string> errors;
-  for (const auto& [name, quorum] :
-       {std::pair{"read_quorum", p.read_quorum}, std::pair{"write_quorum", p.write_quorum}}) {
-    if (quorum <= p.replicas) continue;
+  for (const auto& [name, quorum] : {std::pair{"read_quorum", params.read_quorum},
+                                     std::pair{"write_quorum", params.write_quorum}}) {
+    if (quorum <= params.replicas) continue;
     errors.push_back(fmt::format("/lab/{}: a quorum of {} exceeds the {} replicas; at most {}",
-                                 name, quorum, p.replicas, p.replicas));
+                                 name, quorum, params.replicas, params.replicas));
   }
   return errors;
 }
@@ -90,9 +90,9 @@ Durations pareto_exponential_mix(double pareto_share, double min_ms, double shap
                              {1 - pareto_share, Distribution::exponential(kNs / rate_per_ms)}})};
 }
 
-WarsDelays delays_of(const QuorumStaleness& p) {
+WarsDelays message_delay_distributions(const QuorumStaleness& params) {
   const Durations ssd = pareto_exponential_mix(0.9122, 0.235, 10, 1.66);
-  switch (p.latencies) {
+  switch (params.latencies) {
     case Latencies::lnkd_ssd:
       return {ssd, ssd, ssd, ssd};
     case Latencies::lnkd_disk:
@@ -104,7 +104,7 @@ WarsDelays delays_of(const QuorumStaleness& p) {
     case Latencies::custom:
       break;
   }
-  return p.custom;
+  return params.custom;
 }
 
 struct StalenessAnswer {
@@ -114,11 +114,11 @@ struct StalenessAnswer {
   std::vector<Duration> write{};
 };
 
-StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
+StalenessAnswer answer_to(const QuorumStaleness& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::network};
   const RandomStream route{input.seed, Purpose::route};
-  const WarsDelays delays = delays_of(p);
-  const std::size_t n = p.replicas;
+  const WarsDelays delays = message_delay_distributions(params);
+  const std::size_t n = params.replicas;
   struct Replica {
     Duration written{};
     Duration asked{};
@@ -127,11 +127,11 @@ StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
   std::vector<Replica> all(n);
   std::vector<Duration> acknowledged(n);
   StalenessAnswer answer;
-  answer.visible.reserve(p.trials);
-  answer.read.reserve(p.trials);
-  answer.write.reserve(p.trials);
-  for (std::uint64_t trial = 0; trial < p.trials; ++trial) {
-    report_progress(input, trial, p.trials);
+  answer.visible.reserve(params.trials);
+  answer.read.reserve(params.trials);
+  answer.write.reserve(params.trials);
+  for (std::uint64_t trial = 0; trial < params.trials; ++trial) {
+    report_progress(input, trial, params.trials);
     for (std::size_t i = 0; i < n; ++i) {
       const auto replica = static_cast<std::uint16_t>(i);
       const RandomBits write = stream.bits({.request = trial, .replica = replica});
@@ -141,7 +141,7 @@ StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
       all[i].asked = delays.read.draw(read.a);
       all[i].answered = all[i].asked + delays.respond.draw(read.b);
     }
-    if (p.coordinator == CoordinatorKind::replica) {
+    if (params.coordinator == CoordinatorKind::replica) {
       const RandomBits chosen = route.bits({.request = trial});
       const std::size_t writes = below(chosen.a, n);
       const std::size_t reads = below(chosen.b, n);
@@ -150,16 +150,16 @@ StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
     }
     std::ranges::sort(acknowledged);
     std::ranges::sort(all, {}, &Replica::answered);
-    const Duration committed = acknowledged[p.write_quorum - 1];
+    const Duration committed = acknowledged[params.write_quorum - 1];
     // The read sees the write if one of the first R replicas to answer had applied it before the
     // read arrived there.
     Duration visible = Duration::max();
-    for (std::size_t i = 0; i < p.read_quorum; ++i) {
+    for (std::size_t i = 0; i < params.read_quorum; ++i) {
       visible = std::min(visible, all[i].written - committed - all[i].asked);
     }
     answer.visible.push_back(visible);
     answer.write.push_back(committed);
-    answer.read.push_back(all[p.read_quorum - 1].answered);
+    answer.read.push_back(all[params.read_quorum - 1].answered);
   }
   std::ranges::sort(answer.visible);
   std::ranges::sort(answer.read);
@@ -167,11 +167,11 @@ StalenessAnswer answer_to(const QuorumStaleness& p, const StudyInput& input) {
   return answer;
 }
 
-double unknown() { return std::numeric_limits<double>::quiet_NaN(); }
+double unknown_metric_value() { return std::numeric_limits<double>::quiet_NaN(); }
 
 /// The nearest-rank quantile `q` in microseconds. Negative durations count as 0.
 double percentile_us(const std::vector<Duration>& sorted, double q) {
-  if (sorted.empty()) return unknown();
+  if (sorted.empty()) return unknown_metric_value();
   const double rank = q * static_cast<double>(sorted.size());
   const auto above = static_cast<std::size_t>(rank);
   const std::size_t at = static_cast<double>(above) < rank || above == 0 ? above : above - 1;
@@ -179,58 +179,59 @@ double percentile_us(const std::vector<Duration>& sorted, double q) {
 }
 
 double empirical_cdf(const std::vector<Duration>& sorted, Duration t) {
-  if (sorted.empty()) return unknown();
+  if (sorted.empty()) return unknown_metric_value();
   const auto count = std::ranges::upper_bound(sorted, t) - sorted.begin();
   return static_cast<double>(count) / static_cast<double>(sorted.size());
 }
 
-void metrics_of(const StalenessAnswer& a, MetricSink& metrics) {
+void metrics_of(const StalenessAnswer& answer, MetricSink& metrics) {
   metrics.object(
       "consistent", "Probability that a read sees the write, by time since the commit.", [&] {
-        metrics.number("at_0", empirical_cdf(a.visible, 0ms), "Immediately after the commit.",
+        metrics.number("at_0", empirical_cdf(answer.visible, 0ms), "Immediately after the commit.",
                        kFraction);
         metrics.called("the share of immediate reads that see the write", "", "seen at once");
         metrics.more_is_better();
-        metrics.number("at_1ms", empirical_cdf(a.visible, 1ms), "1 ms after the commit.",
+        metrics.number("at_1ms", empirical_cdf(answer.visible, 1ms), "1 ms after the commit.",
                        kFraction);
         metrics.called("the share of reads that see the write after 1 ms", "", "seen after 1ms");
         metrics.more_is_better();
-        metrics.number("at_5ms", empirical_cdf(a.visible, 5ms), "5 ms after the commit.",
+        metrics.number("at_5ms", empirical_cdf(answer.visible, 5ms), "5 ms after the commit.",
                        kFraction);
         metrics.called("the share of reads that see the write after 5 ms", "", "seen after 5ms");
         metrics.more_is_better();
-        metrics.number("at_10ms", empirical_cdf(a.visible, 10ms), "10 ms after the commit.",
+        metrics.number("at_10ms", empirical_cdf(answer.visible, 10ms), "10 ms after the commit.",
                        kFraction);
         metrics.called("the share of reads that see the write after 10 ms", "", "seen after 10ms");
         metrics.more_is_better();
-        metrics.number("at_100ms", empirical_cdf(a.visible, 100ms), "100 ms after the commit.",
+        metrics.number("at_100ms", empirical_cdf(answer.visible, 100ms), "100 ms after the commit.",
                        kFraction);
         metrics.called("the share of reads that see the write after 100 ms", "",
                        "seen after 100ms");
         metrics.more_is_better();
-        metrics.number("at_1s", empirical_cdf(a.visible, 1s), "1 s after the commit.", kFraction);
+        metrics.number("at_1s", empirical_cdf(answer.visible, 1s), "1 s after the commit.",
+                       kFraction);
         metrics.called("the share of reads that see the write after 1 s", "", "seen after 1s");
         metrics.more_is_better();
       });
-  metrics.number("t_99_us", percentile_us(a.visible, 0.99),
+  metrics.number("t_99_us", percentile_us(answer.visible, 0.99),
                  "Time after the commit until 99% of reads see the write.");
   metrics.called("the time until 99% of reads see the write", "", "t-visibility 99%");
-  metrics.number("t_999_us", percentile_us(a.visible, 0.999),
+  metrics.number("t_999_us", percentile_us(answer.visible, 0.999),
                  "Time after the commit until 99.9% of reads see the write.");
   metrics.called("the time until 99.9% of reads see the write", "", "t-visibility 99.9%");
-  metrics.number("read_p50_us", percentile_us(a.read, 0.5), "Median read latency.");
+  metrics.number("read_p50_us", percentile_us(answer.read, 0.5), "Median read latency.");
   metrics.called("the p50 latency of reads", "", "read p50");
-  metrics.number("read_p999_us", percentile_us(a.read, 0.999), "p99.9 read latency.");
+  metrics.number("read_p999_us", percentile_us(answer.read, 0.999), "p99.9 read latency.");
   metrics.called("the p99.9 latency of reads", "", "read p99.9");
-  metrics.number("write_p50_us", percentile_us(a.write, 0.5), "Median write latency.");
+  metrics.number("write_p50_us", percentile_us(answer.write, 0.5), "Median write latency.");
   metrics.called("the p50 latency of writes", "", "write p50");
-  metrics.number("write_p999_us", percentile_us(a.write, 0.999), "p99.9 write latency.");
+  metrics.number("write_p999_us", percentile_us(answer.write, 0.999), "p99.9 write latency.");
   metrics.called("the p99.9 latency of writes", "", "write p99.9");
   // The curve has the same steps as reads_by_age of a simulation, so that both can be compared.
   std::vector<std::vector<double>> curve;
   for (std::size_t b = Visibility::bucket_of(10us) + 1; Visibility::first_of(b) <= 10s; ++b) {
     const Duration t = Visibility::first_of(b);
-    curve.push_back({microseconds(t), empirical_cdf(a.visible, t)});
+    curve.push_back({microseconds(t), empirical_cdf(answer.visible, t)});
   }
   metrics.rows("consistent_by_t", curve,
                "[t, probability that a read starting t us after the commit sees the write].");

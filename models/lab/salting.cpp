@@ -48,15 +48,15 @@ void Salting::describe(Fields& f) {
   f.choice("ask", ask, kReplicaChoices, "Which replica a request goes to.");
   f.field("requests", requests, "Number of requests, routed sequentially.", {1, 100'000'000'000});
 }
-std::vector<std::string> objections_of(const Salting& p) {
+std::vector<std::string> objections_of(const Salting& params) {
   std::vector<std::string> errors;
-  if (p.salted_keys > p.keys) {
-    errors.push_back(
-        fmt::format("/lab/salted_keys: {} of {} keys; at most {}", p.salted_keys, p.keys, p.keys));
+  if (params.salted_keys > params.keys) {
+    errors.push_back(fmt::format("/lab/salted_keys: {} of {} keys; at most {}", params.salted_keys,
+                                 params.keys, params.keys));
   }
-  if (p.replicas > p.nodes) {
-    errors.push_back(
-        fmt::format("/lab/replicas: {} on {} nodes; at most {}", p.replicas, p.nodes, p.nodes));
+  if (params.replicas > params.nodes) {
+    errors.push_back(fmt::format("/lab/replicas: {} on {} nodes; at most {}", params.replicas,
+                                 params.nodes, params.nodes));
   }
   return errors;
 }
@@ -69,63 +69,66 @@ struct SaltingAnswer {
   double fan_out{};
 };
 
-SaltingAnswer answer_to(const Salting& p, const StudyInput& input) {
-  const workloads::Zipf zipf{p.keys, p.zipf};
+SaltingAnswer answer_to(const Salting& params, const StudyInput& input) {
+  const workloads::Zipf zipf{params.keys, params.zipf};
   const RandomStream keys{input.seed, Purpose::key};
   const RandomStream placement_draws{input.seed, Purpose::placement};
   const RandomStream route_draws{input.seed, Purpose::route};
-  std::vector<double> loads(p.nodes, 0);
-  std::vector<std::uint32_t> replicas(p.replicas);
-  for (std::uint64_t request = 0; request < p.requests; ++request) {
-    report_progress(input, request, p.requests);
+  std::vector<double> loads(params.nodes, 0);
+  std::vector<std::uint32_t> replicas(params.replicas);
+  for (std::uint64_t request = 0; request < params.requests; ++request) {
+    report_progress(input, request, params.requests);
     const RandomBits bits = route_draws.bits({.request = request});
     std::uint64_t item = zipf.draw(keys, RequestId{request});
     // Salted names get IDs above all key IDs.
-    if (item < p.salted_keys) item = p.keys + item * p.salts + below(bits.a, p.salts);
-    draw_choices(placement_draws, item, p.nodes, true, replicas);
-    const std::uint32_t node = p.ask == ReplicaChoice::random
-                                   ? replicas[below(bits.b, p.replicas)]
+    if (item < params.salted_keys)
+      item = params.keys + item * params.salts + below(bits.a, params.salts);
+    draw_choices(placement_draws, item, params.nodes, true, replicas);
+    const std::uint32_t node = params.ask == ReplicaChoice::random
+                                   ? replicas[below(bits.b, params.replicas)]
                                    : least_loaded<double>(replicas, loads);
     ++loads[node];
   }
 
   double reached = 0;
-  for (std::uint64_t key = 0; key < p.salted_keys; ++key) {
-    std::vector<bool> holds(p.nodes, false);
-    for (std::uint32_t salt = 0; salt < p.salts; ++salt) {
-      draw_choices(placement_draws, p.keys + key * p.salts + salt, p.nodes, true, replicas);
+  for (std::uint64_t key = 0; key < params.salted_keys; ++key) {
+    std::vector<bool> holds(params.nodes, false);
+    for (std::uint32_t salt = 0; salt < params.salts; ++salt) {
+      draw_choices(placement_draws, params.keys + key * params.salts + salt, params.nodes, true,
+                   replicas);
       for (const std::uint32_t node : replicas) holds[node] = true;
     }
     reached += static_cast<double>(std::ranges::count(holds, true));
   }
-  const double salted = zipf.top(static_cast<double>(p.salted_keys));
-  const double hottest = p.salted_keys < p.keys ? zipf.share(p.salted_keys) : 0;
+  const double salted = zipf.top(static_cast<double>(params.salted_keys));
+  const double hottest = params.salted_keys < params.keys ? zipf.share(params.salted_keys) : 0;
   return {.spread = imbalance(loads),
-          .floor = std::max(1.0, p.nodes * hottest / p.replicas),
+          .floor = std::max(1.0, params.nodes * hottest / params.replicas),
           .salted_share = salted,
-          .reached = p.salted_keys == 0 ? p.replicas : reached / static_cast<double>(p.salted_keys),
-          .fan_out = 1 - salted + salted * p.salts};
+          .reached = params.salted_keys == 0 ? params.replicas
+                                             : reached / static_cast<double>(params.salted_keys),
+          .fan_out = 1 - salted + salted * params.salts};
 }
 
-void metrics_of(const SaltingAnswer& a, MetricSink& metrics) {
-  metrics.number("max_over_mean", a.spread.max_over_mean,
+void metrics_of(const SaltingAnswer& answer, MetricSink& metrics) {
+  metrics.number("max_over_mean", answer.spread.max_over_mean,
                  "Load imbalance: max/mean requests per node.", kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");
-  metrics.number("max_over_mean_floor", a.floor,
+  metrics.number("max_over_mean_floor", answer.floor,
                  "Lower bound on the expected max_over_mean: the hottest unsalted key, split "
                  "evenly over its replicas.");
   metrics.called("the lower bound on imbalance (max/mean)", "", "max/mean bound");
-  metrics.number("load_cv", a.spread.cv, "Coefficient of variation of requests per node.");
+  metrics.number("load_cv", answer.spread.cv, "Coefficient of variation of requests per node.");
   metrics.called("the load's coefficient of variation", "", "load cv");
-  metrics.number("salted_share", a.salted_share, "Fraction of requests for salted keys.",
+  metrics.number("salted_share", answer.salted_share, "Fraction of requests for salted keys.",
                  kFraction);
   metrics.called("the share of requests for salted keys", "", "salted");
   metrics.number(
-      "nodes_of_a_salted_key", a.reached,
+      "nodes_of_a_salted_key", answer.reached,
       "Mean number of distinct nodes that hold a salted key; salts may collide on a node.");
   metrics.called("the number of nodes that hold a salted key", "", "nodes of a salted key");
   metrics.number(
-      "read_fan_out", a.fan_out,
+      "read_fan_out", answer.fan_out,
       "Mean fan-out of a whole-key read over all requests; a salted key needs all its salts.");
   metrics.called("the read fan-out", "", "read fan-out");
 }

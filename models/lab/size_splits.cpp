@@ -94,26 +94,26 @@ class SplittingRanges {
   std::map<std::uint64_t, std::vector<std::uint64_t>> ranges_;
 };
 
-SizeSplitsAnswer answer_to(const SizeSplits& p, const StudyInput& input) {
+SizeSplitsAnswer answer_to(const SizeSplits& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::key};
-  SplittingRanges ranges{p};
+  SplittingRanges ranges{params};
   SizeSplitsAnswer a{.fill_min = 1};
   // The data grow by a constant factor between two splits of a range. A mean over the logarithm of
   // the number of records therefore gives all phases between splits the same weight. The last two
   // doublings of the data are whole cycles.
-  const std::uint64_t from = p.records / 4;
+  const std::uint64_t from = params.records / 4;
   double sum = 0;
   double log_time = 0;
   std::uint64_t on_last = 0;
-  for (std::uint64_t i = 0; i < p.records; ++i) {
-    report_progress(input, i, p.records);
+  for (std::uint64_t i = 0; i < params.records; ++i) {
+    report_progress(input, i, params.records);
     const std::uint64_t position =
-        p.order == InsertOrder::ascending ? i : stream.bits({.request = i}).a;
+        params.order == InsertOrder::ascending ? i : stream.bits({.request = i}).a;
     const bool last = ranges.insert(position);
     if (i < from) continue;
     on_last += last ? 1 : 0;
     const double records = static_cast<double>(i) + 1;
-    const auto full = static_cast<double>(p.split_threshold(ranges.size()));
+    const auto full = static_cast<double>(params.split_threshold(ranges.size()));
     a.fill = records / (static_cast<double>(ranges.size()) * full);
     sum += a.fill / records;
     log_time += 1 / records;
@@ -123,33 +123,35 @@ SizeSplitsAnswer answer_to(const SizeSplits& p, const StudyInput& input) {
   a.ranges = ranges.size();
   a.capacities = ranges.split_sizes();
   a.fill_mean = sum / log_time;
-  a.last_range_writes = static_cast<double>(on_last) / static_cast<double>(p.records - from);
+  a.last_range_writes = static_cast<double>(on_last) / static_cast<double>(params.records - from);
   return a;
 }
 
-void metrics_of(const SizeSplitsAnswer& a, MetricSink& metrics) {
-  metrics.integer("ranges", a.ranges, "Final number of ranges.");
+void metrics_of(const SizeSplitsAnswer& answer, MetricSink& metrics) {
+  metrics.integer("ranges", answer.ranges, "Final number of ranges.");
   metrics.called("the final number of ranges");
-  metrics.number("fill", a.fill, "Final fill factor: records / total range capacity.", kFraction);
+  metrics.number("fill", answer.fill, "Final fill factor: records / total range capacity.",
+                 kFraction);
   metrics.called("the final fill factor", "", "filled");
   metrics.more_is_better();
   metrics.object("fill_over_time", "Fill factor during the last fourfold growth of the data.", [&] {
-    metrics.number("mean", a.fill_mean, "Mean over the logarithm of the record count.", kFraction);
+    metrics.number("mean", answer.fill_mean, "Mean over the logarithm of the record count.",
+                   kFraction);
     metrics.called("the mean fill factor", "", "mean fill");
     metrics.more_is_better();
-    metrics.number("min", a.fill_min, "Just after most ranges split.", kFraction);
+    metrics.number("min", answer.fill_min, "Just after most ranges split.", kFraction);
     metrics.called("the minimum fill factor", "", "min fill");
     metrics.more_is_better();
-    metrics.number("max", a.fill_max, "Just before most ranges split.", kFraction);
+    metrics.number("max", answer.fill_max, "Just before most ranges split.", kFraction);
     metrics.called("the maximum fill factor", "", "max fill");
     metrics.more_is_better();
   });
-  metrics.number("last_range_writes", a.last_range_writes,
+  metrics.number("last_range_writes", answer.last_range_writes,
                  "Fraction of writes to the last range during the last fourfold growth.",
                  kFraction);
   metrics.called("the share of writes to the range of the highest keys", "",
                  "writes to last range");
-  metrics.list("split_at", a.capacities, "Distinct split thresholds, in chronological order.",
+  metrics.list("split_at", answer.capacities, "Distinct split thresholds, in chronological order.",
                [&](std::uint64_t records) {
                  metrics.integer("records", records, "Split threshold, in records.");
                  metrics.called("the <index> size above which ranges split", "",

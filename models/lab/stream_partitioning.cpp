@@ -37,7 +37,7 @@ struct StreamPartitioning {
   double epsilon{1e-4};
   bool distinct{true};
 
-  double head_threshold() const { return theta.value_or(1.0 / (5.0 * workers)); }
+  double hot_key_share_threshold() const { return theta.value_or(1.0 / (5.0 * workers)); }
 
   void describe(Fields& f);
 };
@@ -58,41 +58,45 @@ void StreamPartitioning::describe(Fields& f) {
           "Whether the workers of a key are distinct; otherwise its hashes are independent and may "
           "collide.");
 }
-std::vector<std::string> objections_of(const StreamPartitioning& p) {
+std::vector<std::string> objections_of(const StreamPartitioning& params) {
   constexpr double kMaxStates = 1e9;
-  if (p.workers / p.head_threshold() <= kMaxStates) return {};
+  if (params.workers / params.hot_key_share_threshold() <= kMaxStates) return {};
   return {fmt::format(
       "/lab/theta: {} allows {:.3g} hot keys, each tracking {} workers; at least {:.3g}",
-      p.head_threshold(), 1 / p.head_threshold(), p.workers, p.workers / kMaxStates)};
+      params.hot_key_share_threshold(), 1 / params.hot_key_share_threshold(), params.workers,
+      params.workers / kMaxStates)};
 }
 
 /// Sends messages to workers, and records which workers have seen which key.
 class Stream {
  public:
-  Stream(const StreamPartitioning& p, std::uint64_t seed)
-      : p_(p), zipf_(p.keys, p.zipf), draws_(seed, Purpose::route), keys_(seed, Purpose::key) {
+  Stream(const StreamPartitioning& params, std::uint64_t seed)
+      : p_(params),
+        zipf_(params.keys, params.zipf),
+        draws_(seed, Purpose::route),
+        keys_(seed, Purpose::key) {
     std::vector<double> head;
-    if (p.scheme == Scheme::d_choices || p.scheme == Scheme::w_choices) {
-      for (double share = 1; head.size() < p.keys; head.push_back(share)) {
+    if (params.scheme == Scheme::d_choices || params.scheme == Scheme::w_choices) {
+      for (double share = 1; head.size() < params.keys; head.push_back(share)) {
         share = zipf_.share(head.size());
-        if (share < p.head_threshold()) break;
+        if (share < params.hot_key_share_threshold()) break;
       }
     }
-    head_ = head_choices(head, p.workers, p.epsilon);
-    if (p.scheme == Scheme::w_choices) head_.choices = p.workers;
-    if (p.scheme == Scheme::key_grouping) head_.choices = 1;
-    all_.resize(p.workers);
+    head_ = compute_hot_key_choices(head, params.workers, params.epsilon);
+    if (params.scheme == Scheme::w_choices) head_.choices = params.workers;
+    if (params.scheme == Scheme::key_grouping) head_.choices = 1;
+    all_.resize(params.workers);
     std::iota(all_.begin(), all_.end(), 0U);
-    for (std::uint64_t key = 0; key < head_.keys && head_.choices < p.workers; ++key) {
+    for (std::uint64_t key = 0; key < head_.keys && head_.choices < params.workers; ++key) {
       head_workers_.emplace_back(head_.choices);
-      draw_choices(draws_, key, p.workers, p.distinct, head_workers_.back());
+      draw_choices(draws_, key, params.workers, params.distinct, head_workers_.back());
     }
-    loads_.resize(p.workers);
-    seen_by_head_.resize(head_.keys * p.workers);
-    seen_.resize(p.keys);
+    loads_.resize(params.workers);
+    seen_by_head_.resize(head_.keys * params.workers);
+    seen_.resize(params.keys);
   }
 
-  void send(std::uint64_t message) {
+  void route_message(std::uint64_t message) {
     const std::uint64_t key = zipf_.draw(keys_, RequestId{message});
     if (key < head_.keys) {
       // A popular key may go to the workers in head_workers_, or to all workers if head_workers_ is
@@ -112,16 +116,16 @@ class Stream {
     seen_[key] |= static_cast<std::uint8_t>(worker == drawn[0] ? 1 : 2);
   }
 
-  const HeadChoices& head() const { return head_; }
-  double hottest_share() const { return zipf_.share(0); }
-  std::vector<double> loads() const { return {loads_.begin(), loads_.end()}; }
+  const HeadChoices& hot_key_choices() const { return head_; }
+  double hottest_key_share() const { return zipf_.share(0); }
+  std::vector<double> worker_loads() const { return {loads_.begin(), loads_.end()}; }
   /// The number of (key, worker) pairs that hold state.
-  std::uint64_t states() const {
+  std::uint64_t key_worker_pair_count() const {
     std::uint64_t sum = static_cast<std::uint64_t>(std::ranges::count(seen_by_head_, true));
     for (const std::uint8_t workers : seen_) sum += static_cast<unsigned>(std::popcount(workers));
     return sum;
   }
-  std::uint64_t keys_seen() const {
+  std::uint64_t distinct_key_count() const {
     std::uint64_t keys = static_cast<std::uint64_t>(
         std::ranges::count_if(seen_, [](std::uint8_t workers) { return workers != 0; }));
     for (std::uint64_t key = 0; key < head_.keys; ++key) {
@@ -159,50 +163,50 @@ struct StreamAnswer {
   std::uint64_t keys_seen{};
 };
 
-StreamAnswer answer_to(const StreamPartitioning& p, const StudyInput& input) {
-  Stream stream{p, input.seed};
-  for (std::uint64_t message = 0; message < p.messages; ++message) {
-    report_progress(input, message, p.messages);
-    stream.send(message);
+StreamAnswer answer_to(const StreamPartitioning& params, const StudyInput& input) {
+  Stream stream{params, input.seed};
+  for (std::uint64_t message = 0; message < params.messages; ++message) {
+    report_progress(input, message, params.messages);
+    stream.route_message(message);
   }
-  const Imbalance spread = imbalance(stream.loads());
-  return {.workers = static_cast<double>(p.workers),
+  const Imbalance spread = imbalance(stream.worker_loads());
+  return {.workers = static_cast<double>(params.workers),
           .max_over_mean = spread.max_over_mean,
           .cv = spread.cv,
-          .hottest = stream.hottest_share(),
-          .head = stream.head(),
-          .states = stream.states(),
-          .keys_seen = stream.keys_seen()};
+          .hottest = stream.hottest_key_share(),
+          .head = stream.hot_key_choices(),
+          .states = stream.key_worker_pair_count(),
+          .keys_seen = stream.distinct_key_count()};
 }
 
-void metrics_of(const StreamAnswer& a, MetricSink& metrics) {
-  metrics.number("max_over_mean", a.max_over_mean, "Load imbalance: max/mean messages per worker.",
-                 kAtLeastOne);
+void metrics_of(const StreamAnswer& answer, MetricSink& metrics) {
+  metrics.number("max_over_mean", answer.max_over_mean,
+                 "Load imbalance: max/mean messages per worker.", kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");
   metrics.number(
-      "max_over_mean_floor", std::max(1.0, a.workers * a.hottest / a.head.choices),
+      "max_over_mean_floor", std::max(1.0, answer.workers * answer.hottest / answer.head.choices),
       "Lower bound on the expected max_over_mean: the hottest key, split evenly over its workers.");
   metrics.called("the lower bound on imbalance (max/mean)", "", "max/mean bound");
-  metrics.number("imbalance", (a.max_over_mean - 1) / a.workers,
+  metrics.number("imbalance", (answer.max_over_mean - 1) / answer.workers,
                  "I(m): the largest worker share of the messages, minus 1 / workers.");
-  metrics.number("load_cv", a.cv, "Coefficient of variation of messages per worker.");
+  metrics.number("load_cv", answer.cv, "Coefficient of variation of messages per worker.");
   metrics.called("the load's coefficient of variation", "", "load cv");
-  metrics.number("hottest_key_share", a.hottest, "The most popular key's share of the messages.",
-                 kFraction);
-  metrics.integer("choices", a.head.choices,
+  metrics.number("hottest_key_share", answer.hottest,
+                 "The most popular key's share of the messages.", kFraction);
+  metrics.integer("choices", answer.head.choices,
                   "Candidate workers per hot key; per key for schemes without a head.");
   metrics.called("the number of workers that a hot key may go to", "", "workers of a hot key");
   metrics.object(
       "head", "Hot keys, whose share is at least theta; only under d_choices and w_choices.", [&] {
-        metrics.integer("keys", a.head.keys, "Number of hot keys.");
-        metrics.number("messages_share", a.head.share, "The hot keys' share of all messages.",
+        metrics.integer("keys", answer.head.keys, "Number of hot keys.");
+        metrics.number("messages_share", answer.head.share, "The hot keys' share of all messages.",
                        kFraction);
       });
   metrics.object("memory", "Per-key state held by the workers.", [&] {
-    metrics.integer("states", a.states, "Number of (key, worker) pairs that hold state.");
-    metrics.integer("keys", a.keys_seen, "Distinct keys seen.");
+    metrics.integer("states", answer.states, "Number of (key, worker) pairs that hold state.");
+    metrics.integer("keys", answer.keys_seen, "Distinct keys seen.");
     metrics.number("states_per_key",
-                   static_cast<double>(a.states) / static_cast<double>(a.keys_seen),
+                   static_cast<double>(answer.states) / static_cast<double>(answer.keys_seen),
                    "Mean number of workers with state for a key: 1 under key grouping.");
   });
 }

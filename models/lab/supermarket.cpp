@@ -39,13 +39,13 @@ struct MarketAnswer {
 /// Simulates the servers: Poisson arrivals, and exponential service with a mean of one second.
 class Market {
  public:
-  Market(const Supermarket& p, const StudyInput& input)
-      : p_(p),
+  Market(const Supermarket& params, const StudyInput& input)
+      : p_(params),
         input_(input),
         arrivals_(input.seed, Purpose::arrival),
         services_(input.seed, Purpose::service),
         choices_(input.seed, Purpose::route) {
-    for (std::uint32_t i = 0; i < p.servers; ++i) {
+    for (std::uint32_t i = 0; i < params.servers; ++i) {
       servers_.push_back(std::make_unique<Node>(simulation_, NodeId{i},
                                                 Node::Setup{.servers = 1, .queue = UINT32_MAX}));
     }
@@ -53,29 +53,30 @@ class Market {
   Simulation& simulation() { return simulation_; }
 
   MarketAnswer answer() {
-    arrive();
+    generate_arrivals();
     simulation_.run();
     return {.mean_time = seconds(time_) / static_cast<double>(measured_),
             .with_two = static_cast<double>(with_two_) / static_cast<double>(queues_sampled_)};
   }
 
  private:
-  std::uint64_t warm_up() const { return p_.requests / 5; }
-  Process arrive() {
+  std::uint64_t warmup_request_count() const { return p_.requests / 5; }
+  Process generate_arrivals() {
     const Durations gaps{Distribution::exponential(1e9 / (p_.load * p_.servers))};
     for (std::uint64_t i = 0; i < p_.requests; ++i) {
       report_progress(input_, i, p_.requests);
       co_await simulation_.delay(gaps.draw(arrivals_.bits({i}).a));
-      if (i >= warm_up() && (i - warm_up()) % p_.servers == 0) sample_queue_lengths();
-      request(i, pick_shortest_queue(i));
+      if (i >= warmup_request_count() && (i - warmup_request_count()) % p_.servers == 0)
+        sample_queue_lengths();
+      serve_request(i, pick_shortest_queue(i));
     }
   }
   // Poisson arrivals see time averages, so the queues are counted at arrivals.
   void sample_queue_lengths() {
-    for (const auto& server : servers_) with_two_ += length(*server) >= 2 ? 1 : 0;
+    for (const auto& server : servers_) with_two_ += queue_length(*server) >= 2 ? 1 : 0;
     queues_sampled_ += servers_.size();
   }
-  static std::uint32_t length(const Node& n) { return n.queue_length() + n.busy_servers(); }
+  static std::uint32_t queue_length(const Node& n) { return n.queue_length() + n.busy_servers(); }
   std::uint32_t pick_shortest_queue(std::uint64_t request) {
     const auto drawn = [&](std::uint32_t k) {
       return static_cast<std::uint32_t>(below(choices_.bits({request, k}).a, p_.servers));
@@ -83,15 +84,15 @@ class Market {
     std::uint32_t best = drawn(0);
     for (std::uint32_t k = 1; k < p_.choices; ++k) {
       const std::uint32_t server = drawn(k);
-      if (length(*servers_[server]) < length(*servers_[best])) best = server;
+      if (queue_length(*servers_[server]) < queue_length(*servers_[best])) best = server;
     }
     return best;
   }
-  Process request(std::uint64_t number, std::uint32_t server) {
+  Process serve_request(std::uint64_t number, std::uint32_t server) {
     const Time arrived = simulation_.now();
     const Duration demand = demands_.draw(services_.bits({number}).a);
     const bool served = co_await servers_[server]->serve(demand);
-    if (number < warm_up() || !served) co_return;
+    if (number < warmup_request_count() || !served) co_return;
     time_ += simulation_.now() - arrived;
     ++measured_;
   }
@@ -110,15 +111,15 @@ class Market {
   std::uint64_t queues_sampled_{};
 };
 
-MarketAnswer answer_to(const Supermarket& p, const StudyInput& input) {
-  return Market{p, input}.answer();
+MarketAnswer answer_to(const Supermarket& params, const StudyInput& input) {
+  return Market{params, input}.answer();
 }
-void metrics_of(const MarketAnswer& a, MetricSink& metrics) {
-  metrics.number("mean_time", a.mean_time,
+void metrics_of(const MarketAnswer& answer, MetricSink& metrics) {
+  metrics.number("mean_time", answer.mean_time,
                  "Mean response time (queueing plus service), divided by the mean service time.");
   metrics.called("the mean response time relative to the service time", "", "time/service time");
   metrics.number(
-      "with_two_fraction", a.with_two,
+      "with_two_fraction", answer.with_two,
       "Share of the servers that have at least two requests, including the one in service.",
       kFraction);
   metrics.called("the share of servers with two requests or more", "", "with two requests");

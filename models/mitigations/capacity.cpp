@@ -65,24 +65,25 @@ Capacity::Capacity(const CapacityConfig& config)
   }
 }
 
-Budget& Capacity::budget_of(const Key& key) {
+Budget& Capacity::partition_budget_of(const Key& key) {
   const auto after = std::ranges::upper_bound(budgets_, key.hash, {}, &Budget::first);
   return *(after - 1);
 }
 
-void Capacity::refill(Budget& b, Time now) const {
-  const double passed = seconds(now - b.filled);
-  const CapacityUnits rate = b.quota + b.boost;
+void Capacity::refill_tokens(Budget& budget, Time now) const {
+  const double passed = seconds(now - budget.filled);
+  const CapacityUnits rate = budget.quota + budget.boost;
   const CapacityUnits partition_limit{config_.partition_read_units.per_second,
                                       config_.partition_write_units.per_second};
-  b.saved = min_units(b.saved + rate * passed, b.quota * seconds(config_.burst) + b.boost);
-  b.ceiling = min_units(b.ceiling + partition_limit * passed, partition_limit);
-  b.filled = now;
+  budget.saved =
+      min_units(budget.saved + rate * passed, budget.quota * seconds(config_.burst) + budget.boost);
+  budget.ceiling = min_units(budget.ceiling + partition_limit * passed, partition_limit);
+  budget.filled = now;
 }
 
 bool Capacity::admit(const Key& key, const CapacityUnits& cost, Time now) {
   const bool admitted = would_admit(key, cost, now);
-  Budget& b = budget_of(key);
+  Budget& b = partition_budget_of(key);
   b.wanted = b.wanted + cost;
   b.single_item.add(key.hash);
   if (admitted) {
@@ -97,15 +98,15 @@ bool Capacity::admit(const Key& key, const CapacityUnits& cost, Time now) {
 
 bool Capacity::would_admit(const Key& key, const CapacityUnits& cost, Time now) {
   if (now >= second_ends_) end_second(now);
-  Budget& b = budget_of(key);
-  refill(b, now);
+  Budget& b = partition_budget_of(key);
+  refill_tokens(b, now);
   return has_units_for(b.saved, cost) && has_units_for(b.ceiling, cost);
 }
 
-void Capacity::take(Budget& b, const CapacityUnits& cost) {
-  b.saved = subtract_units(b.saved, cost);
-  b.ceiling = subtract_units(b.ceiling, cost);
-  b.taken = b.taken + cost;
+void Capacity::take(Budget& budget, const CapacityUnits& cost) {
+  budget.saved = subtract_units(budget.saved, cost);
+  budget.ceiling = subtract_units(budget.ceiling, cost);
+  budget.taken = budget.taken + cost;
   counters_.read_units += cost.reads;
   counters_.write_units += cost.writes;
 }
@@ -114,7 +115,7 @@ void Capacity::end_second(Time now) {
   CapacityUnits taken;
   std::uint64_t throttled = 0;
   for (Budget& b : budgets_) {
-    refill(b, now);
+    refill_tokens(b, now);
     taken = taken + b.taken;
     throttled += b.throttled;
     b.single_item.end_second();

@@ -53,7 +53,10 @@ class DominantKeyDetector {
     requests_ = watched_requests_ = votes_ = 0;
   }
   /// Whether one item got the majority of the last second's requests.
-  bool found() const { return found_; }
+  bool has_dominant_key() const { return found_; }
+
+  // Compatibility aliases.
+  bool found() const { return has_dominant_key(); }
 
  private:
   std::uint64_t candidate_{};
@@ -112,11 +115,11 @@ class Capacity {
   /// The two halves of admit(), for requests that need capacity in several tables: the check, and
   /// the consumption of the units.
   bool would_admit(const Key& key, const CapacityUnits& cost, Time now);
-  void take(const Key& key, const CapacityUnits& cost) { take(budget_of(key), cost); }
+  void take(const Key& key, const CapacityUnits& cost) { take(partition_budget_of(key), cost); }
   static double read_units(Bytes size, bool consistent = true) {
-    return units(size, 4096) * (consistent ? 1 : 0.5);
+    return size_in_units(size, 4096) * (consistent ? 1 : 0.5);
   }
-  static double write_units(Bytes size) { return units(size, 1024); }
+  static double write_units(Bytes size) { return size_in_units(size, 1024); }
 
   /// Adds a rule, which runs after those added earlier. The rule must outlive the last request.
   void add(CapacityRule& rule) { rules_.push_back(&rule); }
@@ -126,12 +129,12 @@ class Capacity {
   CapacityCounters counters() const;
 
  private:
-  static double units(Bytes size, std::int64_t unit) {
+  static double size_in_units(Bytes size, std::int64_t unit) {
     return static_cast<double>(std::max<std::int64_t>(1, (size.count + unit - 1) / unit));
   }
-  Budget& budget_of(const Key& key);
+  Budget& partition_budget_of(const Key& key);
   void take(Budget& b, const CapacityUnits& cost);
-  void refill(Budget& b, Time now) const;
+  void refill_tokens(Budget& b, Time now) const;
   void end_second(Time now);
 
   CapacityConfig config_;

@@ -34,10 +34,10 @@ class Coalescing final : public Mitigation {
     ++counters_.reads;
     KeyFlightState* state = flights_[attempt.request.zone.index()].find(attempt.request.key);
     if (state == nullptr) {
-      lead_flight(attempt, std::move(client));
+      lead_coalesced_read(attempt, std::move(client));
       return;
     }
-    if (state->flight != nullptr && overdue(*state->flight, attempt)) {
+    if (state->flight != nullptr && is_past_client_timeout(*state->flight, attempt)) {
       state->failed = state->flight->asked;
       state->flight = nullptr;
     }
@@ -45,12 +45,12 @@ class Coalescing final : public Mitigation {
     Attempt routed = attempt;
     if (routed.number > 0 && routed.failed == kNoNode) routed.failed = state->failed;
     Flight* flight = state->flight;
-    if (flight == nullptr || (routed.number > 0 && at_failed_node(*flight, routed))) {
-      lead_flight(routed, std::move(client));
+    if (flight == nullptr || (routed.number > 0 && is_flight_at_failed_node(*flight, routed))) {
+      lead_coalesced_read(routed, std::move(client));
     } else {
       ++counters_.coalesced;
       asked_ = flight->asked;
-      join_flight(flight, attempt.request, std::move(client));
+      wait_for_coalesced_read(flight, attempt.request, std::move(client));
     }
   }
   NodeId asked() const override { return asked_; }
@@ -87,15 +87,15 @@ class Coalescing final : public Mitigation {
   };
 
   /// Whether a read has been in flight for longer than the client timeout.
-  bool overdue(const Flight& flight, const Attempt& attempt) const {
+  bool is_past_client_timeout(const Flight& flight, const Attempt& attempt) const {
     return simulation_.now() - flight.begun >= attempt.context.deadline - attempt.sent;
   }
 
-  static bool at_failed_node(const Flight& flight, const Attempt& retry) {
+  static bool is_flight_at_failed_node(const Flight& flight, const Attempt& retry) {
     return flight.asked != kNoNode && (flight.asked == retry.failed || flight.asked == retry.avoid);
   }
 
-  void finish_flight(const Flight& flight, const Request& request) {
+  void finish_coalesced_read(const Flight& flight, const Request& request) {
     KeyMap<KeyFlightState>& flights = flights_[request.zone.index()];
     KeyFlightState* state = flights.find(request.key);
     if (state == nullptr) return;
@@ -108,7 +108,7 @@ class Coalescing final : public Mitigation {
     if (state->flight == nullptr && state->failed == kNoNode) flights.erase(request.key);
   }
 
-  Process lead_flight(Attempt attempt, Join<Reply>::Branch client) {
+  Process lead_coalesced_read(Attempt attempt, Join<Reply>::Branch client) {
     Flight flight{.begun = simulation_.now()};
     flights_[attempt.request.zone.index()].add(attempt.request.key).flight = &flight;
     Join<Reply> answer{simulation_, 1};
@@ -117,7 +117,7 @@ class Coalescing final : public Mitigation {
     const Joined how = co_await answer.first();
     flight.answered = how == Joined::reached;
     if (flight.answered) flight.reply = answer.answers()[0];
-    finish_flight(flight, attempt.request);
+    finish_coalesced_read(flight, attempt.request);
     if (flight.answered) client.answer(flight.reply);
     for (Follower* f = flight.first; f != nullptr;) {
       // `f` lives in a coroutine frame that resume() may destroy.
@@ -127,14 +127,14 @@ class Coalescing final : public Mitigation {
     }
   }
 
-  Process join_flight(Flight* flight, Request request, Join<Reply>::Branch client) {
+  Process wait_for_coalesced_read(Flight* flight, Request request, Join<Reply>::Branch client) {
     const Time begun = simulation_.now();
     const Acknowledged newest = acknowledged(request.key);
     co_await FlightAwaiter{flight};
     if (!flight->answered) co_return;
     Reply reply = flight->reply;
     if (reply.failure == Failure::none) {
-      saw_reads(1, request);
+      adjust_client_read_count(1, request);
       count_if_stale(reply.version, newest);
     }
     reply.parts = latency_parts_during_wait(reply.parts, simulation_.now() - begun);

@@ -59,14 +59,14 @@ class FrontCache final : public Mitigation {
     } else {
       ++counters_.reads;
       const bool cacheable = should_cache(attempt.request.key);
-      const LruCache::Entry* entry = cache_of(attempt).use(attempt.request.key);
+      const LruCache::Entry* entry = client_zone_cache(attempt).find_and_touch(attempt.request.key);
       if (entry != nullptr && simulation_.now() - entry->filled < settings_.ttl) {
         ++counters_.hits;
-        saw_reads(1, attempt.request);
+        adjust_client_read_count(1, attempt.request);
         count_if_stale(entry->version, acknowledged(attempt.request.key));
-        answer_hit(entry->version, std::move(client));
+        reply_from_cache(entry->version, std::move(client));
       } else {
-        fetch(attempt, cacheable, std::move(client));
+        fetch_on_miss(attempt, cacheable, std::move(client));
       }
     }
   }
@@ -74,14 +74,16 @@ class FrontCache final : public Mitigation {
   /// Multi-key reads bypass the cache; multi-key writes invalidate their keys.
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
     if (reads) return;
-    for (const Key& key : keys) cache_of(attempt).erase(key);
+    for (const Key& key : keys) client_zone_cache(attempt).erase(key);
   }
 
  private:
   static std::size_t effective_entries(const FrontCacheSettings& settings, double keys) {
     return static_cast<std::size_t>(std::clamp<double>(keys, 1, settings.entries));
   }
-  LruCache& cache_of(const Attempt& attempt) { return caches_[attempt.request.zone.index()]; }
+  LruCache& client_zone_cache(const Attempt& attempt) {
+    return caches_[attempt.request.zone.index()];
+  }
 
   bool should_cache(const Key& key) {
     if (settings_.keys == CachedKeys::all) return true;
@@ -92,21 +94,21 @@ class FrontCache final : public Mitigation {
     return hot;
   }
 
-  Process answer_hit(std::uint64_t version, Join<Reply>::Branch client) {
+  Process reply_from_cache(std::uint64_t version, Join<Reply>::Branch client) {
     co_await simulation_.delay(settings_.hit_time);
     Reply reply{.failure = Failure::none, .version = version};
     reply.parts.service = settings_.hit_time;
     client.answer(reply);
   }
 
-  Process fetch(Attempt attempt, bool cacheable, Join<Reply>::Branch client) {
+  Process fetch_on_miss(Attempt attempt, bool cacheable, Join<Reply>::Branch client) {
     Join<Reply> answer{simulation_, 1};
     next_.serve(attempt, answer.branch());
     const Joined how = co_await answer.first();
     if (how != Joined::reached) co_return;
     const Reply& reply = answer.answers()[0];
     if (cacheable && reply.failure == Failure::none) {
-      cache_of(attempt).put(attempt.request.key, {reply.version, simulation_.now()});
+      client_zone_cache(attempt).put(attempt.request.key, {reply.version, simulation_.now()});
     }
     client.answer(reply);
   }
@@ -116,7 +118,7 @@ class FrontCache final : public Mitigation {
     next_.serve(attempt, answer.branch());
     const Joined how = co_await answer.first();
     // Invalidate even if the write failed, since a failed write may have been stored.
-    cache_of(attempt).erase(attempt.request.key);
+    client_zone_cache(attempt).erase(attempt.request.key);
     if (how != Joined::reached) co_return;
     client.answer(answer.answers()[0]);
   }

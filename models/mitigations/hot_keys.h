@@ -31,7 +31,7 @@ class HotKeys {
   explicit HotKeys(const HotConfig& config);
 
   /// Counts a request for `key`, and returns whether the key is hot. `now` never decreases.
-  bool count(const Key& key, Time now) {
+  bool record_and_check_hot(const Key& key, Time now) {
     if (now >= window_end_) [[unlikely]]
       rotate_window(now);
     sketch_.add(key);
@@ -39,11 +39,13 @@ class HotKeys {
   }
   bool is_hot(const Key& key) const { return hot_.find(key) != nullptr; }
   /// How many times a key has become hot; a key that cools off and returns counts again.
-  std::uint64_t found() const { return found_; }
+  std::uint64_t hot_key_detection_count() const { return found_; }
   /// The keys that are hot in the current window.
   const std::vector<Key>& keys() const { return keys_; }
 
   // Compatibility aliases.
+  std::uint64_t found() const { return hot_key_detection_count(); }
+  bool count(const Key& key, Time now) { return record_and_check_hot(key, now); }
   static constexpr std::uint64_t kFewest = kMinRequests;
 
  private:

@@ -30,7 +30,7 @@ class KeyCopies final : public Salted {
     return settings.keys == SaltedKeys::all ? std::optional{Duration{0}} : std::nullopt;
   }
   static Treatment treatment(const KeyCopiesSettings& settings, double share) {
-    const double names = settings.names(share);
+    const double names = settings.salted_key_count(share);
     return {.names = names, .reads = 1, .writes = names};
   }
 
@@ -45,7 +45,7 @@ class KeyCopies final : public Salted {
       write_all_copies(attempt, mark_written(attempt.request.key), std::move(client));
       return;
     }
-    if (copies_ready(attempt.request.key)) {
+    if (are_copies_ready(attempt.request.key)) {
       next_.serve(with_random_salt(attempt), std::move(client));
       return;
     }
@@ -65,15 +65,15 @@ class KeyCopies final : public Salted {
     for (std::size_t i = 0; i < key_count; ++i) {
       one.request.key = keys[i];
       if (!should_replicate(one)) continue;
-      if (!copies_ready(keys[i])) {
+      if (!are_copies_ready(keys[i])) {
         if (!reads) copies_.erase(keys[i]);
       } else if (reads) {
         keys[i] = with_random_salt(one, i).request.key;
       } else {
         counters_.extra_writes += settings_.salts - 1;
-        saw_writes(1 - std::int64_t{settings_.salts}, attempt.request);
+        adjust_client_write_count(1 - std::int64_t{settings_.salts}, attempt.request);
         for (std::uint32_t copy = 1; copy < settings_.salts; ++copy) {
-          keys.push_back(name(one.request.key, copy, settings_.salts));
+          keys.push_back(salted_key(one.request.key, copy, settings_.salts));
         }
       }
     }
@@ -101,7 +101,7 @@ class KeyCopies final : public Salted {
     }
     return hot;
   }
-  bool copies_ready(const Key& key) const {
+  bool are_copies_ready(const Key& key) const {
     return settings_.keys == SaltedKeys::all || copies_.find(key)->ready;
   }
   std::uint64_t mark_written(const Key& key) {
@@ -119,7 +119,7 @@ class KeyCopies final : public Salted {
   Process write_all_copies(Attempt attempt, std::uint64_t promotion, Join<Reply>::Branch client) {
     const Gathered all = co_await scatter_gather(attempt, 0);
     const bool all_stored = all.stored == settings_.salts;
-    saw_writes((all_stored ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
+    adjust_client_write_count((all_stored ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
     counters_.partly_written += all.stored > 0 && !all_stored ? 1 : 0;
     Copies* c = copies_if_current(attempt.request.key, promotion);
     if (c != nullptr && all_stored) c->ready = true;
@@ -142,7 +142,7 @@ class KeyCopies final : public Salted {
       counters_.extra_writes += settings_.salts - 1;
       attempt.request.operation = write_op_;
       const Gathered all = co_await scatter_gather(attempt, 1);
-      saw_writes(-std::int64_t{all.stored}, attempt.request);
+      adjust_client_write_count(-std::int64_t{all.stored}, attempt.request);
       c = copies_if_current(attempt.request.key, promotion);
       if (c == nullptr) co_return;
       if (all.stored == settings_.salts - 1) c->ready = true;

@@ -52,7 +52,7 @@ class KeyMap {
   void erase(const Key& key) {
     std::size_t hole = slot_index(key);
     if (!slots_[hole].occupied) return;
-    for (std::size_t at = next(hole); slots_[at].occupied; at = next(at)) {
+    for (std::size_t at = next_slot(hole); slots_[at].occupied; at = next_slot(at)) {
       if (((at - home_slot(slots_[at].hash)) & mask_) >= ((at - hole) & mask_)) {
         slots_[hole] = slots_[at];
         hole = at;
@@ -83,10 +83,10 @@ class KeyMap {
     bool occupied{};
   };
   std::size_t home_slot(std::uint64_t hash) const { return hash & mask_; }
-  std::size_t next(std::size_t at) const { return (at + 1) & mask_; }
+  std::size_t next_slot(std::size_t at) const { return (at + 1) & mask_; }
   std::size_t slot_index(const Key& key) const {
     std::size_t at = home_slot(key.hash);
-    while (slots_[at].occupied && slots_[at].hash != key.hash) at = next(at);
+    while (slots_[at].occupied && slots_[at].hash != key.hash) at = next_slot(at);
     return at;
   }
   void grow() {

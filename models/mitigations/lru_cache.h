@@ -26,7 +26,7 @@ class LruCache {
   }
 
   /// Returns the key's entry and marks it most recently used; null on a miss.
-  const Entry* use(const Key& key) {
+  const Entry* find_and_touch(const Key& key) {
     const std::uint32_t* at = index_.find(key);
     if (at == nullptr) return nullptr;
     move_to_front(*at);
@@ -55,6 +55,9 @@ class LruCache {
     free_ = at;
   }
   std::size_t size() const { return index_.size(); }
+
+  // Compatibility aliases.
+  const Entry* use(const Key& key) { return find_and_touch(key); }
 
  private:
   static constexpr std::uint32_t kNone = UINT32_MAX;

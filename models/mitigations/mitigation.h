@@ -98,7 +98,10 @@ class Mitigation : public RouterStep {
   /// The rule that this mitigation adds to the table's capacity; null if it has none.
   virtual CapacityRule* rule() { return nullptr; }
   const MitigationCounters& counters() const { return counters_; }
-  const ClientView& seen() const { return seen_; }
+  const ClientView& client_view_corrections() const { return seen_; }
+
+  // Compatibility aliases.
+  const ClientView& seen() const { return client_view_corrections(); }
 
  protected:
   /// The request's access type. Multi-key requests count as scans, which mitigations forward.
@@ -107,11 +110,11 @@ class Mitigation : public RouterStep {
     return operation.several ? Access::scan : operation.access;
   }
   /// Adjusts the number of reads (or, below, writes) that clients observed by `n`; see ClientView.
-  void saw_reads(std::int64_t n, const Request& request) {
+  void adjust_client_read_count(std::int64_t n, const Request& request) {
     seen_.reads += n;
     seen_.bytes_read += n * request.value_size.count;
   }
-  void saw_writes(std::int64_t n, const Request& request) {
+  void adjust_client_write_count(std::int64_t n, const Request& request) {
     seen_.writes += n;
     seen_.bytes_written += n * request.written_size().count;
   }
@@ -128,6 +131,14 @@ class Mitigation : public RouterStep {
   MitigationCounters counters_{};
   ClientView seen_{};
   std::span<const Operation> operations_;
+
+  // Compatibility aliases.
+  void saw_writes(std::int64_t n, const Request& request) {
+    return adjust_client_write_count(n, request);
+  }
+  void saw_reads(std::int64_t n, const Request& request) {
+    return adjust_client_read_count(n, request);
+  }
 };
 
 /// A static estimate, from the settings alone, of how a mitigation spreads one key's requests.

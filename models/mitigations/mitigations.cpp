@@ -111,7 +111,7 @@ Treatment MitigationsConfig::treatment(double share) const {
   return all;
 }
 
-Treatment MitigationsConfig::spreading(double share) const {
+Treatment MitigationsConfig::key_spreading_treatment(double share) const {
   // At most one mitigation spreads keys; see validate().
   for (const KindAndFactory& entry : factories_) {
     const Treatment one = entry.factory->treatment(share);
@@ -169,11 +169,11 @@ void Mitigations::report(SystemReport& report) const {
     report.mitigations.push_back(c);
     report.stale_reads += c.stale_reads;
     report.staleness += c.staleness;
-    correct(report, steps_[i]->seen());
+    apply_client_view_corrections(report, steps_[i]->client_view_corrections());
   }
 }
 
-void Mitigations::correct(SystemReport& report, const ClientView& seen) {
+void Mitigations::apply_client_view_corrections(SystemReport& report, const ClientView& seen) {
   report.reads = add_clamped_to_zero(report.reads, seen.reads);
   report.acknowledged_writes = add_clamped_to_zero(report.acknowledged_writes, seen.writes);
   report.bytes_read = Bytes{std::max<std::int64_t>(0, report.bytes_read.count + seen.bytes_read)};

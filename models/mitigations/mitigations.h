@@ -36,10 +36,13 @@ class MitigationsConfig {
   /// The combined Treatment of a key with this share of the traffic.
   Treatment treatment(double share) const;
   /// Like treatment(), but only of the mitigations that spread a key over several keys.
-  Treatment spreading(double share) const;
+  Treatment key_spreading_treatment(double share) const;
   /// Whether routers answer some reads themselves, as a cache does.
   bool routers_answer_reads() const;
   bool has(const MitigationKind& kind) const;
+
+  // Compatibility aliases.
+  Treatment spreading(double share) const { return key_spreading_treatment(share); }
 
  private:
   friend class Mitigations;
@@ -63,15 +66,21 @@ class Mitigations : public CountedByCluster {
               std::span<const Operation> operations, double keys, std::uint64_t seed);
 
   /// The first stage of the chain; null if no mitigation acts at the routers.
-  RouterStep* first() { return first_; }
+  RouterStep* first_router_step() { return first_; }
   /// The capacity of the table; null if there is no limit.
   Capacity* capacity() { return capacity_.get(); }
   void report(SystemReport& report) const;
   /// Applies the ClientView corrections to the store's counters.
-  static void correct(SystemReport& report, const ClientView& seen);
+  static void apply_client_view_corrections(SystemReport& report, const ClientView& seen);
   /// Rewrites the keys of a multi-key request; see Mitigation::spread().
   void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) {
     for (const auto& step : steps_) step->spread(keys, attempt, reads);
+  }
+
+  // Compatibility aliases.
+  RouterStep* first() { return first_router_step(); }
+  static void correct(SystemReport& report, const ClientView& seen) {
+    return apply_client_view_corrections(report, seen);
   }
 
  private:

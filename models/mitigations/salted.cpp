@@ -14,7 +14,7 @@ void SaltedSettings::describe(Fields& f) {
   if (keys == SaltedKeys::all) f.without_effect("hot", "every key is salted (./keys)");
 }
 
-Key Salted::name(const Key& key, std::uint32_t i, std::uint32_t salts) {
+Key Salted::salted_key(const Key& key, std::uint32_t i, std::uint32_t salts) {
   if (i == 0) return key;
   return {.hash = mix64(key.hash, HashStream::salt, i),
           .position = key.position + UINT64_MAX / salts * i};
@@ -22,7 +22,7 @@ Key Salted::name(const Key& key, std::uint32_t i, std::uint32_t salts) {
 
 Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t i) const {
   Attempt other = attempt;
-  other.request.key = name(attempt.request.key, i, settings_.salts);
+  other.request.key = salted_key(attempt.request.key, i, settings_.salts);
   static_assert(kMaxSalts <= Attempt::kMaxParts);
   other.part = static_cast<std::uint8_t>(i);
   return other;
@@ -33,37 +33,37 @@ Attempt Salted::with_random_salt(const Attempt& attempt, std::size_t i) const {
       salt_stream_.bits(draw_for(attempt.draws(static_cast<std::uint16_t>(i)), DrawFor::choice));
   Attempt other = attempt;
   other.request.key =
-      name(attempt.request.key, static_cast<std::uint32_t>(below(bits.a, settings_.salts)),
-           settings_.salts);
+      salted_key(attempt.request.key, static_cast<std::uint32_t>(below(bits.a, settings_.salts)),
+                 settings_.salts);
   return other;
 }
 
 bool Salted::treat_as_hot(const Attempt& attempt) {
-  const bool hot =
-      settings_.keys == SaltedKeys::all || hot_.count(attempt.request.key, simulation_.now());
+  const bool hot = settings_.keys == SaltedKeys::all ||
+                   hot_.record_and_check_hot(attempt.request.key, simulation_.now());
   counters_.hot_requests += hot ? 1 : 0;
   return hot;
 }
 
-NodeId Salted::pending_node(const Request& request, std::uint32_t i) {
-  const std::uint64_t part = part_id(request, i);
-  const PendingPart& pending = pending_slot(part);
+NodeId Salted::node_of_pending_subrequest(const Request& request, std::uint32_t i) {
+  const std::uint64_t part = subrequest_id(request, i);
+  const PendingPart& pending = pending_subrequest_slot(part);
   return pending.part == part ? pending.node : kNoNode;
 }
 
-Process Salted::send_part(Attempt part, Join<Reply>::Branch all) {
-  const std::uint64_t id = part_id(part.request, part.part);
+Process Salted::send_salted_subrequest(Attempt part, Join<Reply>::Branch all) {
+  const std::uint64_t id = subrequest_id(part.request, part.part);
   if (part.number > 0) {
-    const NodeId node = pending_node(part.request, part.part);
+    const NodeId node = node_of_pending_subrequest(part.request, part.part);
     if (node != kNoNode) part.failed = node;
   }
   Join<Reply> answer{simulation_, 1};
   next_.serve(part, answer.branch());
-  pending_slot(id) = {id, next_.asked()};
+  pending_subrequest_slot(id) = {id, next_.asked()};
   const Joined how = co_await answer.first();
   if (how != Joined::reached) co_return;
   const Reply& reply = answer.answers()[0];
-  if (reply.good() && pending_slot(id).part == id) pending_slot(id) = {};
+  if (reply.good() && pending_subrequest_slot(id).part == id) pending_subrequest_slot(id) = {};
   all.answer(reply);
 }
 
@@ -75,11 +75,11 @@ Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t fir
   // All parts of a retry avoid a node that failed a part of the previous attempt.
   attempt.failed = kNoNode;
   for (std::uint32_t i = first; attempt.number > 0 && i < settings_.salts; ++i) {
-    const NodeId node = pending_node(attempt.request, i);
+    const NodeId node = node_of_pending_subrequest(attempt.request, i);
     if (node != kNoNode) attempt.failed = node;
   }
   for (std::uint32_t i = first; i < settings_.salts; ++i) {
-    send_part(with_salt(attempt, i), all.branch());
+    send_salted_subrequest(with_salt(attempt, i), all.branch());
   }
   Gathered gathered;
   const Joined how = co_await all.first();

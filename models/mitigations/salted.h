@@ -17,9 +17,12 @@ struct SaltedSettings {
   HotConfig hot{};
   void describe(Fields& f);
   /// The number of salted variants of a key with this share of the traffic; 1 if it is not salted.
-  double names(double share) const {
+  double salted_key_count(double share) const {
     return keys == SaltedKeys::all || share >= hot.share ? salts : 1;
   }
+
+  // Compatibility aliases.
+  double names(double share) const { return salted_key_count(share); }
 };
 
 /// Base class of mitigations that store a key under several salted keys ("names"). Derives the
@@ -36,9 +39,12 @@ class Salted : public Mitigation {
 
   /// The i-th salted key; salt 0 gives the key itself. The salt acts as a prefix, so salted keys
   /// are far apart both by hash and in key order.
-  static Key name(const Key& key, std::uint32_t i, std::uint32_t salts);
+  static Key salted_key(const Key& key, std::uint32_t i, std::uint32_t salts);
 
   // Compatibility aliases.
+  static Key name(const Key& key, std::uint32_t i, std::uint32_t salts) {
+    return salted_key(key, i, salts);
+  }
   static constexpr std::uint32_t kMostSalts = kMaxSalts;
 
  protected:
@@ -73,18 +79,20 @@ class Salted : public Mitigation {
  private:
   /// Sends one part (one salted key) of an attempt. Avoids the node at which the same part of an
   /// earlier attempt failed or is still pending.
-  Process send_part(Attempt part, Join<Reply>::Branch all);
+  Process send_salted_subrequest(Attempt part, Join<Reply>::Branch all);
   /// A part of a request that has not succeeded yet, and the node it was sent to.
   struct PendingPart {
     std::uint64_t part{};
     NodeId node{kNoNode};
   };
-  std::uint64_t part_id(const Request& request, std::uint32_t i) const {
+  std::uint64_t subrequest_id(const Request& request, std::uint32_t i) const {
     return request.id.value * settings_.salts + i + 1;
   }
-  PendingPart& pending_slot(std::uint64_t part) { return pending_parts_[part % kMaxPendingParts]; }
+  PendingPart& pending_subrequest_slot(std::uint64_t part) {
+    return pending_parts_[part % kMaxPendingParts];
+  }
   /// kNoNode if the part succeeded, or if a later part has overwritten its slot.
-  NodeId pending_node(const Request& request, std::uint32_t i);
+  NodeId node_of_pending_subrequest(const Request& request, std::uint32_t i);
 
   HotKeys hot_;
   /// Pending parts live in a fixed table in which later parts overwrite older ones, so that

@@ -23,7 +23,7 @@ class Salting final : public Salted {
     return settings.keys == SaltedKeys::all ? std::optional{Duration{0}} : std::nullopt;
   }
   static Treatment treatment(const SaltingSettings& settings, double share) {
-    const double names = settings.names(share);
+    const double names = settings.salted_key_count(share);
     return {.names = names, .reads = names, .writes = 1};
   }
 
@@ -55,9 +55,9 @@ class Salting final : public Salted {
         continue;
       }
       counters_.extra_reads += settings_.salts - 1;
-      saw_reads(1 - std::int64_t{settings_.salts}, attempt.request);
+      adjust_client_read_count(1 - std::int64_t{settings_.salts}, attempt.request);
       for (std::uint32_t salt = 1; salt < settings_.salts; ++salt) {
-        keys.push_back(name(one.request.key, salt, settings_.salts));
+        keys.push_back(salted_key(one.request.key, salt, settings_.salts));
       }
     }
   }
@@ -66,7 +66,7 @@ class Salting final : public Salted {
     Acknowledged newest = next_.acknowledged(key);
     if (settings_.keys == SaltedKeys::hot && salted_keys_.find(key) == nullptr) return newest;
     for (std::uint32_t i = 1; i < settings_.salts; ++i) {
-      const Acknowledged part = next_.acknowledged(name(key, i, settings_.salts));
+      const Acknowledged part = next_.acknowledged(salted_key(key, i, settings_.salts));
       if (part.version > newest.version) newest = part;
     }
     return newest;
@@ -86,7 +86,7 @@ class Salting final : public Salted {
   Process read_all_salts(Attempt attempt, Join<Reply>::Branch client) {
     const Gathered all = co_await scatter_gather(attempt, 0);
     const bool complete = all.stored == settings_.salts;
-    saw_reads((complete ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
+    adjust_client_read_count((complete ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
     // The whole read is stale if one of its parts is.
     seen_.stale_reads += (complete && all.stale > 0 ? 1 : 0) - std::int64_t{all.stale};
     seen_.staleness += (complete ? all.reply.stale : 0ns) - all.staleness;

@@ -35,13 +35,13 @@ class SplitForHeat final : public Mitigation, public CapacityRule {
   void round(std::vector<Budget>& budgets) override {
     for (std::size_t i = budgets.size(); i-- > 0 && budgets.size() < settings_.max_partitions;) {
       const Budget& b = budgets[i];
-      if (b.hot_rounds >= settings_.after && !b.single_item.found()) split(budgets, i);
+      if (b.hot_rounds >= settings_.after && !b.single_item.found()) split_partition(budgets, i);
     }
     counters_.acted = splits_;  // splits persist, so those of the warm-up count too
   }
 
  private:
-  void split(std::vector<Budget>& budgets, std::size_t i) {
+  void split_partition(std::vector<Budget>& budgets, std::size_t i) {
     const std::uint64_t first = budgets[i].first;
     const std::uint64_t last = i + 1 < budgets.size() ? budgets[i + 1].first - 1 : UINT64_MAX;
     if (first == last) return;

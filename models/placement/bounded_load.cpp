@@ -25,18 +25,18 @@ namespace {
 using boost::multiprecision::cpp_int;
 
 /// A decimal number: digits * 10^exponent.
-struct Decimal {
+struct ScaledDecimal {
   std::uint64_t digits{};
   int exponent{};
 };
 
 // The shortest decimal (at most 17 digits) that round-trips to `value`.
-Decimal shortest_decimal(double value) {
+ScaledDecimal shortest_decimal(double value) {
   std::array<char, 32> text{};
   const auto [end, error] =
       std::to_chars(text.begin(), text.end(), value, std::chars_format::scientific);
   SHARDSIM_CHECK(error == std::errc{}, "a double has at most 24 characters");
-  Decimal d;
+  ScaledDecimal d;
   bool fraction = false;
   const char* at = text.begin();
   for (; at != end && *at != 'e'; ++at) {
@@ -60,15 +60,15 @@ cpp_int power_of_ten(int exponent) {
 
 }  // namespace
 
-std::vector<std::uint64_t> bounded_caps(double epsilon, std::uint32_t partitions,
-                                        const std::vector<Member>& members) {
+std::vector<std::uint64_t> bounded_load_partition_caps(double epsilon, std::uint32_t partitions,
+                                                       const std::vector<Member>& members) {
   // `bound` / `scale` is (1 + epsilon) * partitions, as an exact fraction.
-  const Decimal e = shortest_decimal(epsilon);
+  const ScaledDecimal e = shortest_decimal(epsilon);
   const cpp_int scale = power_of_ten(std::max(0, -e.exponent));
   const cpp_int bound =
       (scale + cpp_int{e.digits} * power_of_ten(std::max(0, e.exponent))) * partitions;
   // Scales the weights to integers with a common power of ten.
-  std::vector<Decimal> weights;
+  std::vector<ScaledDecimal> weights;
   int min_exponent = 0;
   for (const Member& m : members) {
     weights.push_back(shortest_decimal(m.weight));
@@ -76,7 +76,7 @@ std::vector<std::uint64_t> bounded_caps(double epsilon, std::uint32_t partitions
   }
   std::vector<cpp_int> integer_weights;
   cpp_int total_weight = 0;
-  for (const Decimal& w : weights) {
+  for (const ScaledDecimal& w : weights) {
     integer_weights.push_back(cpp_int{w.digits} * power_of_ten(w.exponent - min_exponent));
     total_weight += integer_weights.back();
   }
@@ -125,8 +125,8 @@ struct BoundedLoadParameters {
 /// and partitions are inserted in ID order.
 class BoundedLoad final : public EqualPartitions {
  public:
-  static PlacementSize size(const BoundedLoadParameters& p, const PlacementInput& input) {
-    return size_with(p.partitions, input);
+  static PlacementSize size(const BoundedLoadParameters& params, const PlacementInput& input) {
+    return size_with(params.partitions, input);
   }
   BoundedLoad(const BoundedLoadParameters& p, const PlacementInput& input)
       : EqualPartitions(p.partitions) {
@@ -134,7 +134,8 @@ class BoundedLoad final : public EqualPartitions {
     const SpreadRule rule{members, input.replicas, input.spread};
     const std::vector<RingToken> tokens = random_tokens(members, p.virtual_nodes, input.seed);
     const RandomStream stream{input.seed, Purpose::placement};
-    std::vector<std::uint64_t> remaining = bounded_caps(p.epsilon, p.partitions, members);
+    std::vector<std::uint64_t> remaining =
+        bounded_load_partition_caps(p.epsilon, p.partitions, members);
     // `next` maps each token to a token at or after it whose node may still be below its cap.
     // Searches compress these paths (path halving).
     std::vector<std::uint32_t> next(tokens.size());
@@ -153,9 +154,9 @@ class BoundedLoad final : public EqualPartitions {
                          [&](std::size_t i) { return tokens[(at + i) % tokens.size()].member; });
     });
   }
-  static std::optional<std::string> objection(const BoundedLoadParameters& p,
+  static std::optional<std::string> objection(const BoundedLoadParameters& params,
                                               const PlacementInput& input) {
-    return validate_virtual_nodes(p.virtual_nodes, input);
+    return validate_virtual_nodes(params.virtual_nodes, input);
   }
 
  private:

@@ -12,7 +12,10 @@ namespace shardsim {
 /// 1,000 is 1,100, where binary floating point gives slightly more. Takes O(members) big-integer
 /// operations. Source: Mirrokni, Thorup and Zadimoghaddam, "Consistent Hashing with Bounded Loads",
 /// SODA 2018.
-std::vector<std::uint64_t> bounded_caps(double epsilon, std::uint32_t partitions,
-                                        const std::vector<Member>& members);
+std::vector<std::uint64_t> bounded_load_partition_caps(double epsilon, std::uint32_t partitions,
+                                                       const std::vector<Member>& members);
+
+// Compatibility aliases.
+inline constexpr auto& bounded_caps = bounded_load_partition_caps;
 
 }  // namespace shardsim

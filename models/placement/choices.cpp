@@ -23,7 +23,7 @@ bool choices_meet_load_bound(std::uint32_t d, const std::vector<double>& head, d
   for (const double p : head) {
     prefix += p;
     missed *= missed_by_one;
-    const double reached = 1 - missed;  // b / n in the formula of head_choices()
+    const double reached = 1 - missed;  // b / n in the formula of compute_hot_key_choices()
     const double inside =
         power(reached, d) * (head_share - prefix) + reached * reached * (1 - head_share);
     if (prefix + inside > reached * (1 + n * epsilon)) return false;
@@ -33,7 +33,8 @@ bool choices_meet_load_bound(std::uint32_t d, const std::vector<double>& head, d
 
 }  // namespace
 
-HeadChoices head_choices(const std::vector<double>& head, std::uint32_t workers, double epsilon) {
+HeadChoices compute_hot_key_choices(const std::vector<double>& head, std::uint32_t workers,
+                                    double epsilon) {
   const double head_share = std::accumulate(head.begin(), head.end(), 0.0);
   HeadChoices found{.keys = head.size(), .share = head_share, .choices = 2};
   while (found.choices < workers &&

@@ -55,6 +55,13 @@ struct HeadChoices {
 /// keys in descending order. Takes O(d |head|). Source: Nasir, De Francisci Morales, Kourtellis and
 /// Serafini, "When two choices are not enough: balancing at scale in distributed stream
 /// processing", ICDE 2016, section 4 (D-Choices).
-HeadChoices head_choices(const std::vector<double>& head, std::uint32_t workers, double epsilon);
+HeadChoices compute_hot_key_choices(const std::vector<double>& head, std::uint32_t workers,
+                                    double epsilon);
+
+// Compatibility aliases.
+inline HeadChoices head_choices(const std::vector<double>& head, std::uint32_t workers,
+                                double epsilon) {
+  return compute_hot_key_choices(head, workers, epsilon);
+}
 
 }  // namespace shardsim

@@ -34,14 +34,17 @@ class CopysetPermutation {
   std::vector<std::uint32_t> initial_permutation() const {
     std::vector<std::uint32_t> shuffled(members_.size());
     std::iota(shuffled.begin(), shuffled.end(), 0u);
-    std::ranges::sort(shuffled, {}, [&](std::uint32_t m) { return std::pair{draw(m), m}; });
+    std::ranges::sort(shuffled, {}, [&](std::uint32_t m) {
+      return std::pair{random_draw_for_member(m), m};
+    });
     std::vector<std::vector<std::uint32_t>> left(rule_.domains());
     for (const std::uint32_t m : shuffled) left[rule_.domain_of(m)].push_back(m);
 
     // Orders domains by the number of members left; ties are broken at random.
     std::priority_queue<std::tuple<std::size_t, std::uint64_t, std::uint32_t>> domains;
     const auto offer = [&](std::uint32_t d) {
-      if (!left[d].empty()) domains.emplace(left[d].size(), draw(left[d].back()), d);
+      if (!left[d].empty())
+        domains.emplace(left[d].size(), random_draw_for_member(left[d].back()), d);
     };
     for (std::uint32_t d = 0; d < left.size(); ++d) offer(d);
     std::vector<std::uint32_t> permutation;
@@ -65,7 +68,7 @@ class CopysetPermutation {
   /// own failure domain.
   void insert(std::uint32_t member, std::vector<std::uint32_t>& permutation) const {
     const std::size_t n = permutation.size();
-    const std::size_t start = below(draw(member), n);
+    const std::size_t start = below(random_draw_for_member(member), n);
     std::size_t best = start;
     std::size_t min_same_domain = SIZE_MAX;
     for (std::size_t i = 0; i < n && min_same_domain > 0; ++i) {
@@ -88,7 +91,7 @@ class CopysetPermutation {
   // Placement strategies use the same random stream with small numbers, so these draws set the top
   // bit.
   static constexpr std::uint64_t kPermutationDrawBit = std::uint64_t{1} << 63;
-  std::uint64_t draw(std::uint32_t member) const {
+  std::uint64_t random_draw_for_member(std::uint32_t member) const {
     return stream_
         .bits({.request = kPermutationDrawBit | permutation_index_,
                .entity = members_[member].node.value})
@@ -118,7 +121,7 @@ class Copysets final : public Placement {
         const auto set = rule.choose(permutation.size(), [&](std::size_t i) {
           return permutation[(at + i) % permutation.size()];
         });
-        NodeId* row = &sets_[row_of(order, members[permutation[at]].node)];
+        NodeId* row = &sets_[copyset_table_offset(order, members[permutation[at]].node)];
         for (std::size_t i = 0; i < copies_; ++i) row[i] = members[set[i]].node;
         permutations_[order].push_back(row[0]);
       }
@@ -133,7 +136,7 @@ class Copysets final : public Placement {
   }
 
   Located locate(const Key& key) const override {
-    return with_copyset(primary_placement_->locate(key), key.hash);
+    return expand_to_copyset(primary_placement_->locate(key), key.hash);
   }
   void prefetch(const Key& key, PrefetchStage when) const override {
     primary_placement_->prefetch(key, when);
@@ -143,11 +146,11 @@ class Copysets final : public Placement {
   ReplicaSet replicas_of(PartitionId partition) const override {
     const ReplicaSet first = primary_placement_->replicas_of(partition);
     if (first.empty() || (permutation_of_.empty() && permutation_count_ > 1)) return {};
-    return with_copyset({partition, first}, 0).replicas;
+    return expand_to_copyset({partition, first}, 0).replicas;
   }
   std::vector<Piece> pieces() const override {
     std::vector<Piece> pieces = primary_placement_->pieces();
-    for (Piece& p : pieces) p.located = with_copyset(p.located, 0);
+    for (Piece& p : pieces) p.located = expand_to_copyset(p.located, 0);
     return pieces;
   }
   std::vector<ReplicaSet> copysets() const override {
@@ -162,7 +165,7 @@ class Copysets final : public Placement {
            Bytes{static_cast<std::int64_t>(sets_.capacity() * sizeof(NodeId) +
                                            permutation_of_.capacity() * sizeof(std::uint32_t))};
   }
-  const Placement& first() const { return *primary_placement_; }
+  const Placement& primary_placement() const { return *primary_placement_; }
 
  private:
   static constexpr std::uint32_t kNoPermutation = UINT32_MAX;
@@ -193,18 +196,18 @@ class Copysets final : public Placement {
   std::uint32_t pick_permutation(std::uint64_t draw) const {
     return static_cast<std::uint32_t>(below(draw, permutation_count_));
   }
-  std::size_t row_of(std::uint32_t order, NodeId node) const {
+  std::size_t copyset_table_offset(std::uint32_t order, NodeId node) const {
     return (order * nodes_ + node.index()) * copies_;
   }
   ReplicaSet copyset_at(std::uint32_t order, NodeId first) const {
-    const NodeId* row = &sets_[row_of(order, first)];
+    const NodeId* row = &sets_[copyset_table_offset(order, first)];
     ReplicaSet set;
     for (std::size_t i = 0; i < copies_; ++i) set.push_back(row[i]);
     return set;
   }
   /// Expands the primary replica to its copyset. If partitions are intervals, all keys of a
   /// partition have the same copyset.
-  Located with_copyset(Located located, std::uint64_t hash) const {
+  Located expand_to_copyset(Located located, std::uint64_t hash) const {
     const std::uint32_t order = permutation_of_.empty()
                                     ? pick_permutation(mix64(hash, HashStream::copyset))
                                     : permutation_of_[located.partition.index()];
@@ -233,7 +236,7 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
   PlacementInput single = input;
   single.replicas = 1;
   if (input.previous != nullptr) {
-    single.previous = &static_cast<const Copysets*>(input.previous)->first();
+    single.previous = &static_cast<const Copysets*>(input.previous)->primary_placement();
   }
   return std::make_unique<Copysets>(strategy.build(single), input,
                                     scatter_width / min_scatter_width(replicas));

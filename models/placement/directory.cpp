@@ -34,17 +34,17 @@ struct DirectoryParameters {
 /// (Slicer), OSDI 2016.
 class Directory final : public EqualPartitions {
  public:
-  static PlacementSize size(const DirectoryParameters& p, const PlacementInput& input) {
-    return size_with(p.partitions, input);
+  static PlacementSize size(const DirectoryParameters& params, const PlacementInput& input) {
+    return size_with(params.partitions, input);
   }
-  Directory(const DirectoryParameters& p, const PlacementInput& input)
-      : EqualPartitions(p.partitions) {
+  Directory(const DirectoryParameters& params, const PlacementInput& input)
+      : EqualPartitions(params.partitions) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
     const auto* previous = dynamic_cast<const Directory*>(input.previous);
     const auto owners =
-        reassign_ranges(p.partitions, previous, members, rendezvous_hash, input.seed);
+        reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
     place(members, rule, [&](std::uint32_t partition) {
       return choose_range_replicas(owners[partition], partition, rule, rendezvous_hash, input.seed);
     });

@@ -38,7 +38,7 @@ std::uint32_t DxHash::add() {
   return bucket;
 }
 
-std::uint32_t DxHash::next_working(std::uint32_t bucket) const {
+std::uint32_t DxHash::next_working_bucket(std::uint32_t bucket) const {
   while (!is_working(bucket)) bucket = (bucket + 1) & (capacity() - 1);
   return bucket;
 }

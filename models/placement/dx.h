@@ -27,7 +27,7 @@ class DxHash {
     std::uint64_t state = hash;
     std::uint32_t bucket = bucket_of(state);
     for (std::uint64_t probes = 1; !is_working(bucket); ++probes) {
-      if (probes == max_probes_) return next_working(bucket);
+      if (probes == max_probes_) return next_working_bucket(bucket);
       state = state * 2862933555777941757u + 1;
       bucket = bucket_of(state);
     }
@@ -51,7 +51,7 @@ class DxHash {
   std::uint32_t bucket_of(std::uint64_t state) const {
     return static_cast<std::uint32_t>(state >> 1 >> (63 - bits_));
   }
-  std::uint32_t next_working(std::uint32_t bucket) const;
+  std::uint32_t next_working_bucket(std::uint32_t bucket) const;
 
   int bits_;
   std::uint64_t max_probes_;

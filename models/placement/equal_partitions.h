@@ -17,15 +17,17 @@ class EqualPartitions : public Placement {
  public:
   Located locate(const Key& key) const final {
     const PartitionId partition{static_cast<std::uint32_t>(below(key.hash, partitions_))};
-    return {partition, row(partition.index())};
+    return {partition, replica_set_at(partition.index())};
   }
   std::size_t partitions() const final { return partitions_; }
-  ReplicaSet replicas_of(PartitionId partition) const final { return row(partition.index()); }
+  ReplicaSet replicas_of(PartitionId partition) const final {
+    return replica_set_at(partition.index());
+  }
   std::vector<Piece> pieces() const final {
     std::vector<Piece> pieces;
     pieces.reserve(partitions_);
     for (std::uint32_t p = 0; p < partitions_; ++p) {
-      pieces.push_back({last_hash(p, partitions_), {PartitionId{p}, row(p)}});
+      pieces.push_back({last_hash(p, partitions_), {PartitionId{p}, replica_set_at(p)}});
     }
     return pieces;
   }
@@ -60,7 +62,7 @@ class EqualPartitions : public Placement {
   }
 
  private:
-  ReplicaSet row(std::size_t partition) const {
+  ReplicaSet replica_set_at(std::size_t partition) const {
     ReplicaSet replicas;
     const NodeId* first = &nodes_[partition * copies_];
     for (std::size_t i = 0; i < copies_; ++i) replicas.push_back(first[i]);

@@ -44,7 +44,8 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
     for (std::size_t p = 0; p < count_; ++p) {
       if (copies[p].round_over()) copies[p].begin_round();
       find_eligible(copies[p]);
-      const std::uint32_t member = rendezvous_hash.preferred(mix64(p, HashStream::copy), eligible);
+      const std::uint32_t member =
+          rendezvous_hash.top_ranked_eligible_member(mix64(p, HashStream::copy), eligible);
       copies[p].take(member);
       ++held[member];
     }

@@ -34,11 +34,11 @@ IntervalTable::IntervalTable(const std::vector<std::uint64_t>& lasts, std::span<
   first_.push_back(static_cast<std::uint32_t>(rows_ - 1));
 }
 
-std::size_t IntervalTable::search(std::uint64_t value, std::size_t first,
-                                  std::size_t last_row) const {
+std::size_t IntervalTable::binary_search_row(std::uint64_t value, std::size_t first,
+                                             std::size_t last_row) const {
   while (first < last_row) {
     const std::size_t middle = first + (last_row - first) / 2;
-    if (last(middle) < value) {
+    if (interval_end(middle) < value) {
       first = middle + 1;
     } else {
       last_row = middle;

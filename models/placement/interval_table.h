@@ -36,8 +36,8 @@ class IntervalTable {
     const std::uint32_t* entry = &first_[value >> shift_];
     std::size_t row = entry[0];
     if (entry[1] - entry[0] > kLongestScan) [[unlikely]]
-      return search(value, entry[0], entry[1]);
-    while (last(row) < value) ++row;
+      return binary_search_row(value, entry[0], entry[1]);
+    while (interval_end(row) < value) ++row;
     return row;
   }
   /// Prefetches the memory that find() will read: first the index, then the rows.
@@ -47,7 +47,7 @@ class IntervalTable {
     prefetch_line(row);
     prefetch_line(row + 2 * stride_);
   }
-  std::uint64_t last(std::size_t row) const {
+  std::uint64_t interval_end(std::size_t row) const {
     std::uint64_t value;
     std::memcpy(&value, &words_[row * stride_], sizeof value);
     return value;
@@ -65,9 +65,12 @@ class IntervalTable {
         static_cast<std::int64_t>((words_.capacity() + first_.capacity()) * sizeof(std::uint32_t))};
   }
 
+  // Compatibility aliases.
+  std::uint64_t last(std::size_t row) const { return interval_end(row); }
+
  private:
   static constexpr std::uint32_t kLongestScan = 16;
-  std::size_t search(std::uint64_t value, std::size_t first, std::size_t last_row) const;
+  std::size_t binary_search_row(std::uint64_t value, std::size_t first, std::size_t last_row) const;
 
   LargeVector<std::uint32_t> words_;  ///< the rows: the last value (two words), then the nodes
   /// Indexed by the top bits of a value: the first row that can hold it.

@@ -48,7 +48,7 @@ class Jump final : public NodePlacement {
     return located(choice);
   }
   Bytes memory() const override {
-    return memory_of_nodes() +
+    return node_table_memory() +
            Bytes{static_cast<std::int64_t>(partitions() * sizeof(std::uint32_t))};
   }
 

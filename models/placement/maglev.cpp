@@ -85,37 +85,39 @@ struct MaglevParameters {
 /// for M slots. Source: Eisenbud et al., NSDI 2016, section 3.4; for weights see maglev_table().
 class Maglev final : public EqualPartitions {
  public:
-  static PlacementSize size(const MaglevParameters& p, const PlacementInput& input) {
-    return size_with(p.table_size, input);
+  static PlacementSize size(const MaglevParameters& params, const PlacementInput& input) {
+    return size_with(params.table_size, input);
   }
   Maglev(const MaglevParameters& p, const PlacementInput& input)
       : Maglev(p, input, ordered_members(input)) {}
-  static std::optional<std::string> objection(const MaglevParameters& p,
+  static std::optional<std::string> objection(const MaglevParameters& params,
                                               const PlacementInput& input) {
     const std::size_t nodes = input.membership.members.size();
-    const bool too_small = p.table_size < nodes;
-    if (!too_small && is_prime(p.table_size)) return {};
-    auto right = static_cast<std::uint32_t>(std::max<std::size_t>(p.table_size, nodes));
+    const bool too_small = params.table_size < nodes;
+    if (!too_small && is_prime(params.table_size)) return {};
+    auto right = static_cast<std::uint32_t>(std::max<std::size_t>(params.table_size, nodes));
     while (!is_prime(right)) ++right;
-    return fmt::format("a table of {} slots (/store/placement/table_size) {}; try {}", p.table_size,
+    return fmt::format("a table of {} slots (/store/placement/table_size) {}; try {}",
+                       params.table_size,
                        too_small ? fmt::format("is too small for {} nodes", nodes)
                                  : std::string{"is not of prime size"},
                        right);
   }
 
  private:
-  Maglev(const MaglevParameters& p, const PlacementInput& input, const std::vector<Member>& members)
-      : EqualPartitions(p.table_size) {
+  Maglev(const MaglevParameters& params, const PlacementInput& input,
+         const std::vector<Member>& members)
+      : EqualPartitions(params.table_size) {
     const RandomStream stream{input.seed, Purpose::placement};
     std::vector<MaglevBackend> backends;
     for (const Member& m : members) {
       const RandomBits bits = stream.bits({.entity = m.node.value});
-      backends.push_back(
-          {.offset = static_cast<std::uint32_t>(below(bits.a, p.table_size)),
-           .skip = static_cast<std::uint32_t>(below(bits.b, std::uint64_t{p.table_size} - 1) + 1),
-           .weight = m.weight});
+      backends.push_back({.offset = static_cast<std::uint32_t>(below(bits.a, params.table_size)),
+                          .skip = static_cast<std::uint32_t>(
+                              below(bits.b, std::uint64_t{params.table_size} - 1) + 1),
+                          .weight = m.weight});
     }
-    const std::vector<std::uint32_t> table = maglev_table(p.table_size, backends);
+    const std::vector<std::uint32_t> table = maglev_table(params.table_size, backends);
     const SpreadRule rule{members, input.replicas, input.spread};
     place(members, rule, [&](std::size_t slot) {
       return rule.choose(table.size(), [&](std::size_t i) {

@@ -27,7 +27,7 @@ void MementoHash::remove(std::uint32_t bucket) {
   if (2 * removed_.size() > table_.size()) {
     resize_table(std::max(2 * table_.size(), kMinRemovedTableSize));
   } else {
-    insert(bucket, working - 1);
+    record_removed_bucket(bucket, working - 1);
   }
 }
 
@@ -44,7 +44,7 @@ std::uint32_t MementoHash::add() {
   return bucket;
 }
 
-void MementoHash::insert(std::uint32_t bucket, std::uint32_t left) {
+void MementoHash::record_removed_bucket(std::uint32_t bucket, std::uint32_t left) {
   std::size_t at = home_slot(bucket);
   while (table_[at].left != 0) {
     SHARDSIM_CHECK(table_[at].bucket != bucket, "a bucket is removed once");
@@ -57,7 +57,7 @@ void MementoHash::resize_table(std::size_t entries) {
   table_ = LargeVector<Entry>(entries);
   shift_ = 32 - std::countr_zero(static_cast<std::uint32_t>(entries));
   std::uint32_t left = size_;
-  for (const std::uint32_t bucket : removed_) insert(bucket, --left);
+  for (const std::uint32_t bucket : removed_) record_removed_bucket(bucket, --left);
 }
 
 Bytes MementoHash::memory() const {

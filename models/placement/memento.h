@@ -31,9 +31,10 @@ class MementoHash {
   std::uint32_t find(std::uint64_t hash) const {
     std::uint32_t bucket = jump_hash(hash, size_);
     if (removed_.empty()) return bucket;
-    while (const std::uint32_t left = working_at_removal(bucket)) {
+    while (const std::uint32_t left = working_count_at_removal(bucket)) {
       auto next = static_cast<std::uint32_t>(below(redraw(hash, bucket), left));
-      for (std::uint32_t l = working_at_removal(next); l >= left; l = working_at_removal(next))
+      for (std::uint32_t l = working_count_at_removal(next); l >= left;
+           l = working_count_at_removal(next))
         next = l;
       bucket = next;
     }
@@ -61,13 +62,13 @@ class MementoHash {
     std::uint32_t left{};
   };
   // Number of working buckets after `bucket` was removed; 0 if it is working.
-  std::uint32_t working_at_removal(std::uint32_t bucket) const {
+  std::uint32_t working_count_at_removal(std::uint32_t bucket) const {
     std::size_t at = home_slot(bucket);
     while (table_[at].left != 0 && table_[at].bucket != bucket) at = (at + 1) & (table_.size() - 1);
     return table_[at].left;
   }
   std::size_t home_slot(std::uint32_t bucket) const { return (bucket * 0x9e3779b1u) >> shift_; }
-  void insert(std::uint32_t bucket, std::uint32_t left);
+  void record_removed_bucket(std::uint32_t bucket, std::uint32_t left);
   void resize_table(std::size_t entries);
 
   std::uint32_t size_;

@@ -20,8 +20,8 @@ class MovementTally {
     const Amount amount = part.amount;
     keys_ += amount;
     copies_ += amount * part.after.size();
-    mark(held_before_, part.before);
-    mark(held_after_, part.after);
+    mark_replica_holders(held_before_, part.before);
+    mark_replica_holders(held_after_, part.after);
     for (const ReplicaMove& m : pair_replicas(part.before, part.after)) {
       if (!moves_.empty() && moves_.back().from == m.from && moves_.back().to == m.to) {
         moves_.back().amount += amount;
@@ -46,7 +46,8 @@ class MovementTally {
       }
       result.flows.push_back({first.from, first.to, ratio(amount, copies_)});
       moved += amount;
-      if (survives(first.from) && survives(first.to)) between_survivors += amount;
+      if (holds_data_before_and_after(first.from) && holds_data_before_and_after(first.to))
+        between_survivors += amount;
     }
     result.keys_moved_fraction = ratio(moved, copies_);
     result.moved_between_survivors = ratio(between_survivors, copies_);
@@ -59,13 +60,13 @@ class MovementTally {
     NodeId to{};
     Amount amount{};
   };
-  static void mark(std::vector<bool>& held, const ReplicaSet& nodes) {
+  static void mark_replica_holders(std::vector<bool>& held, const ReplicaSet& nodes) {
     for (const NodeId node : nodes) {
       if (node.index() >= held.size()) held.resize(node.index() + 1);
       held[node.index()] = true;
     }
   }
-  bool survives(NodeId node) const {
+  bool holds_data_before_and_after(NodeId node) const {
     const std::size_t i = node.index();
     return i < held_before_.size() && held_before_[i] && i < held_after_.size() && held_after_[i];
   }

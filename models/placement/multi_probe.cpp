@@ -46,7 +46,7 @@ class MultiProbe final : public NodePlacement {
  public:
   MultiProbe(const MultiProbeParameters& p, const PlacementInput& input)
       : MultiProbe(p, input, ordered_members(input)) {}
-  static std::optional<std::string> objection(const MultiProbeParameters& p,
+  static std::optional<std::string> objection(const MultiProbeParameters& params,
                                               const PlacementInput& input) {
     // A node's point count is rounded to an integer. The rounding must not add more imbalance than
     // multi-probe hashing has anyway.
@@ -54,7 +54,7 @@ class MultiProbe final : public NodePlacement {
     double min_weight = 1;
     for (const Member& m : input.membership.members) min_weight = std::min(min_weight, m.weight);
     for (const Member& m : input.membership.members) {
-      const double exact = p.points * m.weight;
+      const double exact = params.points * m.weight;
       const double whole = std::floor(exact + 0.5);
       if (std::abs(whole - exact) <= kMaxRoundingError * exact) continue;
       return fmt::format(
@@ -80,7 +80,7 @@ class MultiProbe final : public NodePlacement {
     }
     return located(choice);
   }
-  Bytes memory() const override { return memory_of_nodes() + ring_.memory(); }
+  Bytes memory() const override { return node_table_memory() + ring_.memory(); }
 
  private:
   MultiProbe(const MultiProbeParameters& p, const PlacementInput& input,

@@ -26,7 +26,7 @@ MultiProbeRing::MultiProbeRing(const std::vector<RingToken>& points, std::uint32
   }
 }
 
-std::vector<double> MultiProbeRing::shares(std::size_t members) const {
+std::vector<double> MultiProbeRing::key_shares_by_member(std::size_t members) const {
   struct Arc {
     double length;  ///< length of the arc, as a fraction of the whole ring
     std::uint32_t member;

@@ -60,12 +60,15 @@ class MultiProbeRing {
   /// other probes are to their points. The share is thus the integral over the point's arc of k
   /// S(d)^(k-1). Here S(d) is the part of the ring that is farther than d from its point; it is
   /// linear between the lengths of the arcs. Takes O(points log points).
-  std::vector<double> shares(std::size_t members) const;
+  std::vector<double> key_shares_by_member(std::size_t members) const;
   Bytes memory() const {
     return Bytes{static_cast<std::int64_t>(positions_.capacity() * sizeof(std::uint64_t) +
                                            (members_.capacity() + first_.capacity()) *
                                                sizeof(std::uint32_t))};
   }
+
+  // Compatibility aliases.
+  std::vector<double> shares(std::size_t members) const { return key_shares_by_member(members); }
 
  private:
   /// The first point at or after `place`, wrapping around.

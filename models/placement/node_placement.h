@@ -41,9 +41,12 @@ class NodePlacement : public Placement {
     for (std::size_t i = 0; i < choice.size(); ++i) located.replicas.push_back(nodes_[choice[i]]);
     return located;
   }
-  Bytes memory_of_nodes() const {
+  Bytes node_table_memory() const {
     return Bytes{static_cast<std::int64_t>(nodes_.capacity() * sizeof(NodeId))};
   }
+
+  // Compatibility aliases.
+  Bytes memory_of_nodes() const { return node_table_memory(); }
 
  private:
   SpreadRule rule_;

@@ -32,7 +32,7 @@ std::vector<Placement::Piece> PartitionMap::pieces() const {
   std::vector<Piece> pieces;
   pieces.reserve(rows_.rows());
   for (std::size_t row = 0; row < rows_.rows(); ++row) {
-    pieces.push_back({rows_.last(row), {partition_ids_[row], rows_.replicas(row)}});
+    pieces.push_back({rows_.interval_end(row), {partition_ids_[row], rows_.replicas(row)}});
   }
   return pieces;
 }

@@ -34,11 +34,11 @@ struct RangeParameters {
 /// al. (Bigtable), OSDI 2006, section 5.2 and after it HBase, TiKV, CockroachDB.
 class KeyRanges final : public Placement {
  public:
-  KeyRanges(const RangeParameters& p, const PlacementInput& input) {
+  KeyRanges(const RangeParameters& params, const PlacementInput& input) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
-    const std::vector<std::uint64_t> lasts = range_ends(p.partitions, input.sorted_positions);
+    const std::vector<std::uint64_t> lasts = range_ends(params.partitions, input.sorted_positions);
     const auto owners = assign_ranges(lasts.size(), members, rendezvous_hash, input.seed);
     std::vector<NodeId> nodes;
     nodes.reserve(lasts.size() * rule.copies());
@@ -63,7 +63,7 @@ class KeyRanges final : public Placement {
     std::vector<Piece> pieces;
     pieces.reserve(ranges_.rows());
     for (std::uint32_t row = 0; row < ranges_.rows(); ++row) {
-      pieces.push_back({ranges_.last(row), {PartitionId{row}, ranges_.replicas(row)}});
+      pieces.push_back({ranges_.interval_end(row), {PartitionId{row}, ranges_.replicas(row)}});
     }
     return pieces;
   }

@@ -108,7 +108,8 @@ std::vector<std::uint32_t> assign_free_ranges(const RangeQuotas& shares, std::ve
         rest.push_back(range);
         continue;
       }
-      const std::uint32_t to = rendezvous_hash.preferred(range_hash(range, seed), eligible);
+      const std::uint32_t to =
+          rendezvous_hash.top_ranked_eligible_member(range_hash(range, seed), eligible);
       held[to].push_back(range);
       if (held[to].size() >= limit[to]) {
         eligible[to] = 0;
@@ -133,7 +134,7 @@ SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
                                          std::uint64_t seed) {
   SpreadRule::Choice choice{rule};
   choice.take(owner);
-  rendezvous_hash.complete(range_hash(range, seed), choice);
+  rendezvous_hash.choose_remaining_replicas(range_hash(range, seed), choice);
   return choice;
 }
 

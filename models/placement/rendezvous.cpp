@@ -29,12 +29,12 @@ class Rendezvous final : public NodePlacement {
       : Rendezvous(ordered_members(input), input) {}
 
   Located locate(const Key& key) const override {
-    if (rule().copies() == 1) return located(rendezvous_hash_.first(key.hash));
+    if (rule().copies() == 1) return located(rendezvous_hash_.top_ranked_member(key.hash));
     SpreadRule::Choice choice{rule()};
-    rendezvous_hash_.complete(key.hash, choice);
+    rendezvous_hash_.choose_remaining_replicas(key.hash, choice);
     return located(choice);
   }
-  Bytes memory() const override { return memory_of_nodes() + rendezvous_hash_.memory(); }
+  Bytes memory() const override { return node_table_memory() + rendezvous_hash_.memory(); }
 
  private:
   Rendezvous(const std::vector<Member>& members, const PlacementInput& input)

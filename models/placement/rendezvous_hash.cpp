@@ -48,19 +48,21 @@ struct EqualWeightCosts {
   const std::uint64_t* salts;
   static constexpr bool kCheap = true;
   // The cost of member i; always below kMaxCost
-  Cost of(std::size_t i) const { return ~finalize_hash(partial_hash(key, salts[i])) >> 1; }
-  static Bound bound(Cost limit) {
+  Cost cost_of_member(std::size_t i) const {
+    return ~finalize_hash(partial_hash(key, salts[i])) >> 1;
+  }
+  static Bound hash_bound_for_cost(Cost limit) {
     constexpr std::uint64_t kUntouched = ~std::uint64_t{0} << 31;
     return limit >= std::uint64_t{1} << 63 ? 0 : (0 - 2 * limit) & kUntouched;
   }
   bool below(std::size_t i, Cost limit, Bound bound, Cost& cost) const {
     if (partial_hash(key, salts[i]) < bound) return false;
-    cost = of(i);
+    cost = cost_of_member(i);
     return cost < limit;
   }
   /// Whether none of the kMembersPerBatch members from `i` on has a cost below the limit. This
   /// takes one branch for all of them.
-  bool none_below(std::size_t i, Bound bound) const {
+  bool is_batch_above_limit(std::size_t i, Bound bound) const {
     const auto is_above = [&](std::size_t j) -> unsigned {
       return partial_hash(key, salts[i + j]) < bound ? 1 : 0;
     };
@@ -76,7 +78,7 @@ struct WeightedCosts {
   const std::uint64_t* salts;
   const double* weights;
   static constexpr bool kCheap = false;
-  static Bound bound(Cost) { return {}; }
+  static Bound hash_bound_for_cost(Cost) { return {}; }
   bool below(std::size_t i, Cost limit, Bound, Cost& cost) const {
     const double u = unit(finalize_hash(partial_hash(key, salts[i])));
     // -ln u is greater than 1 - u, so the cost is above the limit, too.
@@ -84,7 +86,7 @@ struct WeightedCosts {
     cost = -portable_log(u) / weights[i];
     return cost < limit;
   }
-  static bool none_below(std::size_t, Bound) { return false; }
+  static bool is_batch_above_limit(std::size_t, Bound) { return false; }
   static constexpr Cost kMaxCost = 1e300;
 };
 
@@ -102,7 +104,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   std::array<Candidate, kMaxReplicas> best;  // in ascending order of cost
   std::size_t found = 0;
   typename Costs::Cost limit = Costs::kMaxCost;
-  auto bound = Costs::bound(limit);
+  auto bound = Costs::hash_bound_for_cost(limit);
   for (std::uint32_t i = 0; i < members; ++i) {
     typename Costs::Cost cost;
     if (!costs.below(i, limit, bound, cost) || !choice.may_take(i)) continue;
@@ -119,7 +121,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
     best[at] = {cost, i};
     if (found < need) continue;
     limit = best[need - 1].cost;
-    bound = Costs::bound(limit);
+    bound = Costs::hash_bound_for_cost(limit);
   }
   for (std::size_t i = 0; i < found; ++i) choice.take(best[i].member);
 }
@@ -128,13 +130,13 @@ template <class Costs, class IsEligible>
 std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
                                  const IsEligible& is_eligible) {
   typename Costs::Cost limit = Costs::kMaxCost;
-  auto bound = Costs::bound(limit);
+  auto bound = Costs::hash_bound_for_cost(limit);
   std::uint32_t best = UINT32_MAX;
   const auto consider = [&](std::uint32_t i) {
     typename Costs::Cost cost;
     if (!costs.below(i, limit, bound, cost) || !is_eligible(i)) return;
     limit = cost;
-    bound = Costs::bound(limit);
+    bound = Costs::hash_bound_for_cost(limit);
     best = i;
   };
   std::uint32_t i = 0;
@@ -144,16 +146,16 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
     std::array<typename Costs::Cost, kBranchlessPrefix> cost;
     const auto n = static_cast<std::uint32_t>(std::min(members, kBranchlessPrefix));
     for (; i < n; ++i) {
-      cost[i] = is_eligible(i) ? costs.of(i) : Costs::kMaxCost;
+      cost[i] = is_eligible(i) ? costs.cost_of_member(i) : Costs::kMaxCost;
       limit = std::min(limit, cost[i]);
     }
     if (limit != Costs::kMaxCost) {
       for (best = 0; cost[best] != limit;) ++best;
     }
-    bound = Costs::bound(limit);
+    bound = Costs::hash_bound_for_cost(limit);
   }
   for (; i + kMembersPerBatch <= members; i += kMembersPerBatch) {
-    if (costs.none_below(i, bound)) continue;
+    if (costs.is_batch_above_limit(i, bound)) continue;
     for (std::uint32_t j = 0; j < kMembersPerBatch; ++j) consider(i + j);
   }
   for (; i < members; ++i) consider(i);
@@ -162,7 +164,7 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
 }
 
 template <class Costs>
-void complete_by_cost(const Costs& costs, std::size_t members, SpreadRule::Choice& choice) {
+void add_lowest_cost_replicas(const Costs& costs, std::size_t members, SpreadRule::Choice& choice) {
   if (choice.rule().domains() >= choice.rule().copies()) {
     take_from_distinct_domains(costs, members, choice);
     return;
@@ -180,7 +182,7 @@ void complete_by_cost(const Costs& costs, std::size_t members, SpreadRule::Choic
 }  // namespace
 
 RendezvousHash::RendezvousHash(const std::vector<Member>& members, std::uint64_t seed)
-    : equal_weights_(equal_weights(members)) {
+    : equal_weights_(has_equal_weights(members)) {
   const RandomStream stream{seed, Purpose::placement};
   for (const Member& m : members) {
     salts_.push_back(stream.bits({.entity = m.node.value}).a);
@@ -188,23 +190,26 @@ RendezvousHash::RendezvousHash(const std::vector<Member>& members, std::uint64_t
   }
 }
 
-void RendezvousHash::complete(std::uint64_t key, SpreadRule::Choice& choice) const {
+void RendezvousHash::choose_remaining_replicas(std::uint64_t key,
+                                               SpreadRule::Choice& choice) const {
   if (choice.complete()) return;
   if (equal_weights_) {
-    complete_by_cost(EqualWeightCosts{key, salts_.data()}, salts_.size(), choice);
+    add_lowest_cost_replicas(EqualWeightCosts{key, salts_.data()}, salts_.size(), choice);
   } else {
-    complete_by_cost(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), choice);
+    add_lowest_cost_replicas(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(),
+                             choice);
   }
 }
 
-std::uint32_t RendezvousHash::first(std::uint64_t key) const {
+std::uint32_t RendezvousHash::top_ranked_member(std::uint64_t key) const {
   const auto all = [](std::uint32_t) { return true; };
   if (equal_weights_)
     return lowest_cost_member(EqualWeightCosts{key, salts_.data()}, salts_.size(), all);
   return lowest_cost_member(WeightedCosts{key, salts_.data(), weights_.data()}, salts_.size(), all);
 }
 
-std::uint32_t RendezvousHash::preferred(std::uint64_t key, std::span<const char> eligible) const {
+std::uint32_t RendezvousHash::top_ranked_eligible_member(std::uint64_t key,
+                                                         std::span<const char> eligible) const {
   const auto is_eligible = [&](std::uint32_t i) { return eligible[i] != 0; };
   if (equal_weights_)
     return lowest_cost_member(EqualWeightCosts{key, salts_.data()}, salts_.size(), is_eligible);

@@ -24,15 +24,24 @@ class RendezvousHash {
   RendezvousHash(const std::vector<Member>& members, std::uint64_t seed);
 
   /// Adds members in rank order to `choice` until it is complete.
-  void complete(std::uint64_t key, SpreadRule::Choice& choice) const;
+  void choose_remaining_replicas(std::uint64_t key, SpreadRule::Choice& choice) const;
 
   /// The top-ranked member for `key`.
-  std::uint32_t first(std::uint64_t key) const;
+  std::uint32_t top_ranked_member(std::uint64_t key) const;
 
   /// The top-ranked `eligible` member for `key`; at least one must be eligible.
-  std::uint32_t preferred(std::uint64_t key, std::span<const char> eligible) const;
+  std::uint32_t top_ranked_eligible_member(std::uint64_t key, std::span<const char> eligible) const;
 
   Bytes memory() const;
+
+  // Compatibility aliases.
+  void complete(std::uint64_t key, SpreadRule::Choice& choice) const {
+    return choose_remaining_replicas(key, choice);
+  }
+  std::uint32_t preferred(std::uint64_t key, std::span<const char> eligible) const {
+    return top_ranked_eligible_member(key, eligible);
+  }
+  std::uint32_t first(std::uint64_t key) const { return top_ranked_member(key); }
 
  private:
   bool equal_weights_;

@@ -95,8 +95,8 @@ std::vector<Placement::Piece> RingPlacement::pieces() const {
   pieces.reserve(tokens_ + 1);
   for (std::size_t row = 0; row <= tokens_; ++row) {
     // The arc of a token that has the same position as its predecessor is empty.
-    if (row > 0 && arcs_.last(row) == arcs_.last(row - 1)) continue;
-    pieces.push_back({arcs_.last(row), {partition_of(row), arcs_.replicas(row)}});
+    if (row > 0 && arcs_.interval_end(row) == arcs_.interval_end(row - 1)) continue;
+    pieces.push_back({arcs_.interval_end(row), {partition_of(row), arcs_.replicas(row)}});
   }
   return pieces;
 }

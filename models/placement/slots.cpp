@@ -130,38 +130,39 @@ struct SlotsParameters {
 /// nodes). Source: Redis Cluster specification; src/redis-cli.c (cluster create).
 class Slots final : public EqualPartitions {
  public:
-  static PlacementSize size(const SlotsParameters& p, const PlacementInput& input) {
-    return size_with(p.slots, input);
+  static PlacementSize size(const SlotsParameters& params, const PlacementInput& input) {
+    return size_with(params.slots, input);
   }
   Slots(const SlotsParameters& p, const PlacementInput& input)
       : Slots(p, input, ordered_members(input)) {}
-  static std::optional<std::string> objection(const SlotsParameters& p,
+  static std::optional<std::string> objection(const SlotsParameters& params,
                                               const PlacementInput& input) {
     const std::vector<Member>& members = input.membership.members;
     double all = 0;
     for (const Member& m : members) all += m.weight;
     const double min_weight = std::ranges::min(members, {}, &Member::weight).weight;
-    if (p.slots * min_weight / all >= 1) return {};
+    if (params.slots * min_weight / all >= 1) return {};
     return fmt::format(
         "{} slots (/store/placement/slots) are too few for {} nodes: a node of weight {} "
         "(/cluster/node/weight, /cluster/classes) would get less than one slot; use at least "
         "{:.0f} slots",
-        p.slots, members.size(), min_weight, std::ceil(all / min_weight));
+        params.slots, members.size(), min_weight, std::ceil(all / min_weight));
   }
 
  private:
-  Slots(const SlotsParameters& p, const PlacementInput& input, const std::vector<Member>& members)
-      : EqualPartitions(p.slots) {
+  Slots(const SlotsParameters& params, const PlacementInput& input,
+        const std::vector<Member>& members)
+      : EqualPartitions(params.slots) {
     std::vector<std::uint32_t> slot_members;
     if (const auto* previous = dynamic_cast<const Slots*>(input.previous)) {
       std::vector<NodeId> owners;
       for (std::uint32_t slot = 0; slot < previous->partitions(); ++slot) {
         owners.push_back(previous->replicas_of(PartitionId{slot})[0]);
       }
-      SHARDSIM_CHECK(owners.size() == p.slots, "the number of slots never changes");
+      SHARDSIM_CHECK(owners.size() == params.slots, "the number of slots never changes");
       slot_members = rebalanced_slots(owners, members);
     } else {
-      slot_members = contiguous_slots(p.slots, members);
+      slot_members = contiguous_slots(params.slots, members);
     }
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};

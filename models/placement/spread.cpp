@@ -19,14 +19,14 @@ std::vector<Member> ordered_members(const PlacementInput& input) {
   return members;
 }
 
-bool equal_weights(const std::vector<Member>& members) {
+bool has_equal_weights(const std::vector<Member>& members) {
   return std::ranges::all_of(members,
                              [&](const Member& m) { return m.weight == members.front().weight; });
 }
 
 std::optional<std::string> validate_equal_weights(std::string_view strategy,
                                                   const PlacementInput& input) {
-  if (equal_weights(input.membership.members)) return {};
+  if (has_equal_weights(input.membership.members)) return {};
   return fmt::format(
       "\"{}\" does not support node weights; give all nodes the same weight (/cluster/node/weight, "
       "/cluster/classes), or choose a weighted strategy such as \"ring\", \"rendezvous\" or "

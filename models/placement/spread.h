@@ -20,7 +20,7 @@ namespace shardsim {
 std::vector<Member> ordered_members(const PlacementInput& input);
 
 /// True when all members have the same weight.
-bool equal_weights(const std::vector<Member>& members);
+bool has_equal_weights(const std::vector<Member>& members);
 
 /// For strategies without weight support: nullopt if all weights are equal, else an error message.
 std::optional<std::string> validate_equal_weights(std::string_view strategy,
@@ -159,6 +159,7 @@ void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const 
 }
 
 // Compatibility aliases.
+inline bool equal_weights(const std::vector<Member>& members) { return has_equal_weights(members); }
 template <class Parameters, class Type>
 using CheckedFactoryOf = PlacementFactoryOf<Parameters, Type>;
 inline constexpr auto& objection_to_weights = validate_equal_weights;

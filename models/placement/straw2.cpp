@@ -47,7 +47,7 @@ class Straw2 final : public NodePlacement {
                                               const PlacementInput& input) {
     const double min_weight =
         std::ranges::min(input.membership.members, {}, &Member::weight).weight;
-    if (fixed_point(min_weight) > 0) return {};
+    if (fixed_point_weight(min_weight) > 0) return {};
     return fmt::format(
         "a node of weight {} (/cluster/node/weight, /cluster/classes) would get no data: "
         "\"straw2\" rounds weights down to multiples of 1/65536, as CRUSH does; scale all weights "
@@ -57,18 +57,18 @@ class Straw2 final : public NodePlacement {
 
   Located locate(const Key& key) const override {
     SpreadRule::Choice choice{rule()};
-    choice.take(pick_member(root_.first(key.hash), key.hash));
+    choice.take(pick_member(root_.top_ranked_member(key.hash), key.hash));
     const std::size_t draws = rule().copies() + kRetries;
     for (std::uint32_t r = 1; r < draws && !choice.complete() && !choice.round_over(); ++r) {
       const std::uint64_t draw = rehash(key.hash, r);
-      const std::uint32_t domain = root_.first(draw);
+      const std::uint32_t domain = root_.top_ranked_member(draw);
       if (!domain_has_replica(choice, domain)) choice.take(pick_member(domain, draw));
     }
-    nodes_.complete(key.hash, choice);
+    nodes_.choose_remaining_replicas(key.hash, choice);
     return located(choice);
   }
   Bytes memory() const override {
-    Bytes all = memory_of_nodes() +
+    Bytes all = node_table_memory() +
                 Bytes{static_cast<std::int64_t>(domains_.capacity() * sizeof(Domain))} +
                 nodes_.memory() + root_.memory();
     for (const Domain& d : domains_) {
@@ -110,9 +110,9 @@ class Straw2 final : public NodePlacement {
   }
 
   /// A weight in units of 1/65536, rounded down.
-  static double fixed_point(double weight) { return std::floor(weight * 65536); }
+  static double fixed_point_weight(double weight) { return std::floor(weight * 65536); }
   static std::vector<Member> with_fixed_point_weights(std::vector<Member> members) {
-    for (Member& m : members) m.weight = fixed_point(m.weight);
+    for (Member& m : members) m.weight = fixed_point_weight(m.weight);
     return members;
   }
 
@@ -125,7 +125,7 @@ class Straw2 final : public NodePlacement {
   /// The member that `draw` chooses in a domain.
   std::uint32_t pick_member(std::uint32_t domain, std::uint64_t draw) const {
     if (domains_.empty()) return domain;
-    return domains_[domain].members[domains_[domain].straws.first(draw)];
+    return domains_[domain].members[domains_[domain].straws.top_ranked_member(draw)];
   }
 
   RendezvousHash nodes_;  ///< draws among the nodes of all domains

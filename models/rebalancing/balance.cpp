@@ -43,7 +43,7 @@ Balance::Balance(const PlannerInput& input)
     if (!input.nodes[i].up) continue;
     all += load_[i];
     capacity += input.nodes[i].capacity;
-    order_.insert({level(i), i});
+    order_.insert({relative_load(i), i});
   }
   if (capacity > 0) mean_ = all / capacity;
 }
@@ -61,7 +61,8 @@ std::uint32_t Balance::domain_of(std::uint32_t node) const {
   return m.node.value;
 }
 
-Balance::Fit Balance::fit(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const {
+Balance::Fit Balance::check_move_constraints(std::uint32_t partition, std::uint32_t from,
+                                             std::uint32_t to) const {
   const NodeId leaves = input_->nodes[from].member.node;
   const NodeId joins = input_->nodes[to].member.node;
   const ReplicaSet& replicas = replicas_[partition];
@@ -78,10 +79,11 @@ Balance::Fit Balance::fit(std::uint32_t partition, std::uint32_t from, std::uint
   return in_target_domain > in_source_domain ? Fit::crowds_domain : Fit::fits;
 }
 
-bool Balance::lowers_peak(double load, std::uint32_t from, std::uint32_t to, double& peak) const {
+bool Balance::would_lower_peak_load(double load, std::uint32_t from, std::uint32_t to,
+                                    double& peak) const {
   peak = std::max((load_[from] - load) / input_->nodes[from].capacity,
                   (load_[to] + load) / input_->nodes[to].capacity);
-  return load > 0 && peak < level(from) * (1 - kMinMoveGain);
+  return load > 0 && peak < relative_load(from) * (1 - kMinMoveGain);
 }
 
 std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from, std::uint32_t to,
@@ -93,9 +95,9 @@ std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from,
     const PlannedPartition& partition = input_->partitions[p];
     double peak = 0;
     if (skip_cooling && partition.cooling) continue;
-    if (!lowers_peak(partition.load, from, to, peak)) continue;
+    if (!would_lower_peak_load(partition.load, from, to, peak)) continue;
     if (peak > min_peak || (peak == min_peak && partition.load >= min_load)) continue;
-    if (fit(p, from, to) != Fit::fits) continue;
+    if (check_move_constraints(p, from, to) != Fit::fits) continue;
     found = p;
     min_peak = peak;
     min_load = partition.load;
@@ -112,21 +114,22 @@ PlannedMove Balance::move(std::uint32_t partition, std::uint32_t from, std::uint
       .partition = input_->partitions[partition].id, .from = leaves, .to = joins, .load = load};
   move.reason = fmt::format(
       "node {} had {:.3g} times the mean and node {} {:.3g}; partition {} is {:.3g} of it",
-      leaves.value, level(from) * over, joins.value, level(to) * over, move.partition.value,
-      load / input_->nodes[from].capacity * over);
+      leaves.value, relative_load(from) * over, joins.value, relative_load(to) * over,
+      move.partition.value, load / input_->nodes[from].capacity * over);
   replace_node(replicas_[partition], leaves, joins);
   std::erase(holds_[from], partition);
   holds_[to].insert(std::ranges::lower_bound(holds_[to], partition), partition);
-  order_.erase({level(from), from});
-  order_.erase({level(to), to});
+  order_.erase({relative_load(from), from});
+  order_.erase({relative_load(to), to});
   load_[from] -= load;
   load_[to] += load;
-  order_.insert({level(from), from});
-  order_.insert({level(to), to});
+  order_.insert({relative_load(from), from});
+  order_.insert({relative_load(to), to});
   return move;
 }
 
-std::string Balance::refusals(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
+std::string Balance::describe_rejected_targets(std::uint32_t from, std::uint32_t to,
+                                               bool skip_cooling) const {
   std::string text;
   std::size_t reported = 0;
   std::size_t more = 0;
@@ -144,10 +147,10 @@ std::string Balance::refusals(std::uint32_t from, std::uint32_t to, bool skip_co
       double peak = 0;
       if (skip_cooling && input_->partitions[p].cooling) {
         ++cooling;
-      } else if (!lowers_peak(input_->partitions[p].load, from, target.node, peak)) {
+      } else if (!would_lower_peak_load(input_->partitions[p].load, from, target.node, peak)) {
         ++useless;
       } else {
-        (fit(p, from, target.node) == Fit::holds_copy ? holding : crowding) += 1;
+        (check_move_constraints(p, from, target.node) == Fit::holds_copy ? holding : crowding) += 1;
       }
     }
     const auto part = [&](std::size_t n, const char* why) {

@@ -29,15 +29,17 @@ class Balance {
     }
   };
   /// The nodes that are up, in ascending order of their levels; ties by index.
-  const std::set<NodeLevel>& order() const { return order_; }
+  const std::set<NodeLevel>& nodes_by_relative_load() const { return order_; }
   /// The mean level: the load of all nodes that are up over their capacity.
-  double mean() const { return mean_; }
-  double level(std::uint32_t node) const { return load_[node] / input_->nodes[node].capacity; }
+  double mean_relative_load() const { return mean_; }
+  double relative_load(std::uint32_t node) const {
+    return load_[node] / input_->nodes[node].capacity;
+  }
 
   /// Whether a replica can move to a node (`fits`), or why not: the node already holds a replica
   /// (`holds_copy`), or the move would worsen the failure-domain spread (`crowds_domain`).
   enum class Fit : std::uint8_t { fits, holds_copy, crowds_domain };
-  Fit fit(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const;
+  Fit check_move_constraints(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const;
 
   /// The partition on `from` whose move to `to` minimizes the higher of the two nodes' levels. Ties
   /// go to the lowest load, then the lowest index. Nullopt if no allowed move brings that level
@@ -48,11 +50,21 @@ class Balance {
   /// Moves the replica and returns the move with its reason.
   PlannedMove move(std::uint32_t partition, std::uint32_t from, std::uint32_t to);
   /// Describes the first targets that ranked ahead of `to`, and why each was rejected.
-  std::string refusals(std::uint32_t from, std::uint32_t to, bool skip_cooling) const;
+  std::string describe_rejected_targets(std::uint32_t from, std::uint32_t to,
+                                        bool skip_cooling) const;
 
   const PlannerInput& input() const { return *input_; }
 
   // Compatibility aliases.
+  std::string refusals(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
+    return describe_rejected_targets(from, to, skip_cooling);
+  }
+  Fit fit(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const {
+    return check_move_constraints(partition, from, to);
+  }
+  double level(std::uint32_t node) const { return relative_load(node); }
+  double mean() const { return mean_relative_load(); }
+  const std::set<NodeLevel>& order() const { return nodes_by_relative_load(); }
   using Place = NodeLevel;
   auto best(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
     return best_partition_to_move(from, to, skip_cooling);
@@ -60,7 +72,7 @@ class Balance {
 
  private:
   std::uint32_t domain_of(std::uint32_t node) const;
-  bool lowers_peak(double load, std::uint32_t from, std::uint32_t to, double& peak) const;
+  bool would_lower_peak_load(double load, std::uint32_t from, std::uint32_t to, double& peak) const;
 
   const PlannerInput* input_;
   std::vector<ReplicaSet> replicas_;  ///< the nodes that hold each partition

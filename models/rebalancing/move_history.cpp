@@ -24,12 +24,12 @@ bool MoveHistory::moved_within(PartitionId partition, Duration cool_down, Time n
   return !past.empty() && past.back().at + cool_down > now;
 }
 
-void MoveHistory::shift(NodeId from, NodeId to, double amount) {
-  shifted(from).given += amount;
-  shifted(to).taken += amount;
+void MoveHistory::record_load_transfer(NodeId from, NodeId to, double amount) {
+  load_transfers_of(from).given += amount;
+  load_transfers_of(to).taken += amount;
 }
 
-double MoveHistory::thrash() const {
+double MoveHistory::undone_load_fraction() const {
   double variation = 0;
   double undone = 0;
   for (const Shifted& s : shifted_) {

@@ -24,13 +24,19 @@ class MoveHistory {
   bool moved_within(PartitionId partition, Duration cool_down, Time now) const;
 
   /// Records that `amount` of load, as a share of all load, goes from one node to another.
-  void shift(NodeId from, NodeId to, double amount);
+  void record_load_transfer(NodeId from, NodeId to, double amount);
   /// The fraction of moved load that was later undone (trend-discounted variation). For each node,
   /// take the total variation of its load, as moves change it, minus the distance from its first to
   /// its last value. The result is the sum of this over all nodes, divided by their total
   /// variation. It is 0 if each node only took or only gave load, or if nothing moved, and 1 if
   /// every node's load is back at its initial value.
-  double thrash() const;
+  double undone_load_fraction() const;
+
+  // Compatibility aliases.
+  double thrash() const { return undone_load_fraction(); }
+  void shift(NodeId from, NodeId to, double amount) {
+    return record_load_transfer(from, to, amount);
+  }
 
  private:
   struct Past {
@@ -42,7 +48,7 @@ class MoveHistory {
     double taken{};
     double given{};
   };
-  Shifted& shifted(NodeId node) {
+  Shifted& load_transfers_of(NodeId node) {
     if (node.index() >= shifted_.size()) shifted_.resize(node.index() + 1);
     return shifted_[node.index()];
   }

@@ -25,16 +25,16 @@ namespace {
 std::vector<PlannedMove> plan_greedily(const PlannerInput& input) {
   Balance balance{input};
   std::vector<PlannedMove> moves;
-  for (bool moved = true; moved && !balance.order().empty();) {
+  for (bool moved = true; moved && !balance.nodes_by_relative_load().empty();) {
     if (input.most_moves > 0 && moves.size() == input.most_moves) break;
     moved = false;
-    const Balance::NodeLevel from = *balance.order().rbegin();
-    for (const Balance::NodeLevel& to : balance.order()) {
+    const Balance::NodeLevel from = *balance.nodes_by_relative_load().rbegin();
+    for (const Balance::NodeLevel& to : balance.nodes_by_relative_load()) {
       if (to.level >= from.level) break;
       const auto partition = balance.best_partition_to_move(from.node, to.node, false);
       if (!partition) continue;
       const std::uint32_t target = to.node;
-      std::string refused = balance.refusals(from.node, target, false);
+      std::string refused = balance.describe_rejected_targets(from.node, target, false);
       moves.push_back(balance.move(*partition, from.node, target));
       moves.back().refused = std::move(refused);
       moved = true;
@@ -68,12 +68,13 @@ struct Pick {
 /// can take it. One of the two must be outside the threshold, and they must be on different sides
 /// of the mean.
 std::optional<Pick> pick_next_move(const Balance& balance) {
-  const double mean = balance.mean();
+  const double mean = balance.mean_relative_load();
   const double upper = mean * (1 + balance.input().threshold);
   const double lower = mean * (1 - balance.input().threshold);
-  for (auto from = balance.order().rbegin(); from != balance.order().rend(); ++from) {
+  for (auto from = balance.nodes_by_relative_load().rbegin();
+       from != balance.nodes_by_relative_load().rend(); ++from) {
     if (from->level <= mean) break;
-    for (const Balance::NodeLevel& to : balance.order()) {
+    for (const Balance::NodeLevel& to : balance.nodes_by_relative_load()) {
       if (to.level >= mean || (from->level <= upper && to.level >= lower)) break;
       const auto partition = balance.best_partition_to_move(from->node, to.node, true);
       if (partition) return Pick{*partition, from->node, to.node};
@@ -88,7 +89,7 @@ std::vector<PlannedMove> plan_by_threshold(const PlannerInput& input) {
   while (input.most_moves == 0 || moves.size() < input.most_moves) {
     const auto pick = pick_next_move(balance);
     if (!pick) break;
-    std::string refused = balance.refusals(pick->from, pick->to, true);
+    std::string refused = balance.describe_rejected_targets(pick->from, pick->to, true);
     moves.push_back(balance.move(pick->partition, pick->from, pick->to));
     moves.back().refused = std::move(refused);
   }

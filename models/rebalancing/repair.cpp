@@ -24,7 +24,8 @@ class Repair {
     average_ = average_ > 0 ? average_ / static_cast<double>(partitions.size()) : 1;
     for (const PlannedPartition& p : partitions) {
       for (const NodeId node : p.replicas) {
-        if (const PlannedNode* at = find(node); at != nullptr) load(*at) += weight(p);
+        if (const PlannedNode* at = find_node(node); at != nullptr)
+          load_of_node(*at) += replica_weight(p);
       }
     }
   }
@@ -43,62 +44,62 @@ class Repair {
   }
 
  private:
-  const PlannedNode* find(NodeId node) const {
+  const PlannedNode* find_node(NodeId node) const {
     const auto at = std::ranges::lower_bound(nodes_, node, {},
                                              [](const PlannedNode& n) { return n.member.node; });
     return at != nodes_.end() && at->member.node == node ? &*at : nullptr;
   }
-  double& load(const PlannedNode& node) {
+  double& load_of_node(const PlannedNode& node) {
     return load_[static_cast<std::size_t>(&node - nodes_.data())];
   }
 
   // A replica's weight is its load plus the average load, so that idle partitions do not all go to
   // the same node.
-  double weight(const PlannedPartition& p) const { return p.load + average_; }
+  double replica_weight(const PlannedPartition& p) const { return p.load + average_; }
 
-  void replace_departed_replicas(PlannedPartition& p) {
+  void replace_departed_replicas(PlannedPartition& partition) {
     ReplicaSet kept;  // replicas that stay, or that have a new node already
-    for (const NodeId node : p.replicas) {
-      if (find(node) != nullptr) kept.push_back(node);
+    for (const NodeId node : partition.replicas) {
+      if (find_node(node) != nullptr) kept.push_back(node);
     }
     ReplicaSet placed;
-    for (const NodeId node : p.replicas) {
+    for (const NodeId node : partition.replicas) {
       if (placed.size() == wanted_) break;
-      if (find(node) != nullptr) {
+      if (find_node(node) != nullptr) {
         placed.push_back(node);
       } else if (kept.size() < wanted_) {
         const PlannedNode& to = pick_target(kept);
-        record_move(p, node, to, "its node leaves");
+        record_move(partition, node, to, "its node leaves");
         kept.push_back(to.member.node);
         placed.push_back(to.member.node);
       }
     }
-    p.replicas = placed;
+    partition.replicas = placed;
   }
 
   /// Moves replicas that share a rack or zone to a domain with fewer replicas, if there is one.
-  void spread_across_domains(PlannedPartition& p) {
-    for (std::size_t i = p.replicas.size(); i-- > 0;) {
-      const NodeId node = p.replicas[i];
+  void spread_across_domains(PlannedPartition& partition) {
+    for (std::size_t i = partition.replicas.size(); i-- > 0;) {
+      const NodeId node = partition.replicas[i];
       ReplicaSet others;
-      for (const NodeId other : p.replicas) {
+      for (const NodeId other : partition.replicas) {
         if (other != node) others.push_back(other);
       }
-      const std::size_t colocated = replicas_in_domain(find(node)->member, others);
+      const std::size_t colocated = replicas_in_domain(find_node(node)->member, others);
       if (colocated == 0) continue;
       const PlannedNode& to = pick_target(others);
       if (replicas_in_domain(to.member, others) >= colocated) continue;
-      load(*find(node)) -= weight(p);
-      record_move(p, node, to, "another copy is as near");
-      p.replicas[i] = to.member.node;
+      load_of_node(*find_node(node)) -= replica_weight(partition);
+      record_move(partition, node, to, "another copy is as near");
+      partition.replicas[i] = to.member.node;
     }
   }
 
   std::size_t replicas_in_domain(const Member& at, const ReplicaSet& others) const {
     std::size_t n = 0;
     for (const NodeId other : others) {
-      const PlannedNode* o = find(other);
-      n += o != nullptr && same_domain(o->member, at) ? 1 : 0;
+      const PlannedNode* o = find_node(other);
+      n += o != nullptr && is_same_failure_domain(o->member, at) ? 1 : 0;
     }
     return n;
   }
@@ -109,7 +110,7 @@ class Repair {
     for (const PlannedNode& n : nodes_) {
       if (others.contains(n.member.node)) continue;
       const std::tuple<bool, std::size_t, double> cost{!n.up, replicas_in_domain(n.member, others),
-                                                       load(n) / n.capacity};
+                                                       load_of_node(n) / n.capacity};
       if (best != nullptr && cost >= min_cost) continue;
       best = &n;
       min_cost = cost;
@@ -118,7 +119,7 @@ class Repair {
     return *best;
   }
 
-  bool same_domain(const Member& a, const Member& b) const {
+  bool is_same_failure_domain(const Member& a, const Member& b) const {
     switch (spread_) {
       case Spread::zone:
         return a.zone == b.zone;
@@ -130,14 +131,16 @@ class Repair {
     return false;
   }
 
-  void record_move(const PlannedPartition& p, NodeId from, const PlannedNode& to, const char* why) {
-    load(to) += weight(p);
+  void record_move(const PlannedPartition& partition, NodeId from, const PlannedNode& to,
+                   const char* why) {
+    load_of_node(to) += replica_weight(partition);
     PlannedMove& move = moves_.emplace_back();
-    move = {.partition = p.id, .from = from, .to = to.member.node, .load = p.load};
+    move = {.partition = partition.id, .from = from, .to = to.member.node, .load = partition.load};
     move.reason = fmt::format(
         "partition {} of node {}: {}; node {} is the least loaded that spreads its copies best",
-        p.id.value, from.value, why, to.member.node.value);
-    move.refused = fmt::format("{} of {} nodes have a copy", p.replicas.size(), nodes_.size());
+        partition.id.value, from.value, why, to.member.node.value);
+    move.refused =
+        fmt::format("{} of {} nodes have a copy", partition.replicas.size(), nodes_.size());
   }
 
   std::vector<PlannedPartition>& partitions_;

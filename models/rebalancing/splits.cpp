@@ -26,7 +26,7 @@ struct Cut {
   double left_bytes_share{};
 };
 
-double fraction_up_to(KeyPositions positions, std::uint64_t last) {
+double key_fraction_up_to(KeyPositions positions, std::uint64_t last) {
   if (positions.empty()) return 0.5;
   const auto upto = std::ranges::upper_bound(positions, last) - positions.begin();
   return static_cast<double>(upto) / static_cast<double>(positions.size());
@@ -44,11 +44,11 @@ std::optional<std::uint64_t> median_split_point(KeyPositions positions, std::uin
   return next == positions.end() ? position + 1 : *next;
 }
 
-std::optional<Cut> cut_at(std::optional<std::uint64_t> position, KeyPositions requested,
-                          KeyPositions stored) {
+std::optional<Cut> make_split_at(std::optional<std::uint64_t> position, KeyPositions requested,
+                                 KeyPositions stored) {
   if (!position) return {};
-  return Cut{*position - 1, fraction_up_to(requested, *position - 1),
-             fraction_up_to(stored, *position - 1)};
+  return Cut{*position - 1, key_fraction_up_to(requested, *position - 1),
+             key_fraction_up_to(stored, *position - 1)};
 }
 
 class Resizing {
@@ -69,10 +69,10 @@ class Resizing {
     // Whether the last partition was split or merged in this round, or there is none yet.
     bool just_resized = true;
     for (const MeasuredPartition& p : before_) {
-      if (const auto cut = choose_cut(p, first)) {
+      if (const auto cut = choose_split_point(p, first)) {
         split(p, *cut);
         just_resized = true;
-      } else if (!just_resized && may_merge(result_.partitions.back(), p)) {
+      } else if (!just_resized && can_merge(result_.partitions.back(), p)) {
         merge(p);
         just_resized = true;
       } else {
@@ -85,33 +85,34 @@ class Resizing {
   }
 
  private:
-  std::optional<Cut> choose_cut(const MeasuredPartition& p, std::uint64_t first) {
-    const bool hot = (rule_.above_rate > 0 && p.rate > rule_.above_rate) ||
-                     (rule_.above_work > 0 && p.work > rule_.above_work);
-    const bool large = rule_.above_bytes > 0 && p.bytes > rule_.above_bytes;
+  std::optional<Cut> choose_split_point(const MeasuredPartition& partition, std::uint64_t first) {
+    const bool hot = (rule_.above_rate > 0 && partition.rate > rule_.above_rate) ||
+                     (rule_.above_work > 0 && partition.work > rule_.above_work);
+    const bool large = rule_.above_bytes > 0 && partition.bytes > rule_.above_bytes;
     if (!hot && !large) return {};
-    const KeyPositions requested = positions_within(requested_, first, p.piece.last);
-    const KeyPositions stored = positions_within(stored_, first, p.piece.last);
+    const KeyPositions requested = positions_within(requested_, first, partition.piece.last);
+    const KeyPositions stored = positions_within(stored_, first, partition.piece.last);
     if (hot && requested.size() >= kMinSampledRequests) {
-      const auto cut =
-          cut_at(median_split_point(requested, first, p.piece.last), requested, stored);
+      const auto cut = make_split_at(median_split_point(requested, first, partition.piece.last),
+                                     requested, stored);
       if (cut && std::max(cut->left_rate_share, 1 - cut->left_rate_share) <= kMaxHalfShare)
         return cut;
     }
     if (hot) ++result_.unsplittable;
     if (!large) return {};
-    const auto cut = cut_at(median_split_point(stored, first, p.piece.last), requested, stored);
+    const auto cut =
+        make_split_at(median_split_point(stored, first, partition.piece.last), requested, stored);
     const bool two_parts = cut && cut->left_bytes_share > 0 && cut->left_bytes_share < 1;
     return two_parts ? cut : std::nullopt;
   }
 
-  void split(const MeasuredPartition& p, const Cut& cut) {
-    MeasuredPartition left = p;
+  void split(const MeasuredPartition& partition, const Cut& cut) {
+    MeasuredPartition left = partition;
     left.piece.last = cut.last;
     left.rate *= cut.left_rate_share;
     left.work *= cut.left_rate_share;
     left.bytes *= cut.left_bytes_share;
-    MeasuredPartition right = p;
+    MeasuredPartition right = partition;
     right.piece.located.partition = allocate_partition_id();
     right.rate -= left.rate;
     right.work -= left.work;
@@ -121,7 +122,7 @@ class Resizing {
     ++result_.splits;
   }
 
-  bool may_merge(const MeasuredPartition& a, const MeasuredPartition& b) const {
+  bool can_merge(const MeasuredPartition& a, const MeasuredPartition& b) const {
     if (!(rule_.below_bytes > 0) && !(rule_.below_rate > 0)) return false;
     const auto below = [](double value, double limit) { return !(limit > 0) || value < limit; };
     return below(a.bytes, rule_.below_bytes) && below(b.bytes, rule_.below_bytes) &&
@@ -131,13 +132,14 @@ class Resizing {
            below(a.work + b.work, rule_.above_work / 2);
   }
 
-  void merge(const MeasuredPartition& p) {
+  void merge(const MeasuredPartition& partition) {
     MeasuredPartition& left = result_.partitions.back();
-    if (p.bytes > left.bytes) left.piece.located.replicas = p.piece.located.replicas;
-    left.piece.last = p.piece.last;
-    left.bytes += p.bytes;
-    left.rate += p.rate;
-    left.work += p.work;
+    if (partition.bytes > left.bytes)
+      left.piece.located.replicas = partition.piece.located.replicas;
+    left.piece.last = partition.piece.last;
+    left.bytes += partition.bytes;
+    left.rate += partition.rate;
+    left.work += partition.work;
     ++result_.merges;
   }
 

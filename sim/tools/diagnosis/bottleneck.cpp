@@ -24,7 +24,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 /// The list at `pointer`, with NaN for null; empty if it is missing.
-std::vector<double> number_list(const Json& from, const char* pointer) {
+std::vector<double> read_json_number_list(const Json& from, const char* pointer) {
   std::vector<double> all;
   for (const Json& x : from.value(Json::json_pointer{pointer}, Json::array())) {
     all.push_back(number_of_json(x).value_or(NAN));
@@ -42,31 +42,32 @@ std::string nodes_text(const std::vector<std::uint32_t>& nodes) {
 }
 
 /// "node 3 down"; empty if the event is not a fault.
-std::string fault_text(const EventConfig& e) {
-  if (!e.crash.empty()) return nodes_text(e.crash) + " down";
-  if (!e.outage.empty()) return fmt::format("{} down", fmt::join(e.outage, " and "));
-  if (!e.pause.empty()) return nodes_text(e.pause) + " paused";
-  if (!e.cut_off.empty()) return nodes_text(e.cut_off) + " cut off";
-  if (!e.slow.empty()) return nodes_text(e.slow) + " slow";
-  if (e.has_partition) return "network partition";
-  return e.loss ? "message loss" : "";
+std::string fault_text(const EventConfig& event) {
+  if (!event.crash.empty()) return nodes_text(event.crash) + " down";
+  if (!event.outage.empty()) return fmt::format("{} down", fmt::join(event.outage, " and "));
+  if (!event.pause.empty()) return nodes_text(event.pause) + " paused";
+  if (!event.cut_off.empty()) return nodes_text(event.cut_off) + " cut off";
+  if (!event.slow.empty()) return nodes_text(event.slow) + " slow";
+  if (event.has_partition) return "network partition";
+  return event.loss ? "message loss" : "";
 }
 
 /// Whether the config makes any node slow. If it does not, a node may still take longer per
 /// request, but only because its requests differ from those of other nodes.
-bool config_slows_nodes(const Scenario& s) {
-  return std::ranges::any_of(s.cluster.classes, [](auto& c) { return c.speed.has_value(); }) ||
-         std::ranges::any_of(s.events, [](auto& e) { return !e.slow.empty(); }) ||
-         std::ranges::any_of(s.faults, [](auto& f) { return f.what == RandomFault::slow; });
+bool config_slows_nodes(const Scenario& scenario) {
+  return std::ranges::any_of(scenario.cluster.classes,
+                             [](auto& c) { return c.speed.has_value(); }) ||
+         std::ranges::any_of(scenario.events, [](auto& e) { return !e.slow.empty(); }) ||
+         std::ranges::any_of(scenario.faults, [](auto& f) { return f.what == RandomFault::slow; });
 }
 
-bool config_takes_nodes_down(const Scenario& s) {
+bool config_takes_nodes_down(const Scenario& scenario) {
   const auto takes_down = [](const EventConfig& e) {
     return !e.crash.empty() || !e.outage.empty() || !e.pause.empty() || !e.cut_off.empty() ||
            e.has_partition;
   };
-  return std::ranges::any_of(s.events, takes_down) ||
-         std::ranges::any_of(s.faults, [](auto& f) { return f.what != RandomFault::slow; });
+  return std::ranges::any_of(scenario.events, takes_down) ||
+         std::ranges::any_of(scenario.faults, [](auto& f) { return f.what != RandomFault::slow; });
 }
 
 /// The last step of a metric's path, and its words in a sentence.
@@ -85,18 +86,20 @@ class Diagnoser {
                                             {"retry", "failed attempts"},
                                             {"straggler", "waiting for the slowest reply"},
                                             {"client_wait", "waiting at the client"}}};
-    for (const MetricWords& part : parts) tail_us_ += tail_us(part.name);
-    largest_ = std::ranges::max(parts, {}, [this](auto& part) { return tail_us(part.name); });
+    for (const MetricWords& part : parts) tail_us_ += tail_latency_component_us(part.name);
+    largest_ = std::ranges::max(
+        parts, {}, [this](auto& part) { return tail_latency_component_us(part.name); });
   }
 
   Diagnosis diagnose() const {
-    if (!(offered_ > 0) || (tail_us_ <= 0 && !(failed("total") > 0))) {
+    if (!(offered_ > 0) || (tail_us_ <= 0 && !(error_rate_of_cause("total") > 0))) {
       return {.text = "No request was measured.", .details = "No request was measured."};
     }
-    const Finding found = main_finding();
-    std::vector<std::string> sentences{errors_sentence(), tail_sentence(), found.advice};
+    const Finding found = find_main_bottleneck();
+    std::vector<std::string> sentences{describe_error_rate(), describe_tail_latency(),
+                                       found.advice};
     if (found.what != Bottleneck::consumer && consumer_ > kConsumerSaturated) {
-      sentences.push_back("Also saturated: a " + consumer_finding().cause + ".");
+      sentences.push_back("Also saturated: a " + diagnose_consumer_lag().cause + ".");
     }
     std::erase(sentences, "");
     const std::string details = fmt::format("{}", fmt::join(sentences, " "));
@@ -119,42 +122,48 @@ class Diagnoser {
   };
 
   /// The share of all requests that failed for this cause.
-  double failed(const std::string& cause) const {
+  double error_rate_of_cause(const std::string& cause) const {
     return m_["/metrics/requests/failed/" + cause] / offered_;
   }
-  bool many_failed() const { return failed("total") > kManyFailures; }
-  double tail_us(const std::string& part) const {
+  bool has_high_error_rate() const { return error_rate_of_cause("total") > kManyFailures; }
+  double tail_latency_component_us(const std::string& part) const {
     const double us = m_["/metrics/requests/latency_parts_us/slowest_1_percent/" + part];
     return std::isfinite(us) ? us : 0;
   }
   /// The share of the load that the hottest "node", "partition" or "key" has.
-  double top_share(const std::string& what) const {
+  double max_load_share(const std::string& what) const {
     return m_["/metrics/hotspot/" + what + "/hottest/0/share"];
   }
-  bool disk_saturated() const { return m_["/metrics/storage/disk_utilisation"] > kNearlySaturated; }
+  bool is_disk_saturated() const {
+    return m_["/metrics/storage/disk_utilisation"] > kNearlySaturated;
+  }
 
-  Finding main_finding() const {
-    if (failed("throttled") > std::max(kManyFailures, failed("total") / 2)) return throttling();
-    if (many_failed() && 2 * failed("timeout") >= failed("total")) {
+  Finding find_main_bottleneck() const {
+    if (error_rate_of_cause("throttled") >
+        std::max(kManyFailures, error_rate_of_cause("total") / 2))
+      return diagnose_throttling();
+    if (has_high_error_rate() &&
+        2 * error_rate_of_cause("timeout") >= error_rate_of_cause("total")) {
       const auto too_slow = too_slow_for_clients(scenario_, estimate(scenario_).pilot);
       if (!too_slow.empty()) {
         return {Bottleneck::timeout, "client timeout: " + too_slow[0], "Raise /clients/timeout."};
       }
     }
     // Consumer lag does not show in the latency of any request.
-    if (!many_failed() && consumer_ > std::max(kConsumerSaturated, max_cpu_)) {
-      return consumer_finding();
+    if (!has_high_error_rate() && consumer_ > std::max(kConsumerSaturated, max_cpu_)) {
+      return diagnose_consumer_lag();
     }
     // Long queues also show as rejected requests, and as retries after timeouts.
     const std::string& part = largest_.name;
-    const bool queues = failed("rejected") > kManyFailures || part == "queue" ||
+    const bool queues = error_rate_of_cause("rejected") > kManyFailures || part == "queue" ||
                         (part == "retry" && max_cpu_ > kNearlySaturated) ||
-                        (many_failed() && disk_saturated());
-    const bool unavailable = failed("unavailable") > failed("total") / 2;
-    Finding found = queues && !unavailable ? queueing() : largest_tail_part();
-    const std::string fault = many_failed() ? fault_with_most_failures() : "";
+                        (has_high_error_rate() && is_disk_saturated());
+    const bool unavailable = error_rate_of_cause("unavailable") > error_rate_of_cause("total") / 2;
+    Finding found =
+        queues && !unavailable ? diagnose_queueing() : diagnose_largest_tail_component();
+    const std::string fault = has_high_error_rate() ? describe_fault_with_most_failures() : "";
     if (fault.empty()) {
-      if ((part == "retry" || many_failed()) && found.what != Bottleneck::retries &&
+      if ((part == "retry" || has_high_error_rate()) && found.what != Bottleneck::retries &&
           config_takes_nodes_down(scenario_)) {
         found.advice += found.advice.empty() ? "" : " ";
         found.advice += "Some nodes were down at times, and the others took their load.";
@@ -171,20 +180,22 @@ class Diagnoser {
   }
 
   /// The error rate with its main cause; empty if errors are rare.
-  std::string errors_sentence() const {
-    const double error_rate = m_.value_or(kErrorRate, failed("total"));
+  std::string describe_error_rate() const {
+    const double error_rate = m_.value_or(kErrorRate, error_rate_of_cause("total"));
     std::vector<std::string> causes;
-    if (many_failed()) {
+    if (has_high_error_rate()) {
       const std::array<MetricWords, 4> all{{{"timeout", "timed out"},
                                             {"rejected", "were rejected by full queues"},
                                             {"throttled", "were throttled"},
                                             {"unavailable", "found too few live replicas"}}};
-      const MetricWords top = std::ranges::max(all, {}, [this](auto& c) { return failed(c.name); });
-      causes.push_back(fmt::format("{} failed requests {}",
-                                   failed(top.name) == failed("total") ? "all" : "most",
-                                   top.words));
+      const MetricWords top =
+          std::ranges::max(all, {}, [this](auto& c) { return error_rate_of_cause(c.name); });
+      causes.push_back(fmt::format(
+          "{} failed requests {}",
+          error_rate_of_cause(top.name) == error_rate_of_cause("total") ? "all" : "most",
+          top.words));
     }
-    if (error_rate - failed("total") > kManyFailures) {
+    if (error_rate - error_rate_of_cause("total") > kManyFailures) {
       causes.push_back(readable_count(m_["/metrics/requests/in_flight"]) +
                        " requests were unanswered when the run ended");
     }
@@ -193,17 +204,18 @@ class Diagnoser {
                        fmt::join(causes, ", and "));
   }
 
-  std::string tail_sentence() const {
+  std::string describe_tail_latency() const {
     if (tail_us_ <= 0) return {};
     return fmt::format("The slowest 1% of {}requests average {}, of which {} is {}.",
-                       many_failed() ? "completed " : "", format_duration(tail_us_ / 1e6),
-                       format_percent(tail_us(largest_.name) / tail_us_), largest_.words);
+                       has_high_error_rate() ? "completed " : "", format_duration(tail_us_ / 1e6),
+                       format_percent(tail_latency_component_us(largest_.name) / tail_us_),
+                       largest_.words);
   }
 
   /// The event during which most failures occurred, provided that the failure rate was then more
   /// than twice that of other times. Empty if there is none.
-  std::string fault_with_most_failures() const {
-    const std::vector<double> failures = number_list(m_.json(), "/timeline/failed");
+  std::string describe_fault_with_most_failures() const {
+    const std::vector<double> failures = read_json_number_list(m_.json(), "/timeline/failed");
     const double interval_s = m_["/metrics/timeline/interval_s"];
     const double all = std::accumulate(failures.begin(), failures.end(), 0.0);
     const double run_s = m_["/metrics/window/end_s"];
@@ -234,30 +246,31 @@ class Diagnoser {
     return text;
   }
 
-  Finding throttling() const {
+  Finding diagnose_throttling() const {
     if (2 * m_["/metrics/capacity/throttled_while_underused"] < m_["/metrics/capacity/throttled"]) {
       return {Bottleneck::throttled, "provisioned capacity: requests are throttled",
               "Provision more units (/store/capacity), or lower the rate."};
     }
     return {Bottleneck::throttled,
             fmt::format("provisioned capacity of a hot partition ({} of requests)",
-                        format_percent(top_share("partition"))),
+                        format_percent(max_load_share("partition"))),
             "Other partitions have spare units: use a finer partition key, or salting."};
   }
 
-  Finding consumer_finding() const {
+  Finding diagnose_consumer_lag() const {
     return {Bottleneck::consumer,
             fmt::format("log consumer at {} utilization (hottest partition: {} of requests)",
-                        format_percent(consumer_), format_percent(top_share("partition"))),
+                        format_percent(consumer_), format_percent(max_load_share("partition"))),
             "Consumer lag grows without bound. Each partition has one consumer, so spread the "
             "events with salting, a finer partition key or more partitions."};
   }
 
   /// The disk or the write-ahead log, if jobs wait mostly for one of them and not for a core.
-  std::optional<Finding> storage_wait() const {
+  std::optional<Finding> diagnose_storage_wait() const {
     const double disk_us = m_["/metrics/storage/disk_wait_mean_us"];
     const double misses = m_["/metrics/storage/miss_fraction"];
-    if (disk_saturated() || (misses > 0.001 && disk_us > tail_us("queue") / 2)) {
+    if (is_disk_saturated() ||
+        (misses > 0.001 && disk_us > tail_latency_component_us("queue") / 2)) {
       return Finding{Bottleneck::disk,
                      fmt::format("disk: {} of reads miss memory and wait {} on average",
                                  format_percent(misses), format_duration(disk_us / 1e6)),
@@ -272,8 +285,8 @@ class Diagnoser {
                    "See /cluster/node/log."};
   }
 
-  Finding queueing() const {
-    if (const std::optional<Finding> storage = storage_wait()) return *storage;
+  Finding diagnose_queueing() const {
+    if (const std::optional<Finding> storage = diagnose_storage_wait()) return *storage;
     const double mean_cpu = m_[kMeanUtilization];
     // Under an even load, long queues need a higher utilization than under a skewed one.
     const bool even = mean_cpu > 0.75 * max_cpu_;
@@ -294,7 +307,7 @@ class Diagnoser {
       return on_top_node(Bottleneck::all_nodes, "high load on all nodes",
                          "Add nodes, or lower the rate.");
     }
-    if (const auto slow = slow_node(m_.json()); slow && config_slows_nodes(scenario_)) {
+    if (const auto slow = find_slow_node(m_.json()); slow && config_slows_nodes(scenario_)) {
       return on_top_node(Bottleneck::slow_node,
                          fmt::format("slow node ({:.1f}x the median service time)", slow->times),
                          "Repair or replace it, or route reads around it.");
@@ -302,34 +315,34 @@ class Diagnoser {
     // The replicas of a key or partition share its load. It is the cause if one replica makes up a
     // large part of the most loaded node's work.
     const double hot_share =
-        0.4 * top_share("node") * static_cast<double>(scenario_.store().replicas());
+        0.4 * max_load_share("node") * static_cast<double>(scenario_.store().replicas());
     const std::string key =
         fmt::format("{} ({} of requests)", m_.text("/metrics/hotspot/key/hottest/0/name"),
-                    format_percent(top_share("key")));
-    if (top_share("key") > hot_share) {
+                    format_percent(max_load_share("key")));
+    if (max_load_share("key") > hot_share) {
       return on_top_node(Bottleneck::hot_key, "hot key " + key,
                          "More nodes do not help; hot-key replicas, salting or a cache do.");
     }
     const std::string no_hot_key = "No single key is the cause; the hottest is " + key + ".";
     constexpr double kHotPartitionImbalance = 10;
-    if (top_share("partition") > hot_share &&
+    if (max_load_share("partition") > hot_share &&
         m_["/metrics/hotspot/partition/max_over_mean"] > kHotPartitionImbalance) {
-      return on_top_node(
-          Bottleneck::hot_partition,
-          fmt::format("hot partition ({} of requests)", format_percent(top_share("partition"))),
-          no_hot_key + " Use a finer partition key, or salting.");
+      return on_top_node(Bottleneck::hot_partition,
+                         fmt::format("hot partition ({} of requests)",
+                                     format_percent(max_load_share("partition"))),
+                         no_hot_key + " Use a finer partition key, or salting.");
     }
     return on_top_node(Bottleneck::uneven, "uneven placement", no_hot_key);
   }
 
   /// The finding where queueing is not the cause.
-  Finding largest_tail_part() const {
+  Finding diagnose_largest_tail_component() const {
     const std::string& part = largest_.name;
     if (part == "service") return {Bottleneck::work, "service time; no queueing"};
     const char* const retries = "retries after timeouts: nodes were down or messages were lost";
     if (part == "queue") return {Bottleneck::retries, retries};
-    const std::string share =
-        fmt::format(" ({} of tail latency)", format_percent(tail_us(part) / tail_us_));
+    const std::string share = fmt::format(
+        " ({} of tail latency)", format_percent(tail_latency_component_us(part) / tail_us_));
     if (part == "retry") return {Bottleneck::retries, retries + share};
     if (part == "client_wait") return {Bottleneck::clients, "waiting at the client" + share};
     if (part == "straggler") {
@@ -344,7 +357,7 @@ class Diagnoser {
     const Duration longest_hop = c.topology.regions > 1 ? c.network.cross_region
                                  : c.topology.zones > 1 ? c.network.cross_zone
                                                         : c.network.same_zone;
-    if (tail_us(part) <= 8 * microseconds(longest_hop)) {
+    if (tail_latency_component_us(part) <= 8 * microseconds(longest_hop)) {
       return {Bottleneck::distance, "network round trips" + share};
     }
     return {Bottleneck::interface, "network bandwidth or jitter" + share,
@@ -371,10 +384,11 @@ std::string_view name_of(Bottleneck what) {
   return kNames[static_cast<std::size_t>(what)];
 }
 
-std::optional<SlowNode> slow_node(const Json& metrics) {
+std::optional<SlowNode> find_slow_node(const Json& metrics) {
   constexpr double kMinSlowdown = 1.5;
-  const std::vector<double> busy = number_list(metrics, "/hotspot/node/loads");
-  const std::vector<double> requests = number_list(metrics, "/hotspot/node_requests/loads");
+  const std::vector<double> busy = read_json_number_list(metrics, "/hotspot/node/loads");
+  const std::vector<double> requests =
+      read_json_number_list(metrics, "/hotspot/node_requests/loads");
   if (busy.empty() || busy.size() != requests.size()) return {};
   if (metrics.value("/hotspot/node/loads_by"_json_pointer, Json{}) != "id") return {};
   std::vector<double> per_request;

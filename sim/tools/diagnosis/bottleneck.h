@@ -60,6 +60,11 @@ struct SlowNode {
   double times{};  ///< its CPU time per request, divided by that of the median node
 };
 /// Nullopt if there is no such node, or if the cluster is too large for per-node metrics.
-std::optional<SlowNode> slow_node(const nlohmann::ordered_json& metrics);
+std::optional<SlowNode> find_slow_node(const nlohmann::ordered_json& metrics);
+
+// Compatibility aliases.
+inline std::optional<SlowNode> slow_node(const nlohmann::ordered_json& metrics) {
+  return find_slow_node(metrics);
+}
 
 }  // namespace shardsim

@@ -18,7 +18,7 @@ namespace shardsim {
 namespace {
 
 /// One point of a config as a config of its own.
-ConfigFile config_of_point(const ConfigFile& config, std::size_t point) {
+ConfigFile config_of_sweep_point(const ConfigFile& config, std::size_t point) {
   ConfigFile alone = config;
   alone.points = {config.points[point]};
   alone.replications = 1;
@@ -40,29 +40,32 @@ Symptoms symptoms_of(const RunRecord& run) {
 }
 
 /// The share of the symptom that remains after a change. Trading it for errors does not count.
-double remaining_share(Bottleneck cause, const Symptoms& before, const Symptoms& after) {
+double remaining_symptom_fraction(Bottleneck cause, const Symptoms& before, const Symptoms& after) {
   const double latency = after.slowest_us / std::max(before.slowest_us, 1e-9);
-  if (before.many_errors()) return std::max(after.failed / before.failed, std::min(latency, 0.5));
-  if (after.many_errors()) return HUGE_VAL;
+  if (before.has_high_error_rate())
+    return std::max(after.failed / before.failed, std::min(latency, 0.5));
+  if (after.has_high_error_rate()) return HUGE_VAL;
   return cause == Bottleneck::consumer ? after.consumer / before.consumer : latency;
 }
 
 }  // namespace
 
-std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, const Diagnosis& why,
-                                  const RunMetrics& metrics, std::size_t max_runs) {
+std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_t point,
+                                            const Diagnosis& why, const RunMetrics& metrics,
+                                            std::size_t max_runs) {
   constexpr double kBudgetS = 6;  // CPU time of all short runs
   constexpr double kMaxRemaining = 0.8;
   constexpr double kTieFactor = 1.15;  // of tied changes the first wins, which is the likeliest
   if (why.what == Bottleneck::none) return {};
-  const ConfigFile alone = config_of_point(config, point);
+  const ConfigFile alone = config_of_sweep_point(config, point);
   std::vector<CandidateChange> likely = likely_changes(alone, why, metrics);
   std::ranges::move(changes_to_defaults(alone), std::back_inserter(likely));
   const CandidateChanges changes{alone, std::move(likely)};
   std::vector<std::size_t> tried;
   for (std::size_t i = 0; i < changes.all().size() && tried.size() < max_runs; ++i) {
     const std::string& setting = changes.all()[i].settings.front().first;
-    if (may_remove(why.what, setting) && changes.applied({i})) tried.push_back(i);
+    if (can_setting_fix_bottleneck(why.what, setting) && changes.config_with_changes({i}))
+      tried.push_back(i);
   }
   if (tried.empty()) return {};
 
@@ -74,7 +77,8 @@ std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, c
   std::vector<RunRequest> requests;
   for (std::size_t i = 0; i <= tried.size(); ++i) {
     requests.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
-                          const auto changed = i == 0 ? alone : *changes.applied({tried[i - 1]});
+                          const auto changed =
+                              i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
                           return simulate(length.of(changed.scenario(0)), options);
                         }});
   }
@@ -83,7 +87,7 @@ std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, c
   const Symptoms before = symptoms_of(*runs[0]);
   std::vector<double> remaining;
   for (std::size_t i = 1; i < runs.size(); ++i) {
-    remaining.push_back(remaining_share(why.what, before, symptoms_of(*runs[i])));
+    remaining.push_back(remaining_symptom_fraction(why.what, before, symptoms_of(*runs[i])));
   }
   const double tied = kTieFactor * std::ranges::min(remaining);
   const auto found =

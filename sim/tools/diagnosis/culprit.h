@@ -17,7 +17,7 @@ struct Symptoms {
   double consumer{};    ///< the utilization of the most loaded log consumer; 0 without a log
 
   /// Whether errors matter more than latency.
-  bool many_errors() const { return failed > 0.01; }
+  bool has_high_error_rate() const { return failed > 0.01; }
 };
 
 /// The setting that causes a run's bottleneck, and a value that removes it.
@@ -35,10 +35,12 @@ struct Culprit {
 /// Tries up to `max_runs` candidate changes against the bottleneck of this point, each in a short
 /// run, and returns the one that helps most. The candidates include resetting settings to their
 /// defaults. Nullopt if none reduces the symptom by a fifth.
-std::optional<Culprit> culprit_of(const ConfigFile& config, std::size_t point, const Diagnosis& why,
-                                  const RunMetrics& metrics, std::size_t max_runs);
+std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_t point,
+                                            const Diagnosis& why, const RunMetrics& metrics,
+                                            std::size_t max_runs);
 
 // Compatibility aliases.
+inline constexpr auto& culprit_of = find_culprit_setting;
 using Trouble = Symptoms;
 
 }  // namespace shardsim

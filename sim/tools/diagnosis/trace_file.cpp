@@ -63,15 +63,15 @@ class TraceWriter {
     }
   }
 
-  std::string text(const std::string& title) {
-    name_process(kSlowestProcess, "slowest requests");
-    name_process(kSampledProcess, "randomly sampled requests");
+  std::string format_trace(const std::string& title) {
+    write_process_name(kSlowestProcess, "slowest requests");
+    write_process_name(kSampledProcess, "randomly sampled requests");
     write_faults();
     for (std::size_t i = 0; i < trace_.requests.size(); ++i) {
       write_request(i);
       add_node_slices(i);
     }
-    for (std::uint32_t n = 0; n < nodes_.size(); ++n) write_node(n);
+    for (std::uint32_t n = 0; n < nodes_.size(); ++n) write_node_tracks(n);
     for (const QueueLength& q : trace_.queues) {
       write({{"ph", "C"},
              {"name", "queue"},
@@ -90,7 +90,7 @@ class TraceWriter {
     if (!events_.empty()) events_ += ",\n";
     events_ += json_text(event);
   }
-  void name_process(std::uint32_t process, const std::string& name) {
+  void write_process_name(std::uint32_t process, const std::string& name) {
     write({{"ph", "M"}, {"name", "process_name"}, {"pid", process}, {"args", {{"name", name}}}});
   }
   Track new_track(std::uint32_t process, const std::string& name) {
@@ -102,52 +102,56 @@ class TraceWriter {
            {"args", {{"name", name}}}});
     return track;
   }
-  static Json event(const char* phase, Track track, Time at) {
+  static Json make_trace_event(const char* phase, Track track, Time at) {
     return {
         {"ph", phase}, {"pid", track.process}, {"tid", track.thread}, {"ts", trace_timestamp(at)}};
   }
   /// Writes one end of an arrow (a flow event). Viewers attach it to the innermost open slice.
-  void write_arrow(const char* phase, Track track, Time at, std::uint32_t id) {
-    Json arrow = event(phase, track, at);
+  void write_flow_event(const char* phase, Track track, Time at, std::uint32_t id) {
+    Json arrow = make_trace_event(phase, track, at);
     arrow.update({{"name", "message"}, {"cat", "message"}, {"id", id}});
     if (*phase == 'f') arrow["bp"] = "e";
     write(arrow);
   }
   void write(Track track, const Slice& slice) {
-    Json begin = event("B", track, slice.begin);
+    Json begin = make_trace_event("B", track, slice.begin);
     begin["name"] = slice.name;
     if (!slice.args.empty()) begin["args"] = slice.args;
     write(begin);
-    for (const std::uint32_t id : slice.arrows_in) write_arrow("f", track, slice.begin, id);
-    for (const std::uint32_t id : slice.arrows_out) write_arrow("s", track, slice.begin, id);
+    for (const std::uint32_t id : slice.arrows_in) write_flow_event("f", track, slice.begin, id);
+    for (const std::uint32_t id : slice.arrows_out) write_flow_event("s", track, slice.begin, id);
     for (const Slice& part : slice.parts) write(track, part);
-    write(event("E", track, slice.end));
+    write(make_trace_event("E", track, slice.end));
   }
 
-  std::string name_of(const TracedRequest& r) const {
-    return fmt::format("{} {}", operations_[r.of.request.operation.index()].name, r.of.key);
+  std::string format_request_title(const TracedRequest& request) const {
+    return fmt::format("{} {}", operations_[request.of.request.operation.index()].name,
+                       request.of.key);
   }
-  static std::string reason_of(Failure why) {
+  static std::string describe_failure(Failure why) {
     if (why == Failure::timeout) return "timeout";
     if (why == Failure::rejected) return "rejected by a full queue";
     if (why == Failure::unavailable) return "too few live replicas";
     return why == Failure::throttled ? "throttled" : "unknown";
   }
-  static Json args_of(const TracedRequest& r) {
-    const LatencyParts& p = r.of.parts;
-    return {
-        {"latency_us", microseconds(r.of.took())},  {"attempts", r.of.attempts},
-        {"client_us", microseconds(p.client_wait)}, {"network_us", microseconds(p.network)},
-        {"queue_us", microseconds(p.queue)},        {"service_us", microseconds(p.service)},
-        {"retries_us", microseconds(p.retry)},      {"straggler_us", microseconds(p.straggler)}};
+  static Json trace_event_args(const TracedRequest& request) {
+    const LatencyParts& p = request.of.parts;
+    return {{"latency_us", microseconds(request.of.took())},
+            {"attempts", request.of.attempts},
+            {"client_us", microseconds(p.client_wait)},
+            {"network_us", microseconds(p.network)},
+            {"queue_us", microseconds(p.queue)},
+            {"service_us", microseconds(p.service)},
+            {"retries_us", microseconds(p.retry)},
+            {"straggler_us", microseconds(p.straggler)}};
   }
 
   /// The flow id of a message, which connects the two ends of its arrow.
-  std::uint32_t arrow(std::size_t request, std::size_t span) const {
+  std::uint32_t message_flow_id(std::size_t request, std::size_t span) const {
     return first_span_[request] + static_cast<std::uint32_t>(span) + 1;
   }
   /// Whether a message gets an arrow, which needs a slice at both ends.
-  static bool has_arrow(const Span& s) {
+  static bool has_flow_arrow(const Span& s) {
     return s.kind == Span::Kind::message && s.end != kNever &&
            (s.sent_by_client() || s.cause != Span::kNone);
   }
@@ -158,18 +162,18 @@ class TraceWriter {
     const TracedRequest& r = trace_.requests[i];
     const Track track =
         new_track(r.slowest ? kSlowestProcess : kSampledProcess,
-                  fmt::format("{}, {}", name_of(r),
+                  fmt::format("{}, {}", format_request_title(r),
                               r.of.failure == Failure::none ? readable_us(microseconds(r.of.took()))
                                                             : "failed"));
-    Slice whole{.name = name_of(r),
+    Slice whole{.name = format_request_title(r),
                 .begin = r.of.request.intended_start,
                 .end = r.of.end,
-                .args = args_of(r)};
+                .args = trace_event_args(r)};
     for (const LatencySegment& s : latency_segments(r)) {
       whole.parts.push_back({.name = segment_label(s), .begin = s.begin, .end = s.end});
     }
     std::vector<Slice> late;
-    for (Slice& instant : client_events(i)) {
+    for (Slice& instant : client_event_slices(i)) {
       const auto within = std::ranges::find_if(whole.parts, [&](const Slice& s) {
         return s.begin <= instant.begin && instant.begin < s.end;
       });
@@ -185,21 +189,21 @@ class TraceWriter {
     for (const Slice& instant : late) write(track, instant);
   }
 
-  std::vector<Slice> client_events(std::size_t i) const {
+  std::vector<Slice> client_event_slices(std::size_t i) const {
     const std::vector<Span>& spans = trace_.requests[i].spans;
     std::vector<Slice> instants;
     for (const FailedAttempt& f : trace_.requests[i].failures) {
-      instants.push_back({.name = "retry: " + reason_of(f.why), .begin = f.at, .end = f.at});
+      instants.push_back({.name = "retry: " + describe_failure(f.why), .begin = f.at, .end = f.at});
     }
     for (std::size_t m = 0; m < spans.size(); ++m) {
       const Span& s = spans[m];
       if (s.sent_by_client()) {
         Slice sent{.name = "sent to " + endpoint_name(s.at), .begin = s.begin, .end = s.begin};
-        if (has_arrow(s)) sent.arrows_out.push_back(arrow(i, m));
+        if (has_flow_arrow(s)) sent.arrows_out.push_back(message_flow_id(i, m));
         instants.push_back(std::move(sent));
       } else if (s.kind == Span::Kind::message && s.at == kNoNode && s.end != kNever) {
         Slice reply{.name = "reply from " + endpoint_name(s.from), .begin = s.end, .end = s.end};
-        if (has_arrow(s)) reply.arrows_in.push_back(arrow(i, m));
+        if (has_flow_arrow(s)) reply.arrows_in.push_back(message_flow_id(i, m));
         instants.push_back(std::move(reply));
       }
     }
@@ -220,7 +224,7 @@ class TraceWriter {
       const Span& s = r.spans[k];
       if (s.cause == Span::kNone || s.sent_by_client()) continue;
       if (s.kind == Span::Kind::message) {
-        if (has_arrow(s)) sent[s.cause].push_back(arrow(i, k));
+        if (has_flow_arrow(s)) sent[s.cause].push_back(message_flow_id(i, k));
       } else if (r.spans[s.cause].kind == Span::Kind::message && job[s.cause] == Span::kNone &&
                  r.spans[s.cause].end == s.begin) {
         job[s.cause] = k;
@@ -230,22 +234,22 @@ class TraceWriter {
     for (std::uint32_t k = 0; k < r.spans.size(); ++k) {
       const Span& s = r.spans[k];
       if (s.at == kNoNode || s.end == kNever || started_by_message[k]) continue;
-      Slice visit{.name = name_of(r), .begin = s.begin, .end = s.end};
+      Slice visit{.name = format_request_title(r), .begin = s.begin, .end = s.end};
       if (s.kind == Span::Kind::message) {
         Slice transit{
             .name = "network from " + endpoint_name(s.from), .begin = s.begin, .end = s.end};
-        if (has_arrow(s)) transit.arrows_in.push_back(arrow(i, k));
+        if (has_flow_arrow(s)) transit.arrows_in.push_back(message_flow_id(i, k));
         transit.arrows_out = std::move(sent[k]);
         visit.parts.push_back(std::move(transit));
-        if (job[k] != Span::kNone) add_job(visit, r.spans[job[k]], std::move(sent[job[k]]));
+        if (job[k] != Span::kNone) add_job_slices(visit, r.spans[job[k]], std::move(sent[job[k]]));
       } else {
-        add_job(visit, s, std::move(sent[k]));
+        add_job_slices(visit, s, std::move(sent[k]));
       }
       nodes_[s.at.index()].push_back(std::move(visit));
     }
   }
 
-  static void add_job(Slice& visit, const Span& job, std::vector<std::uint32_t> arrows) {
+  static void add_job_slices(Slice& visit, const Span& job, std::vector<std::uint32_t> arrows) {
     constexpr std::array<const char*, 4> kEnds{"service", "refused", "lost", "dropped"};
     const char* const how = kEnds[static_cast<std::size_t>(job.how)];
     if (job.served > job.begin) {
@@ -259,7 +263,7 @@ class TraceWriter {
   /// Writes all node and network faults, even those that hit no traced request.
   void write_faults() {
     if (trace_.faults.empty()) return;
-    name_process(kFaultsProcess, "faults");
+    write_process_name(kFaultsProcess, "faults");
     std::vector<Slice> slices;
     for (const TracedFault& f : trace_.faults) {
       Slice slice{.name = f.what, .begin = f.begin, .end = f.end};
@@ -271,11 +275,11 @@ class TraceWriter {
     write_on_tracks(kFaultsProcess, "faults", slices);
   }
 
-  void write_node(std::uint32_t node) {
+  void write_node_tracks(std::uint32_t node) {
     std::vector<Slice>& visits = nodes_[node];
     if (visits.empty()) return;
     const std::uint32_t process = kFirstNodeProcess + node;
-    name_process(process, fmt::format("node {} in {}", node, trace_.places[node]));
+    write_process_name(process, fmt::format("node {} in {}", node, trace_.places[node]));
     std::ranges::stable_sort(visits, {}, &Slice::begin);
     write_on_tracks(process, "requests", visits);
   }
@@ -318,10 +322,10 @@ std::string segment_label(const LatencySegment& s) {
 
 std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
                        const std::string& title) {
-  return TraceWriter{trace, operations}.text(title);
+  return TraceWriter{trace, operations}.format_trace(title);
 }
 
-void check_one_run(const ConfigFile& config, const std::string& option) {
+void require_single_run_config(const ConfigFile& config, const std::string& option) {
   if (config.first->study() != nullptr) {
     throw UsageError(
         fmt::format("{}: {} is a study, which has no nodes or requests", option, config.file));
@@ -337,8 +341,8 @@ void check_one_run(const ConfigFile& config, const std::string& option) {
   }
 }
 
-void check_trace(const ConfigFile& config, const std::string& file) {
-  check_one_run(config, "--trace-out " + file);
+void validate_trace_output(const ConfigFile& config, const std::string& file) {
+  require_single_run_config(config, "--trace-out " + file);
   check_writable(file);
 }
 

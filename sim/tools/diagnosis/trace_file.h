@@ -17,9 +17,9 @@ void add_trace_option(CLI::App& command, std::string& file);
 
 /// Throws UsageError unless the config has exactly one point and is not a study. The message
 /// begins with `option`.
-void check_one_run(const ConfigFile& config, const std::string& option);
-/// Calls check_one_run(), and checks that `file` is writable.
-void check_trace(const ConfigFile& config, const std::string& file);
+void require_single_run_config(const ConfigFile& config, const std::string& option);
+/// Calls require_single_run_config(), and checks that `file` is writable.
+void validate_trace_output(const ConfigFile& config, const std::string& file);
 
 /// A run observer that picks the slowest requests, and a random sample for comparison.
 NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest = 10);
@@ -38,5 +38,9 @@ std::string segment_label(const LatencySegment& segment);
 /// Arrows show the messages.
 std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
                        const std::string& title);
+
+// Compatibility aliases.
+inline constexpr auto& check_trace = validate_trace_output;
+inline constexpr auto& check_one_run = require_single_run_config;
 
 }  // namespace shardsim

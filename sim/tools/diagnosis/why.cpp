@@ -47,7 +47,7 @@ Json critical_path_json(const TracedRequest& request) {
 }
 
 /// The slowest requests of these points. Parts of the latency that are always 0 have no column.
-DataTable slowest_table(std::span<const PointDiagnosis> points) {
+DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
   DataTable table{{{"slowest"}, {"at", Align::right}, {"latency", Align::right, "took"}}};
   std::vector<Duration LatencyParts::*> parts;
   for (const auto& column : kLatencyColumns) {
@@ -76,39 +76,41 @@ DataTable slowest_table(std::span<const PointDiagnosis> points) {
   return table;
 }
 
-Document culprit_document(const Culprit& c, Bottleneck bottleneck) {
-  std::string change =
-      fmt::format("{} from {} to {}", c.pointer, c.now.empty() ? "none" : c.now, c.instead);
-  for (const auto& [setting, value] : c.with) change += fmt::format(", {} to {}", setting, value);
+Document culprit_document(const Culprit& culprit, Bottleneck bottleneck) {
+  std::string change = fmt::format("{} from {} to {}", culprit.pointer,
+                                   culprit.now.empty() ? "none" : culprit.now, culprit.instead);
+  for (const auto& [setting, value] : culprit.with)
+    change += fmt::format(", {} to {}", setting, value);
   const auto effect = [&](const char* label, const char* unit, double Symptoms::*what) {
-    return fmt::format("{} from {} to {} in a short run", label, format_value(unit, c.before.*what),
-                       format_value(unit, c.after.*what));
+    return fmt::format("{} from {} to {} in a short run", label,
+                       format_value(unit, culprit.before.*what),
+                       format_value(unit, culprit.after.*what));
   };
   return Document{}
       .value("Change", change, Verbosity::quiet)
       .value("Effect",
              bottleneck == Bottleneck::consumer
                  ? effect("consumer utilization", kMaxUtilization, &Symptoms::consumer)
-             : c.before.many_errors()
+             : culprit.before.has_high_error_rate()
                  ? effect("errors", kErrorRate, &Symptoms::failed)
                  : effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us),
              Verbosity::quiet)
-      .value("Drawback", c.price, Verbosity::quiet);
+      .value("Drawback", culprit.price, Verbosity::quiet);
 }
 
-Json culprit_json(const Culprit& c) {
+Json culprit_json(const Culprit& culprit) {
   const auto symptoms = [](const Symptoms& s) {
     return Json{{"slowest_us", s.slowest_us}, {"failed", s.failed}, {"consumer", s.consumer}};
   };
   Json with = Json::object();
-  for (const auto& [setting, value] : c.with) with[setting] = Json::parse(value);
-  return {{"setting", c.pointer},
-          {"now", c.now.empty() ? Json{} : Json::parse(c.now)},
-          {"instead", Json::parse(c.instead)},
+  for (const auto& [setting, value] : culprit.with) with[setting] = Json::parse(value);
+  return {{"setting", culprit.pointer},
+          {"now", culprit.now.empty() ? Json{} : Json::parse(culprit.now)},
+          {"instead", Json::parse(culprit.instead)},
           {"with", std::move(with)},
-          {"price", c.price},
-          {"before", symptoms(c.before)},
-          {"after", symptoms(c.after)}};
+          {"price", culprit.price},
+          {"before", symptoms(culprit.before)},
+          {"after", symptoms(culprit.after)}};
 }
 
 }  // namespace
@@ -135,7 +137,7 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
     ++runs_done;
     const Diagnosis why = bottleneck_of(metrics, *scenario);
     points.push_back({config.points[i].values, scenario->operations(), MetricValues{metrics}, why,
-                      culprit_of(config, i, why, metrics, short_runs), requests});
+                      find_culprit_setting(config, i, why, metrics, short_runs), requests});
     if (!options.trace_slowest || requests.slowest().empty()) continue;
     std::optional<TracedRequest>& slowest = points.back().slowest;
     for (const TracedRequest& r : trace_requests(*scenario, requests, progress).requests) {
@@ -149,10 +151,11 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
 Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
                       const std::string& trace_line) {
   Document doc = setup_document(config, points.front().metrics);
-  doc.table(slowest_table(points), TableIn::exports);
+  doc.table(slowest_requests_table(points), TableIn::exports);
   for (const PointDiagnosis& p : points) {
     doc.gap().title(p.values.empty() ? "" : "With " + selection_text(p.values), Verbosity::quiet);
-    if (!p.requests.slowest().empty()) doc.table(slowest_table({&p, 1}), TableIn::terminal);
+    if (!p.requests.slowest().empty())
+      doc.table(slowest_requests_table({&p, 1}), TableIn::terminal);
     if (p.slowest) {
       doc.gap().note("Critical path of the slowest request");
       doc.chart([steps = critical_path_json(*p.slowest)](auto& t) { return waterfall(steps, t); });

@@ -22,31 +22,33 @@ class Advisor {
   AdviceEnd search() {
     constexpr double kSafeUsage = 0.7;  // below it, other seeds do not reach the limit either
     constexpr std::size_t kMaxRounds = 4;
-    trials_.run_once({{}});
-    if (stopped()) return AdviceEnd::stopped;
-    if (const double usage = trials_.usage({}); usage <= 1) {
-      const bool one_run_suffices = !has_slo_ && usage < kSafeUsage && changes_.swept() == 0;
-      if (!one_run_suffices) trials_.replicate({{}}, seeds_);
-      met_unchanged_ = trials_.usage({}) <= 1;
+    trials_.run_untried_sets({{}});
+    if (is_stop_requested()) return AdviceEnd::stopped;
+    if (const double usage = trials_.typical_slo_usage({}); usage <= 1) {
+      const bool one_run_suffices =
+          !has_slo_ && usage < kSafeUsage && changes_.sweep_change_count() == 0;
+      if (!one_run_suffices) trials_.run_with_more_seeds({{}}, seeds_);
+      met_unchanged_ = trials_.typical_slo_usage({}) <= 1;
     }
     std::vector<ChangeSet> singles;
     for (std::size_t i = 0; i < changes_.all().size(); ++i) singles.push_back({i});
-    trials_.run_once(
-        {singles.begin(), singles.begin() + static_cast<std::ptrdiff_t>(changes_.swept())});
+    trials_.run_untried_sets(
+        {singles.begin(),
+         singles.begin() + static_cast<std::ptrdiff_t>(changes_.sweep_change_count())});
     // A trial may meet the objective in its first run and miss it under other seeds. The search
     // then continues with another round.
     for (std::size_t round = 1; round <= kMaxRounds; ++round) {
-      explore(singles);
-      const bool met = met_without_more_nodes();
+      try_changes_until_slo_met(singles);
+      const bool met = is_slo_met_without_more_nodes();
       compare_finalists(!met);
-      if (!met || trials_.usage(best_) <= 1) break;
-      if (trials_.budget_spent || stopped() || round == kMaxRounds) {
+      if (!met || trials_.typical_slo_usage(best_) <= 1) break;
+      if (trials_.budget_spent || is_stop_requested() || round == kMaxRounds) {
         compare_finalists(true);
         break;
       }
     }
-    if (stopped()) return AdviceEnd::stopped;
-    if (trials_.usage(best_) <= 1) return AdviceEnd::holds;
+    if (is_stop_requested()) return AdviceEnd::stopped;
+    if (trials_.typical_slo_usage(best_) <= 1) return AdviceEnd::holds;
     return trials_.budget_spent ? AdviceEnd::budget : AdviceEnd::nothing;
   }
 
@@ -58,20 +60,20 @@ class Advisor {
     }
     std::vector<Series> usages;
     std::vector<std::size_t> finalists;
-    for (const ChangeSet& set : trials_.ranked(std::move(shown))) {
+    for (const ChangeSet& set : trials_.rank_best_first(std::move(shown))) {
       if (set == best_) advice.best = advice.trials.size();
       if (set.empty()) advice.as_it_is = advice.trials.size();
-      if (const auto runs = trials_.counted_runs(set); runs.size() == seeds_) {
+      if (const auto runs = trials_.unbiased_runs(set); runs.size() == seeds_) {
         Series& s = usages.emplace_back();
-        for (const ChangeTrials::Run& run : runs) s.values.push_back(log_usage(run.usage));
+        for (const ChangeTrials::Run& run : runs) s.values.push_back(log_slo_usage(run.usage));
         finalists.push_back(advice.trials.size());
       }
-      advice.trials.push_back(trials_.result(set));
+      advice.trials.push_back(trials_.summarize_trial(set));
     }
     const std::vector<std::string> letters = significance_letters(usages, kDefaultAlpha);
     for (std::size_t i = 0; i < letters.size(); ++i)
       advice.trials[finalists[i]].letters = letters[i];
-    advice.config = changes_.applied(best_)->points.front().config;
+    advice.config = changes_.config_with_changes(best_)->points.front().config;
   }
 
  private:
@@ -82,42 +84,45 @@ class Advisor {
   static constexpr std::size_t kSinglesPerBatch = 8;
   static constexpr std::size_t kCombinationsPerBatch = 4;
 
-  bool stopped() const { return trials_.runner.stopped(); }
-  bool met_without_more_nodes() const { return min_log_usage(false) <= 0; }
-  bool continues() const {
-    return !met_without_more_nodes() && !trials_.budget_spent && !stopped();
+  bool is_stop_requested() const { return trials_.runner.stopped(); }
+  bool is_slo_met_without_more_nodes() const { return min_log_slo_usage(false) <= 0; }
+  bool should_continue_search() const {
+    return !is_slo_met_without_more_nodes() && !trials_.budget_spent && !is_stop_requested();
   }
   bool adds_nodes(const ChangeSet& set) const {
     return std::ranges::any_of(set, [this](std::size_t i) { return changes_.adds_nodes(i); });
   }
-  double first_log_usage(const ChangeSet& set) const { return log_usage(trials_.first_usage(set)); }
+  double first_run_log_slo_usage(const ChangeSet& set) const {
+    return log_slo_usage(trials_.first_run_slo_usage(set));
+  }
 
   /// The minimum over the trials that add nodes, or over those that do not. The unchanged config
   /// counts only if it meets the objective.
-  double min_log_usage(bool with_more_nodes) const {
+  double min_log_slo_usage(bool with_more_nodes) const {
     double min = HUGE_VAL;
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() ? !met_unchanged_ : adds_nodes(set) != with_more_nodes) continue;
-      min = std::min(min, log_usage(trials_.usage(set)));
+      min = std::min(min, log_slo_usage(trials_.typical_slo_usage(set)));
     }
     return min;
   }
 
   /// Tries single changes and then combinations, until the objective is met.
-  void explore(const std::vector<ChangeSet>& singles) {
+  void try_changes_until_slo_met(const std::vector<ChangeSet>& singles) {
     constexpr std::size_t kMaxCombinations = 28;
     std::vector<ChangeSet> batch;
     for (const ChangeSet& set : singles) {
-      if (!continues()) return;
-      if (!trials_.tried(set)) batch.push_back(set);
+      if (!should_continue_search()) return;
+      if (!trials_.was_tried(set)) batch.push_back(set);
       if (batch.size() < kSinglesPerBatch && set != singles.back()) continue;
-      trials_.run_once(batch);
+      trials_.run_untried_sets(batch);
       batch.clear();
     }
-    while (continues() && trials_.runs.size() < 1 + singles.size() + kMaxCombinations) {
+    while (should_continue_search() &&
+           trials_.runs.size() < 1 + singles.size() + kMaxCombinations) {
       batch = promising_combinations();
       if (batch.empty()) return;
-      trials_.run_once(batch);
+      trials_.run_untried_sets(batch);
     }
   }
 
@@ -125,21 +130,23 @@ class Advisor {
   /// that change is predicted to have the same effect on the log usage as it had alone.
   std::vector<ChangeSet> promising_combinations() const {
     constexpr double kMaxDeficit = 0.3;  // of the predicted log usage, against the best trial
-    const double without = min_log_usage(false);
-    const double with = min_log_usage(true);
+    const double without = min_log_slo_usage(false);
+    const double with = min_log_slo_usage(true);
     const double cutoff = kMaxDeficit + (with <= 0 ? without : std::min(with, without));
     std::set<std::pair<double, ChangeSet>> predictions;
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() || set.size() == kMaxCombined) continue;
       for (std::size_t i = 0; i < changes_.all().size(); ++i) {
-        const auto conflicts = [&](std::size_t other) { return changes_.exclude(i, other); };
+        const auto conflicts = [&](std::size_t other) {
+          return changes_.are_mutually_exclusive(i, other);
+        };
         if (!trials_.runs.contains({i}) || std::ranges::any_of(set, conflicts)) continue;
-        const double effect = first_log_usage({i}) - first_log_usage({});
+        const double effect = first_run_log_slo_usage({i}) - first_run_log_slo_usage({});
         ChangeSet next = set;
         next.insert(std::ranges::upper_bound(next, i), i);
         // A change without any effect alone does not help others either.
-        if (effect == 0 || trials_.tried(next) || (with <= 0 && adds_nodes(next))) continue;
-        predictions.emplace(first_log_usage(set) + effect, std::move(next));
+        if (effect == 0 || trials_.was_tried(next) || (with <= 0 && adds_nodes(next))) continue;
+        predictions.emplace(first_run_log_slo_usage(set) + effect, std::move(next));
       }
     }
     std::vector<ChangeSet> batch;
@@ -157,7 +164,7 @@ class Advisor {
     constexpr double kOutclassed = 1.5;  // further runs do not make up for this factor in usage
     std::vector<ChangeSet> finalists;
     std::size_t min_changes = kMaxCombined;
-    double min_usage = trials_.first_usage({});
+    double min_usage = trials_.first_run_slo_usage({});
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() || (adds_nodes(set) && !with_more_nodes)) continue;
       finalists.push_back(set);
@@ -165,21 +172,22 @@ class Advisor {
       if (runs.front().usage <= 1) min_changes = std::min(min_changes, set.size());
     }
     const auto can_win = [&](const ChangeSet& set) {
-      return set.size() <= min_changes && trials_.first_usage(set) <= kOutclassed * min_usage;
+      return set.size() <= min_changes &&
+             trials_.first_run_slo_usage(set) <= kOutclassed * min_usage;
     };
     std::erase_if(finalists, std::not_fn(can_win));
-    finalists = trials_.ranked(std::move(finalists));
+    finalists = trials_.rank_best_first(std::move(finalists));
     finalists.resize(std::min(finalists.size(), kMaxFinalists));
     if (finalists.empty() && !has_slo_) return;  // best_ is the unchanged config
     for (std::uint32_t seed = 1; seed <= seeds_; ++seed) {
       std::vector<ChangeSet> next = finalists;
       if (can_win({})) next.emplace_back();
-      if (!trials_.replicate(next, seed)) break;
-      finalists = trials_.ranked(std::move(finalists));
+      if (!trials_.run_with_more_seeds(next, seed)) break;
+      finalists = trials_.rank_best_first(std::move(finalists));
       if (finalists.size() > (2 * seed < seeds_ ? 3 : 2)) finalists.pop_back();
     }
     finalists.emplace_back();
-    best_ = trials_.ranked(std::move(finalists)).front();
+    best_ = trials_.rank_best_first(std::move(finalists)).front();
   }
 
   ChangeTrials trials_;
@@ -226,7 +234,7 @@ std::vector<Expectation> default_objective(AdviceGoal goal, const MetricValues& 
 Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   constexpr double kDefaultBudgetS = 45;  // CPU time of all runs
   constexpr double kRunsInBudget = 100;
-  refuse_study(config);
+  throw_if_lab_study(config);
   Advice advice;
   const RunEstimate whole = estimate(*config.first);
   const double request_s = whole.reference_s / std::max(whole.requests, 1.0);
@@ -267,7 +275,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
       advice.carries ? default_objective(advice.goal, first->metrics) : options.objective;
 
   const CandidateChanges changes{config, likely_changes(config, advice.why, *metrics)};
-  advice.swept = changes.swept();
+  advice.swept = changes.sweep_change_count();
   Advisor advisor{{changes, advice, options, length, runner}};
   advice.end = advisor.search();
   advice.runs = runner.runs();

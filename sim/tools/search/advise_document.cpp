@@ -29,57 +29,59 @@ constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeC
      {"messages", &RemedyCost::messages},
      {"bytes", &RemedyCost::bytes}}};
 
-std::string trial_name(const RemedyTrial& t) {
-  return t.remedies.empty() ? "unchanged" : fmt::format("{}", fmt::join(t.remedies, " + "));
+std::string trial_name(const RemedyTrial& trial) {
+  return trial.remedies.empty() ? "unchanged" : fmt::format("{}", fmt::join(trial.remedies, " + "));
 }
 
-std::string released_trial_name(RemedyTrial t) {
-  for (std::string& name : t.remedies) name = released_change_name(name);
-  return t.remedies.empty() ? "as it is" : trial_name(t);
+std::string csv_trial_name(RemedyTrial trial) {
+  for (std::string& name : trial.remedies) name = released_change_name(name);
+  return trial.remedies.empty() ? "as it is" : trial_name(trial);
 }
 
 /// "get p99 12.1 ± 0.3ms"
-std::string part_text(const Advice& advice, const RemedyTrial& t, std::size_t part) {
+std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial, std::size_t part) {
   const std::string& metric = advice.objective[part].metric;
   return metric_label(metric) + " " +
-         (std::isnan(t.parts[part].value) ? "unknown" : labeled_estimate(metric, t.parts[part]));
+         (std::isnan(trial.parts[part].value) ? "unknown"
+                                              : labeled_estimate(metric, trial.parts[part]));
 }
 
 /// With an SLO, the metric that is closest to its bound. Otherwise the goal's metric, errors and
 /// p99: "max throughput 47.3k ops/s (2.4x the load), p99 17.4ms".
-std::string trial_text(const Advice& advice, const RemedyTrial& t) {
-  if (advice.goal == AdviceGoal::slo) return part_text(advice, t, t.nearest);
-  const bool fails = t.failed.value > kUsualFailures;
-  const double headroom = t.parts.back().value / advice.offered_per_s;
+std::string format_trial_result(const Advice& advice, const RemedyTrial& trial) {
+  if (advice.goal == AdviceGoal::slo) return format_slo_metric(advice, trial, trial.nearest);
+  const bool fails = trial.failed.value > kUsualFailures;
+  const double headroom = trial.parts.back().value / advice.offered_per_s;
   const bool extrapolated = advice.goal == AdviceGoal::max_throughput;
   std::vector<std::string> items;
   // Max throughput misleads if requests fail for another reason than overload.
   if (!extrapolated || !fails || headroom < 1) {
-    items.push_back(part_text(advice, t, t.parts.size() - 1));
+    items.push_back(format_slo_metric(advice, trial, trial.parts.size() - 1));
     if (extrapolated && headroom > 0) items.back() += fmt::format(" ({:.2f}x the load)", headroom);
   }
-  if (fails) items.push_back("errors " + format_percent(t.failed.value));
-  if (std::isfinite(t.p99_us.value)) items.push_back("p99 " + format_value(kP99, t.p99_us.value));
+  if (fails) items.push_back("errors " + format_percent(trial.failed.value));
+  if (std::isfinite(trial.p99_us.value))
+    items.push_back("p99 " + format_value(kP99, trial.p99_us.value));
   return fmt::format("{}", fmt::join(items, ", "));
 }
 
-bool has_more_stale_reads(const RemedyTrial& t, const RemedyTrial& unchanged) {
-  return t.cost.stale_reads > unchanged.cost.stale_reads + 1e-4;
+bool has_more_stale_reads(const RemedyTrial& trial, const RemedyTrial& unchanged) {
+  return trial.cost.stale_reads > unchanged.cost.stale_reads + 1e-4;
 }
 
 /// "+12% messages; reads may be up to 1s stale"
-std::string trial_cost_text(const RemedyTrial& t, const RemedyTrial& unchanged) {
+std::string trial_cost_text(const RemedyTrial& trial, const RemedyTrial& unchanged) {
   std::vector<std::string> items;
   for (const auto& [name, cost] : kRelativeCosts) {
-    const double more = t.cost.*cost / unchanged.cost.*cost - 1;
+    const double more = trial.cost.*cost / unchanged.cost.*cost - 1;
     if (more > 0.005) items.push_back(fmt::format("{:+.0f}% {}", 100 * more, name));
   }
-  if (has_more_stale_reads(t, unchanged)) {
-    items.push_back(format_percent(t.cost.stale_reads) + " stale reads");
+  if (has_more_stale_reads(trial, unchanged)) {
+    items.push_back(format_percent(trial.cost.stale_reads) + " stale reads");
   }
   if (items.empty()) items.emplace_back("no more nodes, messages or bytes");
-  return fmt::format("{}{}{}", fmt::join(items, ", "), t.prices.empty() ? "" : "; ",
-                     fmt::join(t.prices, "; "));
+  return fmt::format("{}{}{}", fmt::join(items, ", "), trial.prices.empty() ? "" : "; ",
+                     fmt::join(trial.prices, "; "));
 }
 
 /// The table of the screen, or the released one of --format csv. A cost that is the same for all
@@ -97,7 +99,7 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
   };
   const auto usage = [](auto& t) { return NumberCell{"", t.used, t.letters, false}; };
   if (csv) {
-    add({"remedies"}, released_trial_name);
+    add({"remedies"}, csv_trial_name);
     add({"of the limit"}, usage);
     add({"breaks first"}, [&](auto& t) {
       const std::string& metric = advice.objective[t.nearest].metric;
@@ -173,14 +175,15 @@ Document advice_summary(const ConfigFile& config, const Advice& advice) {
   Document doc;
   doc.summary(fmt::format("{}{}: {}", needed ? "Unchanged" : "No change needed",
                           values.empty() ? "" : " (" + selection_text(values) + ")",
-                          trial_text(advice, unchanged)));
+                          format_trial_result(advice, unchanged)));
   if (&best != &unchanged) {
     doc.summary(fmt::format("{} change: {}: {}", needed ? "Best" : "Optional", trial_name(best),
-                            trial_text(advice, best)))
+                            format_trial_result(advice, best)))
         .summary("Cost: " + trial_cost_text(best, unchanged));
     if (const RemedyTrial* other = trial_without_drawbacks(advice)) {
       doc.summary(fmt::format("Without that drawback: {}: {}; {}", trial_name(*other),
-                              trial_text(advice, *other), trial_cost_text(*other, unchanged)));
+                              format_trial_result(advice, *other),
+                              trial_cost_text(*other, unchanged)));
     }
   } else if (needed) {
     doc.summary("No candidate change that was tried helps");
@@ -219,7 +222,8 @@ Document AdviceLog::add(const Advice& so_far, const RemedyTrial& trial, bool bes
   no_better_ = best ? 0 : no_better_ + 1;
   if (!trial.remedies.empty()) {
     if (best)
-      return Document{}.note("Tried " + trial_name(trial) + ": " + trial_text(so_far, trial));
+      return Document{}.note("Tried " + trial_name(trial) + ": " +
+                             format_trial_result(so_far, trial));
     if (no_better_ % kTrialsPerNote != 0) return {};
     return Document{}.note(fmt::format("Tried {} more changes; none is better", no_better_));
   }
@@ -230,7 +234,7 @@ Document AdviceLog::add(const Advice& so_far, const RemedyTrial& trial, bool bes
       .gap()
       .value(has_slo ? "SLO" : "Goal",
              fmt::format("{}{}", fmt::join(bounds, ", "), has_slo ? "" : " (--slo sets another)"))
-      .value("First run", trial_text(so_far, trial))
+      .value("First run", format_trial_result(so_far, trial))
       .value("Bottleneck", so_far.why.cause)
       .value("Diagnosis", so_far.why.details, Verbosity::verbose);
 }
@@ -308,8 +312,9 @@ std::string advice_json(const ConfigFile& config, const Advice& advice, const st
   return json_text(all, 1) + "\n";
 }
 
-std::string advised_config(const ConfigFile& config, const Advice& advice,
-                           const std::filesystem::path& file, const std::vector<std::string>& slo) {
+std::string format_recommended_config(const ConfigFile& config, const Advice& advice,
+                                      const std::filesystem::path& file,
+                                      const std::vector<std::string>& slo) {
   JsonValue best = advice.config;
   // `accept` may name warnings that the changes have removed, which would be a config error.
   std::erase_if(best.members, [](const auto& member) { return member.first == "accept"; });

@@ -31,7 +31,11 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
 std::string advice_json(const ConfigFile& config, const Advice& advice, const std::string& file);
 
 /// The text of the config with the recommended changes and the SLO, to be written to `file`.
-std::string advised_config(const ConfigFile& config, const Advice& advice,
-                           const std::filesystem::path& file, const std::vector<std::string>& slo);
+std::string format_recommended_config(const ConfigFile& config, const Advice& advice,
+                                      const std::filesystem::path& file,
+                                      const std::vector<std::string>& slo);
+
+// Compatibility aliases.
+inline constexpr auto& advised_config = format_recommended_config;
 
 }  // namespace shardsim

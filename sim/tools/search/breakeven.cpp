@@ -22,7 +22,7 @@ constexpr std::size_t kMaxBisections = 5;
 struct RelativeGap {
   double value{};
   double within{};
-  bool significant() const { return std::abs(value) > within; }
+  bool is_significant() const { return std::abs(value) > within; }
 };
 
 class CrossoverSearch {
@@ -33,7 +33,7 @@ class CrossoverSearch {
         integer_(is_integer_setting()),
         runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {}
 
-  std::vector<double> values() const {
+  std::vector<double> grid_values() const {
     const double from = options_.from;
     const double to = options_.to;
     const bool logarithmic = from > 0 && to / from > 10;
@@ -42,18 +42,18 @@ class CrossoverSearch {
       const double part = static_cast<double>(i) / (kGridValues - 1);
       const double value =
           logarithmic ? from * std::pow(to / from, part) : from + part * (to - from);
-      all.push_back(rounded(value));
+      all.push_back(round_setting_value(value));
     }
     all.erase(std::unique(all.begin(), all.end()), all.end());
     return all;
   }
-  double middle(double a, double b) const {
-    return rounded(a > 0 && b / a > 2 ? std::sqrt(a * b) : (a + b) / 2);
+  double bisection_midpoint(double a, double b) const {
+    return round_setting_value(a > 0 && b / a > 2 ? std::sqrt(a * b) : (a + b) / 2);
   }
 
   /// Runs these points at one value of the setting, and returns the metric indexed by point.
-  std::vector<Series> measure(double value, const std::vector<std::size_t>& points) {
-    const ConfigFile config = load_(setting(value)).repeated(options_.seeds);
+  std::vector<Series> measure_designs_at(double value, const std::vector<std::size_t>& points) {
+    const ConfigFile config = load_(format_setting_override(value)).repeated(options_.seeds);
     std::vector<RunRequest> wanted;
     for (const std::size_t p : points) {
       for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
@@ -78,27 +78,28 @@ class CrossoverSearch {
 
   /// Locates the crossover of two points. `before` must be better at the lowest value in `gaps`,
   /// and `after` at the highest.
-  void bisect(Crossover& turn, std::size_t before, std::size_t after,
-              std::map<double, RelativeGap> gaps) {
+  void bisect_crossover(Crossover& turn, std::size_t before, std::size_t after,
+                        std::map<double, RelativeGap> gaps) {
     double low = gaps.begin()->first;
     double high = gaps.rbegin()->first;
     for (std::size_t i = 0; i < kMaxBisections; ++i) {
-      const double value = middle(low, high);
+      const double value = bisection_midpoint(low, high);
       if (value <= low || value >= high) break;
-      const std::vector<Series> found = measure(value, {before, after});
-      const RelativeGap gap = gap_of(found[before], found[after]);
+      const std::vector<Series> found = measure_designs_at(value, {before, after});
+      const RelativeGap gap = relative_metric_gap(found[before], found[after]);
       gaps[value] = gap;
-      if (!gap.significant()) break;  // closer values would only measure noise
+      if (!gap.is_significant()) break;  // closer values would only measure noise
       (gap.value < 0 ? low : high) = value;
     }
-    turn.low = last_before(crossing(gaps, +1), gaps.begin()->first);
-    turn.at = last_before(crossing(gaps, 0), gaps.begin()->first);
-    turn.high = last_before(crossing(gaps, -1), gaps.begin()->first);
+    turn.low = last_value_before_crossing(interpolate_zero_crossing(gaps, +1), gaps.begin()->first);
+    turn.at = last_value_before_crossing(interpolate_zero_crossing(gaps, 0), gaps.begin()->first);
+    turn.high =
+        last_value_before_crossing(interpolate_zero_crossing(gaps, -1), gaps.begin()->first);
   }
 
   /// How much worse point `a` is than point `b`; negative if it is better.
-  RelativeGap gap_of(const Series& a, const Series& b) const {
-    const double sign = more_is_better() ? -1 : 1;
+  RelativeGap relative_metric_gap(const Series& a, const Series& b) const {
+    const double sign = is_higher_metric_better() ? -1 : 1;
     const double mean_a = mean_of(a, kDefaultAlpha).value;
     const double mean_b = mean_of(b, kDefaultAlpha).value;
     if (std::isinf(mean_a) || std::isinf(mean_b)) {
@@ -110,29 +111,32 @@ class CrossoverSearch {
     const Estimate difference = difference_of(a, b, kDefaultAlpha);
     return {sign * difference.value / larger, difference.within / larger};
   }
-  bool more_is_better() const { return shardsim::more_is_better(options_.metric); }
+  bool is_higher_metric_better() const { return shardsim::more_is_better(options_.metric); }
 
  private:
   /// For an integer setting, the largest integer below the crossing, but at least `first`.
-  double last_before(double crossing, double first) const {
+  double last_value_before_crossing(double crossing, double first) const {
     return integer_ ? std::max(std::ceil(crossing) - 1, first) : crossing;
   }
-  std::string setting(double value) const { return setting_option(options_, value); }
-  double rounded(double value) const { return integer_ ? std::round(value) : value; }
+  std::string format_setting_override(double value) const {
+    return format_set_option(options_, value);
+  }
+  double round_setting_value(double value) const { return integer_ ? std::round(value) : value; }
   /// Whether the config is invalid with a fraction and valid with the integer next to it.
   bool is_integer_setting() const {
     const double middle = std::floor((options_.from + options_.to) / 2);
     try {
-      load_(setting(middle + 0.5));
+      load_(format_setting_override(middle + 0.5));
       return false;
     } catch (const UsageError&) {
       // This throws if the fraction was not the only error.
-      load_(setting(std::max(middle, options_.from)));
+      load_(format_setting_override(std::max(middle, options_.from)));
       return true;
     }
   }
   /// Interpolates the value at which the gap plus `intervals` half-widths becomes positive.
-  static double crossing(const std::map<double, RelativeGap>& gaps, double intervals) {
+  static double interpolate_zero_crossing(const std::map<double, RelativeGap>& gaps,
+                                          double intervals) {
     const auto of = [&](const RelativeGap& g) { return g.value + intervals * g.within; };
     auto last = gaps.begin();
     if (of(last->second) >= 0) return last->first;
@@ -152,22 +156,22 @@ class CrossoverSearch {
 
 }  // namespace
 
-std::string setting_option(const BreakevenOptions& options, double value) {
+std::string format_set_option(const BreakevenOptions& options, double value) {
   const Duration time{options.time ? std::llround(value * 1e9) : 0};
   return options.time ? fmt::format("{}={}", options.setting, text_of(time))
                       : fmt::format("{}={}", options.setting, value);
 }
 
-std::vector<double> values_along(const LoadWith& load, const BreakevenOptions& options) {
-  return CrossoverSearch{load, options}.values();
+std::vector<double> setting_grid_values(const LoadWith& load, const BreakevenOptions& options) {
+  return CrossoverSearch{load, options}.grid_values();
 }
 
-Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
+Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options) {
   CrossoverSearch search{load, options};
   Breakeven all;
-  all.more_is_better = search.more_is_better();
-  all.values = search.values();
-  const ConfigFile first = load(setting_option(options, all.values.front()));
+  all.more_is_better = search.is_higher_metric_better();
+  all.values = search.grid_values();
+  const ConfigFile first = load(format_set_option(options, all.values.front()));
   for (const Problem& p : first.without_effect) {
     if (p.setting == options.setting) throw UsageError(p);
   }
@@ -190,7 +194,7 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
 
   std::vector<std::vector<Series>> series;
   for (const double value : all.values) {
-    series.push_back(search.measure(value, designs));
+    series.push_back(search.measure_designs_at(value, designs));
     std::vector<Estimate>& means = all.figures.emplace_back();
     for (const Series& s : series.back()) means.push_back(mean_of(s, kDefaultAlpha));
     if (std::ranges::all_of(means, [](const Estimate& f) { return std::isnan(f.value); })) {
@@ -200,8 +204,8 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
   }
 
   const auto better = [&](std::size_t at, std::size_t a, std::size_t b) {
-    const RelativeGap gap = search.gap_of(series[at][a], series[at][b]);
-    return gap.significant() && gap.value < 0;
+    const RelativeGap gap = search.relative_metric_gap(series[at][a], series[at][b]);
+    return gap.is_significant() && gap.value < 0;
   };
   const auto better_before = [&](std::size_t at, std::size_t a, std::size_t b) {
     for (std::size_t i = 0; i < at; ++i) {
@@ -212,7 +216,7 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
   const auto best_at = [&](std::size_t at) {
     std::size_t best = 0;
     for (std::size_t p = 1; p < designs.size(); ++p) {
-      if (search.gap_of(series[at][p], series[at][best]).value < 0) best = p;
+      if (search.relative_metric_gap(series[at][p], series[at][best]).value < 0) best = p;
     }
     return best;
   };
@@ -225,10 +229,10 @@ Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options) {
     if (best != leader && (!all.turns.empty() || better_before(i, leader, best))) {
       std::map<double, RelativeGap> gaps;
       for (std::size_t j = since; j <= i; ++j) {
-        gaps[all.values[j]] = search.gap_of(series[j][leader], series[j][best]);
+        gaps[all.values[j]] = search.relative_metric_gap(series[j][leader], series[j][best]);
       }
       Crossover turn{.before = all.points[leader], .after = all.points[best]};
-      search.bisect(turn, leader, best, std::move(gaps));
+      search.bisect_crossover(turn, leader, best, std::move(gaps));
       all.turns.push_back(std::move(turn));
     }
     leader = best;
@@ -241,18 +245,18 @@ BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::strin
                            const BreakevenOptions& options,
                            const std::optional<BreakevenOptions>& second) {
   const LoadWith load_one = [&](const std::string& set) { return load({set}); };
-  if (!second) return {options, second, {{0, breakeven_of(load_one, options)}}};
+  if (!second) return {options, second, {{0, find_crossovers(load_one, options)}}};
   BreakevenMap map{options, second};
-  const std::vector<double> values = values_along(load_one, *second);
+  const std::vector<double> values = setting_grid_values(load_one, *second);
   BreakevenOptions of_row = options;
   of_row.progress = [&](double share) {
     const double done = static_cast<double>(map.rows.size()) + share;
     if (options.progress) options.progress(done / static_cast<double>(values.size()));
   };
   for (const double value : values) {
-    const std::string fixed = setting_option(*second, value);
+    const std::string fixed = format_set_option(*second, value);
     const LoadWith load_both = [&](const std::string& set) { return load({fixed, set}); };
-    map.rows.push_back({value, breakeven_of(load_both, of_row)});
+    map.rows.push_back({value, find_crossovers(load_both, of_row)});
   }
   return map;
 }

@@ -36,25 +36,25 @@ struct Crossover {
 struct Breakeven {
   bool more_is_better{};
   std::vector<Selection> points;
-  std::vector<double> values;                  ///< of the setting; see values_along()
+  std::vector<double> values;                  ///< of the setting; see setting_grid_values()
   std::vector<std::vector<Estimate>> figures;  ///< the metric, by value and then by point
   std::vector<Crossover> turns;                ///< in ascending order
 };
 
 /// The setting with a value, in the form that --set takes: "/a/b=1.5", "/a/c=20ms".
-std::string setting_option(const BreakevenOptions& options, double value);
+std::string format_set_option(const BreakevenOptions& options, double value);
 
-/// Loads the config with one more override from setting_option().
+/// Loads the config with one more override from format_set_option().
 using LoadWith = std::function<ConfigFile(const std::string& set)>;
 
 /// Finds the crossovers of a config's designs along a setting. All designs run at a few values
 /// under the same seeds. Where the best design changes significantly, the two designs are bisected
 /// until their difference is no longer significant. Throws UsageError if there is only one design,
 /// or if none has the metric.
-Breakeven breakeven_of(const LoadWith& load, const BreakevenOptions& options);
+Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options);
 
 /// The ascending values at which all designs run; integers if the setting needs them.
-std::vector<double> values_along(const LoadWith& load, const BreakevenOptions& options);
+std::vector<double> setting_grid_values(const LoadWith& load, const BreakevenOptions& options);
 
 /// Searches along one setting, repeated for each value of an optional second setting.
 struct BreakevenMap {
@@ -71,6 +71,9 @@ BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::strin
                            const std::optional<BreakevenOptions>& second);
 
 // Compatibility aliases.
+inline constexpr auto& breakeven_of = find_crossovers;
+inline constexpr auto& values_along = setting_grid_values;
+inline constexpr auto& setting_option = format_set_option;
 using Turn = Crossover;
 
 }  // namespace shardsim

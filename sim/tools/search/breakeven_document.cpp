@@ -23,15 +23,16 @@ std::string axis_title(const BreakevenOptions& axis) {
 }
 
 /// A value of the setting: 5, 0.65, 12.5k, 20ms.
-std::string axis_value(const BreakevenOptions& axis, double value) {
+std::string format_axis_value(const BreakevenOptions& axis, double value) {
   if (axis.time) return readable_us(value * 1e6);
   return value < 10'000 ? fmt::format("{:.4g}", value) : readable_count(value);
 }
 
-std::string crossover_value(const BreakevenOptions& axis, const Crossover& c) {
-  if (c.low >= c.high) return axis_value(axis, c.at);
-  return fmt::format("{} ({} to {})", axis_value(axis, c.at), axis_value(axis, c.low),
-                     axis_value(axis, c.high));
+std::string format_crossover_value(const BreakevenOptions& axis, const Crossover& crossover) {
+  if (crossover.low >= crossover.high) return format_axis_value(axis, crossover.at);
+  return fmt::format("{} ({} to {})", format_axis_value(axis, crossover.at),
+                     format_axis_value(axis, crossover.low),
+                     format_axis_value(axis, crossover.high));
 }
 
 struct GridLeader {
@@ -41,7 +42,7 @@ struct GridLeader {
 };
 
 /// The best design at each value of the setting.
-std::vector<GridLeader> grid_leaders(const Breakeven& found) {
+std::vector<GridLeader> best_design_per_value(const Breakeven& found) {
   const double sign = found.more_is_better ? -1 : 1;
   std::vector<GridLeader> leaders;
   for (const std::vector<Estimate>& means : found.figures) {
@@ -56,33 +57,34 @@ std::vector<GridLeader> grid_leaders(const Breakeven& found) {
   return leaders;
 }
 
-std::vector<std::string> crossover_lines(const Breakeven& found, const BreakevenOptions& axis) {
+std::vector<std::string> describe_crossovers(const Breakeven& found, const BreakevenOptions& axis) {
   const std::string best =
       (found.more_is_better ? "highest " : "lowest ") + metric_label(axis.metric);
   std::vector<std::string> lines;
   for (const Crossover& c : found.turns) {
     lines.push_back(fmt::format("Crossover at {} {}: {} has the {} up to there, {} above",
-                                axis_title(axis), crossover_value(axis, c),
+                                axis_title(axis), format_crossover_value(axis, c),
                                 selection_text(c.before), best, selection_text(c.after)));
   }
   if (!lines.empty()) return lines;
-  const std::vector<GridLeader> leaders = grid_leaders(found);
+  const std::vector<GridLeader> leaders = best_design_per_value(found);
   const GridLeader& last = leaders.back();
   const bool always = last.significant && std::ranges::count(leaders, last) == std::ssize(leaders);
-  const std::string to = axis_value(axis, axis.to);
+  const std::string to = format_axis_value(axis, axis.to);
   return {fmt::format("No {}crossover for {} {} to {}: {} has the {} {}",
-                      always ? "" : "significant ", axis_title(axis), axis_value(axis, axis.from),
-                      to, last.name, best, always ? "throughout" : "at " + to)};
+                      always ? "" : "significant ", axis_title(axis),
+                      format_axis_value(axis, axis.from), to, last.name, best,
+                      always ? "throughout" : "at " + to)};
 }
 
 /// With two settings, the summary covers the first and the last value of the second one.
 std::vector<std::string> breakeven_summary(const BreakevenMap& map) {
-  if (!map.second) return crossover_lines(map.rows[0].found, map.options);
+  if (!map.second) return describe_crossovers(map.rows[0].found, map.options);
   std::vector<std::string> lines;
   for (const BreakevenMap::Row* row : {&map.rows.front(), &map.rows.back()}) {
-    for (const std::string& line : crossover_lines(row->found, map.options)) {
+    for (const std::string& line : describe_crossovers(row->found, map.options)) {
       lines.push_back(fmt::format("[{} {}] {}", axis_title(*map.second),
-                                  axis_value(*map.second, row->second_at), line));
+                                  format_axis_value(*map.second, row->second_at), line));
     }
   }
   return lines;
@@ -94,7 +96,7 @@ DataTable breakeven_table(const Breakeven& found, const BreakevenOptions& axis) 
     table.columns.push_back({selection_text(p), Align::right});
   }
   for (std::size_t i = 0; i < found.values.size(); ++i) {
-    table.rows.push_back({axis_value(axis, found.values[i])});
+    table.rows.push_back({format_axis_value(axis, found.values[i])});
     for (const Estimate& e : found.figures[i]) {
       table.rows.back().emplace_back(NumberCell{axis.metric, e});
     }
@@ -102,20 +104,21 @@ DataTable breakeven_table(const Breakeven& found, const BreakevenOptions& axis) 
   return table;
 }
 
-DataTable grid_leaders_table(const BreakevenMap& map) {
+DataTable best_designs_table(const BreakevenMap& map) {
   DataTable table{
       .columns = {{axis_title(*map.second) + ", by " + axis_title(map.options), Align::right}}};
   for (const double value : map.rows[0].found.values) {
-    table.columns.push_back({axis_value(map.options, value)});
+    table.columns.push_back({format_axis_value(map.options, value)});
   }
   table.columns.push_back({"crossover", Align::left, "turns at"});
   for (const auto& [second_at, found] : map.rows) {
-    std::vector<TableCell>& row = table.rows.emplace_back(1, axis_value(*map.second, second_at));
-    for (const GridLeader& leader : grid_leaders(found)) {
+    std::vector<TableCell>& row =
+        table.rows.emplace_back(1, format_axis_value(*map.second, second_at));
+    for (const GridLeader& leader : best_design_per_value(found)) {
       row.emplace_back(leader.name + (leader.significant ? "" : " ~"));
     }
     std::vector<std::string> values;
-    for (const Crossover& c : found.turns) values.push_back(crossover_value(map.options, c));
+    for (const Crossover& c : found.turns) values.push_back(format_crossover_value(map.options, c));
     row.emplace_back(values.empty() ? "-" : fmt::format("{}", fmt::join(values, ", ")));
   }
   return table;
@@ -139,7 +142,7 @@ Json breakeven_row_json(const Breakeven& found, const BreakevenOptions& axis) {
     }
     row["values"].push_back({{"at", json_of_number(found.values[i])}, {"figures", means}});
   }
-  row["answer"] = as_sentences(crossover_lines(found, axis));
+  row["answer"] = as_sentences(describe_crossovers(found, axis));
   return row;
 }
 
@@ -150,7 +153,7 @@ Document breakeven_document(const ConfigFile& config, const BreakevenMap& map) {
   if (map.second) searched.push_back(map.second->setting);
   Document doc = setup_document(config, {}, searched);
   doc.gap()
-      .table(map.second ? grid_leaders_table(map) : breakeven_table(map.rows[0].found, map.options))
+      .table(map.second ? best_designs_table(map) : breakeven_table(map.rows[0].found, map.options))
       .note(fmt::format(
           "{}{}, {} seeds; {}", map.second ? "best design by " : "",
           metric_label(map.options.metric), map.options.seeds,

@@ -25,7 +25,7 @@ constexpr double kCapacityBudgetS = 50;
 constexpr double kRunsPerSloSearch = 10;
 
 /// Throws UsageError if no node would survive the failure.
-void check_spare(const Spare& spare, const ClusterConfig& cluster) {
+void validate_failure_to_survive(const Spare& spare, const ClusterConfig& cluster) {
   if (spare.nodes >= cluster.nodes) {
     throw UsageError(
         fmt::format("--spare: {} can't be down: the cluster has {} (/cluster/nodes); at most {}",
@@ -54,11 +54,12 @@ std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
 }
 
 /// Replaces closed-loop clients with open-loop arrivals. Returns false if there are none.
-bool make_open_loop(JsonValue& config, const Scenario& e) {
-  if (e.study() != nullptr || workload_of(e)->closed_loop_clients() == 0) return false;
+bool make_open_loop(JsonValue& config, const Scenario& scenario) {
+  if (scenario.study() != nullptr || workload_of(scenario)->closed_loop_clients() == 0)
+    return false;
   JsonValue arrivals = JsonValue::of_object();
-  arrivals.members.emplace_back(
-      "rate", JsonValue::of_number(fmt::format("{}", std::max(1.0, estimate(e).pilot.rate))));
+  arrivals.members.emplace_back("rate", JsonValue::of_number(fmt::format(
+                                            "{}", std::max(1.0, estimate(scenario).pilot.rate))));
   set_value(config, "/workload/arrivals", std::move(arrivals));
   return true;
 }
@@ -75,7 +76,7 @@ class CapacitySearch {
         runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
       const Scenario e = config.scenario(i);
-      if (e.study() == nullptr) check_spare(options.spare, e.cluster);
+      if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
       JsonValue open_loop = config.points[i].config;
       const bool closed_loop = make_open_loop(open_loop, e);
       designs_.push_back({i, open_loop,
@@ -94,16 +95,16 @@ class CapacitySearch {
     // The first seed's searches of all designs run in parallel, to keep all cores busy.
     Searches firsts;
     for (Design& d : designs_) {
-      d.evenness = d.probe.predicted_evenness();
-      firsts.push_back(first_search_of(d));
+      d.evenness = d.probe.predicted_inverse_imbalance();
+      firsts.push_back(make_first_seed_search(d));
     }
-    const bool is_long = options_.tell && announce_if_long(firsts);
-    search(firsts);
+    const bool is_long = options_.tell && announce_duration_if_long(firsts);
+    run_limit_searches(firsts);
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      all.points.push_back(limit_of(designs_[i], std::move(firsts[i])));
-      if (is_long) options_.tell(progress_line(all.points.back()));
+      all.points.push_back(find_limit_across_seeds(designs_[i], std::move(firsts[i])));
+      if (is_long) options_.tell(format_progress_line(all.points.back()));
     }
-    find_best(all);
+    rank_designs(all);
     if (all.best == designs_.size() || !options_.explain) return all;
     constexpr double kShortRunS = 0.2;
     run_takes_s_ = std::min(run_takes_s_, kShortRunS);
@@ -112,10 +113,12 @@ class CapacitySearch {
     // The extra searches are skipped once they would delay the answer.
     constexpr double kMaxEvents = 1e8;
     const auto cheap = [this] { return runner_.events() < kMaxEvents; };
-    const bool all_up = !options_.spare.any() && best.probe.steady();
-    if (cheap() && all_up) all.one_down = size_with_one_down(best, limit);
-    if (cheap()) all.sizes = other_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
-    if (cheap() && !options_.rate) all.costs = cost_effects(best, limit);
+    const bool all_up = !options_.spare.any() && best.probe.is_stationary();
+    if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, limit);
+    if (cheap())
+      all.sizes =
+          measure_larger_cluster_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
+    if (cheap() && !options_.rate) all.costs = measure_service_time_sensitivity(best, limit);
     return all;
   }
 
@@ -126,14 +129,15 @@ class CapacitySearch {
     LoadProbe probe;
     std::uint32_t replicas;
     bool closed_loop;
-    std::vector<double> evenness{};  ///< see LoadProbe::predicted_evenness()
+    std::vector<double> evenness{};  ///< see LoadProbe::predicted_inverse_imbalance()
   };
 
   /// Reports the estimated wall time if it exceeds 30 s, and returns whether it does.
-  bool announce_if_long(const Searches& firsts) {
+  bool announce_duration_if_long(const Searches& firsts) {
     const LimitSearches searches{options_.objective, run_takes_s_, runner_};
     double wall_s = 0;
-    for (const LimitSearch& s : firsts) wall_s += options_.seeds * runs_ * searches.takes_s(s);
+    for (const LimitSearch& s : firsts)
+      wall_s += options_.seeds * runs_ * searches.estimated_run_cpu_s(s);
     wall_s /= static_cast<double>(effective_thread_count(options_.jobs));
     constexpr double kLongS = 30;
     if (wall_s <= kLongS) return false;
@@ -143,14 +147,16 @@ class CapacitySearch {
                               options_.seeds));
     return true;
   }
-  std::string progress_line(const SustainedLoad& c) const {
-    const std::string found = !c.error.empty() ? c.error
-                              : options_.rate  ? count_of(c.nodes, "node")
-                                               : format_estimate(kMaxThroughput, c.limit);
-    return c.values.empty() ? found : selection_text(c.values) + ": " + found;
+  std::string format_progress_line(const SustainedLoad& sustained) const {
+    const std::string found = !sustained.error.empty() ? sustained.error
+                              : options_.rate          ? count_of(sustained.nodes, "node")
+                                              : format_estimate(kMaxThroughput, sustained.limit);
+    return sustained.values.empty() ? found : selection_text(sustained.values) + ": " + found;
   }
 
-  void search(Searches& all) { LimitSearches{options_.objective, run_takes_s_, runner_}.run(all); }
+  void run_limit_searches(Searches& all) {
+    LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
+  }
 
   /// Repeats the first seed's finished search under the other seeds, from the template `like`. Each
   /// starts at the first seed's limit, scaled by its own predicted evenness.
@@ -167,97 +173,100 @@ class CapacitySearch {
       constexpr double kSmallStep = 1.03;
       s.step = s.rate == 0 ? kSmallStep : 1;
     }
-    search(others);
+    run_limit_searches(others);
     std::ranges::move(others, std::back_inserter(first));
     return first;
   }
 
-  std::uint32_t min_cluster_size(const Design& d, const Spare& spare) const {
-    return std::max({d.replicas, spare.nodes + 1, spare.zone ? 2U : 1U});
+  std::uint32_t min_cluster_size(const Design& design, const Spare& spare) const {
+    return std::max({design.replicas, spare.nodes + 1, spare.zone ? 2U : 1U});
   }
-  LimitSearch search_of(const Design& d, const Spare& spare, double rate) const {
-    LimitSearch s{.design = fmt::format("{}", d.point), .dial = &d.probe, .spare = spare};
+  LimitSearch make_limit_search(const Design& design, const Spare& spare, double rate) const {
+    LimitSearch s{.design = fmt::format("{}", design.point), .dial = &design.probe, .spare = spare};
     s.rate = rate;
-    s.nodes = rate > 0 ? min_cluster_size(d, spare) : d.probe.nodes();
+    s.nodes = rate > 0 ? min_cluster_size(design, spare) : design.probe.nodes();
     return s;
   }
 
-  LimitSearch first_search_of(const Design& d) const {
-    LimitSearch like = search_of(d, options_.spare, rate_);
+  LimitSearch make_first_seed_search(const Design& design) const {
+    LimitSearch like = make_limit_search(design, options_.spare, rate_);
     // With an even load, this many nodes would be fully utilized.
-    const double fewest = std::ceil(rate_ / d.probe.full() * d.probe.nodes());
+    const double fewest =
+        std::ceil(rate_ / design.probe.saturation_rate_per_s() * design.probe.nodes());
     constexpr double kMinUtilization = 0.03;
     like.most_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kMinUtilization);
-    like.most_nodes = std::max<double>(like.most_nodes, d.probe.nodes());  // known to be valid
-    const double below_limit = 0.9 * (d.evenness.empty() ? 0.7 : d.evenness[0]) * d.probe.full();
+    like.most_nodes = std::max<double>(like.most_nodes, design.probe.nodes());  // known to be valid
+    const double below_limit = 0.9 * (design.evenness.empty() ? 0.7 : design.evenness[0]) *
+                               design.probe.saturation_rate_per_s();
     like.next = options_.rate ? std::max<double>(fewest, like.nodes) : below_limit;
     return like;
   }
 
   /// `first` is the first seed's finished search.
-  SustainedLoad limit_of(const Design& d, LimitSearch first) {
+  SustainedLoad find_limit_across_seeds(const Design& design, LimitSearch first) {
     SustainedLoad c;
-    c.values = config_.points[d.point].values;
-    Searches seeds =
-        search_other_seeds(std::move(first), first_search_of(d), options_.seeds, d.evenness);
+    c.values = config_.points[design.point].values;
+    Searches seeds = search_other_seeds(std::move(first), make_first_seed_search(design),
+                                        options_.seeds, design.evenness);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
-      c.error = why_no_limit(*without);
+      c.error = describe_why_no_limit_found(*without);
       return c;
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.holds->load);
-    if (!options_.rate) c.limits.foreseen = d.evenness;
+    if (!options_.rate) c.limits.foreseen = design.evenness;
     c.limit = mean_of(c.limits, kDefaultAlpha);
-    if (options_.rate) c.nodes = size_for_all_seeds(seeds);
+    if (options_.rate) c.nodes = min_nodes_for_all_seeds(seeds);
     if (options_.rate && c.nodes == 0) {
       c.error = "no cluster size sufficed under every seed";
       return c;
     }
-    summarize_runs(d, seeds, c);
-    add_even_load(d, c);
+    summarize_runs(design, seeds, c);
+    add_even_load_estimate(design, c);
     return c;
   }
 
-  void summarize_runs(const Design& d, const Searches& seeds, SustainedLoad& c) const {
+  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& sustained) const {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
       const MetricValues& run = *s.holds->metrics;
-      c.hottest_utilisation += run[kMaxUtilization] / n;
-      c.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
-      c.live_utilization += run[kMeanUtilization] / n;
+      sustained.hottest_utilisation += run[kMaxUtilization] / n;
+      sustained.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
+      sustained.live_utilization += run[kMeanUtilization] / n;
       bottleneck += busiest_part(run).busy / n;
-      if (!c.breaks_first.empty() || !s.breaks) continue;
-      c.breaks_first = s.breaks->breaks;
-      c.limited_by_config = s.breaks->invalid;
+      if (!sustained.breaks_first.empty() || !s.breaks) continue;
+      sustained.breaks_first = s.breaks->breaks;
+      sustained.limited_by_config = s.breaks->invalid;
     }
-    c.metrics = *seeds[0].holds->metrics;
+    sustained.metrics = *seeds[0].holds->metrics;
     if (options_.rate) {
-      c.headroom = std::max(0.0, 1 / bottleneck - 1);
-    } else if (!d.closed_loop) {
-      c.headroom = c.limit.value / d.probe.rate() - 1;
+      sustained.headroom = std::max(0.0, 1 / bottleneck - 1);
+    } else if (!design.closed_loop) {
+      sustained.headroom = sustained.limit.value / design.probe.rate() - 1;
     }
   }
 
-  void add_even_load(const Design& d, SustainedLoad& c) const {
-    const double nodes = options_.rate ? c.nodes : d.probe.nodes();
-    const double live = c.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
-    double even = c.imbalance() > 1 ? std::ceil(live / c.imbalance()) : live;
-    const TopologyConfig& topology = d.probe.topology();
+  void add_even_load_estimate(const Design& design, SustainedLoad& sustained) const {
+    const double nodes = options_.rate ? sustained.nodes : design.probe.nodes();
+    const double live = sustained.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
+    double even = sustained.imbalance() > 1 ? std::ceil(live / sustained.imbalance()) : live;
+    const TopologyConfig& topology = design.probe.topology();
     const double zones = std::min<double>(topology.regions * topology.zones, nodes);
     if (options_.spare.zone) even = std::ceil(even * zones / (zones - 1));
     even += options_.spare.nodes;
-    c.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
-                                 min_cluster_size(d, options_.spare));
-    c.hot_key_share = c.metrics.value_or("/metrics/workload/top_1_share/expected",
-                                         c.metrics["/metrics/hotspot/key/hottest/0/share"]);
-    c.hot_key_excess = c.hot_key_share * (live / d.replicas - 1);
+    sustained.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
+                                         min_cluster_size(design, options_.spare));
+    sustained.hot_key_share =
+        sustained.metrics.value_or("/metrics/workload/top_1_share/expected",
+                                   sustained.metrics["/metrics/hotspot/key/hottest/0/share"]);
+    sustained.hot_key_excess = sustained.hot_key_share * (live / design.replicas - 1);
   }
 
   /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
   /// is not monotonic in the size, so a candidate size runs under every seed.
-  std::uint32_t size_for_all_seeds(Searches& seeds) {
+  std::uint32_t min_nodes_for_all_seeds(Searches& seeds) {
     constexpr int kTries = 6;
     for (int i = 0; i < kTries; ++i) {
       double largest = 0;
@@ -274,24 +283,24 @@ class CapacitySearch {
         s.step = 1;
       }
       if (all) return static_cast<std::uint32_t>(largest);
-      search(seeds);
+      run_limit_searches(seeds);
     }
     return 0;
   }
 
-  std::string why_no_limit(const LimitSearch& s) const {
+  std::string describe_why_no_limit_found(const LimitSearch& search) const {
     const bool has_slo = !options_.objective.empty();
-    if (s.holds) return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
-    const std::string load = options_.rate ? "with " + count_of(s.breaks->load, "node")
-                                           : "at " + format_rate(s.breaks->load);
-    if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, s.breaks->breaks);
+    if (search.holds) return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
+    const std::string load = options_.rate ? "with " + count_of(search.breaks->load, "node")
+                                           : "at " + format_rate(search.breaks->load);
+    if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, search.breaks->breaks);
     return fmt::format(
-        "even {}, {}{}", load, s.breaks->breaks,
+        "even {}, {}{}", load, search.breaks->breaks,
         options_.spare.any() ? ", because too few replicas are up (/store/replication)" : "");
   }
 
   /// Sets `best` and the significance letters.
-  void find_best(Capacities& all) const {
+  void rank_designs(Capacities& all) const {
     std::vector<Series> series;
     std::vector<std::size_t> of;
     all.best = designs_.size();
@@ -300,47 +309,49 @@ class CapacitySearch {
       if (!c.error.empty()) continue;
       series.push_back(c.limits);
       of.push_back(i);
-      if (all.best == designs_.size() || better(c, all.points[all.best])) all.best = i;
+      if (all.best == designs_.size() || has_better_limit(c, all.points[all.best])) all.best = i;
     }
     const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
     for (std::size_t i = 0; i < of.size(); ++i) all.points[of[i]].letters = letters[i];
   }
-  bool better(const SustainedLoad& a, const SustainedLoad& b) const {
+  bool has_better_limit(const SustainedLoad& a, const SustainedLoad& b) const {
     if (!options_.rate) return a.limit.value > b.limit.value;
     return a.nodes != b.nodes ? a.nodes < b.nodes : a.limit.value < b.limit.value;
   }
 
   /// Searches up to about twice the current size.
-  std::optional<OneDown> size_with_one_down(const Design& d, const SustainedLoad& c) {
-    const std::uint32_t now = options_.rate ? c.nodes : d.probe.nodes();
+  std::optional<OneDown> find_size_with_one_node_down(const Design& design,
+                                                      const SustainedLoad& sustained) {
+    const std::uint32_t now = options_.rate ? sustained.nodes : design.probe.nodes();
     Searches seeds;
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
-      LimitSearch& s = seeds.emplace_back(
-          search_of(d, {.nodes = 1}, options_.rate ? rate_ : c.limits.values[seed]));
+      LimitSearch& s = seeds.emplace_back(make_limit_search(
+          design, {.nodes = 1}, options_.rate ? rate_ : sustained.limits.values[seed]));
       s.seed = seed;
       s.nodes = std::max(s.nodes, now);
       s.next = s.nodes;
       s.most_nodes = 2.0 * now + 1;
     }
-    search(seeds);
+    run_limit_searches(seeds);
     if (!std::ranges::all_of(seeds, [](const auto& s) { return s.holds.has_value(); })) return {};
-    const std::uint32_t nodes = size_for_all_seeds(seeds);
+    const std::uint32_t nodes = min_nodes_for_all_seeds(seeds);
     if (nodes == 0) return {};
     return OneDown{.nodes = nodes, .more = nodes - now};
   }
 
   /// One replica per zone, or a hot key, can make an added node useless.
-  std::vector<OtherSize> other_sizes(const Design& d, std::uint32_t now) {
+  std::vector<OtherSize> measure_larger_cluster_sizes(const Design& design, std::uint32_t now) {
     constexpr std::uint32_t kSeeds = 2;
     constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
     for (std::uint32_t nodes = now; nodes <= now + kMaxAdded; ++nodes) {
-      LimitSearch like = search_of(d, options_.spare, 0);
+      LimitSearch like = make_limit_search(design, options_.spare, 0);
       like.nodes = nodes;
-      like.next =
-          all.empty() ? 0.5 * d.probe.full() * nodes / d.probe.nodes() : all.back().rate_per_s;
+      like.next = all.empty()
+                      ? 0.5 * design.probe.saturation_rate_per_s() * nodes / design.probe.nodes()
+                      : all.back().rate_per_s;
       Searches first{like};
-      search(first);
+      run_limit_searches(first);
       double sum = 0;
       for (const LimitSearch& s :
            search_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
@@ -357,16 +368,17 @@ class CapacitySearch {
 
   /// Doubles each service time in a search of its own, under the first seed, and returns those that
   /// lower max throughput by more than 3%.
-  std::vector<CostEffect> cost_effects(const Design& d, const SustainedLoad& c) {
+  std::vector<CostEffect> measure_service_time_sensitivity(const Design& design,
+                                                           const SustainedLoad& sustained) {
     constexpr double kRelevantFactor = 0.97;
-    const Scenario e = config_.scenario(d.point);
+    const Scenario e = config_.scenario(design.point);
     const ServiceConfig& now = e.cluster.node.service;
     std::vector<CostEffect> costs = service_times_of(now);
     std::erase_if(costs, [](const CostEffect& cost) {
       return cost.cost <= Duration{0} || cost.cost > std::chrono::hours{1};  // it may be infinite
     });
     // These default to values derived from others. Pin them, so that only one changes at a time.
-    JsonValue fixed = d.config;
+    JsonValue fixed = design.config;
     for (const auto& [name, cost] :
          {std::pair{"multi_get", &now.multi_get}, std::pair{"multi_put", &now.multi_put},
           std::pair{"append", &now.append}, std::pair{"multi_scan", &now.multi_scan}}) {
@@ -383,12 +395,12 @@ class CapacitySearch {
                   JsonValue::of_string(text_of(2 * costs[i - 1].cost)));
       }
       probes.emplace_back(changed, config_.file, config_.folder, *config_.registries);
-      LimitSearch& s = searches.emplace_back(search_of(d, options_.spare, 0));
+      LimitSearch& s = searches.emplace_back(make_limit_search(design, options_.spare, 0));
       s.design += fmt::format(" cost {}", i);
       s.dial = &probes.back();
-      s.next = kRelevantFactor * c.limits.values.front();
+      s.next = kRelevantFactor * sustained.limits.values.front();
     }
-    search(searches);
+    run_limit_searches(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;
     for (std::size_t i = 0; i < costs.size(); ++i) {
       const auto& limit = searches[i + 1].holds;

@@ -20,7 +20,7 @@ class CapacityWriter {
  public:
   CapacityWriter(const ConfigFile& config, const Capacities& found, const CapacityOptions& options)
       : config_(config), found_(found), options_(options) {
-    rank();
+    compute_design_ranking();
   }
 
   Document write() && {
@@ -28,33 +28,36 @@ class CapacityWriter {
     if (options_.rate) searched.emplace_back("/cluster/nodes");
     const bool any_limit = found_.best < found_.points.size();
     doc_ = setup_document(config_, found_.points[any_limit ? found_.best : 0].metrics, searched);
-    write_criteria();
-    doc_.gap().table(table(false), TableIn::all_but_csv).table(table(true), TableIn::csv);
+    write_pass_criteria();
+    doc_.gap()
+        .table(make_results_table(false), TableIn::all_but_csv)
+        .table(make_results_table(true), TableIn::csv);
     doc_.note(count_of(options_.seeds, "seed") + (options_.rate
                                                       ? "; each size suffices under all of them"
                                                       : "; ± is a 95% confidence interval"));
     doc_.gap();
-    if (any_limit) write_details(found_.points[found_.best]);
+    if (any_limit) write_best_design_details(found_.points[found_.best]);
     doc_.gap();
     for (const SustainedLoad& c : found_.points) {
       if (c.error.empty()) continue;
-      doc_.summary(fmt::format("No result{}: {}", several() ? " for " + design_name(c.values) : "",
+      doc_.summary(fmt::format("No result{}: {}",
+                               has_multiple_designs() ? " for " + design_name(c.values) : "",
                                c.error));
     }
-    if (any_limit) options_.rate ? write_fewest_nodes() : write_max_throughput();
+    if (any_limit) options_.rate ? write_min_cluster_size() : write_max_throughput();
     return std::move(doc_);
   }
 
  private:
   static constexpr const char* kNodeCount = "/metrics/hotspot/serving_nodes/count";
 
-  bool several() const { return found_.points.size() > 1; }
+  bool has_multiple_designs() const { return found_.points.size() > 1; }
 
-  std::string limit_title() const {
+  std::string limit_column_title() const {
     return options_.objective.empty() ? "max throughput" : "max throughput within the SLO";
   }
 
-  std::string with_spare() const {
+  std::string describe_survived_failure() const {
     const Spare& spare = options_.spare;
     if (!spare.any()) return {};
     return fmt::format(" with {} down", spare.zone ? "a zone" : count_of(spare.nodes, "node"));
@@ -62,7 +65,7 @@ class CapacityWriter {
 
   /// Ranks the designs by the rule of `run`, with one record per seed's limit. Node counts are
   /// shifted so that their mean is the size that suffices under all seeds, as in the table.
-  void rank() {
+  void compute_design_ranking() {
     const char* metric = options_.rate ? kNodeCount : kMaxThroughput;
     for (const SustainedLoad& c : found_.points) {
       const std::size_t first = records_.size();
@@ -81,7 +84,7 @@ class CapacityWriter {
         {.matters = config_.matters, .rank_by = metric, .higher_is_better = !options_.rate});
   }
 
-  void write_criteria() {
+  void write_pass_criteria() {
     std::vector<std::string> slo;
     for (const Expectation& part : options_.objective) slo.push_back(slo_text(part));
     doc_.text(slo.empty() ? "SLO: none, so the limit is saturation or an error rate of 0.1%"
@@ -103,13 +106,14 @@ class CapacityWriter {
 
   /// The values of the swept settings, then the limit and the utilizations. CSV has the released
   /// columns and the config's order; other formats have the best design first.
-  DataTable table(bool csv) const {
+  DataTable make_results_table(bool csv) const {
     std::vector<std::string> swept = config_.swept_settings();
     if (std::ranges::count(swept, kPointName) > 0) swept = {std::string{kPointName}};
     DataTable table;
     for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
-    table.columns.push_back(options_.rate ? TableColumn{"nodes", Align::right}
-                                          : TableColumn{limit_title(), Align::right, "requests/s"});
+    table.columns.push_back(options_.rate
+                                ? TableColumn{"nodes", Align::right}
+                                : TableColumn{limit_column_title(), Align::right, "requests/s"});
     table.columns.push_back({"max CPU", Align::right, "busiest node"});
     table.columns.push_back({"mean CPU", Align::right, "mean node"});
     if (!csv) table.columns.push_back({"imbalance", Align::right});
@@ -134,75 +138,82 @@ class CapacityWriter {
     return table;
   }
 
-  std::vector<TableCell> result_cells(const SustainedLoad& c, bool csv) const {
-    if (!c.error.empty()) return {"-"};
-    TableCell limit = NumberCell{kMaxThroughput, c.limit, c.letters};
+  std::vector<TableCell> result_cells(const SustainedLoad& sustained, bool csv) const {
+    if (!sustained.error.empty()) return {"-"};
+    TableCell limit = NumberCell{kMaxThroughput, sustained.limit, sustained.letters};
     if (options_.rate) {
-      limit = fmt::format("{}{}", c.nodes, csv && !c.letters.empty() ? " " + c.letters : "");
+      limit = fmt::format("{}{}", sustained.nodes,
+                          csv && !sustained.letters.empty() ? " " + sustained.letters : "");
     }
     if (csv) {
-      return {limit, readable_percent(c.hottest_utilisation) + " busy",
-              readable_percent(c.mean_utilisation)};
+      return {limit, readable_percent(sustained.hottest_utilisation) + " busy",
+              readable_percent(sustained.mean_utilisation)};
     }
-    return {limit, NumberCell{kMaxUtilization, {c.hottest_utilisation}},
-            NumberCell{kMeanUtilization, {c.live_utilization}},
-            NumberCell{kImbalance, {c.imbalance()}}};
+    return {limit, NumberCell{kMaxUtilization, {sustained.hottest_utilisation}},
+            NumberCell{kMeanUtilization, {sustained.live_utilization}},
+            NumberCell{kImbalance, {sustained.imbalance()}}};
   }
 
-  void write_details(const SustainedLoad& best) {
-    if (several()) doc_.value("Details for", design_name(best.values), Verbosity::quiet);
+  void write_best_design_details(const SustainedLoad& best) {
+    if (has_multiple_designs())
+      doc_.value("Details for", design_name(best.values), Verbosity::quiet);
     doc_.value(
         "Limit",
         best.breaks_first.empty()
             ? "the minimum size for the replication factor and spare nodes"
             : (options_.rate ? "with one node fewer, " : "at a higher rate, ") + best.breaks_first,
         best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
-    doc_.value("Headroom", headroom(best), Verbosity::quiet);
-    doc_.value("Even load", even_load(best), Verbosity::quiet);
+    doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
+    doc_.value("Even load", format_even_load_limit(best), Verbosity::quiet);
     if (const auto& down = found_.one_down) {
       doc_.value("One node down", down->more == 0
                                       ? "the same load needs no more nodes"
                                       : fmt::format("the same load needs {} ({} more)",
                                                     count_of(down->nodes, "node"), down->more));
     }
-    doc_.value("Other sizes", other_sizes()).value("Sensitivity", sensitivity(best));
+    doc_.value("Other sizes", describe_larger_cluster_sizes())
+        .value("Sensitivity", describe_service_time_sensitivity(best));
   }
 
-  std::string headroom(const SustainedLoad& c) const {
+  std::string format_headroom(const SustainedLoad& sustained) const {
     constexpr double kTight = 0.2;
-    if (!std::isfinite(c.headroom)) return {};
-    const char* remark = c.headroom < 0 ? " (overloaded)" : c.headroom < kTight ? " (tight)" : "";
+    if (!std::isfinite(sustained.headroom)) return {};
+    const char* remark = sustained.headroom < 0        ? " (overloaded)"
+                         : sustained.headroom < kTight ? " (tight)"
+                                                       : "";
     if (options_.rate) {
       return fmt::format("{} more load until the most loaded {} saturates{}",
-                         format_percent(c.headroom), busiest_part(c.metrics).name, remark);
+                         format_percent(sustained.headroom), busiest_part(sustained.metrics).name,
+                         remark);
     }
-    return fmt::format("the limit is {}x the configured {}{}", readable_ratio(1 + c.headroom),
-                       format_rate(c.limit.value / (1 + c.headroom)), remark);
+    return fmt::format("the limit is {}x the configured {}{}",
+                       readable_ratio(1 + sustained.headroom),
+                       format_rate(sustained.limit.value / (1 + sustained.headroom)), remark);
   }
 
-  std::string even_load(const SustainedLoad& c) const {
-    const std::string nodes = count_of(c.even_load_nodes, "node") + " would do";
+  std::string format_even_load_limit(const SustainedLoad& sustained) const {
+    const std::string nodes = count_of(sustained.even_load_nodes, "node") + " would do";
     constexpr double kBalanced = 1.1;
-    if (!(c.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
+    if (!(sustained.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
     std::vector<std::string> causes;
     constexpr double kRelevantPart = 0.2;
-    const bool skewed = c.hot_key_excess > kRelevantPart * (c.imbalance() - 1);
+    const bool skewed = sustained.hot_key_excess > kRelevantPart * (sustained.imbalance() - 1);
     if (skewed) {
       const bool trace = value_at(config_.points[0].config, "/workload/trace/file") != nullptr;
       causes.push_back(fmt::format("key skew (hottest key {}; /workload/{})",
-                                   format_percent(c.hot_key_share),
+                                   format_percent(sustained.hot_key_share),
                                    trace ? "trace" : "keys/distribution"));
     }
     // Placement is no cause where the imbalance is close to its lower bound for any placement.
-    const bool unavoidable = kBalanced * c.metrics["/metrics/hotspot/node/best"] >
-                             c.metrics["/metrics/hotspot/node/max_over_mean"];
+    const bool unavoidable = kBalanced * sustained.metrics["/metrics/hotspot/node/best"] >
+                             sustained.metrics["/metrics/hotspot/node/max_over_mean"];
     if (!skewed || !unavoidable) causes.emplace_back("placement (/store/placement)");
     if (has_events()) causes.emplace_back("possibly events or faults");
     return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
   }
 
   /// "7 to 8 nodes add little throughput over 6; 9 nodes add 50.1%".
-  std::string other_sizes() const {
+  std::string describe_larger_cluster_sizes() const {
     const std::vector<OtherSize>& sizes = found_.sizes;
     if (sizes.empty()) return {};
     const OtherSize& last = sizes.back();
@@ -214,7 +225,7 @@ class CapacityWriter {
                        last.helps ? fmt::format("; {} nodes add {}", last.nodes, gain) : "");
   }
 
-  std::string sensitivity(const SustainedLoad& best) const {
+  std::string describe_service_time_sensitivity(const SustainedLoad& best) const {
     constexpr std::size_t kMaxListed = 3;
     std::vector<std::string> effects;
     for (const CostEffect& c : found_.costs) {
@@ -228,8 +239,8 @@ class CapacityWriter {
   }
 
   void write_max_throughput() {
-    std::string title = limit_title() + with_spare();
-    if (!several()) {
+    std::string title = limit_column_title() + describe_survived_failure();
+    if (!has_multiple_designs()) {
       title[0] = static_cast<char>(std::toupper(title[0]));
       doc_.summary(title + ": " + labeled_estimate(kMaxThroughput, found_.points[0].limit));
       return;
@@ -237,30 +248,31 @@ class CapacityWriter {
     for (const std::string& line : summarize(ranking_, title, "--seeds ").lines) doc_.summary(line);
   }
 
-  void write_fewest_nodes() {
+  void write_min_cluster_size() {
     for (const RankedGroup& g : ranking_.groups) {
       if (ranking_.flags[g.order[0]] != DesignFlag::none) continue;  // no design has a result
       doc_.summary(fmt::format("{}Fewest nodes for {}{}: {}",
                                g.conditions.empty() ? "" : "[" + design_name(g.conditions) + "] ",
-                               format_rate(options_.rate->per_second), with_spare(),
-                               fewest_nodes(g)));
+                               format_rate(options_.rate->per_second), describe_survived_failure(),
+                               describe_min_cluster_size(g)));
     }
   }
 
-  std::string fewest_nodes(const RankedGroup& g) const {
+  std::string describe_min_cluster_size(const RankedGroup& group) const {
     const auto sizes = [&](const std::vector<std::size_t>& designs) {
       std::vector<std::string> items;
       for (const std::size_t d : designs) {
         if (ranking_.flags[d] != DesignFlag::none) continue;
         const PointRuns& p = ranking_.points[d];
         const std::string nodes = count_of(std::round(p.mean(kNodeCount)), "node");
-        items.push_back(several() ? design_name(p.values, g.conditions) + " (" + nodes + ")"
-                                  : nodes);
+        items.push_back(has_multiple_designs()
+                            ? design_name(p.values, group.conditions) + " (" + nodes + ")"
+                            : nodes);
       }
       return fmt::format("{}", fmt::join(items, "; "));
     };
-    const Contest& c = g.contest;
-    if (!c.rival) return sizes(g.order);
+    const Contest& c = group.contest;
+    if (!c.rival) return sizes(group.order);
     if (c.result == Contest::Result::winner) {
       return sizes(c.leaders) + ", ahead of " + sizes({*c.rival});
     }

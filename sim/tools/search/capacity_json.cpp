@@ -14,20 +14,22 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 /// A design's name, and its error if it has no limit.
-Json capacity_design_json(const SustainedLoad& c) {
-  Json design{{"name", c.values.empty() ? "the cluster" : selection_text(c.values)}};
-  if (!c.error.empty()) design["error"] = c.error;
+Json capacity_design_json(const SustainedLoad& sustained) {
+  Json design{
+      {"name", sustained.values.empty() ? "the cluster" : selection_text(sustained.values)}};
+  if (!sustained.error.empty()) design["error"] = sustained.error;
   return design;
 }
 
 /// A rate has its confidence interval. For nodes, `low` suffices under one seed, `high` under all.
-Json capacity_limit_json(const SustainedLoad& c) {
-  const bool nodes = c.nodes > 0;
-  const double value = nodes ? c.nodes : c.limit.value;
-  const double low = nodes ? std::ranges::min(c.limits.values) : value - c.limit.within;
+Json capacity_limit_json(const SustainedLoad& sustained) {
+  const bool nodes = sustained.nodes > 0;
+  const double value = nodes ? sustained.nodes : sustained.limit.value;
+  const double low =
+      nodes ? std::ranges::min(sustained.limits.values) : value - sustained.limit.within;
   return {{"value", json_of_number(value)},
           {"low", json_of_number(low)},
-          {"high", json_of_number(nodes ? value : value + c.limit.within)}};
+          {"high", json_of_number(nodes ? value : value + sustained.limit.within)}};
 }
 
 }  // namespace

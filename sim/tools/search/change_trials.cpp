@@ -22,7 +22,7 @@ Estimate trial_mean(std::span<const ChangeTrials::Run> runs, std::string_view me
 
 }  // namespace
 
-double log_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
+double log_slo_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
 
 void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
   constexpr double kProbeRequests = 100'000;
@@ -33,18 +33,18 @@ void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
   run.metrics.set(kMaxThroughput, std::isnan(rate) ? search_max_throughput(probe) : rate);
 }
 
-void ChangeTrials::run_once(const std::vector<ChangeSet>& sets) {
+void ChangeTrials::run_untried_sets(const std::vector<ChangeSet>& sets) {
   constexpr double kSearchShare = 0.7;  // the rest of the budget is for the final comparison
   const std::size_t max_runs = runner.runs_left(kSearchShare);
   std::vector<ChangeSet> fresh;
   for (const ChangeSet& set : sets) {
-    if (tried(set)) continue;
+    if (was_tried(set)) continue;
     // The unchanged config ran before the search began, so it costs no budget.
     if (!set.empty() && fresh.size() >= max_runs) {
       budget_spent = true;
       break;
     }
-    if (changes.applied(set)) {
+    if (changes.config_with_changes(set)) {
       fresh.push_back(set);
     } else {
       invalid.insert(set);
@@ -55,14 +55,14 @@ void ChangeTrials::run_once(const std::vector<ChangeSet>& sets) {
     if (!runs.contains(set)) {
       invalid.insert(set);
     } else if (options.tried) {
-      const bool best = first_usage(set) < (1 - kMinChangeGain) * min_first_usage;
-      if (best) min_first_usage = first_usage(set);
-      options.tried(advice, result(set), best);
+      const bool best = first_run_slo_usage(set) < (1 - kMinChangeGain) * min_first_usage;
+      if (best) min_first_usage = first_run_slo_usage(set);
+      options.tried(advice, summarize_trial(set), best);
     }
   }
 }
 
-bool ChangeTrials::replicate(const std::vector<ChangeSet>& sets, std::uint32_t seeds) {
+bool ChangeTrials::run_with_more_seeds(const std::vector<ChangeSet>& sets, std::uint32_t seeds) {
   const std::size_t needed = std::size_t{seeds} + 1;
   std::size_t missing = 0;
   for (const ChangeSet& set : sets) missing += needed - std::min(needed, runs.at(set).size());
@@ -81,7 +81,7 @@ void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t f
     const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
     for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
       const auto run = [&, seed](const RunOptions& run_options) {
-        const ConfigFile config = *changes.applied(set);
+        const ConfigFile config = *changes.config_with_changes(set);
         Scenario scenario = length.of(config.scenario(0));
         scenario.seed = replication_seed(scenario.seed, seed);
         RunRecord record = simulate(scenario, run_options, metrics);
@@ -104,20 +104,20 @@ void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t f
   }
 }
 
-std::span<const ChangeTrials::Run> ChangeTrials::counted_runs(const ChangeSet& set) const {
+std::span<const ChangeTrials::Run> ChangeTrials::unbiased_runs(const ChangeSet& set) const {
   const std::span<const Run> all{runs.at(set)};
   return all.size() > 1 ? all.subspan(1) : all;
 }
 
-double ChangeTrials::usage(const ChangeSet& set) const {
+double ChangeTrials::typical_slo_usage(const ChangeSet& set) const {
   Series s;
-  for (const Run& run : counted_runs(set)) s.values.push_back(run.usage);
+  for (const Run& run : unbiased_runs(set)) s.values.push_back(run.usage);
   if (advice.goal == AdviceGoal::slo) return mean_of(s, 1).value;
   std::ranges::sort(s.values);
   return s.values[s.values.size() / 2];
 }
 
-std::vector<ChangeSet> ChangeTrials::ranked(std::vector<ChangeSet> sets) const {
+std::vector<ChangeSet> ChangeTrials::rank_best_first(std::vector<ChangeSet> sets) const {
   constexpr double kTieFactor = 1.1;
   std::vector<ChangeSet> order;
   while (!sets.empty()) {
@@ -127,25 +127,25 @@ std::vector<ChangeSet> ChangeTrials::ranked(std::vector<ChangeSet> sets) const {
       std::erase_if(tied, [&](const ChangeSet& s) { return value(s) > limit; });
     };
     if (advice.goal != AdviceGoal::slo) {
-      keep_lowest([this](const auto& s) { return usage(s); }, kTieFactor);
-      keep_lowest([this](const auto& s) { return trial_mean(counted_runs(s), kP99).value; },
+      keep_lowest([this](const auto& s) { return typical_slo_usage(s); }, kTieFactor);
+      keep_lowest([this](const auto& s) { return trial_mean(unbiased_runs(s), kP99).value; },
                   kTieFactor);
       keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
     }
     // The penalty per change makes sure that each one earns its place.
     order.push_back(std::ranges::min(tied, {}, [this](const ChangeSet& s) {
-      return log_usage(usage(s)) + kMinChangeGain * static_cast<double>(s.size());
+      return log_slo_usage(typical_slo_usage(s)) + kMinChangeGain * static_cast<double>(s.size());
     }));
     std::erase(sets, order.back());
   }
   return order;
 }
 
-RemedyTrial ChangeTrials::result(const ChangeSet& set) const {
-  const std::span<const Run> counted = counted_runs(set);
+RemedyTrial ChangeTrials::summarize_trial(const ChangeSet& set) const {
+  const std::span<const Run> counted = unbiased_runs(set);
   RemedyTrial t;
   for (const std::size_t change : set) t.remedies.push_back(changes.all()[change].name);
-  t.prices = changes.prices(set);
+  t.prices = changes.drawbacks_of(set);
   for (const Expectation& part : advice.objective) {
     // Max throughput is unknown for a run that fails at any rate.
     Series known;
@@ -157,7 +157,7 @@ RemedyTrial ChangeTrials::result(const ChangeSet& set) const {
   Series usages;
   for (const Run& run : counted) usages.values.push_back(run.usage);
   t.used = mean_of(usages, kDefaultAlpha);
-  t.used.value = usage(set);
+  t.used.value = typical_slo_usage(set);
   t.nearest = std::ranges::max(counted, {}, &Run::usage).worst_part;
   for (const Run& run : counted) t.kept += run.usage <= 1 ? 1 : 0;
   t.seeds = static_cast<std::uint32_t>(counted.size());

@@ -18,7 +18,7 @@ inline constexpr double kMinChangeGain = 0.02;
 
 /// The logarithm of a usage. Some trials miss the objective by a factor of a thousand, which on a
 /// linear scale would hide the differences between the others.
-double log_usage(double usage);
+double log_slo_usage(double usage);
 
 /// Adds max throughput to the run of a stationary config that could not extrapolate it.
 void probe_max_throughput(const ConfigFile& config, RunRecord& run);
@@ -43,21 +43,21 @@ struct ChangeTrials {
   bool budget_spent{};
 
   /// Runs each untried set once. Leaves out the last ones if the budget has no room for them.
-  void run_once(const std::vector<ChangeSet>& sets);
+  void run_untried_sets(const std::vector<ChangeSet>& sets);
   /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,
   /// or, without running any, if the budget has no room for all.
-  bool replicate(const std::vector<ChangeSet>& sets, std::uint32_t seeds);
+  bool run_with_more_seeds(const std::vector<ChangeSet>& sets, std::uint32_t seeds);
 
-  bool tried(const ChangeSet& set) const { return runs.contains(set) || invalid.contains(set); }
-  double first_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
+  bool was_tried(const ChangeSet& set) const { return runs.contains(set) || invalid.contains(set); }
+  double first_run_slo_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
   /// All runs but the first, which is biased by the selection; the first if there is no other.
-  std::span<const Run> counted_runs(const ChangeSet& set) const;
+  std::span<const Run> unbiased_runs(const ChangeSet& set) const;
   /// The mean over the counted runs. Without an SLO it is the median, because a run that fails at
   /// any rate has an arbitrarily high usage.
-  double usage(const ChangeSet& set) const;
+  double typical_slo_usage(const ChangeSet& set) const;
   /// The best first. Without an SLO, ties in usage are broken by p99 and then by fewer changes.
-  std::vector<ChangeSet> ranked(std::vector<ChangeSet> sets) const;
-  RemedyTrial result(const ChangeSet& set) const;
+  std::vector<ChangeSet> rank_best_first(std::vector<ChangeSet> sets) const;
+  RemedyTrial summarize_trial(const ChangeSet& set) const;
 
  private:
   void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last);

@@ -24,73 +24,74 @@ class LikelyChanges {
         resolved_(parse_json(resolved_config(*config.first), config.file)),
         m_(metrics) {}
 
-  std::vector<CandidateChange> against(Bottleneck cause) && {
+  std::vector<CandidateChange> changes_for_bottleneck(Bottleneck cause) && {
     switch (cause) {
       case Bottleneck::slow_node:
-        restore_slow_node();
+        propose_restoring_slow_node();
         break;
       case Bottleneck::all_nodes:
-        enough_nodes();
+        propose_more_nodes();
         break;
       case Bottleneck::interface:
-        more_bandwidth();
+        propose_more_bandwidth();
         break;
       case Bottleneck::straggler:
       case Bottleneck::distance:
-        wait_for_fewer_replies();
+        propose_waiting_for_fewer_replies();
         break;
       case Bottleneck::throttled:
-        more_capacity_units();
+        propose_more_capacity_units();
         break;
       case Bottleneck::retries:
       case Bottleneck::fault:
-        tolerate_faults();
+        propose_fault_tolerance();
         break;
       case Bottleneck::hot_partition:
       case Bottleneck::uneven:
-        enough_partitions();
+        propose_more_partitions();
         break;
       case Bottleneck::disk:
-        add("twice the memory", "/cluster/node/memory",
-            fmt::format("{}", 2 * scenario_.cluster.node.storage.memory.count),
-            "a memory upgrade of every node");
+        add_candidate("twice the memory", "/cluster/node/memory",
+                      fmt::format("{}", 2 * scenario_.cluster.node.storage.memory.count),
+                      "a memory upgrade of every node");
         break;
       case Bottleneck::timeout:
-        longer_timeout();
+        propose_longer_timeout();
         break;
       case Bottleneck::consumer:
-        more_salts();
+        propose_more_salts();
         break;
       default:  // the system's own changes are the likely ones
         break;
     }
-    if (m_.value_or("/metrics/requests/failed/rejected", 0) > 0) longer_queues();
+    if (m_.value_or("/metrics/requests/failed/rejected", 0) > 0) propose_longer_queues();
     return std::move(all_);
   }
 
  private:
-  double setting(std::string_view pointer) const {
+  double numeric_setting_at(std::string_view pointer) const {
     const JsonValue* value = value_at(resolved_, pointer);
     return value == nullptr || !value->is_number() ? 0 : value->number();
   }
-  void add(std::string name, std::string pointer, std::string value, std::string price = {}) {
+  void add_candidate(std::string name, std::string pointer, std::string value,
+                     std::string price = {}) {
     all_.push_back({std::move(name), {{std::move(pointer), std::move(value)}}, std::move(price)});
   }
 
   /// Undoes each setting that slows the most loaded node.
-  void restore_slow_node() {
-    const std::optional<SlowNode> slow = slow_node(m_.json());
+  void propose_restoring_slow_node() {
+    const std::optional<SlowNode> slow = find_slow_node(m_.json());
     if (!slow) return;
     const auto id = static_cast<std::uint32_t>(slow->id);
     const std::string name = fmt::format("node {} as fast as others", id);
     const std::string price = fmt::format("node {} has to be repaired or replaced", id);
     for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
       if (std::ranges::count(scenario_.events[i].slow, id) == 0) continue;
-      add(name, fmt::format("/events/{}/factor", i), "1", price);
+      add_candidate(name, fmt::format("/events/{}/factor", i), "1", price);
     }
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
       if (scenario_.faults[i].what != RandomFault::slow) continue;
-      add(name, fmt::format("/faults/{}/factor", i), "1", price);
+      add_candidate(name, fmt::format("/faults/{}/factor", i), "1", price);
     }
     // Classes take the last nodes, in their order.
     const std::vector<NodeClassConfig>& classes = scenario_.cluster.classes;
@@ -98,62 +99,63 @@ class LikelyChanges {
     for (const NodeClassConfig& c : classes) first -= std::min(first, c.count);
     for (std::size_t i = 0; i < classes.size(); ++i) {
       if (classes[i].speed && id >= first && id < first + classes[i].count) {
-        add(name, fmt::format("/cluster/classes/{}/speed", i), "1", price);
+        add_candidate(name, fmt::format("/cluster/classes/{}/speed", i), "1", price);
       }
       first += classes[i].count;
     }
   }
 
-  void enough_nodes() {
+  void propose_more_nodes() {
     constexpr double kTargetMeanCpu = 0.6;
     const double mean_cpu =
         std::max(estimate(scenario_).mean_utilisation, m_.value_or(kMeanUtilization, 0));
     const auto nodes =
         static_cast<std::uint32_t>(std::ceil(mean_cpu / kTargetMeanCpu * scenario_.cluster.nodes));
     if (nodes <= scenario_.cluster.nodes) return;
-    add(fmt::format("{} nodes", nodes), "/cluster/nodes", fmt::format("{}", nodes));
+    add_candidate(fmt::format("{} nodes", nodes), "/cluster/nodes", fmt::format("{}", nodes));
   }
 
   /// So many partitions that the placement of a single one hardly matters.
-  void enough_partitions() {
+  void propose_more_partitions() {
     constexpr double kPartitionsPerNode = 100;
     const char* pointer = "/store/placement/partitions";
-    const double now = setting(pointer);
+    const double now = numeric_setting_at(pointer);
     const double wanted = kPartitionsPerNode * scenario_.cluster.nodes;
     if (now == 0 || now >= wanted) return;
-    add(fmt::format("{} partitions", wanted), pointer, fmt::format("{}", wanted));
+    add_candidate(fmt::format("{} partitions", wanted), pointer, fmt::format("{}", wanted));
   }
 
   /// Twice the unloaded latency of the slowest operation.
-  void longer_timeout() {
+  void propose_longer_timeout() {
     const double wanted_s = std::ceil(2 * std::ranges::max(unloaded_latencies(scenario_)));
     if (wanted_s <= seconds(scenario_.clients.timeout)) return;
-    add("longer client timeout", "/clients/timeout", fmt::format("\"{}s\"", wanted_s));
+    add_candidate("longer client timeout", "/clients/timeout", fmt::format("\"{}s\"", wanted_s));
   }
 
   /// Spreads a hot partition over more consumers. The system itself offers the first salts.
-  void more_salts() {
+  void propose_more_salts() {
     const std::string pointer = fmt::format("/{}/salts", scenario_.system().name);
-    const double salts = 4 * setting(pointer);
-    if (salts > 4) add(fmt::format("{} salts", salts), pointer, fmt::format("{}", salts));
+    const double salts = 4 * numeric_setting_at(pointer);
+    if (salts > 4) add_candidate(fmt::format("{} salts", salts), pointer, fmt::format("{}", salts));
   }
 
-  void more_bandwidth() {
+  void propose_more_bandwidth() {
     const double mbit_per_s = scenario_.cluster.network.bandwidth.bits_per_second / 1e6;
-    add("faster network interfaces", "/cluster/network/bandwidth",
-        fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s), "a network upgrade");
+    add_candidate("faster network interfaces", "/cluster/network/bandwidth",
+                  fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s), "a network upgrade");
   }
 
-  void wait_for_fewer_replies() {
-    if (setting("/store/replication/read_quorum") > 1) {
-      add("read quorum of 1", "/store/replication/read_quorum", "1", "reads may be stale");
+  void propose_waiting_for_fewer_replies() {
+    if (numeric_setting_at("/store/replication/read_quorum") > 1) {
+      add_candidate("read quorum of 1", "/store/replication/read_quorum", "1",
+                    "reads may be stale");
     }
-    add("nearest replica", "/store/replication/replica_choice", R"("nearest")");
-    add("hedged reads", "/clients/hedge", "{}");
+    add_candidate("nearest replica", "/store/replication/replica_choice", R"("nearest")");
+    add_candidate("hedged reads", "/clients/hedge", "{}");
   }
 
   /// Enough units for all requests, plus 50%.
-  void more_capacity_units() {
+  void propose_more_capacity_units() {
     const double offered = std::max(m_.value_or("/metrics/requests/offered", 0), 1.0);
     const double served =
         std::max(1 - m_.value_or("/metrics/requests/failed/throttled", 0) / offered, 0.01);
@@ -165,19 +167,20 @@ class LikelyChanges {
           value->is_number() ? value->number() : std::strtod(value->text.c_str(), nullptr);
       const std::string unit = value->text.substr(
           std::min(value->text.find_first_not_of("0123456789.eE+-"), value->text.size()));
-      add(fmt::format("more {} units", kind), pointer,
-          fmt::format("\"{:.3g}{}\"", std::ceil(rate * 1.5 / served), unit), "more capacity units");
+      add_candidate(fmt::format("more {} units", kind), pointer,
+                    fmt::format("\"{:.3g}{}\"", std::ceil(rate * 1.5 / served), unit),
+                    "more capacity units");
     }
   }
 
   /// Replicas, quorums and client settings that mask down nodes and lost messages.
-  void tolerate_faults() {
+  void propose_fault_tolerance() {
     // A majority of the replicas must survive the largest simultaneous failure.
     std::size_t down = 1;
     for (const EventConfig& e : scenario_.events) {
       down = std::max({down, e.crash.size(), e.pause.size(), e.cut_off.size()});
     }
-    const double replicas = setting("/store/replication/replicas");
+    const double replicas = numeric_setting_at("/store/replication/replicas");
     constexpr std::size_t kMaxReplicas = 8;
     const auto wanted =
         std::min({2 * down + 1, kMaxReplicas, static_cast<std::size_t>(scenario_.cluster.nodes)});
@@ -190,24 +193,27 @@ class LikelyChanges {
                       fmt::format("each record is stored {} times", wanted)});
     }
     if (m_.value_or("/metrics/requests/failed/unavailable", 0) > 0) {
-      add("sloppy quorum", "/store/replication/sloppy_quorum", "true", "reads may be stale");
+      add_candidate("sloppy quorum", "/store/replication/sloppy_quorum", "true",
+                    "reads may be stale");
     }
-    if (setting("/clients/retries") < 3) add("3 retries", "/clients/retries", "3");
+    if (numeric_setting_at("/clients/retries") < 3)
+      add_candidate("3 retries", "/clients/retries", "3");
     // A timeout of ten times the median rarely hits a healthy request, and retries start early.
     const double median_us = m_.value_or("/metrics/requests/latency_us/p50", 0);
     const double timeout_us = seconds(scenario_.clients.timeout) * 1e6;
     const double shorter_ms = std::ceil(10 * median_us / 1e3);
     if (median_us > 0 && std::isfinite(median_us) && shorter_ms * 1e3 < timeout_us / 2) {
-      add("shorter client timeout", "/clients/timeout", fmt::format("\"{}ms\"", shorter_ms));
+      add_candidate("shorter client timeout", "/clients/timeout",
+                    fmt::format("\"{}ms\"", shorter_ms));
     }
     if (seconds(scenario_.cluster.failure_detection) > 0.1) {
-      add("faster failure detection", "/cluster/failure_detection", R"("100ms")");
+      add_candidate("faster failure detection", "/cluster/failure_detection", R"("100ms")");
     }
   }
 
-  void longer_queues() {
-    add("longer queues", "/cluster/node/queue",
-        fmt::format("{}", std::max(1000.0, 10.0 * scenario_.cluster.node.queue)));
+  void propose_longer_queues() {
+    add_candidate("longer queues", "/cluster/node/queue",
+                  fmt::format("{}", std::max(1000.0, 10.0 * scenario_.cluster.node.queue)));
   }
 
   const Scenario& scenario_;
@@ -231,7 +237,7 @@ void add_leaf_settings(const JsonValue& value, const std::string& pointer, Selec
 
 std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diagnosis& why,
                                             const RunMetrics& metrics) {
-  return LikelyChanges{config, metrics}.against(why.what);
+  return LikelyChanges{config, metrics}.changes_for_bottleneck(why.what);
 }
 
 std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {
@@ -262,7 +268,7 @@ std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {
   return all;
 }
 
-bool may_remove(Bottleneck cause, std::string_view setting) {
+bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting) {
   const auto begins = [setting](std::initializer_list<std::string_view> with) {
     return std::ranges::any_of(with, [&](std::string_view w) { return setting.starts_with(w); });
   };

@@ -21,9 +21,10 @@ std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diag
 std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config);
 
 /// Whether a change of this setting can remove the bottleneck at all.
-bool may_remove(Bottleneck cause, std::string_view setting);
+bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting);
 
 // Compatibility aliases.
+inline constexpr auto& may_remove = can_setting_fix_bottleneck;
 inline constexpr auto& likely_remedies = likely_changes;
 inline constexpr auto& usual_values = changes_to_defaults;
 

@@ -17,23 +17,25 @@ namespace {
 constexpr double kFinalBracket = 1.01;
 /// The largest factor between consecutive loads.
 constexpr double kMaxLoadStep = 4;
-// The range of rates to try, as multiples of LoadProbe::full().
+// The range of rates to try, as multiples of LoadProbe::saturation_rate_per_s().
 constexpr double kMinSearchLoad = 0.002;
 constexpr double kMaxSearchLoad = 3;
 
-void choose_next_size(LimitSearch& s) {
-  const double minimum = s.nodes;
-  if (!s.holds) {
-    s.next = std::max(std::round(s.breaks->load * s.step), s.breaks->load + 1);
-    s.step = std::min(s.step * s.step, kMaxLoadStep);
-    if (s.next > s.most_nodes) s.next = s.breaks->load < s.most_nodes ? s.most_nodes : 0;
-  } else if (!s.breaks) {
-    s.next =
-        s.holds->load <= minimum ? 0 : std::max(minimum, s.holds->load - std::exp2(s.between++));
+void choose_next_cluster_size(LimitSearch& search) {
+  const double minimum = search.nodes;
+  if (!search.holds) {
+    search.next = std::max(std::round(search.breaks->load * search.step), search.breaks->load + 1);
+    search.step = std::min(search.step * search.step, kMaxLoadStep);
+    if (search.next > search.most_nodes)
+      search.next = search.breaks->load < search.most_nodes ? search.most_nodes : 0;
+  } else if (!search.breaks) {
+    search.next = search.holds->load <= minimum
+                      ? 0
+                      : std::max(minimum, search.holds->load - std::exp2(search.between++));
   } else {
-    const double gap = s.holds->load - s.breaks->load;
-    const bool narrow = gap <= std::max(1.0, (kFinalBracket - 1) * s.breaks->load);
-    s.next = narrow ? 0 : s.breaks->load + std::floor(gap / 2);
+    const double gap = search.holds->load - search.breaks->load;
+    const bool narrow = gap <= std::max(1.0, (kFinalBracket - 1) * search.breaks->load);
+    search.next = narrow ? 0 : search.breaks->load + std::floor(gap / 2);
   }
 }
 
@@ -65,7 +67,7 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
           {.id = fmt::format("{} {} {} {} {} {}", s.design, s.spare.nodes, s.spare.zone, s.rate,
                              s.rate > 0 ? 0 : s.nodes, s.next),
            .replication = s.seed,
-           .run = [this, &s](const RunOptions& options) { return run_next(s, options); }});
+           .run = [this, &s](const RunOptions& options) { return run_at_next_load(s, options); }});
     }
     if (active.empty()) return;
     const std::vector<const RunRecord*> found = runner_.run(wanted);
@@ -73,13 +75,13 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
       LimitSearch& s = *active[i];
       const RunRecord& f = *found[i];
       if (f.error.empty()) {
-        advance(s, evaluate(s, f.metrics));
+        update_bracket(s, evaluate_against_slo(s, f.metrics));
       } else if (f.status == RunStatus::invalid_config && s.rate > 0 && s.next < s.dial->nodes()) {
         // A smaller cluster may lack a node that an event names. That says nothing about its load.
-        advance(s, {.load = s.next,
-                    .beyond = HUGE_VAL,
-                    .breaks = fmt::format("the config is invalid ({})", f.error),
-                    .invalid = true});
+        update_bracket(s, {.load = s.next,
+                           .beyond = HUGE_VAL,
+                           .breaks = fmt::format("the config is invalid ({})", f.error),
+                           .invalid = true});
       } else {
         throw_error(f);
       }
@@ -87,34 +89,40 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
   }
 }
 
-double LimitSearches::takes_s(const LimitSearch& s) const {
-  const double rate = s.rate > 0 ? s.rate : s.next;
-  Scenario e = scenario(s, rate, s.dial->nodes(), {}, 1);
-  const double requests = rate * (e.stationary() ? seconds(e.duration) : s.dial->sending_s(rate));
+double LimitSearches::estimated_run_cpu_s(const LimitSearch& search) const {
+  const double rate = search.rate > 0 ? search.rate : search.next;
+  Scenario e = make_run_scenario(search, rate, search.dial->nodes(), {}, 1);
+  const double requests =
+      rate * (e.stationary() ? seconds(e.duration) : search.dial->arrival_duration_s(rate));
   return run_overhead_s(std::move(e), {.chance = false, .stored = false}) +
-         requests * s.dial->request_cpu_s();
+         requests * search.dial->request_cpu_s();
 }
 
-RunRecord LimitSearches::run_next(LimitSearch& s, const RunOptions& options) const {
-  const double rate = s.rate > 0 ? s.rate : s.next;
-  const std::uint32_t nodes = s.rate > 0 ? static_cast<std::uint32_t>(s.next) : s.nodes;
-  auto down = s.down.find(nodes);
-  if (down == s.down.end()) {
-    down = s.down.emplace(nodes, worst_failure(s, rate, nodes, options)).first;
+RunRecord LimitSearches::run_at_next_load(LimitSearch& search, const RunOptions& options) const {
+  const double rate = search.rate > 0 ? search.rate : search.next;
+  const std::uint32_t nodes =
+      search.rate > 0 ? static_cast<std::uint32_t>(search.next) : search.nodes;
+  auto down = search.down.find(nodes);
+  if (down == search.down.end()) {
+    down = search.down.emplace(nodes, find_worst_case_failure(search, rate, nodes, options)).first;
   }
-  if (objective_.empty() && !s.spare.any() && !s.dial->steady() && !s.unavoidable) {
+  if (objective_.empty() && !search.spare.any() && !search.dial->is_stationary() &&
+      !search.unavoidable) {
     constexpr double kLowLoad = 0.2;
-    s.unavoidable = s.dial->run(kLowLoad * s.dial->full(), s.seed).metrics[kErrorRate];
+    search.unavoidable =
+        search.dial->run(kLowLoad * search.dial->saturation_rate_per_s(), search.seed)
+            .metrics[kErrorRate];
   }
-  return simulate(scenario(s, rate, nodes, down->second, 1), options, metrics_);
+  return simulate(make_run_scenario(search, rate, nodes, down->second, 1), options, metrics_);
 }
 
 /// The scenario of a run with `part` of the usual length. With a spare and no SLO, the config's own
 /// events, faults and autoscaling are dropped.
-Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_t nodes,
-                                 const LimitSearch::Down& down, double part) const {
-  Scenario e = s.dial->scenario(rate, nodes, s.seed);
-  if (objective_.empty() && s.spare.any()) {
+Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate,
+                                          std::uint32_t nodes, const LimitSearch::Down& down,
+                                          double part) const {
+  Scenario e = search.dial->scenario(rate, nodes, search.seed);
+  if (objective_.empty() && search.spare.any()) {
     e.events.clear();
     e.faults.clear();
     e.cluster.autoscaling.on = false;
@@ -123,15 +131,16 @@ Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_
     constexpr double kMinRequests = 3'000;
     constexpr double kMaxRequests = 300'000;
     const double requests =
-        part * std::clamp(run_takes_s_ / s.dial->request_cpu_s(), kMinRequests, kMaxRequests);
+        part * std::clamp(run_takes_s_ / search.dial->request_cpu_s(), kMinRequests, kMaxRequests);
     // Two measured seconds cover once-a-second background work. In the warmup second, systems
     // detect hot keys and dead nodes. At low rates the length is capped by the config's own, or by
     // 10 s.
-    const double longest = std::max(s.dial->sending_s(rate), 10.0);
+    const double longest = std::max(search.dial->arrival_duration_s(rate), 10.0);
     double whole = std::min(requests / rate, std::max(3.0, requests / 3 / rate));
     double warmup = std::min(1.0, whole / 3);
     whole = std::min(whole, warmup + longest);
-    if (const double trace_s = s.dial->sending_s(rate); s.dial->trace() && whole > trace_s) {
+    if (const double trace_s = search.dial->arrival_duration_s(rate);
+        search.dial->is_trace_replay() && whole > trace_s) {
       warmup = down.nodes.empty() && down.zone.empty() ? 0 : trace_s / 4;
       whole = trace_s;
     }
@@ -149,12 +158,13 @@ Scenario LimitSearches::scenario(const LimitSearch& s, double rate, std::uint32_
 
 /// Chooses the failure that causes the highest utilization: one of the largest zones, or greedily
 /// one of the most loaded nodes after another.
-LimitSearch::Down LimitSearches::worst_failure(const LimitSearch& s, double rate,
-                                               std::uint32_t nodes,
-                                               const RunOptions& options) const {
+LimitSearch::Down LimitSearches::find_worst_case_failure(const LimitSearch& search, double rate,
+                                                         std::uint32_t nodes,
+                                                         const RunOptions& options) const {
   constexpr double kTrialLength = 0.15;
   const auto run = [&](const LimitSearch::Down& down) {
-    return simulate(scenario(s, rate, nodes, down, kTrialLength), options, metrics_).metrics;
+    return simulate(make_run_scenario(search, rate, nodes, down, kTrialLength), options, metrics_)
+        .metrics;
   };
   const auto worst = [&](const std::vector<LimitSearch::Down>& tried) {
     if (tried.size() == 1) return tried.front();
@@ -162,9 +172,9 @@ LimitSearch::Down LimitSearches::worst_failure(const LimitSearch& s, double rate
         tried, {}, [&](const auto& down) { return busiest_part(run(down)).busy; });
   };
   std::vector<LimitSearch::Down> tried;
-  if (s.spare.zone) {
+  if (search.spare.zone) {
     // Nodes are assigned to zones round-robin, so the first zones are the largest.
-    const TopologyConfig& topology = s.dial->topology();
+    const TopologyConfig& topology = search.dial->topology();
     const std::uint32_t zones = topology.regions * topology.zones;
     for (std::uint32_t z = 0; z < (nodes % zones == 0 ? zones : nodes % zones); ++z) {
       tried.push_back(
@@ -173,7 +183,7 @@ LimitSearch::Down LimitSearches::worst_failure(const LimitSearch& s, double rate
     return worst(tried);
   }
   LimitSearch::Down down;
-  while (down.nodes.size() < s.spare.nodes) {
+  while (down.nodes.size() < search.spare.nodes) {
     // The most loaded nodes hold the hottest keys, whose other replicas take over their load.
     constexpr std::size_t kCandidates = 4;
     const MetricValues now = run(down);
@@ -192,15 +202,17 @@ LimitSearch::Down LimitSearches::worst_failure(const LimitSearch& s, double rate
   return down;
 }
 
-LoadOutcome LimitSearches::evaluate(const LimitSearch& s, const MetricValues& run) const {
-  const bool events_fail = s.unavoidable && *s.unavoidable > kUsualFailures / 10;
+LoadOutcome LimitSearches::evaluate_against_slo(const LimitSearch& search,
+                                                const MetricValues& run) const {
+  const bool events_fail = search.unavoidable && *search.unavoidable > kUsualFailures / 10;
   std::vector<Expectation> default_slo(1);
   default_slo[0].metric = kFailedShare;
   // The number of requests that an event hits is random, so the error rate at low load may be
   // exceeded by half, but by no more than two percentage points.
   default_slo[0].at_most =
-      kUsualFailures + (events_fail ? std::min(1.5 * *s.unavoidable, *s.unavoidable + 0.02) : 0);
-  LoadOutcome o{.load = s.next, .beyond = -HUGE_VAL, .metrics = &run};
+      kUsualFailures +
+      (events_fail ? std::min(1.5 * *search.unavoidable, *search.unavoidable + 0.02) : 0);
+  LoadOutcome o{.load = search.next, .beyond = -HUGE_VAL, .metrics = &run};
   for (const Expectation& e : objective_.empty() ? default_slo : objective_) {
     const double used = std::log(slo_usage(e, run));
     if (used <= o.beyond) continue;
@@ -219,44 +231,48 @@ LoadOutcome LimitSearches::evaluate(const LimitSearch& s, const MetricValues& ru
   return o;
 }
 
-void LimitSearches::advance(LimitSearch& s, LoadOutcome o) const {
+void LimitSearches::update_bracket(LimitSearch& search, LoadOutcome outcome) const {
   // If nodes are not saturated and adding more barely helps, no cluster size meets the SLO.
-  const bool idle = o.metrics != nullptr && (*o.metrics)[kMaxUtilization] < 0.5;
-  const bool hopeless = s.rate > 0 && !s.holds && s.breaks && idle &&
-                        o.load > 1.5 * s.breaks->load && o.beyond > 0.95 * s.breaks->beyond;
-  (o.holds() ? s.holds : s.breaks) = std::move(o);
+  const bool idle = outcome.metrics != nullptr && (*outcome.metrics)[kMaxUtilization] < 0.5;
+  const bool hopeless = search.rate > 0 && !search.holds && search.breaks && idle &&
+                        outcome.load > 1.5 * search.breaks->load &&
+                        outcome.beyond > 0.95 * search.breaks->beyond;
+  (outcome.has_passed() ? search.holds : search.breaks) = std::move(outcome);
   if (hopeless) {
-    s.next = 0;
-  } else if (s.rate > 0) {
-    choose_next_size(s);
+    search.next = 0;
+  } else if (search.rate > 0) {
+    choose_next_cluster_size(search);
   } else {
-    choose_next_rate(s);
+    choose_next_rate(search);
   }
 }
 
 /// Utilization is proportional to the rate, so without an SLO a passing run predicts the limit.
 /// Steps to that prediction alternate with bisection.
-void LimitSearches::choose_next_rate(LimitSearch& s) const {
-  if (!s.holds) {
-    s.next = s.breaks->load / s.step;
-    s.step = std::min(s.step * s.step, kMaxLoadStep);
-    if (s.next < kMinSearchLoad * s.dial->full()) s.next = 0;
+void LimitSearches::choose_next_rate(LimitSearch& search) const {
+  if (!search.holds) {
+    search.next = search.breaks->load / search.step;
+    search.step = std::min(search.step * search.step, kMaxLoadStep);
+    if (search.next < kMinSearchLoad * search.dial->saturation_rate_per_s()) search.next = 0;
     return;
   }
-  const double low = s.holds->load;
+  const double low = search.holds->load;
   constexpr double kOvershoot = 1.003;
   constexpr double kMinStep = 1.008;
-  const double predicted = low * std::min(std::exp(-s.holds->beyond) * kOvershoot, kMaxLoadStep);
-  if (!s.breaks) {
-    s.next = objective_.empty() ? std::max(predicted, low * kMinStep) : low * s.step;
-    s.step = std::min(s.step * s.step, kMaxLoadStep);
-    if (low > kMaxSearchLoad * s.dial->full()) s.next = 0;
+  const double predicted =
+      low * std::min(std::exp(-search.holds->beyond) * kOvershoot, kMaxLoadStep);
+  if (!search.breaks) {
+    search.next = objective_.empty() ? std::max(predicted, low * kMinStep) : low * search.step;
+    search.step = std::min(search.step * search.step, kMaxLoadStep);
+    if (low > kMaxSearchLoad * search.dial->saturation_rate_per_s()) search.next = 0;
     return;
   }
-  const double high = s.breaks->load;
-  const bool jumps = objective_.empty() && high > low * kMinStep * kMinStep && s.between++ % 2 == 0;
-  s.next = jumps ? std::clamp(predicted, low * kMinStep, high / kMinStep) : std::sqrt(low * high);
-  if (high <= low * kFinalBracket) s.next = 0;
+  const double high = search.breaks->load;
+  const bool jumps =
+      objective_.empty() && high > low * kMinStep * kMinStep && search.between++ % 2 == 0;
+  search.next =
+      jumps ? std::clamp(predicted, low * kMinStep, high / kMinStep) : std::sqrt(low * high);
+  if (high <= low * kFinalBracket) search.next = 0;
 }
 
 }  // namespace shardsim

@@ -21,7 +21,10 @@ struct LoadOutcome {
   std::string breaks{};           ///< describes that failure: "the most loaded node is saturated"
   const MetricValues* metrics{};  ///< owned by the Runner; null if nothing ran
   bool invalid{};                 ///< the config is invalid with so few nodes
-  bool holds() const { return beyond <= 0; }
+  bool has_passed() const { return beyond <= 0; }
+
+  // Compatibility aliases.
+  bool holds() const { return has_passed(); }
 };
 
 /// The state of one design's search under one seed, for max throughput or for the fewest nodes.
@@ -59,16 +62,19 @@ class LimitSearches {
   /// Throws UsageError if a config is invalid.
   void run(std::vector<LimitSearch>& searches);
   /// The estimated CPU time of the next run. It is partly measured, so no result may depend on it.
-  double takes_s(const LimitSearch& search) const;
+  double estimated_run_cpu_s(const LimitSearch& search) const;
+
+  // Compatibility aliases.
+  double takes_s(const LimitSearch& search) const { return estimated_run_cpu_s(search); }
 
  private:
-  RunRecord run_next(LimitSearch& search, const RunOptions& options) const;
-  Scenario scenario(const LimitSearch& search, double rate, std::uint32_t nodes,
-                    const LimitSearch::Down& down, double part) const;
-  LimitSearch::Down worst_failure(const LimitSearch& search, double rate, std::uint32_t nodes,
-                                  const RunOptions& options) const;
-  LoadOutcome evaluate(const LimitSearch& search, const MetricValues& run) const;
-  void advance(LimitSearch& search, LoadOutcome outcome) const;
+  RunRecord run_at_next_load(LimitSearch& search, const RunOptions& options) const;
+  Scenario make_run_scenario(const LimitSearch& search, double rate, std::uint32_t nodes,
+                             const LimitSearch::Down& down, double part) const;
+  LimitSearch::Down find_worst_case_failure(const LimitSearch& search, double rate,
+                                            std::uint32_t nodes, const RunOptions& options) const;
+  LoadOutcome evaluate_against_slo(const LimitSearch& search, const MetricValues& run) const;
+  void update_bracket(LimitSearch& search, LoadOutcome outcome) const;
   void choose_next_rate(LimitSearch& search) const;
 
   const std::vector<Expectation>& objective_;

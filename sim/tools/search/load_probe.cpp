@@ -94,7 +94,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   }
 }
 
-std::vector<double> LoadProbe::predicted_evenness() const {
+std::vector<double> LoadProbe::predicted_inverse_imbalance() const {
   Scenario scenario = read_valid_scenario(resolved_, file_, folder_, *registries_);
   std::vector<double> evenness = predicted_skews(scenario, kSkewPredictions);
   for (double& skew : evenness) skew = 1 / skew;
@@ -135,7 +135,7 @@ RunRecord LoadProbe::run(double rate, std::uint32_t replication) const {
     constexpr double kRequests = 50'000;
     const double warmup = std::min(1.0, kRequests / rate);
     const double whole = warmup + std::max(kRequests / rate, std::min(2.0, 2 * kRequests / rate));
-    const double max_s = sending_s(rate);
+    const double max_s = arrival_duration_s(rate);
     const auto duration = [&](double s) {
       return Duration{static_cast<std::int64_t>(s * std::min(1.0, max_s / whole) * 1e9)};
     };

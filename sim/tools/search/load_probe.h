@@ -21,15 +21,17 @@ class LoadProbe {
             const Registries& registries);
 
   double rate() const { return rate_; }  ///< the configured mean rate, in requests/s
-  double full() const { return full_; }  ///< the estimated rate at 100% mean CPU utilization
+  double saturation_rate_per_s() const {
+    return full_;
+  }  ///< the estimated rate at 100% mean CPU utilization
   std::uint32_t nodes() const { return nodes_; }
   const TopologyConfig& topology() const { return topology_; }
-  bool trace() const { return trace_; }
-  bool steady() const { return steady_; }  ///< see Scenario::stationary()
+  bool is_trace_replay() const { return trace_; }
+  bool is_stationary() const { return steady_; }  ///< see Scenario::stationary()
   /// 1 / the predicted imbalance of each seed, which is proportional to its max throughput.
-  std::vector<double> predicted_evenness() const;
+  std::vector<double> predicted_inverse_imbalance() const;
   /// How long requests arrive at this rate: as configured, but a faster trace ends sooner.
-  double sending_s(double rate) const { return sending_s_ * (trace_ ? rate_ / rate : 1); }
+  double arrival_duration_s(double rate) const { return sending_s_ * (trace_ ? rate_ / rate : 1); }
   /// The estimated CPU time to simulate one request on a reference machine.
   double request_cpu_s() const { return request_cpu_s_; }
   /// Throws UsageError if the config is invalid with this number of nodes.
@@ -39,8 +41,13 @@ class LoadProbe {
   RunRecord run(double rate, std::uint32_t replication = 0) const;
 
   // Compatibility aliases.
+  std::vector<double> predicted_evenness() const { return predicted_inverse_imbalance(); }
+  bool trace() const { return is_trace_replay(); }
+  double sending_s(double rate) const { return arrival_duration_s(rate); }
+  bool steady() const { return is_stationary(); }
+  double full() const { return saturation_rate_per_s(); }
   const TopologyConfig& places() const { return topology(); }
-  std::vector<double> foreseen() const { return predicted_evenness(); }
+  std::vector<double> foreseen() const { return predicted_inverse_imbalance(); }
   double request_takes_s() const { return request_cpu_s(); }
 
  private:

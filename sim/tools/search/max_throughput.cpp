@@ -22,12 +22,12 @@ double next_probe_rate(const LoadProbe& probe, double rate, const MetricValues& 
   constexpr double kAfterOverload = 0.3;
   constexpr double kAfterErrors = 0.6;
   const double utilization = std::max(busiest_part(run).busy, 0.001);
-  if (utilization > 0.9) return std::min(rate, probe.full()) * kAfterOverload;
+  if (utilization > 0.9) return std::min(rate, probe.saturation_rate_per_s()) * kAfterOverload;
   const double target = rate * kTargetUtilization / utilization;
   return run[kErrorRate] > kUsualFailures ? std::min(target, rate * kAfterErrors) : target;
 }
 
-double probe_from(const LoadProbe& probe, double rate, std::uint32_t replication) {
+double probe_max_throughput_from(const LoadProbe& probe, double rate, std::uint32_t replication) {
   constexpr int kMaxProbes = 4;
   for (int i = 0; i < kMaxProbes; ++i) {
     const MetricValues run = probe.run(rate, replication).metrics;
@@ -37,12 +37,12 @@ double probe_from(const LoadProbe& probe, double rate, std::uint32_t replication
   return NAN;
 }
 
-LimitSearch saturation_search(const LoadProbe& probe, std::uint32_t replication) {
+LimitSearch make_saturation_search(const LoadProbe& probe, std::uint32_t replication) {
   return {.design = "",
           .dial = &probe,
           .seed = replication,
           .nodes = probe.nodes(),
-          .next = 0.6 * probe.full()};
+          .next = 0.6 * probe.saturation_rate_per_s()};
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ LimitSearch saturation_search(const LoadProbe& probe, std::uint32_t replication)
 double search_max_throughput(const LoadProbe& probe, std::uint32_t replication) {
   Runner runner{{.jobs = 1}};
   const std::vector<Expectation> no_slo;
-  std::vector<LimitSearch> search{saturation_search(probe, replication)};
+  std::vector<LimitSearch> search{make_saturation_search(probe, replication)};
   LimitSearches{no_slo, kSearchRunS, runner}.run(search);
   return search[0].holds && search[0].breaks ? search[0].holds->load : NAN;
 }
@@ -58,17 +58,17 @@ double search_max_throughput(const LoadProbe& probe, std::uint32_t replication) 
 double max_throughput_search_s(const LoadProbe& probe) {
   Runner runner{{}};
   const std::vector<Expectation> no_slo;
-  return kRunsPerSearch *
-         LimitSearches{no_slo, kSearchRunS, runner}.takes_s(saturation_search(probe, 0));
+  return kRunsPerSearch * LimitSearches{no_slo, kSearchRunS, runner}.estimated_run_cpu_s(
+                              make_saturation_search(probe, 0));
 }
 
 double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run) {
   if (!std::isnan(own_run[kMaxThroughput])) return own_run[kMaxThroughput];
-  return probe_from(probe, next_probe_rate(probe, probe.rate(), own_run), 0);
+  return probe_max_throughput_from(probe, next_probe_rate(probe, probe.rate(), own_run), 0);
 }
 
 double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication, double first) {
-  return probe_from(probe, first * kTargetUtilization, replication);
+  return probe_max_throughput_from(probe, first * kTargetUtilization, replication);
 }
 
 }  // namespace shardsim

@@ -5,8 +5,8 @@
 #include "sim/tools/search/load_probe.h"
 
 // Max throughput is the saturation point that `capacity` finds without an SLO. Utilization is
-// proportional to the rate only in a stationary run (LoadProbe::steady()), so only such a run may
-// extrapolate it.
+// proportional to the rate only in a stationary run (LoadProbe::is_stationary()), so only such a
+// run may extrapolate it.
 
 namespace shardsim {
 

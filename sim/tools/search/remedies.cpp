@@ -23,7 +23,7 @@ constexpr const char* kOrigin = "advise";
 constexpr std::string_view kListAppend = "/-";
 
 /// Whether a setting belongs to the design. A change must not touch the workload or the faults.
-bool is_design(std::string_view pointer) {
+bool is_design_setting(std::string_view pointer) {
   constexpr std::array<std::string_view, 8> kGiven{kPointName, "/workload", "/events", "/faults",
                                                    "/seed",    "/duration", "/warmup", "/metrics"};
   return std::ranges::none_of(kGiven, [&](std::string_view given) {
@@ -33,7 +33,7 @@ bool is_design(std::string_view pointer) {
 }
 
 /// The points of the config's sweep, as changes of the first one.
-std::vector<CandidateChange> swept_changes(const ConfigFile& config) {
+std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   constexpr std::size_t kMaxSweptChanges = 24;
   std::vector<CandidateChange> all;
   const Selection& first = config.points.front().values;
@@ -41,7 +41,8 @@ std::vector<CandidateChange> swept_changes(const ConfigFile& config) {
     Selection changed;
     for (const auto& [pointer, value] : config.points[i].values) {
       const std::string* before = selected_value(first, pointer);
-      if (!is_design(pointer) || (before != nullptr && same_value(*before, value))) continue;
+      if (!is_design_setting(pointer) || (before != nullptr && same_value(*before, value)))
+        continue;
       changed.emplace_back(pointer, value);
     }
     if (changed.empty() ||
@@ -59,7 +60,7 @@ std::vector<CandidateChange> swept_changes(const ConfigFile& config) {
 }
 
 /// Each partition key that the system supports.
-std::vector<CandidateChange> other_partition_keys(const Scenario& scenario) {
+std::vector<CandidateChange> partition_key_changes(const Scenario& scenario) {
   std::vector<CandidateChange> all;
   const std::string setting = fmt::format("/{}/partition_by", scenario.system().name);
   for (const FieldRow& row : field_rows(Scenario::all_settings(scenario.registries()))) {
@@ -72,8 +73,8 @@ std::vector<CandidateChange> other_partition_keys(const Scenario& scenario) {
 }
 
 /// More and fewer partitions, wherever the config has a number of them.
-std::vector<CandidateChange> other_partition_counts(const Scenario& scenario,
-                                                    const JsonValue& resolved) {
+std::vector<CandidateChange> partition_count_changes(const Scenario& scenario,
+                                                     const JsonValue& resolved) {
   constexpr double kFactor = 8;
   std::vector<CandidateChange> all;
   for (const std::string& setting : {std::string{"/store/placement/partitions"},
@@ -102,7 +103,7 @@ bool settings_overlap(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-void refuse_study(const ConfigFile& config) {
+void throw_if_lab_study(const ConfigFile& config) {
   if (config.first->study() == nullptr) return;
   throw UsageError(
       fmt::format("{}: a study has no cluster to change; advise needs a \"system\"", config.file));
@@ -114,18 +115,18 @@ CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<Candida
                 .string()),
       config_(config.points.front().config),
       nodes_(config.first->cluster.nodes) {
-  refuse_study(config);
+  throw_if_lab_study(config);
   const Scenario& scenario = *config.first;
   const std::string unchanged = resolved_config(*config.first);
   const auto add = [this](std::vector<CandidateChange> more) {
     std::ranges::move(more, std::back_inserter(all_));
   };
-  add(swept_changes(config));
+  add(changes_from_sweep(config));
   swept_ = all_.size();
   add(std::move(likely));
   add(scenario.store().remedies(scenario.cluster));
-  add(other_partition_keys(scenario));
-  add(other_partition_counts(scenario, parse_json(unchanged, file_)));
+  add(partition_key_changes(scenario));
+  add(partition_count_changes(scenario, parse_json(unchanged, file_)));
   for (CandidateChange& r : all_) {
     const bool moves = std::ranges::any_of(
         r.settings, [](const auto& setting) { return moves_data(setting.first); });
@@ -141,7 +142,7 @@ void CandidateChanges::remove_duplicates(const std::string& unchanged) {
   std::vector<CandidateChange> distinct;
   std::size_t swept = 0;
   for (std::size_t i = 0; i < all_.size(); ++i) {
-    const std::optional<ConfigFile> with = applied({i});
+    const std::optional<ConfigFile> with = config_with_changes({i});
     // A change that is invalid alone may be valid in a combination.
     if (with && !known.insert(resolved_config(*with->first)).second) continue;
     if (i < swept_) ++swept;
@@ -157,7 +158,7 @@ bool CandidateChanges::adds_nodes(std::size_t change) const {
   });
 }
 
-std::optional<ConfigFile> CandidateChanges::applied(const ChangeSet& set) const {
+std::optional<ConfigFile> CandidateChanges::config_with_changes(const ChangeSet& set) const {
   ConfigOverrides overrides;
   for (const std::size_t i : set) {
     for (const auto& [pointer, json] : all_[i].settings) {
@@ -192,7 +193,7 @@ std::optional<ConfigFile> CandidateChanges::applied(const ChangeSet& set) const 
   }
 }
 
-std::vector<std::string> CandidateChanges::prices(const ChangeSet& set) const {
+std::vector<std::string> CandidateChanges::drawbacks_of(const ChangeSet& set) const {
   std::vector<std::string> distinct;
   for (const std::size_t i : set) {
     const std::string& price = all_[i].price;
@@ -202,7 +203,7 @@ std::vector<std::string> CandidateChanges::prices(const ChangeSet& set) const {
   return distinct;
 }
 
-bool CandidateChanges::exclude(std::size_t a, std::size_t b) const {
+bool CandidateChanges::are_mutually_exclusive(std::size_t a, std::size_t b) const {
   return std::ranges::any_of(all_[a].settings, [&](const auto& one) {
     return std::ranges::any_of(all_[b].settings, [&](const auto& other) {
       const bool both_add = one.first.ends_with(kListAppend) && other.first.ends_with(kListAppend);
@@ -211,7 +212,7 @@ bool CandidateChanges::exclude(std::size_t a, std::size_t b) const {
   });
 }
 
-std::string released_change_name(const std::string& name) {
+std::string csv_change_name(const std::string& name) {
   // "{}" stands for the first number in the name.
   static const std::map<std::string, std::string> released{
       {"salt all keys {} ways", "all in {} places"},

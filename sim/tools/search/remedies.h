@@ -12,7 +12,7 @@
 namespace shardsim {
 
 /// Throws UsageError if the config is a study, which has no cluster to advise on.
-void refuse_study(const ConfigFile& config);
+void throw_if_lab_study(const ConfigFile& config);
 
 /// Indices into CandidateChanges::all(), in ascending order.
 using ChangeSet = std::vector<std::size_t>;
@@ -28,15 +28,21 @@ class CandidateChanges {
 
   const std::vector<CandidateChange>& all() const { return all_; }
   /// How many changes at the front of all() are values of the config's sweep.
-  std::size_t swept() const { return swept_; }
+  std::size_t sweep_change_count() const { return swept_; }
   bool adds_nodes(std::size_t change) const;
   /// The point with these changes, as a config of its own. Nullopt if that config is invalid, or if
   /// a change would have no effect in it.
-  std::optional<ConfigFile> applied(const ChangeSet& set) const;
+  std::optional<ConfigFile> config_with_changes(const ChangeSet& set) const;
   /// The distinct drawbacks of these changes; see CandidateChange::price.
-  std::vector<std::string> prices(const ChangeSet& set) const;
+  std::vector<std::string> drawbacks_of(const ChangeSet& set) const;
   /// Whether two changes touch the same setting, so that they cannot be combined.
-  bool exclude(std::size_t a, std::size_t b) const;
+  bool are_mutually_exclusive(std::size_t a, std::size_t b) const;
+
+  // Compatibility aliases.
+  bool exclude(std::size_t a, std::size_t b) const { return are_mutually_exclusive(a, b); }
+  std::vector<std::string> prices(const ChangeSet& set) const { return drawbacks_of(set); }
+  std::optional<ConfigFile> applied(const ChangeSet& set) const { return config_with_changes(set); }
+  std::size_t swept() const { return sweep_change_count(); }
 
  private:
   void remove_duplicates(const std::string& unchanged);
@@ -50,9 +56,11 @@ class CandidateChanges {
 };
 
 /// The name of a change in --format csv, whose cells are released.
-std::string released_change_name(const std::string& name);
+std::string csv_change_name(const std::string& name);
 
 // Compatibility aliases.
+inline constexpr auto& refuse_study = throw_if_lab_study;
+inline constexpr auto& released_change_name = csv_change_name;
 using Remedies = CandidateChanges;
 
 }  // namespace shardsim

@@ -13,7 +13,7 @@ ShortRun::ShortRun(const Scenario& scenario, double takes_s)
   part_ = std::min(1.0, std::max(takes_s / whole_s_, min_part));
 }
 
-Scenario ShortRun::of(Scenario scenario) const {
+Scenario ShortRun::shorten(Scenario scenario) const {
   if (part_ == 1) return scenario;
   const auto shorter = [this](Duration d) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part_)};

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <utility>
+
 #include "sim/scenario/scenario.h"
 
 namespace shardsim {
@@ -13,8 +15,11 @@ class ShortRun {
   /// can reach their timeout.
   ShortRun(const Scenario& scenario, double takes_s);
 
-  Scenario of(Scenario scenario) const;
+  Scenario shorten(Scenario scenario) const;
   double takes_s() const { return part_ * whole_s_; }
+
+  // Compatibility aliases.
+  Scenario of(Scenario scenario) const { return shorten(std::move(scenario)); }
 
  private:
   double whole_s_;
