@@ -112,7 +112,7 @@ class Copysets {
  private:
   DataLoss p_;
   std::vector<std::vector<std::uint32_t>> orders_;
-  /// Indexed by permutation and node: the node's position in the permutation.
+  /// Position of each node in each permutation, indexed by permutation and then node.
   std::vector<std::vector<std::uint32_t>> positions_;
 };
 

@@ -53,7 +53,7 @@ void add_elementwise(const std::vector<Number>& more, std::vector<Number>& sums)
   for (std::size_t i = 0; i < more.size(); ++i) sums[i] += more[i];
 }
 
-/// The inputs of a tally, shared read-only by all threads.
+/// The keys, placements and options of tally_keys(), shared read-only by all threads.
 struct TallyTask {
   const LabKeys& keys;
   std::span<const EpochsOfStrategy> strategies;
@@ -78,7 +78,7 @@ struct TallyTask {
   }
 };
 
-/// The block of keys on which a thread works.
+/// One worker thread's buffers for looking up a block of keys in all placements.
 class KeyBlock {
  public:
   explicit KeyBlock(const TallyTask& task)
@@ -209,7 +209,7 @@ class OrderedSums {
   std::mutex mutex_;
   std::condition_variable freed_;
   std::uint64_t blocks_;
-  std::uint64_t next_{};   ///< the next block to hand out
+  std::uint64_t next_{};   ///< index of the next block of keys to assign to a thread
   std::uint64_t added_{};  ///< number of blocks merged into sums_
   bool stopped_{};
   std::vector<PendingBlock> slots_;

@@ -25,8 +25,8 @@ struct MovedReplicas {
   /// Replicas moved between nodes that are members both before and after.
   std::uint64_t between_survivors{};
   double load{};                           ///< expected load share of the moved replicas
-  std::vector<double> loads{};             ///< by node: its share of the load afterwards
-  std::vector<std::uint64_t> inherited{};  ///< by node: replicas from nodes that left
+  std::vector<double> loads{};             ///< each node's fraction of the load after the change
+  std::vector<std::uint64_t> inherited{};  ///< replicas each node took from departed nodes
   /// Replicas that moved from one node to another, at `from * inherited.size() + to`. Empty for
   /// clusters too large to chart.
   std::vector<std::uint64_t> between{};
@@ -55,20 +55,20 @@ struct MembershipFlags {
 
 /// Per-node replica counts, loads and movement of one strategy. The vectors are indexed by node id.
 struct StrategyTally {
-  std::vector<std::uint64_t> copies;  ///< replicas of keys on the node
+  std::vector<std::uint64_t> copies;  ///< number of key replicas on each node
   std::vector<double> load;  ///< share of the load; the replicas of a key share its load equally
   std::vector<double> cold_load;  ///< like `load`, but without the `hot` most popular keys
   std::vector<double> hot_load;   ///< like `load`, but only of the `hot` keys
   MovedReplicas grown;
   MovedReplicas shrunk;
   MovedReplicas reweighted;
-  MovedReplicas from_first;  ///< movement if this strategy replaced the first one
+  MovedReplicas from_first;  ///< data moved by switching from the first strategy to this one
 };
 
 struct TallyOptions {
   std::uint64_t hot{};  ///< number of most popular keys, which are in hot_load instead of cold_load
   std::size_t threads{1};
-  std::function<void(double)> progress{};  ///< optional: gets the fraction done; may throw
+  std::function<void(double)> progress{};  ///< optional progress callback (0 to 1); may throw
 };
 
 /// Looks every key up in every placement. Threads work on blocks of 65,536 keys. The sums of the

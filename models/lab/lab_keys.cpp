@@ -83,7 +83,7 @@ class FileKeys final : public LabKeys {
   const Popularity& popularity() const override { return popularity_; }
   std::string how_read() const override { return read_; }
   std::vector<std::uint64_t> sorted_positions() const override {
-    // Every `step`th key is enough to cut the key order into ranges.
+    // A sample of every `step`th key suffices to choose range boundaries.
     const std::size_t step = (count() + kSample - 1) / kSample;
     std::vector<std::uint64_t> sample;
     for (std::size_t i = 0; i < count(); i += step) {
@@ -179,7 +179,7 @@ class FileKeys final : public LabKeys {
   double total_{};
   std::string prefix_;  ///< common prefix of all keys
   std::uint64_t lines_{};
-  std::uint64_t bytes_{};  ///< size of the lines read so far
+  std::uint64_t bytes_{};  ///< bytes of the key file read so far
   std::string read_;
   Popularity popularity_;
 };

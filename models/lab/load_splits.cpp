@@ -75,7 +75,7 @@ std::uint64_t load_median_key(const std::vector<double>& sums, const KeyRange& r
   const auto at = std::lower_bound(begin + static_cast<std::ptrdiff_t>(first + 1),
                                    begin + static_cast<std::ptrdiff_t>(last - 1), half);
   const auto key = static_cast<std::uint64_t>(at - begin);
-  // Split here or one key before, whichever is closer to the half.
+  // Split at this key or the one before, whichever divides the request rate more evenly.
   return key > first + 1 && half - sums[key - 1] < sums[key] - half ? key - 1 : key;
 }
 

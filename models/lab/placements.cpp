@@ -146,10 +146,10 @@ struct SharedSetup {
   std::uint32_t salts{};              ///< salts per salted key
   std::uint64_t hot_keys{};           ///< number of keys that qualify for salting
   std::uint64_t salted_keys{};        ///< hot_keys, or 0 if salting is off
-  std::vector<Key> hottest{};         ///< the salted keys, and at least the top ten
-  std::vector<double> shares{};       ///< by key of `hottest`: its share of all requests
-  std::vector<double> weights{};      ///< by node: its weight at the start
-  ShareDistribution key_baselines{};  ///< only `best` and `chance` are set
+  std::vector<Key> hottest{};         ///< the most popular keys: all salted ones, and at least ten
+  std::vector<double> shares{};       ///< each `hottest` key's fraction of all requests
+  std::vector<double> weights{};      ///< each node's weight before any change
+  ShareDistribution key_baselines{};  ///< imbalance lower bound and random-hash baseline
   ShareDistribution load_baselines{};
   ShareDistribution salted_baselines{};
 };
@@ -279,13 +279,13 @@ std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs
 /// Measures how long each strategy takes to look a key up.
 void measure_lookup_times(const LabKeys& keys, std::span<const Epochs> epochs,
                           const StudyInput& input) {
-  // Enough keys to make CPU cache misses count, as in real use.
+  // The benchmark uses enough keys to incur CPU cache misses, as in real use.
   std::vector<Key> sample(std::min<std::uint64_t>(keys.count(), 65'536));
   std::vector<double> unused(sample.size());
   keys.fill(0, sample, unused);
   for (std::size_t s = 0; s < epochs.size(); ++s) {
     std::size_t next = 0;
-    // Measures in chunks, since a single lookup may be slow.
+    // Times the lookups in small batches, since a single lookup may be slow.
     input.measure(fmt::format("/strategies/{}/lookup_ns", s), [&] {
       const std::size_t end = std::min(next + 256, sample.size());
       const std::size_t done = end - next;
@@ -315,7 +315,8 @@ class Placements final : public Study {
                [this](std::size_t place, std::size_t member) -> Fields::Describe {
                  if (place >= factories_.size()) factories_.resize(place + 1);
                  StrategyInstance& instance = factories_[place];
-                 // Keep the settings when the same description is visited again.
+                 // describe() may run more than once; keep the factory, which holds the parsed
+                 // settings.
                  if (instance.member != member || !instance.factory) {
                    instance = {member, strategies_[member]->make()};
                  }
@@ -400,7 +401,7 @@ class Placements final : public Study {
   std::vector<Option> options_;
   PlacementsParameters parameters_;
   std::vector<std::size_t> chosen_;          ///< the compared strategies, as indices of strategies_
-  std::vector<StrategyInstance> factories_;  ///< indexed like chosen_
+  std::vector<StrategyInstance> factories_;  ///< placement factory of each compared strategy
   std::string folder_;
 };
 
@@ -410,7 +411,7 @@ std::uint64_t Placements::count_hot_keys(const LabKeys& keys) const {
     return std::min<std::uint64_t>(*parameters_.salted_keys, keys.count());
   }
   const double head = 1.0 / (5.0 * parameters_.nodes);
-  // Shares add up to 1, so at most 5 * nodes keys reach the share `head`.
+  // Request shares sum to 1, so at most 5 * nodes keys reach the hot-key threshold `head`.
   constexpr std::size_t kMaxCandidates = 65'536;
   std::vector<Key> sample(std::min<std::uint64_t>(keys.count(), kMaxCandidates));
   std::vector<double> shares(sample.size());

@@ -50,7 +50,7 @@ void emit_share_percentiles(const Evenness& stats, MetricSink& sink) {
   sink.called("the fraction of nodes out of balance", "", "out of balance");
 }
 
-/// Display phrases for a distribution's max_over_mean and cv metrics; may be empty.
+/// Display text for a distribution's max_over_mean and cv metrics; may be empty.
 struct DistributionPhrases {
   const char* max_over_mean{""};
   const char* cv{""};
@@ -100,7 +100,7 @@ void emit_ring_arcs_metrics(const Arcs& arcs, MetricSink& sink) {
       "The hash ring by arc: [end as a fraction of the ring, primary node]; empty above 200 arcs.");
 }
 
-/// Display phrases for the metrics of a membership or weight change; may be empty.
+/// Display text for the metrics of a membership or weight change; may be empty.
 struct ChangePhrases {
   const char* moved{""};
   const char* exact_moved{""};

@@ -25,14 +25,15 @@ struct Evenness {
       std::numeric_limits<double>::quiet_NaN()};  ///< fraction of nodes too far from the mean
 };
 
-/// Requires as many weights as shares, all above 0. Takes O(n log n).
+/// Computes load imbalance statistics from each node's share and weight. Requires as many weights
+/// as shares, all above 0. Takes O(n log n).
 Evenness compute_imbalance_stats(std::span<const double> shares, std::span<const double> weights);
 
 /// The distribution of keys or load over the nodes, with two baselines for max/mean: `best` is the
 /// lower bound for any placement, and `chance` the expected value under a random hash.
 struct ShareDistribution {
-  std::vector<double> loads{};  ///< by node: its share of the whole
-  std::vector<double> hot{};    ///< by node: the part of that share due to hot keys
+  std::vector<double> loads{};  ///< each node's fraction of all keys or load
+  std::vector<double> hot{};    ///< the portion of `loads` that is due to hot keys
   Evenness balance{};
   double best{std::numeric_limits<double>::quiet_NaN()};
   double chance{std::numeric_limits<double>::quiet_NaN()};
@@ -50,19 +51,19 @@ struct PlacementChange {
   double least{};
   double max_over_mean{std::numeric_limits<double>::quiet_NaN()};  ///< load imbalance afterwards
   MovedReplicas counted{};
-  Movement exact{};  ///< computed from intervals of hashes, if the strategy has them
+  Movement exact{};  ///< exact data movement, if the strategy has hash intervals
 };
 
 /// A key and its replica nodes: at the start, after nodes have joined, and after nodes have left.
 struct PlacedKey {
   std::string name{};
-  double place{};  ///< as a fraction of the ring
+  double place{};  ///< the key's position on the hash ring, from 0 to 1
   std::vector<std::uint64_t> nodes{};
   std::vector<std::uint64_t> add{};
   std::vector<std::uint64_t> remove{};
 };
 
-/// The results of one strategy.
+/// The load balance and data movement measured for one placement strategy.
 struct StrategyAnswer {
   std::string name{};
   std::string settings{};
@@ -76,7 +77,7 @@ struct StrategyAnswer {
   PlacementChange remove{};
   PlacementChange reweight{};
   MovedReplicas from_first{};
-  std::vector<PlacedKey> each_key{};  ///< empty if there are too many keys to be listed
+  std::vector<PlacedKey> each_key{};  ///< replicas of every key; empty if there are too many
 };
 
 struct HotKey {
@@ -89,7 +90,7 @@ struct HotKey {
 struct PlacementsAnswer {
   std::uint64_t keys{};
   std::size_t nodes{};
-  std::uint64_t hot_keys{};  ///< keys that are hot enough to be salted
+  std::uint64_t hot_keys{};  ///< number of keys that are hot enough to be salted
   std::uint64_t salted_keys{};
   double reads_per_read{1};
   std::vector<HotKey> hot{};

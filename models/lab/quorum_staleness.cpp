@@ -110,7 +110,7 @@ WarsDelays message_delay_distributions(const QuorumStaleness& params) {
 struct StalenessAnswer {
   std::vector<Duration> visible{};  ///< by trial: minimum delay after commit at which
                                     ///< the read sees the write
-  std::vector<Duration> read{};     ///< by trial: latency of the read
+  std::vector<Duration> read{};     ///< read latency of each Monte Carlo trial
   std::vector<Duration> write{};
 };
 
@@ -227,7 +227,8 @@ void metrics_of(const StalenessAnswer& answer, MetricSink& metrics) {
   metrics.called("the p50 latency of writes", "", "write p50");
   metrics.number("write_p999_us", percentile_us(answer.write, 0.999), "p99.9 write latency.");
   metrics.called("the p99.9 latency of writes", "", "write p99.9");
-  // The curve has the same steps as reads_by_age of a simulation, so that both can be compared.
+  // The staleness curve uses the same age buckets as a simulation's reads_by_age metric, so that
+  // the two can be compared.
   std::vector<std::vector<double>> curve;
   for (std::size_t b = Visibility::bucket_of(10us) + 1; Visibility::first_of(b) <= 10s; ++b) {
     const Duration t = Visibility::first_of(b);

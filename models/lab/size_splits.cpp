@@ -35,7 +35,7 @@ struct SizeSplits {
   /// The record count above which a range splits, given the number of ranges.
   std::uint64_t split_threshold(std::uint64_t ranges) const {
     if (rule == SplitRule::fixed) return capacity;
-    if (ranges >= 1000) return max_capacity;  // the cube of so many ranges is above any limit
+    if (ranges >= 1000) return max_capacity;  // the cubic threshold would exceed any limit
     return std::min<std::uint64_t>(max_capacity, ranges * ranges * ranges * capacity);
   }
 

@@ -47,7 +47,7 @@ class DominantKeyDetector {
     votes_ += item == candidate_ ? 1 : -1;
   }
   void end_second() {
-    // A new candidate has no count yet, but its votes are a lower bound on its requests.
+    // A new majority candidate has no exact request count yet, but its votes are a lower bound.
     found_ = 2 * std::max(watched_requests_, votes_) > requests_;
     watched_ = candidate_;
     requests_ = watched_requests_ = votes_ = 0;
@@ -73,7 +73,7 @@ struct Budget {
   std::uint64_t first{};
   CapacityUnits quota{};  ///< the partition's share of the table's quota, in units/s
   CapacityUnits boost{};  ///< units/s that adaptive capacity lends to this partition
-  /// Tokens available now, including unused ones from the last `burst`.
+  /// Capacity units now in the token bucket, including those unused during the last `burst`.
   CapacityUnits saved{};
   CapacityUnits ceiling{};  ///< tokens of the bucket that models the hardware limit
   Time filled{};            ///< when `saved` and `ceiling` were last refilled
@@ -112,8 +112,8 @@ class Capacity {
   /// request is throttled. `now` must not decrease. Takes O(log partitions), plus O(partitions)
   /// once per second.
   bool admit(const Key& key, const CapacityUnits& cost, Time now);
-  /// The two halves of admit(), for requests that need capacity in several tables: the check, and
-  /// the consumption of the units.
+  /// would_admit() checks for capacity and take() consumes it. They split admit() for requests that
+  /// need capacity in several tables.
   bool would_admit(const Key& key, const CapacityUnits& cost, Time now);
   void take(const Key& key, const CapacityUnits& cost) { take(partition_budget_of(key), cost); }
   static double read_units(Bytes size, bool consistent = true) {
@@ -121,7 +121,8 @@ class Capacity {
   }
   static double write_units(Bytes size) { return size_in_units(size, 1024); }
 
-  /// Adds a rule, which runs after those added earlier. The rule must outlive the last request.
+  /// Adds a capacity-shifting rule, which runs after those added earlier. The rule must outlive the
+  /// last request.
   void add(CapacityRule& rule) { rules_.push_back(&rule); }
   const CapacityConfig& config() const { return config_; }
   const std::vector<Budget>& budgets() const { return budgets_; }
@@ -138,7 +139,7 @@ class Capacity {
   void end_second(Time now);
 
   CapacityConfig config_;
-  std::vector<Budget> budgets_;  ///< sorted by Budget::first
+  std::vector<Budget> budgets_;  ///< token buckets of each partition, sorted by Budget::first
   std::vector<CapacityRule*> rules_;
   Time second_ends_;
   CapacityCounters counters_{};

@@ -60,7 +60,7 @@ class Coalescing final : public Mitigation {
     std::coroutine_handle<> process{};
     Follower* next{};
   };
-  /// An in-flight read and its followers, in arrival order.
+  /// An in-flight read and the coalesced reads that wait for its reply, in arrival order.
   struct Flight {
     Time begun{};
     NodeId asked{kNoNode};
@@ -143,7 +143,7 @@ class Coalescing final : public Mitigation {
 
   /// The components of the leading read's latency that fall into the last `wait` before its reply.
   static Reply::Parts latency_parts_during_wait(Reply::Parts parts, Duration wait) {
-    // The parts of a failed request may not add up to its latency.
+    // The latency components of a failed request may not add up to its total latency.
     Duration before = std::max(Duration{0}, parts.sum() - wait);
     for (Duration* part : {&parts.network, &parts.queue, &parts.service, &parts.straggler}) {
       const Duration cut = std::min(*part, before);
@@ -153,7 +153,7 @@ class Coalescing final : public Mitigation {
     return parts;
   }
 
-  std::vector<KeyMap<KeyFlightState>> flights_;  ///< by client zone and key
+  std::vector<KeyMap<KeyFlightState>> flights_;  ///< in-flight reads by client zone and key
   NodeId asked_{kNoNode};
 };
 

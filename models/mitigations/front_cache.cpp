@@ -125,7 +125,7 @@ class FrontCache final : public Mitigation {
 
   FrontCacheSettings settings_;
   HotKeys hot_;
-  std::vector<LruCache> caches_;  ///< indexed by zone
+  std::vector<LruCache> caches_;  ///< the LRU cache of each client zone
 };
 
 }  // namespace

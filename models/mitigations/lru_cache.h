@@ -104,8 +104,8 @@ class LruCache {
   std::size_t capacity_;
   KeyMap<std::uint32_t> index_;
   std::vector<Node> nodes_;
-  std::uint32_t first_{kNone};  ///< most recently used
-  std::uint32_t last_{kNone};   ///< least recently used
+  std::uint32_t first_{kNone};  ///< index of the most recently used list node
+  std::uint32_t last_{kNone};   ///< index of the least recently used list node
   std::uint32_t free_{kNone};
 };
 

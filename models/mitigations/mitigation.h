@@ -60,11 +60,11 @@ struct MitigationInput {
   Simulation& simulation;
   RouterStep& next;
   RunCounters& counters;
-  std::span<const Operation> operations;  ///< indexed by OperationId
+  std::span<const Operation> operations;  ///< the system's operations, by OperationId
   std::uint32_t zones{1};
   double keys{};  ///< the number of keys in the store; no cache holds more
   std::uint64_t seed{};
-  /// Null if the config sets no /store/capacity, so that capacity is unlimited.
+  /// The table's provisioned capacity; null (unlimited) if /store/capacity is not set.
   Capacity* capacity{};
 };
 
@@ -163,7 +163,7 @@ class MitigationFactory {
   /// How long a request can affect later ones. nullopt if the mitigation's state depends on all
   /// requests, so that the run can't be sampled. See SampleRules.
   virtual std::optional<Duration> effects_last() const { return {}; }
-  /// How the requests for a key with this share of the traffic are spread.
+  /// Estimates how the mitigation spreads the requests of a key with this fraction of the traffic.
   virtual Treatment treatment(double share) const {
     static_cast<void>(share);
     return {.names = std::numeric_limits<double>::infinity()};

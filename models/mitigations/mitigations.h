@@ -33,7 +33,7 @@ class MitigationsConfig {
   std::optional<Duration> effects_last() const;
   /// Estimated memory use of all mitigations, in bytes.
   double memory(std::uint32_t zones, double keys) const;
-  /// The combined Treatment of a key with this share of the traffic.
+  /// Estimates how all mitigations together spread a key with this fraction of the traffic.
   Treatment treatment(double share) const;
   /// Like treatment(), but only of the mitigations that spread a key over several keys.
   Treatment key_spreading_treatment(double share) const;
@@ -58,7 +58,7 @@ class MitigationsConfig {
   CapacityConfig capacity_{};
 };
 
-/// The configured mitigations in one run.
+/// The chain of hot-key mitigations and the provisioned capacity of one simulation run.
 class Mitigations : public CountedByCluster {
  public:
   /// `end` is the last stage of the chain: the system itself.

@@ -72,7 +72,7 @@ Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t fir
   const bool reads = access(attempt.request) == Access::read;
   Join<Reply> all{simulation_, part_count};
   const Time sent = simulation_.now();
-  // All parts of a retry avoid a node that failed a part of the previous attempt.
+  // All subrequests of a retry avoid a node that failed a subrequest of the previous attempt.
   attempt.failed = kNoNode;
   for (std::uint32_t i = first; attempt.number > 0 && i < settings_.salts; ++i) {
     const NodeId node = node_of_pending_subrequest(attempt.request, i);

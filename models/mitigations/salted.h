@@ -61,7 +61,7 @@ class Salted : public Mitigation {
     bool answered{};
     std::uint32_t stored{};  ///< number of successful replies
     std::uint32_t stale{};   ///< number of successful replies that were stale
-    /// Total staleness of those replies; `reply` has the maximum.
+    /// Total staleness of the stale replies; `reply` has the maximum.
     Duration staleness{};
   };
   /// Sends the attempt to the salted keys from `first` on and waits for all replies. The resulting
@@ -77,10 +77,10 @@ class Salted : public Mitigation {
   Task<Gathered> ask_all(Attempt a, std::uint32_t first) { return scatter_gather(a, first); }
 
  private:
-  /// Sends one part (one salted key) of an attempt. Avoids the node at which the same part of an
+  /// Sends the subrequest for one salted key. Avoids the node at which the same subrequest of an
   /// earlier attempt failed or is still pending.
   Process send_salted_subrequest(Attempt part, Join<Reply>::Branch all);
-  /// A part of a request that has not succeeded yet, and the node it was sent to.
+  /// A subrequest to one salted key that has not succeeded yet, and the node it was sent to.
   struct PendingPart {
     std::uint64_t part{};
     NodeId node{kNoNode};
@@ -91,11 +91,12 @@ class Salted : public Mitigation {
   PendingPart& pending_subrequest_slot(std::uint64_t part) {
     return pending_parts_[part % kMaxPendingParts];
   }
-  /// kNoNode if the part succeeded, or if a later part has overwritten its slot.
+  /// The node to which the unfinished subrequest for salt `i` was sent. kNoNode if it succeeded, or
+  /// if a later subrequest has overwritten its table entry.
   NodeId node_of_pending_subrequest(const Request& request, std::uint32_t i);
 
   HotKeys hot_;
-  /// Pending parts live in a fixed table in which later parts overwrite older ones, so that
+  /// Size limit of the table of pending subrequests. Newer entries overwrite older ones, so that
   /// permanently failed requests do not leak memory.
   static constexpr std::size_t kMaxPendingParts = std::size_t{1} << 18;
   std::vector<PendingPart> pending_parts_ = std::vector<PendingPart>(kMaxPendingParts);

@@ -87,7 +87,7 @@ class Salting final : public Salted {
     const Gathered all = co_await scatter_gather(attempt, 0);
     const bool complete = all.stored == settings_.salts;
     adjust_client_read_count((complete ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
-    // The whole read is stale if one of its parts is.
+    // A scatter-gather read is stale if the read of any salted key is.
     seen_.stale_reads += (complete && all.stale > 0 ? 1 : 0) - std::int64_t{all.stale};
     seen_.staleness += (complete ? all.reply.stale : 0ns) - all.staleness;
     if (all.answered) client.answer(all.reply);

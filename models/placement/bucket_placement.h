@@ -164,8 +164,9 @@ class BucketPlacement final : public Placement {
   SpreadRule rule_;
   Buckets buckets_;
   LargeVector<NodeId> owners_;  ///< the owner of each bucket, up to the last working bucket
-  LargeVector<BucketOwner> owner_info_;  ///< indexed by bucket
-  LargeVector<NodeId> nodes_;            ///< indexed by member
+  /// Node, member index and failure domain of each bucket's owner.
+  LargeVector<BucketOwner> owner_info_;
+  LargeVector<NodeId> nodes_;  ///< node ID of each member
 };
 
 }  // namespace shardsim

@@ -88,8 +88,8 @@ class CopysetPermutation {
   }
 
  private:
-  // Placement strategies use the same random stream with small numbers, so these draws set the top
-  // bit.
+  // Placement strategies draw from the same random stream with small item numbers, so permutation
+  // draws set the top bit to stay independent.
   static constexpr std::uint64_t kPermutationDrawBit = std::uint64_t{1} << 63;
   std::uint64_t random_draw_for_member(std::uint32_t member) const {
     return stream_
@@ -100,7 +100,7 @@ class CopysetPermutation {
 
   const std::vector<Member>& members_;
   const SpreadRule& rule_;
-  std::size_t neighbors_per_side_;  ///< how many share a copyset with a node
+  std::size_t neighbors_per_side_;  ///< neighbors per side that share a copyset with a node
   RandomStream stream_;
   std::uint32_t permutation_index_;
 };

@@ -46,8 +46,8 @@ class DxHash {
   bool is_working(std::uint32_t bucket) const {
     return ((working_[bucket / 64] >> bucket % 64) & 1) != 0;
   }
-  // Takes the highest bits_ bits. There are two shifts, since a shift by 64 bits would be
-  // undefined.
+  // Maps a generator state to a bucket by its top bits_ bits. There are two shifts, since a shift
+  // by 64 bits would be undefined.
   std::uint32_t bucket_of(std::uint64_t state) const {
     return static_cast<std::uint32_t>(state >> 1 >> (63 - bits_));
   }

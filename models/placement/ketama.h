@@ -10,7 +10,7 @@ namespace shardsim {
 /// A server in libmemcached's list of servers.
 struct KetamaServer {
   std::string name;  ///< "address:port", or the address alone at memcached's default port, 11211
-  double weight{1};  ///< libmemcached accepts only integers
+  double weight{1};  ///< relative server weight; libmemcached accepts only integers
 };
 
 /// A point on the 32-bit ring, and the index of the server it belongs to.

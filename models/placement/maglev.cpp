@@ -22,7 +22,7 @@ std::vector<std::uint32_t> maglev_table(std::uint32_t size,
   constexpr std::uint32_t kFree = UINT32_MAX;
   struct Walk {
     std::uint32_t next;
-    // The backend takes its next turn in the round in which round * weight reaches this.
+    // The backend claims its next table slot in the round in which round * weight reaches `due`.
     double due;
   };
   std::vector<Walk> walks;

@@ -10,7 +10,7 @@ namespace shardsim {
 struct MaglevBackend {
   std::uint32_t offset{};  ///< the slot where the walk begins; below the table's size
   std::uint32_t skip{};    ///< step size of the walk: 1 .. size - 1
-  double weight{1};        ///< must be above 0
+  double weight{1};        ///< the backend's relative share of the table slots; above 0
 };
 
 /// Builds Maglev's table: the backend (by index) of each of `size` slots. `size` must be a prime,

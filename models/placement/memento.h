@@ -73,7 +73,7 @@ class MementoHash {
 
   std::uint32_t size_;
   std::vector<std::uint32_t> removed_;  ///< removed buckets, the latest at the end
-  /// Hash table; its size is a power of two, or 0 while nothing is removed.
+  /// Hash table of the removed buckets; its size is a power of two, or 0 while nothing is removed.
   LargeVector<Entry> table_;
   int shift_{};
 };

@@ -17,7 +17,7 @@ namespace shardsim {
 struct ReplicaMove {
   NodeId from{};
   NodeId to{};
-  bool copy{};  ///< true: the source keeps its replica, so the key gains one
+  bool copy{};  ///< true if the source keeps its replica, so that the key gains one
 };
 
 /// The replicas of one key that move between two epochs. At most kMaxReplicas of them.
@@ -95,7 +95,7 @@ struct Flow {
 
 /// The data movement between two placements.
 struct Movement {
-  std::vector<Flow> flows;  ///< sorted by (source, destination), each pair once
+  std::vector<Flow> flows;  ///< data moved per (source, destination) pair, in sorted order
   /// Replicas that go to another node, as a fraction of all replicas after the move.
   double keys_moved_fraction{};
   /// The fraction of all replicas that moves between nodes that hold data both before and after the

@@ -51,7 +51,7 @@ std::vector<double> MultiProbeRing::key_shares_by_member(std::size_t members) co
   double farther = 1;   // S(d) of the formula in the header, for the last arc's length d
   double last = 0;
   for (std::size_t i = 0; i < arcs.size(); ++i) {
-    // How many arcs are longer than the last one.
+    // The number of ring arcs that are longer than the previously integrated arc.
     const auto longer = static_cast<double>(arcs.size() - i);
     const double next = std::max(0.0, farther - longer * (arcs[i].length - last));
     integral += (to_the_power(farther) - to_the_power(next)) / longer;

@@ -50,7 +50,7 @@ class NodePlacement : public Placement {
 
  private:
   SpreadRule rule_;
-  std::vector<NodeId> nodes_;  ///< indexed by member
+  std::vector<NodeId> nodes_;  ///< node ID of each member
 };
 
 }  // namespace shardsim

@@ -47,7 +47,7 @@ struct EqualWeightCosts {
   std::uint64_t key;
   const std::uint64_t* salts;
   static constexpr bool kCheap = true;
-  // The cost of member i; always below kMaxCost
+  // The rendezvous cost of member i (the lowest cost wins); always below kMaxCost.
   Cost cost_of_member(std::size_t i) const {
     return ~finalize_hash(partial_hash(key, salts[i])) >> 1;
   }
@@ -81,7 +81,7 @@ struct WeightedCosts {
   static Bound hash_bound_for_cost(Cost) { return {}; }
   bool below(std::size_t i, Cost limit, Bound, Cost& cost) const {
     const double u = unit(finalize_hash(partial_hash(key, salts[i])));
-    // -ln u is greater than 1 - u, so the cost is above the limit, too.
+    // -ln u > 1 - u, so the exact cost also exceeds the limit and the logarithm can be skipped.
     if (1 - u >= limit * weights[i]) return false;
     cost = -portable_log(u) / weights[i];
     return cost < limit;
@@ -101,7 +101,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   };
   const SpreadRule& rule = choice.rule();
   const std::size_t need = rule.copies() - choice.size();
-  std::array<Candidate, kMaxReplicas> best;  // in ascending order of cost
+  std::array<Candidate, kMaxReplicas> best;  // best candidates, by ascending cost
   std::size_t found = 0;
   typename Costs::Cost limit = Costs::kMaxCost;
   auto bound = Costs::hash_bound_for_cost(limit);

@@ -84,7 +84,7 @@ RingPlacement::RingPlacement(const std::vector<RingToken>& tokens,
     lasts.push_back(tokens[first].place);
     for (std::size_t i = 0; i < rule.copies(); ++i) nodes.push_back(members[choice[i]].node);
   }
-  // Keys after the last token belong to the first one.
+  // The ring wraps around: hashes after the last token belong to the first token.
   lasts.push_back(UINT64_MAX);
   for (std::size_t i = 0; i < rule.copies(); ++i) nodes.push_back(nodes[i]);
   arcs_ = IntervalTable{lasts, nodes, rule.copies()};

@@ -90,7 +90,7 @@ class SpreadRule {
     std::array<std::uint32_t, kMaxReplicas> members_{};
     std::array<std::uint32_t, kMaxReplicas> domains_{};
     std::size_t size_{};
-    std::size_t round_{};  // the current round, from 0
+    std::size_t round_{};  // selection round, from 0; each allows one more replica per domain
   };
 
   /// Chooses replicas by walking a preference order. `member(i)` is the i-th entry, for i below

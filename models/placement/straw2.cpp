@@ -128,10 +128,10 @@ class Straw2 final : public NodePlacement {
     return domains_[domain].members[domains_[domain].straws.top_ranked_member(draw)];
   }
 
-  RendezvousHash nodes_;  ///< draws among the nodes of all domains
+  RendezvousHash nodes_;  ///< straw2 selection among the nodes of all failure domains
   /// Draws among the failure domains, which are in the order in which rule() numbers them.
   RendezvousHash root_;
-  std::vector<Domain> domains_;  ///< empty if each node is its own failure domain
+  std::vector<Domain> domains_;  ///< the racks or zones; empty if each node is its own domain
 };
 
 }  // namespace

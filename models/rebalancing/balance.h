@@ -22,15 +22,15 @@ class Balance {
   explicit Balance(const PlannerInput& input);
 
   struct NodeLevel {
-    double level{};  ///< load over capacity
+    double level{};  ///< relative load: the node's load divided by its capacity
     std::uint32_t node{};
     bool operator<(const NodeLevel& o) const {
       return level != o.level ? level < o.level : node < o.node;
     }
   };
-  /// The nodes that are up, in ascending order of their levels; ties by index.
+  /// The live nodes in ascending order of relative load (load / capacity); ties by index.
   const std::set<NodeLevel>& nodes_by_relative_load() const { return order_; }
-  /// The mean level: the load of all nodes that are up over their capacity.
+  /// The total load of the live nodes divided by their total capacity.
   double mean_relative_load() const { return mean_; }
   double relative_load(std::uint32_t node) const {
     return load_[node] / input_->nodes[node].capacity;

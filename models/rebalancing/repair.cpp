@@ -148,7 +148,7 @@ class Repair {
   std::size_t wanted_;
   Spread spread_;
   double average_{};          ///< the mean load of a replica
-  std::vector<double> load_;  ///< indexed by node
+  std::vector<double> load_;  ///< total replica weight on each node
   std::vector<PlannedMove> moves_;
 };
 

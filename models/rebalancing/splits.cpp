@@ -10,8 +10,8 @@ using KeyPositions = std::span<const std::uint64_t>;
 
 // Minimum number of sampled requests in a partition to estimate its load median.
 constexpr std::size_t kMinSampledRequests = 20;
-// The largest share of the requests that the heavier half may have. The halves then differ by half
-// of their sum.
+// A split is rejected if either half would get more than this fraction of the requests. At the
+// limit, the halves differ by half of their sum.
 constexpr double kMaxHalfShare = 0.75;
 
 KeyPositions positions_within(KeyPositions all, std::uint64_t first, std::uint64_t last) {

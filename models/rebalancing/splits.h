@@ -15,7 +15,7 @@ namespace shardsim {
 /// threshold.
 struct SplitRule {
   double above_bytes{};
-  double above_rate{};  ///< requests/s
+  double above_rate{};  ///< request rate above which a partition splits, in requests/s
   double below_bytes{};
   double below_rate{};
   double above_work{};  ///< CPU seconds per second spent on the partition's requests
@@ -26,14 +26,14 @@ struct MeasuredPartition {
   Placement::Piece piece{};
   double bytes{};
   double rate{};
-  double work{};  ///< as SplitRule::above_work
+  double work{};  ///< CPU seconds per second spent on the partition's requests
 };
 
 struct ResizeResult {
   std::vector<MeasuredPartition> partitions{};
   std::size_t splits{};
   std::size_t merges{};
-  /// Hot partitions that no split point would divide into halves of similar load.
+  /// The number of hot partitions that no split point divides into halves of similar load.
   std::size_t unsplittable{};
 };
 

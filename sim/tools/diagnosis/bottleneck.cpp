@@ -23,7 +23,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// The list at `pointer`, with NaN for null; empty if it is missing.
+/// The JSON array of numbers at `pointer`, with NaN for null; empty if it is missing.
 std::vector<double> read_json_number_list(const Json& from, const char* pointer) {
   std::vector<double> all;
   for (const Json& x : from.value(Json::json_pointer{pointer}, Json::array())) {
@@ -32,7 +32,7 @@ std::vector<double> read_json_number_list(const Json& from, const char* pointer)
   return all;
 }
 
-/// "node 3", "nodes 0, 1 and 7", "12 nodes".
+/// Formats a list of nodes: "node 3", "nodes 0, 1 and 7", "12 nodes".
 std::string nodes_text(const std::vector<std::uint32_t>& nodes) {
   constexpr std::size_t kMaxListed = 4;
   if (nodes.size() == 1) return fmt::format("node {}", nodes[0]);
@@ -41,7 +41,7 @@ std::string nodes_text(const std::vector<std::uint32_t>& nodes) {
                      nodes.back());
 }
 
-/// "node 3 down"; empty if the event is not a fault.
+/// Describes a fault event, such as "node 3 down"; empty if the event is not a fault.
 std::string fault_text(const EventConfig& event) {
   if (!event.crash.empty()) return nodes_text(event.crash) + " down";
   if (!event.outage.empty()) return fmt::format("{} down", fmt::join(event.outage, " and "));
@@ -70,7 +70,7 @@ bool config_takes_nodes_down(const Scenario& scenario) {
          std::ranges::any_of(scenario.faults, [](auto& f) { return f.what != RandomFault::slow; });
 }
 
-/// The last step of a metric's path, and its words in a sentence.
+/// The last segment of a metric's path, and the wording for that metric in diagnosis text.
 struct MetricWords {
   std::string name;
   const char* words;
@@ -110,15 +110,16 @@ class Diagnoser {
 
  private:
   static constexpr double kNearlySaturated = 0.9;
-  /// A consumer's measured utilization stays just below 1, however far it falls behind.
+  /// Utilization at which a log consumer counts as saturated. The measured value stays just below
+  /// 1, however far the consumer falls behind.
   static constexpr double kConsumerSaturated = 0.95;
-  /// From this share of the requests on, failures matter more than latency.
+  /// Error rate above which the diagnosis explains failures rather than latency.
   static constexpr double kManyFailures = 0.01;
 
   struct Finding {
     Bottleneck what{};
-    std::string cause{};   ///< see Diagnosis::cause
-    std::string advice{};  ///< whole sentences; may be empty
+    std::string cause{};   ///< short description of the bottleneck; see Diagnosis::cause
+    std::string advice{};  ///< suggested fix, as whole sentences; may be empty
   };
 
   /// The share of all requests that failed for this cause.
@@ -265,7 +266,7 @@ class Diagnoser {
             "events with salting, a finer partition key or more partitions."};
   }
 
-  /// The disk or the write-ahead log, if jobs wait mostly for one of them and not for a core.
+  /// Diagnoses a disk or write-ahead log bottleneck; nullopt if jobs wait mostly for a core.
   std::optional<Finding> diagnose_storage_wait() const {
     const double disk_us = m_["/metrics/storage/disk_wait_mean_us"];
     const double misses = m_["/metrics/storage/miss_fraction"];
@@ -335,7 +336,7 @@ class Diagnoser {
     return on_top_node(Bottleneck::uneven, "uneven placement", no_hot_key);
   }
 
-  /// The finding where queueing is not the cause.
+  /// Diagnoses a run without significant queueing by the largest component of its tail latency.
   Finding diagnose_largest_tail_component() const {
     const std::string& part = largest_.name;
     if (part == "service") return {Bottleneck::work, "service time; no queueing"};
@@ -371,7 +372,7 @@ class Diagnoser {
   const double max_cpu_{m_[kMaxUtilization]};
   const double consumer_{m_["/metrics/hotspot/consumer_max"]};
   double tail_us_{};
-  MetricWords largest_{};  ///< the largest part of the tail latency
+  MetricWords largest_{};  ///< the largest component of the tail latency
 };
 
 }  // namespace

@@ -45,10 +45,10 @@ std::string_view name_of(Bottleneck what);
 struct Diagnosis {
   Bottleneck what{};
   std::string text{};  ///< `cause` and `details` as sentences
-  /// A lower-case phrase of up to about 110 characters: "service time; no queueing". Empty if there
-  /// were no requests.
+  /// A one-line description of the bottleneck, in lower case and up to about 110 characters:
+  /// "service time; no queueing". Empty if there were no requests.
   std::string cause{};
-  std::string details{};  ///< sentences on the errors, the tail latency and what helps
+  std::string details{};  ///< text on the error rate, the tail latency and suggested fixes
 };
 
 Diagnosis bottleneck_of(const RunMetrics& metrics, const Scenario& scenario);
@@ -57,9 +57,10 @@ Diagnosis bottleneck_of(const RunMetrics& metrics, const Scenario& scenario);
 /// node itself is slow, or its requests differ from those of other nodes.
 struct SlowNode {
   std::size_t id{};
-  double times{};  ///< its CPU time per request, divided by that of the median node
+  double times{};  ///< CPU time per request, as a multiple of the median node's
 };
-/// Nullopt if there is no such node, or if the cluster is too large for per-node metrics.
+/// Finds a node whose CPU time per request is well above the median; see SlowNode. Nullopt if there
+/// is none, or if the cluster is too large for per-node metrics.
 std::optional<SlowNode> find_slow_node(const nlohmann::ordered_json& metrics);
 
 // Compatibility aliases.

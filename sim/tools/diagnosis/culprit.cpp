@@ -17,7 +17,7 @@ namespace shardsim {
 
 namespace {
 
-/// One point of a config as a config of its own.
+/// Extracts one sweep point as a standalone config.
 ConfigFile config_of_sweep_point(const ConfigFile& config, std::size_t point) {
   ConfigFile alone = config;
   alone.points = {config.points[point]};
@@ -39,7 +39,8 @@ Symptoms symptoms_of(const RunRecord& run) {
   return s;
 }
 
-/// The share of the symptom that remains after a change. Trading it for errors does not count.
+/// The fraction of the symptom (tail latency, error rate or consumer utilization) that remains
+/// after a config change. A change that trades it for more errors is no improvement.
 double remaining_symptom_fraction(Bottleneck cause, const Symptoms& before, const Symptoms& after) {
   const double latency = after.slowest_us / std::max(before.slowest_us, 1e-9);
   if (before.has_high_error_rate())
@@ -53,9 +54,9 @@ double remaining_symptom_fraction(Bottleneck cause, const Symptoms& before, cons
 std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_t point,
                                             const Diagnosis& why, const RunMetrics& metrics,
                                             std::size_t max_runs) {
-  constexpr double kBudgetS = 6;  // CPU time of all short runs
+  constexpr double kBudgetS = 6;  // CPU time budget of all trial runs, in seconds
   constexpr double kMaxRemaining = 0.8;
-  constexpr double kTieFactor = 1.15;  // of tied changes the first wins, which is the likeliest
+  constexpr double kTieFactor = 1.15;  // within this factor, the likelier change wins
   if (why.what == Bottleneck::none) return {};
   const ConfigFile alone = config_of_sweep_point(config, point);
   std::vector<CandidateChange> likely = likely_changes(alone, why, metrics);
@@ -104,7 +105,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
                   .price = change.price,
                   .before = before,
                   .after = symptoms_of(*runs[best + 1])};
-  const bool appends = pointer.ends_with("/-");  // then the whole list is the setting
+  const bool appends = pointer.ends_with("/-");  // an append changes the whole list setting
   if (appends) culprit.pointer.resize(pointer.size() - 2);
   if (const JsonValue* now = value_at(resolved, culprit.pointer)) culprit.now = compact(*now);
   if (appends) {

@@ -22,12 +22,12 @@ struct Symptoms {
 
 /// The setting that causes a run's bottleneck, and a value that removes it.
 struct Culprit {
-  std::string pointer;  ///< "/store/replication/read_from"
-  std::string now;      ///< its value as JSON; empty if the config has none
+  std::string pointer;  ///< JSON pointer of the setting: "/store/replication/read_from"
+  std::string now;      ///< the setting's current value as JSON; empty if the config has none
   std::string instead;  ///< the value to try, as JSON
   Selection with;       ///< further settings that have to change with it, such as quorums
-  std::string price;    ///< see CandidateChange::price
-  // Measured in short runs that differ only in this change.
+  std::string price;    ///< drawback of the change; see CandidateChange::price
+  // The symptoms without and with the change, measured in otherwise identical short runs.
   Symptoms before;
   Symptoms after;
 };

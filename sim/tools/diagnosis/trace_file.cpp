@@ -215,9 +215,9 @@ class TraceWriter {
   /// message started.
   void add_node_slices(std::size_t i) {
     const TracedRequest& r = trace_.requests[i];
-    // For each span: the messages that it has caused.
+    // Indexed by trace span: the message spans that it caused.
     std::vector<std::vector<std::uint32_t>> sent(r.spans.size());
-    // For each message: the job that it has started.
+    // Indexed by message span: the job span that the message started.
     std::vector<std::uint32_t> job(r.spans.size(), Span::kNone);
     std::vector<bool> started_by_message(r.spans.size());
     for (std::uint32_t k = 0; k < r.spans.size(); ++k) {
@@ -286,7 +286,7 @@ class TraceWriter {
 
   /// Writes slices, given in time order, on as many tracks as it takes to avoid overlaps.
   void write_on_tracks(std::uint32_t process, const char* what, std::span<const Slice> slices) {
-    // Each track, with the time until which it is in use.
+    // The trace viewer tracks created so far, each with the end time of its last slice.
     std::vector<std::pair<Time, Track>> tracks;
     for (const Slice& slice : slices) {
       auto free =

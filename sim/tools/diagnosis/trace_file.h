@@ -12,13 +12,13 @@ namespace shardsim {
 
 // The option --trace-out, which writes a trace of the slowest requests and a random sample.
 
-/// Defined in sim/tools/cli/why_command.cpp.
+/// Adds the --trace-out option to a command. Defined in sim/tools/cli/why_command.cpp.
 void add_trace_option(CLI::App& command, std::string& file);
 
 /// Throws UsageError unless the config has exactly one point and is not a study. The message
 /// begins with `option`.
 void require_single_run_config(const ConfigFile& config, const std::string& option);
-/// Calls require_single_run_config(), and checks that `file` is writable.
+/// Checks that the config has a single run to trace and that `file` is writable.
 void validate_trace_output(const ConfigFile& config, const std::string& file);
 
 /// A run observer that picks the slowest requests, and a random sample for comparison.
@@ -29,7 +29,7 @@ NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest 
 std::string write_trace(const Session& session, const ConfigFile& config,
                         const NotableRequests& requests, const std::string& file, bool quiet);
 
-/// "queue of node 3", "network to the client".
+/// The display label of a latency segment: "queue of node 3", "network to the client".
 std::string segment_label(const LatencySegment& segment);
 
 /// The trace in Chrome's Trace Event Format, which ui.perfetto.dev, chrome://tracing and

@@ -46,7 +46,8 @@ Json critical_path_json(const TracedRequest& request) {
   return steps;
 }
 
-/// The slowest requests of these points. Parts of the latency that are always 0 have no column.
+/// A table of the slowest requests of these sweep points. Latency components that are always 0 have
+/// no column.
 DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
   DataTable table{{{"slowest"}, {"at", Align::right}, {"latency", Align::right, "took"}}};
   std::vector<Duration LatencyParts::*> parts;
@@ -119,7 +120,7 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
   if (config.first->study() != nullptr) {
     throw UsageError(config.file + ": a study has no requests to diagnose; why needs a \"system\"");
   }
-  // The points of a sweep share the short runs that look for the setting to change.
+  // Total number of trial runs, over all sweep points, in the search for the setting to change.
   constexpr std::size_t kMaxShortRuns = 16;
   const std::size_t count = config.points.size() / config.replications;
   const std::size_t short_runs = std::max<std::size_t>(kMaxShortRuns / count, 3);

@@ -13,7 +13,7 @@
 
 namespace shardsim {
 
-/// What `why` finds for one point of a config.
+/// The results of the `why` command for one sweep point.
 struct PointDiagnosis {
   Selection values;
   std::span<const Operation> operations;
@@ -21,7 +21,7 @@ struct PointDiagnosis {
   Diagnosis diagnosis;
   std::optional<Culprit> culprit;
   NotableRequests requests;
-  std::optional<TracedRequest> slowest{};  ///< only with WhyOptions::trace_slowest
+  std::optional<TracedRequest> slowest{};  ///< the slowest request's trace, if requested
 };
 
 struct WhyOptions {
@@ -30,16 +30,16 @@ struct WhyOptions {
   std::function<void(double share)> progress;
 };
 
-/// Runs and diagnoses each point under its first seed. Throws UsageError for a study.
+/// Runs and diagnoses each sweep point under its first seed. Throws UsageError for a lab study.
 std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyOptions& options);
 
 /// For each point: its slowest requests, its bottleneck and the setting to change. `trace_line`
 /// names the trace file; it may be empty.
 Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
                       const std::string& trace_line);
-/// The output of --json.
+/// The diagnoses as JSON text, for `why --json`.
 std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> points);
-/// The content of --out; see report_file_of().
+/// The data of the report that `why --out` writes; see report_file_of().
 nlohmann::ordered_json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points);
 
 }  // namespace shardsim

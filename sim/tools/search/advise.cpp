@@ -20,7 +20,7 @@ class Advisor {
   explicit Advisor(ChangeTrials trials) : trials_(std::move(trials)) {}
 
   AdviceEnd search() {
-    constexpr double kSafeUsage = 0.7;  // below it, other seeds do not reach the limit either
+    constexpr double kSafeUsage = 0.7;  // below this SLO usage, other seeds also pass
     constexpr std::size_t kMaxRounds = 4;
     trials_.run_untried_sets({{}});
     if (is_stop_requested()) return AdviceEnd::stopped;
@@ -77,7 +77,7 @@ class Advisor {
   }
 
  private:
-  /// A combination of more changes would amount to another design.
+  /// Maximum number of config changes in one trial; more would amount to another design.
   static constexpr std::size_t kMaxCombined = 3;
   // The results of one batch decide what runs next. Batch sizes must therefore not depend on the
   // number of threads, or the advice would.
@@ -96,8 +96,8 @@ class Advisor {
     return log_slo_usage(trials_.first_run_slo_usage(set));
   }
 
-  /// The minimum over the trials that add nodes, or over those that do not. The unchanged config
-  /// counts only if it meets the objective.
+  /// The lowest log SLO usage among the trials that add nodes, or among those that do not. The
+  /// unchanged config counts only if it meets the objective.
   double min_log_slo_usage(bool with_more_nodes) const {
     double min = HUGE_VAL;
     for (const auto& [set, runs] : trials_.runs) {
@@ -129,7 +129,7 @@ class Advisor {
   /// The next batch, the most promising first. Each combination adds one change to a trial, and
   /// that change is predicted to have the same effect on the log usage as it had alone.
   std::vector<ChangeSet> promising_combinations() const {
-    constexpr double kMaxDeficit = 0.3;  // of the predicted log usage, against the best trial
+    constexpr double kMaxDeficit = 0.3;  // max predicted log SLO usage above the best trial's
     const double without = min_log_slo_usage(false);
     const double with = min_log_slo_usage(true);
     const double cutoff = kMaxDeficit + (with <= 0 ? without : std::min(with, without));
@@ -161,7 +161,7 @@ class Advisor {
   /// win. If some trials meet the objective, only those with the fewest changes are finalists.
   void compare_finalists(bool with_more_nodes) {
     constexpr std::size_t kMaxFinalists = 6;
-    constexpr double kOutclassed = 1.5;  // further runs do not make up for this factor in usage
+    constexpr double kOutclassed = 1.5;  // SLO usage ratio that more seeds cannot overturn
     std::vector<ChangeSet> finalists;
     std::size_t min_changes = kMaxCombined;
     double min_usage = trials_.first_run_slo_usage({});
@@ -201,7 +201,7 @@ class Advisor {
 /// Whether `a` is clearly better than `b` and costs no more in any respect.
 bool dominates(const RemedyTrial& a, const RemedyTrial& b) {
   const auto no_more = [&](double RemedyCost::*what) {
-    // 2% count as equal. The small constant is for costs that are both 0.
+    // Costs within 2% count as equal. The small constant covers costs that are both 0.
     return !(a.cost.*what > 1.02 * b.cost.*what + 1e-4);
   };
   const auto also_in_b = [&](auto& price) { return std::ranges::count(b.prices, price) > 0; };
@@ -232,7 +232,7 @@ std::vector<Expectation> default_objective(AdviceGoal goal, const MetricValues& 
 }  // namespace
 
 Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
-  constexpr double kDefaultBudgetS = 45;  // CPU time of all runs
+  constexpr double kDefaultBudgetS = 45;  // CPU time budget of all runs, in seconds
   constexpr double kRunsInBudget = 100;
   throw_if_lab_study(config);
   Advice advice;

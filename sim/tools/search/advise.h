@@ -23,16 +23,16 @@ struct RemedyCost {
   double stale_reads{};  ///< stale reads as a share of all reads
 };
 
-/// A trial and its results.
+/// A set of config changes that `advise` tried, and its measured results.
 struct RemedyTrial {
   std::vector<std::string> remedies;  ///< the names of the changes; empty for the unchanged config
   std::vector<std::string> prices;    ///< drawbacks that no metric shows
-  std::vector<Estimate> parts;        ///< the measured value for each part of the objective
-  Estimate used;                      ///< the usage; see slo_usage()
-  std::size_t nearest{};              ///< the index of the part with the highest usage
-  std::uint32_t kept{};               ///< under how many seeds the objective is met
-  std::uint32_t seeds{1};             ///< under how many seeds the trial ran
-  std::string letters;                ///< see significance_letters(); only finalists have them
+  std::vector<Estimate> parts;        ///< the measured value of each metric in the SLO
+  Estimate used;                      ///< worst ratio of a metric to its SLO bound; see slo_usage()
+  std::size_t nearest{};   ///< index into `parts` of the metric with the highest SLO usage
+  std::uint32_t kept{};    ///< number of seeds under which the SLO is met
+  std::uint32_t seeds{1};  ///< number of seeds under which the trial ran
+  std::string letters;     ///< significance group of a finalist; see significance_letters()
   RemedyCost cost;
   bool dominated{};   ///< another trial is clearly better and costs no more
   Estimate failed{};  ///< the error rate
@@ -44,7 +44,7 @@ struct Advice;
 struct AdviseOptions {
   std::vector<Expectation> objective{};  ///< the SLO; if empty, see AdviceGoal
   std::uint32_t seeds{10};               ///< seeds for the final comparison, budget permitting
-  std::uint32_t jobs{0};                 ///< threads; 0 for one per core
+  std::uint32_t jobs{0};                 ///< number of worker threads; 0 for one per core
   /// Receives the share of the budget that is spent, from any thread; may be empty.
   std::function<void(double share)> progress{};
   /// How many requests the search may simulate; 0 for about half a minute on two cores.
@@ -72,7 +72,7 @@ enum class AdviceGoal : std::uint8_t { slo, max_throughput, utilization, through
 struct Advice {
   Diagnosis why;  ///< the bottleneck of the unchanged config
   std::vector<Expectation> objective;
-  std::vector<RemedyTrial> trials;  ///< the best first
+  std::vector<RemedyTrial> trials;  ///< all reported trials, the best first
   std::size_t as_it_is{};           ///< the index of the trial without changes
   std::size_t best{};               ///< the index of the recommended trial
   JsonValue config;                 ///< the config of a single run, with the recommended changes
@@ -83,7 +83,7 @@ struct Advice {
   double offered_per_s{};  ///< the offered rate of the unchanged config
   std::size_t swept{};     ///< how many changes come from the config's own sweep
   double requests{};       ///< how many requests were simulated
-  double budget{};         ///< the limit for `requests`
+  double budget{};         ///< maximum number of requests to simulate
   AdviceEnd end{};
   AdviceGoal goal{};
   MetricValues first_run{};  ///< the metrics of the unchanged config's first run

@@ -23,7 +23,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 using TrialList = std::vector<const RemedyTrial*>;
 
-/// The costs that are shown relative to the unchanged config.
+/// The resource costs of a trial that are shown relative to the unchanged config.
 constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeCosts{
     {{"node-hours", &RemedyCost::node_hours},
      {"messages", &RemedyCost::messages},
@@ -38,7 +38,7 @@ std::string csv_trial_name(RemedyTrial trial) {
   return trial.remedies.empty() ? "as it is" : trial_name(trial);
 }
 
-/// "get p99 12.1 ± 0.3ms"
+/// Formats one SLO metric of a trial: "get p99 12.1 ± 0.3ms".
 std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial, std::size_t part) {
   const std::string& metric = advice.objective[part].metric;
   return metric_label(metric) + " " +
@@ -69,7 +69,7 @@ bool has_more_stale_reads(const RemedyTrial& trial, const RemedyTrial& unchanged
   return trial.cost.stale_reads > unchanged.cost.stale_reads + 1e-4;
 }
 
-/// "+12% messages; reads may be up to 1s stale"
+/// Formats a trial's extra cost and drawbacks: "+12% messages; reads may be up to 1s stale".
 std::string trial_cost_text(const RemedyTrial& trial, const RemedyTrial& unchanged) {
   std::vector<std::string> items;
   for (const auto& [name, cost] : kRelativeCosts) {
@@ -84,8 +84,8 @@ std::string trial_cost_text(const RemedyTrial& trial, const RemedyTrial& unchang
                      fmt::join(trial.prices, "; "));
 }
 
-/// The table of the screen, or the released one of --format csv. A cost that is the same for all
-/// rows has no column.
+/// The table of trials for the terminal, or with the fixed columns of --format csv. A cost that is
+/// the same for all rows has no column.
 DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) {
   const RemedyTrial& unchanged = advice.trials[advice.as_it_is];
   DataTable table{.rows = std::vector<std::vector<TableCell>>(trials.size())};

@@ -18,7 +18,7 @@ class AdviceLog {
 
  private:
   const ConfigFile& config_;
-  std::size_t no_better_{};  ///< trials since the last best one
+  std::size_t no_better_{};  ///< number of trials since the last improvement
 };
 
 /// What `advise` prints at the end: the best trials, how to continue an unfinished search, and the
@@ -27,7 +27,7 @@ class AdviceLog {
 Document advice_document(const ConfigFile& config, const Advice& advice,
                          const std::string& arguments, const std::string& file);
 
-/// The output of --json.
+/// The advice as JSON text, for `advise --json`.
 std::string advice_json(const ConfigFile& config, const Advice& advice, const std::string& file);
 
 /// The text of the config with the recommended changes and the SLO, to be written to `file`.

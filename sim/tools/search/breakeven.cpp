@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-constexpr std::size_t kGridValues = 5;  ///< values of the setting at which all designs run
+constexpr std::size_t kGridValues = 5;  ///< number of setting values at which all designs run
 constexpr std::size_t kMaxBisections = 5;
 
 /// How much worse one design is than another, relative to the larger mean: from -1 to 1.
@@ -51,7 +51,7 @@ class CrossoverSearch {
     return round_setting_value(a > 0 && b / a > 2 ? std::sqrt(a * b) : (a + b) / 2);
   }
 
-  /// Runs these points at one value of the setting, and returns the metric indexed by point.
+  /// Runs these sweep points at one value of the setting, and returns the metric of each.
   std::vector<Series> measure_designs_at(double value, const std::vector<std::size_t>& points) {
     const ConfigFile config = load_(format_setting_override(value)).repeated(options_.seeds);
     std::vector<RunRequest> wanted;
@@ -97,7 +97,7 @@ class CrossoverSearch {
         last_value_before_crossing(interpolate_zero_crossing(gaps, -1), gaps.begin()->first);
   }
 
-  /// How much worse point `a` is than point `b`; negative if it is better.
+  /// The relative difference by which design `a` is worse than `b`; negative if it is better.
   RelativeGap relative_metric_gap(const Series& a, const Series& b) const {
     const double sign = is_higher_metric_better() ? -1 : 1;
     const double mean_a = mean_of(a, kDefaultAlpha).value;
@@ -221,11 +221,12 @@ Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options)
     return best;
   };
   std::size_t leader = best_at(0);
-  std::size_t since = 0;  // the last value at which the leader is the best
+  std::size_t since = 0;  // last grid index at which the leading design is best
   for (std::size_t i = 1; i < all.values.size(); ++i) {
     const std::size_t best = best_at(i);
     if (best != leader && !better(i, best, leader)) continue;
-    // A first leader that was never significantly better led by chance.
+    // If the initially best design was never significantly better, its lead was noise, not a
+    // crossover.
     if (best != leader && (!all.turns.empty() || better_before(i, leader, best))) {
       std::map<double, RelativeGap> gaps;
       for (std::size_t j = since; j <= i; ++j) {

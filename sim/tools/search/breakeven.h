@@ -13,13 +13,13 @@ namespace shardsim {
 
 struct BreakevenOptions {
   std::string setting;     ///< the JSON pointer of a numeric or duration setting
-  double from{};           ///< its lowest value
-  double to{};             ///< its highest value
+  double from{};           ///< lowest value of the setting to search
+  double to{};             ///< highest value of the setting to search
   bool time{};             ///< the setting is a duration; values are in seconds
   std::string metric;      ///< the JSON pointer of the metric that ranks the designs
   std::uint32_t seeds{5};  ///< runs per design and value
-  std::uint32_t jobs{0};   ///< threads; 0 for one per core
-  std::function<void(double share)> progress{};  ///< called from any thread; may be empty
+  std::uint32_t jobs{0};   ///< number of worker threads; 0 for one per core
+  std::function<void(double share)> progress{};  ///< optional progress callback, from any thread
 };
 
 /// A value of the setting at which another design becomes the best.
@@ -36,9 +36,9 @@ struct Crossover {
 struct Breakeven {
   bool more_is_better{};
   std::vector<Selection> points;
-  std::vector<double> values;                  ///< of the setting; see setting_grid_values()
+  std::vector<double> values;  ///< the setting values tried; see setting_grid_values()
   std::vector<std::vector<Estimate>> figures;  ///< the metric, by value and then by point
-  std::vector<Crossover> turns;                ///< in ascending order
+  std::vector<Crossover> turns;  ///< the crossovers, in ascending order of the setting
 };
 
 /// The setting with a value, in the form that --set takes: "/a/b=1.5", "/a/c=20ms".
@@ -64,7 +64,7 @@ struct BreakevenMap {
   };
   BreakevenOptions options;
   std::optional<BreakevenOptions> second{};
-  std::vector<Row> rows{};  ///< a single one without a second setting
+  std::vector<Row> rows{};  ///< one search per value of the second setting; else just one
 };
 BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::string> set)>& load,
                            const BreakevenOptions& options,

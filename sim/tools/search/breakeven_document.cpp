@@ -22,7 +22,7 @@ std::string axis_title(const BreakevenOptions& axis) {
   return setting_titles({&axis.setting, 1}).front();
 }
 
-/// A value of the setting: 5, 0.65, 12.5k, 20ms.
+/// Formats a value of the varied setting: 5, 0.65, 12.5k, 20ms.
 std::string format_axis_value(const BreakevenOptions& axis, double value) {
   if (axis.time) return readable_us(value * 1e6);
   return value < 10'000 ? fmt::format("{:.4g}", value) : readable_count(value);
@@ -37,7 +37,7 @@ std::string format_crossover_value(const BreakevenOptions& axis, const Crossover
 
 struct GridLeader {
   std::string name;
-  bool significant{};  ///< its confidence interval does not overlap the runner-up's
+  bool significant{};  ///< the best design's confidence interval excludes the runner-up's
   bool operator==(const GridLeader&) const = default;
 };
 

@@ -110,7 +110,8 @@ class CapacitySearch {
     run_takes_s_ = std::min(run_takes_s_, kShortRunS);
     const Design& best = designs_[all.best];
     const SustainedLoad& limit = all.points[all.best];
-    // The extra searches are skipped once they would delay the answer.
+    // Above this many simulated events, the explanatory searches (other cluster sizes, service time
+    // sensitivity) are skipped as too slow.
     constexpr double kMaxEvents = 1e8;
     const auto cheap = [this] { return runner_.events() < kMaxEvents; };
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
@@ -124,12 +125,12 @@ class CapacitySearch {
 
  private:
   struct Design {
-    std::size_t point;  ///< the index of its first replication in the config
+    std::size_t point;  ///< index of the design's first replication in the config
     JsonValue config;
     LoadProbe probe;
     std::uint32_t replicas;
     bool closed_loop;
-    std::vector<double> evenness{};  ///< see LoadProbe::predicted_inverse_imbalance()
+    std::vector<double> evenness{};  ///< 1 / predicted load imbalance of each seed
   };
 
   /// Reports the estimated wall time if it exceeds 30 s, and returns whether it does.
@@ -202,7 +203,8 @@ class CapacitySearch {
     return like;
   }
 
-  /// `first` is the first seed's finished search.
+  /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
+  /// seed's finished search.
   SustainedLoad find_limit_across_seeds(const Design& design, LimitSearch first) {
     SustainedLoad c;
     c.values = config_.points[design.point].values;
@@ -319,7 +321,8 @@ class CapacitySearch {
     return a.nodes != b.nodes ? a.nodes < b.nodes : a.limit.value < b.limit.value;
   }
 
-  /// Searches up to about twice the current size.
+  /// Finds the cluster size that sustains the load with one node down, up to about twice the
+  /// current size.
   std::optional<OneDown> find_size_with_one_node_down(const Design& design,
                                                       const SustainedLoad& sustained) {
     const std::uint32_t now = options_.rate ? sustained.nodes : design.probe.nodes();
@@ -339,7 +342,8 @@ class CapacitySearch {
     return OneDown{.nodes = nodes, .more = nodes - now};
   }
 
-  /// One replica per zone, or a hot key, can make an added node useless.
+  /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
+  /// added node may not help.
   std::vector<OtherSize> measure_larger_cluster_sizes(const Design& design, std::uint32_t now) {
     constexpr std::uint32_t kSeeds = 2;
     constexpr std::uint32_t kMaxAdded = 4;
@@ -377,7 +381,8 @@ class CapacitySearch {
     std::erase_if(costs, [](const CostEffect& cost) {
       return cost.cost <= Duration{0} || cost.cost > std::chrono::hours{1};  // it may be infinite
     });
-    // These default to values derived from others. Pin them, so that only one changes at a time.
+    // Some service times default to values derived from others. Pin them, so that only one changes
+    // at a time.
     JsonValue fixed = design.config;
     for (const auto& [name, cost] :
          {std::pair{"multi_get", &now.multi_get}, std::pair{"multi_put", &now.multi_put},

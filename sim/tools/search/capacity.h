@@ -32,20 +32,22 @@ struct CapacityOptions {
   std::vector<Expectation> objective{};
   std::optional<Rate> rate{};  ///< if set, search for the fewest nodes that sustain this rate
   std::uint32_t seeds{5};
-  std::uint32_t jobs{0};                         ///< threads; 0 for one per core
-  std::function<void(double share)> progress{};  ///< called from any thread; may be empty
+  std::uint32_t jobs{0};                         ///< number of worker threads; 0 for one per core
+  std::function<void(double share)> progress{};  ///< optional progress callback, from any thread
   Spare spare{};
   bool explain{true};  ///< also search for `one_down`, `sizes` and `costs` of Capacities
-  /// For searches of over 30 s: receives the estimated time, then each limit. May be empty.
+  /// Optional status callback for searches of over 30 s: receives the estimated time, then each
+  /// design's result.
   std::function<void(const std::string& line)> tell{};
 };
 
-/// The limit of one design. Utilizations are means over the seeds, measured at the limit.
+/// The max throughput or minimum cluster size (the limit) of one design. Utilizations are means
+/// over the seeds, measured at the limit.
 struct SustainedLoad {
   Selection values;          ///< the values of the swept settings
-  Series limits;             ///< per seed: requests/s, or the number of nodes
-  Estimate limit;            ///< their mean, with a 95% confidence interval
-  std::string letters;       ///< see significance_letters()
+  Series limits;             ///< each seed's max throughput in requests/s, or minimum node count
+  Estimate limit;            ///< mean of `limits`, with a 95% confidence interval
+  std::string letters;       ///< significance group of the design; see significance_letters()
   std::string breaks_first;  ///< what happens beyond the limit: "the p99 latency … reaches …"
   double hottest_utilisation{};  ///< CPU utilization of the most loaded node
   double mean_utilisation{};     ///< mean CPU utilization of all nodes, including dead ones
@@ -59,8 +61,8 @@ struct SustainedLoad {
   /// The cluster size that would have the same max CPU utilization if the load were even.
   std::uint32_t even_load_nodes{};
   double hot_key_share{};   ///< the hottest key's share of the requests
-  double hot_key_excess{};  ///< what that key adds to the imbalance, spread over its replicas
-  MetricValues metrics{};   ///< of the first seed's run at the limit
+  double hot_key_excess{};  ///< load imbalance due to the hottest key, spread over its replicas
+  MetricValues metrics{};   ///< metrics of the first seed's run at the limit
 
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };
@@ -68,7 +70,7 @@ struct SustainedLoad {
 /// The cluster size that sustains the same load with any one node down.
 struct OneDown {
   std::uint32_t nodes{};
-  std::uint32_t more{};  ///< the nodes added
+  std::uint32_t more{};  ///< number of nodes added to tolerate the failure
 };
 
 /// The max throughput of a cluster of another size.
@@ -80,22 +82,24 @@ struct OtherSize {
 
 /// The sensitivity of max throughput to one service time.
 struct CostEffect {
-  std::string name;   ///< of the setting in /cluster/node/service: "scan_row"
-  std::string what;   ///< its description: "a row of a scan"
-  Duration cost{};    ///< its mean
+  std::string name;   ///< name of the setting in /cluster/node/service: "scan_row"
+  std::string what;   ///< description of the service time: "a row of a scan"
+  Duration cost{};    ///< the mean service time
   double if_twice{};  ///< the factor by which max throughput changes if `cost` doubles
 };
 
 struct Capacities {
   std::vector<SustainedLoad> points;
-  std::vector<std::string> objective;  ///< see objective_text(); empty without an SLO
+  std::vector<std::string> objective;  ///< the SLO's conditions as text; empty without an SLO
   bool waiting_clients{};              ///< closed-loop clients were replaced by open-loop arrivals
   /// The point with the highest rate or the fewest nodes; points.size() if none has a limit. The
   /// members below describe this point, and are empty if the main search was expensive.
   std::size_t best{};
-  /// Also empty with CapacityOptions::spare, or if twice the nodes do not suffice.
+  /// The cluster size that tolerates one node failure. Also empty with CapacityOptions::spare, or
+  /// if twice the nodes do not suffice.
   std::optional<OneDown> one_down{};
-  /// The current size, then larger ones up to the first that helps. Empty if one more node helps.
+  /// Max throughput at the current cluster size, then at larger sizes up to the first that helps.
+  /// Empty if one more node helps.
   std::vector<OtherSize> sizes{};
   /// Without CapacityOptions::rate: the service times that matter, the most important first.
   std::vector<CostEffect> costs{};

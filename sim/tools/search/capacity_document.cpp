@@ -212,7 +212,8 @@ class CapacityWriter {
     return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
   }
 
-  /// "7 to 8 nodes add little throughput over 6; 9 nodes add 50.1%".
+  /// Describes the gain from more nodes: "7 to 8 nodes add little throughput over 6; 9 nodes add
+  /// 50.1%".
   std::string describe_larger_cluster_sizes() const {
     const std::vector<OtherSize>& sizes = found_.sizes;
     if (sizes.empty()) return {};
@@ -286,7 +287,7 @@ class CapacityWriter {
   const ConfigFile& config_;
   const Capacities& found_;
   const CapacityOptions& options_;
-  std::vector<RunRecord> records_;  ///< `ranking_` points into them
+  std::vector<RunRecord> records_;  ///< one record per design and seed; `ranking_` points into them
   Ranking ranking_;
   Document doc_;
 };

@@ -21,7 +21,8 @@ Json capacity_design_json(const SustainedLoad& sustained) {
   return design;
 }
 
-/// A rate has its confidence interval. For nodes, `low` suffices under one seed, `high` under all.
+/// A design's max throughput with its confidence interval, or its minimum node count, where `low`
+/// suffices under one seed and `high` under all.
 Json capacity_limit_json(const SustainedLoad& sustained) {
   const bool nodes = sustained.nodes > 0;
   const double value = nodes ? sustained.nodes : sustained.limit.value;

@@ -132,7 +132,8 @@ std::vector<ChangeSet> ChangeTrials::rank_best_first(std::vector<ChangeSet> sets
                   kTieFactor);
       keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
     }
-    // The penalty per change makes sure that each one earns its place.
+    // Each config change incurs a penalty, so that a trial with more changes must be measurably
+    // better.
     order.push_back(std::ranges::min(tied, {}, [this](const ChangeSet& s) {
       return log_slo_usage(typical_slo_usage(s)) + kMinChangeGain * static_cast<double>(s.size());
     }));

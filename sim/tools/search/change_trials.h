@@ -13,11 +13,11 @@
 
 namespace shardsim {
 
-/// A change is worth its cost only if it lowers the usage by at least this share.
+/// Minimum relative reduction in SLO usage (metric / bound) that justifies a config change.
 inline constexpr double kMinChangeGain = 0.02;
 
-/// The logarithm of a usage. Some trials miss the objective by a factor of a thousand, which on a
-/// linear scale would hide the differences between the others.
+/// The logarithm of an SLO usage (metric / bound). Some trials miss the objective by a factor of a
+/// thousand, which on a linear scale would hide the differences between the others.
 double log_slo_usage(double usage);
 
 /// Adds max throughput to the run of a stationary config that could not extrapolate it.
@@ -27,9 +27,9 @@ void probe_max_throughput(const ConfigFile& config, RunRecord& run);
 /// under further seeds decide the final comparison.
 struct ChangeTrials {
   struct Run {
-    const MetricValues* metrics{};  ///< owned by the Runner
+    const MetricValues* metrics{};  ///< the run's metrics, owned by the Runner
     double usage{};
-    std::size_t worst_part{};  ///< an index into the objective
+    std::size_t worst_part{};  ///< index of the SLO condition with the highest usage
   };
 
   const CandidateChanges& changes;
@@ -39,10 +39,10 @@ struct ChangeTrials {
   Runner& runner;
   std::map<ChangeSet, std::vector<Run>> runs{};
   std::set<ChangeSet> invalid{};     ///< sets that give no valid config, or whose run failed
-  double min_first_usage{HUGE_VAL};  ///< of the last trial that was reported as the best
+  double min_first_usage{HUGE_VAL};  ///< first-run SLO usage of the best trial reported so far
   bool budget_spent{};
 
-  /// Runs each untried set once. Leaves out the last ones if the budget has no room for them.
+  /// Runs each untried set of changes once. Omits the last ones if they exceed the budget.
   void run_untried_sets(const std::vector<ChangeSet>& sets);
   /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,
   /// or, without running any, if the budget has no room for all.
@@ -50,12 +50,14 @@ struct ChangeTrials {
 
   bool was_tried(const ChangeSet& set) const { return runs.contains(set) || invalid.contains(set); }
   double first_run_slo_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
-  /// All runs but the first, which is biased by the selection; the first if there is no other.
+  /// The runs that count toward a trial's result: all but the first, which has selection bias; the
+  /// first if there is no other.
   std::span<const Run> unbiased_runs(const ChangeSet& set) const;
-  /// The mean over the counted runs. Without an SLO it is the median, because a run that fails at
-  /// any rate has an arbitrarily high usage.
+  /// A trial's SLO usage, as the mean over unbiased_runs(). Without an SLO it is the median,
+  /// because a run that fails at any rate has an arbitrarily high usage.
   double typical_slo_usage(const ChangeSet& set) const;
-  /// The best first. Without an SLO, ties in usage are broken by p99 and then by fewer changes.
+  /// Sorts the change sets by SLO usage, the best first. Without an SLO, ties are broken by p99 and
+  /// then by fewer changes.
   std::vector<ChangeSet> rank_best_first(std::vector<ChangeSet> sets) const;
   RemedyTrial summarize_trial(const ChangeSet& set) const;
 

@@ -16,7 +16,7 @@ namespace shardsim {
 
 namespace {
 
-/// Derives the changes for one run, with one function per bottleneck.
+/// Derives candidate config changes from one run's metrics, with one function per bottleneck.
 class LikelyChanges {
  public:
   LikelyChanges(const ConfigFile& config, const RunMetrics& metrics)
@@ -93,7 +93,7 @@ class LikelyChanges {
       if (scenario_.faults[i].what != RandomFault::slow) continue;
       add_candidate(name, fmt::format("/faults/{}/factor", i), "1", price);
     }
-    // Classes take the last nodes, in their order.
+    // Node classes are assigned to the highest node IDs, in config order.
     const std::vector<NodeClassConfig>& classes = scenario_.cluster.classes;
     std::uint32_t first = scenario_.cluster.nodes;
     for (const NodeClassConfig& c : classes) first -= std::min(first, c.count);
@@ -115,7 +115,7 @@ class LikelyChanges {
     add_candidate(fmt::format("{} nodes", nodes), "/cluster/nodes", fmt::format("{}", nodes));
   }
 
-  /// So many partitions that the placement of a single one hardly matters.
+  /// Proposes enough partitions that the placement of a single one hardly affects balance.
   void propose_more_partitions() {
     constexpr double kPartitionsPerNode = 100;
     const char* pointer = "/store/placement/partitions";
@@ -125,7 +125,7 @@ class LikelyChanges {
     add_candidate(fmt::format("{} partitions", wanted), pointer, fmt::format("{}", wanted));
   }
 
-  /// Twice the unloaded latency of the slowest operation.
+  /// Proposes a client timeout of twice the unloaded latency of the slowest operation.
   void propose_longer_timeout() {
     const double wanted_s = std::ceil(2 * std::ranges::max(unloaded_latencies(scenario_)));
     if (wanted_s <= seconds(scenario_.clients.timeout)) return;
@@ -154,7 +154,7 @@ class LikelyChanges {
     add_candidate("hedged reads", "/clients/hedge", "{}");
   }
 
-  /// Enough units for all requests, plus 50%.
+  /// Proposes enough provisioned capacity units for all requests, plus 50%.
   void propose_more_capacity_units() {
     const double offered = std::max(m_.value_or("/metrics/requests/offered", 0), 1.0);
     const double served =
@@ -173,7 +173,7 @@ class LikelyChanges {
     }
   }
 
-  /// Replicas, quorums and client settings that mask down nodes and lost messages.
+  /// Proposes replication, quorum and client settings that mask down nodes and lost messages.
   void propose_fault_tolerance() {
     // A majority of the replicas must survive the largest simultaneous failure.
     std::size_t down = 1;

@@ -13,9 +13,10 @@ namespace shardsim {
 
 namespace {
 
-/// A search ends when the bracket is this narrow, or one node wide.
+/// A search ends when its passing and failing rates are within this ratio, or its passing and
+/// failing cluster sizes differ by one node.
 constexpr double kFinalBracket = 1.01;
-/// The largest factor between consecutive loads.
+/// The maximum ratio between the loads of two consecutive runs of a search.
 constexpr double kMaxLoadStep = 4;
 // The range of rates to try, as multiples of LoadProbe::saturation_rate_per_s().
 constexpr double kMinSearchLoad = 0.002;

@@ -14,12 +14,12 @@ namespace shardsim {
 /// The typical number of runs in a search without an SLO.
 inline constexpr double kRunsPerSearch = 6;
 
-/// The result of one run of a search.
+/// The result of one run in a search for max throughput or minimum cluster size.
 struct LoadOutcome {
   double load{};    ///< requests/s, or the number of nodes in a search for the cluster size
   double beyond{};  ///< log(value / bound) of the worst SLO part or resource; above 0 the run fails
   std::string breaks{};           ///< describes that failure: "the most loaded node is saturated"
-  const MetricValues* metrics{};  ///< owned by the Runner; null if nothing ran
+  const MetricValues* metrics{};  ///< the run's metrics, owned by the Runner; null if nothing ran
   bool invalid{};                 ///< the config is invalid with so few nodes
   bool has_passed() const { return beyond <= 0; }
 
@@ -36,7 +36,7 @@ struct LimitSearch {
   std::uint32_t nodes{};  ///< the cluster size, or its minimum in a search for the size
   double rate{};          ///< the rate to size the cluster for; 0 in a search for max throughput
   double next{};          ///< the load to try next; 0 once the search is over
-  double step{1.2};       ///< the growing factor between loads until the limit is bracketed
+  double step{1.2};       ///< ratio of consecutive loads; grows until the limit is bracketed
   double most_nodes{};    ///< the largest cluster size to try
 
   // The passing and the failing run that bracket the limit. At the end one is missing only if all
@@ -59,7 +59,7 @@ class LimitSearches {
   /// events or faults runs for its whole duration, because they have fixed times.
   LimitSearches(const std::vector<Expectation>& objective, double run_takes_s, Runner& runner);
 
-  /// Throws UsageError if a config is invalid.
+  /// Runs all searches to completion. Throws UsageError if a config is invalid.
   void run(std::vector<LimitSearch>& searches);
   /// The estimated CPU time of the next run. It is partly measured, so no result may depend on it.
   double estimated_run_cpu_s(const LimitSearch& search) const;

@@ -16,7 +16,8 @@ namespace shardsim {
 namespace {
 
 constexpr std::size_t kCurveSeeds = 3;
-/// Fractions of max throughput, denser where latency rises.
+/// The loads of a latency-throughput curve, as fractions of max throughput; denser where latency
+/// rises.
 constexpr std::array kCurveLoads{0.1, 0.35, 0.6, 0.75, 0.85, 0.92, 0.97, 1.0, 1.03, 1.08, 1.15};
 
 Numbers median_latencies(std::span<const Numbers> runs) {

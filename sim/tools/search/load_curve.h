@@ -18,15 +18,15 @@ struct LoadPoint {
 
 struct LoadCurveOptions {
   bool events{};                                 ///< also run the config's events and faults
-  std::uint32_t jobs{};                          ///< threads; 0 for one per core
-  std::function<void(double share)> progress{};  ///< called from any thread; may be empty
+  std::uint32_t jobs{};                          ///< number of worker threads; 0 for one per core
+  std::function<void(double share)> progress{};  ///< optional progress callback, from any thread
 };
 
 /// A design and its max throughput.
 struct LoadLimit {
-  std::size_t point{};          ///< the index in the config's points
-  double rate_per_s{};          ///< the mean over the seeds
-  std::vector<double> seeds{};  ///< the value under each seed
+  std::size_t point{};          ///< index of the design's sweep point
+  double rate_per_s{};          ///< max throughput, as the mean over the seeds
+  std::vector<double> seeds{};  ///< max throughput under each seed, in requests/s
 };
 
 /// Runs each design at 10% to 115% of its max throughput under up to three seeds. Placement depends

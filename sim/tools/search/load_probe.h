@@ -10,13 +10,13 @@
 
 namespace shardsim {
 
-/// Runs a point of a config at any request rate and cluster size. A trace's rate is changed through
-/// its speed.
+/// Runs one sweep point of a config at any request rate and cluster size. A trace's rate is changed
+/// through its replay speed.
 class LoadProbe {
  public:
   /// Throws UsageError if there is no rate to change: in a closed loop, or in a study.
   LoadProbe(const ConfigFile& config, std::size_t point);
-  /// The same for the config of a single run; `file` and `folder` are as in ConfigFile.
+  /// Probes the config of a single run; `file` and `folder` are as in ConfigFile.
   LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
             const Registries& registries);
 
@@ -34,7 +34,8 @@ class LoadProbe {
   double arrival_duration_s(double rate) const { return sending_s_ * (trace_ ? rate_ / rate : 1); }
   /// The estimated CPU time to simulate one request on a reference machine.
   double request_cpu_s() const { return request_cpu_s_; }
-  /// Throws UsageError if the config is invalid with this number of nodes.
+  /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
+  /// config is invalid with this number of nodes.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const;
   /// A short run with the configured nodes. A config with events, faults or autoscaling runs for
   /// its whole duration, because they have fixed times.
@@ -56,12 +57,13 @@ class LoadProbe {
   const Registries* registries_;
   JsonValue resolved_;
   bool trace_{};
-  double speed_{};  ///< of the trace, if there is one
+  double speed_{};  ///< replay speed of the trace, if there is one
   std::uint64_t seed_{};
   std::uint32_t nodes_{};
   TopologyConfig topology_{};
-  double sending_s_{};       ///< how long requests arrive at the configured rate
-  double repeat_after_s_{};  ///< the repeated part of a trace at that rate; 0 for none
+  double sending_s_{};  ///< how long requests arrive at the configured rate
+  /// Length of the looped trace section at the configured rate; 0 for none.
+  double repeat_after_s_{};
   double rate_{};
   double full_{};
   double request_cpu_s_{};

@@ -10,15 +10,16 @@ namespace shardsim {
 
 namespace {
 
-/// Extrapolation is most accurate from this utilization of the bottleneck.
+/// The bottleneck utilization from which max throughput is extrapolated most accurately.
 constexpr double kTargetUtilization = 0.6;
 /// The CPU time of each run of a search, as `capacity` spends it on two designs.
 constexpr double kSearchRunS = 0.8;
 
-/// A rate from which extrapolation is likely to work, after a run at `rate` from which it did not.
+/// The request rate of the next probe run, after max throughput could not be extrapolated from a
+/// run at `rate`.
 double next_probe_rate(const LoadProbe& probe, double rate, const MetricValues& run) {
-  // A nearly saturated resource may have any amount of work queued. At this part of the rate its
-  // utilization is 20% to 80%, if it was overloaded by a factor of up to 2.6.
+  // Factor by which the request rate is cut after an overloaded run, whose backlog is unknown. It
+  // gives a utilization of 20% to 80% if the overload was up to 2.6x.
   constexpr double kAfterOverload = 0.3;
   constexpr double kAfterErrors = 0.6;
   const double utilization = std::max(busiest_part(run).busy, 0.001);

@@ -10,11 +10,11 @@
 
 namespace shardsim {
 
-/// Searches as `capacity` does, under one seed, in the caller's thread. NaN if requests fail at any
-/// rate.
+/// Searches for max throughput as `capacity` does, under one seed, in the caller's thread. NaN if
+/// requests fail at any rate.
 double search_max_throughput(const LoadProbe& probe, std::uint32_t replication = 0);
 
-/// About how much CPU time that search takes.
+/// The estimated CPU time of search_max_throughput(), in seconds.
 double max_throughput_search_s(const LoadProbe& probe);
 
 /// Extrapolates from the metrics of the point's own run. If its utilization was too low or too
@@ -22,7 +22,7 @@ double max_throughput_search_s(const LoadProbe& probe);
 /// under bursty load; then only a search can tell.
 double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run);
 
-/// The same under another seed, given the value under the first one.
+/// Extrapolates max throughput under another seed, given its value `first` under the first seed.
 double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication, double first);
 
 }  // namespace shardsim

@@ -19,7 +19,7 @@ namespace {
 
 /// The source location that messages give for changed settings.
 constexpr const char* kOrigin = "advise";
-/// A pointer that ends like this appends a value to a list.
+/// The JSON pointer suffix that appends a value to a list.
 constexpr std::string_view kListAppend = "/-";
 
 /// Whether a setting belongs to the design. A change must not touch the workload or the faults.
@@ -32,7 +32,7 @@ bool is_design_setting(std::string_view pointer) {
   });
 }
 
-/// The points of the config's sweep, as changes of the first one.
+/// The config's other sweep points, each expressed as a change to the first sweep point.
 std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   constexpr std::size_t kMaxSweptChanges = 24;
   std::vector<CandidateChange> all;
@@ -59,7 +59,7 @@ std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   return all;
 }
 
-/// Each partition key that the system supports.
+/// One candidate change for each partition key that the system supports.
 std::vector<CandidateChange> partition_key_changes(const Scenario& scenario) {
   std::vector<CandidateChange> all;
   const std::string setting = fmt::format("/{}/partition_by", scenario.system().name);
@@ -72,7 +72,7 @@ std::vector<CandidateChange> partition_key_changes(const Scenario& scenario) {
   return all;
 }
 
-/// More and fewer partitions, wherever the config has a number of them.
+/// Candidate changes that raise and lower each partition count in the config.
 std::vector<CandidateChange> partition_count_changes(const Scenario& scenario,
                                                      const JsonValue& resolved) {
   constexpr double kFactor = 8;

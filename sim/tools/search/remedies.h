@@ -14,7 +14,7 @@ namespace shardsim {
 /// Throws UsageError if the config is a study, which has no cluster to advise on.
 void throw_if_lab_study(const ConfigFile& config);
 
-/// Indices into CandidateChanges::all(), in ascending order.
+/// A combination of config changes, as ascending indices into CandidateChanges::all().
 using ChangeSet = std::vector<std::size_t>;
 
 /// The changes that may help the first point of a config, in this order: the other values of the
@@ -30,8 +30,8 @@ class CandidateChanges {
   /// How many changes at the front of all() are values of the config's sweep.
   std::size_t sweep_change_count() const { return swept_; }
   bool adds_nodes(std::size_t change) const;
-  /// The point with these changes, as a config of its own. Nullopt if that config is invalid, or if
-  /// a change would have no effect in it.
+  /// The first sweep point with these changes applied, as a standalone config. Nullopt if that
+  /// config is invalid, or if a change would have no effect in it.
   std::optional<ConfigFile> config_with_changes(const ChangeSet& set) const;
   /// The distinct drawbacks of these changes; see CandidateChange::price.
   std::vector<std::string> drawbacks_of(const ChangeSet& set) const;
@@ -55,7 +55,7 @@ class CandidateChanges {
   std::size_t swept_{};
 };
 
-/// The name of a change in --format csv, whose cells are released.
+/// The name of a change in --format csv output, which keeps its released wording.
 std::string csv_change_name(const std::string& name);
 
 // Compatibility aliases.
