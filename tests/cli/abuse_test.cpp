@@ -33,7 +33,7 @@ class Abuse : public testing::Test {
   InFreshFolder folder_;
 };
 
-TEST_F(Abuse, NamesThatAreNotUtf8LoseNoResult) {
+TEST_F(Abuse, NonUtf8NamesDoNotPreventWritingTheResult) {
   for (const std::string& set :
        {"name=" + kLatin1, "question=" + kLatin1, "name=" + std::string(5000, 'a')}) {
     EXPECT_EQ(say({"run", "tiny.json", "--out", "r.json", "--set", set}).status, 0);

@@ -99,7 +99,7 @@ constexpr const char* kOneLargeClient = R"({
                     "hotspot": { "hot_keys": 0.0002, "hot_requests": 0.9 } } } },
     "sweep": { "grid": { "analytics.partition_by": ["client", "page", "w_choices"] } } })";
 
-TEST(Advise, TriesTheValuesOfTheConfigsOwnSweep) {
+TEST(Advise, UsesSweptValuesOfTheConfigAsCandidateChanges) {
   const InFreshFolder folder{"advise_sweep"};
   std::ofstream{"c.json"} << kOneLargeClient;
   const Spoken said = say({"advise", "c.json", "--json", "--seeds", "3"});
@@ -201,7 +201,7 @@ TEST(Advise, DoesNotDependOnTheNumberOfThreads) {
   EXPECT_EQ(one, say({"advise", "c.json", "--json", "-j", "3"}).out);
 }
 
-TEST(Advise, RefusesAStudy) {
+TEST(Advise, RejectsLabStudyConfig) {
   const InFreshFolder folder{"advise_refused"};
   std::ofstream{"lab.json"} << R"({ "system": "lab" })";
   const Spoken said = say({"advise", "lab.json"});
@@ -332,7 +332,7 @@ Search search(const Ready& ready) {
 
 class AdviseSlow : public testing::TestWithParam<Ready> {};
 
-TEST_P(AdviseSlow, IsWithin5PercentOfExhaustiveSearchInATenthOfTheRuns) {
+TEST_P(AdviseSlow, RecommendationIsWithin5PercentOfExhaustiveSearchInATenthOfTheRuns) {
   const Search found = search(GetParam());
   EXPECT_LE(found.chosen, 1.05 * found.best);
   // The grid is as certain only if each of its points runs under as many seeds.

@@ -40,7 +40,7 @@ constexpr const char* kMoves = R"({
   "answer": "A ring moves {rebalance.operations.0.keys_moved_fraction with ring} of the keys, {0} times what modulo moves."
 })";
 
-TEST(Run, RepeatsPointsUntilSettledAndReportsIntervals) {
+TEST(Run, RepeatsPointsOfASweepUntilRankingIsConclusiveAndReportsIntervals) {
   const InFreshFolder folder{"repeats"};
   std::ofstream{"moves.json"} << kMoves;
   const Spoken said = say({"run", "moves.json"});
@@ -90,7 +90,7 @@ TEST(Run, RunsEachPointForGivenReplications) {
   EXPECT_EQ(runs({"sweep", "moves.json", "--json", "--over", "/cluster/nodes=5,7,9"}), 6u);
 }
 
-TEST(Answer, FillsConfigTemplateUnlessExpectationFails) {
+TEST(Answer, SummaryUsesTheConfigsAnswerTemplateUnlessAnExpectationFails) {
   const InFreshFolder folder{"worded"};
   std::ofstream{"moves.json"} << kMoves;
   const std::string all = say({"sweep", "moves.json", "-q"}).out;
@@ -111,7 +111,7 @@ TEST(Answer, FillsConfigTemplateUnlessExpectationFails) {
 }
 
 // Network latency changes p99, but not max throughput.
-TEST(Answer, UsesP99IfMaxThroughputTies) {
+TEST(Answer, RanksDesignsByP99IfMaxThroughputTies) {
   const InFreshFolder folder{"best_answer"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "1s", "cluster": { "nodes": 6 },
     "workload": { "arrivals": { "rate": "20k/s" }, "keys": { "count": 1000 } },
@@ -125,7 +125,7 @@ TEST(Answer, UsesP99IfMaxThroughputTies) {
 }
 
 // One consumer needs 1 ms for each of 2,000 events/s. Requests do not wait for it.
-TEST(Answer, OfSingleRunNamesBackgroundBacklog) {
+TEST(Answer, SingleRunSummaryReportsBackgroundWorkBacklog) {
   const InFreshFolder folder{"backlog_answer"};
   std::ofstream{"c.json"} << R"({ "system": "analytics", "duration": "2s",
     "analytics": { "partitions": 2 },
@@ -174,7 +174,7 @@ RankingCriteria with_p99_slo(double max_us) {
   return criteria;
 }
 
-TEST(Recommendation, IsDesignWithHighestMaxThroughput) {
+TEST(Recommendation, PicksDesignWithHighestMaxThroughput) {
   EXPECT_EQ(recommended(
                 {{{38300, 38400, 38500}, 1000}, {{52900, 52800, 52700}}, {{19200, 19200, 19200}}}),
             "Best by max throughput: b (52.8k ops/s), 1.38 ± 0.02x a (38.4k ops/s)\n"
@@ -195,7 +195,7 @@ TEST(Recommendation, BreaksTieByP99AmongTiedDesignsOnly) {
       "Trade-off: c has lower p99 (500us against 1.00ms)");
 }
 
-TEST(Recommendation, IsTieBelowMattersThreshold) {
+TEST(Recommendation, ReportsATieIfDifferenceIsBelowRelevanceThreshold) {
   const std::vector<Design> close{{{1000, 1001, 1002}}, {{950, 951, 952}}};
   EXPECT_EQ(recommended(close),
             "Tie by max throughput, within 10%: a (1.00k ops/s); b (951 ops/s)");
@@ -228,7 +228,7 @@ TEST(Recommendation, DoesNotPenalizeUnknownMaxThroughput) {
             "Best by p99: a (100us), 0.111x b (900us)");
 }
 
-TEST(Recommendation, FollowsRankByAndIgnoresShow) {
+TEST(Recommendation, RankingFollowsRankBySettingAndIgnoresShowSetting) {
   const std::string moved = "/metrics/rebalance/duration_s";
   const std::vector<Design> designs{{{900, 901, 902}, 100, {{moved, 20}}},
                                     {{100, 101, 102}, 900, {{moved, 4}}}};
@@ -240,7 +240,7 @@ TEST(Recommendation, FollowsRankByAndIgnoresShow) {
 }
 
 // The workload is not a design choice, and more nodes always give more throughput.
-TEST(Recommendation, IsSeparateForEachWorkloadAndClusterSize) {
+TEST(Recommendation, RanksDesignsSeparatelyForEachWorkloadAndClusterSize) {
   struct Case {
     const char* zipf;
     const char* nodes;

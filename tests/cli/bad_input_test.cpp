@@ -14,7 +14,7 @@ namespace {
 
 class BadConfigs : public testing::TestWithParam<BadConfig> {};
 
-TEST_P(BadConfigs, GetTheCompleteErrorMessage) { expect_answered_in_full(GetParam()); }
+TEST_P(BadConfigs, InvalidConfigPrintsTheExactErrorMessage) { expect_answered_in_full(GetParam()); }
 
 // clang-format off
 const BadConfig kBadConfigs[] = {
@@ -402,7 +402,7 @@ struct BadCommand {
   std::string err;
 };
 
-TEST(BadCommands, GetTheCompleteErrorMessageAndWriteNothing) {
+TEST(BadCommands, InvalidCommandLinePrintsTheExactErrorAndWritesNoFile) {
   const InFreshFolder folder{"bad_commands"};
   std::filesystem::create_directory("folder");
   std::ofstream{"file"} << "x";

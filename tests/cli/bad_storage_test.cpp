@@ -16,7 +16,7 @@ struct Mistake {
   const char* answer;
 };
 
-TEST(BadStorage, ErrorSaysWhatToChange) {
+TEST(BadStorage, InvalidStorageSettingErrorSaysWhatToChange) {
   const InFreshFolder folder{"bad_storage"};
   // Each of 10 nodes has 300,000 records of 1 KiB.
   constexpr Mistake kMistakes[] = {

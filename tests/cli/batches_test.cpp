@@ -35,7 +35,7 @@ std::string metrics_of_mm1(std::uint64_t seed, const std::string& duration) {
   return run_scenario(config.scenario(0)).metrics;
 }
 
-TEST(Batches, IntervalsCoverTruePercentiles) {
+TEST(Batches, BatchMeansConfidenceIntervalsCoverTruePercentiles) {
   constexpr std::uint64_t kRuns = 200;
   constexpr double kMean = 1e6 / (1000 - 500);  // us
   std::uint32_t medians = 0;
@@ -55,7 +55,7 @@ TEST(Batches, IntervalsCoverTruePercentiles) {
   EXPECT_GE(tails, 173u);
 }
 
-TEST(Batches, AreEmptyForTooShortRun) {
+TEST(Batches, TooShortRunHasNoBatchConfidenceIntervals) {
   EXPECT_TRUE(RunMetrics{R"({"answer": 1})"}.batches().empty());
   EXPECT_TRUE(RunMetrics{metrics_of_mm1(1, "1100ms")}.batches().empty());
 }

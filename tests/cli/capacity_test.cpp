@@ -139,7 +139,7 @@ bool holds(const std::string& config, double rate, std::uint32_t nodes) {
 
 // Utilization varies by about 0.5% (one standard deviation) between runs of 20,000 requests, so the
 // 5% margin is ten standard deviations.
-TEST(CapacitySlow, RandomConfigsPassBelowTheLimitAndFailAbove) {
+TEST(CapacitySlow, RandomConfigsMeetSloBelowMaxThroughputAndMissItAbove) {
   // Some configs take minutes, so the seed is fixed, as that of properties is.
   const char* const other = std::getenv("RANDOM_SEED");
   const std::uint64_t seed = other != nullptr ? std::stoull(other) : 1;
@@ -189,7 +189,7 @@ nlohmann::json run_capacity_json(const std::vector<std::string>& more) {
 
 // Under each seed 50,000 gets tell the mean service time to within 0.45% as a standard deviation,
 // and the share of the busiest of three nodes is above a third by as little.
-TEST(Capacity, WithoutAnSloIsTheSaturationPoint) {
+TEST(Capacity, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
   const InFreshFolder folder{"time_left"};
   std::ofstream{"c.json"} << fully_replicated(3, 1);
   const auto found = run_capacity_json({});
@@ -230,7 +230,7 @@ TEST(CapacitySlow, SpareNodesServeNoLoad) {
       << none.out;
 }
 
-TEST(CapacitySlow, SizeIsAtLeastTheReplicationFactorAndHasItsUtilization) {
+TEST(CapacitySlow, ClusterSizeIsAtLeastReplicationFactorAndItsUtilizationIsReported) {
   const InFreshFolder folder{"sizes"};
   std::ofstream{"c.json"} << R"({ "cluster": { "nodes": 6 },
     "workload": { "arrivals": { "rate": "4k/s" } } })";
@@ -265,7 +265,7 @@ TEST(Capacity, HeadroomAndMeanCpuLeaveOutDeadNodes) {
   EXPECT_EQ(lines[2], "Fewest nodes for 1.80k ops/s with 1 node down: 3 nodes");
 }
 
-TEST(Capacity, EvenLoadNamesKeySkewOnlyWhereKeysAreSkewed) {
+TEST(Capacity, EvenLoadEstimateMentionsKeySkewOnlyIfKeysAreSkewed) {
   const auto even_load = [](const char* distribution) {
     const ConfigFile config = config_from_text(
         fmt::format(R"({{ "duration": "1s", "cluster": {{ "nodes": 12, "node": {{ "servers": 1,
@@ -306,7 +306,7 @@ std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
   return capacity_document(config, found, {.rate = rate, .seeds = 2}).summary_lines().back();
 }
 
-TEST(Capacity, RanksByTheRuleOfRun) {
+TEST(Capacity, RanksDesignsLikeTheRunCommand) {
   EXPECT_EQ(verdict_on_limits({{{100e3, 100e3}, {200e3, 200e3}}}),
             "Best by max throughput: jump (200k ops/s), 2.00x ring (100k ops/s)");
   EXPECT_EQ(verdict_on_limits({{{104e3, 104e3}, {100e3, 100e3}}}),
@@ -316,7 +316,7 @@ TEST(Capacity, RanksByTheRuleOfRun) {
   EXPECT_TRUE(noisy.ends_with("; try --seeds 8")) << noisy;
 }
 
-TEST(Capacity, RanksClusterSizesByTheSameRule) {
+TEST(Capacity, RanksClusterSizesLikeTheRunCommand) {
   const std::string begin = "Fewest nodes for 400k ops/s: ";
   EXPECT_EQ(verdict_on_limits({{{29, 30}, {19, 20}}}, Rate{400e3}),
             begin + "jump (20 nodes), ahead of ring (30 nodes)");
@@ -326,7 +326,7 @@ TEST(Capacity, RanksClusterSizesByTheSameRule) {
             begin + "inconclusive with 2 seeds: jump (24 nodes); ring (30 nodes); try --seeds 8");
 }
 
-TEST(Capacity, RejectsASpareThatLeavesNoNodes) {
+TEST(Capacity, RejectsSpareNodeCountThatLeavesNoServingNodes) {
   const InFreshFolder folder{"spare_refused"};
   std::ofstream{"c.json"} << fully_replicated(3, 1);
   const auto error = [](const char* spare, const char* set = "seed=1") {
@@ -374,7 +374,7 @@ std::string one_node(const char* arrivals, const char* events) {
 
 // A node that is twice as slow halves max throughput. A short crash fails the same share of
 // requests at any rate, so it does not lower it.
-TEST(Capacity, IncludesTheEventsOfTheConfig) {
+TEST(Capacity, SearchIncludesTheEventsOfTheConfig) {
   const InFreshFolder folder{"capacity_events"};
   const auto max_throughput = [](const char* event) {
     std::ofstream{"c.json"} << one_node(R"({"rate": "100/s"})", event);

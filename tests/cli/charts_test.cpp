@@ -135,7 +135,7 @@ TEST(Waterfall, KeepsTheLongestOfManySteps) {
 }
 
 // Node 1 is down in the second half; node 3 is slow all the time.
-TEST(Live, ShowsSlowAndDownNodesDuringTheRun) {
+TEST(Live, DisplayShowsSlowAndDownNodesDuringTheRun) {
   const InFreshFolder folder{"live"};
   std::ofstream{"c.json"} << R"({
     "duration": "2s", "cluster": { "nodes": 4 },

@@ -230,7 +230,7 @@ TEST_F(Commands, TheLastLineSummarizesASweepOfOnePoint) {
   EXPECT_TRUE(one.out.starts_with("[nodes 5] Summary: max throughput ")) << one.out;
 }
 
-TEST_F(Commands, TheLastLineFollowsATableWithARareSlowOperation) {
+TEST_F(Commands, TheLastLineIsTheSummaryAndFollowsTheTableRowOfARareSlowOperation) {
   std::ofstream{"scans.json"} << R"({ "duration": "2s", "cluster": { "nodes": 12 }, "workload": {
     "mix": { "get": 0.999, "scan": 0.001 }, "scan_length": { "constant": 20000 } } })";
   const std::string out = say({"run", "scans.json"}).out;
@@ -276,7 +276,7 @@ TEST_F(Commands, SweepWritesAFolderAndChecksExpectations) {
   EXPECT_EQ(summary["expect"][0]["passed"], true);
 }
 
-TEST_F(Commands, CheckPassesAndEstimates) {
+TEST_F(Commands, CheckAcceptsValidConfigAndPrintsEstimates) {
   const Spoken s = say({"check", "small.json"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.out.substr(0, 12), "small.json: ");
@@ -335,7 +335,7 @@ TEST_F(Commands, CheckResolvedShowsTheDefaultFailureDomain) {
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", "store.replication.spread=rack"}), "rack");
 }
 
-TEST_F(Commands, CheckStrictRejectsASpreadOverOneZone) {
+TEST_F(Commands, CheckStrictRejectsZoneSpreadWithOnlyOneZone) {
   const Spoken s =
       say({"check", "small.json", "--strict", "-q", "--set", "store.replication.replicas=3",
            "--set", "cluster.topology.zones=1", "--set", "store.replication.spread=zone"});

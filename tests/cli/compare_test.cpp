@@ -62,7 +62,7 @@ TEST_F(Compare, ReportsADifferentProgramVersion) {
       << output;
 }
 
-TEST_F(Compare, FailIfExitsWith3OnlyBeyondTheLimit) {
+TEST_F(Compare, FailIfOptionExitsWith3OnlyIfChangeExceedsTheLimit) {
   run("a.json", "cluster.network.cross_zone=500us");
   run("b.json", "cluster.network.cross_zone=1ms");
   const auto status = [](const char* limit) {
@@ -124,7 +124,7 @@ TEST_F(Compare, FailIfIsInconclusiveForImbalanceWithOneSeed) {
   EXPECT_TRUE(s.out.starts_with("Inconclusive: hotspot.node.max_over_mean > -50%: ")) << s.out;
 }
 
-TEST_F(Compare, UsesTheFirstResultOrTheBaselineOptionAndRunsConfigs) {
+TEST_F(Compare, BaselineDefaultsToFirstResultAndConfigArgumentsAreRun) {
   run("a.json", "cluster.network.cross_zone=500us");
   run("b.json", "cluster.network.cross_zone=1ms");
   const std::string all = say({"compare", "a.json", "b.json", "a.json"}).out;

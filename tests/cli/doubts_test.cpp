@@ -94,7 +94,7 @@ TEST_F(Doubts, WarningsAppearInTheOutputAndInResultFiles) {
   EXPECT_EQ(summary["doubts"][0]["point"]["/cluster/nodes"], 5);
 }
 
-TEST_F(Doubts, AcceptSuppressesWarnings) {
+TEST_F(Doubts, AcceptListSuppressesWarnings) {
   std::ofstream{"accepts.json"} << accepting(R"(["/duration", "workload.arrivals.rate"])");
   const Spoken strict = say({"check", "accepts.json", "--strict"});
   EXPECT_EQ(strict.status, 0) << strict.err;
@@ -104,7 +104,7 @@ TEST_F(Doubts, AcceptSuppressesWarnings) {
   EXPECT_EQ(say({"run", "results/few.json"}).out.find("Warning:"), std::string::npos);
 }
 
-TEST_F(Doubts, AcceptNeedsAKnownSettingButNoWarning) {
+TEST_F(Doubts, AcceptListEntryMustNameAKnownSettingButNeedNotMatchAWarning) {
   std::ofstream{"none.json"} << accepting(R"(["/workload/keys", "/duration"])");
   EXPECT_EQ(say({"check", "none.json"}).status, 0);
   EXPECT_EQ(say({"run", "none.json"}).status, 0);
@@ -147,7 +147,7 @@ TEST_F(Doubts, CheckEstimatesTheNumberOfRuns) {
             std::string::npos);
 }
 
-TEST_F(Doubts, CheckNamesOnlyTheUncheckedPartsThatTheConfigHas) {
+TEST_F(Doubts, CheckListsSkippedChecksOnlyForFeaturesInTheConfig) {
   const auto second_line = [](const std::string& members, const char* flag = "--seed=1") {
     std::ofstream{"c.json"} << R"({"duration": "1s", )" << members << "}";
     const Spoken s = say({"check", "c.json", flag});
@@ -228,7 +228,7 @@ TEST_F(Doubts, SystemErrorIsNotAttributedToTheTrace) {
   }
 }
 
-TEST_F(Doubts, CheckRefusesWhatRunRefuses) {
+TEST_F(Doubts, CheckCommandRejectsTheSameConfigsAsRun) {
   std::ofstream{"empty.txt"};
   std::ofstream{"bad.csv"} << "not,a,trace\n";
   const Refused table[] = {

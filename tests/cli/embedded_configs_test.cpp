@@ -22,7 +22,7 @@ class EmbeddedConfigs : public testing::Test {
   InFreshFolder folder_{"embedded"};
 };
 
-TEST_F(EmbeddedConfigs, MatchTheSourceTree) {
+TEST_F(EmbeddedConfigs, BuiltInScenariosMatchTheSourceTree) {
   std::size_t configs = 0;
   for (const EmbeddedFile& file : embedded_files()) {
     EXPECT_EQ(file.text, read_whole(std::filesystem::path{SHARDSIM_SOURCE_DIR} / file.path));
@@ -32,14 +32,14 @@ TEST_F(EmbeddedConfigs, MatchTheSourceTree) {
   EXPECT_GT(configs, 100u);
 }
 
-TEST_F(EmbeddedConfigs, AreFoundByNameAndByPath) {
+TEST_F(EmbeddedConfigs, BuiltInScenariosAreFoundByNameAndByPath) {
   for (const char* name : {"hot_keys", "kv_store/hot_keys", "configs/kv_store/hot_keys.json"}) {
     const Spoken said = say({"check", name});
     EXPECT_EQ(said.status, 0) << said.err;
   }
 }
 
-TEST_F(EmbeddedConfigs, UnpackTheirDataForRunsAndReruns) {
+TEST_F(EmbeddedConfigs, BuiltInScenariosUnpackTheirDataForRunsAndReruns) {
   ASSERT_EQ(say({"run", "flights_trace", "-q", "--out", "one.json"}).status, 0);
   std::filesystem::remove_all("cache");
   const Spoken said = say({"run", "one.json", "--out", "two.json"});
@@ -47,7 +47,7 @@ TEST_F(EmbeddedConfigs, UnpackTheirDataForRunsAndReruns) {
   EXPECT_NE(said.out.find("bit-identical"), std::string::npos) << said.out;
 }
 
-TEST_F(EmbeddedConfigs, AreShadowedByAFileOfTheSameName) {
+TEST_F(EmbeddedConfigs, LocalFileShadowsBuiltInScenarioOfTheSameName) {
   std::ofstream{"hot_keys.json"} << R"({ "question": "Is this mine?" })";
   EXPECT_EQ(resolve_config_path("hot_keys"), "hot_keys.json");
   EXPECT_NE(

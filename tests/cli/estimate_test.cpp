@@ -55,7 +55,7 @@ INSTANTIATE_TEST_SUITE_P(
              "workload": {"arrivals": {"process": "closed_loop", "clients": 30000}})"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(EstimatedEvents, AreWithinAFactorOfTwo) {
+TEST_P(EstimatedEvents, PredictedEventCountIsWithinAFactorOfTwoOfActual) {
   const Scenario scenario = scenario_of(GetParam());
   const auto executed = static_cast<double>(run_scenario(scenario).events);
   EXPECT_GT(estimate(scenario).events, executed / 2);
@@ -130,7 +130,7 @@ class EstimatedMemory : public testing::TestWithParam<Case> {};
 INSTANTIATE_TEST_SUITE_P(Many, EstimatedMemory, testing::ValuesIn(kLarge),
                          [](const auto& i) { return i.param.name; });
 
-TEST_P(EstimatedMemory, IsWithinAFactorOfTwo) {
+TEST_P(EstimatedMemory, PredictedMemoryIsWithinAFactorOfTwoOfActual) {
   if (kSanitized) GTEST_SKIP() << "a sanitizer's memory grows as well";
   const Scenario scenario = scenario_of(GetParam());
   malloc_trim(0);  // what earlier runs have left would be used again
@@ -151,7 +151,7 @@ Case evening(const std::string& settings) {
                          kThousandKeys + "}" + settings};
 }
 
-TEST(EstimatedOverload, IsSimulatedCompletelyInALongRun) {
+TEST(EstimatedOverload, OverloadPeriodOfALongRunIsFullySimulated) {
   const Scenario e = scenario_of(evening(""));
   // 200,000 a second for 20 minutes.
   EXPECT_GT(estimate(e).requests, 240e6);
@@ -168,7 +168,7 @@ TEST(EstimatedOverload, IsSimulatedCompletelyInALongRun) {
 }
 
 // These durations are not divisible into 10,000 steps of whole nanoseconds.
-TEST(EstimatedOverload, EndsWithTheRun) {
+TEST(EstimatedOverload, PredictedOverloadEndsWithTheRun) {
   for (const char* duration : {"30min", "1h", "90min", "3h", "3600000000001ns"}) {
     const Scenario e = scenario_of({duration, fmt::format(R"("duration": "{}",
         "cluster": {{"nodes": 3}}, "workload": {{"arrivals": {{"rate": "50k/s"}}}})",
@@ -181,7 +181,7 @@ TEST(EstimatedOverload, EndsWithTheRun) {
   }
 }
 
-TEST(EstimatedOverload, EndsWhenNodesJoinOrBecomeLarger) {
+TEST(EstimatedOverload, PredictedOverloadEndsWhenNodesJoinOrBecomeLarger) {
   const auto requests = [](const std::string& event) {
     return estimate(scenario_of(evening(R"(, "events": [)" + event + "]"))).requests;
   };
@@ -193,13 +193,13 @@ TEST(EstimatedOverload, EndsWhenNodesJoinOrBecomeLarger) {
   EXPECT_NEAR(requests(R"({"at": "40min", "add_nodes": 40})"), 120e6, 24e6);
 }
 
-TEST(EstimatedTime, SupportsRangePlacementWithCopysets) {
+TEST(EstimatedTime, RunTimeEstimateSupportsRangePlacementWithCopysets) {
   const Scenario scenario = scenario_of({"ranges", R"("system": "orders", "store": {
       "placement": "range", "replication": {"replica_sets": "copysets"}})"});
   EXPECT_GT(estimate(scenario).reference_s, 0);
 }
 
-TEST(EstimatedMemoryOfClasses, UsesTheWeightsOfTheClasses) {
+TEST(EstimatedMemoryOfClasses, MemoryEstimateUsesNodeClassWeights) {
   const Scenario scenario =
       scenario_of({"classes", R"("cluster": {"nodes": 3, "node": {"weight": 1000000},
                                  "classes": [{"name": "all", "count": 3, "weight": 1}]},

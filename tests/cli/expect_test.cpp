@@ -37,7 +37,7 @@ Expectation ring_against_modulo() {
   return e;
 }
 
-TEST(Expect, ComparesTwoPointsByTheirRatio) {
+TEST(Expect, ExpectationComparesTwoSweepPointsByTheirRatio) {
   const std::vector<RunRecord> runs{moved("modulo", 0.92), moved("ring", 0.091)};
   const auto v = check_expectations(std::vector{ring_against_modulo()}, runs);
   ASSERT_EQ(v.size(), 1U);
@@ -50,7 +50,7 @@ TEST(Expect, ComparesTwoPointsByTheirRatio) {
   EXPECT_EQ(verdict_lines(v), std::vector{"Expectation passed: " + v[0].text});
 }
 
-TEST(Expect, FailsWhenStrategiesAreSwapped) {
+TEST(Expect, ExpectationFailsWhenStrategiesAreSwapped) {
   const std::vector<RunRecord> runs{moved("ring", 0.92), moved("modulo", 0.091)};
   const auto v = check_expectations(std::vector{ring_against_modulo()}, runs);
   EXPECT_FALSE(v[0].passed);
@@ -63,7 +63,7 @@ TEST(Expect, TakesMeansOverReplications) {
   EXPECT_DOUBLE_EQ(v[0].measured, 0.1);
 }
 
-TEST(Expect, ComparesOnlyCounterpartsAndReportsWorstPair) {
+TEST(Expect, ComparesOnlyOtherwiseEqualSweepPointsAndReportsWorstPair) {
   const auto run = [](const char* strategy, const char* nodes, double value) {
     return finished_run({{kStrategy, strategy}, {"/cluster/nodes", nodes}}, {{kMoved, value}});
   };
@@ -204,7 +204,7 @@ TEST(Expect, PercentileOfFailedRequestIsInfinite) {
   }
 }
 
-TEST(Answer, ListsErrorRatesAboveOneInAThousand) {
+TEST(Answer, SummaryListsErrorRatesAboveOneInAThousand) {
   const std::vector<RunRecord> runs = runs_with_failures();
   EXPECT_EQ(summarize(rank_designs(runs, {})).lines,
             std::vector<std::string>{"More errors, so ranked last: ring (1.00%); modulo (20.0%)"});
@@ -212,7 +212,7 @@ TEST(Answer, ListsErrorRatesAboveOneInAThousand) {
             std::vector<std::string>{"[ring] Summary: errors 1.00%"});
 }
 
-TEST(Answer, ListsErrorRateOfBestDesignToo) {
+TEST(Answer, SummaryListsErrorRateOfBestDesignToo) {
   const auto run = [](const char* quorum, double error_rate) {
     return finished_run({{kStrategy, "\"ring\""}, {"/store/replication/read_quorum", quorum}},
                         {{kErrorRate, error_rate}});
@@ -240,7 +240,7 @@ TEST(Expect, AcceptsErrorRateBoundsInPercent) {
   EXPECT_FALSE(verdicts[2].passed);
 }
 
-TEST(Expect, AppliesToAllPointsWithoutSelection) {
+TEST(Expect, ExpectationWithoutSelectorAppliesToAllSweepPoints) {
   Expectation e;
   e.metric = kMoved;
   e.at_most = 0.5;
@@ -250,19 +250,19 @@ TEST(Expect, AppliesToAllPointsWithoutSelection) {
   EXPECT_EQ(v[0].text, "the share of keys moved is 90.0% with modulo (at most 50.0%)");
 }
 
-TEST(Expect, FailsOnZeroOverZero) {
+TEST(Expect, RatioExpectationFailsOnZeroOverZero) {
   const std::vector<RunRecord> runs{moved("ring", 0), moved("modulo", 0)};
   EXPECT_FALSE(check_expectations(std::vector{ring_against_modulo()}, runs)[0].passed);
 }
 
-TEST(Expect, FailsIfSelectedPointHasNoResult) {
+TEST(Expect, ExpectationFailsIfSelectedPointHasNoResult) {
   const std::vector<RunRecord> runs{moved("modulo", 0.9)};
   const auto v = check_expectations(std::vector{ring_against_modulo()}, runs);
   EXPECT_FALSE(v[0].passed);
   EXPECT_EQ(v[0].text, "the share of keys moved is unknown: none of its points has a result");
 }
 
-TEST(Expect, ReportsSelectionsThatMatchNoPoint) {
+TEST(Expect, ReportsSelectorsThatMatchNoSweepPoint) {
   const std::vector<Selection> points{{{kStrategy, "\"ring\""}}, {{kStrategy, "\"jump\""}}};
   const auto errors = unmatched_selections(std::vector{ring_against_modulo()}, points);
   ASSERT_EQ(errors.size(), 1U);
@@ -275,7 +275,7 @@ TEST(Expect, ReportsSelectionsThatMatchNoPoint) {
   EXPECT_EQ(unswept[0], "c.json:9: /expect/0/of: /store/placement/strategy is not swept");
 }
 
-TEST(Expect, ComparesNumbersByValue) {
+TEST(Expect, SelectorComparesNumbersByValue) {
   EXPECT_TRUE(same_value("128", "128.0"));
   EXPECT_TRUE(same_value("\"ring\"", "\"ring\""));
   EXPECT_FALSE(same_value("\"1\"", "1"));

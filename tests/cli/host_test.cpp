@@ -43,7 +43,7 @@ TEST(Host, PageCacheCountsAsFreeContainerMemory) {
   EXPECT_EQ(cgroup_memory_left("."), std::nullopt);
 }
 
-TEST(Host, UnlockedTemporaryFileIsRemovedOnlyIfItsWriterIsGone) {
+TEST(Host, UnlockedTemporaryFileIsRemovedOnlyIfItsWriterHasExited) {
   const InFreshFolder folder{"drafts_of_hosts"};
   std::array<char, 128> host{};
   ::gethostname(host.data(), host.size() - 1);
@@ -68,7 +68,7 @@ TEST(Host, UnlockedTemporaryFileIsRemovedOnlyIfItsWriterIsGone) {
   EXPECT_FALSE(std::filesystem::exists(abandoned));
 }
 
-TEST(Host, SourceTreeIsFixedAtBuildTime) {
+TEST(Host, SourceTreePathIsFixedAtBuildTime) {
   EXPECT_EQ(source_folder(), SHARDSIM_SOURCE_DIR);
   // A copy inside another project takes none of that project's files.
   const InFreshFolder folder{"vendored"};

@@ -90,7 +90,7 @@ class Interrupt : public testing::TestWithParam<int> {};
 INSTANTIATE_TEST_SUITE_P(By, Interrupt, testing::Values(SIGINT, SIGTERM),
                          [](const auto& i) { return i.param == SIGINT ? "CtrlC" : "Kill"; });
 
-TEST_P(Interrupt, EndsARunWithoutAResult) {
+TEST_P(Interrupt, SignalEndsARunWithoutAResult) {
   // Tests run side by side.
   const InFreshFolder folder{"interrupt_run_" + std::to_string(GetParam())};
   std::ofstream{"config.json"} << kLong;
@@ -101,7 +101,7 @@ TEST_P(Interrupt, EndsARunWithoutAResult) {
   EXPECT_FALSE(std::filesystem::exists("results/long.json"));
 }
 
-TEST_P(Interrupt, LetsAdvisePrintItsBestChangeSoFar) {
+TEST_P(Interrupt, InterruptedAdvisePrintsItsBestChangeSoFar) {
   const InFreshFolder folder{"interrupt_advise_" + std::to_string(GetParam())};
   // The hottest key overloads its node, and no change can meet this SLO.
   std::ofstream{"config.json"} << R"({ "name": "hot", "duration": "2s",
@@ -125,7 +125,7 @@ TEST_P(Interrupt, LetsAdvisePrintItsBestChangeSoFar) {
   EXPECT_TRUE(std::filesystem::exists("results/hot_advised.json"));
 }
 
-TEST_P(Interrupt, EndsASweepAndKeepsThePointsThatHadFinished) {
+TEST_P(Interrupt, InterruptedSweepKeepsResultsOfFinishedPoints) {
   const InFreshFolder folder{"interrupt_sweep_" + std::to_string(GetParam())};
   std::ofstream{"config.json"} << kLongSweep;
   RunningCommand command;
@@ -138,7 +138,7 @@ TEST_P(Interrupt, EndsASweepAndKeepsThePointsThatHadFinished) {
   EXPECT_FALSE(std::filesystem::exists("results/long/summary.json"));
 }
 
-TEST(Interrupts, LeaveNoStaleIndexOfAnEarlierSweep) {
+TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
   for (const int signal : {SIGINT, SIGKILL}) {
     const InFreshFolder folder{"interrupts_index"};
     std::ofstream{"config.json"} << kLongSweep;
@@ -166,7 +166,7 @@ TEST(Interrupts, LeaveNoStaleIndexOfAnEarlierSweep) {
   }
 }
 
-TEST(Interrupts, BySigkillDoNotBlockTheNextSweep) {
+TEST(Interrupts, SweepKilledBySigkillDoesNotBlockTheNextSweep) {
   const InFreshFolder folder{"killed"};
   std::ofstream{"config.json"} << kShortSweep;
   for (int i = 0; i < 5; ++i) {
@@ -182,7 +182,7 @@ TEST(Interrupts, BySigkillDoNotBlockTheNextSweep) {
                                    "summary.json"}));
 }
 
-TEST(Interrupts, LetTheNextSweepResumeWithBitIdenticalResults) {
+TEST(Interrupts, InterruptedSweepResumesWithBitIdenticalResults) {
   const InFreshFolder folder{"goes_on"};
   std::string sweep = kShortSweep;
   sweep.replace(sweep.rfind("1000"), 4, "30");
@@ -207,7 +207,7 @@ TEST(Interrupts, LetTheNextSweepResumeWithBitIdenticalResults) {
             std::string::npos);
 }
 
-TEST(Interrupts, NeverLeavePartialFiles) {
+TEST(Interrupts, InterruptedSweepLeavesNoPartialFiles) {
   std::set<std::size_t> counts;
   for (int i = 1; i <= 20; ++i) {
     const InFreshFolder folder{"interrupts"};

@@ -11,7 +11,7 @@
 namespace shardsim {
 namespace {
 
-TEST(LivePlaces, ZoneOutageAppearsAsAGap) {
+TEST(LivePlaces, ZoneOutageAppearsAsAGapInTheLiveNodeDisplay) {
   const InFreshFolder folder{"live_places"};
   std::ofstream{"c.json"} << R"({
     "duration": "1s", "cluster": { "nodes": 300, "topology": { "zones": 3 } },

@@ -11,7 +11,7 @@
 namespace shardsim {
 namespace {
 
-TEST(Man, HasEveryCommandWithItsSummaryAndOptions) {
+TEST(Man, ManPageHasEveryCommandWithItsSummaryAndOptions) {
   std::string page = say({"man"}).out;
   page = std::regex_replace(page, std::regex{R"(\\-)"}, "-");
   for (const char* command : {

@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(Messages, AreWrappedOnlyOnATerminal) {
+TEST(Messages, MessageLinesAreWrappedOnlyOnATerminal) {
   std::ostringstream err;
   Terminal t{.out = err, .err = err, .width = 24};
   tell(t, "error: a.json: there is no such file");

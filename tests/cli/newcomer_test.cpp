@@ -17,7 +17,9 @@ namespace {
 
 class Newcomers : public testing::TestWithParam<BadConfig> {};
 
-TEST_P(Newcomers, GetAnErrorThatSuggestsTheFix) { expect_answered_in_full(GetParam()); }
+TEST_P(Newcomers, CommonBeginnerMistakesGetAnErrorThatSuggestsTheFix) {
+  expect_answered_in_full(GetParam());
+}
 
 // clang-format off
 const BadConfig kNewcomers[] = {
@@ -166,7 +168,7 @@ const BadConfig kNewcomers[] = {
 INSTANTIATE_TEST_SUITE_P(, Newcomers, testing::ValuesIn(kNewcomers), &name_of_config);
 
 // Every suggestion must be a name that exists.
-TEST(OtherNames, SuggestOnlyNamesThatExist) {
+TEST(OtherNames, SynonymHintsSuggestOnlyNamesThatExist) {
   for (const NameSynonym& name : name_synonyms()) {
     const Spoken s = say({"explain", std::string{name.ours}});
     EXPECT_EQ(s.status, 0) << name.ours;
@@ -174,7 +176,7 @@ TEST(OtherNames, SuggestOnlyNamesThatExist) {
   }
 }
 
-TEST(Traces, EndTheRunIfNoDurationIsSet) {
+TEST(Traces, RunEndsWithTheTraceIfNoDurationIsSet) {
   const InFreshFolder folder{"short_trace"};
   std::ofstream{"t.csv"} << "t,k\n0,a\n1,b\n2,a\n";  // the last row covers one more second
   const auto duration = [](const std::string& settings, const std::string& trace) {
@@ -192,7 +194,7 @@ TEST(Traces, EndTheRunIfNoDurationIsSet) {
   EXPECT_EQ(duration(R"("warmup": "10s",)", ""), 60s);
 }
 
-TEST(Bounds, AreReadInTheMetricsUnit) {
+TEST(Bounds, MetricBoundsAreParsedInTheUnitOfTheMetric) {
   const auto bound = [](const char* metric, const char* written) {
     const std::string text =
         fmt::format(R"({{"expect": [{{"metric": "{}", "at_most": {}}}]}})", metric, written);

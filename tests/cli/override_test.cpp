@@ -45,7 +45,7 @@ std::string points_of(const ConfigFile& c) {
   return all;
 }
 
-TEST(Override, PinsASweptSettingAndMergesEqualPoints) {
+TEST(Override, OverridingASweptSettingFixesItsValueAndMergesEqualPoints) {
   const std::string grid =
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"], "/cluster/nodes": [10, 20]}}})";
   const std::string zip =
@@ -109,7 +109,7 @@ TEST(Override, SkipsExpectationsOfRemovedPointsWithAWarning) {
             "c.json:2: /expect/0/of: no point has 30 at /cluster/nodes; one of 10");
 }
 
-TEST(Override, ExpandsShortFormsOnItsPath) {
+TEST(Override, OverrideOfNestedSettingExpandsShortFormParents) {
   const ConfigFile ring =
       overridden(R"({"store": {"placement": "ring"}})", {"store.placement.virtual_nodes=7"});
   EXPECT_EQ(compact(*value_at(ring.points[0].config, "/store/placement")),
@@ -152,7 +152,7 @@ TEST(Override, SweptSettingWithoutEffectGetsOneWarning) {
   EXPECT_EQ(c.without_effect.size(), 1U);
 }
 
-TEST(Override, OneShareOfTheMixKeepsTheOthers) {
+TEST(Override, OverridingOneOperationShareKeepsTheRestOfTheMix) {
   const InFreshFolder folder{"mix_override"};
   std::ofstream{"c.json"} << R"({ "system": "orders", "duration": "1s", "cluster": { "nodes": 4 },
     "workload": { "arrivals": { "rate": "1k/s" } } })";

@@ -20,7 +20,7 @@ struct BadOption {
 
 class BadPartition : public testing::TestWithParam<BadOption> {};
 
-TEST_P(BadPartition, PrintsTheExactError) {
+TEST_P(BadPartition, InvalidPartitionCommandPrintsTheExactError) {
   std::vector<std::string> arguments{"partition"};
   for (const std::string& o : GetParam().options) arguments.push_back(o);
   const Spoken said = say(arguments);
@@ -277,7 +277,7 @@ TEST(Partition, RefusesAFileWithoutKeys) {
 }
 
 // Keys are arbitrary bytes. All are counted, and the terminal and JSON output stay valid.
-TEST(Partition, TakesAnyBytesAsKeys) {
+TEST(Partition, AcceptsArbitraryBytesAsKeys) {
   using namespace std::string_literals;
   const InFreshFolder folder{"partition_bytes"};
   std::ofstream{"keys.txt", std::ios::binary} << "a\0b\n\xff\xfe\n\x1b[31mred\n\xff\xfe\n"s;

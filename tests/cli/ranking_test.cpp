@@ -67,7 +67,7 @@ TEST(Ranking, DefaultsToP99UnlessAllHaveMaxThroughputAndToThroughputInAClosedLoo
   EXPECT_EQ(rank_designs(s.runs, s.criteria).metric, kGoodput);
 }
 
-TEST(Ranking, OneSeedAsksForMore) {
+TEST(Ranking, RankingWithOneSeedSuggestsMoreSeeds) {
   MadeSweep s;
   s.design("a", {{kP99, {1000}}}).design("b", {{kP99, {2000}}});
   EXPECT_EQ(
@@ -106,7 +106,7 @@ TEST(Ranking, OnlyP99BreaksATie) {
   EXPECT_TRUE(s.lines()[0].starts_with("Best by max throughput: a")) << s.lines()[0];
 }
 
-TEST(Ranking, AnUncertainResultDoesNotFallThroughToP99) {
+TEST(Ranking, InconclusiveRankingDoesNotFallBackToP99) {
   for (const double second : {100e3, 160e3}) {  // equal means, and means 30% apart
     MadeSweep s;
     s.design("a", {{kMaxThroughput, {50e3, 150e3}}})
@@ -130,7 +130,7 @@ TEST(Ranking, ATieListsTradeOffsInEitherOrder) {
   }
 }
 
-TEST(Ranking, WorkloadsAreRankedSeparatelyAndNeverWin) {
+TEST(Ranking, DesignsAreRankedPerWorkloadAndWorkloadsAreNotRanked) {
   MadeSweep both;
   MadeSweep workloads;
   for (const int zipf : {0, 1}) {
@@ -144,7 +144,7 @@ TEST(Ranking, WorkloadsAreRankedSeparatelyAndNeverWin) {
   EXPECT_EQ(workloads.lines(), SummaryLines{"Range of p99: 1.00ms (zipf 0) to 3.00ms (zipf 1)"});
 }
 
-TEST(Ranking, AmongClusterSizesNamesTheSmallestThatMeetsTheSlo) {
+TEST(Ranking, ClusterSizeSweepNamesTheSmallestSizeThatMeetsTheSlo) {
   MadeSweep s;
   s.slo("p99 < 5ms");
   for (const int nodes : {16, 4, 8}) {
@@ -157,7 +157,7 @@ TEST(Ranking, AmongClusterSizesNamesTheSmallestThatMeetsTheSlo) {
                           "Smallest cluster that meets the SLO: nodes 8 (p99 4.00ms < 5ms)"}));
 }
 
-TEST(MetricValuesDeathTest, AnUndeclaredPathAborts) {
+TEST(MetricValuesDeathTest, UndeclaredMetricPathAborts) {
   const MetricValues none;
   EXPECT_TRUE(std::isnan(none[kP99]));
   EXPECT_DEATH(static_cast<void>(none["/metrics/requests/p99"]), "undeclared metric");
@@ -172,7 +172,7 @@ constexpr const char* kJoinSweep = R"({ "duration": "2s", "replications": 2,
   "events": [{ "at": "500ms", "add_nodes": 1 }],
   "sweep": { "grid": { "/store/placement/strategy": ["modulo", "jump"] } } })";
 
-TEST(RankedRun, MaxThroughputWithEventsIsNullUnlessNamed) {
+TEST(RankedRun, MaxThroughputWithEventsIsNullUnlessExplicitlyRequested) {
   const InFreshFolder folder{"ranked_events"};
   write_atomically("c.json", kJoinSweep);
   const auto limit = [](const char* sweep) {
@@ -191,7 +191,7 @@ TEST(RankedRun, MaxThroughputWithEventsIsNullUnlessNamed) {
   EXPECT_NEAR(limit("named").get<double>() / searched.points[0].limit.value, 1, 0.1);
 }
 
-TEST(RankedRun, ShowOnlyChoosesColumns) {
+TEST(RankedRun, ShowSettingSelectsColumnsWithoutChangingTheRanking) {
   const InFreshFolder folder{"ranked_show"};
   write_atomically("c.json", kJoinSweep);
   const auto ranking = [](const Spoken& s) {
@@ -208,7 +208,7 @@ TEST(RankedRun, ShowOnlyChoosesColumns) {
   EXPECT_NE(wrong.err.find("--rank-by"), std::string::npos) << wrong.err;
 }
 
-TEST(RankedRun, BuiltInScenarioWithOtherNumbersDropsItsAuthorsExpectations) {
+TEST(RankedRun, OverridingABuiltInScenarioDropsItsExpectations) {
   const InFreshFolder folder{"ranked_own_numbers"};
   const auto run = [](const std::string& config, const std::string& more) {
     return say({"run", config, "-q", "--set", "cluster.nodes=16", "--set", "duration=1200ms",
@@ -223,7 +223,7 @@ TEST(RankedRun, BuiltInScenarioWithOtherNumbersDropsItsAuthorsExpectations) {
             3);
 }
 
-TEST(SingleRun, StatesSetupAssumptionsAndSloInThirtyLines) {
+TEST(SingleRun, SummaryStatesSetupAssumptionsAndSloInThirtyLines) {
   const InFreshFolder folder{"single_layout"};
   write_atomically(
       "c.json", R"({ "duration": "2s", "cluster": { "nodes": 6 }, "objective": ["p99 < 1ms"] })");

@@ -62,7 +62,7 @@ int status_of(pid_t process) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
 }
 
-TEST(Ranks, WriteSameFilesAsSingleProcess) {
+TEST(Ranks, MultiProcessSweepRanksWriteSameFilesAsSingleProcess) {
   const InFreshFolder folder{"four_ranks"};
   std::ofstream{"c.json"} << kSixPoints;
   for (const char* command : {"sweep", "run"}) {
@@ -79,7 +79,7 @@ TEST(Ranks, WriteSameFilesAsSingleProcess) {
   }
 }
 
-TEST(Ranks, TakeOverPointsOfKilledRank) {
+TEST(Ranks, SurvivingProcessesTakeOverSweepPointsOfKilledProcess) {
   const InFreshFolder folder{"dead_rank"};
   std::ofstream{"c.json"} << kSixPoints;
   const std::vector<std::string> sweep{"sweep", "c.json", "--out", "shared"};
@@ -102,7 +102,7 @@ TEST(Ranks, TakeOverPointsOfKilledRank) {
   expect_same_files("alone", "shared");
 }
 
-TEST(Ranks, RunOtherCommandsIndependently) {
+TEST(Ranks, ProcessesRunNonSweepCommandsIndependently) {
   const InFreshFolder folder{"other_commands"};
   std::ofstream{"c.json"} << R"({"duration": "50ms", "expect": ["ops.get.p99 < 1ns"]})";
   EXPECT_EQ(status_of(start_rank(2, {"run", "c.json", "--out", "own.json"})), 3);
@@ -111,7 +111,7 @@ TEST(Ranks, RunOtherCommandsIndependently) {
   EXPECT_NE(read_whole("said_1"), "");
 }
 
-TEST(Ranks, FinishTheirOwnSweepsIfNoOtherTaskJoins) {
+TEST(Ranks, ProcessesFinishTheirOwnSweepsIfNoOtherTaskJoins) {
   const InFreshFolder folder{"absent_ranks"};
   std::ofstream{"c.json"} << kSixPoints;
   const std::vector<pid_t> tasks{start_rank(0, {"sweep", "c.json", "--out", "of_0"}),

@@ -27,7 +27,7 @@ class Reference : public testing::Test {
   ~Reference() override { unsetenv("SHARDSIM_CONFIGS"); }
 };
 
-TEST_F(Reference, EveryBuiltInScenarioHasOneWithItsQuestionAndExpectations) {
+TEST_F(Reference, EveryBuiltInScenarioHasAReferenceResultWithItsQuestionAndExpectations) {
   for (const BuiltInScenario& ready : built_in_scenarios()) {
     const nlohmann::ordered_json reference = reference_result(ready.path);
     ASSERT_FALSE(reference.is_null()) << ready.path << ": results/reference/make --missing";
@@ -42,7 +42,7 @@ TEST_F(Reference, EveryBuiltInScenarioHasOneWithItsQuestionAndExpectations) {
   }
 }
 
-TEST_F(Reference, EveryChartedMetricHasAPhrase) {
+TEST_F(Reference, EveryChartedMetricHasADisplayLabel) {
   know_metrics([] { return metric_names(built_in()); });
   for (const BuiltInScenario& ready : built_in_scenarios()) {
     const auto reference = reference_result(ready.path);
@@ -62,7 +62,7 @@ INSTANTIATE_TEST_SUITE_P(Quick, ReferenceOf, testing::Values("lab/modulo_or_ring
                            return name;
                          });
 
-TEST_P(ReferenceOf, IsBitIdenticalToANewRun) {
+TEST_P(ReferenceOf, StoredReferenceResultIsBitIdenticalToANewRun) {
   const InFreshFolder folder{"reference"};
   const std::string config = kSource + "/configs/" + GetParam() + ".json";
   ASSERT_EQ(say({"run", config, "--quiet"}).status, 0);

@@ -170,7 +170,7 @@ TEST_F(Report, SweepMarksThePointsThatMeetTheSlo) {
   EXPECT_EQ(shown()["sections"][0]["objective"][0]["at_most"], 8000);
 }
 
-TEST_F(Report, BreakevenHasAPointForEachStrategyAndValue) {
+TEST_F(Report, BreakevenChartHasAPointForEachStrategyAndValue) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "200ms", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 1000 } },
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } } })";
@@ -183,7 +183,7 @@ TEST_F(Report, BreakevenHasAPointForEachStrategyAndValue) {
   EXPECT_EQ(section["points"][1]["names"], (nlohmann::json{"jump", "4"}));
 }
 
-TEST_F(Report, AtlasNeedsNoSourceTree) {
+TEST_F(Report, ScenarioAtlasIsGeneratedWithoutTheSourceTree) {
   const Spoken s = say({"report", "--atlas"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.err, "");
@@ -219,7 +219,7 @@ TEST_F(Report, SweepHasTheValuesAndRankingOfItsSummary) {
   EXPECT_TRUE(old["answer"].get<std::string>().starts_with(line)) << old["answer"];
 }
 
-TEST_F(Report, StudyHasAPointPerStrategy) {
+TEST_F(Report, LabStudyChartHasAPointPerStrategy) {
   const Spoken s = say(
       {"partition", "-q", "--keys", "1000", "--strategies", "modulo,jump", "--out", "study.json"});
   ASSERT_EQ(s.status, 0) << s.err;
@@ -259,7 +259,7 @@ TEST_F(Report, FailsIfNoResultIsReadable) {
   EXPECT_FALSE(std::filesystem::exists("report.html"));
 }
 
-TEST_F(Report, NamesTheUnwritablePath) {
+TEST_F(Report, ErrorNamesTheUnwritablePath) {
   run("a.json", "cluster.nodes=6");
   EXPECT_EQ(error({"a.json", "-o", "c.json/report.html"}, 1),
             "shardsim: error: c.json: can't be written: Not a directory\n");

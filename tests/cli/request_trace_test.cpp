@@ -52,7 +52,7 @@ Duration time_on(const TracedRequest& r, LatencySegment::On what) {
 }
 
 // With RF 1 a request has a single path, whose parts the store also sums up independently.
-TEST(RequestTrace, SegmentsMatchTheLatencyPartsOfTheStore) {
+TEST(RequestTrace, SegmentsMatchTheStoresLatencyBreakdown) {
   const RequestTrace trace = traced(
       scenario({R"(store.replication={"replicas": 1, "read_quorum": 1, "write_quorum": 1})"}));
   ASSERT_GT(trace.requests.size(), 35u);
@@ -91,7 +91,7 @@ TEST(RequestTrace, StretchesFillTheLatencyWithoutGapsInEveryStore) {
 
 // A write goes to three replicas, and the coordinator may be a fourth node. The load is low enough
 // that no replica write is still queued when the run ends.
-TEST(RequestTrace, HasAJobOnEachReplicaOfAWrite) {
+TEST(RequestTrace, TraceOfAWriteHasAJobOnEachReplica) {
   const RequestTrace trace =
       traced(scenario({"workload.mix={\"put\": 1}", "workload.arrivals.rate=5k/s"}));
   for (const TracedRequest& r : trace.requests) {
@@ -142,7 +142,7 @@ struct Viewer {
   int counters{};
 };
 
-TEST(TraceOut, OpensInAViewerAndChangesNoResult) {
+TEST(TraceOut, TraceFileHasViewerFormatAndDoesNotChangeTheResult) {
   const InFreshFolder folder{"trace_out"};
   std::ofstream{"c.json"} << kBusy;
   const auto run = [](std::vector<std::string> more) {

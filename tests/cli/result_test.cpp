@@ -41,13 +41,13 @@ class Folder : public testing::Test {
 
 using WholeFile = Folder;
 
-TEST_F(WholeFile, WritesAndReplaces) {
+TEST_F(WholeFile, AtomicWriteCreatesAndReplacesFile) {
   write_atomically(path_ / "deep/a.json", "one");
   write_atomically(path_ / "deep/a.json", "two");
   EXPECT_EQ(read(path_ / "deep/a.json"), "two");
 }
 
-TEST_F(WholeFile, LeavesNoDraftFile) {
+TEST_F(WholeFile, AtomicWriteLeavesNoTemporaryFile) {
   write_atomically(path_ / "a.json", "one");
   std::size_t files = 0;
   for (const auto& entry : std::filesystem::directory_iterator{path_}) {
@@ -84,7 +84,7 @@ TEST_F(WholeFile, WritabilityCheckLeavesNoFile) {
 }
 
 // Draft files of a killed and a running writer block nobody. Only the unlocked draft is removed.
-TEST_F(WholeFile, RemovesStaleDraftsAndKeepsLockedOnes) {
+TEST_F(WholeFile, RemovesStaleTemporaryFilesAndKeepsLockedOnes) {
   std::optional<LockedFile> living;
   living.emplace(path_ / ".shardsim-draft-0", O_WRONLY | O_CREAT);
   std::ofstream{path_ / ".shardsim-draft-1"} << "half a res";
@@ -98,7 +98,7 @@ TEST_F(WholeFile, RemovesStaleDraftsAndKeepsLockedOnes) {
   EXPECT_FALSE(std::filesystem::exists(path_ / ".shardsim-draft-0"));
 }
 
-TEST_F(WholeFile, SkipsDraftNamesInUse) {
+TEST_F(WholeFile, SkipsTemporaryFileNamesInUse) {
   // Every process numbers its drafts from 0.
   for (int i = 0; i < 100; ++i) {
     std::ofstream{path_ / fmt::format(".shardsim-draft-{}", i)} << "taken";
@@ -148,7 +148,7 @@ Result example() {
   return r;
 }
 
-TEST(Result, IsJsonThatHoldsTheMetricsByteForByte) {
+TEST(Result, ResultFileIsJsonThatEmbedsTheMetricsByteForByte) {
   const Result r = example();
   const std::string text = result_text(r);
   const auto json = nlohmann::json::parse(text);
@@ -167,7 +167,7 @@ TEST(Result, IsJsonThatHoldsTheMetricsByteForByte) {
   EXPECT_EQ(member_text(text, "config"), r.config);
 }
 
-TEST(Result, FindsMembersPastStringsAndNesting) {
+TEST(Result, JsonMemberLookupSkipsStringsAndNestedValues) {
   const char* json = R"( { "a" : "x, \"b\": }", "b":[1,{"c":2}] , "c": 3 } )";
   EXPECT_EQ(member_text(json, "a"), R"("x, \"b\": }")");
   EXPECT_EQ(member_text(json, "b"), R"([1,{"c":2}])");
@@ -198,7 +198,7 @@ struct Differing {
   const char* says;
 };
 
-TEST(Result, NamesTheFirstPointerThatDiffers) {
+TEST(Result, ComparisonReportsTheFirstJsonPointerThatDiffers) {
   const Differing table[] = {
       {R"({"a":{"b":1}})", R"({"a":{"b":2}})", "/metrics/a/b: 1 before, 2 now"},
       {R"({"a":[1,2]})", R"({"a":[1,3]})", "/metrics/a/1: 2 before, 3 now"},

@@ -32,7 +32,7 @@ ConfigFile config_of_text(const std::string& text) {
   return config_from_text(text, "c.json", {}, built_in());
 }
 
-TEST(TraceWithAnEvent, HasTheMaxThroughputOfTheTraceAlone) {
+TEST(TraceWithAnEvent, MaxThroughputEqualsThatOfTheTraceWithoutTheEvent) {
   const InFreshFolder folder{"trace_with_event"};
   for (const auto& [from, quiet_s] : {std::pair{"start", 0}, std::pair{"busiest", 20}}) {
     write_even_trace(quiet_s);
@@ -52,7 +52,7 @@ TEST(TraceWithAnEvent, HasTheMaxThroughputOfTheTraceAlone) {
   }
 }
 
-TEST(TraceRepeatAfter, RepeatsThatPartUntilTheRunEnds) {
+TEST(TraceRepeatAfter, LoopsTheSelectedTraceIntervalUntilTheRunEnds) {
   const InFreshFolder folder{"trace_repeat"};
   write_even_trace(20);
   const ConfigFile config = config_of_text(R"({"duration": "5s", "workload": {"trace": {
@@ -68,7 +68,7 @@ TEST(TraceRepeatAfter, RepeatsThatPartUntilTheRunEnds) {
   }
 }
 
-TEST(EventThatNamesANode, BoundsTheClusterSizeAndIsNamed) {
+TEST(EventThatNamesANode, SetsMinimumClusterSizeOfTheSearchAndIsReported) {
   const InFreshFolder folder{"event_names_node"};
   write_atomically("c.json", R"({"duration": "200ms", "cluster": {"nodes": 40},
       "events": [{"at": "100ms", "slow": [30], "factor": 2, "for": "10ms"}]})");
@@ -100,7 +100,7 @@ TEST(IndexOverATrace, IsRebalancedWhenANodeJoins) {
   }
 }
 
-TEST(PilotAfterAQuietStart, SimulatesOnlyTheBeginningOfThePeak) {
+TEST(PilotAfterAQuietStart, PilotRunSimulatesOnlyTheBeginningOfThePeakLoad) {
   const ConfigFile config = config_of_text(R"({"duration": "60s", "cluster": {"nodes": 60},
       "workload": {"arrivals": {"rate": [["0s", "500/s"], ["40s", "500/s"], ["41s", "100k/s"]]}}})");
   const auto workload = workload_of(*config.first);
@@ -110,7 +110,7 @@ TEST(PilotAfterAQuietStart, SimulatesOnlyTheBeginningOfThePeak) {
   EXPECT_LT(seconds(next.intended_start - kStart), 45);
 }
 
-TEST(PilotOfAMitigation, CountsItsWorkOnceKeysAreHot) {
+TEST(PilotOfAMitigation, PilotRunCountsMitigationWorkAfterHotKeysAreDetected) {
   const auto events_per_request = [](const char* mitigations) {
     const ConfigFile config = config_of_text(fmt::format(
         R"({{"duration": "5s", "store": {{"mitigations": [{}]}}, "workload": {{

@@ -53,7 +53,7 @@ TEST_P(ShippedConfig, RefersToShippedSchema) {
             std::filesystem::canonical(SHARDSIM_SOURCE_DIR "/configs/config.schema.json"));
 }
 
-TEST(ShippedSchema, MatchesSchemaCommand) {
+TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
   const bool same = read_whole(SHARDSIM_SOURCE_DIR "/configs/config.schema.json") ==
                     say({"schema", "config"}).out;
   EXPECT_TRUE(same) << "configs/config.schema.json is stale. To regenerate it:\n"

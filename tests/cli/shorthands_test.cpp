@@ -53,7 +53,7 @@ class Shorthands : public testing::Test {
   }
 };
 
-TEST_F(Shorthands, CoresAndSloAreAliases) {
+TEST_F(Shorthands, CoresAndSloKeysAreAliasesOfOtherSettings) {
   const std::string members = R"("slo": ["p99 < 20ms"],
       "cluster": {"node": {"cores": 8}, "classes": [{"count": 1, "cores": 2}]})";
   const ConfigFile config = load(members);
@@ -134,7 +134,7 @@ TEST_F(Shorthands, InvalidDataSizeIsRejected) {
   EXPECT_TRUE(error(R"("data_size": 0)").starts_with(at + "0 is less than one replicated record"));
 }
 
-TEST_F(Shorthands, ResolveToTheSameConfigAsTheExplicitSettings) {
+TEST_F(Shorthands, ShorthandKeysResolveToTheSameConfigAsTheExplicitSettings) {
   Scenario shorthand = load(R"("consistency": "QUORUM", "data_size": "3MiB",
       "cluster": {"node": {"cores": 8}}, "workload": {"value_size": "1KiB"})")
                            .scenario(0);
@@ -159,7 +159,7 @@ TEST_F(Shorthands, SweptValuesAppearInTablesAndCsvFiles) {
   EXPECT_EQ(setting_text(objects.points[0], "/store/replication"), "ONE");
 }
 
-TEST_F(Shorthands, AreInTheSchemaExplainAndCompletion) {
+TEST_F(Shorthands, ShorthandKeysAreInTheSchemaExplainAndCompletion) {
   const auto schema = nlohmann::json::parse(say({"schema", "config"}).out);
   const std::string script = say({"completion", "bash"}).out;
   for (const std::string name :

@@ -19,7 +19,7 @@ namespace shardsim {
 namespace {
 
 // Of n runs without an event, Clopper and Pearson's upper bound is 1 - (alpha / 2)^(1 / n).
-TEST(Shown, ShareOfRunsHasClopperPearsonInterval) {
+TEST(Shown, FractionOfRunsHasClopperPearsonInterval) {
   const Estimate none = mean_of({.values = std::vector<double>(20, 0), .share = true}, 0.05);
   EXPECT_EQ(none.low, 0);
   EXPECT_NEAR(none.high, 1 - std::pow(0.025, 1 / 20.0), 1e-9);
@@ -50,7 +50,7 @@ std::vector<std::vector<std::string>> rows_of(const std::string& csv) {
 }
 
 // Two of six nodes are down, so whether a quorum is lost depends on each seed's replica placement.
-TEST(Shown, ColumnsGiveShareOfRunsAndWorstRun) {
+TEST(Shown, TableColumnsGiveFractionOfRunsAndWorstRun) {
   const InFreshFolder folder{"shown"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "200ms", "cluster": { "nodes": 6 },
       "store": { "placement": { "strategy": "ring", "virtual_nodes": 1 } },
@@ -97,7 +97,7 @@ TEST(Shown, VerdictStatesAssumedUnitOfBound) {
 }
 
 class WrongShow : public testing::TestWithParam<BadConfig> {};
-TEST_P(WrongShow, GivesExactErrorMessage) { expect_answered_in_full(GetParam()); }
+TEST_P(WrongShow, InvalidShowSettingGivesExactErrorMessage) { expect_answered_in_full(GetParam()); }
 INSTANTIATE_TEST_SUITE_P(
     Shown, WrongShow,
     testing::Values(

@@ -54,7 +54,7 @@ TEST_F(SweepFolders, SummaryIsPrintedDespiteFullDisk) {
   EXPECT_FALSE(std::filesystem::exists("results/tiny.json"));
 }
 
-TEST_F(SweepFolders, AreUnchangedIfNoNewResultFits) {
+TEST_F(SweepFolders, FolderIsUnchangedIfDiskIsTooFullForAnyNewResult) {
   ASSERT_EQ(say({"run", "tiny.json", "--set", "replications=2"}).status, 0);
   const std::string index = read_whole("results/tiny/index.csv");
   const std::string result = read_whole("results/tiny/000.json");
@@ -92,7 +92,7 @@ TEST_F(SweepFolders, SweepRemovesOnlyEarlierSweepsResults) {
                                          "summary.json"}));
 }
 
-TEST_F(SweepFolders, KeepTheResultsOfAnotherScenario) {
+TEST_F(SweepFolders, SweepKeepsTheResultsOfAnotherScenario) {
   std::ofstream{"other.json"} << R"({"duration": "10ms", "workload": {"keys": {"count": 100}}})";
   const auto sweep = [](const char* config, const char* part) {
     return say({"sweep", config, "--set", "replications=2", "--out", "both", "--shard", part});
@@ -113,7 +113,7 @@ TEST_F(SweepFolders, KeepTheResultsOfAnotherScenario) {
   EXPECT_EQ(read_whole("both/index.csv"), index);
 }
 
-TEST_F(SweepFolders, AreNamedAfterConfigFileByDefault) {
+TEST_F(SweepFolders, ResultFolderIsNamedAfterConfigFileByDefault) {
   std::ofstream{"other.json"} << R"({"duration": "10ms", "workload": {"keys": {"count": 100}}})";
   EXPECT_EQ(say({"run", "other.json", "--set", "replications=2"}).status, 0);
   EXPECT_TRUE(std::filesystem::exists("results/other/index.csv"));
@@ -160,7 +160,7 @@ TEST_F(SweepFolders, FinishedSweepIsServedFromCache) {
   }
 }
 
-TEST_F(SweepFolders, ChangedSeedOrShowIsNotServedStale) {
+TEST_F(SweepFolders, ChangedSeedOrShowSettingGivesNoStaleCachedOutput) {
   const auto out = [](std::vector<std::string> more = {}) {
     std::vector<std::string> command{"run", "tiny.json", "--set", "replications=2"};
     command.insert(command.end(), more.begin(), more.end());
@@ -211,7 +211,7 @@ TEST_F(SweepFolders, ResultsWrittenBeforeDiskFillsAreReused) {
   EXPECT_NE(next.out.find("(2 of 3 runs were cached"), std::string::npos) << next.out;
 }
 
-TEST_F(SweepFolders, AreLockedAgainstConcurrentSweep) {
+TEST_F(SweepFolders, ResultFolderIsLockedAgainstConcurrentSweep) {
   {
     const ResultFolder other{"results/tiny", {"000.json"}};
     const Spoken s = say({"run", "tiny.json", "--set", "replications=2"});

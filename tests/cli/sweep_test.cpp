@@ -33,7 +33,7 @@ std::string values_of(const ConfigFile& c) {
   return all;
 }
 
-TEST(Sweep, OneRunWithoutASweep) {
+TEST(Sweep, ConfigWithoutSweepExpandsToOneRun) {
   const ConfigFile c = config("{}");
   EXPECT_EQ(c.runs(), 1U);
   EXPECT_FALSE(c.swept);
@@ -84,7 +84,7 @@ TEST(Sweep, ListGivesExplicitPoints) {
   EXPECT_EQ(values_of(c), "seed=3 r0 | nodes=5 seed=4 r0");
 }
 
-TEST(Sweep, BlocksMultiply) {
+TEST(Sweep, MultipleSweepBlocksFormACartesianProduct) {
   const ConfigFile c = config(
       R"({"sweep": {"grid": {"/cluster/nodes": [10, 20]}, "zip": {"/seed": [1, 2, 3]}}, "replications": 2})");
   EXPECT_EQ(c.runs(), 12U);
@@ -124,7 +124,7 @@ TEST(Sweep, WarnsOfUnusedSettingOnlyIfNoPointUsesIt) {
   EXPECT_TRUE(some.without_effect.empty());
 }
 
-TEST(Sweep, ReportsSharedErrorOnce) {
+TEST(Sweep, ErrorCommonToAllPointsIsReportedOnce) {
   try {
     config(R"({"cluster": {"nodes": 0}, "sweep": {"grid": {"/seed": [1, 2, 3]}}})");
     FAIL();
@@ -308,7 +308,7 @@ TEST(Sweep, MillionPointsNeedConfirmation) {
   EXPECT_FALSE(std::filesystem::exists("results"));
 }
 
-TEST(Sweep, AnySizeOverridesRunLimit) {
+TEST(Sweep, AnySizeOptionLiftsTheRunCountLimit) {
   const std::string many = R"({"cluster": {"nodes": 5}, "replications": 10000,
                                "sweep": {"grid": {"/seed": [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]}}})";
   EXPECT_THROW(config(many), UsageError);
@@ -339,7 +339,7 @@ TEST(Sweep, RefusesOptionsThatContradictEachOther) {
             "eight\n");
 }
 
-TEST(Sweep, IsSharedByJobsWithShardAndMerge) {
+TEST(Sweep, WorkIsSharedByJobsWithShardAndMerge) {
   const InFreshFolder folder{"shards"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "50ms", "cluster": { "nodes": 5 },
     "sweep": { "grid": { "/seed": [1, 2, 3], "/cluster/nodes": [4, 5] } } })";
@@ -397,7 +397,7 @@ TEST(Sweep, RerunsFromItsResultFolder) {
 }
 
 // Each parse of a config creates one workload factory.
-TEST(Sweep, ParsesPointOnceForAllItsRuns) {
+TEST(Sweep, ParsesEachPointsConfigOnceForAllReplications) {
   const InFreshFolder folder{"read_once"};
   static std::size_t readings;
   Registries counting = built_in();

@@ -28,7 +28,7 @@ void write_named_sweep(int points) {
                                          queues, names));
 }
 
-TEST(TableFormats, KeepAllRowsAndFullNamesOfLargeSweep) {
+TEST(TableFormats, ExportsKeepAllRowsAndFullNamesOfLargeSweep) {
   const InFreshFolder folder{"formats_sweep"};
   write_named_sweep(45);
   for (const char* format : {"csv", "markdown", "latex"}) {
@@ -52,14 +52,14 @@ TEST(TableFormats, CsvKeepsReleasedHeaders) {
   EXPECT_TRUE(sweep.out.starts_with("nodes,carries,all p99,node max\n3,")) << sweep.out;
 }
 
-TEST(TableFormats, OfMaxThroughputKeepFullNames) {
+TEST(TableFormats, MaxThroughputExportsKeepFullNames) {
   const InFreshFolder folder{"formats_capacity"};
   write_named_sweep(2);
   const Spoken s = say({"capacity", "c.json", "--seeds", "2", "-q", "--format", "csv"});
   EXPECT_NE(s.out.find(kLongLabel + "1,"), std::string::npos) << s.out << s.err;
 }
 
-TEST(TableFormats, OfWhyAreOneTableWithoutProse) {
+TEST(TableFormats, WhyCommandExportsOneTableWithoutProse) {
   const InFreshFolder folder{"formats_why"};
   write_named_sweep(2);
   const Spoken s = say({"why", "c.json", "--requests", "3", "--format", "csv"});

@@ -49,7 +49,7 @@ TEST(TextTable, ExportsEscapeFormulasAndLigatures) {
   EXPECT_NE(dashes.find("\\textasciigrave{}-{}-{}seed"), std::string::npos);
 }
 
-TEST(TextTable, ShowsLettersAndNarrowIntervalsOnlyIfVerboseOrInCsv) {
+TEST(TextTable, ShowsSignificanceLettersAndNarrowIntervalsOnlyIfVerboseOrInCsv) {
   NumberCell cell{.metric = kP99, .value = {1630, 10}, .letters = "a", .always_interval = false};
   EXPECT_EQ(cell_text(cell, false), "1.63ms");
   EXPECT_EQ(cell_text(cell, true), "1.63 ± 0.01ms a");
@@ -174,7 +174,7 @@ struct Reading {
 constexpr double kInfinite = std::numeric_limits<double>::infinity();
 constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
 
-TEST(Readable, HasThreeDigitsAndAUnit) {
+TEST(Readable, FormattedValueHasThreeDigitsAndAUnit) {
   const Reading table[] = {
       {"0us", readable_us(0)},
       {"840us", readable_us(840)},
@@ -232,7 +232,7 @@ TEST(Readable, TerminalHasOneFormatPerUnit) {
   for (const Reading& r : table) EXPECT_EQ(r.got, r.text);
 }
 
-TEST(Titles, AreShortAndDistinct) {
+TEST(Titles, ColumnTitlesAreShortAndDistinct) {
   const std::vector<std::string> metrics{"/metrics/rebalance/operations/0/keys_moved_fraction",
                                          "/metrics/replication/acknowledged_writes_lost",
                                          "/metrics/hotspot/node/max_over_mean",
@@ -252,7 +252,7 @@ TEST(Titles, AreShortAndDistinct) {
                                       "all failed", "all goodput/s"}));
 }
 
-TEST(Titles, FallBackToDottedNamesOnCollision) {
+TEST(Titles, ColumnTitlesFallBackToDottedNamesOnCollision) {
   const std::vector<std::string> metrics{"/metrics/window/start_s",
                                          "/metrics/rebalance/operations/0/start_s"};
   EXPECT_EQ(column_titles(metrics),
@@ -269,7 +269,7 @@ TEST(Titles, TerminalHeadingsNumberListEntries) {
   EXPECT_EQ(column_titles(std::vector{metrics[0]}), std::vector<std::string>{"acted"});
 }
 
-TEST(Titles, OfSettingsUseShortestDistinctSuffix) {
+TEST(Titles, SettingColumnTitlesUseShortestDistinctSuffix) {
   EXPECT_EQ(setting_titles(std::vector<std::string>{"/store/placement/virtual_nodes", "/seed"}),
             (std::vector<std::string>{"virtual_nodes", "seed"}));
   EXPECT_EQ(

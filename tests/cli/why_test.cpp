@@ -70,7 +70,7 @@ INSTANTIATE_TEST_SUITE_P(
                  R"(cluster.node.service.get={"exponential": "20ms"})"}}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(PlantedBottleneck, IsNamed) {
+TEST_P(PlantedBottleneck, WhyCommandIdentifiesTheInjectedBottleneck) {
   const InFreshFolder folder{"why"};
   std::ofstream{"c.json"} << R"({ "duration": "3s", "cluster": { "nodes": 12 },
     "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -160,7 +160,7 @@ INSTANTIATE_TEST_SUITE_P(
           "events": [{ "at": "500ms", "crash": [0], "for": "2s" }] })"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(WrongSetting, IsNamedWithAValueThatFixesIt) {
+TEST_P(WrongSetting, WhyCommandNamesTheMisconfiguredSettingAndAValueThatFixesIt) {
   const InFreshFolder folder{"why_setting"};
   std::ofstream{"c.json"} << GetParam().config;
   const Spoken said = say({"why", "c.json", "--json", "--requests", "0"});
@@ -188,7 +188,7 @@ TEST_P(WrongSetting, IsNamedWithAValueThatFixesIt) {
       << before.first << " " << before.second << ", then " << after.first << " " << after.second;
 }
 
-TEST(Why, NamesAHotPartitionWithoutAHotKey) {
+TEST(Why, DiagnosesAHotPartitionThatHasNoHotKey) {
   const InFreshFolder folder{"why_partition"};
   std::ofstream{"c.json"} << R"({ "system": "orders", "duration": "2s",
     "cluster": { "nodes": 12, "node": { "database": "cassandra" } },
@@ -287,7 +287,7 @@ TEST(Why, DeadNodesDoNotMakeAnEvenLoadLookSkewed) {
   EXPECT_EQ(nlohmann::json::parse(said.out)["points"][0]["held_back_by"], "all_nodes") << said.out;
 }
 
-TEST(Why, RefusesAStudy) {
+TEST(Why, RejectsLabStudyConfig) {
   const InFreshFolder folder{"why_study"};
   std::ofstream{"c.json"} << R"({ "system": "lab" })";
   EXPECT_EQ(say({"why", "c.json"}).err,

@@ -39,7 +39,7 @@ class Words : public testing::Test {
   InFreshFolder folder_;
 };
 
-TEST_F(Words, ListsAreOneLineEachAndNamesAreExplained) {
+TEST_F(Words, ListCommandPrintsOneLinePerEntryAndExplainKnowsEachName) {
   for (const char* what : {"systems", "placements", "workloads"}) {
     const auto json = nlohmann::json::parse(say({"list", what, "--json"}).out);
     EXPECT_FALSE(json.empty());
@@ -140,7 +140,7 @@ TEST_F(Words, ExplainShowsTheDefaultMixOfEachSystem) {
   EXPECT_EQ(text.find("shares, default"), std::string::npos) << text;
 }
 
-TEST_F(Words, ExplainFindsAnObjectsMembersByItsLastName) {
+TEST_F(Words, ExplainFindsAnObjectsMembersByItsLastPathComponent) {
   const std::string text = say({"explain", "log"}).out;
   EXPECT_EQ(text.find("/cluster/node/log (setting)\n"), 0U) << text;
   EXPECT_NE(text.find("\ncluster.node.log.flush: "), std::string::npos) << text;
@@ -258,7 +258,7 @@ TEST_F(Words, ListConfigsShowsTheirQuestions) {
   EXPECT_NE(text.find("\nconfigs/kv_store/hot_keys.json "), std::string::npos) << text;
 }
 
-TEST_F(Words, SchemasAreJsonAndKnowTheirKeys) {
+TEST_F(Words, SchemaCommandPrintsJsonWithTheExpectedKeys) {
   const auto config = nlohmann::json::parse(say({"schema", "config"}).out);
   for (const char* key : {"cluster", "store", "workload", "sweep", "replications", "expect"}) {
     EXPECT_TRUE(config["properties"].contains(key)) << key;

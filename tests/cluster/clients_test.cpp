@@ -305,7 +305,7 @@ TEST(Clients, ConstantLatencyTriggersNoHedges) {
   EXPECT_EQ(run_clients(c, script, 2000, 10ms).counters.hedges, 0u);
 }
 
-TEST(RecentQuantile, CoversLastThousandSamplesAndUpdatesEveryHundred) {
+TEST(RecentQuantile, UsesLastThousandSamplesAndUpdatesEveryHundredSamples) {
   RecentQuantile q{0.95};
   const RandomStream random_stream{5, Purpose::test};
   std::vector<Duration> all;

@@ -71,7 +71,7 @@ struct DetectorCluster {
   void at(Duration t) { simulation.run_until(kStart + t); }
 };
 
-TEST(Detection, DetectsCrashPauseAndIsolationButNotSlowdown) {
+TEST(Detection, FailureDetectorDetectsCrashPauseAndIsolationButNotSlowdown) {
   for (const NodeFault what : {NodeFault::crash, NodeFault::pause, NodeFault::cut_off}) {
     DetectorCluster o;
     o.cluster.begin_fault(NodeId{1}, what, FaultId{1});

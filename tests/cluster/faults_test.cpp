@@ -293,7 +293,7 @@ TEST(RandomFaults, DowntimeMatchesRenewalFormulaWithin4_9Sigma) {
   }
 }
 
-TEST(RandomFaults, BeginOnlyBetweenFromAndUntil) {
+TEST(RandomFaults, FaultsStartOnlyWithinTheConfiguredTimeWindow) {
   FaultConfig fault;
   fault.what = RandomFault::pause;
   fault.mtbf = 1s;
@@ -407,7 +407,7 @@ TEST(FailingRun, TwoStrategiesSeeTheSameFaults) {
   EXPECT_NE(faults("ring", "1"), faults("ring", "2"));
 }
 
-TEST(LostDisks, LoseAcknowledgedWritesOnlyIfAllReplicasAreLost) {
+TEST(LostDisks, AcknowledgedWritesAreLostOnlyIfAllReplicasLoseTheirDisks) {
   constexpr const char* kConfig = R"({
     "name": "disks", "duration": "4s",
     "cluster": { "nodes": 3, "topology": { "regions": 1, "zones": 3, "racks": 1 } },

@@ -134,7 +134,7 @@ TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
   }
 }
 
-TEST(NodeMemory, AlwaysHitsWhenAllDataFitsUntilCleared) {
+TEST(NodeMemory, CacheAlwaysHitsWhenAllDataFitsUntilCleared) {
   const UseAges ages{{}, 1000};
   NodeMemory memory{ages, Bytes{1000}};
   memory.set_data_size(1000, 1);

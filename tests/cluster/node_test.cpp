@@ -118,7 +118,7 @@ TEST(Node, CrashLosesRunningAndQueuedJobsAndRestartIsEmpty) {
 }
 
 // Work past the client's deadline accrues as wasted during its service and never exceeds busy time.
-TEST(Node, WastedWorkAccruesDuringService) {
+TEST(Node, WastedCpuTimeAccruesWhileAJobIsInService) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
   const JobContext given_up{.deadline = Time{5ns}};

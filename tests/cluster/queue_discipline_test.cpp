@@ -184,7 +184,7 @@ struct Tied {
   }
 };
 
-TEST(Ties, FirstAttemptToStartCancelsTheOther) {
+TEST(Ties, FirstTiedRequestToStartCancelsTheOther) {
   Tied t;
   t.run_tied_pair(10us, 20us);
   EXPECT_EQ(t.twins[0].when, Time{110us});
@@ -203,7 +203,7 @@ TEST(Ties, BothAttemptsRunIfTheyStartWithinCancelLatency) {
   EXPECT_EQ(t.ties.cancelled(), 0u);
 }
 
-TEST(Ties, EndedTieCountsAsCanceledAndItsSlotIsReused) {
+TEST(Ties, FinishedTiedRequestCountsAsCanceledAndItsTableEntryIsReused) {
   Tied t;
   JobContext a;
   t.ties.open(1, 0, a);

@@ -33,7 +33,7 @@ std::string row_of(std::string_view pointer) {
   return "none";
 }
 
-TEST(FieldRows, ReportTypeDefaultRangeAndMeaning) {
+TEST(FieldRows, SettingDescriptionsReportTypeDefaultRangeAndMeaning) {
   EXPECT_EQ(row_of("/on"), "true or false | true |  | Whether it is on.");
   EXPECT_EQ(row_of("/nodes"), "whole number | 10 | 1 to 1000000 | How many nodes.");
   EXPECT_EQ(row_of("/timeout"), "duration | \"50ms\" | 1ns to 1d | When to give up.");
@@ -57,7 +57,7 @@ TEST(FieldRows, ReportTypeDefaultRangeAndMeaning) {
             "number | 0.2 | above 0, at most 1 | Fraction that is hot.");
 }
 
-TEST(FieldRows, PreserveSelectedAlternative) {
+TEST(FieldRows, ListingSettingsPreservesTheSelectedAlternative) {
   Config c;
   c.strategy = 1;
   c.shape = 2;
@@ -66,7 +66,7 @@ TEST(FieldRows, PreserveSelectedAlternative) {
   EXPECT_EQ(c.shape, 2U);
 }
 
-TEST(Pointers, AreUnique) {
+TEST(Pointers, SettingJsonPointersAreUnique) {
   Config c;
   std::vector<std::string> all = all_pointers([&](Fields& f) { f.add(c); });
   EXPECT_NE(std::ranges::find(all, "/distribution/hotspot/hot_keys"), all.end());
@@ -74,7 +74,7 @@ TEST(Pointers, AreUnique) {
   EXPECT_EQ(std::ranges::adjacent_find(all), all.end());
 }
 
-TEST(Pointers, MatchListIndicesAndAncestors) {
+TEST(Pointers, SettingJsonPointersMatchListIndicesAndAncestors) {
   EXPECT_TRUE(pointer_matches("/nodes", "/nodes"));
   EXPECT_TRUE(pointer_matches("/events/#/at", "/events/0/at"));
   EXPECT_TRUE(pointer_matches("/events/#/at", "/events"));
@@ -83,7 +83,7 @@ TEST(Pointers, MatchListIndicesAndAncestors) {
   EXPECT_FALSE(pointer_matches("/nodes", "/nodes/x"));
 }
 
-TEST(Resolved, ContainsAllSettingsOfSelectedAlternatives) {
+TEST(Resolved, ResolvedConfigContainsAllSettingsOfSelectedAlternatives) {
   Config c;
   c.shape = 1;
   c.events = {sample::Event{.at = 1s, .crash = {3}, .lasting = 2s}};
@@ -98,7 +98,7 @@ TEST(Resolved, ContainsAllSettingsOfSelectedAlternatives) {
             R"("distribution": {"hotspot": {"hot_keys": 0.2, "hot_requests": 0.8}}})");
 }
 
-RC_GTEST_PROP(Resolved, RoundTripsAndValidatesAgainstSchema, ()) {
+RC_GTEST_PROP(Resolved, ResolvedConfigRoundTripsAndValidatesAgainstSchema, ()) {
   const auto random_up_to = [](std::int64_t max) {
     return static_cast<std::int64_t>(*rc::gen::arbitrary<std::uint64_t>() >>
                                      *rc::gen::inRange(1, 64)) %

@@ -52,7 +52,7 @@ TEST(Families, ShortAndLongFormsParseAndResolve) {
             R"({"kind": "ring", "points": 128}], "only": 7})");
 }
 
-TEST(Families, ReportErrorsInListElements) {
+TEST(Families, ErrorsInListsOfVariantSettingsAreReported) {
   const auto errors_of = [](const char* text) {
     Families f;
     return texts_of(read(f, text).errors);
@@ -94,7 +94,7 @@ TEST(OnlyWhere, InactiveSettingWarnsAndKeepsDefault) {
             R"({"all": [{"kind": "jump"}]})");
 }
 
-TEST(Families, AppearInSchemaAndPointerList) {
+TEST(Families, VariantSettingsAppearInSchemaAndPointerList) {
   Families f{.here = false};
   const auto schema =
       nlohmann::json::parse(config_schema("t", "id", [&](Fields& fields) { f.describe(fields); }));

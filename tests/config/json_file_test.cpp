@@ -196,7 +196,9 @@ TEST(SetValue, RejectsPathThroughScalarOrBadIndex) {
             std::string(40, '/') + "… is more than 100 levels deep");
 }
 
-TEST(PointerSteps, EscapeSlashAndTilde) { EXPECT_EQ(pointer_step("a/b~c"), "a~1b~0c"); }
+TEST(PointerSteps, JsonPointerTokensEscapeSlashAndTilde) {
+  EXPECT_EQ(pointer_step("a/b~c"), "a~1b~0c");
+}
 
 }  // namespace
 }  // namespace shardsim

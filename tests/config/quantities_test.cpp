@@ -24,7 +24,7 @@ struct DurationRow {
   std::int64_t ns;
 };
 
-TEST(Durations, ParseExactly) {
+TEST(Durations, ValidDurationsParseExactly) {
   for (const DurationRow& row : std::vector<DurationRow>{
            {"60s", 60'000'000'000},
            {"200us", 200'000},
@@ -95,7 +95,7 @@ TEST(Durations, InvalidInputGivesError) {
       &parse_duration);
 }
 
-TEST(Sizes, ParseExactlyOrGiveError) {
+TEST(Sizes, ValidByteSizesParseExactlyAndInvalidOnesGiveErrors) {
   EXPECT_EQ(parse_bytes(json("1024")).value, Bytes{1024});
   EXPECT_EQ(parse_bytes(text("4KiB")).value, Bytes{4096});
   EXPECT_EQ(parse_bytes(text("1.5KiB")).value, Bytes{1536});
@@ -115,7 +115,7 @@ TEST(Sizes, ParseExactlyOrGiveError) {
       &parse_bytes);
 }
 
-TEST(Counts, ParseExactlyOrGiveError) {
+TEST(Counts, ValidCountsParseExactlyAndInvalidOnesGiveErrors) {
   EXPECT_EQ(parse_count(json("18446744073709551615")).value, UINT64_MAX);
   EXPECT_EQ(parse_count(text("9007199254740993.0")).value, 9'007'199'254'740'993U);
   EXPECT_EQ(parse_count(text("1G")).value, 1'000'000'000U);
@@ -136,7 +136,7 @@ TEST(Counts, ParseExactlyOrGiveError) {
       &parse_count);
 }
 
-TEST(Reals, ParseOrGiveError) {
+TEST(Reals, ValidNumbersParseAndInvalidOnesGiveErrors) {
   EXPECT_EQ(parse_real(json("0.99")).value, 0.99);
   EXPECT_EQ(parse_real(json("-1e-3")).value, -1e-3);
   EXPECT_EQ(parse_real(text("1.1k")).value, 1100.0);
@@ -151,7 +151,7 @@ TEST(Reals, ParseOrGiveError) {
       &parse_real);
 }
 
-TEST(Rates, ParseOrGiveError) {
+TEST(Rates, ValidRatesParseAndInvalidOnesGiveErrors) {
   EXPECT_EQ(parse_rate(json("1000")).value, Rate{1000});
   EXPECT_EQ(parse_rate(text("200k/s")).value, Rate{200e3});
   EXPECT_EQ(parse_rate(text("1M/s")).value, Rate{1e6});
@@ -171,7 +171,7 @@ TEST(Rates, ParseOrGiveError) {
       &parse_rate);
 }
 
-TEST(Bandwidths, ParseOrGiveError) {
+TEST(Bandwidths, ValidBandwidthsParseAndInvalidOnesGiveErrors) {
   EXPECT_EQ(parse_bandwidth(text("10Gbit/s")).value, Bandwidth{10e9});
   EXPECT_EQ(parse_bandwidth(text("1GB/s")).value, Bandwidth{8e9});
   EXPECT_EQ(parse_bandwidth(json("0")).value, Bandwidth{0});
@@ -185,7 +185,7 @@ TEST(Bandwidths, ParseOrGiveError) {
       &parse_bandwidth);
 }
 
-TEST(Distributions, ParseOrGiveError) {
+TEST(Distributions, ValidDistributionsParseAndInvalidOnesGiveErrors) {
   const auto kind_of = [](const char* s) {
     return parse_durations(json(s)).value->nanoseconds().kind();
   };
@@ -361,7 +361,7 @@ TEST(Patterns, SchemaRegexAgreesWithParser) {
   EXPECT_TRUE(matches("-1.5k", "number"));
 }
 
-RC_GTEST_PROP(Decimals, ScaleExactly, ()) {
+RC_GTEST_PROP(Decimals, DecimalScalingMatchesExactIntegerArithmetic, ()) {
   // Against 128-bit arithmetic: n * 10^-places * factor.
   const auto n = *rc::gen::arbitrary<std::uint32_t>();
   const int places = *rc::gen::inRange(0, 10);

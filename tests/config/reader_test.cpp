@@ -34,7 +34,7 @@ Read read(const JsonValue& root) {
 }
 Read read(const std::string& text) { return read(parse_json(text, "c.json")); }
 
-TEST(Reader, FillsAStruct) {
+TEST(Reader, ParsesJsonConfigIntoStructFields) {
   const Read r = read(R"({ "$schema": "x.json",
     "on": false, "nodes": "2k", "any": 4294967295, "keys": "1G", "ratio": 1, "name": "ä",
     "timeout": "1.5h", "chunk": "1MiB", "rate": "10/min", "bandwidth": "1GB/s",
@@ -289,7 +289,7 @@ void fields_of(FreeFunctionSettings& e, Fields& f) {
   f.field("hands", e.hands, "How many.", {1, 100});
 }
 
-TEST(Reader, SupportsFreeFunctionFieldsOf) {
+TEST(Reader, SupportsFieldsDeclaredByAFreeFunction) {
   FreeFunctionSettings e;
   const ReadReport report = read_fields(parse_json(R"({ "hands": 7 })", "c.json"), "c.json",
                                         [&](Fields& f) { f.add(e); });
@@ -302,7 +302,7 @@ TEST(Reader, SupportsFreeFunctionFieldsOf) {
   EXPECT_EQ(c.nodes, 7U);
 }
 
-TEST(Reader, ProbingOtherAlternativesKeepsSelection) {
+TEST(Reader, InspectingUnselectedAlternativesKeepsTheSelectedOne) {
   const Read r = read(R"({"placement": {"strategy": "ring", "virtual_nodes": 5}})");
   EXPECT_EQ(r.config.strategy, 0U);
   EXPECT_EQ(r.config.virtual_nodes, 5U);

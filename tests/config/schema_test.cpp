@@ -54,7 +54,7 @@ TEST(Schema, HasDescriptionDefaultAndRangeOfSettings) {
   EXPECT_FALSE(p["events"]["items"]["properties"]["factor"].contains("default"));
 }
 
-TEST(Schema, AgreesWithTheReader) {
+TEST(Schema, JsonSchemaAcceptsTheSameConfigsAsTheReader) {
   const Json s = schema();
   const std::vector<std::string> both_accept{
       "{}",

@@ -173,7 +173,7 @@ TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
   EXPECT_EQ(found, expected);
 }
 
-TEST(Fingerprint, DiffersForAnotherSeed) {
+TEST(Fingerprint, ResultHashDiffersForAnotherSeed) {
   const auto with_seed = [](std::uint64_t seed) {
     const ConfigOverrides overrides{.set = {"duration=4500ms"}, .seed = std::to_string(seed)};
     return fingerprint(config_from_text(kFaultyClusterConfig, "troubled", overrides, built_in()));

@@ -190,7 +190,7 @@ std::string generated_sections(SourceColumn& sources) {
   return all;
 }
 
-TEST(Defaults, PageMatchesSettingDeclarations) {
+TEST(Defaults, DefaultsPageMatchesSettingDeclarations) {
   const std::string page = read_whole(kRoot / kPage);
   const std::size_t begin = page.find("\n## Top-level settings");
   ASSERT_NE(begin, std::string::npos);

@@ -128,7 +128,9 @@ std::string page_name(const testing::TestParamInfo<std::string>& i) {
 INSTANTIATE_TEST_SUITE_P(Of, PrintedOutput, testing::ValuesIn(pages_with(kQuick)), page_name);
 INSTANTIATE_TEST_SUITE_P(Of, PrintedOutputSlow, testing::ValuesIn(pages_with(kSlow)), page_name);
 
-TEST_P(PrintedOutput, MatchesActualOutput) { check_console_blocks(GetParam(), kQuick); }
+TEST_P(PrintedOutput, OutputQuotedInDocsMatchesActualOutput) {
+  check_console_blocks(GetParam(), kQuick);
+}
 // The script docs/pictures draws the images. It takes a minute and needs Node.js.
 TEST(Pictures, AreRedrawnWhenDocsAreRegenerated) {
   if (!regenerating_docs()) GTEST_SKIP();
@@ -136,7 +138,9 @@ TEST(Pictures, AreRedrawnWhenDocsAreRegenerated) {
   EXPECT_EQ(std::system(draw.c_str()), 0);
 }
 
-TEST_P(PrintedOutputSlow, MatchesActualOutput) { check_console_blocks(GetParam(), kSlow); }
+TEST_P(PrintedOutputSlow, OutputQuotedInDocsMatchesActualOutput) {
+  check_console_blocks(GetParam(), kSlow);
+}
 
 }  // namespace
 }  // namespace shardsim::docs

@@ -170,7 +170,7 @@ TEST(SumsOfDraws, BillionTermSumTakesConstantTime) {
   }
 }
 
-TEST(SumsOfDraws, StayInRangeForExtremeParameters) {
+TEST(SumsOfDraws, SumsStayInRangeForExtremeParameters) {
   for (const Distribution& wild :
        {Distribution::pareto(1, 1e-300), Distribution::exponential(1e300),
         Distribution::lognormal(1e18, 1e200), Distribution::uniform(0, 1e308),

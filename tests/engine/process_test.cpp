@@ -62,7 +62,7 @@ Process work_with_permit(Simulation& s, Permits* permits, std::vector<Time>* end
   ends->push_back(s.now());
 }
 
-TEST(Permits, LimitConcurrency) {
+TEST(Permits, SemaphorePermitsLimitConcurrency) {
   Simulation s;
   Permits permits{s, 2};
   std::vector<Time> ends;
@@ -71,7 +71,7 @@ TEST(Permits, LimitConcurrency) {
   EXPECT_EQ(ends, (std::vector{at(10), at(10), at(20), at(20), at(30)}));
 }
 
-TEST(Join, WakesAtTheKthOfNAndKeepsTheOrderOfAnswers) {
+TEST(Join, ResumesAtKthOfNRepliesAndKeepsReplyOrder) {
   Simulation s;
   Waited w;
   wait_for(s, {30ns, 10ns, 20ns}, 2, 0ns, w);
@@ -102,7 +102,7 @@ Process wait_for_refusals(Simulation& s, Waited& out) {
   out.how = co_await join.first();
   out.when = s.now();
 }
-TEST(Join, IsRefusedOnceTooFewCanStillAnswer) {
+TEST(Join, QuorumWaitFailsOnceTooFewBranchesCanStillReply) {
   Simulation s;
   Waited w;
   wait_for_refusals(s, w);
@@ -122,7 +122,7 @@ Process wait_for_unresponsive_branches(Simulation& s, bool with_timeout, Waited&
   }
   out.when = s.now();
 }
-TEST(Join, IsAbandonedWhenAllBranchesEndWithoutReply) {
+TEST(Join, QuorumWaitIsAbandonedWhenAllBranchesEndWithoutReply) {
   Simulation s;
   Waited w;
   wait_for_unresponsive_branches(s, false, w);
@@ -130,7 +130,7 @@ TEST(Join, IsAbandonedWhenAllBranchesEndWithoutReply) {
   EXPECT_EQ(w.how, Joined::abandoned);
   EXPECT_EQ(w.when, at(20));
 }
-TEST(Join, WithTimeoutUnresponsiveBranchesCauseTimeout) {
+TEST(Join, QuorumWaitTimesOutIfBranchesAreUnresponsive) {
   Simulation s;
   Waited w;
   wait_for_unresponsive_branches(s, true, w);
@@ -147,7 +147,7 @@ Process wait_for_all_of(Simulation& s, std::size_t branches, std::size_t& answer
   co_await join.first();
   for (const int a : join.answers()) answers += static_cast<std::size_t>(a);
 }
-TEST(Join, HoldsTheAnswersOfAnyNumberOfBranches) {
+TEST(Join, StoresRepliesOfAnyNumberOfBranches) {
   Simulation s;
   for (const std::size_t branches : {16'000u, 16'384u, 17'000u, 100'000u, 17'000u}) {
     std::size_t answers = 0;
@@ -177,7 +177,7 @@ Process wait_for_unreachable_quorum(Simulation& s, bool refusing, Waited& out) {
   out.how = co_await join.first();
   out.when = s.now();
 }
-TEST(Join, IsAbandonedWhenLastBranchReportsWithoutQuorum) {
+TEST(Join, QuorumWaitIsAbandonedWhenLastBranchReportsWithoutQuorum) {
   for (const bool refusing : {false, true}) {
     Simulation s;
     Waited w;
@@ -189,7 +189,7 @@ TEST(Join, IsAbandonedWhenLastBranchReportsWithoutQuorum) {
   }
 }
 
-RC_GTEST_PROP(Join, EndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFirst, ()) {
+RC_GTEST_PROP(Join, QuorumWaitEndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFirst, ()) {
   const auto delays =
       *rc::gen::nonEmpty(rc::gen::container<std::vector<int>>(rc::gen::inRange(0, 20)));
   const auto need = *rc::gen::inRange<std::size_t>(1, delays.size() + 1);

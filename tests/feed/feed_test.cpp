@@ -310,7 +310,7 @@ INSTANTIATE_TEST_SUITE_P(
                     FeedFanOut{"ByTime", R"("partition_by": "time")", 1, 10, 1}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(TweetLayouts, TouchExpectedNumberOfPartitions) {
+TEST_P(TweetLayouts, RequestsTouchExpectedNumberOfPartitions) {
   const Json m = metrics_of(
       GetParam().feed,
       R"("duration": "1s", "cluster": { "nodes": 10, "node": { "service": { "put": "1us" } } },
@@ -460,7 +460,7 @@ INSTANTIATE_TEST_SUITE_P(
             "\"modulo\" or \"ring\", or one replica (/store/replication/replicas)\n"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(FeedConfigs, AreRejectedWithHint) {
+TEST_P(FeedConfigs, InvalidSettingsAreRejectedWithHint) {
   const InFreshFolder folder{"bad_feed"};
   std::ofstream{"g.txt"} << "ann bob\nbob ann\n";
   std::ofstream{"t.csv"} << "time,user\n1,ann\n2,bob\n";

@@ -86,7 +86,7 @@ INSTANTIATE_TEST_SUITE_P(Some, PowerLaws,
                                          PowerLawCase{1.5, 0.01, 997}, PowerLawCase{2, 1, 1},
                                          PowerLawCase{2, 0.5, 2}));
 
-TEST_P(PowerLaws, MatchDegreeFormulaWithoutDuplicateEdges) {
+TEST_P(PowerLaws, GeneratedGraphsMatchDegreeFormulaWithoutDuplicateEdges) {
   const auto [exponent, most, users] = GetParam();
   const auto graph = make_power_law({exponent, most}, users);
   ASSERT_EQ(graph->users(), users);
@@ -200,7 +200,7 @@ INSTANTIATE_TEST_SUITE_P(
                     "g.txt: has no edges; expected lines such as \"ann bob\""}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(EdgeLists, AreRejectedWithLineNumber) {
+TEST_P(EdgeLists, MalformedFilesAreRejectedWithLineNumber) {
   try {
     graph_of(GetParam().text);
     FAIL() << "was read";

@@ -77,7 +77,7 @@ TEST(Fit, ReplacesAConfigOnlyWithOverwrite) {
   EXPECT_EQ(say({"fit", "orders.csv", "--overwrite"}).status, 0);
 }
 
-TEST(Fit, NeverReplacesTheFileThatItReads) {
+TEST(Fit, NeverOverwritesItsInputFile) {
   const InFreshFolder folder{"fit_itself"};
   write("orders.json", orders());
   std::filesystem::create_symlink("orders.json", "other.json");
@@ -92,7 +92,7 @@ TEST(Fit, NeverReplacesTheFileThatItReads) {
   }
 }
 
-TEST(Run, NeverReplacesTheConfigOrTheDataThatItReads) {
+TEST(Run, NeverOverwritesItsConfigOrInputData) {
   const InFreshFolder folder{"run_itself"};
   const std::string config = R"({"system": "kv_store", "duration": "1s", "workload": {"trace": {
       "file": "orders.csv", "columns": {"time": "placed_at", "key": "customer_id"}}}})";
@@ -123,7 +123,7 @@ struct OtherFile {
   const char* system;
 };
 
-TEST(Fit, ReadsLogsAndLists) {
+TEST(Fit, AcceptsAccessLogsKeyListsFollowerGraphsAndVideoLists) {
   const InFreshFolder folder{"fit_others"};
   std::string log;
   std::string keys;

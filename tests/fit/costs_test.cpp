@@ -49,7 +49,7 @@ struct Queue {
   }
 };
 
-TEST(LeastSquares, RecoverExactCoefficients) {
+TEST(LeastSquares, FitRecoversExactCoefficients) {
   const std::vector<std::vector<double>> x{{1, 2, 1}, {3, 1, 1}, {2, 5, 1}, {7, 1, 1}, {1, 1, 1}};
   std::vector<double> y;
   for (const auto& row : x) y.push_back(11 * row[0] + 1.5 * row[1] + 0.25);
@@ -60,7 +60,7 @@ TEST(LeastSquares, RecoverExactCoefficients) {
   EXPECT_NEAR((*found)[2], 0.25, 1e-9);
 }
 
-TEST(LeastSquares, AreNeverNegative) {
+TEST(LeastSquares, CoefficientsAreNonNegative) {
   // Without the bound the line through these is 4 - x.
   const auto found = non_negative_least_squares(
       std::vector<std::vector<double>>{{1, 1}, {2, 1}, {3, 1}}, std::vector<double>{3, 2, 1});
@@ -69,7 +69,7 @@ TEST(LeastSquares, AreNeverNegative) {
   EXPECT_NEAR((*found)[1], 2, 1e-9);
 }
 
-TEST(LearnCosts, SeparatesRequestRecordAndBackgroundCosts) {
+TEST(LearnCosts, CalibrationSeparatesPerRequestPerRecordAndBackgroundCpuTime) {
   std::vector<MeasuredSpan> spans;
   for (const double records : {1.0, 10.0, 100.0}) {
     for (const double busy : {0.25, 0.4, 0.55, 0.65}) {
@@ -90,7 +90,7 @@ TEST(LearnCosts, SeparatesRequestRecordAndBackgroundCosts) {
 
 // Writes are always a third of the requests. Reads cost 90 us and writes 120 us, and the server
 // reports all but 60 us of each, which go to networking.
-TEST(LearnCosts, SeparatesReadsFromWritesByReportedTimes) {
+TEST(LearnCosts, CalibrationSeparatesReadAndWriteServiceTimesByReportedTimes) {
   std::vector<MeasuredSpan> spans;
   for (const double requests : {9000.0, 18000.0, 27000.0, 36000.0}) {
     const MeasuredWork reads{requests * 2, requests * 2, 0, requests * 2 * 30e-6};
@@ -111,7 +111,7 @@ TEST(LearnCosts, SeparatesReadsFromWritesByReportedTimes) {
 
 // The cv is calibrated by simulations of 40,000 requests, so it is a few percent off. The seed is
 // fixed, so the test is deterministic.
-TEST(LearnCosts, CalibratesVariabilityAndPredictsHeldOutLoad) {
+TEST(LearnCosts, CalibratesServiceTimeVariabilityAndPredictsHeldOutLoad) {
   const Queue queue{.cost_us = 100, .way_us = 40};
   std::vector<MeasuredSpan> spans;
   for (const double rate : {2500.0, 4000.0, 5500.0, 7500.0}) spans.push_back(queue.span(rate));
@@ -129,7 +129,7 @@ TEST(LearnCosts, CalibratesVariabilityAndPredictsHeldOutLoad) {
 
 // One of two measurements has a p99 that is a hundred times too long. The tolerance is that of the
 // test above.
-TEST(LearnCosts, ToleratesAnOutlierMeasurement) {
+TEST(LearnCosts, CalibrationToleratesAnOutlierMeasurement) {
   const Queue queue{.cost_us = 100, .way_us = 40};
   std::vector<MeasuredSpan> spans;
   for (const double rate : {2500.0, 4000.0, 5500.0, 7500.0}) {
@@ -368,7 +368,7 @@ double one_more_us(const std::vector<MeasuredSpan>& spans, const std::string& op
 // A real server has no closed form, so the reference is a line through the lowest and the highest
 // load. CPU time per request mostly differs by under 5% between two measurements of a load. The
 // cost per record is a difference of two operations, and has the uncertainty of both.
-TEST(FitCosts, MatchesMarginalCostsOfRecordedRedis) {
+TEST(FitCosts, CalibratedServiceTimesMatchMarginalCpuTimeOfRecordedRedis) {
   const std::string file = SHARDSIM_SOURCE_DIR "/tests/reality/measured/redis.csv";
   const std::vector<MeasuredSpan> spans = read_measurements({.files = {file}});
   const CalibratedCosts costs = calibrate_costs(spans, 1, "redis", built_in());
@@ -414,7 +414,7 @@ TEST(FitCosts, ReplacesAConfigOnlyWithOverwrite) {
   EXPECT_TRUE(says(again.err, "table.json: the file exists; --overwrite replaces it")) << again.err;
 }
 
-TEST(CompareMeasured, SaysHowToSimulateTheOtherLoads) {
+TEST(CompareMeasured, SuggestsHowToSimulateTheRemainingMeasuredLoads) {
   const InFreshFolder folder{"compare_loads"};
   write_table("table.csv");
   ASSERT_EQ(say({"fit", "table.csv"}).status, 0);
@@ -472,7 +472,7 @@ TEST(CompareMeasured, ComparesAMultiLoadLogWithASingleRun) {
   EXPECT_TRUE(says(s.out, R"("2.50k/s", "4.00k/s", "7.00k/s")")) << s.out;
 }
 
-TEST(CompareMeasured, ShowsBothSidesAndWhatHasNoCounterpart) {
+TEST(CompareMeasured, ShowsMeasuredAndSimulatedValuesAndListsUnmatchedOnes) {
   const InFreshFolder folder{"compare_measured"};
   write_table("table.csv");
   ASSERT_EQ(say({"fit", "table.csv", "--rate", "5500/s"}).status, 0);

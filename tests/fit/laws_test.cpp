@@ -58,7 +58,7 @@ TEST(ZipfFit, ReportsLargeErrorForNonZipfKeys) {
   EXPECT_GT(max_cdf_error(curve, fit_zipf(curve)), 0.05);
 }
 
-TEST(KeyCensus, CountsASampleOfVeryManyKeys) {
+TEST(KeyCensus, SamplesKeysWhenThereAreTooManyToCount) {
   KeyCensus census;
   constexpr std::size_t kKeys = KeyCensus::kMaxCounted * 5 / 4;
   // Each key occurs twice, and one has a tenth of all rows.
@@ -96,7 +96,7 @@ RateProfile bursts(double on_s, double off_s, double on_rate, double off_rate, d
   return profile;
 }
 
-TEST(Dispersion, IsOneForPoissonArrivals) {
+TEST(Dispersion, IndexOfDispersionIsOneForPoissonArrivals) {
   const RateProfile profile = bursts(1, 1, 1000, 1000, 600);
   const auto all = profile.dispersions();
   ASSERT_FALSE(all.empty());
@@ -105,7 +105,7 @@ TEST(Dispersion, IsOneForPoissonArrivals) {
   EXPECT_FALSE(fit_bursts(all, Rate{1000}, found));
 }
 
-TEST(Dispersion, RecoversOnOffBursts) {
+TEST(Dispersion, FitRecoversOnOffBurstParameters) {
   // 20 ms at 4,000/s, then 60 ms at 1,000/s: 1,750/s on average.
   const RateProfile profile = bursts(0.02, 0.06, 4000, 1000, 600);
   Bursts found;

@@ -19,7 +19,7 @@ void write_file(const std::string& name, const std::string& text) {
   std::ofstream{name, std::ios::binary} << text;
 }
 
-TEST(ReadMeasurements, UnderstandsTheSameTableInManySpellings) {
+TEST(ReadMeasurements, ParsesEquivalentTablesInDifferentNotations) {
   const InFreshFolder folder{"measured_spellings"};
   const std::vector<std::string> tables{
       "operation,seconds,cpu_s,requests,p50_us,p99_us\nget,10,2.5,25000,300,1250\n",
@@ -102,7 +102,7 @@ TEST(ReadMeasurements, ReadsLocustHeyAndJmeter) {
   EXPECT_NEAR(jmeter[0].seconds, 0.5, 1e-6);
 }
 
-TEST(ReadMeasurements, AsksForAnAmbiguousApacheUnit) {
+TEST(ReadMeasurements, AsksForTheUnitOfAmbiguousApacheLatencies) {
   const InFreshFolder folder{"measured_apache"};
   const auto log = [](int duration) {
     std::string text;
@@ -147,7 +147,7 @@ TEST(ReadMeasurements, RejectsAmbiguousMultiCorePercentages) {
   EXPECT_NEAR(read_measurements({.files = {"table.csv"}, .cores = 4})[1].processor_s, 2.4, 1e-9);
 }
 
-TEST(ReadMeasurements, MarksSpansWithALoadChange) {
+TEST(ReadMeasurements, FlagsTimeIntervalsInWhichTheLoadChanges) {
   const InFreshFolder folder{"measured_loads"};
   std::string log = "time,operation,latency_ms\n";
   for (int i = 0; i < 7000; ++i) log += fmt::format("{:.4f},get,0.2\n", 1.7e9 + i * 1e-3);

@@ -120,7 +120,7 @@ TEST(LearnLog, RecoversGroupCommitFlushTime) {
   }
 }
 
-TEST(LearnLog, FindsNoLogUnlessWritesAreSlowerThanReads) {
+TEST(LearnLog, InfersNoCommitLogUnlessWritesAreSlowerThanReads) {
   const CalibratedCosts costs = calibrate_costs(reads_and_writes({}), 1, "measured", built_in());
   EXPECT_FALSE(costs.log.flush.known);
   std::vector<MeasuredSpan> writes = reads_and_writes({.flush_us = 400});
@@ -138,7 +138,7 @@ std::vector<MeasuredSpan> reads_of(const Server& server) {
 
 // A few long pauses decide the p99, so a measurement is accurate to about 10%, and fit's grid of
 // pauses has steps of a third. Seeds are fixed, so the test is deterministic.
-TEST(LearnPauses, PredictTailLatencyAtAHigherLoad) {
+TEST(LearnPauses, CalibratedPausesPredictTailLatencyAtAHigherLoad) {
   const std::vector<MeasuredSpan> spans = reads_of({.pause_us = 2000});
   const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   EXPECT_NEAR(std::log(costs.pauses.share / 0.02), 0, std::log(2));
@@ -147,14 +147,14 @@ TEST(LearnPauses, PredictTailLatencyAtAHigherLoad) {
   EXPECT_NEAR(costs.held_out[0].p99_predicted_us / costs.held_out[0].p99_us, 1, 0.25);
 }
 
-TEST(LearnPauses, FindsNoneWhereQueuesExplainTheLatencies) {
+TEST(LearnPauses, InfersNoPausesIfQueueingExplainsTheLatencies) {
   const CalibratedCosts costs = calibrate_costs(reads_of({}), 1, "measured", built_in());
   EXPECT_EQ(costs.pauses.share, 0);
   EXPECT_FALSE(costs.wake.known);
 }
 
 // The mean of 100,000 costs is accurate to 0.3 us, and a line through four means to about 2 us.
-TEST(LearnCosts, SeparatesWakeCostFromRequestCost) {
+TEST(LearnCosts, CalibrationSeparatesWakeUpTimeFromRequestServiceTime) {
   const CalibratedCosts costs =
       calibrate_costs(reads_of({.wake_us = 40}), 1, "measured", built_in());
   EXPECT_NEAR(costs.reads.request.us, 100, 3);
@@ -200,7 +200,7 @@ TEST(FitCosts, WritesAConfigWithGroupCommit) {
 
 // The only input is a request log with 50% writes. Each p50 rests on at least 10,000 requests, and
 // the cost is calibrated from the rise of latency.
-TEST(FitCosts, FindsTheLogInAMixedRequestLog) {
+TEST(FitCosts, DetectsCommitLogFlushesInAMixedRequestLog) {
   const InFreshFolder folder{"fit_both_at_once"};
   std::ofstream file{"requests.csv"};
   file << "time,operation,latency_ms\n";

@@ -20,7 +20,7 @@ nlohmann::json run_balls_in_bins(const std::string& parameters, std::uint64_t se
   return answer(study::balls_in_bins, parameters, seed);
 }
 
-TEST(BallsInBins, EveryBallIsInABin) {
+TEST(BallsInBins, BinCountsSumToBallCount) {
   for (const char* choices : {"1", "2", "5"}) {
     const auto m = run_balls_in_bins(
         fmt::format(R"({{"bins": 100, "balls": 12345, "choices": {}}})", choices));
@@ -67,7 +67,7 @@ TEST(BallsInBins, EmptyBinCountMatchesTheoryForOneChoice) {
   EXPECT_NEAR(m["bins_by_load"][0][1].get<double>(), n * empty, 5 * std::sqrt(variance));
 }
 
-TEST(BallsInBins, TheSeedDecidesTheResult) {
+TEST(BallsInBins, ResultIsDeterminedByTheSeed) {
   const std::string p = R"({"bins": 1000, "balls": 100000})";
   EXPECT_EQ(run_balls_in_bins(p, 4), run_balls_in_bins(p, 4));
   EXPECT_NE(run_balls_in_bins(p, 4), run_balls_in_bins(p, 5));
@@ -98,7 +98,7 @@ TEST(BallsInBins, WithTwoChoicesTheGapDoesNotGrowWithTheBalls) {
   EXPECT_GT(one.mean, 20 * many.mean) << "with one choice it grows as sqrt(2 (m/n) ln n)";
 }
 
-TEST(Choices, AreDistinctUniformAndPrefixStable) {
+TEST(Choices, CandidateBinsAreDistinctUniformAndPrefixStable) {
   const RandomStream stream{1, Purpose::test};
   std::vector<std::uint32_t> hits(10, 0);
   for (std::uint64_t item = 0; item < 30'000; ++item) {

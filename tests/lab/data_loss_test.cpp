@@ -18,7 +18,7 @@ nlohmann::json run_data_loss(const std::string& parameters, std::uint64_t seed =
 }
 double number(const nlohmann::json& m, const char* name) { return m[name].get<double>(); }
 
-TEST(DataLoss, IsTotalIfAllNodesFail) {
+TEST(DataLoss, AllDataIsLostIfAllNodesFail) {
   for (const char* sets : {"random", "window", "copysets"}) {
     const auto m = run_data_loss(fmt::format(
         R"({{"nodes": 31, "copies_per_node": 30, "failed_fraction": 1, "trials": 3,
@@ -30,7 +30,7 @@ TEST(DataLoss, IsTotalIfAllNodesFail) {
   }
 }
 
-TEST(DataLoss, IsZeroWithFewerFailuresThanReplicas) {
+TEST(DataLoss, NoDataIsLostWithFewerFailuresThanReplicas) {
   for (const char* sets : {"random", "window", "copysets"}) {
     const auto m = run_data_loss(fmt::format(
         R"({{"nodes": 30, "copies_per_node": 30, "failed_fraction": 0.0667, "replica_sets": "{}"}})",
@@ -40,7 +40,7 @@ TEST(DataLoss, IsZeroWithFewerFailuresThanReplicas) {
   }
 }
 
-TEST(DataLoss, AgreesWithTheClosedFormForDisjointGroups) {
+TEST(DataLoss, LossProbabilityAgreesWithTheClosedFormForDisjointGroups) {
   // One permutation has 20 groups of 2 nodes, and 10 of 40 nodes fail. No data are lost if these 10
   // are in different groups, which has the probability C(20, 10) 2^10 / C(40, 10).
   double safe = 1;
@@ -78,7 +78,7 @@ TEST(DataLoss, MeanLossIsIndependentOfPlacementScheme) {
   }
 }
 
-TEST(DataLoss, IsRarerWithFewerReplicaSets) {
+TEST(DataLoss, LossProbabilityIsLowerWithFewerReplicaSets) {
   const auto with = [](const std::string& sets) {
     return number(run_data_loss(R"({"nodes": 500, "copies_per_node": 300, "failed_fraction": 0.02,
         "scatter_width": 10, "trials": 2000, "replica_sets": ")" +

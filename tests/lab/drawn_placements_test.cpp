@@ -17,7 +17,7 @@ double sum(const nlohmann::json& numbers) {
   return all;
 }
 
-TEST(DrawnPlacements, FlowsSumToMovedFraction) {
+TEST(DrawnPlacements, NodeToNodeDataFlowsSumToMovedFraction) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 20000, "nodes": 5, "add": 2,
                                  "remove": 1, "replicas": 2, "strategies": ["modulo", "ring"]})");
   for (const auto& s : m["strategies"]) {
@@ -42,7 +42,7 @@ TEST(DrawnPlacements, FlowsSumToMovedFraction) {
   }
 }
 
-TEST(DrawnPlacements, ListedKeysAreOnTheOwnersOfTheirArcs) {
+TEST(DrawnPlacements, ListedKeysMapToTheOwnersOfTheirRingArcs) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 12, "nodes": 4,
                                  "strategies": [{"strategy": "ring", "virtual_nodes": 3}]})");
   const auto& s = m["strategies"][0];

@@ -58,7 +58,7 @@ TEST_P(ModuloPlacement, KeepsOnlyKeysWithTheSameResidueForBothNodeCounts) {
 }
 
 // Ten partitions on twelve nodes leave two nodes empty: the others have 12/10 of the mean.
-TEST(Placements, ReportImbalanceAfterMembershipChange) {
+TEST(Placements, StudyReportsImbalanceAfterMembershipChange) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"([{"strategy": "directory", "partitions": 10}])", 10, 2, 5, kKeys);
   const auto& of = m["strategies"][0];
@@ -102,7 +102,7 @@ TEST(Placements, CountedMovementMatchesExactHashIntervals) {
   EXPECT_GE(exact, 8U) << "too few strategies report hash intervals";
 }
 
-TEST(Placements, ReportNewOwnersAfterRemoval) {
+TEST(Placements, StudyReportsNewOwnersAfterNodeRemoval) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 20000, "nodes": 10, "remove": 1,
       "strategies": [{"strategy": "ring", "virtual_nodes": 1}, "rendezvous"]})");
   EXPECT_EQ(m["strategies"][0]["remove"]["heirs"], 1) << "the successor on the ring";
@@ -164,7 +164,7 @@ TEST(Placements, SkewedLoadVarianceMatchesIdealHashes) {
   EXPECT_NEAR(mean, law, 6 * std::sqrt(variance));
 }
 
-TEST(Placements, WithWeightsGiveEachNodeItsShare) {
+TEST(Placements, WeightedNodesGetKeysInProportionToWeight) {
   constexpr double kKeys = 200'000;
   const auto m = lab_metrics(R"({"study": "placements", "keys": 200000, "nodes": 4,
       "weights": [{"count": 2, "weight": 3}], "strategies": ["rendezvous"]})");
@@ -217,7 +217,7 @@ TEST(Placements, MovementIsCountedPerReplica) {
 
 // If a weight w of a total W is doubled, the node's share grows from w/W to 2w/(W + w). The
 // difference comes from all other nodes.
-TEST(Placements, MoveOnlyTheDifferenceInShareWhenAWeightChanges) {
+TEST(Placements, WeightChangeMovesOnlyTheDifferenceInKeyShare) {
   constexpr double kKeys = 400'000;
   const auto m = lab_metrics(R"({"study": "placements", "keys": 400000, "nodes": 20, "add": 0,
       "remove": 0, "weights": [{"count": 7, "weight": 2}, {"count": 6, "weight": 3}],
@@ -235,7 +235,7 @@ TEST(Placements, MoveOnlyTheDifferenceInShareWhenAWeightChanges) {
 }
 
 // Moved keys take their load with them. Here one of two keys has 3 of 4 requests.
-TEST(Placements, CountTheLoadThatMoves) {
+TEST(Placements, StudyReportsRequestLoadOfMovedKeys) {
   const InFreshFolder folder{"load_moved"};
   std::ofstream{"keys.txt"} << "a\na\na\nb\n";
   bool only_one = false;
@@ -257,7 +257,7 @@ TEST(Placements, CountTheLoadThatMoves) {
 }
 
 // If another independent hash places the keys, a key keeps its node with probability 1/n.
-TEST(Placements, CountKeysMovedBySwitchingFromFirstStrategy) {
+TEST(Placements, StudyCountsKeysMovedBySwitchingFromFirstStrategy) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["modulo", "jump", "modulo"])", 10, 0, 0, kKeys);
   EXPECT_EQ(m["strategies"][0]["from_first"]["keys_moved_fraction"], 0);
@@ -268,7 +268,7 @@ TEST(Placements, CountKeysMovedBySwitchingFromFirstStrategy) {
 
 // With three replicas in three zones, each zone has a replica of every key, and so a third of all
 // replicas.
-TEST(Placements, SpreadReplicasOverZonesAndRacks) {
+TEST(Placements, ReplicasAreSpreadOverZonesAndRacks) {
   const auto share_of_first = [](const char* spread, int nodes_in_it) {
     const auto m = lab_metrics(fmt::format(
         R"({{"study": "placements", "keys": 20000, "nodes": 12, "replicas": 3, "zones": 3,
@@ -299,7 +299,7 @@ TEST(Placements, ImbalanceRespectsFailureDomainLowerBound) {
   }
 }
 
-TEST(Placements, CountNodesThatAreOutOfBalance) {
+TEST(Placements, StudyCountsNodesThatAreOutOfBalance) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 1000, "nodes": 1000, "add": 0,
       "remove": 0, "strategies": [{"strategy": "ring", "virtual_nodes": 4}]})");
   const auto& exact = m["strategies"][0]["exact_shares"];
@@ -334,7 +334,7 @@ TEST_F(KeyFiles, NegativeNumberIsPartOfKeyNotAHeader) {
   EXPECT_EQ(metrics_of("key,requests\nalice,5\nbob,2\n")["keys"], 2) << "below a header";
 }
 
-TEST_F(KeyFiles, MayHoldKeysOfAnyBytes) {
+TEST_F(KeyFiles, KeysMayContainArbitraryBytes) {
   using namespace std::string_literals;
   const auto m = metrics_of("a\0b\na\0c\na\n\xff\xfe\n\xff\xfd\n"s);
   EXPECT_EQ(m["keys"], 5) << "bytes after a NUL and invalid UTF-8 are significant";
@@ -343,7 +343,7 @@ TEST_F(KeyFiles, MayHoldKeysOfAnyBytes) {
 // Redis puts all keys of a tenant into one slot, by the CRC-16 of the tag. The first of three
 // masters has the slots 0 to 5460, the second those up to 10922. Without tags, 10,000 keys would be
 // even to within 5%.
-TEST_F(KeyFiles, WithHashTagsArePlacedAsInRedis) {
+TEST_F(KeyFiles, KeysWithHashTagsArePlacedAsInRedis) {
   std::string content;
   std::array<double, 3> shares{};
   for (int tenant = 0; tenant < 50; ++tenant) {
@@ -361,7 +361,7 @@ TEST_F(KeyFiles, WithHashTagsArePlacedAsInRedis) {
   EXPECT_EQ(m["strategies"][2]["keys"], m["strategies"][0]["keys"]) << "each has its own hash";
 }
 
-TEST_F(KeyFiles, WithoutAKeyAreRefused) {
+TEST_F(KeyFiles, FileWithoutKeysIsRejected) {
   for (const char* empty : {"", "\n\n"}) {
     try {
       metrics_of(empty);

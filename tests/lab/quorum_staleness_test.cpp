@@ -20,7 +20,7 @@ nlohmann::json staleness(const std::string& parameters) {
                 fmt::format(R"({{"trials": {}, {}}})", kTrials, parameters));
 }
 
-TEST(QuorumStaleness, AgreesWithTheClosedFormForExponentialWriteDelays) {
+TEST(QuorumStaleness, StaleReadProbabilityAgreesWithTheClosedFormForExponentialWriteDelays) {
   // A write reaches each of n replicas after an exponential time with a mean of 10 ms. Other
   // messages take no time, except for read responses, which decide the replica that is read. The
   // write commits when the first replica has it. A read asks this replica with probability 1 / n.
@@ -43,7 +43,7 @@ TEST(QuorumStaleness, AgreesWithTheClosedFormForExponentialWriteDelays) {
   }
 }
 
-TEST(QuorumStaleness, IsZeroIfReadAndWriteQuorumsOverlap) {
+TEST(QuorumStaleness, StaleReadProbabilityIsZeroIfReadAndWriteQuorumsOverlap) {
   for (const char* latencies : {"lnkd_ssd", "lnkd_disk", "ymmr"}) {
     for (const char* coordinator : {"remote", "replica"}) {
       for (int read = 1; read <= 3; ++read) {

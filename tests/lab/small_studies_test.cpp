@@ -41,7 +41,7 @@ TEST(Supermarket, ReportsAllMetricsForFewRequests) {
 
 // The expected tables are Table 1 of the paper, which the defaults give, and those in the tests of
 // go-maglev.
-TEST(MaglevFill, FillsTheTableThatThePaperShows) {
+TEST(MaglevFill, ReproducesTheLookupTableOfTheMaglevPaper) {
   EXPECT_EQ(slots_of("{}"), (std::vector{1, 0, 1, 0, 2, 2, 0}));
   EXPECT_EQ(slots_of(R"({"without": [1]})"), (std::vector{0, 0, 0, 0, 2, 2, 2}));
   const std::string other = R"("backends": [{"offset": 2, "skip": 4}, {"offset": 0, "skip": 5},

@@ -53,7 +53,7 @@ TEST(SizeSplits, HbaseThresholdGrowsWithCubeOfRangeCountUpToLimit) {
   EXPECT_EQ(fixed["split_at"].size(), 1U);
 }
 
-TEST(LoadSplits, UniformKeysHalveInEveryRound) {
+TEST(LoadSplits, UniformRangeLoadHalvesInEverySplitRound) {
   const auto m = by_load(R"({"keys": 65536, "rate": 36000, "threshold": 2500})");
   EXPECT_EQ(m["rounds"], 4) << "ceil(log2(36000 / 2500))";
   EXPECT_EQ(m["by_round"], nlohmann::json::parse("[[0, 1, 36000], [1, 2, 18000], [2, 4, 9000], "
@@ -70,7 +70,7 @@ TEST(LoadSplits, SplittingCannotRelieveASingleHotKey) {
   EXPECT_EQ(m["ranges_above_threshold"], 1);
 }
 
-TEST(LoadSplits, EndWithRangesBelowTheThresholdOrWithASingleKey) {
+TEST(LoadSplits, SplittingStopsWhenRangesAreBelowThresholdOrHoldOneKey) {
   const auto m = by_load(R"({"keys": 1000, "zipf": 0.99, "rate": 36000, "rounds": 1000})");
   // H(1000, 0.99) = 7.73: the first key gets 4657 requests/s, the second 2345.
   EXPECT_EQ(m["ranges_above_threshold"], 1);

@@ -98,14 +98,14 @@ std::uint32_t choices(std::uint32_t workers, double s) {
   return head_choices(head, workers, 1e-4).choices;
 }
 
-TEST(HeadChoices, AgreeWithAnIndependentProgram) {
+TEST(HeadChoices, HotKeyChoiceCountsAgreeWithAnIndependentProgram) {
   EXPECT_EQ(choices(50, 1.0), 6U);
   EXPECT_EQ(choices(100, 1.0), 12U);
   EXPECT_EQ(choices(50, 1.4), 22U);
   EXPECT_EQ(choices(100, 2.0), 95U);
 }
 
-TEST(HeadChoices, AreTwoWithoutHotKeysAndAllWorkersForOneKey) {
+TEST(HeadChoices, ChoiceCountIsTwoWithoutHotKeysAndAllWorkersForASingleKey) {
   EXPECT_EQ(head_choices({}, 50, 1e-4).choices, 2U);
   EXPECT_EQ(head_choices({1.0}, 50, 1e-4).choices, 50U);
 }

@@ -46,7 +46,7 @@ void expect_guarantees(const std::vector<std::uint64_t>& stream, std::size_t cap
   for (std::size_t i = 1; i < top.size(); ++i) RC_ASSERT(top[i - 1].count >= top[i].count);
 }
 
-RC_GTEST_PROP(HeavyHitters, MeetSpaceSavingErrorBounds, ()) {
+RC_GTEST_PROP(HeavyHitters, CountsMeetSpaceSavingErrorBounds, ()) {
   const auto capacity = static_cast<std::size_t>(*rc::gen::inRange(1, 20));
   const auto keys = *rc::gen::inRange<std::uint64_t>(1, 60);
   const auto stream =
@@ -54,7 +54,7 @@ RC_GTEST_PROP(HeavyHitters, MeetSpaceSavingErrorBounds, ()) {
   expect_guarantees(stream, capacity);
 }
 
-RC_GTEST_PROP(HeavyHitters, MeetErrorBoundsOnLongSkewedStreams, (std::uint32_t seed)) {
+RC_GTEST_PROP(HeavyHitters, CountsMeetErrorBoundsOnLongSkewedStreams, (std::uint32_t seed)) {
   const RandomStream random(seed, Purpose::test);
   std::vector<std::uint64_t> stream;
   for (std::uint64_t i = 0; i < 3000; ++i) {
@@ -64,7 +64,7 @@ RC_GTEST_PROP(HeavyHitters, MeetErrorBoundsOnLongSkewedStreams, (std::uint32_t s
   expect_guarantees(stream, 32);
 }
 
-TEST(HeavyHitters, AreExactBelowCapacity) {
+TEST(HeavyHitters, CountsAreExactBelowCapacity) {
   HeavyHitters sketch(8);
   for (std::uint64_t i = 0; i < 8; ++i) {
     for (std::uint64_t n = 0; n <= i; ++n) sketch.add(key(i));

@@ -15,7 +15,7 @@ namespace {
 
 namespace lb = latency_buckets;
 
-TEST(LatencyBuckets, AreContiguousAndNarrow) {
+TEST(LatencyBuckets, HistogramBucketsAreContiguousAndNarrow) {
   for (std::size_t b = 0; b < lb::kCount; ++b) {
     EXPECT_EQ(lb::of(lb::first(b)), b);
     EXPECT_EQ(lb::of(lb::last(b)), b);
@@ -98,7 +98,7 @@ TEST(Histogram, CountsFailuresAsInfiniteLatency) {
   EXPECT_EQ(h.percentile(0.99), 1ms);
 }
 
-TEST(Histogram, SumsBeyondSixtyFourBits) {
+TEST(Histogram, SumDoesNotOverflowAtSixtyFourBits) {
   Histogram h;
   constexpr auto kHuge = Duration{INT64_MAX};
   for (int i = 0; i < 8; ++i) h.add(kHuge);

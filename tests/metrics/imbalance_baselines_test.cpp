@@ -99,7 +99,7 @@ struct Draws {
   }
 };
 
-TEST(Best, LowerBoundNeverExceedsBruteForceOptimum) {
+TEST(Best, ImbalanceLowerBoundNeverExceedsBruteForceOptimum) {
   Draws draw;
   struct Tally {
     int cases{};
@@ -138,7 +138,7 @@ TEST(Best, LowerBoundNeverExceedsBruteForceOptimum) {
 }
 
 // Each node's ideal load is split into keys, so a perfect placement exists.
-TEST(Best, LowerBoundIsOneIfPerfectPlacementExists) {
+TEST(Best, ImbalanceLowerBoundIsOneIfPerfectPlacementExists) {
   Draws draw;
   for (int i = 0; i < 1000; ++i) {
     const std::size_t n = 2 + draw.below(3);
@@ -157,7 +157,7 @@ TEST(Best, LowerBoundIsOneIfPerfectPlacementExists) {
   }
 }
 
-TEST(Best, HotKeyBoundIsShareTimesNodesOverReplicas) {
+TEST(Best, HotKeyImbalanceBoundIsKeyShareTimesNodesOverReplicas) {
   Popularity p;
   p.groups = {{.share_each = 0.065, .keys = 1}, {.share_each = 0.935e-6, .keys = 1e6}};
   const std::vector<double> nodes(100, 1.0);
@@ -166,7 +166,7 @@ TEST(Best, HotKeyBoundIsShareTimesNodesOverReplicas) {
   EXPECT_NEAR(imbalance_lower_bound(p, nodes, {.copies = 8}), 1, 1e-6);
 }
 
-TEST(Best, UniformKeysBoundIsCeilingOfReplicasPerNode) {
+TEST(Best, ImbalanceBoundForUniformKeysIsCeilingOfReplicasPerNode) {
   for (const double keys : {1.0, 3.0, 10.0, 15.0, 1e4, 123457.0}) {
     const std::vector<double> nodes(10, 2.0);
     const double max_per_node = std::ceil(keys * 3 / 10);
@@ -175,7 +175,7 @@ TEST(Best, UniformKeysBoundIsCeilingOfReplicasPerNode) {
   }
 }
 
-TEST(Best, LowerBoundAllowsOneReplicaPerNode) {
+TEST(Best, ImbalanceLowerBoundAllowsOneReplicaPerNode) {
   // With RF 3 on three nodes, each node has every key, whatever its weight.
   const std::vector<double> weights{1, 2, 3};
   EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(1e6), weights, {.copies = 3}), 2, 1e-9);
@@ -187,7 +187,7 @@ TEST(Best, LowerBoundAllowsOneReplicaPerNode) {
 
 // RF 3 in three zones, one of which has a single node. That node has every key, which is 5/3 of the
 // mean over five nodes. With RF 2 it takes only what the larger zones cannot.
-TEST(Best, LowerBoundAccountsForUnequalZones) {
+TEST(Best, ImbalanceLowerBoundAccountsForUnequalZones) {
   const std::vector<double> five(5, 1.0);
   const std::vector<std::uint32_t> zones{0, 1, 2, 0, 1};
   const Popularity keys = uniform_key_popularity(1e6);
@@ -200,7 +200,7 @@ TEST(Best, LowerBoundAccountsForUnequalZones) {
   EXPECT_NEAR(imbalance_lower_bound(keys, five, {.copies = 4, .places = zones}), 5.0 / 4, 1e-6);
 }
 
-TEST(Best, HotKeyBoundIncludesLeaderLoad) {
+TEST(Best, HotKeyImbalanceBoundIncludesLeaderLoad) {
   Popularity p;
   p.groups = {{.share_each = 0.1, .keys = 1}, {.share_each = 0.9e-6, .keys = 1e6}};
   const std::vector<double> nodes(100, 1.0);
@@ -208,7 +208,7 @@ TEST(Best, HotKeyBoundIncludesLeaderLoad) {
               1e-9);
 }
 
-TEST(Best, LowerBoundIsOneWithoutKeysOrNodes) {
+TEST(Best, ImbalanceLowerBoundIsOneWithoutKeysOrNodes) {
   const std::vector<double> nodes(3, 1.0);
   EXPECT_EQ(imbalance_lower_bound({}, nodes, {.copies = 1}), 1);
   EXPECT_EQ(imbalance_lower_bound(uniform_key_popularity(10), {}, {.copies = 1}), 1);

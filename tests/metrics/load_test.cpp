@@ -71,7 +71,7 @@ TEST(Imbalance, LoadProportionalToWeightIsBalanced) {
   EXPECT_DOUBLE_EQ(i.hottest[0].share, 1.0 / 6) << "node 0 wins the tie";
 }
 
-TEST(Imbalance, AllLoadOnOneNodeIsMaximal) {
+TEST(Imbalance, AllLoadOnOneNodeGivesMaximumImbalance) {
   std::vector<double> loads(10, 0.0);
   loads[3] = 5;
   const Imbalance i = imbalance(loads);

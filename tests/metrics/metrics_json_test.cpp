@@ -116,7 +116,7 @@ TEST(MetricsJson, EmptyRunValidatesAgainstSchema) {
   EXPECT_EQ(misfit(Json::parse(metrics_schema()), Json::parse(metrics_json(input))), "");
 }
 
-TEST(MetricsJson, StaysBelowAMegabyte) {
+TEST(MetricsJson, OutputSizeStaysBelowAMegabyte) {
   const Sample r = run(10'000, 3'000'000);
   const std::string text = metrics_json(r.input);
   EXPECT_LT(text.size(), 1'000'000u);
@@ -194,7 +194,7 @@ TEST(JsonSink, AbortsOnDuplicateKey) {
   EXPECT_DEATH(write_twice(), "object keys are unique");
 }
 
-TEST(MetricNames, HavePointerUnitAndMeaning) {
+TEST(MetricNames, EveryMetricHasJsonPointerUnitAndDescription) {
   std::set<std::string> pointers;
   for (const MetricName& n : metric_names()) {
     EXPECT_TRUE(pointers.insert(n.pointer).second) << n.pointer;

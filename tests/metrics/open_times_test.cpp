@@ -206,7 +206,7 @@ RC_GTEST_PROP(InFlightStarts, AgesAreAccurateToAThousandthOfTheRun, ()) {
   RC_ASSERT(i == open.size());
 }
 
-TEST(Lag, AllocatesNothing) {
+TEST(Lag, RecordingLagDoesNotAllocate) {
   Lag lag;
   const std::uint64_t before = allocations();
   for (int i = 0; i < 100'000; ++i) {

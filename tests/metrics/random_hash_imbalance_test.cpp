@@ -134,7 +134,7 @@ struct Case {
   ReplicaConstraints rules;
 };
 
-TEST(Chance, EstimateMatchesAThousandIdealHashes) {
+TEST(Chance, RandomHashImbalanceEstimateMatchesAThousandIdealHashes) {
   const std::vector<Case> cases{
       {"few equal keys", uniform_key_popularity(50), weights(10, {1}), {.copies = 1}},
       {"equal keys, three copies", uniform_key_popularity(1000), weights(10, {1}), {.copies = 3}},
@@ -203,7 +203,7 @@ TEST(Chance, EstimateMatchesAThousandIdealHashes) {
 
 // Expected max/mean for single-choice balls into bins, with K / n keys per node (computed with
 // Boost.Math, exact to the digits shown).
-TEST(Chance, MatchesExpectedMaxLoadOfBallsInBins) {
+TEST(Chance, RandomHashImbalanceMatchesExpectedMaxLoadOfBallsInBins) {
   struct BinsCase {
     double keys_a_node;
     double expected;
@@ -228,7 +228,7 @@ TEST(Chance, RandomHashEstimateIsDeterministicPerSeed) {
 
 // Each case differs from the first in one argument. Each is computed twice in this thread and
 // compared with a new thread, whose cache is empty.
-TEST(Chance, CacheKeyCoversEveryArgument) {
+TEST(Chance, RandomHashEstimateCacheIsKeyedByEveryArgument) {
   struct Arguments {
     std::string name{"first"};
     Popularity popularity{uniform_key_popularity(100)};

@@ -206,7 +206,7 @@ TEST(Recorder, AllocatesNothingForARequest) {
   EXPECT_EQ(allocations() - before, 0u);
 }
 
-TEST(Recorder, CountsRanksOfTheTopKeys) {
+TEST(Recorder, CountsRequestsByPopularityRankOfTheTopKeys) {
   Recorder recorder(small_setup());
   for (std::uint64_t rank = 0; rank < 100; ++rank) recorder.count_rank(rank);
   EXPECT_EQ(recorder.ranks().drawn, 100u);

@@ -30,7 +30,7 @@ Recorder::Sample sample_of(const std::vector<Duration>& latencies, std::uint64_t
   return s;
 }
 
-TEST(SampleSums, ScaleCountsBySampleWeight) {
+TEST(SampleSums, CountsAreScaledBySampleWeight) {
   Samples all{1};
   all.add(sample_of({1ms, 2ms, 3ms}, 1), 10, 100);
   all.add(sample_of({5ms}), 1, 100);
@@ -44,7 +44,7 @@ TEST(SampleSums, ScaleCountsBySampleWeight) {
   EXPECT_DOUBLE_EQ(all.all().in_system_ns, 110);
 }
 
-TEST(SampleSums, RoundTotalRatherThanEachBucket) {
+TEST(SampleSums, ScalingRoundsTheTotalRatherThanEachHistogramBucket) {
   Samples all{1};
   std::vector<Duration> apart;
   for (int i = 1; i <= 1000; ++i) apart.push_back(i * 1ms);
@@ -116,7 +116,7 @@ TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
 // With 70 requests, half of all runs see none above the true p99, so its interval has no upper
 // bound. The samples are identical here, but the error is still that of 70 draws: the p90 lies
 // between the observed p83 and p97 (0.9 ± 1.96 * sqrt(0.09 / 70)).
-TEST(SampleErrors, AreNoSmallerThanOrderStatisticsAllow) {
+TEST(SampleErrors, ConfidenceIntervalsAreNoSmallerThanOrderStatisticsAllow) {
   Samples all{1};
   for (int s = 0; s < 7; ++s) {
     std::vector<Duration> latencies;
@@ -127,7 +127,7 @@ TEST(SampleErrors, AreNoSmallerThanOrderStatisticsAllow) {
   EXPECT_NEAR(all.percentile_error(all.every_operation(), 0.9).value(), 10.0 / 90, 0.02);
 }
 
-TEST(SampleErrors, AreZeroIfFullySimulatedAndUnknownForOneSample) {
+TEST(SampleErrors, SamplingErrorIsZeroIfFullySimulatedAndUnknownForOneSample) {
   Samples whole{1};
   whole.add(sample_of({1ms, 2ms, 3ms}, 1), 1, 5);
   EXPECT_EQ(whole.failures_error(whole.every_operation()), 0.0);

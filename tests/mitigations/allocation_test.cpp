@@ -29,7 +29,7 @@ constexpr const char* kSteady = R"({
   "clients": { "timeout": "100ms", "retries": 1 }
 })";
 
-TEST(MitigationAllocation, NoneInHalfAMillionRequestsOnceEveryKeyIsWritten) {
+TEST(MitigationAllocation, RequestsDoNotAllocateOnceEveryKeyIsWritten) {
   const ConfigFile config = config_from_text(kSteady, "steady", {}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 31s);
   EXPECT_GE(counted.requests, 500'000u);

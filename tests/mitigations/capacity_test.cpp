@@ -129,7 +129,7 @@ TEST(Capacity, ReadsAndWritesHaveSeparateBudgets) {
   EXPECT_NEAR(written, 100, 1);
 }
 
-TEST(Capacity, UnitsRoundUpToWholePages) {
+TEST(Capacity, CapacityUnitsRoundUpToWholePages) {
   EXPECT_EQ(Capacity::read_units(Bytes{0}), 1);
   EXPECT_EQ(Capacity::read_units(Bytes{4096}), 1);
   EXPECT_EQ(Capacity::read_units(Bytes{4097}), 2);
@@ -163,7 +163,7 @@ TEST(AdaptiveCapacity, LendsOnlyUnusedQuota) {
   }
 }
 
-TEST(SplitForHeat, HelpsSeveralHotKeysButNotASingleOne) {
+TEST(SplitForHeat, SplittingHelpsSeveralHotKeysButNotASingleOne) {
   CapacityConfig config = table_config(4000, 1);
   config.partition_read_units = Rate{550};
   const std::vector<Demand> many{{{0.1, 0.6}, 1000}};
@@ -182,7 +182,7 @@ TEST(SplitForHeat, HelpsSeveralHotKeysButNotASingleOne) {
   EXPECT_EQ(of_one_and_more.capacity.budgets().size(), 1u);
 }
 
-TEST(SplitForHeat, HalvesTheQuotaUnlessAdaptiveCapacityLendsIt) {
+TEST(SplitForHeat, SplittingHalvesTheQuotaUnlessAdaptiveCapacityLendsIt) {
   // Two adjacent hot keys request the table's whole quota of 1,000; the partition limit is 600.
   CapacityConfig config = table_config(1000, 1);
   config.partition_read_units = Rate{600};

@@ -46,7 +46,7 @@ TEST(Coalescing, AJoinedReadMayBeStaleAndIsCounted) {
   EXPECT_LT(m["/mitigations/coalescing/staleness_mean_us"], 376);
 }
 
-TEST(Coalescing, FollowersShareTheLeadersFailure) {
+TEST(Coalescing, CoalescedReadsFailWhenTheInFlightReadFails) {
   // One core, a 50 ms service time and a queue of 1: coalesced reads are rejected together.
   const Metrics m = run(kOneKey, {"cluster.node.servers=1", "cluster.node.queue=1",
                                   "cluster.node.service.get=50ms", "workload.keys.count=100"});

@@ -67,7 +67,7 @@ std::string mitigation_setting(const std::string& mitigation) {
   return "store.mitigations=[" + mitigation + "]";
 }
 
-TEST(Salted, SaltedKeysAreFarApartAndSaltZeroIsTheKey) {
+TEST(Salted, SaltedKeysAreFarApartAndSaltZeroKeepsTheOriginalKey) {
   const Key key{.hash = 12345, .position = UINT64_MAX / 3};
   EXPECT_EQ(Salted::name(key, 0, 8), key);
   std::set<std::uint64_t> hashes;
@@ -80,7 +80,7 @@ TEST(Salted, SaltedKeysAreFarApartAndSaltZeroIsTheKey) {
   EXPECT_EQ(eighths.size(), 8u) << "salted keys fall into different ranges too";
 }
 
-TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
+TEST(KeyCopies, HotKeyReplicasReduceLoadImbalanceToTheMonteCarloEstimate) {
   // Without mitigation, the load imbalance is at least 64 x 0.065 = 4.2.
   const Metrics plain = run(kSkewed);
   EXPECT_GT(plain["/hotspot/node_requests/max_over_mean"], 4.1);
@@ -97,7 +97,7 @@ TEST(KeyCopies, ReduceLoadImbalanceToTheMonteCarloEstimate) {
   EXPECT_NEAR(one["/hotspot/node_requests/max_over_mean"], 2.8, 0.4);
 }
 
-TEST(KeyCopies, WritesGoToEveryCopyAndReadsToOne) {
+TEST(KeyCopies, WritesGoToEveryHotKeyReplicaAndReadsToOne) {
   const Metrics m =
       run(kSkewed, {R"(workload.mix={"get":0.9,"put":0.1})",
                     mitigation_setting(R"({"kind":"key_copies","salts":4,"keys":"all"})")});
@@ -109,7 +109,7 @@ TEST(KeyCopies, WritesGoToEveryCopyAndReadsToOne) {
   EXPECT_EQ(m["/replication/acknowledged_writes_lost"], 0);
 }
 
-TEST(KeyCopies, AreCreatedByTheFirstReadAndThenServeReads) {
+TEST(KeyCopies, HotKeyReplicasAreCreatedByTheFirstReadAndThenServeReads) {
   // Clients never write, so a read creates the copies: one write per additional salted key.
   const Metrics m = run(kSkewed, {"workload.keys.count=1", "workload.arrivals.rate=2000",
                                   "warmup=0s", "workload.keys.distribution=uniform",
@@ -154,7 +154,7 @@ TEST(Salting, FanOutReadCountsAsOneStaleRead) {
   EXPECT_LE(m["/replication/stale_fraction"], 1);
 }
 
-TEST(Salting, DividesTheWritesToAHotKey) {
+TEST(Salting, SpreadsWritesToAHotKeyOverItsSalts) {
   const std::vector<std::string> writes{R"(workload.mix={"put":1})"};
   EXPECT_GT(run(kSkewed, writes)["/hotspot/node_requests/max_over_mean"], 4.1);
   const Metrics m = run(

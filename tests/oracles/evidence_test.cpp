@@ -86,7 +86,7 @@ double ring_imbalance(std::uint64_t seed) {
 }
 
 // A run measures the share with some noise. The share itself can be predicted for every seed.
-TEST(Evidence, PredictionsNarrowIntervalsAndKeepCoverage) {
+TEST(Evidence, PredictionsNarrowConfidenceIntervalsAndKeepCoverage) {
   const Normals draw;
   std::vector<double> shares;
   double truth = 0;

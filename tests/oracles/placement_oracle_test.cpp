@@ -82,7 +82,7 @@ TEST(RingOracle, ShareVarianceMatchesBetaDistribution) {
 
 // An ideal hash and keys of popularity p: CV^2 = (n-1)*S2 + (1-S2)*C with S2 = sum of p^2 and C the
 // squared CV of the shares: 0 if they are even, (n-1)/(nv+1) on a ring.
-TEST(SkewLaw, HoldsForEveryHashStrategy) {
+TEST(SkewLaw, LoadSkewFormulaHoldsForEveryHashStrategy) {
   constexpr std::uint32_t kNodes = 20;
   constexpr std::uint32_t kVirtualNodes = 16;
   constexpr std::size_t kRanks = 2000;
@@ -135,7 +135,7 @@ void expect_binomial(double fraction, double p, double rf = 1) {
 }
 
 // From a to b nodes a key stays with probability min(a,b)/lcm(a,b).
-TEST(ModuloOracle, MovesNearlyEverything) {
+TEST(ModuloOracle, NodeCountChangeMovesNearlyAllKeys) {
   const auto modulo = strategy("modulo");
   expect_binomial(moved(*modulo, cluster_of(10), cluster_of(11)).keys_moved_fraction, 10.0 / 11);
   expect_binomial(moved(*modulo, cluster_of(11), cluster_of(10)).keys_moved_fraction, 10.0 / 11);
@@ -174,7 +174,7 @@ TEST(JumpOracle, RarelyMovesSecondReplicasBetweenExistingNodes) {
 }
 
 // A chi-square test that jump hash fills its buckets evenly.
-TEST(JumpOracle, SharesAreEven) {
+TEST(JumpOracle, NodesOwnEqualKeyShares) {
   constexpr std::uint32_t kBuckets = 50;
   std::vector<double> count(kBuckets, 0);
   for (const Key& key : random_keys(kKeys)) count[jump_hash(key.hash, kBuckets)] += 1;
@@ -203,7 +203,7 @@ TEST(RendezvousOracle, MovesMinimumFractionOfKeys) {
 }
 
 // Schindelhauer and Schomaker: shares are w/W; doubling one of n equal weights moves 2/(n+1) - 1/n.
-TEST(RendezvousOracle, FollowsWeightsExactly) {
+TEST(RendezvousOracle, KeySharesAreProportionalToNodeWeights) {
   const auto rendezvous = strategy("rendezvous");
   auto input = cluster_of(12);
   double weights = 0;
@@ -226,7 +226,7 @@ TEST(RendezvousOracle, FollowsWeightsExactly) {
 }
 
 // Join: the new node's share is Beta(v, nv). Leave: the leaver's was Beta(v, (n-1)v).
-TEST(RingOracle, MovesMinimumFractionOnAverage) {
+TEST(RingOracle, MembershipChangeMovesMinimumKeyFractionOnAverage) {
   constexpr double kVirtualNodes = 16;
   constexpr std::uint64_t kSeeds = 400;
   const auto ring = strategy("ring", "virtual_nodes", 16);
@@ -258,7 +258,7 @@ TEST(RingOracle, MovesMinimumFractionOnAverage) {
 }
 
 // A node of weight w among W has w*v of W*v tokens: its share is Beta(wv, (W-w)v).
-TEST(RingOracle, FollowsWeights) {
+TEST(RingOracle, KeySharesAreProportionalToNodeWeights) {
   constexpr double kVirtualNodes = 16;
   constexpr std::uint64_t kSeeds = 400;
   const auto ring = strategy("ring", "virtual_nodes", 16);
@@ -278,7 +278,7 @@ TEST(RingOracle, FollowsWeights) {
 }
 
 // Equal ranges, P of them: the new node takes floor(P/(n+1)), a leaver had floor or ceil of P/n.
-TEST(RangeOracle, MovesMinimumFractionWithinOneRange) {
+TEST(RangeOracle, MovedKeyFractionIsWithinOneRangeOfTheMinimum) {
   constexpr double kRanges = 4096;
   const auto range = strategy("range");
   const auto exactly = [&](const PlacementInput& from, const PlacementInput& to) {
@@ -295,7 +295,7 @@ TEST(RangeOracle, MovesMinimumFractionWithinOneRange) {
   }
 }
 
-TEST(RangeOracle, FollowsWeightsToWithinOneRange) {
+TEST(RangeOracle, KeySharesMatchNodeWeightsToWithinOneRange) {
   auto input = cluster_of(9);
   for (std::size_t i = 0; i < 9; ++i) {
     input.membership.members[i].weight = 1 + static_cast<double>(i % 3);  // 18 in all

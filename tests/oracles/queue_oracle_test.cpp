@@ -173,7 +173,7 @@ Process clients_that_upload(Cluster& cluster, Distribution bytes, double load, s
     upload(cluster, sizes.draw(random_stream.bits({i}).a), waits);
   }
 }
-TEST(Interface, UploadWaitMatchesPollaczekKhinchine) {
+TEST(Interface, NetworkUploadWaitMatchesPollaczekKhinchine) {
   for (const Distribution& bytes : {Distribution::constant(1e6), Distribution::uniform(0, 2e6)}) {
     Simulation s;
     ClusterConfig c;

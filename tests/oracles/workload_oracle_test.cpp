@@ -307,7 +307,7 @@ std::vector<double> gaps_s(const ArrivalsConfig& c, std::size_t n, std::uint64_t
   return gaps;
 }
 
-TEST(Poisson, GapsHaveExponentialMeanAndVariance) {
+TEST(Poisson, InterarrivalTimesHaveExponentialMeanAndVariance) {
   constexpr std::size_t kGaps = 200'000;
   for (const double rate : {100.0, 1e6, 5e8}) {
     ArrivalsConfig c;
@@ -327,7 +327,7 @@ TEST(Poisson, GapsHaveExponentialMeanAndVariance) {
   }
 }
 
-TEST(Constant, GapsAreEqualAndNothingDrifts) {
+TEST(Constant, InterarrivalTimesAreEqualWithoutDrift) {
   ArrivalsConfig c;
   c.process = ArrivalProcess::constant;
   c.rate = Rate{3};
@@ -362,7 +362,7 @@ TEST(OnOff, PhaseRatesAndMeanRateMatchConfig) {
   EXPECT_EQ(mean_rate(c, 60s), Rate{1000});
 }
 
-TEST(Diurnal, CountsFollowTheSine) {
+TEST(Diurnal, ArrivalCountsFollowTheSinusoidalRate) {
   ArrivalsConfig c;
   c.process = ArrivalProcess::diurnal;
   c.rate = Rate{1000};

@@ -55,7 +55,7 @@ INSTANTIATE_TEST_SUITE_P(
         OrderFanOut{"ByCustomerWithIndexOfIds", R"("by_order": "global")", 2, 1, 1, 10}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(OrderLayouts, TouchExpectedNumberOfPartitions) {
+TEST_P(OrderLayouts, RequestsTouchExpectedNumberOfPartitions) {
   const Json m = metrics_of(GetParam().orders, kLightLoad);
   const auto touched = [&](const char* op) {
     return m["ops"][op]["partitions_touched"].get<double>();
@@ -151,7 +151,7 @@ TEST(Orders, AcknowledgedOrdersReachAllIndexesDespiteFaults) {
   EXPECT_GT(half_written, 0u) << "no crash interrupted a write";
 }
 
-TEST(Orders, StayInDoubtUntilCoordinatorRecovers) {
+TEST(Orders, TransactionsStayInDoubtUntilCoordinatorRecovers) {
   Json in_doubt_metrics;
   for (std::uint64_t seed = 1; in_doubt_metrics.is_null() && seed <= 20; ++seed) {
     const Json m = RandomFaultRun{seed}.run_with(R"("by_time": "global", "commit": "two_phase")");
@@ -246,7 +246,7 @@ TEST(Orders, ListLengthIsCappedByExistingOrders) {
   EXPECT_GT(whole_lists, 0U);
 }
 
-TEST(Orders, ListOfSplitCustomerReadsAllItsPartitions) {
+TEST(Orders, ListingOrdersOfASplitCustomerReadsAllItsPartitions) {
   const char* busy = R"("duration": "6s", "warmup": "3s", "cluster": { "nodes": 20 },
     "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "place": 0.5, "list": 0.5 },
                   "keys": { "count": "10k", "distribution": { "zipf": 1.2 } } })";

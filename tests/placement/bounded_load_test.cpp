@@ -165,7 +165,7 @@ TEST(BoundedLoad, RejectsWeightTooLowForOneToken) {
 
 // Expected values use integer ceil(), since hundredths of epsilon and tenths of a weight are not
 // exact in binary.
-TEST(BoundedCaps, MatchExactDecimalArithmetic) {
+TEST(BoundedCaps, LoadCapsMatchExactDecimalArithmetic) {
   for (std::uint64_t hundredths = 0; hundredths <= 300; ++hundredths) {
     const double epsilon = static_cast<double>(hundredths) / 100;
     for (const std::uint64_t partitions : {7u, 1000u, 65'536u, 100'000u}) {
@@ -191,7 +191,7 @@ TEST(BoundedCaps, MatchExactDecimalArithmetic) {
   }
 }
 
-TEST(BoundedCaps, HandleExtremeEpsilonAndWeights) {
+TEST(BoundedCaps, LoadCapsHandleExtremeEpsilonAndWeights) {
   std::vector<Member> members(2);
   members[1].weight = 1e9;
   EXPECT_EQ(bounded_caps(1e6, 100, members), (std::vector<std::uint64_t>{1, 100}));

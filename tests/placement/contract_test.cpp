@@ -122,7 +122,7 @@ TEST_P(PlacementContract, JoinThenLeaveRestoresPlacement) {
   EXPECT_GT(changed, 0u);
 }
 
-TEST_P(PlacementContract, SizeMatchesFactoryPrediction) {
+TEST_P(PlacementContract, PartitionCountAndMemoryMatchFactoryPrediction) {
   for (const std::uint32_t nodes : {2U, 20U}) {
     const auto input = cluster_of(nodes, 3, Spread::rack);
     const std::optional<PlacementSize> size = GetParam()->make()->size(input);

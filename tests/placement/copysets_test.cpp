@@ -41,7 +41,7 @@ Sets sets_of(const Placement& placement) {
   return found;
 }
 
-TEST(Copysets, CountMatchesScatterWidth) {
+TEST(Copysets, CopysetCountMatchesScatterWidth) {
   for (const Spread spread : {Spread::node, Spread::rack, Spread::zone}) {
     for (const std::uint32_t width : {4u, 8u, 15u}) {
       const Sets found =

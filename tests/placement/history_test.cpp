@@ -137,7 +137,7 @@ TEST_P(RemovableBuckets, MovementIsMinimalForLeavesThenJoins) {
   }
 }
 
-TEST_P(RemovableBuckets, StayBalancedUnderRandomChurn) {
+TEST_P(RemovableBuckets, BucketsStayBalancedUnderRandomChurn) {
   ChangingCluster cluster{GetParam(), 20, 4000};
   const RandomStream stream{11, Purpose::test};
   for (std::uint32_t step = 0; step < 200; ++step) {
@@ -192,7 +192,7 @@ TEST_P(RemovableBuckets, ReplacementNodeInheritsKeys) {
   EXPECT_LT(cluster.imbalance_z_score(), kSigmas);
 }
 
-TEST_P(RemovableBuckets, IgnorePreviousPlacementOfAnotherStrategy) {
+TEST_P(RemovableBuckets, PreviousPlacementOfAnotherStrategyIsIgnored) {
   const auto ring = strategy("ring")->build(cluster_of(9));
   auto input = cluster_of(10);
   const auto fresh = strategy(GetParam())->build(input);

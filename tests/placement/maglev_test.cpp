@@ -44,7 +44,7 @@ std::vector<double> slots_held(const Placement& placement, const PlacementInput&
   return held;
 }
 
-TEST(Maglev, GivesEqualNodesSlotsThatDifferByOneAtMost) {
+TEST(Maglev, SlotCountsOfEqualNodesDifferByAtMostOne) {
   for (const std::uint32_t nodes : {1u, 7u, 100u, 251u}) {
     const auto input = cluster_of(nodes);
     const auto placement = strategy("maglev", "table_size", 251)->build(input);
@@ -88,7 +88,7 @@ TEST(Maglev, MovementIsNearMinimal) {
   }
 }
 
-TEST(Maglev, RefusesTablesThatAreNotPrimeOrTooSmall) {
+TEST(Maglev, RejectsTableSizesThatAreNotPrimeOrTooSmall) {
   EXPECT_EQ(strategy("maglev", "table_size", 65536)->objection(cluster_of(3)),
             "a table of 65536 slots (/store/placement/table_size) is not of prime size; try 65537");
   EXPECT_EQ(strategy("maglev", "table_size", 7)->objection(cluster_of(8)),

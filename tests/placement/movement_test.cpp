@@ -57,7 +57,7 @@ TEST(PairReplicas, SurplusReplicasAreDropped) {
   expect_pairs(nodes({1, 2, 3}), nodes({4}), {{1, 4, false}});
 }
 
-TEST(LeastFraction, EqualsShareOfAddedNodesForEqualWeights) {
+TEST(LeastFraction, MinimumMovedFractionEqualsShareOfAddedNodesForEqualWeights) {
   const auto of = [](std::uint32_t before, std::uint32_t after, std::size_t replicas) {
     return min_moved_fraction(cluster_of(before).membership, cluster_of(after).membership,
                               replicas);
@@ -70,13 +70,13 @@ TEST(LeastFraction, EqualsShareOfAddedNodesForEqualWeights) {
   EXPECT_DOUBLE_EQ(of(2, 3, 3), 1.0 / 3);  // two replicas of each key become three
   EXPECT_DOUBLE_EQ(of(3, 2, 3), 0.0);
 }
-TEST(LeastFraction, FollowsWeights) {
+TEST(LeastFraction, MinimumMovedFractionFollowsNodeWeights) {
   const auto twenty = cluster_of(20).membership;
   auto one_doubled = twenty;
   one_doubled.members[7].weight = 2;
   EXPECT_NEAR(min_moved_fraction(twenty, one_doubled, 1), 2.0 / 21 - 1.0 / 20, 1e-15);
 }
-TEST(LeastFraction, CapsANodeAtOneReplicaPerKey) {
+TEST(LeastFraction, MinimumMovedFractionCapsANodeAtOneReplicaPerKey) {
   // A node of weight 10 among four of weight 1 holds all keys, not 10/14 of three replicas.
   auto before = cluster_of(4).membership;
   auto after = before;
@@ -108,7 +108,7 @@ double moved_by_brute_force(const Placement& before, const Placement& after) {
   return static_cast<double>(joined / 0x1p64L / static_cast<long double>(copies));
 }
 
-TEST(Movement, IsExactOverIntervals) {
+TEST(Movement, MovedFractionIsExactForIntervalBasedPlacements) {
   for (const char* name : {"ring", "range"}) {
     const auto factory = strategy(name);
     for (const auto& after : {cluster_of(9, 3), cluster_of(12, 3), cluster_of(2, 3)}) {

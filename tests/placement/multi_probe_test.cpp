@@ -60,7 +60,7 @@ std::uint64_t siphash(std::string_view text, std::uint64_t seed) {
 }
 
 // go-mpchash's compatibility file: 6000 buckets, seeds 1 and 2, 21 probes.
-TEST(MultiProbeRing, PutsKeysWhereGoMpchashDoes) {
+TEST(MultiProbeRing, KeyPlacementMatchesGoMpchashLibrary) {
   std::vector<RingToken> points;
   for (std::uint32_t i = 1; i <= 6000; ++i) {
     points.push_back({siphash("shard-" + std::to_string(i), 0), i});

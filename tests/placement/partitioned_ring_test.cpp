@@ -42,7 +42,7 @@ double efficiency(const Placement& placement, std::uint32_t nodes) {
 
 // S = 30 nodes, N = 3 replicas, as in Dynamo's figure 8: a reference simulation independent of this
 // code. Within 0.02 and 5.5 standard errors (4e-8 two-sided) of the mean over 40 seeds.
-TEST(PartitionedRing, IsAsEfficientAsTheReferenceSimulation) {
+TEST(PartitionedRing, LoadBalancingEfficiencyMatchesTheReferenceSimulation) {
   struct Row {
     const char* tokens;
     // With 1, 4, 16, 64 and 256 tokens per node, Q = 30 times that.

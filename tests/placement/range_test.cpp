@@ -17,7 +17,7 @@ namespace {
 
 using namespace placement_tests;
 
-TEST(Range, CutsEvenlyWithoutASample) {
+TEST(Range, SplitsKeySpaceEvenlyWithoutAKeySample) {
   const auto range = strategy("range", "partitions", 3)->build(cluster_of(2));
   const auto pieces = range->pieces();
   ASSERT_EQ(pieces.size(), 3u);
@@ -27,7 +27,7 @@ TEST(Range, CutsEvenlyWithoutASample) {
   EXPECT_TRUE(range->keeps_order());
 }
 
-TEST(Range, CutsASampleIntoEqualCounts) {
+TEST(Range, SplitsAKeySampleIntoRangesOfEqualKeyCount) {
   auto input = cluster_of(4);
   // Positions crowd at the low end: squares of evenly spaced values.
   for (std::uint64_t i = 0; i < 8000; ++i) input.sorted_positions.push_back(i * i * 1000);

@@ -24,7 +24,7 @@ TEST(PortableLog, IsTheNaturalLogarithm) {
   EXPECT_EQ(portable_log(1), 0);
 }
 
-TEST(Election, EqualWeightFastPathMatchesWeightedPath) {
+TEST(Election, RendezvousEqualWeightFastPathMatchesWeightedPath) {
   // Equal weights are compared as integers. A weight of nearly 1 makes the code compare logarithms,
   // with the same result.
   auto members = cluster_of(20, 3).membership.members;
@@ -41,7 +41,7 @@ TEST(Election, EqualWeightFastPathMatchesWeightedPath) {
   }
 }
 
-TEST(Election, ReplicaChoiceMatchesFullRanking) {
+TEST(Election, RendezvousReplicaChoiceMatchesFullRanking) {
   auto members = cluster_of(30, 5).membership.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
     members[i].weight = 1 + static_cast<double>(i % 4);

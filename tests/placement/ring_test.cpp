@@ -92,7 +92,7 @@ TEST(Ring, RejectsTooManyTokens) {
             "virtual_nodes per node (/store/placement/virtual_nodes)");
 }
 
-TEST(PlacementsOfEqualNodes, RejectUnequalWeights) {
+TEST(PlacementsOfEqualNodes, UnweightedStrategiesRejectUnequalWeights) {
   auto input = cluster_of(3);
   input.membership.members[1].weight = 2;
   for (const char* name : {"modulo", "jump", "anchor", "dx", "memento"}) {

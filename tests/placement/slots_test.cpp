@@ -41,7 +41,7 @@ TEST(RedisSlot, MatchesPublishedVectors) {
   EXPECT_EQ(redis_slot("no}tag{here"), crc16_xmodem("no}tag{here") % 16384u);
 }
 
-TEST(ContiguousSlots, MatchRedisCliClusterCreate) {
+TEST(ContiguousSlots, SlotRangesMatchRedisCliClusterCreate) {
   // `redis-cli --cluster create` of three masters: 0 - 5460, 5461 - 10922, 10923 - 16383.
   const auto slots = contiguous_slots(16384, cluster_of(3).membership.members);
   EXPECT_EQ(std::ranges::lower_bound(slots, 1u) - slots.begin(), 5461);
@@ -69,7 +69,7 @@ TEST(Slots, JoinMovesFloorOfFairShareToNewNode) {
   for (const Flow& f : m.flows) EXPECT_EQ(f.destination, NodeId{6});
 }
 
-TEST(Slots, DoNotMoveWithoutMembershipChange) {
+TEST(Slots, HashSlotsDoNotMoveWithoutMembershipChange) {
   const auto factory = strategy("slots");
   auto input = cluster_of(10, 3, Spread::rack);
   const auto first = factory->build(input);
@@ -121,7 +121,7 @@ TEST(Slots, RebalancingMovesMinimumNumberOfSlots) {
   }
 }
 
-TEST(Slots, RejectTooFewSlotsForTheNodes) {
+TEST(Slots, TooFewHashSlotsForTheNodeCountAreRejected) {
   EXPECT_EQ(strategy("slots", "slots", 4)->objection(cluster_of(5)),
             "4 slots (/store/placement/slots) are too few for 5 nodes: a node of weight 1 "
             "(/cluster/node/weight, /cluster/classes) would get less than one slot; use at least 5 "

@@ -22,14 +22,14 @@ TEST(MoveHistory, DetectsRepeatedAndReturningMoves) {
   EXPECT_TRUE(back.returned);
 }
 
-TEST(MoveHistory, OtherReplicaOrPartitionIsNotARepeat) {
+TEST(MoveHistory, MoveOfAnotherReplicaOrPartitionIsNotCountedAsRepeated) {
   MoveHistory history{60s};
   history.record(kHot, kA, kB, kStart + 1s);
   EXPECT_FALSE(history.record(kHot, kC, NodeId{7}, kStart + 2s).repeated);
   EXPECT_FALSE(history.record(PartitionId{4}, kB, kA, kStart + 3s).returned);
 }
 
-TEST(MoveHistory, ForgetsAfterTheWindow) {
+TEST(MoveHistory, ForgetsMovesOlderThanTheWindow) {
   MoveHistory history{60s};
   history.record(kHot, kA, kB, kStart + 1s);
   const auto back = history.record(kHot, kB, kA, kStart + 61s);

@@ -106,7 +106,7 @@ std::vector<const PlannerKind*> load_based_planners() {
   return all;
 }
 
-RC_GTEST_PROP(Planners, NeverRaiseMaxLoadOrReduceRackSpread, ()) {
+RC_GTEST_PROP(Planners, PlannedMovesNeverRaiseMaxLoadOrReduceRackSpread, ()) {
   const PlanWorld world = random_plan_world();
   for (const PlannerKind* kind : load_based_planners()) {
     const auto moves = kind->plan(world.input(*rc::gen::elementOf(std::vector{0.0, 0.1, 0.5})));
@@ -126,7 +126,7 @@ RC_GTEST_PROP(Planners, NeverRaiseMaxLoadOrReduceRackSpread, ()) {
   }
 }
 
-RC_GTEST_PROP(Planners, RespectMoveLimitAndAreDeterministic, ()) {
+RC_GTEST_PROP(Planners, PlansRespectMoveLimitAndAreDeterministic, ()) {
   const PlanWorld world = random_plan_world();
   const auto limit = *rc::gen::inRange<std::size_t>(1, 6);
   for (const PlannerKind* kind : load_based_planners()) {
@@ -202,7 +202,7 @@ RC_GTEST_PROP(Planners, GreedyIsWithinApproximationBoundOfOptimum, ()) {
   RC_ASSERT(reached <= (2 - 2.0 / (nodes + 1)) * best + 1e-9);
 }
 
-TEST(Planners, ReportReasonAndRejectedTargets) {
+TEST(Planners, PlannedMovesReportTheirReasonAndRejectedTargetNodes) {
   PlanWorld world;
   for (std::uint32_t i = 0; i < 4; ++i) world.nodes.push_back(plan_node(i, 4));
   // Partition 0 has replicas at 0 and 1; node 1 is the least loaded but has a replica.

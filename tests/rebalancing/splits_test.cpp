@@ -50,7 +50,7 @@ TEST(Splits, PartitionAboveCpuThresholdSplits) {
   EXPECT_DOUBLE_EQ(now.partitions[2].work, 0.3);
 }
 
-TEST(Splits, LeaveASingleHotKeyAlone) {
+TEST(Splits, PartitionWithASingleHotKeyIsNotSplit) {
   const std::vector before{measured(0, UINT64_MAX, 100, 5000)};
   std::vector<std::uint64_t> requested(90, 7777);
   for (std::uint64_t i = 0; i < 10; ++i) requested.push_back(100'000 + i);
@@ -80,13 +80,13 @@ TEST(Merges, ColdNeighborsMergeOntoReplicasOfTheLarger) {
   EXPECT_EQ(now.partitions[0].piece.located.replicas[0], NodeId{5});
 }
 
-TEST(Merges, AreSkippedIfResultIsNearSplitThreshold) {
+TEST(Merges, MergeIsSkippedIfMergedPartitionIsNearSplitThreshold) {
   const std::vector before{measured(0, 99, 40, 1), measured(1, UINT64_MAX, 40, 1)};
   const SplitRule rule{.above_bytes = 150, .below_bytes = 50};
   EXPECT_EQ(resize_partitions(before, rule, {}, {}).merges, 0u);
 }
 
-RC_GTEST_PROP(Splits, CoverKeySpaceAndConserveBytesAndRates, ()) {
+RC_GTEST_PROP(Splits, SplitPartitionsCoverKeySpaceAndConserveBytesAndRates, ()) {
   const auto n = *rc::gen::inRange<std::uint32_t>(1, 20);
   std::vector<MeasuredPartition> before;
   for (std::uint32_t i = 0; i < n; ++i) {

@@ -176,14 +176,14 @@ TEST(TableRoundTrip, ReturnsTheCellsThatWereWritten) {
   }
 }
 
-TEST(StandardInput, IsReadFromWhereAnEarlierProgramStopped) {
+TEST(StandardInput, ReadingStartsAtTheCurrentFileOffset) {
   const InFreshFolder folder{"stdin_offset"};
   std::ofstream{"f"} << "key,time\ntime,key\n1,a\n";
   const RedirectedInput input{"f", 9};
   expect_cells("-", {{U"time", U"key"}, {U"1", U"a"}});
 }
 
-TEST(StandardInput, WorksForFitAndPartitionWhenRedirected) {
+TEST(StandardInput, FitAndPartitionCommandsReadRedirectedInput) {
   const InFreshFolder folder{"stdin_commands"};
   std::string text = "time customer\n";
   for (int i = 0; i < 40; ++i) text += fmt::format("{} c{}\n", i, i % 7);

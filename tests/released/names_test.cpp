@@ -93,7 +93,7 @@ TEST(ReleasedOptions, AreStillAcceptedByTheirCommands) {
   }
 }
 
-TEST(ReleasedLists, StillHaveAllEntries) {
+TEST(ReleasedLists, EveryReleasedListEntryStillExists) {
   std::map<std::string, std::string> listed;
   for (const std::string& line : lines_of_file(kLists / "names.txt")) {
     std::string list;

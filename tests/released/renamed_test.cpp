@@ -33,19 +33,19 @@ class RenamedSettings : public testing::Test {
   std::vector<Renamed> before_;
 };
 
-TEST_F(RenamedSettings, AreReadInAConfig) {
+TEST_F(RenamedSettings, OldNamesAreReadInAConfig) {
   const ConfigFile c = config(R"({"ring_size": 7, "store": {"copying": {"replicas": 2}}})");
   EXPECT_EQ(c.scenario(0).cluster.nodes, 7U);
   EXPECT_EQ(setting_text(c.points[0], "/store/replication/replicas"), "2");
 }
 
-TEST_F(RenamedSettings, AreSetByOptions) {
+TEST_F(RenamedSettings, OldNamesWorkInCommandLineOverrides) {
   const ConfigFile c = config(R"({"ring_size": 7})", {"ring_size=9", "store.copying.replicas=2"});
   EXPECT_EQ(c.scenario(0).cluster.nodes, 9U);
   EXPECT_EQ(setting_text(c.points[0], "/store/replication/replicas"), "2");
 }
 
-TEST_F(RenamedSettings, AreSwept) {
+TEST_F(RenamedSettings, OldNamesWorkInSweeps) {
   const ConfigFile c = config(R"({"sweep": {"grid": {
       "ring_size": [5, 6], "/store": [{"copying": {"replicas": 2}}]}}})");
   ASSERT_EQ(c.points.size(), 2U);
@@ -54,7 +54,7 @@ TEST_F(RenamedSettings, AreSwept) {
   EXPECT_EQ(setting_text(c.points[0], "/store/replication/replicas"), "2");
 }
 
-TEST_F(RenamedSettings, ConflictWithTheirCurrentNames) {
+TEST_F(RenamedSettings, SettingBothOldAndCurrentNameIsAnError) {
   try {
     config("{\n\"ring_size\": 7, \"cluster\": {\"nodes\": 8}}");
     FAIL() << "accepted";
@@ -64,14 +64,14 @@ TEST_F(RenamedSettings, ConflictWithTheirCurrentNames) {
   }
 }
 
-TEST_F(RenamedSettings, AreExplained) {
+TEST_F(RenamedSettings, ExplainCommandAcceptsOldNames) {
   const Spoken s = say({"explain", "ring_size"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_TRUE(s.out.starts_with("ring_size is an alias of cluster.nodes.\n\n/cluster/nodes"))
       << s.out;
 }
 
-TEST(RenamedMetrics, ResolveToTheirCurrentNames) {
+TEST(RenamedMetrics, OldNamesResolveToTheirCurrentNames) {
   const std::vector<std::pair<std::string, std::string>> names{
       {"rebalance.keys_moved_fraction", "/metrics/rebalance/keys_moved_over_all"},
       {"/metrics/rebalance/least_fraction", "/metrics/rebalance/least_over_all"},
@@ -86,7 +86,7 @@ TEST(RenamedMetrics, ResolveToTheirCurrentNames) {
   for (const auto& [written, meant] : names) EXPECT_EQ(metric_pointer(written), meant);
 }
 
-TEST(RenamedMetrics, AreUnderstoodWhereverAMetricIsWritten) {
+TEST(RenamedMetrics, OldNamesAreAcceptedWhereverAMetricIsNamed) {
   const InFreshFolder folder{"renamed_metrics"};
   write_atomically("c.json", R"({
     "duration": "2s", "cluster": {"nodes": 5}, "events": [{"at": "1s", "add_nodes": 1}],
@@ -110,7 +110,7 @@ TEST(RenamedMetrics, AreUnderstoodWhereverAMetricIsWritten) {
   EXPECT_EQ(breakeven.status, 0) << breakeven.err;
 }
 
-TEST(RenamedMetrics, AreExplained) {
+TEST(RenamedMetrics, ExplainCommandAcceptsOldNames) {
   const std::string text = say({"explain", "rebalance.keys_moved_fraction"}).out;
   EXPECT_TRUE(text.starts_with(
       "rebalance.keys_moved_fraction is an alias of rebalance.keys_moved_over_all.\n\n"

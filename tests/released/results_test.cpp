@@ -119,7 +119,7 @@ TEST(ReleasedCsvColumns, KeepTheirOrder) {
   }
 }
 
-TEST(ReleasedSweepFolders, RunAgainWithTheSamePoints) {
+TEST(ReleasedSweepFolders, RerunProducesTheSameSweepPoints) {
   const InFreshFolder folder{"stored_sweeps"};
   const auto points = [](const std::filesystem::path& sweep) {
     const auto summary = nlohmann::json::parse(read_whole(sweep / "summary.json"));
@@ -148,7 +148,7 @@ TEST(ReleasedBaseline, IsComparedAcrossAChangedDefaultButNotAcrossAChangedWorklo
   EXPECT_NE(other.err.find("/workload/keys/count: 100, then 50"), std::string::npos) << other.err;
 }
 
-TEST_P(EarlierResults, RunAgain) {
+TEST_P(EarlierResults, ResultsOfEarlierReleasesCanBeRerun) {
   for (const char* file : {"store.json", "study.json"}) {
     const Spoken s = say({"run", file});
     EXPECT_EQ(s.status, 0) << file << s.err << s.out;
@@ -160,7 +160,7 @@ TEST_P(EarlierResults, RunAgain) {
   }
 }
 
-TEST_P(EarlierResults, AreReported) {
+TEST_P(EarlierResults, ReportCommandAcceptsResultsOfEarlierReleases) {
   const Spoken s = say({"report", "store.json", "study.json", "sweep"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.err, "");
@@ -184,13 +184,13 @@ TEST_P(EarlierResults, CanBeComparedWithCurrentResults) {
   EXPECT_EQ(sweeps.out, "No significant difference\n");
 }
 
-TEST_P(EarlierResults, AreAcceptedByWhy) {
+TEST_P(EarlierResults, WhyCommandAcceptsResultsOfEarlierReleases) {
   const Spoken s = say({"why", "store.json", "-q"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_NE(s.out, "");
 }
 
-TEST_P(EarlierResults, OfOlderModelVersionAreNotReusedBySweep) {
+TEST_P(EarlierResults, ResultsOfOlderModelVersionAreNotReusedBySweep) {
   const Spoken s = say({"run", "sweep.json", "--out", "sweep"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_NE(s.err.find(fmt::format("sweep: has results from model version {}; this is version {}, "

@@ -8,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(Fetched, EntriesArePerNodeAndEndWithTtlOrCrash) {
+TEST(Fetched, CachedEntriesArePerNodeAndExpireWithTtlOrCrash) {
   Simulation simulation;
   ClusterConfig config;
   config.nodes = 3;

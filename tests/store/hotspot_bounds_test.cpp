@@ -27,7 +27,7 @@ constexpr const char* kEvenKeys = R"("keys": {"count": 100000, "distribution": "
 
 // One of the five nodes is alone in its zone, so it holds a replica of every key: a third of all
 // replicas, against a mean of a fifth.
-TEST(HotspotBounds, AccountForZoneSpreadOverUnequalZones) {
+TEST(HotspotBounds, ImbalanceBoundsAccountForZoneSpreadOverUnequalZones) {
   const auto h = hotspots(R"("nodes": 5)", R"("replicas": 3, "spread": "zone")", kEvenKeys);
   for (const char* load : {"node", "node_requests", "storage"}) {
     EXPECT_NEAR(h[load]["best"], 5.0 / 3, 1e-4) << load;
@@ -42,7 +42,7 @@ TEST(HotspotBounds, AccountForZoneSpreadOverUnequalZones) {
 // If leaders serve all reads, three replicas balance no better than one. `chance` is a mean over
 // 500 or more hashes whose results differ by at most 0.3, so 4.9 standard errors of the difference
 // of two such means are 0.1.
-TEST(HotspotBounds, AccountForLeaderOnlyReads) {
+TEST(HotspotBounds, ImbalanceBoundsAccountForLeaderOnlyReads) {
   const char* hot =
       R"("keys": {"count": 100000, "distribution": {"zipf": 0.99}}, "mix": {"get": 1})";
   const auto leaders = hotspots("", R"("scheme": "raft")", hot);

@@ -304,7 +304,7 @@ TEST(ReadIndex, ConcurrentReadsShareTheNextHeartbeatRound) {
   EXPECT_EQ(waits, (std::vector<Duration>{10ms, 10ms, 14ms, 18ms}));
 }
 
-TEST(ReadIndex, FailsWithoutMajorityWhileLeaseReadSucceeds) {
+TEST(ReadIndex, ReadFailsWithoutMajorityWhileLeaseReadSucceeds) {
   for (const LeaderReads reads : {LeaderReads::read_index, LeaderReads::leader}) {
     LeaderFixture fixture{{.reads = reads}};
     const Key key = fixture.key(0);
@@ -406,7 +406,7 @@ void move_under_load(std::uint64_t i, bool join, bool crash) {
   }
 }
 
-TEST(Leader, JoinAndLeaveUnderLoadLoseAndFailNoWrites) {
+TEST(Leader, NoWritesAreLostOrFailWhenNodesJoinAndLeaveUnderLoad) {
   for (std::uint64_t i = 0; i < 4 && !HasFatalFailure(); ++i) move_under_load(i, i < 2, false);
 }
 TEST(Leader, CommittedWritesSurviveACrashInAMoveAtAnyOf200Instants) {
@@ -420,7 +420,7 @@ std::ptrdiff_t acknowledged(const LeaderFixture& fixture) {
                             [](const LeaderReply& a) { return a.reply.failure; });
 }
 
-TEST(CutOffLeader, StepsDownAndTheMajorityElectsAnother) {
+TEST(CutOffLeader, IsolatedLeaderStepsDownAndTheMajorityElectsAnother) {
   LeaderFixture fixture{{.nodes = 5, .replicas = 5, .keys = 1}};
   const Key key = fixture.key(0);
   const NodeId old = fixture.leader(key);

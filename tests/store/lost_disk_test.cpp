@@ -7,7 +7,7 @@
 namespace shardsim {
 namespace {
 
-TEST(LostDisk, CommittedWritesSurviveAtAnyOf100Instants) {
+TEST(LostDisk, CommittedWritesSurviveDiskLossAtAnyOf100Instants) {
   for (std::uint64_t i = 0; i < 100 && !testing::Test::HasFatalFailure(); ++i) {
     crash_under_load({.strategy = i % 2 == 0 ? "ring" : "rendezvous",
                       .seed = i + 1,

@@ -215,7 +215,7 @@ TEST_P(Moves, ALeaveUnderLoadLosesNoAcknowledgedWrite) {
   EXPECT_EQ(fixture.shards().writes_lost(), 0u);
 }
 
-TEST(Moves, FillNewNodesInParallelAtThrottleRate) {
+TEST(Moves, MigrationsFillNewNodesInParallelAtThrottleRate) {
   // A 64 KiB chunk takes 1.28 ms of CPU, so a new node with two cores ingests 102 MB/s. Six sources
   // send 120 MB/s: too much for one new node, and just over half the capacity of two.
   NodeConfig node;
@@ -233,7 +233,7 @@ TEST(Moves, FillNewNodesInParallelAtThrottleRate) {
   EXPECT_NEAR(seconds(move.end - move.start), ideal, 0.05 * ideal);
 }
 
-TEST(Moves, TakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
+TEST(Moves, MigrationsTakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
   // A 64 KiB chunk takes 0.32 ms of CPU, so each node could send and receive 800 MB/s.
   NodeConfig node;
   node.service.stream = Durations{Distribution::constant(5e3)};
@@ -251,7 +251,7 @@ TEST(Moves, TakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
   }
 }
 
-TEST(Moves, UseCombinedThrottleOfAllReplicas) {
+TEST(Moves, MigrationsUseCombinedThrottleOfAllReplicas) {
   // On a ring with random tokens, the sources lose unequal shares. But each range has three
   // replicas, so the six nodes can share the sending equally.
   RebalanceFixture fixture{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
@@ -274,7 +274,7 @@ TEST(Moves, LeavingNodesDataIsSentByAllReplicas) {
   EXPECT_NEAR(seconds(move.end - move.start), shortest, 0.05 * shortest);
 }
 
-TEST(Moves, DownSourceBlocksOnlyItsOwnFlows) {
+TEST(Moves, DownSourceNodeBlocksOnlyItsOwnTransfers) {
   // Only flows whose source is node 0 may wait for it.
   RebalanceFixture fixture{{.strategy = "ring"}};
   fixture.cluster().crash(NodeId{0});
@@ -295,7 +295,7 @@ TEST(Moves, DownSourceBlocksOnlyItsOwnFlows) {
               0.001 * planned);
 }
 
-TEST(Moves, PreserveNumberOfUpToDateReplicas) {
+TEST(Moves, MigrationsPreserveNumberOfUpToDateReplicas) {
   // While node 0 is down, writes reach only two of three replicas, so both matter. Node 0 restarts
   // stale and loses no replica when node 1 leaves, so it becomes the sender for much of the data
   // that it shares with node 1.
@@ -402,7 +402,7 @@ TEST_P(PlannedMoves, LoadBalancingMovesPlannedBytesAndLosesNoWrite) {
   for (const Member& m : fixture.shards().membership().members) EXPECT_LT(m.node.value, 6u);
 }
 
-TEST_P(PlannedMoves, FillJoiningNodeAndDrainLeavingNodes) {
+TEST_P(PlannedMoves, PlannerFillsJoiningNodeAndDrainsLeavingNodes) {
   RebalanceFixture fixture{
       {.strategy = GetParam(), .rebalance = aggressive_rebalancing(BalanceBy::membership)}};
   fixture.send_until(kStart + 4s);

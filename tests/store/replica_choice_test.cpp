@@ -115,7 +115,7 @@ TEST(Hedge, MasksSlowNodeAndCancellationDropsDuplicateWork) {
   EXPECT_EQ(with.at("/metrics/clients/jobs_dropped"), 0);
 }
 
-TEST(Protection, RequestAccountingHoldsWithAllFeaturesUnderFaults) {
+TEST(Protection, RequestCountsBalanceWithAllOverloadProtectionsUnderFaults) {
   const std::vector<std::string> all{
       "clients.timeout=50ms",
       "clients.retries=3",

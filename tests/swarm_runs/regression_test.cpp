@@ -39,7 +39,7 @@ INSTANTIATE_TEST_SUITE_P(Every, FoundBySwarm,
                       { "at": "67726us", "crash": [12] } ] })"}),
                          [](const auto& i) { return i.param.name; });
 
-TEST_P(FoundBySwarm, PassesTheAudit) {
+TEST_P(FoundBySwarm, ConfigsThatOnceFailedRandomTestingPassTheInvariantAudit) {
   const Violation found = checked_run(GetParam().config, "found", false, built_in()).violation;
   EXPECT_FALSE(found.broken()) << found.invariant << ": " << found.text;
 }

@@ -215,7 +215,7 @@ TEST(Audit, FindsARequestThatEndsTwice) {
   EXPECT_EQ(audit.violation().invariant, "accounting");
 }
 
-TEST(Ranges, AreCheckedForEveryMetricThatHasOne) {
+TEST(Ranges, AuditChecksEveryDeclaredMetricValueRange) {
   EXPECT_EQ(find_metric_out_of_range(R"({"replication":{"stale_fraction":1,"reads":5}})"), "");
   EXPECT_EQ(find_metric_out_of_range(R"({"replication":{"stale_fraction":null}})"), "");
   EXPECT_EQ(find_metric_out_of_range(R"({"replication":{"stale_fraction":1.98}})"),
@@ -258,7 +258,7 @@ TEST(Audit, DoesNotChangeTheResultThatItObserves) {
   EXPECT_EQ(run_scenario(scenario, {.observer = &audit}).metrics, run_scenario(scenario).metrics);
 }
 
-TEST(Vocabulary, DrawsTheSameRunForASeedAndItsConfigIsValid) {
+TEST(Vocabulary, RandomConfigGeneratorDrawsTheSameRunForASeedAndItsConfigIsValid) {
   std::set<std::string> texts;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const DrawnRun run = draw_run(seed, 5000);
@@ -312,7 +312,7 @@ TEST(Shrink, StopsAfterItsBudget) {
             7u);
 }
 
-TEST(IsolatedWork, ReportsResultsCrashesAndTimeouts) {
+TEST(IsolatedWork, ChildProcessRunnerReportsResultsCrashesAndTimeouts) {
   std::map<std::size_t, Ended> ends;
   isolated(
       3, 2, 1,
@@ -335,7 +335,7 @@ TEST(IsolatedWork, ReportsResultsCrashesAndTimeouts) {
   EXPECT_FALSE(ends[2].died);
 }
 
-TEST(IsolatedWork, StopsWhenTheCallerAsksForIt) {
+TEST(IsolatedWork, ChildProcessStopsOnCancellation) {
   std::size_t seen = 0;
   isolated(
       1000, 1, 10, [](std::size_t) { return std::string{}; },

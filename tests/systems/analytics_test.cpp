@@ -35,7 +35,7 @@ INSTANTIATE_TEST_SUITE_P(
                     RangeFanOut{"ByTwoChoices", R"("partition_by": "partial_key_grouping")", 2}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(EventLayouts, TouchExpectedNumberOfPartitions) {
+TEST_P(EventLayouts, RequestsTouchExpectedNumberOfPartitions) {
   const Json m = metrics_of("analytics", fmt::format(R"({}, "range": "12h")", GetParam().events),
                             R"("duration": "3s", "cluster": { "nodes": 10 },
       "workload": { "arrivals": { "process": "on_off", "rate": "5/s", "on": "1s", "off": "100s",
@@ -343,7 +343,7 @@ INSTANTIATE_TEST_SUITE_P(
                            "salts: more salts than partitions; at most 4 (/analytics/partitions)"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(AnalyticsRefuses, InvalidSettingWithReason) {
+TEST_P(AnalyticsRefuses, InvalidSettingIsRejectedWithReason) {
   const InFreshFolder folder{"analytics_refuses"};
   std::ofstream{"c.json"} << fmt::format(R"({{ "system": "analytics",
     "analytics": {{ {} }} }})",

@@ -53,7 +53,7 @@ TEST(Databases, PresetSetsCommitLogCostsOnlyIfLogIsEnabled) {
   EXPECT_EQ(node_in(R"("database": "redis", "log": {})", "orders").storage.stall, 0s);
 }
 
-TEST(Databases, EveryCostCitesASource) {
+TEST(Databases, EveryPresetServiceTimeCitesASource) {
   for (const Database& d : databases()) {
     for (const NamedCost& c : costs_of(d)) {
       EXPECT_FALSE(c.cost.source.empty()) << d.name << " " << c.setting;
@@ -61,7 +61,7 @@ TEST(Databases, EveryCostCitesASource) {
   }
 }
 
-TEST(CostsOfAMessage, BatchedDefaultsNeverExceedSingleRecordCosts) {
+TEST(CostsOfAMessage, DefaultBatchedServiceTimesNeverExceedSingleRecordServiceTimes) {
   const ServiceConfig quick =
       costs_in(R"("service": { "get": "2us", "put": "1us", "scan": "3us" })");
   EXPECT_EQ(quick.multi_get.mean(), 2us);

@@ -39,7 +39,7 @@ std::string replacement_config(const std::string& events,
          events + "] }";
 }
 
-TEST(Replacement, RebuildsLostReplicasAtThrottleRate) {
+TEST(Replacement, NodeReplacementRebuildsLostReplicasAtThrottleRate) {
   const Json m = run(replacement_config(R"({ "at": "1s", "crash": [2] })"));
   const Json& r = m["replacement"];
   EXPECT_EQ(r["nodes"], 1);
@@ -52,7 +52,7 @@ TEST(Replacement, RebuildsLostReplicasAtThrottleRate) {
   EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
 }
 
-TEST(Replacement, CompletesDespiteSecondNodeFailure) {
+TEST(Replacement, NodeReplacementCompletesDespiteSecondNodeFailure) {
   const Json m =
       run(replacement_config(R"({ "at": "1s", "crash": [2] }, { "at": "3500ms", "crash": [4] })"));
   EXPECT_EQ(m["replacement"]["nodes"], 2);
@@ -62,7 +62,7 @@ TEST(Replacement, CompletesDespiteSecondNodeFailure) {
   EXPECT_LT(m["replacement"]["at_risk_s"].get<double>(), 8);
 }
 
-TEST(Replacement, RebalancesOntoNodeThatReturns) {
+TEST(Replacement, DataIsRebalancedOntoANodeThatReturns) {
   const Json m =
       run(replacement_config(R"({ "at": "1s", "crash": [2], "for": "5s" })", R"("greedy")"));
   EXPECT_EQ(m["replacement"]["returned"], 1);
@@ -70,14 +70,14 @@ TEST(Replacement, RebalancesOntoNodeThatReturns) {
   EXPECT_LT(m["hotspot"]["storage"]["max_over_mean"].get<double>(), 1.05);
 }
 
-TEST(Replacement, IgnoresShortOutages) {
+TEST(Replacement, ShortOutageDoesNotTriggerNodeReplacement) {
   const Json m = run(replacement_config(R"({ "at": "1s", "crash": [2], "for": "1500ms" })"));
   EXPECT_EQ(m["replacement"]["nodes"], 0);
   EXPECT_DOUBLE_EQ(m["replacement"]["at_risk_s"].get<double>(), 1.5);
   EXPECT_TRUE(m["rebalance"]["operations"].empty());
 }
 
-TEST(Leaders, RebalanceAfterRecoveryOnlyIfConfigured) {
+TEST(Leaders, LeadershipIsRebalancedAfterRecoveryOnlyIfConfigured) {
   const auto leader_imbalance = [](const std::string& setting) {
     const Json m = run(R"({ "system": "kv_store", "duration": "6s", "cluster": { "nodes": 3 },
       "store": { "placement": { "strategy": "directory", "partitions": 300 },
@@ -108,7 +108,7 @@ Json run_with_added_nodes(const std::string& new_windows, const std::string& pla
       "events": [ { "at": "4s", "add_nodes": 5 } ])");
 }
 
-TEST(NewWindows, FewestPartitionsRuleOverloadsNewNodes) {
+TEST(NewWindows, PlacingNewTimeWindowsByFewestPartitionsOverloadsNewNodes) {
   const auto imbalance_of = [](const Json& m) {
     return m["hotspot"]["node_requests"]["max_over_mean"].get<double>();
   };
@@ -123,7 +123,7 @@ TEST(NewWindows, FewestPartitionsRuleOverloadsNewNodes) {
   EXPECT_LT(imbalance_of(run_with_added_nodes("fewest_partitions", "greedy")), 1.3);
 }
 
-TEST(LargerNodes, TakeTheirShareOfDataByTheirNewWeight) {
+TEST(LargerNodes, ResizedNodesGetDataInProportionToTheirNewWeight) {
   const Json m = run(R"({ "system": "kv_store", "duration": "6s", "cluster": { "nodes": 4 },
     "store": { "placement": { "strategy": "directory" },
                "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -147,7 +147,7 @@ class ListedShards : public testing::Test {
   std::string folder_;
 };
 
-TEST_F(ListedShards, ParseElasticsearchCatShards) {
+TEST_F(ListedShards, ImportsElasticsearchCatShardsOutput) {
   const ShardList list = read(R"(index shard prirep state       docs  store ip        node
 logs  0     r      STARTED     3014 31.1mb 10.0.0.2  data-10
 logs  0     p      STARTED     3014 31.1mb 10.0.0.1  data-9
@@ -302,7 +302,7 @@ TEST_F(ListedShards, AcceptTotalRowAndDotsAsThousandsSeparators) {
 }
 
 // Three keys in four are on the first shard.
-TEST_F(ListedShards, UseReadRoutingOfSourceDatabase) {
+TEST_F(ListedShards, ImportedShardsUseReadRoutingOfSourceDatabase) {
   const auto node_requests = [&](const std::string& text) {
     std::ofstream{folder_ + "shards.txt"} << text;
     const Json m = run(R"({ "system": "kv_store", "duration": "5s", "cluster": { "nodes": 2 },
@@ -321,7 +321,7 @@ TEST_F(ListedShards, UseReadRoutingOfSourceDatabase) {
               1, 0.05);
 }
 
-TEST_F(ListedShards, DetermineStorageAndLoadPerNode) {
+TEST_F(ListedShards, ImportedShardsDetermineStorageAndLoadPerNode) {
   std::ofstream{folder_ + "shards.csv"} << "shard,node,size,requests\n"
                                            "a,n1,30GB,10\nb,n2,10GB,70\nc,n3,20GB,20\n";
   const Json m = run(R"({ "system": "kv_store", "duration": "5s", "cluster": { "nodes": 3 },
@@ -345,7 +345,7 @@ TEST_F(ListedShards, TinyShardStillGetsItsShareOfRequests) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.1, 0.06);
 }
 
-TEST_F(ListedShards, LetEventsReferToNodesByName) {
+TEST_F(ListedShards, EventsCanReferToImportedNodesByName) {
   std::ofstream{folder_ + "shards.csv"}
       << "shard,node,size\na,10.0.0.2:6379,1\nb,10.0.0.10:6379,2\nc,10.0.0.9:6379,3\n";
   const auto with = [&](const std::string& events) {
@@ -391,7 +391,9 @@ TEST_F(ListedShards, RejectTooManyNodesAndMalformedRows) {
 }
 
 class BadGrowth : public testing::TestWithParam<BadConfig> {};
-TEST_P(BadGrowth, ReportsExactErrorMessages) { expect_answered_in_full(GetParam()); }
+TEST_P(BadGrowth, InvalidGrowthSettingsGiveExactErrorMessages) {
+  expect_answered_in_full(GetParam());
+}
 
 // clang-format off
 const BadConfig kBadGrowth[] = {

@@ -65,7 +65,7 @@ INSTANTIATE_TEST_SUITE_P(
             R"("mix": { "get": 1 })", 20, expected_nodes_contacted(10, 20)}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(SeveralKeys, SendOneMessagePerNode) {
+TEST_P(SeveralKeys, MultiKeyRequestsSendOneMessagePerNode) {
   const MultiKeyCase& s = GetParam();
   const std::string text = fmt::format(
       R"({{ "seed": 1, "duration": "9s", "warmup": "1s",
@@ -90,7 +90,7 @@ TEST_P(SeveralKeys, SendOneMessagePerNode) {
 // Half of the records fit into memory, and all are equally popular. 400 requests for 50 keys have
 // read 20,000 records: a standard error of 0.0036 of the misses. Each write is one of ten records,
 // on three nodes, with a flush for each message.
-TEST(SeveralKeysStored, MissCachePerRecordAndFlushPerMessage) {
+TEST(SeveralKeysStored, MultiKeyRequestsMissCachePerRecordAndFlushLogPerMessage) {
   const auto stored = [](const char* workload) {
     return metrics_in(fmt::format(
         R"({{ "seed": 1, "duration": "5s", "warmup": "1s",
@@ -150,7 +150,7 @@ TEST(ScansStored, ContiguousScanTakesOneDiskAccessPer128KiB) {
   }
 }
 
-TEST(SeveralKeysInTrouble, NoLostWritesOrStaleReadsUnderFaults) {
+TEST(SeveralKeysInTrouble, MultiKeyRequestsHaveNoLostWritesOrStaleReadsUnderFaults) {
   for (const char* replication :
        {R"("read_quorum": 2, "write_quorum": 2)", R"("scheme": "raft")",
         R"("scheme": "primary_backup")",
@@ -179,7 +179,7 @@ TEST(SeveralKeysInTrouble, NoLostWritesOrStaleReadsUnderFaults) {
   }
 }
 
-TEST(SeveralKeysAllocate, NothingOnceEveryKeyIsWritten) {
+TEST(SeveralKeysAllocate, MultiKeyRequestsDoNotAllocateOnceEveryKeyIsWritten) {
   // 60,000 records are written before the measured span, so each of the 1,000 keys is written,
   // except with probability 1,000 e^-60.
   const ConfigFile config = config_from_text(

@@ -40,7 +40,7 @@ INSTANTIATE_TEST_SUITE_P(
       return fmt::format("{}_{}", std::get<0>(i.param).system, std::get<1>(i.param));
     });
 
-TEST_P(OverloadOfWrites, RecoversWithinThreeSeconds) {
+TEST_P(OverloadOfWrites, ClusterRecoversWithinThreeSecondsAfterWriteOverload) {
   const auto& [writes, scheme] = GetParam();
   // A write takes 20 us at its coordinator and 300 us at each of three single-core nodes, so max
   // throughput is 3,260 ops/s. Clients offer 6,000 ops/s for 5 s, then 1,200.

@@ -57,7 +57,7 @@ OverloadCase provisioned_writes(std::string_view capacity, std::string_view keys
 constexpr std::string_view kEvenKeys = R"("distribution": "uniform")";
 constexpr std::string_view kOnlyKey = R"("count": 1, "distribution": "uniform")";
 
-TEST(OverloadWarnings, TableNeedsMoreUnitsThanProvisioned) {
+TEST(OverloadWarnings, WarnsIfTableNeedsMoreUnitsThanProvisioned) {
   const auto low =
       provisioned_writes(R"("write_units": 500, "partitions": 4, "saved": "0s")", kEvenKeys);
   EXPECT_TRUE(low.warns("/store/capacity/write_units: the table needs"));
@@ -76,7 +76,7 @@ TEST(OverloadWarnings, BurstCapacityThatOutlastsTheRunGivesANote) {
   EXPECT_EQ(saved.error_rate(), 0);
 }
 
-TEST(OverloadWarnings, HottestKeyExceedsThePartitionLimit) {
+TEST(OverloadWarnings, WarnsIfHottestKeyExceedsThePartitionLimit) {
   constexpr std::string_view kAmple = R"("write_units": 100000, "partitions": 10)";
   const auto hot = provisioned_writes(kAmple, kOnlyKey);
   EXPECT_TRUE(hot.warns("/store/capacity/partition_write_units: the hottest key needs"));
@@ -87,7 +87,7 @@ TEST(OverloadWarnings, HottestKeyExceedsThePartitionLimit) {
   EXPECT_EQ(even.error_rate(), 0);
 }
 
-TEST(OverloadWarnings, HotPartitionExceedsItsQuotaUnlessCapacityAdapts) {
+TEST(OverloadWarnings, WarnsIfHotPartitionExceedsItsQuotaUnlessCapacityAdapts) {
   constexpr std::string_view kDivided =
       R"("write_units": 4000, "partitions": 4, "saved": "2s", "partition_write_units": 5000)";
   const auto fixed = provisioned_writes(kDivided, kOnlyKey);
@@ -157,7 +157,7 @@ TEST(OverloadWarnings, DiurnalPeakWarnsAboveTheMaxThroughput) {
       false);
 }
 
-TEST(OverloadWarnings, PeakOfATraceWarns) {
+TEST(OverloadWarnings, WarnsIfPeakRateOfATraceOverloadsTheCluster) {
   const auto path = std::filesystem::path{testing::TempDir()} /
                     fmt::format("overload_warnings_{}.csv", ::getpid());
   for (const int peak_per_s : {6000, 2000}) {

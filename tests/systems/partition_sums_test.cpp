@@ -98,7 +98,7 @@ INSTANTIATE_TEST_SUITE_P(Every, PartitionSumsOf,
                                          Windows{"SlidingWithAllowedLateness", 50ms, 15ms}),
                          [](const auto& i) { return i.param.name; });
 
-TEST_P(PartitionSumsOf, CountEachEventOnceInEachOfItsWindows) {
+TEST_P(PartitionSumsOf, WindowSumsCountEachEventOnceInEachOfItsWindows) {
   AnalyticsConfig config;
   config.pane = 10ms;
   config.window = GetParam().window;
@@ -158,7 +158,7 @@ TEST(PartitionSums, FreshnessStartsAtFirstEventOfNewestPane) {
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
 }
 
-TEST(PartitionSums, ReplayLogFromFirstUnwrittenEvent) {
+TEST(PartitionSums, LogReplayStartsAtFirstUnwrittenEvent) {
   AnalyticsConfig config;
   config.pane = 10ms;
   EventLog log;
@@ -185,7 +185,7 @@ TEST(PartitionSums, ReplayLogFromFirstUnwrittenEvent) {
   EXPECT_EQ(sums.discard_state(), 0u);
 }
 
-TEST(PartitionSums, AreIndependentAcrossPartitions) {
+TEST(PartitionSums, WindowSumsAreIndependentAcrossPartitions) {
   AnalyticsConfig config;
   EventLog log;
   PartialSums partial_sums;

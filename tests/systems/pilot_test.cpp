@@ -113,12 +113,12 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
   }
 }
 
-TEST(PilotSlow, PredictsMaxNodeUtilization) { expect_pilot_predicts_utilization(1, 7); }
+TEST(PilotSlow, PilotRunPredictsMaxNodeUtilization) { expect_pilot_predicts_utilization(1, 7); }
 
 // The lower bound `best` uses expected key popularity. The most loaded of 30 nodes serves at least
 // 2,000 replica requests out of 20,000 client requests, with a standard deviation of 2.2%. Runs
 // with expensive requests have fewer of them, but each fans out to many nodes.
-TEST(BestSlow, LowerBoundNeverExceedsMeasuredImbalance) {
+TEST(BestSlow, ImbalanceLowerBoundNeverExceedsMeasuredImbalance) {
   int compared = 0;
   for (std::uint64_t seed = 1; seed < 5; ++seed) {
     for (const SystemMixes& of : kSystems) {
@@ -153,7 +153,7 @@ TEST(BestSlow, LowerBoundNeverExceedsMeasuredImbalance) {
   EXPECT_GT(compared, 72) << "storage alone is known in each of the runs";
 }
 
-TEST(Pilot, DetectsServiceTimeAboveClientTimeout) {
+TEST(Pilot, PilotRunDetectsServiceTimeAboveClientTimeout) {
   const Scenario e = read(R"({"duration": "60s", "cluster": {"nodes": 3, "node": {"service":
       {"get": "2s"}}}, "workload": {"arrivals": {"process": "closed_loop", "clients": 1},
       "mix": {"get": 1}}, "clients": {"timeout": "1s"}})");

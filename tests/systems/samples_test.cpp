@@ -173,7 +173,7 @@ void compare_with_full_run(const Case& c, const std::string& detail, Agreement& 
 /// The case is the parameter, so that each can run alone.
 class SamplesSlow : public testing::TestWithParam<Case> {};
 
-TEST_P(SamplesSlow, AgreeWithFullRuns) {
+TEST_P(SamplesSlow, SampledRunsAgreeWithFullRuns) {
   Agreement all;
   compare_with_full_run(GetParam(), GetParam().detail, all);
   EXPECT_EQ(all.estimates, 5 * GetParam().seeds);
@@ -182,12 +182,12 @@ TEST_P(SamplesSlow, AgreeWithFullRuns) {
 INSTANTIATE_TEST_SUITE_P(Cases, SamplesSlow, testing::ValuesIn(kCases),
                          [](const auto& c) { return std::string{c.param.name}; });
 
-TEST(Samples, AgreeWithFullRunOfDiurnalLoad) {
+TEST(Samples, SampledRunAgreesWithFullRunOfDiurnalLoad) {
   Agreement all;
   compare_with_full_run(kCases[0], "\"4M\"", all);
 }
 
-TEST(Samples, AreBitIdenticalForTheSameSeed) {
+TEST(Samples, SampledRunsAreBitIdenticalForTheSameSeed) {
   const Case& c = kCases[5];
   const Outcome first = run(c, "\"4M\"", 7);
   const Outcome again = run(c, "\"4M\"", 7);
@@ -224,7 +224,7 @@ TEST(Samples, LongRunIsSampledUnlessItNeedsEveryRequest) {
   EXPECT_TRUE(plan_of(fmt::format(R"("detail": "900M", {})", day).c_str()).may_fail);
 }
 
-TEST(Samples, SupportWarmUpShorterThanOneSample) {
+TEST(Samples, SampledRunsSupportWarmUpShorterThanOneSample) {
   const Case brief{"brief", R"("warmup": "30ms", "workload": {DAY}, CLUSTER)"};
   const Outcome found = run(brief, "\"4M\"", 1);
   EXPECT_FALSE(found.sampling.is_null());
@@ -240,7 +240,7 @@ std::string rejection_message(const Case& c, const std::string& detail) {
   }
 }
 
-TEST(Samples, AreRejectedWhereSamplingWouldBiasResults) {
+TEST(Samples, SamplingIsRejectedWhereItWouldBiasResults) {
   const Case analytics{"analytics", R"("system": "analytics", "analytics": {"distinct": "sketch"},
       "workload": {"arrivals": {"rate": "2k/s"}})"};
   EXPECT_NE(rejection_message(analytics, "\"1M\"").find("users are counted"), std::string::npos);
@@ -277,7 +277,7 @@ TEST(Samples, OverloadErrorGivesStartTimeAndSustainableRate) {
   EXPECT_NEAR(std::stod(expected.substr(rate + before_rate.size())), 0.9 * 3.902, 0.1) << expected;
 }
 
-TEST(Samples, AreRejectedForNodeReplacementAndNewWindows) {
+TEST(Samples, SamplingIsRejectedWithNodeReplacementOrNewTimeWindows) {
   const Case replaced{"replaced", R"("workload": {DAY}, CLUSTER,
       "store": {"replication": {"read_from": "quorum", "hinted_handoff": true},
                 "rebalance": {"replace_after": "30s"}},
@@ -335,7 +335,7 @@ class LegacyApiFactory final : public StoreFactory {
   Duration rhythm() const override { return 300ms; }
 };
 
-TEST(Samples, SupportSystemsWrittenAgainstLegacyApi) {
+TEST(Samples, SampledRunsSupportSystemsWrittenAgainstLegacyApi) {
   SystemKind kind = kv_store;
   kind.make = &StoreFactory::make<LegacyApiFactory>;
   Registries registries = built_in();
@@ -353,7 +353,7 @@ TEST(Samples, SupportSystemsWrittenAgainstLegacyApi) {
   EXPECT_NEAR(static_cast<double>(served), 2000 * 540, 0.02 * 2000 * 540);
 }
 
-TEST(Samples, RejectTooSmallEventBudget) {
+TEST(Samples, SampledRunsRejectTooSmallEventBudget) {
   const Case fast{"fast", R"("workload": {"arrivals": {"rate": "100k/s"}},
       "cluster": {"nodes": 100})"};
   EXPECT_NE(rejection_message(fast, "\"1M\"").find("too few for a reliable estimate; at least"),

@@ -44,7 +44,7 @@ INSTANTIATE_TEST_SUITE_P(
                     31, 10}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(PointLayouts, TouchExpectedNumberOfPartitions) {
+TEST_P(PointLayouts, RequestsTouchExpectedNumberOfPartitions) {
   const PointFanOut& expected = GetParam();
   const Json m =
       metrics_of("time_series", fmt::format(R"({}, "dashboard_devices": 50)", expected.points),
@@ -337,7 +337,7 @@ INSTANTIATE_TEST_SUITE_P(
                   "(/time_series/window, /time_series/salts); at most 100000\n"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(WrongTimeSeries, AreRejectedWithHint) {
+TEST_P(WrongTimeSeries, InvalidSettingsAreRejectedWithHint) {
   const InFreshFolder folder{"wrong_points"};
   std::ofstream{"c.json"} << fmt::format(
       R"({{ "system": "time_series", "time_series": {{ {} }} }})", GetParam().points);

@@ -116,7 +116,7 @@ INSTANTIATE_TEST_SUITE_P(
                                 "/analytics/waiting", "/analytics/events"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(TimesOfSystems, PercentileIsInfiniteIfTooManyNeverFinish) {
+TEST_P(TimesOfSystems, LatencyPercentileIsInfiniteIfTooManyNeverFinish) {
   const TimedSystem& s = GetParam();
   int infinite = 0;
   for (std::uint32_t lost = 0; lost < 64; ++lost) {
@@ -147,7 +147,7 @@ TEST_P(TimesOfSystems, PercentileIsInfiniteIfTooManyNeverFinish) {
 /// A number of a result, which may be infinite.
 double number_of(const Json& value) { return value == "Infinity" ? INFINITY : value.get<double>(); }
 
-TEST(TimesOfSystems, EveryPercentileHasANeverFraction) {
+TEST(TimesOfSystems, EveryLatencyPercentileComesWithTheFractionThatNeverFinished) {
   // Exempt: metrics that by definition cover only completed work, or only the period around a
   // rebalancing.
   const std::vector<std::string> others{"/completed/", "/service_time_us/"};
@@ -188,7 +188,7 @@ TEST(TimesOfFeed, DeliveryLagGrowsWithShareOfFollowersReached) {
   }
 }
 
-TEST(TimesOfOrders, UnresolvedInDoubtOrderGivesInfiniteMaximum) {
+TEST(TimesOfOrders, UnresolvedInDoubtOrderGivesInfiniteMaxInDoubtTime) {
   int in_doubt = 0;
   for (std::uint32_t lost = 0; lost < 64; ++lost) {
     if (std::popcount(lost) != 3) continue;

@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-TEST(PlacementsThreads, StopWhenTheProgressCallbackThrows) {
+TEST(PlacementsThreads, WorkerThreadsStopWhenTheProgressCallbackThrows) {
   struct Stopped {};
   const ConfigFile file = config_from_text(
       R"({"system": "lab", "lab": {"study": "placements", "keys": 3000000, "nodes": 7}})", "c.json",

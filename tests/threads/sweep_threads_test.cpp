@@ -73,7 +73,7 @@ std::map<std::string, std::string> sweep_with_threads(const std::string& jobs) {
   return results;
 }
 
-TEST(SweepThreads, DoNotChangeResults) {
+TEST(SweepThreads, SweepResultsAreIndependentOfThreadCount) {
   const auto one = sweep_with_threads("1");
   EXPECT_EQ(one.size(), 6U);
   EXPECT_EQ(one, sweep_with_threads("4"));

@@ -16,14 +16,14 @@
 namespace shardsim {
 namespace {
 
-TEST(Threads, DefaultToOnePerCoreAndAreCapped) {
+TEST(Threads, ThreadCountDefaultsToOnePerCoreAndIsCapped) {
   const std::size_t cores = std::thread::hardware_concurrency();
   EXPECT_EQ(effective_thread_count(0), cores);
   EXPECT_EQ(effective_thread_count(1), 1u);
   EXPECT_EQ(effective_thread_count(4096), 4 * cores);
 }
 
-TEST(Threads, GetDistinctIndicesAndRethrowToCaller) {
+TEST(Threads, WorkersGetDistinctIndicesAndExceptionsReachTheCaller) {
   std::atomic<unsigned> seen{0};
   on_threads(8, [&](std::size_t i) { seen |= 1u << i; });
   EXPECT_EQ(seen, 0xffu);

@@ -67,11 +67,11 @@ Complaints unpredictable_names(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(DeterminismNames, SourcesUseNoNondeterministicName) {
+TEST(DeterminismNames, SourcesUseNoNondeterministicApi) {
   EXPECT_EQ(unpredictable_names(read_sources()), Complaints{});
 }
 
-TEST(DeterminismNames, DetectsEachNondeterministicName) {
+TEST(DeterminismNames, LintDetectsEachNondeterministicApi) {
   const auto found = [](const std::string& line, const std::string& path = "models/store/a.cpp") {
     return unpredictable_names({{path, line}}).size();
   };

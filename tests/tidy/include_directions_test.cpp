@@ -136,17 +136,17 @@ Complaints heavy_headers(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(IncludeDirections, OnlyPointFromOuterPartsToInnerOnes) {
+TEST(IncludeDirections, IncludesPointOnlyFromOuterLayersToInnerLayers) {
   const auto sources = read_sources();
   ASSERT_GT(sources.size(), 40U);
   EXPECT_EQ(wrong_directions(sources), Complaints{});
 }
 
-TEST(IncludeDirections, NoChainOfIncludesCrossesABarrier) {
+TEST(IncludeDirections, NoTransitiveIncludeCrossesAForbiddenBoundary) {
   EXPECT_EQ(crossed_barriers(read_sources()), Complaints{});
 }
 
-TEST(IncludeDirections, AChainAcrossABarrierIsFound) {
+TEST(IncludeDirections, LintDetectsTransitiveIncludeAcrossAForbiddenBoundary) {
   const auto file = [](const char* path, const std::string& to) {
     return SourceFile{path, "#include \"" + to + "\"\n"};
   };
@@ -157,7 +157,7 @@ TEST(IncludeDirections, AChainAcrossABarrierIsFound) {
                         "models/feed/c.cpp > sim/tools/d.h"}));
 }
 
-TEST(IncludeDirections, AWrongOneIsFound) {
+TEST(IncludeDirections, LintDetectsIncludeThatViolatesLayering) {
   const auto complaint = [](const std::string& from, const std::string& to) {
     const Complaints found = wrong_directions({{from, "#include \"" + to + "\"\n"}});
     return !found.empty();
@@ -190,11 +190,11 @@ TEST(IncludeDirections, FilesIncludeTheFmtHeadersThatTheyUse) {
   }
 }
 
-TEST(IncludeDirections, HeavyHeadersStayInSources) {
+TEST(IncludeDirections, SlowToCompileHeadersAreIncludedOnlyBySourceFiles) {
   EXPECT_EQ(heavy_headers(read_sources()), Complaints{});
 }
 
-TEST(IncludeDirections, AHeavyHeaderIsFound) {
+TEST(IncludeDirections, LintDetectsIncludeOfSlowToCompileHeader) {
   EXPECT_EQ(
       heavy_headers({{"sim/config/a.h", "#include <nlohmann/json.hpp>\n"},
                      {"sim/cluster/b.h", "#include <boost/graph/adjacency_list.hpp>\n"},

@@ -69,7 +69,7 @@ Complaints incomplete_configs(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(Strategies, AllAreRegistered) {
+TEST(Strategies, EveryStrategyIsRegistered) {
   const auto lists = read_tree({"models/placement"}, {"strategies.inc"});
   ASSERT_EQ(lists.size(), 1U);
   const auto sources = read_tree({"models/placement"}, {".cpp"});
@@ -77,7 +77,7 @@ TEST(Strategies, AllAreRegistered) {
   EXPECT_EQ(unlisted_strategies(sources, lists[0].text), Complaints{});
 }
 
-TEST(Strategies, DetectsUnregisteredAndUndefinedStrategy) {
+TEST(Strategies, LintDetectsUnregisteredAndUndefinedStrategy) {
   const std::vector<SourceFile> sources = {
       {"models/placement/ring.cpp", "constinit const PlacementStrategy ring{\n"},
       {"models/placement/jump.cpp", "constinit const PlacementStrategy jump{\n"},
@@ -87,11 +87,11 @@ TEST(Strategies, DetectsUnregisteredAndUndefinedStrategy) {
                         "strategies.inc lists maglev, which no file defines"}));
 }
 
-TEST(Configs, AllHaveQuestionAndExpectations) {
+TEST(Configs, EveryBuiltInScenarioHasAQuestionAndExpectations) {
   EXPECT_EQ(incomplete_configs(read_tree({"configs"}, {".json"})), Complaints{});
 }
 
-TEST(Configs, DetectsMissingQuestionOrExpectations) {
+TEST(Configs, LintDetectsMissingQuestionOrExpectations) {
   EXPECT_EQ(
       incomplete_configs({{"configs/a.json", R"({"question": "", "expect": [{}]})"},
                           {"configs/b.json", R"({"question": "Why?", "expect": []})"},

@@ -27,11 +27,11 @@ Complaints headers_not_first(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-TEST(Headers, AreIncludedFirstByTheirOwnSources) {
+TEST(Headers, EverySourceFileIncludesItsOwnHeaderFirst) {
   EXPECT_EQ(headers_not_first(read_sources()), Complaints{});
 }
 
-TEST(Headers, DetectsOwnHeaderNotIncludedFirst) {
+TEST(Headers, LintDetectsOwnHeaderNotIncludedFirst) {
   EXPECT_EQ(headers_not_first({{"sim/a.cpp", "#include <vector>\n#include \"sim/a.h\"\n"},
                                {"sim/a.h", "#pragma once\n"}}),
             Complaints{"sim/a.cpp does not include sim/a.h first"});

@@ -34,7 +34,7 @@ TEST(WeightedNumbers, DrawFrequenciesFollowZipf) {
   }
 }
 
-TEST(Catalogue, TagsAreDistinctAndEditReplacesTheLast) {
+TEST(Catalogue, TagsOfAVideoAreDistinctAndAnEditReplacesTheLastTag) {
   VideoConfig config;
   config.tags = 12;
   config.tags_per_video = 10;

@@ -109,7 +109,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "(/workload/mix/tag); fill the column \"tags\""}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(VideoLists, AreRejectedWithHint) {
+TEST_P(VideoLists, InvalidFilesAreRejectedWithHint) {
   const InFreshFolder folder{"bad_list"};
   const BadList& bad = GetParam();
   if (bad.file != nullptr) std::ofstream{"v.csv"} << bad.file;

@@ -63,7 +63,7 @@ INSTANTIATE_TEST_SUITE_P(
                     1, 2, 3, 10, 3, 3}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(VideoPlaces, TouchExpectedNumberOfPartitions) {
+TEST_P(VideoPlaces, RequestsTouchExpectedNumberOfPartitions) {
   const Json m = metrics_of(fmt::format(R"("tag_exponent": 0, {})", GetParam().video),
                             R"("duration": "1s", "cluster": { "nodes": 10 },
       "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10M", "distribution": "uniform" },

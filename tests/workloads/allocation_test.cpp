@@ -9,7 +9,7 @@ namespace {
 
 using namespace workload_tests;
 
-TEST(Allocations, NoneWhileAGeneratedWorkloadRuns) {
+TEST(Allocations, GeneratingRequestsDoesNotAllocate) {
   for (const char* keys : {R"({ "zipf": 0.99 })", R"("ycsb_scrambled")", R"("uniform")",
                            R"({ "hotspot": {} })", R"({ "lognormal": 2 })", R"("latest")"}) {
     for (const char* process : {"poisson", "constant", "on_off", "diurnal"}) {
@@ -27,7 +27,7 @@ TEST(Allocations, NoneWhileAGeneratedWorkloadRuns) {
   }
 }
 
-TEST(Allocations, NoneWhileATraceLoops) {
+TEST(Allocations, LoopingATraceDoesNotAllocate) {
   const Folder folder;
   std::string text;
   for (int i = 0; i < 500; ++i)

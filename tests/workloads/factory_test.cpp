@@ -50,7 +50,7 @@ TEST(WorkloadSection, ClosedLoopHasClientsAndThinkTime) {
   EXPECT_EQ(w->mean_rate(), Rate{0});
 }
 
-TEST(Presets, MatchYcsbCoreWorkloads) {
+TEST(Presets, WorkloadPresetsMatchYcsbCoreWorkloads) {
   struct Row {
     const char* name;
     std::vector<double> shares;  // get, put, insert, scan, read_modify_write
@@ -80,7 +80,7 @@ TEST(Presets, MatchYcsbCoreWorkloads) {
   EXPECT_EQ(workloads::presets().size(), 6u);
 }
 
-TEST(Presets, AreOverriddenByExplicitSettings) {
+TEST(Presets, ExplicitSettingsOverrideTheWorkloadPreset) {
   const auto w = make(R"({ "preset": "ycsb_a", "mix": { "get": 1 }, "value_size": 77,
                            "keys": { "count": 5000, "distribution": { "zipf": 0 } } })");
   EXPECT_EQ(w->operation_shares()[0], 1);
@@ -89,7 +89,7 @@ TEST(Presets, AreOverriddenByExplicitSettings) {
   EXPECT_DOUBLE_EQ(w->popularity().top(1), 1 / 5000.0);
 }
 
-TEST(Presets, StayTheSameWhenFieldsAreVisitedAgain) {
+TEST(Presets, PresetValuesAreUnchangedBySecondPassOverConfigFields) {
   // The writer of resolved configs visits the same description again.
   Section section{R"({ "preset": "ycsb_a", "mix": { "get": 1 } })"};
   const ReadReport again = read_fields(JsonValue::of_object(), "again", [&](Fields& f) {
@@ -98,7 +98,7 @@ TEST(Presets, StayTheSameWhenFieldsAreVisitedAgain) {
   for (const ResolvedValue& v : again.values) EXPECT_EQ(section.value(v.pointer), v.value);
 }
 
-TEST(Presets, AreRejectedIfTheSystemLacksTheirOperations) {
+TEST(Presets, PresetIsRejectedIfTheSystemLacksItsOperations) {
   constexpr std::array<Operation, 2> kFew{
       {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
   EXPECT_EQ(texts_of(Section(R"({ "preset": "ycsb_a" })", kFew).report.errors), Lines{});
@@ -106,7 +106,7 @@ TEST(Presets, AreRejectedIfTheSystemLacksTheirOperations) {
             Lines{"c.json:1: /preset: the system has no operation \"insert\"; it has get, put"});
 }
 
-TEST(Profiles, MatchThePublishedStatistics) {
+TEST(Profiles, WorkloadProfilesMatchThePublishedStatistics) {
   // Spot-checks the published table, and recomputes a median from it.
   const auto w = make(R"({ "profile": "twitter/cluster12", "keys": { "count": "1M" } })");
   EXPECT_NEAR(w->operation_shares()[0], 0.2, 1e-12);
@@ -136,7 +136,7 @@ TEST(Profiles, MatchThePublishedStatistics) {
   EXPECT_NE(workloads::profile_source().find("CC BY 4.0"), std::string_view::npos);
 }
 
-TEST(Profiles, NormalizeOperationShares) {
+TEST(Profiles, OperationSharesOfAProfileAreNormalized) {
   const auto w = make(R"({ "profile": "twitter/cluster20", "keys": { "count": 1000 } })");
   EXPECT_NEAR(w->operation_shares()[0], 96.0 / 99, 1e-12);
   EXPECT_NEAR(w->operation_shares()[1], 3.0 / 99, 1e-12);
@@ -165,7 +165,7 @@ TEST(Profiles, ReportUnpublishedValuesAndTheSettingToUse) {
   EXPECT_EQ(w->mean_rate(), Rate{5});
 }
 
-TEST(WorkloadSection, ContradictionsAreErrors) {
+TEST(WorkloadSection, ContradictorySettingsAreRejected) {
   struct Row {
     const char* json;
     Lines errors;
@@ -255,7 +255,7 @@ TEST(WorkloadSection, ReportsSettingsWithoutEffect) {
   }
 }
 
-TEST(WorkloadParts, HaveUniqueNamesAndDescriptions) {
+TEST(WorkloadParts, WorkloadComponentsHaveUniqueNamesAndDescriptions) {
   std::set<std::string_view> names;
   for (const WorkloadPart& p : built_in_workload_parts()) {
     EXPECT_TRUE(names.insert(p.name).second) << p.name;

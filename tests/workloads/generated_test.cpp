@@ -50,7 +50,7 @@ TEST(Generated, RequestContentDependsOnlyOnRequestId) {
 
 // Simulates 1 s (about 3,000 requests) out of every 11 s, 1,000 times. The total must be within 5.5
 // standard deviations of its expected value.
-TEST(Generated, SkipToResumesAtTheCurrentRate) {
+TEST(Generated, ArrivalsResumeAtTheCurrentRateAfterSkippingAhead) {
   for (const char* arrivals :
        {R"("process": "poisson", "rate": "3k/s")", R"("process": "constant", "rate": "3k/s")",
         R"("process": "diurnal", "rate": "3k/s", "period": "3h", "amplitude": 0.9)",
@@ -156,7 +156,7 @@ TEST(Generated, InsertedKeysSortLastUnlessHashed) {
   EXPECT_GT(inserts_before_existing_keys(R"({ "preset": "ycsb_e" })"), 100U);
 }
 
-TEST(Generated, InsertsTakeNewKeysAndLatestFollowsThem) {
+TEST(Generated, InsertsUseNewKeysAndLatestDistributionFollowsThem) {
   const auto w = make(R"({ "preset": "ycsb_d", "keys": { "count": 1000, "locality": "adjacent" },
                            "arrivals": { "process": "constant", "rate": 1000 } })");
   const double room = 1000 + std::floor(1.1 * 3000 + 6 * std::sqrt(3000.0) + 16);
@@ -204,7 +204,7 @@ TEST(Generated, InsertsWrapAroundWhenTheKeySpaceIsFull) {
   EXPECT_EQ(hashes.size(), 10u);
 }
 
-TEST(Generated, RanksAreInTheOrderOfPopularity) {
+TEST(Generated, KeyRanksAreOrderedByPopularity) {
   for (const char* keys : {R"({ "zipf": 0.99 })", R"("ycsb_scrambled")", R"({ "hotspot": {} })",
                            R"({ "lognormal": 2 })", R"("latest")"}) {
     const auto w =

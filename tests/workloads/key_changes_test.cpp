@@ -19,7 +19,7 @@ std::string workload_json(const std::string& more) {
          more + "}}";
 }
 
-TEST(Flash, RedirectsItsShareToOneKeyOnlyWhileActive) {
+TEST(Flash, FlashCrowdRedirectsItsShareToOneKeyOnlyWhileActive) {
   const auto plain = make(workload_json(""));
   const auto flashing =
       make(workload_json(R"(, "flash": [{"at": "20s", "for": "20s", "share": 0.2}])"));
@@ -44,14 +44,14 @@ TEST(Flash, RedirectsItsShareToOneKeyOnlyWhileActive) {
   EXPECT_FALSE(flashing->last_rank().has_value());
 }
 
-TEST(Flash, HotKeyDiffersBySeedAndByFlash) {
+TEST(Flash, HotKeyDiffersBySeedAndByFlashCrowd) {
   const KeyChanges one{{FlashConfig{}, FlashConfig{}}, 0, 1'000'000, 1};
   const KeyChanges other{{FlashConfig{}}, 0, 1'000'000, 2};
   EXPECT_NE(one.flash_key(0), one.flash_key(1));
   EXPECT_NE(one.flash_key(0), other.flash_key(0));
 }
 
-TEST(Drift, ChangesTheConfiguredShareOfRanksEachMinute) {
+TEST(Drift, PopularityDriftChangesTheConfiguredShareOfRanksEachMinute) {
   constexpr std::uint64_t kKeys = 100'000;
   const KeyChanges changes{{}, 0.01, kKeys, 7};
   for (const int minutes : {0, 1, 10, 50, 100, 150}) {
@@ -68,7 +68,7 @@ TEST(Drift, ChangesTheConfiguredShareOfRanksEachMinute) {
   }
 }
 
-TEST(Drift, ARankKeepsItsKeyBetweenChanges) {
+TEST(Drift, PopularityRankKeepsItsKeyBetweenDriftSteps) {
   const KeyChanges changes{{}, 1, 1'000'000, 7};  // every rank once a minute
   for (std::uint64_t key = 0; key < 100; ++key) {
     int changed = 0;
@@ -83,7 +83,7 @@ TEST(Drift, ARankKeepsItsKeyBetweenChanges) {
   }
 }
 
-TEST(Drift, IsReportedAsWithoutEffectForUniformAndLatestKeys) {
+TEST(Drift, DriftSettingIsReportedAsWithoutEffectForUniformAndLatestKeys) {
   for (const char* distribution : {"uniform", "latest"}) {
     const Section section{R"({"arrivals": {"process": "poisson", "rate": 1000},
       "mix": {"get": 1}, "keys": {"count": 1000, "drift": 0.1, "distribution": ")" +

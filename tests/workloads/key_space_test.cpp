@@ -25,7 +25,7 @@ RC_GTEST_PROP(KeySpace, PositionIsNumberScaledTo64Bits, ()) {
   if (number > 0) RC_ASSERT(space.key(number - 1).position < position);
 }
 
-RC_GTEST_PROP(KeySpace, NumberOfInvertsKey, ()) {
+RC_GTEST_PROP(KeySpace, KeyNumberRoundTripsThroughKey, ()) {
   const auto room = *rc::gen::inRange<std::uint64_t>(1, 10'000'000'001);
   const KeySpace space{room, Locality::scattered, *rc::gen::arbitrary<std::uint64_t>()};
   const std::uint64_t number = space.number(*rc::gen::arbitrary<std::uint64_t>() % room);

@@ -28,7 +28,7 @@ std::vector<double> requests_per_second(const std::string& json, std::size_t sec
   return all;
 }
 
-TEST(RateSteps, EachStepHasItsRate) {
+TEST(RateSteps, ArrivalRateMatchesEachConfiguredStep) {
   const std::string steps = R"("rate": [["0s", "2k/s"], ["2s", 0], ["3s", "20k/s"]])";
   const std::vector<double> expected{2000, 2000, 0, 20000, 20000};
   const auto poisson = requests_per_second("{\"arrivals\": {" + steps + "}}", 5);
@@ -46,7 +46,7 @@ TEST(RateSteps, MeanRateIsTimeWeighted) {
   EXPECT_DOUBLE_EQ(workload->mean_rate().per_second, 2000);
 }
 
-TEST(RateSteps, ScaleOnOffBursts) {
+TEST(RateSteps, StepsScaleOnOffBursts) {
   const auto rows =
       requests_per_second(R"({ "arrivals": { "process": "on_off", "on": "1ms", "off": "3ms",
                                  "rate": [["0s", "4k/s"], ["2s", "40k/s"]] } })",
@@ -57,7 +57,7 @@ TEST(RateSteps, ScaleOnOffBursts) {
   }
 }
 
-TEST(RateSteps, AreReadFromCsvFile) {
+TEST(RateSteps, StepsAreReadFromCsvFile) {
   const Folder folder;
   for (const char* name : {"day.csv", "day.csv.gz"}) {
     const std::string file = folder.file(name,
@@ -102,7 +102,7 @@ TEST(RateSteps, InvalidStepsAreRejected) {
             "[\"1h\", \"30k/s\"]");
 }
 
-TEST(MeasuredKeys, AreDrawnWithTheirShares) {
+TEST(MeasuredKeys, KeyFrequenciesMatchTheListedShares) {
   const auto workload = make(R"({ "keys": { "count": 100000, "distribution": { "measured": {
       "exponent": 0.7, "hottest": [{ "name": "ann", "share": 0.12 }, { "share": 0.05 }] } } } })");
   constexpr double kRequests = 200'000;

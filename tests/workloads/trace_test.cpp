@@ -231,7 +231,7 @@ TEST(Trace, JitteredWholeSecondArrivalsReproduceMm1Latency) {
   EXPECT_LT(max_cdf_gap, std::sqrt(std::log(2e6) / (2 * kRequests)));
 }
 
-TEST(Trace, LoopRestartsAfterOneMeanGap) {
+TEST(Trace, LoopRestartsAfterOneMeanInterarrivalTime) {
   const Folder folder;
   const std::string file = folder.file("t.csv", "t,k\n10,a\n12,b\n14,c\n");
   const auto once = make(trace_section(file, kNamedColumns));
